@@ -21,6 +21,8 @@ export type DiskFailure = "at once" | "after a short write";
 export const failingMethods: { readonly [failure in DiskFailure]: readonly string[] } = {
   "at once": [
     "FileTxnLog.append",
+    // The header of a new log.
+    "FileTxnLog.append before flush",
     "FileTxnLog.commit",
     "FileSnap.serialize",
     "QuorumPeer.setAcceptedEpoch",

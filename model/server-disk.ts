@@ -113,6 +113,8 @@ export type LogEnd =
   /** At a record whose checksum or content is wrong; a server refuses to start from such a log. */
   | {
       readonly kind: "damaged";
+      /** True if the record is right except for one zero, at the end of a preallocated block. */
+      readonly isPadded?: true;
       readonly offset: number;
       readonly reason: string;
       readonly behind?: RecordsBehind;
@@ -178,7 +180,9 @@ export interface PlannedRestore {
 }
 
 /** The znodes that can be reached from the root, and the sessions; or what was thrown, and the last zxid before that. */
-export type RestoreResult = { readonly tree: ZnodeTree } | { readonly exception: string; readonly applied: Zxid };
+export type RestoreResult =
+  | { readonly tree: ZnodeTree }
+  | { readonly exception: string; readonly applied: Zxid };
 
 export interface EpochFile {
   readonly path: string;

@@ -149,7 +149,10 @@ class LogReplay implements Replayed {
     this.#cause = -1;
     const { tree } = this.#server;
     // The digest does not cover ACLs, and the snapshot may be that of a server which has lost one.
-    this.#isExact ||= digest?.version === digestVersion && Number(digest.value) === tree.digest && [...tree.entries()].every(([, { acl }]) => acl.length > 0);
+    this.#isExact ||=
+      digest?.version === digestVersion &&
+      Number(digest.value) === tree.digest &&
+      [...tree.entries()].every(([, { acl }]) => acl.length > 0);
   }
 
   #answer(exchange: Exchange): void {

@@ -1,4 +1,10 @@
-import { type Finding, type PlannedRestore, type ServerDisk, type TriggerKind, type Zxid } from "../../model/index.ts";
+import {
+  type Finding,
+  type PlannedRestore,
+  type ServerDisk,
+  type TriggerKind,
+  type Zxid,
+} from "../../model/index.ts";
 import { parentPath } from "../../model/sequential/znodes/index.ts";
 import { AclReplay } from "../restores/acl-replay.ts";
 import { type Change, changesOf, orphansOf } from "../restores/changes.ts";
@@ -13,7 +19,10 @@ import type { MetTrigger } from "./triggers.ts";
 type Pattern = readonly [kind: TriggerKind, concerns: (finding: Finding) => boolean];
 
 /** The triggers in replays over fuzzy snapshots: in ours after the run, and in those of the servers (README.md). */
-export function replayTriggers(findings: readonly Finding[], { disks, logs, clock }: Facts): readonly MetTrigger[] {
+export function replayTriggers(
+  findings: readonly Finding[],
+  { disks, logs, clock }: Facts,
+): readonly MetTrigger[] {
   if (findings.every(({ severity }) => severity === "warning")) return [];
   const files = new Set(findings.map(({ file }) => file));
   const { records, after = Infinity } = unbrokenLog(disks);
@@ -24,15 +33,19 @@ export function replayTriggers(findings: readonly Finding[], { disks, logs, cloc
       .filter(({ snapshot }) => files.has(snapshot.path))
       .flatMap((plan) =>
         inRestore(plan).map(([kind, fits]): MetTrigger => {
-          const concerns = (finding: Finding): boolean => finding.file === plan.snapshot.path && fits(finding);
+          const concerns = (finding: Finding): boolean =>
+            finding.file === plan.snapshot.path && fits(finding);
           return { kind, server, timeNs: -Infinity, concerns };
         }),
       );
     // Without its log, the server may have started from any of them.
-    const loaded = logs.find((log) => log.server === server)?.loaded ?? snapshots.map(({ zxid }) => ({ zxid, timeMs: undefined, isReceived: false }));
+    const loaded =
+      logs.find((log) => log.server === server)?.loaded ??
+      snapshots.map(({ zxid }) => ({ zxid, timeMs: undefined, isReceived: false }));
     const theirs = loaded.flatMap((load) =>
       inLoad(load, disk, committed).map(([kind, fits]): MetTrigger => {
-        const concerns = (finding: Finding): boolean => !isOfOneReplay(finding) && (finding.zxid ?? Infinity) > load.zxid && fits(finding);
+        const concerns = (finding: Finding): boolean =>
+          !isOfOneReplay(finding) && (finding.zxid ?? Infinity) > load.zxid && fits(finding);
         return { kind, server, timeNs: clock(server, load.timeMs) ?? -Infinity, concerns };
       }),
     );
@@ -54,7 +67,9 @@ function inRestore({ snapshot, transactions }: PlannedRestore): readonly Pattern
   const lacksAcl = new AclReplay(acls, []).harmed.length > 0;
   const isOrphaned = (finding: Finding): boolean => {
     const { path = "", field } = differenceIn(finding) ?? {};
-    return orphans.some((orphan) => (field === "missing" ? isBelow(path, orphan) : field !== "ACL" && path === parentPath(orphan)));
+    return orphans.some((orphan) =>
+      field === "missing" ? isBelow(path, orphan) : field !== "ACL" && path === parentPath(orphan),
+    );
   };
   const isHarmed = (finding: Finding): boolean => {
     const difference = differenceIn(finding);
@@ -79,21 +94,34 @@ function inLoad(
   const acls = isReceived ? undefined : file?.readAcls?.();
   const later = committed.changes.filter((change) => change.zxid > zxid);
   const upTo = (end: Zxid): readonly Change[] => later.filter((change) => change.zxid <= end + 1);
-  const end = finishedAt ?? Math.min(file === undefined ? zxid : lastShown(file), isReceived ? zxid + unseenMax : Infinity);
+  const end =
+    finishedAt ??
+    Math.min(file === undefined ? zxid : lastShown(file), isReceived ? zxid + unseenMax : Infinity);
   const parents = orphansOf(upTo(end), (path) => acls?.idByPath.has(path) ?? true).map(parentPath);
   const patterns: Pattern[] = parents.length === 0 ? [] : [["parent-recreated-in-replay", around(parents)]];
   if (lacksAcl !== true) return patterns;
   patterns.push(["snapshot-lacks-acl", isAboutAcl]);
-  if (zxid < committed.after) return [...patterns, ["acl-replaced-in-replay", isAboutAcl], ["acl-released-in-replay", isAboutAcl]];
-  const harmed = acls === undefined ? endangered(upTo(finishedAt ?? zxid + unseenMax)) : new AclReplay(acls, later).harmed;
+  if (zxid < committed.after)
+    return [...patterns, ["acl-replaced-in-replay", isAboutAcl], ["acl-released-in-replay", isAboutAcl]];
+  const harmed =
+    acls === undefined ? endangered(upTo(finishedAt ?? zxid + unseenMax)) : new AclReplay(acls, later).harmed;
   const isNear = around(harmed);
-  return harmed.length === 0 ? patterns : [...patterns, ["acl-replaced-in-replay", isNear], ["acl-released-in-replay", (finding) => isAboutAcl(finding) && isNear(finding)]];
+  return harmed.length === 0
+    ? patterns
+    : [
+        ...patterns,
+        ["acl-replaced-in-replay", isNear],
+        ["acl-released-in-replay", (finding) => isAboutAcl(finding) && isNear(finding)],
+      ];
 }
 
 /** If these changes replace the ACL of a znode, any znode to which they give one can lose it. */
 function endangered(changes: readonly Change[]): readonly string[] {
   const given = changes.filter((change) => "acl" in change).map(({ path }) => path);
-  const replaces = changes.some(({ type, path }, at) => type === "setACL" || (type === "delete" && changes.findLastIndex((each) => each.path === path) > at));
+  const replaces = changes.some(
+    ({ type, path }, at) =>
+      type === "setACL" || (type === "delete" && changes.findLastIndex((each) => each.path === path) > at),
+  );
   return replaces ? given : [];
 }
 
@@ -109,7 +137,12 @@ function around(roots: readonly string[]): (finding: Finding) => boolean {
 
 function isAboutAcl(finding: Finding): boolean {
   const { kind } = finding;
-  return differenceIn(finding)?.field === "ACL" || kind === "acl-missing" || kind === "refuses-missing-acl" || kind === "restore-failed";
+  return (
+    differenceIn(finding)?.field === "ACL" ||
+    kind === "acl-missing" ||
+    kind === "refuses-missing-acl" ||
+    kind === "restore-failed"
+  );
 }
 
 function differenceIn({ kind, details }: Finding): TreeDifference | undefined {

@@ -1,5 +1,5 @@
 import { type TriggerKind, serverDefects } from "../../model/defects/index.ts";
-import { type Finding, blamedServers } from "../../model/findings/index.ts";
+import { type Finding, blamedServers, diskKinds } from "../../model/findings/index.ts";
 import type { ServerName, Zxid } from "../../model/index.ts";
 import { parseSessionEvent, refusalIn } from "../../model/sequential/znodes/index.ts";
 import type { ReadServerLog, ZxidRange } from "../server-logs/index.ts";
@@ -28,6 +28,7 @@ export function findTriggers(findings: readonly Finding[], facts: Facts): readon
   return [
     ...logged,
     ...tornRecords(logged, findings),
+    ...paddedRecords(facts),
     ...movedSessions(facts),
     ...inFindings(findings, facts),
   ];
@@ -83,6 +84,20 @@ function tornRecords(logged: readonly MetTrigger[], findings: readonly Finding[]
       behind.some((finding) => blamedServers(finding.blame).includes(server) && isWithin(finding, zxids)),
     )
     .map((trigger) => ({ ...trigger, kind: "append-after-torn-record" }));
+}
+
+/** The server's memory stays right, and it does not start from that log. So this explains only what is found on the disks. */
+function paddedRecords({ disks }: Facts): readonly MetTrigger[] {
+  return disks.flatMap(({ name: server, logs }) =>
+    logs.flatMap(({ path, firstZxid, end }): MetTrigger | [] => {
+      if (end.kind !== "damaged" || end.isPadded !== true) return [];
+      const concerns = ({ kind, file, zxid = Infinity }: Finding): boolean =>
+        kind === "damaged-log" || kind === "records-behind-end"
+          ? file === path
+          : kind in diskKinds && zxid >= firstZxid;
+      return { kind: "padding-in-record", server, timeNs: -Infinity, concerns };
+    }),
+  );
 }
 
 /** True unless the finding names transactions outside of the range. */

@@ -69,7 +69,9 @@ export interface Diagnosis {
 
 /** Says what is wrong with an ensemble (README.md). */
 export function diagnose(given: readonly GivenServer[], options: DiagnosisOptions = {}): Diagnosis {
-  const servers = given.map((server) => examined(server, given, options.release)).map((server) => withFailedRestore(server, options.restores?.findings ?? []));
+  const servers = given
+    .map((server) => examined(server, given, options.release))
+    .map((server) => withFailedRestore(server, options.restores?.findings ?? []));
   const disks = servers.flatMap(({ disk }) => disk ?? []);
   const logs = servers.flatMap(({ log }) => log ?? []);
   const voters = options.voters?.length ?? configuredVoters(disks)?.size;
@@ -111,7 +113,11 @@ function withFailedRestore(server: ExaminedServer, findings: readonly Finding[])
 }
 
 /** The release that a server will run: the one that was asked for, its last one, that of another server, or a guess. */
-export function nextRelease(server: GivenServer, all: readonly GivenServer[], asked: string | undefined): string {
+export function nextRelease(
+  server: GivenServer,
+  all: readonly GivenServer[],
+  asked: string | undefined,
+): string {
   const lastOf = (each: GivenServer): string | undefined => each.status?.release ?? each.log?.releases.at(-1);
   return asked ?? lastOf(server) ?? all.map(lastOf).find((each) => each !== undefined) ?? likelyRelease(all);
 }

@@ -43,7 +43,8 @@ export const refusalKinds: { readonly [name in RefusalName]: RefusalKind } = {
   "bad-log": {
     logged: /CRC check failed|invalid magic number/,
     remedy: `${noRemedy}. zkTxnLogToolkit.sh shows the damaged records`,
-    causes: "a failing disk, a power cut, or an incomplete copy",
+    causes:
+      "a failing disk, a power cut, an incomplete copy, or records larger than preAllocSize (padded-log)",
   },
   "long-record": {
     logged: /Unreasonable length/,

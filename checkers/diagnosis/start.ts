@@ -116,7 +116,11 @@ export function predictStart(disk: ServerDisk, conditions: StartConditions): Sta
 }
 
 /** Only for the releases that `AclReplay` follows, and if every record after the snapshot was decoded. */
-function missingAcl({ logs, skimmed = [] }: ServerDisk, snapshot: SnapshotFile, release: string): Problem | undefined {
+function missingAcl(
+  { logs, skimmed = [] }: ServerDisk,
+  snapshot: SnapshotFile,
+  release: string,
+): Problem | undefined {
   const isDecoded = skimmed.every(({ runs }) => runs.every(({ to }) => to <= snapshot.zxid));
   const acls = isDecoded && includesChange(release, ["3.8.5", "3.9.4"]) ? snapshot.readAcls?.() : undefined;
   if (acls === undefined) return undefined;

@@ -20,12 +20,16 @@ export function changesOf({ header: { zxid }, body }: Transaction): readonly Cha
 }
 
 /** The znodes of a snapshot that a replay creates while they are still there, after it has deleted their parent. */
-export function orphansOf(changes: readonly Change[], isInSnapshot: (path: string) => boolean): readonly string[] {
+export function orphansOf(
+  changes: readonly Change[],
+  isInSnapshot: (path: string) => boolean,
+): readonly string[] {
   const deleted = new Set<string>();
   const orphans: string[] = [];
   for (const { type, path } of changes) {
     if (type === "delete") deleted.add(path);
-    if (type === "create" && deleted.has(parentPath(path)) && !deleted.has(path) && isInSnapshot(path)) orphans.push(path);
+    if (type === "create" && deleted.has(parentPath(path)) && !deleted.has(path) && isInSnapshot(path))
+      orphans.push(path);
   }
   return orphans;
 }

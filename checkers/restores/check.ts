@@ -1,4 +1,10 @@
-import { type Finding, type PlannedRestore, type RestoreResult, type ServerDisk, plural } from "../../model/index.ts";
+import {
+  type Finding,
+  type PlannedRestore,
+  type RestoreResult,
+  type ServerDisk,
+  plural,
+} from "../../model/index.ts";
 import { type RuleReport, describeFinding } from "../sentences/index.ts";
 import { lastShown } from "../transaction-logs/fuzzy-range.ts";
 import { stateDifferences } from "../transaction-logs/tree-difference.ts";
@@ -24,7 +30,8 @@ export function checkRestores(
   const fuzzy = judged.filter(({ snapshot }) => lastShown(snapshot) > snapshot.zxid).length;
   const common = {
     name: "restores",
-    meaning: "From each snapshot and its log, the server's own classes restore the right znodes, ACLs and sessions.",
+    meaning:
+      "From each snapshot and its log, the server's own classes restore the right znodes, ACLs and sessions.",
     findings,
     coverage: { examined: restored, skipped },
     counts: { restored, fuzzy },
@@ -39,7 +46,10 @@ export function checkRestores(
   return { ...common, verdict: "holds", detail, ...(restored === 0 ? { vacuous: true } : {}) };
 }
 
-function judge({ server, snapshot, to, transactions }: PlannedRestore, result: RestoreResult): readonly Finding[] {
+function judge(
+  { server, snapshot, to, transactions }: PlannedRestore,
+  result: RestoreResult,
+): readonly Finding[] {
   const file = snapshot.path;
   const found = (zxid: number, report: RuleReport): Finding => ({
     ...report,
@@ -51,13 +61,14 @@ function judge({ server, snapshot, to, transactions }: PlannedRestore, result: R
   });
   if ("exception" in result) {
     const { applied, exception } = result;
-    const next = applied < snapshot.zxid ? undefined : transactions.find(({ header }) => header.zxid > applied);
+    const next =
+      applied < snapshot.zxid ? undefined : transactions.find(({ header }) => header.zxid > applied);
     const zxid = next?.header.zxid ?? snapshot.zxid;
     return [found(zxid, { kind: "restore-failed", details: { server, file, zxid, exception } })];
   }
   const tree = snapshot.readTree!();
   for (const { header, body } of transactions) tree.applyUnasked(header, body);
-  return stateDifferences({ name: "the server", tree: result.tree }, { name: "the model", tree }).map((difference) =>
-    found(to, { kind: "restore-differs", details: { server, file, zxid: to, difference } }),
+  return stateDifferences({ name: "the server", tree: result.tree }, { name: "the model", tree }).map(
+    (difference) => found(to, { kind: "restore-differs", details: { server, file, zxid: to, difference } }),
   );
 }

@@ -27,7 +27,10 @@ export function planRestores(disk: ServerDisk): readonly PlannedRestore[] {
  * The records up to the first one that the snapshot does not show. More of them would overwrite what a replay gets wrong. They end
  * early at a gap or a repetition.
  */
-function fuzzyRecords({ entries, inOrder, zxids }: ServerLog, snapshot: SnapshotFile): readonly LoggedRecord[] {
+function fuzzyRecords(
+  { entries, inOrder, zxids }: ServerLog,
+  snapshot: SnapshotFile,
+): readonly LoggedRecord[] {
   const first = inOrder[firstAtLeast(zxids, snapshot.zxid + 1)];
   if (first === undefined) return [];
   const found: LoggedRecord[] = [];

@@ -60,6 +60,7 @@ export const serverSentences: Sentences<ServerDetails> = {
   "log-thread-outlives-term": asRecorded("log-thread-outlives-term"),
   "acl-missing": asRecorded("acl-missing"),
   "refuses-missing-acl": asRecorded("refuses-missing-acl"),
+  "refuses-zeroed-log": asRecorded("refuses-zeroed-log"),
   "refuses-hole": asRecorded("refuses-hole"),
   "cannot-start": (details) => `${details.server} will not start on ${details.release}: ${reasonOf(details)}`,
   "server-down": ({ server, reason }) => `${server} ended with an error${quoted(reason)}`,

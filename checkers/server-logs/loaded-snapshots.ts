@@ -14,8 +14,10 @@ export interface LoadedSnapshot {
 
 /** Adds what an entry of a server's log says about them. */
 export function noteLoadedSnapshot(loaded: LoadedSnapshot[], { message, timeMs }: LogEntry): void {
-  const [, received, hex] = /^(?:Reading snapshot .*snapshot\.|(Getting) a snapshot from leader 0x)([0-9a-f]+)/.exec(message) ?? [];
-  if (hex !== undefined) loaded.push({ timeMs, zxid: Number.parseInt(hex, 16), isReceived: received !== undefined });
+  const [, received, hex] =
+    /^(?:Reading snapshot .*snapshot\.|(Getting) a snapshot from leader 0x)([0-9a-f]+)/.exec(message) ?? [];
+  if (hex !== undefined)
+    loaded.push({ timeMs, zxid: Number.parseInt(hex, 16), isReceived: received !== undefined });
   if (loaded.length === 0) return;
   const [, end] = /^The digest in the snapshot .* with zxid as (0x[0-9a-f]+)/.exec(message) ?? [];
   if (end !== undefined) loaded.push({ ...loaded.pop()!, finishedAt: Number(end) });

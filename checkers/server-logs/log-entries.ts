@@ -125,7 +125,9 @@ class Exception implements LoggedException {
       this.#hasFrames = true;
       const [, owner = "", type = "", method = ""] = frameLine.exec(line) ?? [];
       // However deep it is, this frame tells a failed start from a failed request.
-      const isKept = this.frames.length < framesMax || (this.frames.length === framesMax && line.includes("ZKDatabase.loadDataBase("));
+      const isKept =
+        this.frames.length < framesMax ||
+        (this.frames.length === framesMax && line.includes("ZKDatabase.loadDataBase("));
       const isOwn = owner.startsWith("org.apache.zookeeper") && isKept;
       if (isOwn) this.frames.push(`${type}.${method}`);
       return true;

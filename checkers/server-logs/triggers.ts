@@ -18,6 +18,8 @@ export interface LoggedTrigger {
 
 const writesEpoch = /\bQuorumPeer\.(writeLongToFile|set\w+Epoch)\b|\bAtomicFileWritingIdiom\b/;
 const hasJoined = /^Learner received UPTODATE|^Peer state changed: \w+ - broadcast/;
+/** A server writes the header of a log right after it has created the file. */
+const headerMsMax = 5000;
 
 /** Finds the triggers in a server's terms: crashes, disk errors, and synchronizations that did not end well. */
 export class TermTriggers {
@@ -32,6 +34,7 @@ export class TermTriggers {
   #isAfterDiff = false;
   /** A full disk fails many times in a term. */
   readonly #diskErrors = new Set<TriggerKind>();
+  #newLogMs = -Infinity;
 
   get all(): readonly LoggedTrigger[] {
     return this.#all;
@@ -40,6 +43,7 @@ export class TermTriggers {
   /** `events` are those that this entry reports. */
   take({ message, exceptions, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
     for (const event of events) this.#takeEvent(event);
+    if (message.startsWith("Creating new log file")) this.#newLogMs = timeMs ?? -Infinity;
     for (const text of exceptions.map(textOfException)) {
       if (ordinaryCause(text) === "disk") this.#takeDiskError(text, timeMs);
       if (text.includes("Learner.syncWithLeader")) this.#takeInterruption(timeMs);
@@ -102,6 +106,8 @@ export class TermTriggers {
       !exception.includes("SyncRequestProcessor.");
     const kinds: TriggerKind[] = [writesEpoch.test(exception) ? "disk-error-in-election" : "disk-error"];
     if (isOfSync) kinds.push("disk-error-in-sync");
+    if (exception.includes("FileTxnLog.append") && (timeMs ?? Infinity) - this.#newLogMs <= headerMsMax)
+      kinds.push("disk-error-in-new-log");
     for (const kind of kinds.filter((each) => !this.#diskErrors.has(each))) {
       this.#diskErrors.add(kind);
       this.#all.push({ kind, timeMs });

@@ -313,7 +313,11 @@ const rules: { readonly [kind in DiskFindingKind]: readonly [Row, Row, ...Row[]]
     ["the same data", "", [s1([a], withTrees(snap(11, [a])))]],
     ["a later write corrects it", "", [s1([a, 12], withTrees(snap(11, [otherA])))]],
     ["a later write does not", "snapshot-differs-from-log s1 1:1", [s1([a, b], only(snap(11, [otherA])))]],
-    ["a later snapshot is right", "", [s1([a, b], withTrees(snap(11, [otherA]), snap(12, [a, b])))]],
+    [
+      "a later snapshot is right",
+      "snapshot-differs-from-log s1 1:1",
+      [s1([a, b], withTrees(snap(11, [otherA]), snap(12, [a, b])))],
+    ],
   ],
   "trees-differ": [
     [

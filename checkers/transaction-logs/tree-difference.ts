@@ -25,7 +25,9 @@ const differencesMax = 100;
  */
 export function stateDifferences(found: NamedTree, expected: NamedTree): readonly TreeDifference[] {
   const on = [found.name, expected.name] as const;
-  const all = [...treeDifferences(found, expected)].filter(({ path = "/" }) => isReachable(found.tree, path) || isReachable(expected.tree, path));
+  const all = [...treeDifferences(found, expected)].filter(
+    ({ path = "/" }) => isReachable(found.tree, path) || isReachable(expected.tree, path),
+  );
   for (const [path, node] of found.tree.entries()) {
     const other = expected.tree.node(path);
     if (other === undefined || other.acl.length === 0 || path.startsWith("/zookeeper/")) continue;

@@ -76,7 +76,8 @@ class Rebuilder {
     const tree = snapshot.readTree?.();
     if (this.#tree !== undefined && snapshot.zxid === previous) {
       if (tree !== undefined) this.#fuzzy.set(snapshot, tree);
-      if (snapshot.treeDigest === this.#tree.digest && this.#compare(snapshot).length === 0) this.#fuzzy.delete(snapshot);
+      if (snapshot.treeDigest === this.#tree.digest && this.#compare(snapshot).length === 0)
+        this.#fuzzy.delete(snapshot);
       return;
     }
     this.#fuzzy.clear();
@@ -99,7 +100,14 @@ class Rebuilder {
     // Before 3.6, which brought digests, a server enters a session into its table before that is committed.
     return differences
       .filter(({ field }) => field !== "session" || digest !== undefined)
-      .map((difference) => ({ kind: "snapshot-differs-from-log", severity: "violation", server, file, zxid, details: { server, file, difference } }));
+      .map((difference) => ({
+        kind: "snapshot-differs-from-log",
+        severity: "violation",
+        server,
+        file,
+        zxid,
+        details: { server, file, difference },
+      }));
   }
 
   /** `behind` says that the server had logged a later transaction before this one. */

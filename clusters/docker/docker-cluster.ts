@@ -129,10 +129,20 @@ export class DockerCluster implements Cluster {
     const progress = options.progress ?? (() => {});
     await sweep(engine);
     const images = await imagesOf(engine, options, progress);
-    return new DockerCluster(engine, await withAllSettings(engine, options, images.servers[0]!), images, options.bytemanRules);
+    return new DockerCluster(
+      engine,
+      await withAllSettings(engine, options, images.servers[0]!),
+      images,
+      options.bytemanRules,
+    );
   }
 
-  private constructor(engine: Engine, options: DockerClusterOptions, images: Images, mutantRules: string | undefined) {
+  private constructor(
+    engine: Engine,
+    options: DockerClusterOptions,
+    images: Images,
+    mutantRules: string | undefined,
+  ) {
     this.#mutantRules = mutantRules;
     this.#engine = engine;
     this.#options = options;

@@ -53,7 +53,10 @@ export async function restoreSnapshots(
     },
     timeoutMs: startMsMax + plans.length * restoreMsMax,
     afterwards: async (container) => {
-      const results = await filesOf(await container.getArchive({ path: "/opt/zabcheck/restored" }), () => true);
+      const results = await filesOf(
+        await container.getArchive({ path: "/opt/zabcheck/restored" }),
+        () => true,
+      );
       for (const [name, bytes] of Object.entries(results)) {
         const plan = plans[Number.parseInt(basename(name)) - 1];
         if (plan === undefined || bytes.length === 0) continue;
@@ -88,7 +91,14 @@ export async function restoreWithRelease(
 function dataDirectory({ snapshot, logs }: PlannedRestore, folder: string): [string, string | Buffer][] {
   const cut = logs.map(({ path, start, end }): [string, Buffer] => {
     const bytes = path.endsWith(".gz") ? gunzipSync(readFileSync(path)) : readFileSync(path);
-    return [`${folder}/version-2/${basename(path, ".gz")}`, Buffer.concat([logHeader(), bytes.subarray(start, end)])];
+    return [
+      `${folder}/version-2/${basename(path, ".gz")}`,
+      Buffer.concat([logHeader(), bytes.subarray(start, end)]),
+    ];
   });
-  return [[`${folder}/version-2/`, ""], [`${folder}/version-2/${basename(snapshot.path)}`, readFileSync(snapshot.path)], ...cut];
+  return [
+    [`${folder}/version-2/`, ""],
+    [`${folder}/version-2/${basename(snapshot.path)}`, readFileSync(snapshot.path)],
+    ...cut,
+  ];
 }

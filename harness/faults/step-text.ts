@@ -92,8 +92,15 @@ const forms: readonly (readonly [example: string, pattern: string, parse: (parts
     ],
     [
       "fail FileTxnLog.commit on A with IOException",
-      `fail ${method} on ${server} with IOException(?: (after a short write))?`,
-      ([name, target, how]) => step.breakAt(parseFailure(name, (how ?? "at once") as DiskFailure), target),
+      String.raw`fail ${method}(?: (before \w+))? on ${server} with IOException(?: (after a short write))?`,
+      ([name, at, target, how]) =>
+        step.breakAt(
+          parseFailure(
+            { method: name, ...(at === undefined ? {} : { at }) },
+            (how ?? "at once") as DiskFailure,
+          ),
+          target,
+        ),
     ],
     [
       "wait for break on A",
@@ -254,8 +261,9 @@ function formatFault({ kind, server: target, amount, mode }: FaultStep): string 
   return how === undefined ? `${kind} ${target}` : `${kind} ${target} ${how}`;
 }
 
-function parseFailure(name: string, fails: DiskFailure): Breakpoint {
-  if (failingMethods[fails].includes(name)) return { method: name, fails };
+function parseFailure(place: Breakpoint, fails: DiskFailure): Breakpoint {
+  const name = placeOf(place);
+  if (failingMethods[fails].includes(name)) return { ...place, fails };
   throw new InputError(
     `a full disk does not make ${name} fail ${fails}`,
     `expected one of: ${failingMethods[fails].join(", ")}`,

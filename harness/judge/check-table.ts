@@ -69,7 +69,9 @@ const table: readonly Row[] = [
     checkAvailability(events, { voters, boundMs: electionMs + busyMachineMs, untilNs }),
   ),
   row("disks", ["disks"], (_, { disks }) => summarizeDisks(disks)),
-  row("restores", ["disks", "restores"], (_, { disks, restores }) => checkRestores(disks.disks, (plan) => readRestoreResult(restores, plan))),
+  row("restores", ["disks", "restores"], (_, { disks, restores }) =>
+    checkRestores(disks.disks, (plan) => readRestoreResult(restores, plan)),
+  ),
   row("repairs", ["repairs"], (_, { repairs }) => checkRepairs(repairs)),
   {
     ...row("answers", ["requests", "commonLog"], (events, { commonLog }) =>

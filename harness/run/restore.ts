@@ -10,12 +10,18 @@ import type { Progress } from "../terminal/progress.ts";
 const laterSnapshot = /^snapshot\.(?!(0|100000000)\b)/;
 
 /** Lets the build restore the collected snapshots. If it cannot, the check `restores` is `unknown`, and the others still run. */
-export async function restoreCollected(cluster: Cluster, directory: RunDirectory, progress: Progress): Promise<void> {
+export async function restoreCollected(
+  cluster: Cluster,
+  directory: RunDirectory,
+  progress: Progress,
+): Promise<void> {
   if (cluster.restore === undefined) return;
   const [servers, folder] = [directory.file("servers"), directory.file("restores")];
   try {
     if (![...filesBelow(servers)].some((path) => laterSnapshot.test(basename(path)))) return;
-    const plans = readServerDisks(readdirSync(servers).map((name) => join(servers, name))).flatMap(planRestores);
+    const plans = readServerDisks(readdirSync(servers).map((name) => join(servers, name))).flatMap(
+      planRestores,
+    );
     if (plans.length === 0) return;
     progress.stage(`restoring ${plural(plans.length, "snapshot")}`);
     await cluster.restore(plans, folder);

@@ -1,4 +1,5 @@
 import type { JsonObject } from "../json.ts";
+import type { JsonObject } from "../json.ts";
 import type { Reproduction, Sign } from "./defect.ts";
 
 /* Parts that the reproductions of several defects share. */
@@ -69,3 +70,24 @@ export const twoCandidates: JsonObject = { clients: 2, sessionTimeout: "4s", opt
 
 /** Replication always takes a moment. Only a cut explains an answer that is this old. */
 export const staleForSeconds: Reproduction["shows"] = { counts: ["ms out of date"], atLeast: 3000 };
+
+/** One server that takes snapshots often, while clients change the same few znodes. */
+export const frequentSnapshots: JsonObject = {
+  workload: "api",
+  servers: 1,
+  rate: 1000,
+  set: { snapCount: 100 },
+  options: { nodes: 0, size: 100 },
+};
+
+/** Lets that server's snapshots wait at a method. After the run, `restores` starts from each of them. */
+export function slowSnapshots(method: string, count: number): [string, ...string[]] {
+  const first = `break at ${method} on s1`;
+  const round = [first, "wait for break", "wait 1500ms", "continue"];
+  return [
+    first,
+    ...Array.from({ length: count }, () => round)
+      .flat()
+      .slice(1),
+  ];
+}

@@ -13,6 +13,10 @@ export const triggerKinds = [
   "acl-released-in-replay",
   /** A znode in its snapshot had an ACL that the snapshot's table lacked. */
   "snapshot-lacks-acl",
+  /** A record in its log is right except for one zero, at the end of a preallocated block. */
+  "padding-in-record",
+  /** It could not append to a log that it had just created. */
+  "disk-error-in-new-log",
   /** After a disk error, it appended records behind a torn one. */
   "append-after-torn-record",
   /** It died while it wrote a snapshot over its only copy of some transactions. */

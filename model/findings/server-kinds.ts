@@ -138,6 +138,8 @@ const logKinds = {
   "refuses-missing-acl": "conduct",
   /** The server does not start, because its last log is empty. */
   "refuses-empty-log": "conduct",
+  /** The server does not start, because a log begins with zeros. */
+  "refuses-zeroed-log": "conduct",
   /** The server does not start, because it has a log and no snapshot. */
   "refuses-without-snapshot": "conduct",
   /** The server does not start, because its acceptedEpoch is too old. */

@@ -143,7 +143,7 @@ type Framed =
   | { readonly kind: "record"; readonly payload: Buffer; readonly next: number }
   | { readonly kind: "end" }
   | { readonly kind: "torn"; readonly reason: string; readonly length?: number }
-  | { readonly kind: "damaged"; readonly reason: string };
+  | { readonly kind: "damaged"; readonly reason: string; readonly isPadded?: true };
 
 function frameAt(source: ByteSource, offset: number, recordBytesMax: number): Framed {
   const header = source.at(offset, recordHeaderBytes);
@@ -178,9 +178,28 @@ function frameAt(source: ByteSource, offset: number, recordBytesMax: number): Fr
     return {
       kind: "damaged",
       reason: `expected the checksum ${written}, the payload has 0x${found.toString(16)}`,
+      ...(isPaddedOver(payload, offset + recordHeaderBytes, checksum, found) && { isPadded: true }),
     };
   }
   return { kind: "record", payload, next: offset + recordHeaderBytes + length + 1 };
+}
+
+/**
+ * True if one byte in place of a zero gives the payload its checksum, where FilePadding writes: at the end of a KiB, counted from the
+ * start of the file or from its header. Adler-32 has the sum of the bytes in its lower half, and their weighted sum in the upper.
+ */
+function isPaddedOver(payload: Buffer, start: number, checksum: number, found: number): boolean {
+  const modulus = 65_521;
+  const lost = ((checksum & 0xffff) - (found & 0xffff) + modulus) % modulus;
+  const weighted = ((checksum >>> 16) - (found >>> 16) + modulus) % modulus;
+  const endsBlock = (at: number): boolean => [0, logHeaderBytes].includes((start + at + 1) % 1024);
+  return (
+    lost > 0 &&
+    lost < 256 &&
+    payload.some(
+      (byte, at) => byte === 0 && (lost * (payload.length - at)) % modulus === weighted && endsBlock(at),
+    )
+  );
 }
 
 function hexByte(byte: number | undefined): string {

@@ -202,7 +202,12 @@ function readSnapshotFile(path: string, zxid: Zxid, options: ServerDiskOptions):
     if (skipped !== undefined) throw new ProtocolError('seal: expected "/" at the end of the file');
     return content.nodes > (options.nodesMax ?? Infinity)
       ? { ...nothing, ...content }
-      : { ...nothing, ...content, readTree: () => readSnapshotTree(read(), zxid), readAcls: () => readSnapshotAcls(read()) };
+      : {
+          ...nothing,
+          ...content,
+          readTree: () => readSnapshotTree(read(), zxid),
+          readAcls: () => readSnapshotAcls(read()),
+        };
   } catch (error) {
     const reason = messageOf(error);
     // Damage can also make an epoch that large. Then the zxid in the name is a usual one.

@@ -23,5 +23,7 @@ export function readRestoreResult(folder: string, plan: PlannedRestore): Restore
   if (!existsSync(error)) return undefined;
   const [applied, exception = ""] = readFileSync(error, "utf8").split("\n", 2);
   // That says more about our container than about the snapshot.
-  return exception.startsWith("java.lang.OutOfMemoryError") ? undefined : { applied: Number(applied), exception };
+  return exception.startsWith("java.lang.OutOfMemoryError")
+    ? undefined
+    : { applied: Number(applied), exception };
 }

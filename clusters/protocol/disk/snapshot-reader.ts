@@ -112,7 +112,10 @@ function readAclTable(reader: JuteReader): SnapshotAcls["table"] {
   return new Map(reader.vector("acls", 12, () => [reader.i64("id"), readAcl(reader)] as const));
 }
 
-function* readNodes(reader: JuteReader, acls = readAclTable(reader)): Generator<readonly [path: string, node: PersistedZnode, aclId: number]> {
+function* readNodes(
+  reader: JuteReader,
+  acls = readAclTable(reader),
+): Generator<readonly [path: string, node: PersistedZnode, aclId: number]> {
   // A server writes the tree depth first, so only the ancestors of the last znode have to be kept.
   const ancestors: string[] = [];
   for (let path = reader.string("path"); path !== "/"; path = reader.string("path")) {

@@ -123,7 +123,10 @@ async function diagnoseCommand(
         `the servers are ${servers.join(", ")}`,
       );
     const voters = flags.voters ?? manifest?.cluster.voters;
-    const restores = flags.restore === true ? await restoreCopies(files.servers, flags.release, scratch, progress) : undefined;
+    const restores =
+      flags.restore === true
+        ? await restoreCopies(files.servers, flags.release, scratch, progress)
+        : undefined;
     progress.stage("comparing the servers");
     const diagnosis = diagnose(files.servers, {
       ...(history === undefined ? {} : { history, damaged: damagedOnPurpose(history) }),

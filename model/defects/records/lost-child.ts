@@ -1,17 +1,36 @@
 import type { ServerDefect } from "../defect.ts";
+import { frequentSnapshots, slowSnapshots } from "../fragments.ts";
 
 export const lostChild: ServerDefect = {
   id: "lost-child",
-  summary: "If a znode is deleted and created again during a snapshot, a server that loads the snapshot loses the znode's new children.",
+  summary:
+    "If a znode is deleted and created again during a snapshot, a server that loads the snapshot loses the znode's new children.",
   loses: "acknowledged writes",
-  needs: "a znode that is deleted, created again and given a child during a snapshot, and a restart or a SNAP",
+  needs:
+    "a znode that is deleted, created again and given a child during a snapshot, and a restart or a SNAP",
   method: "DataTree.createNode",
   since: ["3.8.5", "3.9.4"],
   fixedIn: [],
   mechanisms: [
     {
       trigger: "parent-recreated-in-replay",
-      symptoms: ["restore-differs", "snapshot-differs-from-log", "digest-mismatch", "wrong-read", "children-differ"],
+      symptoms: [
+        "restore-differs",
+        "snapshot-differs-from-log",
+        "digest-mismatch",
+        "wrong-read",
+        "children-differ",
+      ],
+    },
+  ],
+  reproductions: [
+    {
+      affected: ["3.9.6", "3.8.7"],
+      unaffected: ["3.9.3"],
+      shows: [{ finds: ["restore-differs"] }, { causes: "violation" }],
+      run: frequentSnapshots,
+      // The table of ACLs is written after the wait, which avoids ZOOKEEPER-4689.
+      steps: [...slowSnapshots("DataTree.serialize", 8), "wait 1s", "end"],
     },
   ],
 };

@@ -1,9 +1,11 @@
 import type { ServerDefect } from "../defect.ts";
+import { frequentSnapshots, slowSnapshots } from "../fragments.ts";
 
 /** ZooKeeper's pull request 2425 describes both effects under this issue. */
 export const zookeeper4689: ServerDefect = {
   id: "ZOOKEEPER-4689",
-  summary: "If the ACL of a znode is replaced during a snapshot, a server cannot start from that snapshot, or another znode loses its ACL.",
+  summary:
+    "If the ACL of a znode is replaced during a snapshot, a server cannot start from that snapshot, or another znode loses its ACL.",
   loses: "agreement",
   needs: "a znode whose ACL is replaced by a new one during a snapshot, and a restart or a SNAP",
   method: "ReferenceCountedACLCache.addUsage",
@@ -14,5 +16,14 @@ export const zookeeper4689: ServerDefect = {
       symptoms: ["restore-failed", "restore-differs", "cannot-start", "refuses-missing-acl", "acl-missing"],
     },
     { trigger: "acl-released-in-replay", symptoms: ["snapshot-differs-from-log"] },
+  ],
+  reproductions: [
+    {
+      affected: ["3.9.6", "3.8.7"],
+      shows: [{ finds: ["restore-failed"] }, { causes: "violation" }],
+      loses: "a server",
+      run: frequentSnapshots,
+      steps: [{ decisive: slowSnapshots("DataTree.serializeNodes", 10) }, "wait 3s", "end"],
+    },
   ],
 };

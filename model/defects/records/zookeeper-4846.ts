@@ -9,7 +9,10 @@ export const zookeeper4846: ServerDefect = {
   method: "DataTree.createNode",
   fixedIn: ["3.8.5", "3.9.4"],
   mechanisms: [
-    { trigger: "snapshot-lacks-acl", symptoms: ["restore-failed", "restore-differs", "snapshot-differs-from-log"] },
+    {
+      trigger: "snapshot-lacks-acl",
+      symptoms: ["restore-failed", "restore-differs", "snapshot-differs-from-log"],
+    },
     { trigger: "restart", symptoms: ["acl-missing", "refuses-missing-acl"] },
     { trigger: "snap", symptoms: ["acl-missing"] },
   ],
