@@ -3,6 +3,7 @@ import { createInterface } from "node:readline";
 import { Complaints, type Complaint, type Explains } from "./complaints.ts";
 import { EarlyExpiries } from "./early-expiries.ts";
 import { LateCommits } from "./late-commits.ts";
+import { type LoadedSnapshot, noteLoadedSnapshot } from "./loaded-snapshots.ts";
 import { LogEntries } from "./log-entries.ts";
 import { LogFacts } from "./log-facts.ts";
 import { milestones } from "./milestones.ts";
@@ -25,6 +26,7 @@ export interface ReadServerLog {
   readonly complaints: readonly Complaint[];
   /** The moments at which it met the trigger of a known defect. */
   readonly triggers?: readonly LoggedTrigger[];
+  readonly loaded?: readonly LoadedSnapshot[];
   /** Absent for embedded servers. */
   readonly facts?: Readonly<LogFacts>;
   /** The keys of `milestones` that it shows. Absent for embedded servers. */
@@ -72,6 +74,7 @@ export async function readServerLines(
   const syncs = new UnfinishedSyncs();
   const snapshots = new OverwrittenSnapshots();
   const terms = [new TermTriggers(), new Truncations(), new LateCommits(), new EarlyExpiries()];
+  const loaded: LoadedSnapshot[] = [];
   const complaints = new Complaints(explains, patterns);
   const reached = new Set<string>();
   const entries = new LogEntries((entry) => {
@@ -81,6 +84,7 @@ export async function readServerLines(
     diffs.take(entry);
     syncs.take(entry);
     snapshots.take(entry);
+    noteLoadedSnapshot(loaded, entry);
     complaints.take(entry);
     for (const [name, pattern] of milestones) if (pattern.test(entry.message)) reached.add(name);
   });
@@ -92,6 +96,7 @@ export async function readServerLines(
     releases: [...events.releases],
     events: events.events,
     triggers: [...terms, diffs, syncs, snapshots].flatMap(({ all }) => all),
+    loaded,
     facts,
     milestones: [...reached],
     complaints: complaints.all,

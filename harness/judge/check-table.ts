@@ -9,12 +9,14 @@ import {
   checkReadOnlyMode,
   checkRepairs,
   checkSessionPasswords,
+  checkRestores,
   checkWireProtocol,
   checkWrittenData,
   checkZookeeper,
   judgeServerLogs,
   readEvents,
 } from "../../checkers/index.ts";
+import { readRestoreResult } from "../../clusters/index.ts";
 import type { Event } from "../../model/index.ts";
 import { applicationProcess } from "../subjects/application.ts";
 import type { Check } from "../workloads/workload.ts";
@@ -69,6 +71,9 @@ const table: readonly Row[] = [
     checkAvailability(events, { voters, boundMs: electionMs + busyMachineMs, untilNs }),
   ),
   row("disks", ["disks"], (_, { disks }) => summarizeDisks(disks)),
+  row("restores", ["disks", "restores"], (_, { disks, restores }) =>
+    checkRestores(disks.disks, (plan) => readRestoreResult(restores, plan)),
+  ),
   row("repairs", ["repairs"], (_, { repairs }) => checkRepairs(repairs)),
   {
     ...row("answers", ["requests", "commonLog"], (events, { commonLog }) =>

@@ -27,7 +27,8 @@ export function trialsIn(place: JobEnvironment, stop: AbortSignal): TryMutants {
         "see docs/mutants.md",
       );
     const verdicts = run?.manifest.verdicts ?? [];
-    const logs = run === undefined ? [] : filesBelow(run.directory).filter((path) => path.endsWith(".log"));
+    // A defect of recovery may take effect only where the snapshots are restored.
+    const logs = run === undefined ? [] : filesBelow(run.directory).filter((path) => /\.log$|output\.txt$/.test(path));
     const printed = new Set(logs.flatMap(markersIn));
     const caughtBy = result.failed.filter(({ verdict }) => verdict === "violated").map((each) => each.name);
     const named = verdicts
