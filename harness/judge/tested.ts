@@ -4,6 +4,7 @@ import { programOf } from "../../model/recipes/index.ts";
 import type { RunManifest, WriteGap } from "../../results/index.ts";
 import { describeMachineLimits, describeSearch } from "../../results/text/index.ts";
 import { type Answers, HistoryTally } from "../clients/tally.ts";
+import { failpointFamily } from "../faults/failpoints/strike.ts";
 import { type Schedule, faultsIn, stepFamily } from "../faults/schedule.ts";
 import { formatStep } from "../faults/step-text.ts";
 import { type ScheduleStep, kindOfStep } from "../faults/step.ts";
@@ -48,6 +49,7 @@ export function testedVerdict(run: RunToTest): Verdict {
     ...missingTrials(run),
     ...missingByMachine(run),
     ...missingFaults(run, faults),
+    ...missingStrikes(run.schedule, faults),
     ...missingOwnProperties(run),
   ];
   const [invoked, answered] = [total(operations, "invoked"), total(operations, "answered")];
@@ -147,6 +149,8 @@ function missingFaults(run: RunToTest, faults: ReadonlyMap<number, FaultResult>)
   if (struck.size === 0 && interrupted && faults.size === 0)
     return ["The run was ended before its first fault."];
   if (timed.length === 0 && run.machineLimits !== undefined) return ["The run had no faults."];
+  if (timed.length === 0 && wanted.includes(failpointFamily.name))
+    return ["No thread of the servers reported a failpoint: Byteman may not work with their Java."];
   if (timed.length === 0)
     return [
       `No fault that works here fits into ${duration(durationMs)}: increase --time, or see zabcheck docker faults.`,
@@ -161,6 +165,19 @@ function missingFaults(run: RunToTest, faults: ReadonlyMap<number, FaultResult>)
         ? `${family} was requested but had no turn: increase --time.`
         : `${family} was requested but never took effect: ${reasonOf(ids, faults)}`;
     });
+}
+
+/** A schedule may hold only because no thread came to one of its failpoints. */
+function missingStrikes(
+  { faults: timed }: Schedule,
+  faults: ReadonlyMap<number, FaultResult>,
+): readonly string[] {
+  const strikes = timed.flatMap(({ family }, id) => (family === failpointFamily.name ? id : []));
+  const missed = strikes.filter((id) => faults.get(id)?.outcome !== "applied");
+  if (missed.length === 0 || missed.length === strikes.length) return [];
+  return [
+    `${missed.length} of ${plural(strikes.length, "failpoint")} never took effect: ${reasonOf(missed, faults)}`,
+  ];
 }
 
 /** The steps that never fired, and the first one that was not taken. */

@@ -31,10 +31,11 @@ export async function openFailpoints(
     rulesOf: (server, host) =>
       failpointRules(servers.includes(server) ? wanted : [], server, { host, port }, options.periodMs),
     listen: (onHit) => void (listener.onHit = onHit),
-    revive: (server) => ensemble.inTurn(async () => {
-      const member = ensemble.member(server);
-      if (!(await member.state()).running) await startDead(member, ensemble);
-    }),
+    revive: (server) =>
+      ensemble.inTurn(async () => {
+        const member = ensemble.member(server);
+        if (!(await member.state()).running) await startDead(member, ensemble);
+      }),
     repair: () => repairAll(servers, ensemble),
     close: () => listener.close(),
   };

@@ -9,7 +9,8 @@ import type { RunOptions } from "../../run/spec.ts";
 import { installed } from "../../testing/index.ts";
 import { runJob } from "../plan/jobs-of-plan.ts";
 import { doJob } from "../scheduler/do-job.ts";
-import { findMutants, scoreMutant } from "./score.ts";
+import { type MutantScore, findMutants, scoreMutants } from "./score.ts";
+import { trialsIn } from "./trial.ts";
 
 const { zabcheck } = await installed();
 const docker = await dockerForTests();
@@ -42,7 +43,16 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the workload api on r
   test("a server that checks no ACLs is caught", async () => {
     // On a busy machine, a short run may end before any request that an ACL forbids.
     const jobs = [jobFor("6s"), jobFor("30s")];
-    const score = await scoreMutant(findMutants("m14")[0]!, jobs, 240_000, place, signal);
+    const scores: MutantScore[] = [];
+    const onScore = (each: MutantScore) => scores.push(each);
+    await scoreMutants(findMutants("m14"), jobs, {
+      timeMs: 240_000,
+      parallel: 1,
+      stop: signal,
+      tryMutants: trialsIn(place, signal),
+      onScore,
+    });
+    const score = scores[0]!;
     expect(score).toMatchObject({
       tookEffect: true,
       blamedOn: [],

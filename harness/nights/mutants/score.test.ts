@@ -3,7 +3,8 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { job, standIn } from "../testing/jobs.ts";
-import { type MutantScore, findMutants, scoreMutant } from "./score.ts";
+import { type MutantScore, findMutants, scoreMutants } from "./score.ts";
+import { trialsIn } from "./trial.ts";
 import { openScoreSheet } from "./score-sheet.ts";
 import { linesOfScore, mutantsStory } from "./story.ts";
 
@@ -87,9 +88,43 @@ test("says if a known defect may have hidden a mutant", () => {
 test("a slow job does not get more than the mutant's time", async () => {
   const { sheet, rules } = interrupted();
   const place = { directory: sheet.directory, ...standIn(sheet.directory) };
-  const jobs = [job("slow", ["hangs"], { limitMs: 3_600_000 }), job("next", ["holds"])];
-  expect(await scoreMutant(rules[0], jobs, 500, place, new AbortController().signal)).toMatchObject({
-    runs: 1,
+  const slow = job("slow", ["hangs"], { limitMs: 3_600_000 });
+  expect(await trialsIn(place, new AbortController().signal)(slow, rules, 500)).toMatchObject({
     caughtBy: [],
   });
+});
+
+/** Scores mutants whose names list the jobs in which they take effect, in capitals if that breaks a check. */
+async function scored(mutants: readonly string[], timeMs: number) {
+  const trials: string[] = [];
+  const scores: string[] = [];
+  await scoreMutants(
+    mutants,
+    ["a", "b", "c"].map((id) => job(id, [], { expectedMs: 1000 })),
+    {
+      timeMs,
+      parallel: 1,
+      stop: new AbortController().signal,
+      async tryMutants({ id }, group) {
+        trials.push(`${id}: ${group.join(" ")}`);
+        const hasFailed = group.some((name) => name.includes(id.toUpperCase()));
+        const fired = group.filter((name) => name.toLowerCase().includes(id));
+        return { ...caught, fired, hasFailed, caughtBy: hasFailed ? [id] : [], seconds: 1 };
+      },
+      onScore: ({ mutant, caughtBy, seconds }) =>
+        scores.push(`${mutant} ${caughtBy[0] ?? "missed"} ${seconds}`),
+    },
+  );
+  return { trials, scores };
+}
+
+test("seeds mutants together, and credits none with the violation of another", async () => {
+  expect(await scored(["A", "ab", "C", "x"], 3000)).toEqual({
+    trials: ["a: A ab C x", "a: A", "a: ab", "a: C x", "b: ab C x", "c: ab C x", "c: ab x"],
+    scores: ["A a 1", "C c 3", "ab missed 3", "x missed 3"],
+  });
+});
+
+test("misses a mutant whose job comes too late", async () => {
+  expect((await scored(["B", "C"], 2000)).scores).toEqual(["B b 2", "C missed 2"]);
 });

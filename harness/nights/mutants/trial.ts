@@ -28,7 +28,8 @@ export function trialsIn(place: JobEnvironment, stop: AbortSignal): TryMutants {
       );
     const verdicts = run?.manifest.verdicts ?? [];
     // A defect of recovery may take effect only where the snapshots are restored.
-    const logs = run === undefined ? [] : filesBelow(run.directory).filter((path) => /\.log$|output\.txt$/.test(path));
+    const logs =
+      run === undefined ? [] : filesBelow(run.directory).filter((path) => /\.log$|output\.txt$/.test(path));
     const printed = new Set(logs.flatMap(markersIn));
     const caughtBy = result.failed.filter(({ verdict }) => verdict === "violated").map((each) => each.name);
     const named = verdicts

@@ -4,6 +4,7 @@ import { readEvents } from "../../history/read-events.ts";
 import { checkLiveSessions } from "../../live-sessions.ts";
 import { checkPartial } from "../../partial/check.ts";
 import { checkWrittenData } from "../../promises/unwritten-data.ts";
+import { checkSessionPasswords } from "../../session-passwords.ts";
 import { checkReadOnlyMode } from "../../read-only-mode.ts";
 import { checkWireProtocol } from "../../wire-protocol.ts";
 import type { RuleJudge } from "./rule-tables.ts";
@@ -21,6 +22,7 @@ const judges: Readonly<Record<string, RuleJudge>> = {
   connections: ({ events }) => [
     checkWireProtocol(events),
     checkLiveSessions(events),
+    ...checkSessionPasswords(events),
     ...checkReadOnlyMode(events),
   ],
   availability: ({ events }, { fields: { voters = "s1,s2,s3" } }) => [

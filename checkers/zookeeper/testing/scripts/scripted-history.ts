@@ -90,6 +90,13 @@ export class ScriptedHistory {
           client,
           last === "leaderless" ? { resumed: true, withoutLeader: true } : { resumed: true },
         );
+      case "guesses":
+        return this.#recordLife({
+          f: "wrong-password",
+          ...who,
+          server: object,
+          accepted: last === "accepted",
+        });
       case "tries":
         return this.#recordLife({ f: "connect-failed", ...who, server: object });
       case "disconnects": {

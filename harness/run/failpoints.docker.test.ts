@@ -1,0 +1,46 @@
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { dockerForTests } from "../../clusters/testing/index.ts";
+import { readRunManifest } from "../../results/index.ts";
+import { main } from "../main.ts";
+import { catchPrinted, stderr, stdout } from "../testing/printed.ts";
+
+const docker = await dockerForTests();
+catchPrinted();
+
+async function run(...words: readonly string[]): Promise<string> {
+  const results = mkdtempSync(join(tmpdir(), "zabcheck-failpoints-"));
+  onTestFinished(() => rmSync(results, { recursive: true }));
+  const common = "run register --cluster docker --servers 1 --time 5s --rate 100 --no-messages".split(" ");
+  expect(await main([...common, ...words, "--results", results]), stderr).toBeLessThan(64);
+  return join(results, "latest");
+}
+
+describe.skipIf(docker.reason !== undefined)(docker.title("failpoints"), () => {
+  test("a search stores what it has struck", async () => {
+    const { schedule, failpoints, command } = readRunManifest(await run("--faults", "failpoints"));
+    expect(schedule[0]).toMatchObject({ family: "failpoints", plan: { role: "standalone" } });
+    expect(failpoints?.run.seen).toBeGreaterThan(10);
+    expect(stdout).toMatch(/struck\s+[1-9]\d*\s+of\s+\d+\s+failpoints/);
+    expect(command).toMatch(/^zabcheck replay /);
+  });
+
+  test("a schedule raises an error inside the call, and is inconclusive if it misses a failpoint", async () => {
+    const schedule = ["commit", "renamed"].map((method) => ({
+      startMs: 500,
+      holdMs: 4000,
+      family: "failpoints",
+      plan: { action: "io-error", at: `FileTxnLog.${method} before FileChannel.force` },
+    }));
+    const directory = await run("--schedule", JSON.stringify(schedule));
+    expect(readFileSync(join(directory, "servers/s1/server.log"), "utf8")).toMatch(
+      /No space left on device\s+at \S*FileChannelImpl\.force/,
+    );
+    expect(readRunManifest(directory).verdicts.find(({ name }) => name === "tested")).toMatchObject({
+      verdict: "unknown",
+      detail: expect.stringContaining("no thread reached FileTxnLog.renamed"),
+    });
+  });
+});
