@@ -21,6 +21,11 @@ function finds(kind: FindingKind, more: Partial<StoredFinding> = {}): Run {
   return [...clean, { name: kind, verdict: "violated", detail: kind, findings: [finding] }];
 }
 
+function meets(severity: StoredFinding["severity"]): Run {
+  const [, found] = finds("serves-too-early", { severity, causes: ["ZOOKEEPER-3023"] });
+  return [...clean, { ...found!, verdict: "known-defect" }];
+}
+
 function measure(name: string, runs: readonly Run[]): MeasuredPresence {
   return presenceIn(
     findServerReproduction(name),
@@ -38,6 +43,8 @@ test.each<[string, string, string, Run[]]>([
   ],
   ["present", "a version number that claims the fix", "4925", [finds("hole-in-log")]],
   ["absent", "enough clean runs", "kept-ack", [clean, unfired, clean]],
+  ["absent", "a warning about another defect", "4646", [clean, meets("warning")]],
+  ["undecided", "an anomaly of another defect", "4646", [clean, meets("anomaly")]],
   ["undecided", "too few clean runs", "kept-ack", [clean]],
   ["undecided", "a breakpoint that was not reached", "sync-disk-error", [unfired, unfired]],
   ["undecided", "runs without verdicts", "kept-ack", [[], []]],

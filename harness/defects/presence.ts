@@ -55,7 +55,7 @@ export function presenceIn(
   const clean = runs.filter(isClean).length;
   const passed = `${clean} of ${plural(runs.length, "run")} took every step and passed every check.`;
   if (clean < cleanMin) {
-    const open = runs.flatMap(({ verdicts }) => verdicts).find(({ verdict }) => verdict !== "holds");
+    const open = runs.flatMap(({ verdicts }) => verdicts).find((each) => !hasPassed(each));
     return result("undecided", `${passed} ${open?.detail ?? `It takes ${cleanMin}.`}`);
   }
   return showsOnlyInLogs(chosen)
@@ -68,9 +68,13 @@ export function presenceIn(
 
 /** True if the run took every step, and passed every check. */
 export function isClean({ verdicts }: JudgedRun): boolean {
-  return (
-    verdicts.some(({ name }) => name === "tested") && verdicts.every(({ verdict }) => verdict === "holds")
-  );
+  return verdicts.some(({ name }) => name === "tested") && verdicts.every(hasPassed);
+}
+
+/** Another known defect may show in something that is legal. */
+function hasPassed({ verdict, findings }: Verdict): boolean {
+  const isLegal = findings?.every(({ severity }) => severity === "warning") === true;
+  return verdict === "holds" || (verdict === "known-defect" && isLegal);
 }
 
 function violationsIn(runs: readonly JudgedRun[]): readonly Verdict[] {

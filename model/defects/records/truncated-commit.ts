@@ -9,6 +9,8 @@ export const truncatedCommit: ServerDefect = {
   fixedIn: [],
   proposal:
     "a leader synchronizes a follower only after it has applied all that this follower has logged in its epoch",
+  proposalTried:
+    "On 3.9.5 with that wait in `LearnerHandler`, 3 of 3 runs took every step and passed every check. A leader that only forgot the ACKs of that follower still lost the write of truncated-commit.",
   mechanisms: [{ trigger: "commit-truncated", symptoms: ["commit-truncated", "write-not-on-quorum"] }],
   explorations: [
     {
