@@ -58,6 +58,8 @@ const overtimeNs = 900e9;
 /** The maximum number of connection attempts before one operation. There is a pause after each failed one. */
 const attemptsMax = 10_000;
 const retryMs: readonly [min: number, max: number] = [20, 120];
+/** A real server logs a stack trace for each client that it refuses. In a long outage, that would slow its recovery. */
+const backOff = { afterAttempts: 10, factor: 4 };
 
 /**
  * Errors that leave it unknown whether the operation took effect: the server gave up waiting, for example because a leader
@@ -289,7 +291,8 @@ export class Session {
         this.#expired();
         if (this.#options.pausesAtExpiry === true) return undefined;
       } else {
-        await this.#context.sleep(this.#options.random.between(...retryMs));
+        const isPatient = attempt >= backOff.afterAttempts && this.#context.cluster.kind === "docker";
+        await this.#context.sleep(this.#options.random.between(...retryMs) * (isPatient ? backOff.factor : 1));
       }
     }
     return undefined;
