@@ -101,6 +101,14 @@ const rules: { readonly [kind in LogFindingKind]: readonly [Row, Row, ...Row[]] 
     ["unreadable-check", "Unsupported Txn with type=13"],
     ["", "Txn with type=13"],
   ],
+  "refuses-missing-acl": [
+    ["refuses-missing-acl", failedLookUp("ZKDatabase.loadDataBase")],
+    ["acl-missing", failedLookUp("FinalRequestProcessor.processRequest")],
+  ],
+  "refuses-zeroed-log": [
+    ["refuses-zeroed-log", "ERROR Transaction log: log.1 has invalid magic number 0 != 1514884167"],
+    ["", "INFO Transaction log: log.1 has invalid magic number 7 != 1514884167"],
+  ],
   "refuses-hole": [
     ["refuses-hole", hole, exits, hole],
     ["", "Committed proposal"],

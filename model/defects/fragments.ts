@@ -1,5 +1,4 @@
 import type { JsonObject } from "../json.ts";
-import type { JsonObject } from "../json.ts";
 import type { Reproduction, Sign } from "./defect.ts";
 
 /* Parts that the reproductions of several defects share. */

@@ -156,10 +156,6 @@ export const ensembleKinds = {
   "not-serving": "conduct",
   /** A server will not start from its disk. */
   "cannot-start": "conduct",
-  /** The server's own classes throw an exception when they restore a snapshot. */
-  "restore-failed": "conduct",
-  /** They restore other znodes, ACLs or sessions than the znode model does from the same files. */
-  "restore-differs": "conduct",
   /** Two servers have the same myid. */
   "duplicate-id": "conduct",
   /** A server runs standalone beside the others. */
@@ -172,7 +168,16 @@ export const ensembleKinds = {
   "transactions-forgotten": "data",
 } as const;
 
-export const serverKinds: typeof diskKinds & typeof messageKinds & typeof logKinds & typeof ensembleKinds = {
+/** In what a build restores from a snapshot and its log. */
+const restoreKinds = {
+  /** The server's own classes throw an exception when they restore a snapshot. */
+  "restore-failed": "conduct",
+  /** They restore other znodes, ACLs or sessions than the znode model does from the same files. */
+  "restore-differs": "conduct",
+} as const;
+
+export const serverKinds: typeof restoreKinds & typeof diskKinds & typeof messageKinds & typeof logKinds & typeof ensembleKinds = {
+  ...restoreKinds,
   ...diskKinds,
   ...messageKinds,
   ...logKinds,

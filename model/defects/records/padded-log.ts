@@ -21,10 +21,11 @@ export const paddedLog: ServerDefect = {
       affected: ["3.9.6"],
       unaffected: ["3.8.7"],
       shows: { finds: ["damaged-log"] },
-      run: { servers: 1, rate: 100, options: { size: 100_000 } },
+      // With blocks of 64 KiB, only one such flush in 16 begins close enough to the end of a block.
+      run: { servers: 1, rate: 100, set: { preAllocSize: 4 }, options: { size: 20_000 } },
       steps: [
         // Several writes queue up, and share the next flush.
-        ...Array.from({ length: 6 }, () => [
+        ...Array.from({ length: 4 }, () => [
           "break at FileTxnLog.commit on s1",
           "wait for break",
           "wait 300ms",
