@@ -1,15 +1,19 @@
 import { createReadStream, existsSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { Complaints, type Complaint, type Explains } from "./complaints.ts";
+import { EarlyExpiries } from "./early-expiries.ts";
+import { LateCommits } from "./late-commits.ts";
 import { type LoadedSnapshot, noteLoadedSnapshot } from "./loaded-snapshots.ts";
 import { LogEntries } from "./log-entries.ts";
 import { LogFacts } from "./log-facts.ts";
+import { milestones } from "./milestones.ts";
 import type { Cause } from "./ordinary.ts";
 import { OverwrittenSnapshots } from "./overwritten-snapshots.ts";
 import type { LogPattern } from "./patterns.ts";
 import { DiffsFromFiles } from "./diffs-from-files.ts";
 import { EmbeddedEvents, ZookeeperEvents, type ServerEvent } from "./server-events.ts";
 import { type LoggedTrigger, TermTriggers } from "./triggers.ts";
+import { Truncations } from "./truncations.ts";
 import { UnfinishedSyncs } from "./unfinished-syncs.ts";
 
 /** What the log of one server shows. */
@@ -25,6 +29,8 @@ export interface ReadServerLog {
   readonly loaded?: readonly LoadedSnapshot[];
   /** Absent for embedded servers. */
   readonly facts?: Readonly<LogFacts>;
+  /** The keys of `milestones` that it shows. Absent for embedded servers. */
+  readonly milestones?: readonly string[];
   /** How many errors had an ordinary cause. */
   readonly ordinary: ReadonlyMap<Cause, number>;
 }
@@ -67,17 +73,20 @@ export async function readServerLines(
   const diffs = new DiffsFromFiles();
   const syncs = new UnfinishedSyncs();
   const snapshots = new OverwrittenSnapshots();
+  const terms = [new TermTriggers(), new Truncations(), new LateCommits(), new EarlyExpiries()];
   const loaded: LoadedSnapshot[] = [];
-  const terms = new TermTriggers();
   const complaints = new Complaints(explains, patterns);
+  const reached = new Set<string>();
   const entries = new LogEntries((entry) => {
-    terms.take(entry, events.take(entry));
+    const reported = events.take(entry);
+    for (const each of terms) each.take(entry, reported);
     facts.take(entry);
     diffs.take(entry);
     syncs.take(entry);
     snapshots.take(entry);
     noteLoadedSnapshot(loaded, entry);
     complaints.take(entry);
+    for (const [name, pattern] of milestones) if (pattern.test(entry.message)) reached.add(name);
   });
   for await (const line of lines) entries.write(line);
   entries.end();
@@ -86,9 +95,10 @@ export async function readServerLines(
     server,
     releases: [...events.releases],
     events: events.events,
-    triggers: [...terms.all, ...diffs.all, ...syncs.all, ...snapshots.all],
+    triggers: [...terms, diffs, syncs, snapshots].flatMap(({ all }) => all),
     loaded,
     facts,
+    milestones: [...reached],
     complaints: complaints.all,
     ordinary: complaints.ordinary,
   };

@@ -8,6 +8,7 @@ import {
   checkPartial,
   checkReadOnlyMode,
   checkRepairs,
+  checkSessionPasswords,
   checkRestores,
   checkWireProtocol,
   checkWrittenData,
@@ -64,6 +65,7 @@ const table: readonly Row[] = [
   row("application", ["application"], checkApplication),
   row("live-sessions", ["allFaults"], checkLiveSessions),
   row("read-only-mode", ["allFaults"], checkReadOnlyMode),
+  row("session-passwords", ["requests"], checkSessionPasswords),
   row("wire-protocol", ["wire"], checkWireProtocol),
   row("availability", ["steadyWrites"], (events, { steadyWrites: { voters, electionMs, untilNs } }) =>
     checkAvailability(events, { voters, boundMs: electionMs + busyMachineMs, untilNs }),

@@ -21,7 +21,7 @@ interface VariedSetting {
 
 const varied: readonly VariedSetting[] = [
   // Servers then restart from snapshots that they wrote under load.
-  { share: 0.7, draw: (random) => ({ snapCount: random.pick([100, 400, 2000]) }) },
+  { share: 0.7, draw: (random) => ({ snapCount: random.pick([50, 100, 1000]) }) },
   // A leader then synchronizes from its log on disk, or by a snapshot.
   {
     share: 0.4,
@@ -91,4 +91,23 @@ export function drawSettings(seed: number): {
     settings: Object.fromEntries(drawn),
     jvmFlags: random.chance(readOnlyShare) ? ["-Dreadonlymode.enabled=true"] : [],
   };
+}
+
+const readOnlyMode = "readonlymode.enabled";
+
+/** Everything that a seed can switch on. A group of settings has the name of its first. */
+export const settingNames: readonly string[] = [
+  ...varied.map((each) => Object.keys(each.draw(new Random(0)))[0]!),
+  readOnlyMode,
+  "observers",
+];
+
+/** Those of `settingNames` that this seed switches on, in the same order. */
+export function settingsOf(seed: number): readonly string[] {
+  const { settings, jvmFlags } = drawSettings(seed);
+  return [
+    ...settingNames.filter((name) => name in settings),
+    ...(jvmFlags.length > 0 ? [readOnlyMode] : []),
+    ...(drawEnsemble(seed).observers > 0 ? ["observers"] : []),
+  ];
 }

@@ -3,10 +3,13 @@ import { isDeepStrictEqual } from "node:util";
 import { Random } from "../../../model/random.ts";
 import { redact } from "../../../model/secrets.ts";
 import type { JobTopic } from "../../../results/nights/index.ts";
+import { nameOfBuild } from "../../defects/reproductions.ts";
+import { drawDiskActions } from "../../run/failpoints.ts";
 import { wordsOfRun, hasPrograms, parseRunSpec } from "../../run/parse-spec.ts";
 import { type RunSpec, clusterKindOf } from "../../run/spec.ts";
 import { formatDuration } from "../../terminal/command-line.ts";
 import type { Job } from "./job.ts";
+import { PairwiseSeeds } from "./pairwise.ts";
 import { wordsOfOptions, type NightlyPlan, type PlannedExploration, type RunMatrix } from "./plan.ts";
 
 const mebibyte = 2 ** 20;
@@ -42,8 +45,11 @@ export function jobsOf(
   for (const [i, matrix] of plan.runs.entries()) {
     const all = matrix.combinations.flatMap(({ workload, name, options }, k) =>
       seedsOf(matrix, nightSeed, `${i}/${k}`).map((seed, round) => {
-        const job = runJob(name, parseRunSpec(workload, { ...options, seed }), matrix.limit);
-        return { round, share: exercised(job.topic), seed, job };
+        const withSeed = (chosen: number): Job =>
+          runJob(name, parseRunSpec(workload, { ...options, seed: chosen }), matrix.limit);
+        const job = withSeed(seed);
+        const isOpen = options.vary === true && typeof matrix.seeds === "number";
+        return { round, share: exercised(job.topic), seed, job, withSeed: isOpen ? withSeed : undefined };
       }),
     );
     if (matrix.runsMax !== undefined) {
@@ -54,15 +60,31 @@ export function jobsOf(
     parts.set(key, [...(parts.get(key) ?? []), ...all]);
   }
   const runs = [...parts.values()]
-    .flatMap((part) => part.toSorted(byNeed).map(({ job }, at) => ({ job, turn: at / part.length })))
-    .map(({ job, turn }) => ({ job, turn: isSmokeTest(job) ? -1 : turn }))
+    .flatMap((part) =>
+      part.toSorted(byNeed).map((run, at) => ({ run, turn: isSmokeTest(run.job) ? -1 : at / part.length })),
+    )
     .toSorted((a, b) => a.turn - b.turn)
-    .map(({ job }) => job);
+    .map(({ run }) => run);
   return withUniqueIds([
     ...plan.explorations.map((planned) => explorationJob(planned, nightSeed)),
-    ...plan.reproductions.map((name) => reproductionJob(name, plan.record === true)),
-    ...runs,
+    ...plan.reproductions.map((name) => reproductionJob(name, plan)),
+    ...withPairwiseSettings(runs),
   ]);
+}
+
+/** All pairs have met long before this many runs, and choosing takes time. */
+const pairwiseRunsMax = 60;
+
+/** The runs with one kind of faults cover the settings among themselves, so that each pair also meets restarts. */
+function withPairwiseSettings(runs: readonly PossibleRun[]): readonly Job[] {
+  const choosers = new Map(runs.map(({ job }) => [job.topic.faults, new PairwiseSeeds()]));
+  return runs.map(({ job, seed, withSeed }, at) => {
+    if (withSeed === undefined || at >= pairwiseRunsMax) return job;
+    const { faults } = job.topic;
+    const traitsOf = (each: number): readonly string[] =>
+      faults === "failpoints" ? [drawDiskActions(each).join()] : [];
+    return withSeed(choosers.get(faults)!.choose(seed, traitsOf));
+  });
 }
 
 /** The run of a job, with the secrets that a stored job lacks; undefined if the plan has no such run. */
@@ -80,6 +102,8 @@ interface PossibleRun {
   readonly share: number;
   readonly seed: number;
   readonly job: Job;
+  /** Present if any seed will do, and decides the settings. */
+  readonly withSeed: ((seed: number) => Job) | undefined;
 }
 
 /** A short run without faults finds a broken build soonest. */
@@ -133,7 +157,7 @@ export function runJob(name: string, spec: RunSpec, limitMs?: number): Job {
 function describeServers({ system, connect, image, distribution, release, upgradeTo }: RunSpec): string {
   if (system !== undefined) return system;
   if (connect !== undefined) return `zookeeper at ${redact(connect)}`;
-  const build = image ?? (distribution === undefined ? release : basename(distribution));
+  const build = nameOfBuild({ image, distribution }) ?? release;
   return build === undefined
     ? "embedded"
     : `zookeeper ${build}${upgradeTo === undefined ? "" : ` to ${upgradeTo}`}`;
@@ -186,14 +210,17 @@ function explorationJob({ model, options, time, memory, limit }: PlannedExplorat
 
 /**
  * One run on a release with the defect and one on a release without it, plus two more if the defect does not show at once.
+ * A user's build gets up to five runs.
  */
-function reproductionJob(name: string, records: boolean): Job {
+function reproductionJob(name: string, { record, reproduceOn = {} }: NightlyPlan): Job {
+  const build = nameOfBuild(reproduceOn);
+  const where = build === undefined ? "stock servers" : `zookeeper ${build}`;
   const servers = 3;
   return {
     id: jobId("reproduce", name),
-    topic: { kind: "reproduction", name, where: "stock servers", faults: "", seed: null },
-    words: ["reproduce", name, ...(records ? ["--record"] : [])],
-    expectedMs: 2 * reproductionMs,
+    topic: { kind: "reproduction", name, where, faults: "", seed: null },
+    words: ["reproduce", name, ...wordsOfOptions(reproduceOn), ...(record === true ? ["--record"] : [])],
+    expectedMs: (build === undefined ? 2 : 3) * reproductionMs,
     limitMs: 300_000 + 6 * reproductionMs,
     graceMs: 90_000,
     memoryBytes: processBytesMin + servers * serverBytes,
