@@ -2,6 +2,7 @@ import {
   type Finding,
   type PlannedRestore,
   type ServerDisk,
+  type Transaction,
   type TriggerKind,
   type Zxid,
 } from "../../model/index.ts";
@@ -32,7 +33,7 @@ export function replayTriggers(
     const ours = planRestores(disk)
       .filter(({ snapshot }) => files.has(snapshot.path))
       .flatMap((plan) =>
-        inRestore(plan).map(([kind, fits]): MetTrigger => {
+        [...inRestore(plan), ...stalePzxids(plan, disk)].map(([kind, fits]): MetTrigger => {
           const concerns = (finding: Finding): boolean =>
             finding.file === plan.snapshot.path && fits(finding);
           return { kind, server, timeNs: -Infinity, concerns };
@@ -80,6 +81,25 @@ function inRestore({ snapshot, transactions }: PlannedRestore): readonly Pattern
     ["parent-recreated-in-replay", (finding) => isOfOneReplay(finding) && isOrphaned(finding)],
     ["acl-replaced-in-replay", (finding) => isOfOneReplay(finding) && isHarmed(finding)],
     ["snapshot-lacks-acl", (finding) => isOfOneReplay(finding) && lacksAcl && isAboutAcl(finding)],
+  ];
+}
+
+/** The pzxid that a znode should have names the transaction whose replay had no effect. */
+function stalePzxids({ snapshot }: PlannedRestore, { logs }: ServerDisk): readonly Pattern[] {
+  const missed = (finding: Finding): readonly Transaction[] => {
+    const difference = differenceIn(finding);
+    if (difference?.field !== "pzxid") return [];
+    const all = logs.flatMap(({ records }) => records.map(({ transaction }) => transaction));
+    return all.filter(({ header: { zxid } }) => zxid > snapshot.zxid && zxid === difference.values[1]);
+  };
+  const deletesAbsent = ({ type, path }: Change): boolean =>
+    type === "delete" && snapshot.readTree?.().node(path) === undefined;
+  return [
+    ["delete-in-replay", (finding) => missed(finding).flatMap(changesOf).some(deletesAbsent)],
+    [
+      "session-end-in-replay",
+      (finding) => missed(finding).some(({ body }) => body.type === "closeSession" && body.paths === null),
+    ],
   ];
 }
 

@@ -90,6 +90,15 @@ test("a lost child is new if its parent was deleted before the snapshot, or the 
   expect(causes(recreated, result, "3.9.3")).toEqual(["new", "new"]);
 });
 
+test("a stale pzxid after a deletion is known only in the releases without the fix", () => {
+  const bodies: Bodies = [create("/a", 1), { type: "delete", path: "/a" }];
+  const tree = treeOf(bodies);
+  Object.assign(tree.node("/")!, { pzxid: 1 });
+  const given = diskOf(bodies, fuzzy(1, bodies));
+  expect(causes(given, { tree }, "3.4.14")).toEqual(["ZOOKEEPER-3125"]);
+  expect(causes(given, { tree })).toEqual(["new"]);
+});
+
 test("is unknown if the build gave no result", () => {
   expect(checkRestores([recreated], () => undefined).verdict).toBe("unknown");
 });

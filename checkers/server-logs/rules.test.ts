@@ -8,6 +8,11 @@ import { readServerLines } from "./read-server-log.ts";
 import { closedAt, diskFull, hole, read, thrown } from "./testing/entries.ts";
 
 const nullAt = (frame: string): string => thrown("lang.NullPointerException", frame);
+const failedLookUp = (caller: string): string =>
+  thrown("lang.RuntimeException: Failed to fetch acls for 4") +
+  ["A.a", "B.b", "C.c", "D.d", caller]
+    .map((frame) => `\n\tat org.apache.zookeeper.${frame}(X.java:1)`)
+    .join("");
 const differs = (zxid: number): string => `Digests are not matching. Value:${zxid}`;
 const snap = "Getting a snapshot from leader 0x10";
 const diff = "Getting a diff from the leader 0x10";
@@ -106,8 +111,8 @@ const rules: { readonly [kind in LogFindingKind]: readonly [Row, Row, ...Row[]] 
     ["acl-missing", failedLookUp("FinalRequestProcessor.processRequest")],
   ],
   "refuses-zeroed-log": [
-    ["refuses-zeroed-log", "ERROR Transaction log: log.1 has invalid magic number 0 != 1514884167"],
-    ["", "INFO Transaction log: log.1 has invalid magic number 7 != 1514884167"],
+    ["refuses-zeroed-log", "Transaction log: log.1 has invalid magic number 0 != 1514884167"],
+    ["", "Transaction log: log.1 has invalid magic number 7 != 1514884167"],
   ],
   "refuses-hole": [
     ["refuses-hole", hole, exits, hole],
@@ -364,11 +369,14 @@ test("so do the notes of an embedded server", async () => {
 const syncs = (zxid: string): string =>
   `Synchronizing with Learner sid: 12 maxCommittedLog=0x20 peerLastZxid=0x${zxid}`;
 const fromFiles = "Use txnlog and committedLog for peer sid: 12";
+const failedAppend = thrown("io.IOException: No space left on device", "FileTxnLog.append");
 const cutOff = closedAt("Learner.syncWithLeader");
 const starts = "Starting quorum peer";
 
 test.for<readonly [string, ...string[]]>([
   ["", starts, "LOOKING"],
+  ["disk-error", failedAppend],
+  ["disk-error disk-error-in-new-log", "Creating new log file: log.1", failedAppend],
   ["", starts, "Have quorum of supporters, sids: []; starting up"],
   [
     "restart crash-before-epoch crash-after-diff",

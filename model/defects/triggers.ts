@@ -13,6 +13,10 @@ export const triggerKinds = [
   "acl-released-in-replay",
   /** A znode in its snapshot had an ACL that the snapshot's table lacked. */
   "snapshot-lacks-acl",
+  /** The last change of a znode's children in its replay was the deletion of one that the snapshot lacked. */
+  "delete-in-replay",
+  /** That last change was the end of a session, in a transaction that does not name the session's znodes. */
+  "session-end-in-replay",
   /** A record in its log is right except for one zero, at the end of a preallocated block. */
   "padding-in-record",
   /** It could not append to a log that it had just created. */

@@ -47,6 +47,8 @@ export * from "./zookeeper-2846.ts";
 export * from "./zookeeper-2872.ts";
 export * from "./zookeeper-2959.ts";
 export * from "./zookeeper-3023.ts";
+export * from "./zookeeper-3125.ts";
+export * from "./zookeeper-3145.ts";
 export * from "./zookeeper-3598.ts";
 export * from "./zookeeper-3642.ts";
 export * from "./zookeeper-3863.ts";
