@@ -96,13 +96,14 @@ function tornRecords(logged: readonly MetTrigger[], findings: readonly Finding[]
 /** The server's memory stays right, and it does not start from that log. So this explains only what is found on the disks. */
 function paddedRecords({ disks }: Facts): readonly MetTrigger[] {
   return disks.flatMap(({ name: server, logs }) =>
-    logs.flatMap(({ path, firstZxid, end }): MetTrigger | [] => {
+    logs.flatMap(({ path, firstZxid, end }, at): MetTrigger | [] => {
       if (end.kind !== "damaged" || end.isPadded !== true) return [];
       const concerns = ({ kind, file, zxid = Infinity }: Finding): boolean =>
         kind === "damaged-log" || kind === "records-behind-end"
           ? file === path
           : kind in diskKinds && zxid >= firstZxid;
-      return { kind: "padding-in-record", server, timeNs: -Infinity, concerns };
+      const zxids = { after: firstZxid - 1, to: logs[at + 1]?.firstZxid ?? Infinity };
+      return { kind: "padding-in-record", server, timeNs: -Infinity, zxids, concerns };
     }),
   );
 }

@@ -55,7 +55,9 @@ function behindTheEnd(server: ServerLog, file: LogFile): DiskFinding[] {
   const details = { ...place, count: records.length, hasMore: more, lost };
   const found = { kind: "records-behind-end", ...place, details } as const;
   if (first === undefined) return [{ ...found, severity: "warning" }];
-  const { zxid } = first.transaction.header;
+  // The server had written the damaged record completely, so that one is lost, too.
+  const isAfterDamage = file.end.kind === "damaged" && file.end.isPadded === true && first === records[0];
+  const zxid = first.transaction.header.zxid - Number(isAfterDamage);
   const to = Math.max(...records.map(({ transaction }) => transaction.header.zxid));
   return [{ ...found, severity: "violation", zxid, to, offset: first.offset }];
 }

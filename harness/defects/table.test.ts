@@ -59,7 +59,7 @@ test("the tables fit in 100 columns, and no suspicion stands beside a measured r
 const checksOf: { readonly [loss in Loss]?: readonly string[] } = {
   "acknowledged writes": ["acknowledged-on-disk", "acknowledged-writes"],
   "writes that clients have read": ["acknowledged-writes"],
-  agreement: ["final-agreement", "digests", "prefixes-agree", "nothing-kept", "nothing-missing"],
+  agreement: ["final-agreement", "digests", "restores", "prefixes-agree", "nothing-kept", "nothing-missing"],
   "the order of a client's writes": ["client-order", "request-order"],
   "watch events": ["watches", "watch-events"],
 };

@@ -28,6 +28,7 @@ export const lostChild: ServerDefect = {
       affected: ["3.9.6", "3.8.7"],
       unaffected: ["3.9.3"],
       shows: [{ finds: ["restore-differs"] }, { causes: "violation" }],
+      loses: "agreement",
       run: frequentSnapshots,
       // The table of ACLs is written after the wait, which avoids ZOOKEEPER-4689.
       steps: [...slowSnapshots("DataTree.serialize", 8), "wait 1s", "end"],

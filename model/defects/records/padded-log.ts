@@ -12,7 +12,7 @@ export const paddedLog: ServerDefect = {
   mechanisms: [
     {
       trigger: "padding-in-record",
-      symptoms: ["damaged-log", "records-behind-end"],
+      symptoms: ["damaged-log", "records-behind-end", "hole-in-log"],
       echoes: ["server-down", "cannot-start"],
     },
   ],
