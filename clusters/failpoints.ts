@@ -16,6 +16,8 @@ export interface FailpointSite {
 /** A thread that waits at a failpoint. */
 export interface FailpointHit {
   readonly server: ServerName;
+  /** Within one process, a newer thread has a higher number. */
+  readonly thread: number;
   readonly site: FailpointSite;
   /** ZooKeeper's frames, the innermost first: "FileTxnLog.commit:394". */
   readonly stack: readonly string[];

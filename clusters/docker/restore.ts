@@ -6,6 +6,7 @@ import type { ProgressListener } from "../host-tools/tool.ts";
 import { logHeader, restoreFiles } from "../protocol/index.ts";
 import { filesOf } from "./archive.ts";
 import { type Settings, configurationOf, ensembleSettings, jvmFlagsWith } from "./configuration.ts";
+import { logOf } from "./container-log.ts";
 import { toolText } from "./data-files.ts";
 import { type Engine, connectEngine } from "./engine.ts";
 import { bytemanFlag, bytemanRulesFile } from "./faults/index.ts";
@@ -41,6 +42,8 @@ export async function restoreSnapshots(
   const agent = jvmFlags.includes(bytemanFlag) ? [] : [bytemanFlag];
   const flags = jvmFlagsWith([...agent, ...jvmFlags, `-Dzabcheck.restores=${plans.length}`]);
   mkdirSync(folder, { recursive: true });
+  // Only the end of the output is kept, and a mutant says once that it took effect.
+  let marks: readonly string[] = [];
   const { output } = await tryOut(engine, temporaryLabels("restore"), {
     image,
     env: [`JVMFLAGS=${flags.join(" ")}`, "JMXDISABLE=true"],
@@ -53,6 +56,7 @@ export async function restoreSnapshots(
     },
     timeoutMs: startMsMax + plans.length * restoreMsMax,
     afterwards: async (container) => {
+      marks = (await logOf(container)).match(/^MUTANT .*\n/gm) ?? [];
       const results = await filesOf(
         await container.getArchive({ path: "/opt/zabcheck/restored" }),
         () => true,
@@ -66,7 +70,7 @@ export async function restoreSnapshots(
       }
     },
   });
-  writeFileSync(join(folder, "output.txt"), redact(output), { flag: "a" });
+  writeFileSync(join(folder, "output.txt"), redact(marks.join("") + output), { flag: "a" });
 }
 
 /** The same with a stock release. Throws OperationError without an Engine, or without the release's image. */

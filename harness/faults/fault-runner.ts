@@ -224,7 +224,7 @@ export class FaultRunner {
     const strike = parseStrike(plan);
     const untilNs = this.#context.now() + refusedMsMax * 1e6;
     const isOver = (): boolean => this.#context.now() > untilNs;
-    const arrival = await this.striker?.next(strike.action, (point) => isAwaited(strike, point), isOver);
+    const arrival = await this.striker?.next(strike.action, ({ point }) => isAwaited(strike, point), isOver);
     if (arrival !== undefined) return this.striker?.strike(id, arrival, strike, holdMs);
     this.#record({ family, id, action: "skipped", plan, error: `no thread reached ${strike.at}` });
   }

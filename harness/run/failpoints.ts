@@ -39,12 +39,12 @@ export function failpointsOf(
 export function drawDiskActions(seed: number): readonly Action[] {
   return new Random(seed)
     .fork("failpoint actions")
-    .pick<readonly Action[]>([[], ["power-cut"], ["io-error", "short-write"]]);
+    .pick<readonly Action[]>([["kill"], ["power-cut"], ["kill", "io-error", "short-write"]]);
 }
 
 /** What the search of a run does. With fewer than three servers, no quorum has what one disk loses. */
 export function drawActions({ seed, servers }: RunSpec): readonly Action[] {
-  return servers < 3 ? ["delay", "kill"] : ["delay", "reset", "kill", ...drawDiskActions(seed)];
+  return servers < 3 ? ["delay", "kill"] : ["delay", "reset", ...drawDiskActions(seed)];
 }
 
 /** Searches until the run ends. The run's manifest gets the strikes as its schedule, and how many points they have covered. */

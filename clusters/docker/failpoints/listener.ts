@@ -44,14 +44,14 @@ export class FailpointListener {
 
   #take(request: string, socket: Socket): void {
     const [header = ""] = request.split("\n", 1);
-    const [server = "", number] = header.split(" ");
+    const [thread, server = "", number] = header.split(" ");
     const site = this.#sites[Number(number)];
     if (site === undefined || !this.#servers.includes(server)) return void socket.destroy();
     const release = (failure?: DiskFailure): void => {
       if (socket.writable) socket.end(Buffer.of(failures.indexOf(failure)));
     };
     if (this.onHit === undefined) release();
-    else this.onHit({ server, site, stack: framesIn(request), release });
+    else this.onHit({ server, thread: Number(thread), site, stack: framesIn(request), release });
   }
 }
 

@@ -5,14 +5,14 @@ import { type FailpointOptions, type FailpointSite, breakpointAt, isInputOutput 
 /*
  * The rules decide nothing. A thread connects to zabcheck, says where it is, and waits for the reply.
  *
- *   request  writeUTF of "SERVER SITE\n" and the call stack
+ *   request  writeUTF of "THREAD SERVER SITE\n" and the call stack
  *   reply    one byte: the position of a disk failure in `failures`
  */
 
 export const failures: readonly (DiskFailure | undefined)[] = [undefined, "at once", "after a short write"];
 
-/** Enough to reach from a write of an epoch up to the role's own code. */
-const framesMax = 12;
+/** Enough to reach the `run` of a thread. */
+const framesMax = 24;
 
 const thread = "Thread.currentThread().getId()";
 
@@ -53,7 +53,7 @@ BIND request : String = (${isSampled(site, name)}) ? formatStack("${name}\\n", $
      socket : java.net.Socket = null
 IF !request.isEmpty() && ${onceIn(periodMs, "request")}
 DO socket = new java.net.Socket("${host}", ${port});
-   (new java.io.DataOutputStream(socket.getOutputStream())).writeUTF(request);
+   (new java.io.DataOutputStream(socket.getOutputStream())).writeUTF("" + ${thread} + " " + request);
    flag("failure " + socket.getInputStream().read() + " " + ${thread});
    socket.close()
 ENDRULE

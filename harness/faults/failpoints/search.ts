@@ -1,7 +1,8 @@
-import type { FailpointSite } from "../../../clusters/index.ts";
-import type { Random } from "../../../model/index.ts";
+import type { FailpointKind, FailpointSite } from "../../../clusters/index.ts";
+import type { Random, ServerName } from "../../../model/index.ts";
 import type { FaultContext } from "../../clients/run-context.ts";
 import type { TimedFault } from "../schedule.ts";
+import { BackgroundThreads } from "./background-threads.ts";
 import { type StrikeCounts, keyOf } from "./counts.ts";
 import { type Action, type Point, breaksDisk, failpointFamily, fits } from "./strike.ts";
 import type { Arrival, Striker } from "./striker.ts";
@@ -13,13 +14,21 @@ const habits: {
     readonly holdMs: readonly [min: number, max: number];
   };
 } = {
-  delay: { weight: 1, holdMs: [10, 2000] },
-  reset: { weight: 4, holdMs: [200, 2000] },
-  kill: { weight: 3, holdMs: [10, 1000] },
-  "power-cut": { weight: 2, holdMs: [10, 1000] },
-  "io-error": { weight: 2, holdMs: [1000, 2000] },
-  "short-write": { weight: 1, holdMs: [1000, 2000] },
+  delay: { weight: 1, holdMs: [10, 1500] },
+  reset: { weight: 5, holdMs: [200, 2000] },
+  kill: { weight: 2, holdMs: [10, 1000] },
+  "power-cut": { weight: 3, holdMs: [10, 1000] },
+  "io-error": { weight: 4, holdMs: [1000, 2000] },
+  "short-write": { weight: 2, holdMs: [1000, 2000] },
 };
+
+/** Locks are many, but a crash or a cut link matters most between two things that disks and other servers can see. */
+const interest: { readonly [kind in FailpointKind]: number } = { write: 1, sync: 1, file: 1, send: 1, reply: 0.1, lock: 0.1, "hand-over": 0.1 };
+/** A strike at the leader leads to an election, which is the richest recovery. */
+const leaderInterest = 3;
+
+/** Clients continue while a thread in the background waits, so it waits more often, and longer. */
+const background = { share: 0.5, holdMs: [200, 4000] } as const;
 
 /** The most strikes during the recovery from a first one. */
 const followUpsMax = 3;
@@ -30,9 +39,9 @@ const patienceMs = 10_000;
 /** A server may take this long to show that it was struck. */
 const noticedMs = 1000;
 /** A strike lets at most this share of the known points pass. Delays are cheap, so they are less choosy. */
-const passingShare = { delay: 0.03, first: 0.3, followUp: 0.6 };
+const passingShare = { delay: 0.03, first: 0.2, followUp: 0.5 };
 /** Before its first recovery, a run knows none of its points, and would always strike the first. Few points can break a disk. */
-const candidatesMin = 20;
+const candidatesMin = 15;
 
 interface Seen {
   readonly point: Point;
@@ -61,6 +70,7 @@ export class FailpointSearch {
   readonly #input: SearchInput;
   readonly #seen = new Map<string, Seen>();
   readonly #startNs: number;
+  readonly #background = new BackgroundThreads();
   #isCalm = true;
 
   constructor(input: SearchInput) {
@@ -71,10 +81,12 @@ export class FailpointSearch {
 
   /** Resolves when the run has ended, and every strike is undone. */
   async run(): Promise<void> {
-    await Promise.all([this.#episodes(), this.#delays()]);
+    await Promise.all([this.#episodes(), this.#delays(), this.#backgroundDelays()]);
   }
 
-  #see({ point, site }: Arrival): void {
+  #see(arrival: Arrival): void {
+    const { point, site } = arrival;
+    this.#background.see(arrival);
     const { counts, striker, actions } = this.#input;
     const key = keyOf(point);
     const isRoutine = this.#isCalm && striker.isWhole;
@@ -93,8 +105,20 @@ export class FailpointSearch {
     }
   }
 
-  async #episodes(): Promise<void> {
+  async #backgroundDelays(): Promise<void> {
     const { context, striker, random } = this.#input;
+    const lane = async (own: ServerName): Promise<void> => {
+      const isWanted = (arrival: Arrival): boolean => arrival.server === own && this.#background.has(arrival) && random.chance(background.share);
+      while (!context.stopping) {
+        const arrival = await striker.next("delay", isWanted, () => false);
+        if (arrival !== undefined) await this.#strike("delay", arrival, this.#nowMs(), background.holdMs);
+      }
+    };
+    await Promise.all(context.cluster.servers.map(lane));
+  }
+
+  async #episodes(): Promise<void> {
+    const { context, striker } = this.#input;
     for (let struckMs = 0; !context.stopping;) {
       this.#isCalm = true;
       await striker.rest(calm.ms + calm.share * (this.#nowMs() - struckMs));
@@ -104,7 +128,7 @@ export class FailpointSearch {
       struckMs = this.#nowMs();
       if (arrival === undefined) continue;
       this.#isCalm = false;
-      await this.#followUp(this.#strike(action, arrival, this.#nowMs()), random.between(1, followUpsMax));
+      await this.#followUp(this.#strike(action, arrival, this.#nowMs()), followUpsMax);
       for (const isOver = this.#after(patienceMs); !striker.isWhole && !isOver() && !context.stopping;) {
         await striker.repair();
         await context.sleep(noticedMs / 2);
@@ -133,9 +157,12 @@ export class FailpointSearch {
    * A test that accepts one of the next arrivals, with a probability in proportion to its weight. Each must be decided at once,
    * so their weights are subtracted from a random part of the weight of all known candidates.
    */
-  #lottery(action: Action, share: number, isCandidate: (seen: Seen) => boolean): (point: Point) => boolean {
+  #lottery(action: Action, share: number, isCandidate: (seen: Seen) => boolean): (arrival: Arrival) => boolean {
     const { counts, random } = this.#input;
-    const weightOf = (point: Point): number => 1 / (1 + counts.of(action, point)) ** 2;
+    const weightOf = ({ point, site }: Seen): number => {
+      const rarity = 1 / (1 + counts.of(action, point)) ** 2;
+      return action === "delay" ? rarity : rarity * interest[site.kind] * (point.role === "leader" ? leaderInterest : 1);
+    };
     const candidates = [...this.#seen.values()].filter(
       (seen) => isCandidate(seen) && fits(action, seen.site),
     );
@@ -143,8 +170,12 @@ export class FailpointSearch {
     let left =
       share *
       random.fraction() *
-      candidates.reduce((sum, { point }) => sum + weightOf(point), breaksDisk(action) ? 0 : unseen);
-    return (point) => isCandidate(this.#seen.get(keyOf(point))!) && (left -= weightOf(point)) < 0;
+      candidates.reduce((sum, seen) => sum + weightOf(seen), breaksDisk(action) ? 0 : unseen);
+    return ({ point }) => {
+      const seen = this.#seen.get(keyOf(point))!;
+      if (isCandidate(seen)) left -= weightOf(seen);
+      return left < 0;
+    };
   }
 
   #drawAction(): Action {
@@ -154,9 +185,8 @@ export class FailpointSearch {
     );
   }
 
-  #strike(action: Action, arrival: Arrival, startMs: number): Promise<void> {
+  #strike(action: Action, arrival: Arrival, startMs: number, [min, max] = habits[action].holdMs): Promise<void> {
     const { random, counts, striker } = this.#input;
-    const [min, max] = habits[action].holdMs;
     // Every order of magnitude is equally likely.
     const holdMs = Math.round(min * (max / min) ** random.fraction());
     const plan = { action, ...arrival.point, stalls: action === "reset" && random.chance(0.5) };

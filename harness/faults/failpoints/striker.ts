@@ -73,13 +73,13 @@ export class Striker {
   /** The next thread that is wanted, and that this action may strike; undefined if none comes in time. Pass it to `strike`. */
   async next(
     action: Action,
-    isWanted: (point: Point) => boolean,
+    isWanted: (arrival: Arrival) => boolean,
     isOver: () => boolean,
   ): Promise<Arrival | undefined> {
     let taken: Arrival | undefined;
     let wake = (): void => {};
     const take = (arrival: Arrival): boolean => {
-      if (taken !== undefined || !this.#mayStrike(action, arrival) || !isWanted(arrival.point)) return false;
+      if (taken !== undefined || !this.#mayStrike(action, arrival) || !isWanted(arrival)) return false;
       taken = arrival;
       wake();
       return true;
