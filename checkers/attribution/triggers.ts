@@ -41,6 +41,17 @@ function inLog({ server, triggers = [] }: ReadServerLog, facts: Facts): readonly
     if (kind === "disk-error" || kind === "disk-error-in-sync")
       return { kind, server, timeNs, zxids: unsafeAround(server, timeNs, facts) };
     if (kind === "snapshot-lost" && !followsPowerCut(server, timeNs, facts)) return [];
+    if (kind === "commit-outlives-term") {
+      // What is found on a disk has no time, so its zxid must show that it came later.
+      const { after } = unsafeAround(server, timeNs, facts);
+      return {
+        kind,
+        server,
+        timeNs,
+        untilNs,
+        concerns: (finding: Finding) => finding.timeNs !== undefined || (finding.zxid ?? Infinity) > after,
+      };
+    }
     if (kind === "leads-after-diff")
       return { kind, server, timeNs: facts.startOfTerm(server, timeNs), zxids };
     if (id === undefined) return { kind, server, timeNs, untilNs, zxids };

@@ -6,26 +6,35 @@ import type { LoggedTrigger } from "./triggers.ts";
 const beforeEndMs = 100;
 const afterEndMs = 5000;
 
-/** Finds a CommitProcessor that ends only when its server is in a later term. */
+/** Finds a CommitProcessor that still runs when its server replays the log at the end of a term, or is in a later term. */
 export class LateCommits {
   readonly all: LoggedTrigger[] = [];
   #running = 0;
   /** How many of the running ones belong to an earlier term. */
   #late = 0;
+  #endedMs = -Infinity;
 
   /** `events` are those that this entry reports. */
   take({ message, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
     if (events.some(({ kind }) => kind === "starts")) [this.#running, this.#late] = [0, 0];
     if (/^Configuring CommitProcessor with \w+ worker threads/.test(message)) this.#running++;
     if (/^(FOLLOWING|LEADING|OBSERVING)$/.test(message)) this.#late = this.#running;
+    if (timeMs === undefined) return;
+    const [, replayMs] = /^[1-9]\d* txns loaded in (\d+) ms/.exec(message) ?? [];
+    if (replayMs !== undefined) {
+      const beganMs = timeMs - Number(replayMs);
+      this.#late = this.#running;
+      if (this.#running > 0 || this.#endedMs > beganMs) this.#add(beganMs, timeMs);
+    }
     if (message !== "CommitProcessor exited loop!" || this.#running === 0) return;
     this.#running--;
-    if (this.#late === 0 || timeMs === undefined) return;
+    this.#endedMs = timeMs;
+    if (this.#late === 0) return;
     this.#late--;
-    this.all.push({
-      kind: "commit-outlives-term",
-      timeMs: timeMs - beforeEndMs,
-      untilMs: timeMs + afterEndMs,
-    });
+    this.#add(timeMs - beforeEndMs, timeMs);
+  }
+
+  #add(timeMs: number, endMs: number): void {
+    this.all.push({ kind: "commit-outlives-term", timeMs, untilMs: endMs + afterEndMs });
   }
 }

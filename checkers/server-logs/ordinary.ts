@@ -94,6 +94,12 @@ const table: readonly Ordinary[] = [
     pattern:
       /^Unsuccessful handshake with session 0x0$|^java\.lang\.NullPointerException: .*zkServer" is null at NettyServerCnxnFactory\$CertificateVerifier\./,
   },
+  {
+    // With Netty, a server that has just stopped serving fails to count a new connection. It would have refused that one anyway.
+    cause: "shutdown",
+    pattern:
+      /^java\.lang\.NullPointerException: .*zkServer" is null at NettyServerCnxnFactory\$CnxnChannelHandler\.channelActive\b/,
+  },
   { cause: "connections", pattern: /^java\.io\.(EOFException|InterruptedIOException)\b/ },
   {
     cause: "connections",

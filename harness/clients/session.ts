@@ -292,7 +292,9 @@ export class Session {
         if (this.#options.pausesAtExpiry === true) return undefined;
       } else {
         const isPatient = attempt >= backOff.afterAttempts && this.#context.cluster.kind === "docker";
-        await this.#context.sleep(this.#options.random.between(...retryMs) * (isPatient ? backOff.factor : 1));
+        await this.#context.sleep(
+          this.#options.random.between(...retryMs) * (isPatient ? backOff.factor : 1),
+        );
       }
     }
     return undefined;

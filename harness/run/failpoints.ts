@@ -11,14 +11,14 @@ import type { Striker } from "../faults/failpoints/striker.ts";
 import { type Schedule, type TimedFault, type WrittenSchedule, formatSchedule } from "../faults/schedule.ts";
 import type { RunSpec } from "./spec.ts";
 
-/** The share of the locks and hand-overs that one search has. */
-const threadSitesShare = 0.6;
+/** The share of the locks and hand-overs that a search with restarts has. */
+const threadSitesShare = { withDelays: 0.6, without: 0.15 };
 /** A search has hundreds of busy failpoints, and each stop costs a round trip. A schedule has fewer, and must not miss them. */
 const periodMs = { inputOutput: 2000, threads: 15_000, schedule: 1000 };
 
 /** The failpoints that a run's servers need; undefined if they need none. */
 export function failpointsOf(
-  { faults, seed }: RunSpec,
+  { faults, seed, servers }: RunSpec,
   schedule: Schedule | undefined,
 ): FailpointOptions | undefined {
   if (schedule !== undefined) {
@@ -29,22 +29,29 @@ export function failpointsOf(
   }
   if (faults !== failpointFamily.name) return undefined;
   const random = new Random(seed).fork("failpoint sites");
+  const actions = drawActions(seed, servers);
+  const share =
+    actions.length === 1 ? 1 : threadSitesShare[actions.includes("delay") ? "withDelays" : "without"];
   return {
-    isWanted: (site) => isInputOutput(site) || random.chance(threadSitesShare),
+    isWanted: (site) => isInputOutput(site) || random.chance(share),
     periodMs: (site) => (isInputOutput(site) ? periodMs.inputOutput : periodMs.threads),
   };
 }
 
-/** Every release has open defects that disk errors and power cuts provoke. In the runs without them, these hide nothing else. */
-export function drawDiskActions(seed: number): readonly Action[] {
-  return new Random(seed)
-    .fork("failpoint actions")
-    .pick<readonly Action[]>([["kill"], ["power-cut"], ["kill", "io-error", "short-write"]]);
-}
+/**
+ * A run takes only one of these (swarm testing; Groce et al., ISSTA 2012). Each provokes open defects of every release, which
+ * would hide what the others find. Delays alone let the clients do the most work.
+ */
+const mixes: readonly (readonly Action[])[] = [
+  ["delay"],
+  ["delay", "reset", "kill"],
+  ["reset", "power-cut"],
+  ["reset", "kill", "io-error", "short-write"],
+];
 
 /** What the search of a run does. With fewer than three servers, no quorum has what one disk loses. */
-export function drawActions({ seed, servers }: RunSpec): readonly Action[] {
-  return servers < 3 ? ["delay", "kill"] : ["delay", "reset", ...drawDiskActions(seed)];
+export function drawActions(seed: number, servers: number = 3): readonly Action[] {
+  return servers < 3 ? ["delay", "kill"] : new Random(seed).fork("failpoint actions").pick(mixes);
 }
 
 /** Searches until the run ends. The run's manifest gets the strikes as its schedule, and how many points they have covered. */

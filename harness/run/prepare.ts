@@ -114,7 +114,11 @@ export async function prepareRun(
       refuse,
     );
     const isSearch = given === undefined && usable.includes(failpointFamily);
-    const searchActions = await prepareActions(cluster, isSearch ? drawActions(spec) : [], leaveOut);
+    const searchActions = await prepareActions(
+      cluster,
+      isSearch ? drawActions(spec.seed, spec.servers) : [],
+      leaveOut,
+    );
     const voters = cluster.voters.length;
     const bounds = {
       durationMs: spec.time,

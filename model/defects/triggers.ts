@@ -37,7 +37,7 @@ export const triggerKinds = [
   "trunc-into-snap",
   /** After TRUNC, it read a snapshot that it was writing when a term ended, and that has truncated transactions. */
   "snapshot-outlives-term",
-  /** Its CommitProcessor ended only in a later term. */
+  /** Its CommitProcessor still ran when it replayed its log at the end of a term, or in a later term. */
   "commit-outlives-term",
   /** As a new leader, it ended sessions before its start was complete. */
   "expiry-in-start",

@@ -23,7 +23,15 @@ const habits: {
 };
 
 /** Locks are many, but a crash or a cut link matters most between two things that disks and other servers can see. */
-const interest: { readonly [kind in FailpointKind]: number } = { write: 1, sync: 1, file: 1, send: 1, reply: 0.1, lock: 0.1, "hand-over": 0.1 };
+const interest: { readonly [kind in FailpointKind]: number } = {
+  write: 1,
+  sync: 1,
+  file: 1,
+  send: 1,
+  reply: 0.1,
+  lock: 0.1,
+  "hand-over": 0.1,
+};
 /** A strike at the leader leads to an election, which is the richest recovery. */
 const leaderInterest = 3;
 
@@ -81,7 +89,10 @@ export class FailpointSearch {
 
   /** Resolves when the run has ended, and every strike is undone. */
   async run(): Promise<void> {
-    await Promise.all([this.#episodes(), this.#delays(), this.#backgroundDelays()]);
+    const { actions } = this.#input;
+    const lanes = actions.includes("delay") ? [this.#delays(), this.#backgroundDelays()] : [];
+    if (actions.some((action) => action !== "delay")) lanes.push(this.#episodes());
+    await Promise.all(lanes);
   }
 
   #see(arrival: Arrival): void {
@@ -108,7 +119,8 @@ export class FailpointSearch {
   async #backgroundDelays(): Promise<void> {
     const { context, striker, random } = this.#input;
     const lane = async (own: ServerName): Promise<void> => {
-      const isWanted = (arrival: Arrival): boolean => arrival.server === own && this.#background.has(arrival) && random.chance(background.share);
+      const isWanted = (arrival: Arrival): boolean =>
+        arrival.server === own && this.#background.has(arrival) && random.chance(background.share);
       while (!context.stopping) {
         const arrival = await striker.next("delay", isWanted, () => false);
         if (arrival !== undefined) await this.#strike("delay", arrival, this.#nowMs(), background.holdMs);
@@ -157,11 +169,17 @@ export class FailpointSearch {
    * A test that accepts one of the next arrivals, with a probability in proportion to its weight. Each must be decided at once,
    * so their weights are subtracted from a random part of the weight of all known candidates.
    */
-  #lottery(action: Action, share: number, isCandidate: (seen: Seen) => boolean): (arrival: Arrival) => boolean {
+  #lottery(
+    action: Action,
+    share: number,
+    isCandidate: (seen: Seen) => boolean,
+  ): (arrival: Arrival) => boolean {
     const { counts, random } = this.#input;
     const weightOf = ({ point, site }: Seen): number => {
       const rarity = 1 / (1 + counts.of(action, point)) ** 2;
-      return action === "delay" ? rarity : rarity * interest[site.kind] * (point.role === "leader" ? leaderInterest : 1);
+      return action === "delay"
+        ? rarity
+        : rarity * interest[site.kind] * (point.role === "leader" ? leaderInterest : 1);
     };
     const candidates = [...this.#seen.values()].filter(
       (seen) => isCandidate(seen) && fits(action, seen.site),
@@ -185,7 +203,12 @@ export class FailpointSearch {
     );
   }
 
-  #strike(action: Action, arrival: Arrival, startMs: number, [min, max] = habits[action].holdMs): Promise<void> {
+  #strike(
+    action: Action,
+    arrival: Arrival,
+    startMs: number,
+    [min, max] = habits[action].holdMs,
+  ): Promise<void> {
     const { random, counts, striker } = this.#input;
     // Every order of magnitude is equally likely.
     const holdMs = Math.round(min * (max / min) ** random.fraction());

@@ -4,7 +4,7 @@ import { Random } from "../../../model/random.ts";
 import { redact } from "../../../model/secrets.ts";
 import type { JobTopic } from "../../../results/nights/index.ts";
 import { nameOfBuild } from "../../defects/reproductions.ts";
-import { drawDiskActions } from "../../run/failpoints.ts";
+import { drawActions } from "../../run/failpoints.ts";
 import { wordsOfRun, hasPrograms, parseRunSpec } from "../../run/parse-spec.ts";
 import { type RunSpec, clusterKindOf } from "../../run/spec.ts";
 import { formatDuration } from "../../terminal/command-line.ts";
@@ -82,7 +82,7 @@ function withPairwiseSettings(runs: readonly PossibleRun[]): readonly Job[] {
     if (withSeed === undefined || at >= pairwiseRunsMax) return job;
     const { faults } = job.topic;
     const traitsOf = (each: number): readonly string[] =>
-      faults === "failpoints" ? [drawDiskActions(each).join()] : [];
+      faults === "failpoints" ? [drawActions(each).join()] : [];
     return withSeed(choosers.get(faults)!.choose(seed, traitsOf));
   });
 }

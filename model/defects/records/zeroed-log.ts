@@ -27,7 +27,14 @@ export const zeroedLog: ServerDefect = {
         "kill A",
         "start A",
         "wait until A serves",
-        { decisive: ["fail FileTxnLog.append before flush on A with IOException", "write at L", "wait for UPTODATE from L to A", "wait until A serves"] },
+        {
+          decisive: [
+            "fail FileTxnLog.append before flush on A with IOException",
+            "write at L",
+            "wait for UPTODATE from L to A",
+            "wait until A serves",
+          ],
+        },
         "break at FileTxnLog.append after padFile on A",
         "write at L",
         "wait for break",
