@@ -30,7 +30,10 @@ function creation(zxid: number): Transaction {
   };
 }
 
-test("a write whose effect a fuzzy snapshot already has is not judged, and the next one is", () => {
+test.each([
+  ["a write whose effect a fuzzy snapshot already has is not judged, and the next one is", openAcl, [{ kind: "wrong-write-result", path: "/3" }]],
+  ["a snapshot that has lost an ACL is no reference, although its digest is right", [], []],
+])("%s", (_, acl, expected) => {
   const tree = new ZnodeTree({ digests: true });
   const history = new HistoryBuilder();
   const connection = { process: 0, resumed: false, timeoutMs: 2000, lastZxidSeen: 0 };
@@ -54,9 +57,10 @@ test("a write whose effect a fuzzy snapshot already has is not judged, and the n
   const second = create(2);
   // It stands for the snapshot of zxid 1, which was written while the second transaction was applied.
   const start = tree.copy();
+  Object.assign(start.node("/1")!, { acl });
   const log = { start, records: [second, create(3)] };
   const { mismatches } = replay(log, exchangesOf(history.events), serverTraits("3.9.6"));
-  expect(mismatches).toMatchObject([{ kind: "wrong-write-result", path: "/3" }]);
+  expect(mismatches).toMatchObject(expected);
 });
 
 test("the log restores an ACL that a fuzzy snapshot lacks", () => {

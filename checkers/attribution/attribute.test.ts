@@ -69,6 +69,7 @@ test("a symptom alone resembles the defects of its release, and changes nothing 
     "ZOOKEEPER-2846",
     defect,
     "ZOOKEEPER-5094",
+    "padded-log",
     "snapshot-in-place",
     "start-zxid",
     "sync-disk-error",

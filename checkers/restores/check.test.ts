@@ -10,6 +10,7 @@ import {
 } from "../../model/index.ts";
 import { attribute } from "../attribution/index.ts";
 import { predictStart } from "../diagnosis/start.ts";
+import type { ReadServerLog } from "../server-logs/index.ts";
 import { checkTransactionLogs } from "../transaction-logs/index.ts";
 import { disk, record, snapshot } from "../transaction-logs/testing/server-disks.ts";
 import { AclReplay } from "./acl-replay.ts";
@@ -97,6 +98,18 @@ test("a stale pzxid after a deletion is known only in the releases without the f
   const given = diskOf(bodies, fuzzy(1, bodies));
   expect(causes(given, { tree }, "3.4.14")).toEqual(["ZOOKEEPER-3125"]);
   expect(causes(given, { tree })).toEqual(["new"]);
+});
+
+test.each<[string, number, Bodies, string]>([
+  ["the child, after a start from that snapshot", 3, withoutChild, "lost-child"],
+  ["the child, after a start from another one", 0, withoutChild, "new"],
+  ["another znode", 3, recreation.with(1, nothing), "new"],
+])("names the cause of a later snapshot that lacks %s", (_, zxid, held, cause) => {
+  const disks = [diskOf([...recreation, nothing], fuzzy(3, recreation), fuzzy(7, [...held, nothing]))];
+  const loaded = [{ zxid, timeMs: 0, isReceived: false }];
+  const log: ReadServerLog = { server: "s1", releases: ["3.9.6"], events: [], complaints: [], ordinary: new Map(), loaded };
+  const digests = attribute(checkTransactionLogs(disks), { disks, logs: [log] }).find(({ name }) => name === "digests");
+  expect([digests?.verdict, digests?.causedBy ?? "new"]).toEqual(["violated", cause]);
 });
 
 test("is unknown if the build gave no result", () => {

@@ -4,8 +4,8 @@ export const zeroedLog: DefectFinding = {
   id: "zeroed-log",
   title: "After a failed header, a server pads its new log with zeros and cannot start",
   story: [
-    "A begins a new log. Its disk is full, so the header stays in the stream's buffer.",
-    "A ends its term, and joins the leader again in the same process.",
+    "A restarts, and begins a new log while it synchronizes. Its disk is full, so the header stays in the stream's buffer.",
+    "A gives up, and joins the leader again in the same process.",
     "The next append finds an open stream, and preallocates the file.",
     "A is restarted before a flush succeeds. The log has nothing but zeros.",
     "A refuses to start, until somebody deletes that file.",

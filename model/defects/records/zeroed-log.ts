@@ -23,18 +23,14 @@ export const zeroedLog: ServerDefect = {
       shows: { causes: "anomaly" },
       steps: [
         "wait until quiet",
-        // After a restart, the next write begins a new log.
         "kill A",
-        "start A",
-        "wait until A serves",
-        "hold FOLLOWERINFO from A to L",
-        { decisive: ["fail FileTxnLog.append before flush on A with IOException", "write at L", "wait for FOLLOWERINFO from A to L"], otherwise: ["write at L", "wait until quiet"] },
-        "wait for answer 1",
-        // A appends this write when it joins again. It dies before the flush, which a full disk would refuse.
-        "break at FileTxnLog.append after padFile on A",
         "write at L",
-        "wait for answer 2",
-        "release all",
+        "wait for answer 1",
+        // The error must come in a synchronization. A server that serves deletes the empty file when its term ends.
+        { decisive: ["fail FileTxnLog.append before flush on A with IOException"] },
+        // A dies before the next flush, which a full disk would refuse.
+        "break at FileTxnLog.append after padFile on A",
+        "start A",
         "wait for break",
         "kill A",
         "heal",
