@@ -31,7 +31,11 @@ function creation(zxid: number): Transaction {
 }
 
 test.each([
-  ["a write whose effect a fuzzy snapshot already has is not judged, and the next one is", openAcl, [{ kind: "wrong-write-result", path: "/3" }]],
+  [
+    "a write whose effect a fuzzy snapshot already has is not judged, and the next one is",
+    openAcl,
+    [{ kind: "wrong-write-result", path: "/3" }],
+  ],
   ["a snapshot that has lost an ACL is no reference, although its digest is right", [], []],
 ])("%s", (_, acl, expected) => {
   const tree = new ZnodeTree({ digests: true });

@@ -109,8 +109,10 @@ function inLoad(
   { snapshots }: ServerDisk,
   committed: { readonly after: Zxid; readonly changes: readonly Change[] },
 ): readonly Pattern[] {
-  // A learner writes what it has received to its disk at once.
-  const file = snapshots.find((each) => (isReceived ? each.zxid >= zxid : each.zxid === zxid));
+  // A learner writes what it has received to its disk at once. If that file is lost, the next one bounds the range.
+  const file = snapshots.find(
+    (each) => each.invalid === undefined && (isReceived ? each.zxid >= zxid : each.zxid === zxid),
+  );
   const acls = isReceived ? undefined : file?.readAcls?.();
   const later = committed.changes.filter((change) => change.zxid > zxid);
   const upTo = (end: Zxid): readonly Change[] => later.filter((change) => change.zxid <= end + 1);

@@ -107,8 +107,17 @@ test.each<[string, number, Bodies, string]>([
 ])("names the cause of a later snapshot that lacks %s", (_, zxid, held, cause) => {
   const disks = [diskOf([...recreation, nothing], fuzzy(3, recreation), fuzzy(7, [...held, nothing]))];
   const loaded = [{ zxid, timeMs: 0, isReceived: false }];
-  const log: ReadServerLog = { server: "s1", releases: ["3.9.6"], events: [], complaints: [], ordinary: new Map(), loaded };
-  const digests = attribute(checkTransactionLogs(disks), { disks, logs: [log] }).find(({ name }) => name === "digests");
+  const log: ReadServerLog = {
+    server: "s1",
+    releases: ["3.9.6"],
+    events: [],
+    complaints: [],
+    ordinary: new Map(),
+    loaded,
+  };
+  const digests = attribute(checkTransactionLogs(disks), { disks, logs: [log] }).find(
+    ({ name }) => name === "digests",
+  );
   expect([digests?.verdict, digests?.causedBy ?? "new"]).toEqual(["violated", cause]);
 });
 

@@ -180,7 +180,11 @@ const restoreKinds = {
   "restore-differs": "conduct",
 } as const;
 
-export const serverKinds: typeof restoreKinds & typeof diskKinds & typeof messageKinds & typeof logKinds & typeof ensembleKinds = {
+export const serverKinds: typeof restoreKinds &
+  typeof diskKinds &
+  typeof messageKinds &
+  typeof logKinds &
+  typeof ensembleKinds = {
   ...restoreKinds,
   ...diskKinds,
   ...messageKinds,
