@@ -74,6 +74,7 @@ test("a symptom alone resembles the defects of its release, and changes nothing 
     "start-zxid",
     "sync-disk-error",
     "torn-record",
+    "unlinked-log",
   ]);
   expect(await judged(verdictOn(known("violation")))).not.toHaveProperty("resembles");
 });

@@ -38,7 +38,7 @@ function inLog({ server, triggers = [] }: ReadServerLog, facts: Facts): readonly
   return triggers.flatMap(({ kind, timeMs, untilMs, zxids, learner: id }) => {
     const timeNs = facts.clock(server, timeMs) ?? -Infinity;
     const untilNs = facts.clock(server, untilMs);
-    if (kind === "disk-error" || kind === "disk-error-in-sync")
+    if (kind === "disk-error" || kind === "disk-error-in-sync" || kind === "open-log-deleted")
       return { kind, server, timeNs, zxids: unsafeAround(server, timeNs, facts) };
     if (kind === "snapshot-lost" && !followsPowerCut(server, timeNs, facts)) return [];
     if (kind === "commit-outlives-term") {

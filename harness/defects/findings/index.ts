@@ -18,6 +18,7 @@ export * from "./torn-record.ts";
 export * from "./truncated-commit.ts";
 export * from "./truncated-snapshot.ts";
 export * from "./truncation.ts";
+export * from "./unlinked-log.ts";
 export * from "./unsynced-epoch.ts";
 export * from "./unwritten-epoch.ts";
 export * from "./zeroed-log.ts";
