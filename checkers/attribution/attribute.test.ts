@@ -69,10 +69,12 @@ test("a symptom alone resembles the defects of its release, and changes nothing 
     "ZOOKEEPER-2846",
     defect,
     "ZOOKEEPER-5094",
+    "padded-log",
     "snapshot-in-place",
     "start-zxid",
     "sync-disk-error",
     "torn-record",
+    "unlinked-log",
   ]);
   expect(await judged(verdictOn(known("violation")))).not.toHaveProperty("resembles");
 });

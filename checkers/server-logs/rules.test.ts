@@ -375,7 +375,13 @@ const starts = "Starting quorum peer";
 
 test.for<readonly [string, ...string[]]>([
   ["", starts, "LOOKING"],
-  ["disk-error", failedAppend],
+  ["disk-error", failedAppend, "Delete empty tail log file"],
+  [
+    "disk-error disk-error-in-new-log open-log-deleted",
+    "Creating new log file",
+    failedAppend,
+    "Delete empty tail log file",
+  ],
   ["disk-error disk-error-in-new-log", "Creating new log file: log.1", failedAppend],
   ["", starts, "Have quorum of supporters, sids: []; starting up"],
   [

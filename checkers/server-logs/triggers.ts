@@ -44,6 +44,12 @@ export class TermTriggers {
   take({ message, text: line, exceptions, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
     for (const event of events) this.#takeEvent(event);
     if (message.startsWith("Creating new log file")) this.#newLogMs = timeMs ?? -Infinity;
+    if (
+      message.startsWith("Delete empty tail log file") &&
+      this.#previous !== "starts" &&
+      this.#diskErrors.has("disk-error-in-new-log")
+    )
+      this.#all.push({ kind: "open-log-deleted", timeMs });
     for (const text of exceptions.map(textOfException)) {
       if (ordinaryCause(text) === "disk") this.#takeDiskError(text, line, timeMs);
       if (text.includes("Learner.syncWithLeader")) this.#takeInterruption(timeMs);

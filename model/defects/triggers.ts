@@ -21,6 +21,8 @@ export const triggerKinds = [
   "padding-in-record",
   /** It could not append to a log that it had just created. */
   "disk-error-in-new-log",
+  /** It then deleted that log as empty, without a restart in between. */
+  "open-log-deleted",
   /** After a disk error, it appended records behind a torn one. */
   "append-after-torn-record",
   /** It died while it wrote a snapshot over its only copy of some transactions. */

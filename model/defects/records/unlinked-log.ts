@@ -1,0 +1,51 @@
+import type { ServerDefect } from "../defect.ts";
+import { lostByQuorum } from "../fragments.ts";
+import { lostTransactions } from "../triggers.ts";
+
+export const unlinkedLog: ServerDefect = {
+  id: "unlinked-log",
+  summary:
+    "A server that could not write the header of a new log deletes the file, and continues to log into it.",
+  loses: "acknowledged writes",
+  needs: "a disk that is full for a moment when a new log begins, and crashes",
+  method: "FileTxnLog.FileTxnIterator.goToNextLog",
+  since: ["3.9.3"],
+  fixedIn: [],
+  mechanisms: [{ trigger: "open-log-deleted", symptoms: lostTransactions }],
+  reproductions: [
+    {
+      affected: ["3.9.6"],
+      shows: lostByQuorum,
+      quotes: /Delete empty tail log file/,
+      steps: [
+        "wait until quiet",
+        // After a restart, the next write begins a new log.
+        "kill A",
+        "start A",
+        "wait until A serves",
+        {
+          decisive: [
+            "fail FileTxnLog.append before flush on A with IOException",
+            "write at L",
+            "wait for UPTODATE from L to A",
+          ],
+          otherwise: ["write at L"],
+        },
+        "wait for answer 1",
+        "wait until A serves",
+        "reset B",
+        "wait until B is down",
+        // A logs this write into the deleted file, and acknowledges it.
+        "write at L",
+        "wait for answer 2",
+        "kill A",
+        "reset L",
+        "undo reset B",
+        "start A",
+        "wait until A serves",
+        "undo reset L",
+        "end",
+      ],
+    },
+  ],
+};
