@@ -6,7 +6,7 @@ import type { RunDirectory } from "../../results/index.ts";
 import type { FaultContext } from "../clients/run-context.ts";
 import { StrikeCounts } from "../faults/failpoints/counts.ts";
 import { FailpointSearch } from "../faults/failpoints/search.ts";
-import { type Action, failpointFamily } from "../faults/failpoints/strike.ts";
+import { type StrikeAction, failpointFamily } from "../faults/failpoints/strike.ts";
 import type { Striker } from "../faults/failpoints/striker.ts";
 import { type Schedule, type TimedFault, type WrittenSchedule, formatSchedule } from "../faults/schedule.ts";
 import type { RunSpec } from "./spec.ts";
@@ -42,7 +42,7 @@ export function failpointsOf(
  * A run takes only one of these (swarm testing; Groce et al., ISSTA 2012). Each provokes open defects of every release, which
  * would hide what the others find. Delays alone let the clients do the most work.
  */
-const mixes: readonly (readonly Action[])[] = [
+const mixes: readonly (readonly StrikeAction[])[] = [
   ["delay"],
   ["delay", "reset", "kill"],
   ["reset", "power-cut"],
@@ -50,13 +50,13 @@ const mixes: readonly (readonly Action[])[] = [
 ];
 
 /** What the search of a run does. With fewer than three servers, no quorum has what one disk loses. */
-export function drawActions(seed: number, servers: number = 3): readonly Action[] {
+export function drawActions(seed: number, servers: number = 3): readonly StrikeAction[] {
   return servers < 3 ? ["delay", "kill"] : new Random(seed).fork("failpoint actions").pick(mixes);
 }
 
 /** Searches until the run ends. The run's manifest gets the strikes as its schedule, and how many points they have covered. */
 export async function searchFailpoints(
-  actions: readonly Action[],
+  actions: readonly StrikeAction[],
   context: FaultContext,
   striker: Striker,
   directory: RunDirectory,

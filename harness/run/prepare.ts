@@ -6,7 +6,7 @@ import { drawAimedPace, drawAimedSchedule } from "../faults/aimed-schedule.ts";
 import { chooseFaults, tryFamilies } from "../faults/choose-faults.ts";
 import { drawClientFaults } from "../faults/client-faults.ts";
 import { drawSchedule } from "../faults/draw-schedule.ts";
-import { type Action, failpointFamily, parseStrike } from "../faults/failpoints/strike.ts";
+import { type StrikeAction, failpointFamily, parseStrike } from "../faults/failpoints/strike.ts";
 import { type Family, kindsOf } from "../faults/families/fault-family.ts";
 import { allFamilies } from "../faults/families/index.ts";
 import { type Schedule, kindsOfFaults, scriptedClientsIn } from "../faults/schedule.ts";
@@ -35,7 +35,7 @@ export interface PreparedRun {
   readonly cluster: Cluster;
   readonly schedule: Schedule;
   /** What a search for failpoints may do. Empty if the run has no such search. */
-  readonly searchActions: readonly Action[];
+  readonly searchActions: readonly StrikeAction[];
   readonly requestedFaults: RunManifest["requestedFaults"];
   readonly machineLimits: readonly MachineLimit[];
   /** False if the messages between real servers are neither recorded nor judged. */
@@ -317,9 +317,9 @@ async function prepareFaults(
 /** The same for the actions at failpoints. Some of them are families too. */
 async function prepareActions(
   cluster: Cluster,
-  actions: readonly Action[],
+  actions: readonly StrikeAction[],
   leaveOut: LeaveOut,
-): Promise<readonly Action[]> {
+): Promise<readonly StrikeAction[]> {
   const needed = allFamilies.filter(({ name }) => actions.some((action) => action === name));
   const usable = await prepareFaults(cluster, needed, leaveOut);
   return actions.filter((action) =>

@@ -72,7 +72,8 @@ const failureRules = [
     "java.io.FileOutputStream",
     "write(byte[], int, int)",
     `${isFile} && ${isDue("after a short write")}`,
-    `$0.write($1, $2, $3 / 2); ${fail}`,
+    // A file system gives a new file a whole block or none, so it does not tear a header.
+    `$0.write($1, $2, $0.getChannel().size() == 0 ? 0 : $3 / 2); ${fail}`,
   ],
   ["sun.nio.ch.FileChannelImpl", "write", isEitherDue, fail],
   ["sun.nio.ch.FileChannelImpl", "force", isEitherDue, fail],

@@ -14,7 +14,7 @@ import { FaultRunner } from "../fault-runner.ts";
 import { type TimedFault, parseSchedule } from "../schedule.ts";
 import { StrikeCounts } from "./counts.ts";
 import { FailpointSearch } from "./search.ts";
-import { type Action, isAwaited, parseStrike } from "./strike.ts";
+import { type StrikeAction, isAwaited, parseStrike } from "./strike.ts";
 
 function countsFile(): string {
   const folder = mkdtempSync(join(tmpdir(), "zabcheck-failpoints-"));
@@ -25,7 +25,7 @@ function countsFile(): string {
 /** Embedded servers, for which made-up threads reach `a` and `b` while they serve, and `recover` while they do not. */
 async function perform(
   faults: readonly TimedFault[],
-  actions: readonly Action[],
+  actions: readonly StrikeAction[],
   counts = new StrikeCounts(countsFile()),
 ) {
   let listener: ((hit: FailpointHit) => void) | undefined;

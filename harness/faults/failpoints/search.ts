@@ -4,12 +4,12 @@ import type { FaultContext } from "../../clients/run-context.ts";
 import type { TimedFault } from "../schedule.ts";
 import { BackgroundThreads } from "./background-threads.ts";
 import { type StrikeCounts, keyOf } from "./counts.ts";
-import { type Action, type Point, breaksDisk, failpointFamily, fits } from "./strike.ts";
+import { type StrikeAction, type Point, breaksDisk, failpointFamily, fits } from "./strike.ts";
 import type { Arrival, Striker } from "./striker.ts";
 
 /** How often each action is drawn, and how long it lasts. A reset is the cheapest way to a recovery, because no JVM starts. */
 const habits: {
-  readonly [action in Action]: {
+  readonly [action in StrikeAction]: {
     readonly weight: number;
     readonly holdMs: readonly [min: number, max: number];
   };
@@ -39,15 +39,22 @@ const leaderInterest = 3;
 const background = { share: 0.5, holdMs: [200, 4000] } as const;
 
 /** The most strikes during the recovery from a first one. */
-const followUpsMax = 3;
+const followUpsMax = 4;
 /** How long clients work after an episode: a time, and a share of its length. */
-const calm = { ms: 2000, share: 0.3 };
+const calm = { ms: 1500, share: 0.2 };
 /** How long a strike waits for its thread, and an episode for the servers. */
 const patienceMs = 10_000;
 /** A server may take this long to show that it was struck. */
 const noticedMs = 1000;
-/** A strike lets at most this share of the known points pass. Delays are cheap, so they are less choosy. */
-const passingShare = { delay: 0.03, first: 0.2, followUp: 0.5 };
+/**
+ * A strike lets at most this share of the known points pass. Rare points may not come again, so the share halves as it waits.
+ * Delays are cheap, and the least choosy.
+ */
+const choosiness = {
+  delay: { share: 0.03, halvesMs: 100 },
+  first: { share: 0.3, halvesMs: 300 },
+  followUp: { share: 0.7, halvesMs: 2000 },
+};
 /** Before its first recovery, a run knows none of its points, and would always strike the first. Few points can break a disk. */
 const candidatesMin = 15;
 
@@ -64,7 +71,7 @@ export interface SearchInput {
   readonly counts: StrikeCounts;
   readonly random: Random;
   /** Those that this run may take. */
-  readonly actions: readonly Action[];
+  readonly actions: readonly StrikeAction[];
   /** Adds a fault to the run's schedule, and returns its number. */
   schedule(fault: TimedFault): number;
 }
@@ -110,7 +117,7 @@ export class FailpointSearch {
   async #delays(): Promise<void> {
     const { context, striker } = this.#input;
     while (!context.stopping) {
-      const isWanted = this.#lottery("delay", passingShare.delay, ({ point }) => point.role !== "none");
+      const isWanted = this.#lottery("delay", choosiness.delay, ({ point }) => point.role !== "none");
       const arrival = await striker.next("delay", isWanted, () => false);
       if (arrival !== undefined) await this.#strike("delay", arrival, this.#nowMs());
     }
@@ -135,7 +142,7 @@ export class FailpointSearch {
       this.#isCalm = true;
       await striker.rest(calm.ms + calm.share * (this.#nowMs() - struckMs));
       const action = this.#drawAction();
-      const isWanted = this.#lottery(action, passingShare.first, ({ isRoutine }) => isRoutine);
+      const isWanted = this.#lottery(action, choosiness.first, ({ isRoutine }) => isRoutine);
       const arrival = await striker.next(action, isWanted, this.#after(patienceMs));
       struckMs = this.#nowMs();
       if (arrival === undefined) continue;
@@ -158,7 +165,7 @@ export class FailpointSearch {
     const undone = last.finally(() => (undoneMs = this.#nowMs()));
     const isOver = (): boolean => this.#nowMs() > undoneMs + (striker.isWhole ? noticedMs : patienceMs);
     const action = this.#drawAction();
-    const isWanted = this.#lottery(action, passingShare.followUp, ({ isRoutine }) => !isRoutine);
+    const isWanted = this.#lottery(action, choosiness.followUp, ({ isRoutine }) => !isRoutine);
     const next = striker
       .next(action, isWanted, isOver)
       .then((arrival) => arrival && this.#followUp(this.#strike(action, arrival, startMs), left - 1));
@@ -170,8 +177,8 @@ export class FailpointSearch {
    * so their weights are subtracted from a random part of the weight of all known candidates.
    */
   #lottery(
-    action: Action,
-    share: number,
+    action: StrikeAction,
+    { share, halvesMs }: typeof choosiness.first,
     isCandidate: (seen: Seen) => boolean,
   ): (arrival: Arrival) => boolean {
     const { counts, random } = this.#input;
@@ -184,6 +191,7 @@ export class FailpointSearch {
     const candidates = [...this.#seen.values()].filter(
       (seen) => isCandidate(seen) && fits(action, seen.site),
     );
+    const beganMs = this.#nowMs();
     const unseen = Math.max(0, candidatesMin - candidates.length);
     let left =
       share *
@@ -191,12 +199,12 @@ export class FailpointSearch {
       candidates.reduce((sum, seen) => sum + weightOf(seen), breaksDisk(action) ? 0 : unseen);
     return ({ point }) => {
       const seen = this.#seen.get(keyOf(point))!;
-      if (isCandidate(seen)) left -= weightOf(seen);
+      if (isCandidate(seen)) left -= weightOf(seen) * 2 ** ((this.#nowMs() - beganMs) / halvesMs);
       return left < 0;
     };
   }
 
-  #drawAction(): Action {
+  #drawAction(): StrikeAction {
     const { random, actions } = this.#input;
     return random.pick(
       actions.flatMap((action) => Array.from({ length: habits[action].weight }, () => action)),
@@ -204,7 +212,7 @@ export class FailpointSearch {
   }
 
   #strike(
-    action: Action,
+    action: StrikeAction,
     arrival: Arrival,
     startMs: number,
     [min, max] = habits[action].holdMs,

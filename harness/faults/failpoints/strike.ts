@@ -15,7 +15,7 @@ export const failpointFamily: Family = {
 };
 
 export const actions = ["delay", "reset", "kill", "power-cut", "io-error", "short-write"] as const;
-export type Action = (typeof actions)[number];
+export type StrikeAction = (typeof actions)[number];
 
 /** A call, and how a thread has come to it. */
 export type Point = {
@@ -29,7 +29,7 @@ export type Point = {
 
 /** The plan of a failpoint in a schedule. */
 export type Strike = Point & {
-  readonly action: Action;
+  readonly action: StrikeAction;
   /** With `reset`: the thread waits until the links are back, and so outlives its server's term. */
   readonly stalls: boolean;
 };
@@ -56,7 +56,7 @@ export function isAwaited(strike: Strike, { at, stack, role }: Point): boolean {
 }
 
 /** A crash at a lock leaves the same disk and the same messages as one at the thread's next write. */
-export function fits(action: Action, site: FailpointSite): boolean {
+export function fits(action: StrikeAction, site: FailpointSite): boolean {
   switch (action) {
     case "delay":
     case "reset":
@@ -71,6 +71,6 @@ export function fits(action: Action, site: FailpointSite): boolean {
   }
 }
 
-export function breaksDisk(action: Action): boolean {
+export function breaksDisk(action: StrikeAction): boolean {
   return action === "io-error" || action === "short-write";
 }

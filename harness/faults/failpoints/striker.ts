@@ -7,7 +7,7 @@ import {
 import { type Fault, type ServerName, placeOf } from "../../../model/index.ts";
 import type { FaultContext } from "../../clients/run-context.ts";
 import { faultOfStep } from "../step.ts";
-import { type Action, type Point, type Strike, breaksDisk, fits } from "./strike.ts";
+import { type StrikeAction, type Point, type Strike, breaksDisk, fits } from "./strike.ts";
 
 /** A thread that waits at a point. */
 export type Arrival = FailpointHit & { readonly point: Point };
@@ -33,6 +33,8 @@ export class Striker {
   readonly #inject: Inject;
   /** Each returns true if it has taken the arrival. */
   readonly #takers = new Set<(arrival: Arrival) => boolean>();
+  /** A server that is cut off or dying still runs for a moment. A reset of its links would be wasted. */
+  readonly #disrupted = new Set<ServerName>();
   #roles: ReadonlyMap<ServerName, ServerRole> = new Map();
   /** ZAB does not tolerate that half of the disks fail, so only one of a run does. */
   #failedDisk: ServerName | undefined;
@@ -72,7 +74,7 @@ export class Striker {
 
   /** The next thread that is wanted, and that this action may strike; undefined if none comes in time. Pass it to `strike`. */
   async next(
-    action: Action,
+    action: StrikeAction,
     isWanted: (arrival: Arrival) => boolean,
     isOver: () => boolean,
   ): Promise<Arrival | undefined> {
@@ -92,9 +94,9 @@ export class Striker {
     return taken;
   }
 
-  #mayStrike(action: Action, { site, server }: Arrival): boolean {
+  #mayStrike(action: StrikeAction, { site, server }: Arrival): boolean {
     if (breaksDisk(action) && server !== (this.#failedDisk ?? server)) return false;
-    return fits(action, site);
+    return fits(action, site) && !(action === "reset" && this.#disrupted.has(server));
   }
 
   /** Applies the fault while the thread waits, and undoes it after `holdMs`. */
@@ -128,9 +130,13 @@ export class Striker {
       return undo;
     }
     const fault = faultOfStep({ do: "fault", kind: action, server }, [server], this.#context.cluster);
+    this.#disrupted.add(server);
     const undo = await this.#inject(id, strike, fault);
     if (!strike.stalls) arrival.release();
-    return undo;
+    return async () => {
+      this.#disrupted.delete(server);
+      await undo?.();
+    };
   }
 
   /** Repairs the servers that refuse to start for a known reason. That may empty a disk, so nothing else may strike meanwhile. */
