@@ -96,6 +96,9 @@ function follows(finding: Finding, trigger: MetTrigger, facts: Facts): boolean {
   if (session !== finding.session || !isWithin(finding, trigger.zxids)) return false;
   if (harmsQuorum.has(kind)) return finding.zxid !== undefined && trigger.zxids !== undefined;
   if (trigger.concerns?.(finding) === false) return false;
+  // Its acknowledgements counted for a quorum, although nothing reached its disk.
+  if (kind === "open-log-deleted" && finding.kind === "write-not-on-quorum")
+    return blamedServers(blame).includes(server);
   if (harmsOthers.has(kind) && witnesses.includes(server)) return true;
   if (!blamedServers(blame).includes(learner)) return false;
   if ("oneOf" in blame || blame.all.length === 1) return true;

@@ -38,7 +38,7 @@ function inLog({ server, triggers = [] }: ReadServerLog, facts: Facts): readonly
   return triggers.flatMap(({ kind, timeMs, untilMs, zxids, learner: id }) => {
     const timeNs = facts.clock(server, timeMs) ?? -Infinity;
     const untilNs = facts.clock(server, untilMs);
-    if (kind === "disk-error" || kind === "disk-error-in-sync" || kind === "open-log-deleted")
+    if (kind === "disk-error" || kind === "disk-error-in-sync")
       return { kind, server, timeNs, zxids: unsafeAround(server, timeNs, facts) };
     if (kind === "snapshot-lost" && !followsPowerCut(server, timeNs, facts)) return [];
     if (kind === "commit-outlives-term") {
@@ -51,6 +51,10 @@ function inLog({ server, triggers = [] }: ReadServerLog, facts: Facts): readonly
         untilNs,
         concerns: (finding: Finding) => finding.timeNs !== undefined || (finding.zxid ?? Infinity) > after,
       };
+    }
+    if (kind === "open-log-deleted") {
+      const to = Math.min(zxids!.to, unsafeAround(server, timeNs, facts).to);
+      return { kind, server, timeNs, zxids: { after: zxids!.after, to } };
     }
     if (kind === "leads-after-diff")
       return { kind, server, timeNs: facts.startOfTerm(server, timeNs), zxids };

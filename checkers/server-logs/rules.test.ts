@@ -375,12 +375,12 @@ const starts = "Starting quorum peer";
 
 test.for<readonly [string, ...string[]]>([
   ["", starts, "LOOKING"],
-  ["disk-error", failedAppend, "Delete empty tail log file"],
+  ["disk-error", failedAppend, "Delete empty tail log file: log.1"],
   [
     "disk-error disk-error-in-new-log open-log-deleted",
-    "Creating new log file",
+    "Creating new log file: log.1",
     failedAppend,
-    "Delete empty tail log file",
+    "Delete empty tail log file: log.1",
   ],
   ["disk-error disk-error-in-new-log", "Creating new log file: log.1", failedAppend],
   ["", starts, "Have quorum of supporters, sids: []; starting up"],

@@ -43,13 +43,7 @@ export class TermTriggers {
   /** `events` are those that this entry reports. */
   take({ message, text: line, exceptions, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
     for (const event of events) this.#takeEvent(event);
-    if (message.startsWith("Creating new log file")) this.#newLogMs = timeMs ?? -Infinity;
-    if (
-      message.startsWith("Delete empty tail log file") &&
-      this.#previous !== "starts" &&
-      this.#diskErrors.has("disk-error-in-new-log")
-    )
-      this.#all.push({ kind: "open-log-deleted", timeMs });
+    this.#takeLogFile(message, timeMs);
     for (const text of exceptions.map(textOfException)) {
       if (ordinaryCause(text) === "disk") this.#takeDiskError(text, line, timeMs);
       if (text.includes("Learner.syncWithLeader")) this.#takeInterruption(timeMs);
@@ -60,6 +54,20 @@ export class TermTriggers {
       this.#all.push({ kind: "optimized-watch-manager", timeMs });
     if (hasJoined.test(message)) this.#sync = undefined;
     if (hasJoined.test(message) || message.startsWith("Set the current epoch to ")) this.#wroteEpoch(timeMs);
+  }
+
+  /** A deleted log swallows the transactions from its name on, until the process begins another one. */
+  #takeLogFile(message: string, timeMs: number | undefined): void {
+    const [, verb, hex] = /^(Creating new|Delete empty tail) log file.* log\.([0-9a-f]+)/.exec(message) ?? [];
+    if (hex === undefined) return;
+    const before = Number.parseInt(hex, 16) - 1;
+    if (verb === "Creating new") {
+      this.#newLogMs = timeMs ?? -Infinity;
+      const at = this.#all.findLastIndex(({ kind }) => kind === "open-log-deleted" || kind === "restart");
+      const last = this.#all[at];
+      if (last?.zxids?.to === Infinity) this.#all[at] = { ...last, zxids: { ...last.zxids, to: before } };
+    } else if (this.#previous !== "starts" && this.#diskErrors.has("disk-error-in-new-log"))
+      this.#all.push({ kind: "open-log-deleted", timeMs, zxids: { after: before, to: Infinity } });
   }
 
   #takeEvent(event: ServerEvent): void {
