@@ -8,7 +8,7 @@ import {
 } from "../../model/index.ts";
 import { parentPath } from "../../model/sequential/znodes/index.ts";
 import { AclReplay } from "../restores/acl-replay.ts";
-import { type Change, changesOf, orphansOf } from "../restores/changes.ts";
+import { type LoggedChange, changesOf, orphansOf } from "../restores/changes.ts";
 import { planRestores } from "../restores/index.ts";
 import type { TreeDifference } from "../sentences/index.ts";
 import type { LoadedSnapshot } from "../server-logs/loaded-snapshots.ts";
@@ -92,7 +92,7 @@ function stalePzxids({ snapshot }: PlannedRestore, { logs }: ServerDisk): readon
     const all = logs.flatMap(({ records }) => records.map(({ transaction }) => transaction));
     return all.filter(({ header: { zxid } }) => zxid > snapshot.zxid && zxid === difference.values[1]);
   };
-  const deletesAbsent = ({ type, path }: Change): boolean =>
+  const deletesAbsent = ({ type, path }: LoggedChange): boolean =>
     type === "delete" && snapshot.readTree?.().node(path) === undefined;
   return [
     ["delete-in-replay", (finding) => missed(finding).flatMap(changesOf).some(deletesAbsent)],
@@ -107,7 +107,7 @@ function stalePzxids({ snapshot }: PlannedRestore, { logs }: ServerDisk): readon
 function inLoad(
   { zxid, isReceived, finishedAt, lacksAcl }: LoadedSnapshot,
   { snapshots }: ServerDisk,
-  committed: { readonly after: Zxid; readonly changes: readonly Change[] },
+  committed: { readonly after: Zxid; readonly changes: readonly LoggedChange[] },
 ): readonly Pattern[] {
   // A learner writes what it has received to its disk at once. If that file is lost, the next one bounds the range.
   const file = snapshots.find(
@@ -115,7 +115,7 @@ function inLoad(
   );
   const acls = isReceived ? undefined : file?.readAcls?.();
   const later = committed.changes.filter((change) => change.zxid > zxid);
-  const upTo = (end: Zxid): readonly Change[] => later.filter((change) => change.zxid <= end + 1);
+  const upTo = (end: Zxid): readonly LoggedChange[] => later.filter((change) => change.zxid <= end + 1);
   const end =
     finishedAt ??
     Math.min(file === undefined ? zxid : lastShown(file), isReceived ? zxid + unseenMax : Infinity);
@@ -138,7 +138,7 @@ function inLoad(
 }
 
 /** If these changes replace the ACL of a znode, any znode to which they give one can lose it. */
-function endangered(changes: readonly Change[]): readonly string[] {
+function endangered(changes: readonly LoggedChange[]): readonly string[] {
   const given = changes.filter((change) => "acl" in change).map(({ path }) => path);
   const replaces = changes.some(
     ({ type, path }, at) =>

@@ -1,6 +1,6 @@
 import type { Acl, SnapshotAcls, Zxid } from "../../model/index.ts";
 import { parentPath } from "../../model/sequential/znodes/index.ts";
-import type { Change } from "./changes.ts";
+import type { LoggedChange } from "./changes.ts";
 
 /** The id of the open ACL of the built-in znodes. It is in no table. */
 const builtIn = -1;
@@ -20,7 +20,7 @@ export class AclReplay {
   readonly #failed = new Set<string>();
   #lastId = 0;
 
-  constructor({ table, idByPath }: SnapshotAcls, changes: readonly Change[]) {
+  constructor({ table, idByPath }: SnapshotAcls, changes: readonly LoggedChange[]) {
     this.#idByPath = new Map(idByPath);
     for (const [id, acl] of table) {
       this.#idByAcl.set(JSON.stringify(acl), id);
@@ -35,7 +35,7 @@ export class AclReplay {
     return [...this.#failed, ...[...this.#idByPath.keys()].filter((path) => this.#lacksAcl(path))];
   }
 
-  #apply(change: Change): void {
+  #apply(change: LoggedChange): void {
     const { type, path, zxid } = change;
     const [id, parent] = [this.#idByPath.get(path), parentPath(path)];
     if (type !== "create" && id === undefined) return;

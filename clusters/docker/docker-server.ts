@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Container } from "dockerode";
@@ -6,7 +6,7 @@ import { OperationError } from "../../model/index.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import { all } from "./all.ts";
 import { archiveOf, extractFiles, filesOf } from "./archive.ts";
-import { logOf } from "./container-log.ts";
+import { logOf, saveLog } from "./container-log.ts";
 import {
   containerNames,
   folders,
@@ -442,7 +442,14 @@ export class DockerServer {
   /** Copies the log and the volumes into `folder`. Works for running, paused and dead servers. */
   async collect(folder: string): Promise<void> {
     mkdirSync(folder, { recursive: true });
-    writeFileSync(join(folder, "server.log"), await this.log());
+    const log = join(folder, "server.log");
+    writeFileSync(log, "");
+    try {
+      for (const container of [...this.#former, this.#existingServer()]) await saveLog(container, log);
+    } catch (error) {
+      rmSync(log);
+      throw engineFailure(`read the log of ${this.name}`, error);
+    }
     for (const path of folders.map((name) => `/${name}`)) {
       try {
         await this.#withPath(path, async (server) => extractFiles(await server.getArchive({ path }), folder));

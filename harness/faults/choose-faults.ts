@@ -2,7 +2,7 @@ import type { Cluster, Support } from "../../clusters/index.ts";
 import { InputError } from "../../model/index.ts";
 import { named } from "../terminal/named.ts";
 import { type ClientFault, clientFaults } from "./client-faults.ts";
-import { failpointFamily } from "./failpoints/strike.ts";
+import { failpointFamily } from "./families/failpoints.ts";
 import { aimedFamilies } from "./families/aimed.ts";
 import { type Family, kindsOf } from "./families/fault-family.ts";
 import { allFamilies, families } from "./families/index.ts";

@@ -4,7 +4,7 @@ import { programOf } from "../../model/recipes/index.ts";
 import type { RunManifest, WriteGap } from "../../results/index.ts";
 import { describeMachineLimits, describeSearch } from "../../results/text/index.ts";
 import { type Answers, HistoryTally } from "../clients/tally.ts";
-import { failpointFamily } from "../faults/failpoints/strike.ts";
+import { failpointFamily } from "../faults/families/failpoints.ts";
 import { type Schedule, faultsIn, stepFamily } from "../faults/schedule.ts";
 import { formatStep } from "../faults/step-text.ts";
 import { type ScheduleStep, kindOfStep } from "../faults/step.ts";

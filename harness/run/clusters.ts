@@ -17,6 +17,7 @@ import { readTextFile } from "../input/json-file.ts";
 import { named } from "../terminal/named.ts";
 import { askBefore, parseServers, readCredentials } from "./connected.ts";
 import { drawSettings } from "./drawn-settings.ts";
+import { drawActions } from "./failpoints.ts";
 import { type RunSpec, canUpgrade, clusterKindOf } from "./spec.ts";
 
 /** Creates an ensemble without starting it. Throws InputError, and OperationError if there is no Docker Engine or no image. */
@@ -46,7 +47,7 @@ export async function makeCluster(
       ? new EmbeddedCluster(options)
       : new ServedCluster({ ...options, port: 0 });
   }
-  const drawn = spec.vary ? drawSettings(seed) : undefined;
+  const drawn = spec.vary ? drawnFor(spec) : undefined;
   return createDockerCluster({
     drawn,
     breakpoints,
@@ -66,6 +67,15 @@ export async function makeCluster(
     system: system === undefined ? undefined : named("system", system, systems),
     progress: tell,
   });
+}
+
+/** Delays find defects of snapshots only if there are many. */
+const snapCountWithDelays = 30;
+
+function drawnFor({ seed, servers, faults }: RunSpec): ReturnType<typeof drawSettings> {
+  const drawn = drawSettings(seed);
+  if (faults !== "failpoints" || !drawActions(seed, servers).includes("delay")) return drawn;
+  return { ...drawn, settings: { ...drawn.settings, snapCount: snapCountWithDelays } };
 }
 
 /** True for the name of a bug that can be seeded into embedded servers. */

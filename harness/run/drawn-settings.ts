@@ -21,7 +21,7 @@ interface VariedSetting {
 
 const varied: readonly VariedSetting[] = [
   // Servers then restart from snapshots that they wrote under load.
-  { share: 0.7, draw: (random) => ({ snapCount: random.pick([50, 100, 1000]) }) },
+  { share: 0.7, draw: (random) => ({ snapCount: random.pick([100, 400, 2000]) }) },
   // A leader then synchronizes from its log on disk, or by a snapshot.
   {
     share: 0.4,

@@ -6,7 +6,8 @@ import type { RunDirectory } from "../../results/index.ts";
 import type { FaultContext } from "../clients/run-context.ts";
 import { StrikeCounts } from "../faults/failpoints/counts.ts";
 import { FailpointSearch } from "../faults/failpoints/search.ts";
-import { type StrikeAction, failpointFamily } from "../faults/failpoints/strike.ts";
+import type { StrikeAction } from "../faults/failpoints/strike.ts";
+import { failpointFamily } from "../faults/families/failpoints.ts";
 import type { Striker } from "../faults/failpoints/striker.ts";
 import { type Schedule, type TimedFault, type WrittenSchedule, formatSchedule } from "../faults/schedule.ts";
 import type { RunSpec } from "./spec.ts";
@@ -14,7 +15,7 @@ import type { RunSpec } from "./spec.ts";
 /** The share of the locks and hand-overs that a search with restarts has. */
 const threadSitesShare = { withDelays: 0.6, without: 0.15 };
 /** A search has hundreds of busy failpoints, and each stop costs a round trip. A schedule has fewer, and must not miss them. */
-const periodMs = { inputOutput: 2000, threads: 15_000, schedule: 1000 };
+const periodMs = { inputOutput: 2000, threads: 10_000, schedule: 1000 };
 
 /** The failpoints that a run's servers need; undefined if they need none. */
 export function failpointsOf(

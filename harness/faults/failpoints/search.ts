@@ -4,7 +4,8 @@ import type { FaultContext } from "../../clients/run-context.ts";
 import type { TimedFault } from "../schedule.ts";
 import { BackgroundThreads } from "./background-threads.ts";
 import { type StrikeCounts, keyOf } from "./counts.ts";
-import { type StrikeAction, type Point, breaksDisk, failpointFamily, fits } from "./strike.ts";
+import { type StrikeAction, type Point, breaksDisk, fits } from "./strike.ts";
+import { failpointFamily } from "../families/failpoints.ts";
 import type { Arrival, Striker } from "./striker.ts";
 
 /** How often each action is drawn, and how long it lasts. A reset is the cheapest way to a recovery, because no JVM starts. */
@@ -36,7 +37,7 @@ const interest: { readonly [kind in FailpointKind]: number } = {
 const leaderInterest = 3;
 
 /** Clients continue while a thread in the background waits, so it waits more often, and longer. */
-const background = { share: 0.5, holdMs: [200, 4000] } as const;
+const background = { share: 0.5, holdMs: [50, 4000] } as const;
 
 /** The most strikes during the recovery from a first one. */
 const followUpsMax = 4;

@@ -1,18 +1,8 @@
-import fc from "fast-check";
 import { z } from "zod";
 import { type FailpointSite, type ServerRole, isInputOutput } from "../../../clusters/index.ts";
 import { InputError } from "../../../model/index.ts";
 import { firstIssue } from "../../input/json-file.ts";
-import type { Family, FaultPlan } from "../families/fault-family.ts";
-
-/** No plan of this family is drawn before the run, because only running servers show which call stacks exist. */
-export const failpointFamily: Family = {
-  name: "failpoints",
-  summary:
-    "strikes where the servers' code writes, syncs, sends, locks or hands over, at the rarest places first",
-  needs: "breakpoint",
-  plans: () => fc.constant({}),
-};
+import type { FaultPlan } from "../families/fault-family.ts";
 
 export const actions = ["delay", "reset", "kill", "power-cut", "io-error", "short-write"] as const;
 export type StrikeAction = (typeof actions)[number];

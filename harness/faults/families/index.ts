@@ -1,4 +1,4 @@
-import { failpointFamily } from "../failpoints/strike.ts";
+import { failpointFamily } from "./failpoints.ts";
 import { aimedFamilies } from "./aimed.ts";
 import { clock } from "./clock.ts";
 import { clockRate } from "./clock-rate.ts";
