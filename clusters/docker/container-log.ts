@@ -7,14 +7,24 @@ import type { Container } from "dockerode";
  */
 export async function logOf(container: Container, tail?: number): Promise<string> {
   const options = { stdout: true, stderr: true, follow: false } as const;
-  return withoutStreamHeaders(await container.logs(tail === undefined ? options : { ...options, tail })).output.toString();
+  return withoutStreamHeaders(
+    await container.logs(tail === undefined ? options : { ...options, tail }),
+  ).output.toString();
 }
 
 /** Appends all of it to a file. A server that fails in a loop logs more than fits into a job's memory. */
 export async function saveLog({ id, modem }: Container, path: string): Promise<void> {
-  const request = { path: `/containers/${id}/logs?`, method: "GET", options: { stdout: true, stderr: true }, isStream: true, statusCodes: { 200: true } };
+  const request = {
+    path: `/containers/${id}/logs?`,
+    method: "GET",
+    options: { stdout: true, stderr: true },
+    isStream: true,
+    statusCodes: { 200: true },
+  };
   const stream = await new Promise<Readable>((resolve, reject) => {
-    modem.dial(request, (error: Error | null, result: unknown) => (error === null ? resolve(result as Readable) : reject(error)));
+    modem.dial(request, (error: Error | null, result: unknown) =>
+      error === null ? resolve(result as Readable) : reject(error),
+    );
   });
   let rest: Buffer = Buffer.alloc(0);
   for await (const chunk of stream) {

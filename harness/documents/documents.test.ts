@@ -72,7 +72,7 @@ async function parse([name = "", ...rest]: readonly string[]): Promise<void> {
     return;
   }
   if (name === "reproduce" && /^\w/.test(first))
-    expect(reproductions.map((each) => each.name)).toContain(first);
+    expect(["all", ...reproductions.map((each) => each.name)]).toContain(first);
   const program = await makeProgram([name], false);
   for (const command of program.commands.flatMap((each) => [each, ...each.commands]))
     command.action(() => {});

@@ -13,7 +13,7 @@ import { checksFor } from "../judge/check-table.ts";
 import { causeEvidenceIn, evidenceInRun, readLogsOfRun } from "../judge/evidence.ts";
 import { judgeRun } from "../judge/judge-run.ts";
 import { present } from "../judge/missing.ts";
-import { asNews } from "./scheduler/job-result.ts";
+import { asNews } from "../terminal/known-defects.ts";
 import { loadWorkload } from "../workloads/index.ts";
 import fc from "fast-check";
 

@@ -1,5 +1,7 @@
 import { Option } from "commander";
-import type { Outcome } from "../../checkers/index.ts";
+import { describeFinding } from "../../checkers/sentences/index.ts";
+import { type Outcome, type Verdict, worst } from "../../checkers/verdict.ts";
+import type { RunManifest } from "../../results/index.ts";
 
 /** Whether known defects of the servers count as failures for the exit code. Reports name them in both cases. */
 export type KnownDefects = "fail" | "report";
@@ -17,4 +19,39 @@ export function knownDefectsOption(): Option {
 /** The outcomes that decide the exit code. */
 export function counted(outcomes: readonly Outcome[], how: KnownDefects = "fail"): readonly Outcome[] {
   return how === "fail" ? outcomes : outcomes.filter((outcome) => outcome !== "known-defect");
+}
+
+/**
+ * A run's verdicts as exit codes and nightly runs count them. One entry for each known defect stands for all that `attribute` has blamed on
+ * it. Whatever has no cause keeps its verdict.
+ */
+export function asNews(verdicts: readonly Verdict[]): readonly Verdict[] {
+  const renamed = verdicts.flatMap((verdict): readonly Verdict[] => {
+    const { name, causedBy, findings = [] } = verdict;
+    if (verdict.verdict === "holds") return [verdict];
+    const defects = findings.flatMap((finding) =>
+      (finding.causes ?? [])
+        .slice(0, 1)
+        .map((id): Verdict => ({ name: id, verdict: "known-defect", detail: describeFinding(finding) })),
+    );
+    if (causedBy === undefined || defects.length === 0) return [verdict, ...defects];
+    const open = findings.find(({ severity, causes }) => severity === "undecided" && causes === undefined);
+    return open === undefined
+      ? defects
+      : [...defects, { name, verdict: "unknown", detail: describeFinding(open) }];
+  });
+  return renamed.filter(
+    (verdict) =>
+      verdict.verdict !== "known-defect" || renamed.find(({ name }) => name === verdict.name) === verdict,
+  );
+}
+
+/** The outcome that decides the exit code of a run. It is `violated` only if a violation has no known cause. */
+export function exitOutcome(
+  { outcome, verdicts }: Pick<RunManifest, "outcome" | "verdicts">,
+  how?: KnownDefects,
+): Outcome {
+  if (outcome === null) return "unknown";
+  const outcomes = asNews(verdicts).map(({ verdict }) => verdict);
+  return worst(counted(outcome === "violated" ? outcomes : [outcome, ...outcomes], how));
 }

@@ -33,6 +33,13 @@ export const places: {
 /** The children of `places.queue` with this prefix are ephemeral. */
 export const ephemeralPrefix = "multi-";
 
+const ephemeralItem = {
+  op: "create",
+  path: `${places.queue}/${ephemeralPrefix}`,
+  data: "",
+  mode: "ephemeral-sequential",
+} as const;
+
 /** By path, in the format of StatsTrack. Releases before 3.7 read no hard limits from it. */
 export const quotas: { readonly [path: string]: string } = {
   [places.counted]: "count=3,bytes=100",
@@ -153,6 +160,12 @@ export class ApiRequests {
     }
   }
 
+  /** A close, perhaps between creates of ephemeral znodes. None of them may outlive the session. */
+  drawClose(): readonly ClientRequest[] {
+    const perhaps = (): readonly ClientRequest[] => (this.#random.chance(0.5) ? [ephemeralItem] : []);
+    return [...perhaps(), { op: "closeSession" }, ...perhaps()];
+  }
+
   /** Reads or writes the large value. */
   drawLarge(): ClientRequest {
     const path = places.large;
@@ -186,12 +199,7 @@ export class ApiRequests {
       case "check":
         return { op: "check", path, version: this.#version(path) };
       case "item":
-        return {
-          op: "create",
-          path: `${places.queue}/${ephemeralPrefix}`,
-          data: "",
-          mode: "ephemeral-sequential",
-        };
+        return ephemeralItem;
       case "counted":
         return this.#write(`${places.counted}/a`);
     }

@@ -107,7 +107,7 @@ async function sendBurst(
   const { random, context } = worker;
   const manner = random.weighted({ patient: 480, impatient: 480, closes: 30, moves: 9, large: 1 });
   const burst = Array.from({ length }, () => (manner === "large" ? requests.drawLarge() : requests.draw()));
-  if (manner === "closes") burst.splice(random.between(1, length), 0, { op: "closeSession" });
+  if (manner === "closes") burst.splice(random.between(0, length), 0, ...requests.drawClose());
   if (!(await session.connect())) return;
   const answers = session.pipeline(burst);
   if (manner === "impatient") await leaveIfSlow(worker, session, answers);

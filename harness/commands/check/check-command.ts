@@ -5,7 +5,7 @@ import { storedVerdict, worst } from "../../../checkers/verdict.ts";
 import { InputError, OperationError } from "../../../model/errors.ts";
 import { complain, printJson } from "../../terminal/command-line.ts";
 import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
-import { counted } from "../../terminal/known-defects.ts";
+import { exitOutcome } from "../../terminal/known-defects.ts";
 import { withLargerHeap } from "../../terminal/larger-heap.ts";
 import { tell } from "../../terminal/story.ts";
 import { outcomeOf, type FileOutcome } from "./file-outcome.ts";
@@ -64,9 +64,10 @@ export async function checkFiles(
       files: checked,
     });
   } else tell(checkStory(checked, flags, words), flags);
-  const outcomes = checked.flatMap((one) => [one.verdict, ...one.checks.map((check) => check.verdict)]);
-  const deciding = worst(counted(outcomes, flags.knownDefects));
-  process.exitCode = verdict === "violated" ? exitCodes.violated : (failure ?? exitCodeOf(deciding));
+  const deciding = worst(
+    checked.map((one) => exitOutcome({ outcome: one.verdict, verdicts: one.checks }, flags.knownDefects)),
+  );
+  process.exitCode = deciding === "violated" ? exitCodes.violated : (failure ?? exitCodeOf(deciding));
 }
 
 /** A name that is not a path may be that of a run: "latest", "register/latest". */

@@ -9,7 +9,8 @@ import { makeProgress } from "../../terminal/progress.ts";
 import { fileLine, tell, wrap } from "../../terminal/story.ts";
 import { sameHistory } from "../../traces/same-history.ts";
 import { readTrace } from "../../traces/trace-workload.ts";
-import { exitOutcome, runStory } from "../run/text.ts";
+import { exitOutcome } from "../../terminal/known-defects.ts";
+import { runStory } from "../run/text.ts";
 import type { ReplayFlags } from "./replay-run.ts";
 
 /** `zabcheck replay TRACE --cluster KIND`: an ensemble takes the steps of a recipe's trace. Throws the errors of `runTrace`. */

@@ -10,10 +10,10 @@ import type { RunOptions } from "../../run/spec.ts";
 import { specOfRun } from "../../run/stored-spec.ts";
 import { exitWith, printJson } from "../../terminal/command-line.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
-import type { KnownDefects } from "../../terminal/known-defects.ts";
+import { type KnownDefects, exitOutcome } from "../../terminal/known-defects.ts";
 import { makeProgress } from "../../terminal/progress.ts";
 import { tell, type Verbosity } from "../../terminal/story.ts";
-import { exitOutcome, runStory } from "../run/text.ts";
+import { runStory } from "../run/text.ts";
 import { compareHistories, type HistoryComparison } from "./compare-histories.ts";
 
 /** The options of `zabcheck replay`. */

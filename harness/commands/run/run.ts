@@ -12,12 +12,12 @@ import type { RunOptions, RunSpec } from "../../run/spec.ts";
 import { exitWith, printJson, resultsOption, print } from "../../terminal/command-line.ts";
 import { GivenOptions } from "../../terminal/given-options.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
-import { type KnownDefects, knownDefectsOption } from "../../terminal/known-defects.ts";
+import { type KnownDefects, knownDefectsOption, exitOutcome } from "../../terminal/known-defects.ts";
 import { makeProgress } from "../../terminal/progress.ts";
 import { addVerbosity, tell, type Verbosity } from "../../terminal/story.ts";
 import { allWorkloads } from "../../workloads/index.ts";
 import { addRunFlags } from "./flags.ts";
-import { exitOutcome, runStory } from "./text.ts";
+import { runStory } from "./text.ts";
 
 interface RunFlags extends Verbosity {
   readonly printSchedule?: boolean;

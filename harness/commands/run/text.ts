@@ -1,4 +1,4 @@
-import { type Outcome, type Verdict, worst } from "../../../checkers/index.ts";
+import { type Verdict, worst } from "../../../checkers/index.ts";
 import { plural } from "../../../model/index.ts";
 import {
   notApplied,
@@ -18,7 +18,6 @@ import {
   namesWithin,
   suggestedElection,
 } from "../../terminal/brief-verdicts.ts";
-import { type KnownDefects, counted } from "../../terminal/known-defects.ts";
 import { isModule } from "../../terminal/names.ts";
 import { duration } from "../../terminal/progress.ts";
 import { commandLines, commandOf, fileLine, shortPath, type Story, wrap } from "../../terminal/story.ts";
@@ -72,12 +71,6 @@ function reasonOf({ reason }: FaultEvidence): string {
 
 function nameOf({ id, label }: FaultEvidence): string {
   return `${label} (fault ${id})`;
-}
-
-/** The outcome that decides the exit code. */
-export function exitOutcome({ outcome, verdicts }: RunManifest, how?: KnownDefects): Outcome {
-  if (outcome === null) return "unknown";
-  return worst(counted([outcome, ...verdicts.map(({ verdict }) => verdict)], how));
 }
 
 /** What a run tells at its end. */

@@ -4,7 +4,8 @@ import type { Family } from "./fault-family.ts";
 /** Its plans are chosen during the run (../failpoints), because only running servers show which call stacks exist. */
 export const failpointFamily: Family = {
   name: "failpoints",
-  summary: "strikes where the servers' code writes, syncs, sends, locks or hands over, at the rarest places first",
+  summary:
+    "strikes where the servers' code writes, syncs, sends, locks or hands over, at the rarest places first",
   needs: "breakpoint",
   plans: () => fc.constant({}),
 };

@@ -318,7 +318,7 @@ test("the docker plan is three releases with every workload and every fault, as 
     const pairs = new Set(expanded.map(({ topic }) => `${topic.name} ${topic.where}`));
     if (hours > 1) expect(pairs.size).toBe(3 * workloadNames.length);
     expect(new Set(expanded.map(({ topic }) => topic.faults))).toEqual(
-      new Set(["none", "no-disks", "disks", "kill", "aimed"]),
+      new Set(["none", "no-disks", "disks", "failpoints", "aimed"]),
     );
     expect(total(plan)).toBeLessThanOrEqual(hours);
     expect(total(plan)).toBeGreaterThan(0.5 * hours);

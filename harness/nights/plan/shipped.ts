@@ -65,6 +65,8 @@ const longerMs: { readonly [faults: string]: number } = { aimed: 90_000, failpoi
 const quietMs = 6000;
 /** The share of the time for runs without faults. */
 const quietShare = 0.2;
+/** Runs with faults send the same requests, so a longer night needs no more of these. */
+const quietRunsMax = 8;
 /** The largest share of the time for models. It comes out of `quietShare`, so that no workload loses its runs with faults. */
 const modelShare = 0.1;
 
@@ -113,7 +115,10 @@ async function dockerPlan(
   const { explorations, totalMs } = explorationsWithin(modelShare * timeMs);
   // Most defects need no fault, and a busy machine does not hide them in a run without one.
   const allQuietMs = quietShare * timeMs * parallel - totalMs;
-  const quietRuns = Math.max(1, Math.floor(allQuietMs / (quietMs + dockerOverheadMs)));
+  const quietRuns = Math.min(
+    quietRunsMax,
+    Math.max(1, Math.floor(allQuietMs / (quietMs + dockerOverheadMs))),
+  );
   const quiet = {
     workloads: ["api"],
     faults: ["none"],

@@ -1,12 +1,12 @@
 import { closeSync, existsSync, fstatSync, openSync, readdirSync, readSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
 import { worst, type Outcome, type Verdict } from "../../../checkers/index.ts";
-import { describeFinding } from "../../../checkers/sentences/index.ts";
 import { encodeHeader } from "../../../model/index.ts";
 import { readManifest, runFiles, type Manifest } from "../../../results/index.ts";
 import { nightFiles, type FailedProperty, type JobResult } from "../../../results/nights/index.ts";
 import { quoted } from "../../terminal/command-line.ts";
 import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
+import { asNews, exitOutcome } from "../../terminal/known-defects.ts";
 import { duration } from "../../terminal/progress.ts";
 import { commandOfJob, type Job } from "../plan/job.ts";
 import type { ChildEnd } from "./child.ts";
@@ -75,7 +75,9 @@ function statusOf(job: Job, end: ChildEnd, run: KeptRun | undefined, said: strin
     };
   if (ending === "the supervisor") return { status: "ended early", detail: "the plan was ended" };
   if (manifest?.status === "interrupted") return { status: "ended early", detail: "it was interrupted" };
-  if (manifest?.status === "complete" && manifest.outcome !== null && code === exitCodeOf(manifest.outcome))
+  const expected =
+    manifest?.kind === "run" && manifest.outcome !== null ? exitOutcome(manifest) : manifest?.outcome;
+  if (manifest?.status === "complete" && expected && code === exitCodeOf(expected))
     return { status: "done", detail: "" };
   if (code === exitCodes.usage) return { status: "refused", detail: said };
   const how = signal === null ? `exit code ${code ?? "unknown"}` : `killed by ${signal}`;
@@ -153,31 +155,6 @@ function withPassedWalks(
   const hasPassed =
     words.includes("--simulate") && status === "done" && found.every(({ verdict }) => verdict !== "violated");
   return hasPassed ? [{ name: "random-walks", verdict: "holds", detail: "no walk broke a property" }] : found;
-}
-
-/**
- * A run's verdicts as a nightly run counts them. One entry for each known defect stands for all that `attribute` has blamed on
- * it. Whatever has no cause keeps its verdict.
- */
-export function asNews(verdicts: readonly Verdict[]): readonly Verdict[] {
-  const renamed = verdicts.flatMap((verdict): readonly Verdict[] => {
-    const { name, causedBy, findings = [] } = verdict;
-    if (verdict.verdict === "holds") return [verdict];
-    const defects = findings.flatMap((finding) =>
-      (finding.causes ?? [])
-        .slice(0, 1)
-        .map((id): Verdict => ({ name: id, verdict: "known-defect", detail: describeFinding(finding) })),
-    );
-    if (causedBy === undefined || defects.length === 0) return [verdict, ...defects];
-    const open = findings.find(({ severity, causes }) => severity === "undecided" && causes === undefined);
-    return open === undefined
-      ? defects
-      : [...defects, { name, verdict: "unknown", detail: describeFinding(open) }];
-  });
-  return renamed.filter(
-    (verdict) =>
-      verdict.verdict !== "known-defect" || renamed.find(({ name }) => name === verdict.name) === verdict,
-  );
 }
 
 /** The length of a verdict's text in the summary. The run's report has all of it. */
