@@ -88,6 +88,16 @@ table("3598", [
   ["it died with its process", log(runs, starts, "FOLLOWING", runs, exited), mismatch(6)],
 ]);
 
+table("3598", [
+  [
+    "a thread that runs beside the replay at its term's end",
+    log(runs, "4 txns loaded in 9 ms", exited),
+    mismatch(4),
+  ],
+  ["it has ended before the replay", log(runs, exited, "4 txns loaded in 9 ms"), mismatch(4)],
+  ["nothing is replayed", log(runs, "0 txns loaded in 9 ms", exited), mismatch(4)],
+]);
+
 const [quorum, expires, serves] = [
   `${logs.leads} zxid: 0x200000000`,
   "Expiring session 0x1",

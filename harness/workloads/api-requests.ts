@@ -160,10 +160,9 @@ export class ApiRequests {
     }
   }
 
-  /** A close, perhaps between creates of ephemeral znodes. None of them may outlive the session. */
-  drawClose(): readonly ClientRequest[] {
-    const perhaps = (): readonly ClientRequest[] => (this.#random.chance(0.5) ? [ephemeralItem] : []);
-    return [...perhaps(), { op: "closeSession" }, ...perhaps()];
+  /** One create of an ephemeral znode, or none. The end of the run checks that such znodes are gone. */
+  drawEphemerals(): readonly ClientRequest[] {
+    return this.#random.chance(0.5) ? [ephemeralItem] : [];
   }
 
   /** Reads or writes the large value. */

@@ -1,4 +1,5 @@
 import { sendLoneCheck } from "../../clusters/index.ts";
+import { createsEphemeral } from "../../model/index.ts";
 import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { Session } from "../clients/session.ts";
@@ -17,6 +18,8 @@ export interface ApiOptions {
   readonly size: number;
   /** If 1, the first client ends by sending real servers a `check` outside a multi, which they must survive. */
   readonly loneCheck: number;
+  /** If 1, local sessions also create ephemeral znodes behind their close. Stock servers keep those (`upgrade-after-close`). */
+  readonly lateUpgrade: number;
 }
 
 /** The first clients have these identities; every third has none. */
@@ -42,6 +45,7 @@ export const api: Workload<ApiOptions> = {
     pipeline: count(6, 1, 1000),
     size: count(100_000, 0, 1_000_000),
     loneCheck: count(0, 0, 1),
+    lateUpgrade: count(0, 0, 1),
   },
 
   async setup(session, { nodes }) {
@@ -65,7 +69,7 @@ export const api: Workload<ApiOptions> = {
     }
   },
 
-  async work(worker, { pipeline, size, loneCheck }) {
+  async work(worker, { pipeline, size, loneCheck, lateUpgrade }) {
     const { random, number, context } = worker;
     const session = worker.session({ digest: digests[number % digests.length] });
     const requests = new ApiRequests(random, context.traits, String(number), size);
@@ -73,7 +77,7 @@ export const api: Workload<ApiOptions> = {
       // Some bursts are long enough to meet the servers' throttling.
       const length = random.between(1, random.chance(0.01) ? 10 * pipeline : pipeline);
       for (let paced = 1; paced < length; paced++) await worker.pace();
-      await sendBurst(worker, session, requests, length);
+      await sendBurst(worker, session, requests, length, lateUpgrade === 1 || !context.traits.localSessions);
       const next = random.weighted({ stay: 935, move: 50, close: 3, crash: 2, tryWrongPassword: 10 });
       if (next !== "stay") await session[next]();
     }
@@ -103,11 +107,16 @@ async function sendBurst(
   session: Session,
   requests: ApiRequests,
   length: number,
+  mayCreateBehindClose: boolean,
 ): Promise<void> {
   const { random, context } = worker;
   const manner = random.weighted({ patient: 480, impatient: 480, closes: 30, moves: 9, large: 1 });
   const burst = Array.from({ length }, () => (manner === "large" ? requests.drawLarge() : requests.draw()));
-  if (manner === "closes") burst.splice(random.between(0, length), 0, ...requests.drawClose());
+  if (manner === "closes") {
+    const behind = [...requests.drawEphemerals(), ...burst.splice(random.between(0, length))];
+    burst.push(...requests.drawEphemerals(), { op: "closeSession" });
+    burst.push(...behind.filter((request) => mayCreateBehindClose || !createsEphemeral(request)));
+  }
   if (!(await session.connect())) return;
   const answers = session.pipeline(burst);
   if (manner === "impatient") await leaveIfSlow(worker, session, answers);

@@ -61,6 +61,7 @@ export const losses = [
   "agreement",
   "the order of a client's writes",
   "watch events",
+  "the end of a session",
   "a server",
   "time",
   "nothing that was promised",

@@ -31,6 +31,7 @@ export * from "./truncation.ts";
 export * from "./unlinked-log.ts";
 export * from "./unsynced-epoch.ts";
 export * from "./unwritten-epoch.ts";
+export * from "./upgrade-after-close.ts";
 export * from "./zeroed-log.ts";
 export * from "./zookeeper-1549.ts";
 export * from "./zookeeper-1653.ts";
