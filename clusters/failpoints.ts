@@ -21,6 +21,8 @@ export interface FailpointHit {
   readonly site: FailpointSite;
   /** ZooKeeper's frames, the innermost first: "FileTxnLog.commit:394". */
   readonly stack: readonly string[];
+  /** Asks the server to stop at this call stack again without waiting for the period. Call it before `release`. */
+  recall(): void;
   /** Lets the thread continue. With `failure`, its next write or sync of a file fails. Idempotent. */
   release(failure?: DiskFailure): void;
 }

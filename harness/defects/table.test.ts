@@ -61,6 +61,7 @@ const checksOf: { readonly [loss in Loss]?: readonly string[] } = {
   "writes that clients have read": ["acknowledged-writes"],
   agreement: ["final-agreement", "digests", "restores", "prefixes-agree", "nothing-kept", "nothing-missing"],
   "the order of a client's writes": ["client-order", "request-order"],
+  "the end of a session": ["progress"],
   "watch events": ["watches", "watch-events"],
 };
 

@@ -13,7 +13,7 @@ import type { ScriptedOperations } from "../clients/scripted-operations.ts";
 import { type StrikeClients, isClientFault } from "./client-faults.ts";
 import { isAwaited, parseStrike } from "./failpoints/strike.ts";
 import { failpointFamily } from "./families/failpoints.ts";
-import { type Inject, Striker } from "./failpoints/striker.ts";
+import { type Arrival, type Inject, Striker } from "./failpoints/striker.ts";
 import type { AimedFamily } from "./families/fault-family.ts";
 import { plainFamilies } from "./families/index.ts";
 import { aimedFamily, faultsMax, type Schedule, type TimedFault, stepFamily } from "./schedule.ts";
@@ -225,7 +225,12 @@ export class FaultRunner {
     const strike = parseStrike(plan);
     const untilNs = this.#context.now() + refusedMsMax * 1e6;
     const isOver = (): boolean => this.#context.now() > untilNs;
-    const arrival = await this.striker?.next(strike.action, ({ point }) => isAwaited(strike, point), isOver);
+    const isWanted = ({ point, recall }: Arrival): boolean => {
+      // The search may have struck here several times in a row.
+      if (isAwaited(strike, point)) recall();
+      return isAwaited(strike, point);
+    };
+    const arrival = await this.striker?.next(strike.action, isWanted, isOver);
     if (arrival !== undefined) return this.striker?.strike(id, arrival, strike, holdMs);
     this.#record({ family, id, action: "skipped", plan, error: `no thread reached ${strike.at}` });
   }

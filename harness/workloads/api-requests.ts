@@ -107,7 +107,8 @@ export class ApiRequests {
     const path = this.#path();
     const choice = random.weighted({
       write: 300,
-      multi: 80,
+      multi: 60,
+      sureMulti: 20,
       read: 300,
       sync: 80,
       getACL: 20,
@@ -127,6 +128,14 @@ export class ApiRequests {
         return this.#write(path);
       case "multi":
         return { op: "multi", operations: Array.from({ length: random.between(1, 4) }, () => this.#part()) };
+      case "sureMulti": {
+        // Most random multis with several parts fail, and so change nothing.
+        const change = { op: "setData", path: places.tree, data: this.#unique(), version: -1 } as const;
+        return {
+          op: "multi",
+          operations: random.chance(0.5) ? [change, ephemeralItem] : [ephemeralItem, change],
+        };
+      }
       case "read":
         return {
           op: random.pick(["getData", "exists", "getChildren"] as const),

@@ -20,14 +20,15 @@ test("reports ZooKeeper's frames without repeats, and replies once", async () =>
   const frame = "org.apache.zookeeper.server.Log$1.commit(Log.java:7)\n";
   const reply = await ask(`9 s1 0\n${frame}${frame}java.lang.Thread.run(Thread.java:1)\n`, (hit) => {
     expect(hit).toMatchObject({ server: "s1", thread: 9, site, stack: ["Log$1.commit:7"] });
+    hit.recall();
     hit.release("after a short write");
     hit.release();
   });
-  expect(reply).toEqual([2]);
+  expect(reply).toEqual([2, 1]);
 });
 
 test("lets a thread continue if nobody listens", async () => {
-  expect(await ask("9 s1 0\n")).toEqual([0]);
+  expect(await ask("9 s1 0\n")).toEqual([0, 0]);
 });
 
 test.each(["9 s2 0\n", "9 s1 1\n", "9 s1 length\n", ""])("hangs up on %j", async (request) => {

@@ -47,11 +47,13 @@ export class FailpointListener {
     const [thread, server = "", number] = header.split(" ");
     const site = this.#sites[Number(number)];
     if (site === undefined || !this.#servers.includes(server)) return void socket.destroy();
+    let isRecalled = false;
+    const recall = (): void => void (isRecalled = true);
     const release = (failure?: DiskFailure): void => {
-      if (socket.writable) socket.end(Buffer.of(failures.indexOf(failure)));
+      if (socket.writable) socket.end(Buffer.of(failures.indexOf(failure), Number(isRecalled)));
     };
     if (this.onHit === undefined) release();
-    else this.onHit({ server, thread: Number(thread), site, stack: framesIn(request), release });
+    else this.onHit({ server, thread: Number(thread), site, stack: framesIn(request), recall, release });
   }
 }
 

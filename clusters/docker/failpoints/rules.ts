@@ -6,7 +6,7 @@ import { type FailpointOptions, type FailpointSite, breakpointAt, isInputOutput 
  * The rules decide nothing. A thread connects to zabcheck, says where it is, and waits for the reply.
  *
  *   request  writeUTF of "THREAD SERVER SITE\n" and the call stack
- *   reply    one byte: the position of a disk failure in `failures`
+ *   reply    two bytes: the position of a disk failure in `failures`; 1 to stop here again without a rest
  */
 
 export const failures: readonly (DiskFailure | undefined)[] = [undefined, "at once", "after a short write"];
@@ -38,7 +38,7 @@ function onceIn(ms: number, key: string): string {
  * a loop is not always stopped in its first round.
  */
 function isSampled(site: FailpointSite, name: string): string {
-  if (!isInputOutput(site)) return `Math.random() < 0.2 && ${onceIn(100, `"${name}"`)}`;
+  if (!isInputOutput(site)) return `Math.random() < 0.1 && ${onceIn(100, `"${name}"`)}`;
   const key = `"${name} " + ${thread}`;
   return `((${onceIn(250, key)} && readCounter(${key}, true) >= 0) || incrementCounter(${key}) < 4)`;
 }
@@ -55,6 +55,7 @@ IF !request.isEmpty() && ${onceIn(periodMs, "request")}
 DO socket = new java.net.Socket("${host}", ${port});
    (new java.io.DataOutputStream(socket.getOutputStream())).writeUTF("" + ${thread} + " " + request);
    flag("failure " + socket.getInputStream().read() + " " + ${thread});
+   socket.getInputStream().read() == 1 && deleteTimer(request) && deleteTimer("${name}");
    socket.close()
 ENDRULE
 `;

@@ -5,7 +5,15 @@ import type { Arrival } from "./striker.ts";
 function arrival(code: string, thread: number): Arrival {
   const stack = [`${code}.run:${thread}`];
   const site = { className: code, method: "run", call: "synchronized", kind: "lock" } as const;
-  return { server: "s1", thread, site, stack, point: { at: "", stack, role: "leader" }, release: () => {} };
+  return {
+    server: "s1",
+    thread,
+    site,
+    stack,
+    point: { at: "", stack, role: "leader" },
+    recall: () => {},
+    release: () => {},
+  };
 }
 
 test("tells a thread for each task from a pool", () => {

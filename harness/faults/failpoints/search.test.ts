@@ -56,7 +56,14 @@ async function perform(
       const [server, role] = random.pick([...(await cluster.roles())]);
       const method = role === "none" ? "recover" : random.pick(["a", "b"]);
       const site: FailpointSite = { className: "Log", method, call: "flush", kind: "write" };
-      const hit: FailpointHit = { server, thread: 1, site, stack: [], release: () => waiting.delete(hit) };
+      const hit: FailpointHit = {
+        server,
+        thread: 1,
+        site,
+        stack: [],
+        recall: () => {},
+        release: () => waiting.delete(hit),
+      };
       if (listener !== undefined) waiting.add(hit);
       listener?.(hit);
     }

@@ -1,4 +1,4 @@
-import type { FailpointKind, FailpointSite } from "../../../clusters/index.ts";
+import type { FailpointSite } from "../../../clusters/index.ts";
 import type { Random, ServerName } from "../../../model/index.ts";
 import type { FaultContext } from "../../clients/run-context.ts";
 import type { TimedFault } from "../schedule.ts";
@@ -6,6 +6,7 @@ import { BackgroundThreads } from "./background-threads.ts";
 import { type StrikeCounts, keyOf } from "./counts.ts";
 import { type StrikeAction, type Point, breaksDisk, fits } from "./strike.ts";
 import { failpointFamily } from "../families/failpoints.ts";
+import { interestOf } from "./interest.ts";
 import type { Arrival, Striker } from "./striker.ts";
 
 /** How often each action is drawn, and how long it lasts. A reset is the cheapest way to a recovery, because no JVM starts. */
@@ -15,7 +16,7 @@ const habits: {
     readonly holdMs: readonly [min: number, max: number];
   };
 } = {
-  delay: { weight: 1, holdMs: [10, 1500] },
+  delay: { weight: 1, holdMs: [30, 1500] },
   reset: { weight: 5, holdMs: [200, 2000] },
   kill: { weight: 2, holdMs: [10, 1000] },
   "power-cut": { weight: 3, holdMs: [10, 1000] },
@@ -23,21 +24,8 @@ const habits: {
   "short-write": { weight: 2, holdMs: [1000, 2000] },
 };
 
-/** Locks are many, but a crash or a cut link matters most between two things that disks and other servers can see. */
-const interest: { readonly [kind in FailpointKind]: number } = {
-  write: 1,
-  sync: 1,
-  file: 1,
-  send: 1,
-  reply: 0.1,
-  lock: 0.1,
-  "hand-over": 0.1,
-};
-/** A strike at the leader leads to an election, which is the richest recovery. */
-const leaderInterest = 3;
-
 /** Clients continue while a thread in the background waits, so it waits more often, and longer. */
-const background = { share: 0.5, holdMs: [50, 4000] } as const;
+const background = { share: 0.25, holdMs: [20, 2000], turnMs: 5000 } as const;
 
 /** The most strikes during the recovery from a first one. */
 const followUpsMax = 4;
@@ -52,7 +40,7 @@ const noticedMs = 1000;
  * Delays are cheap, and the least choosy.
  */
 const choosiness = {
-  delay: { share: 0.03, halvesMs: 100 },
+  delay: { share: 0.01, halvesMs: 200 },
   first: { share: 0.3, halvesMs: 300 },
   followUp: { share: 0.7, halvesMs: 2000 },
 };
@@ -87,6 +75,8 @@ export class FailpointSearch {
   readonly #seen = new Map<string, Seen>();
   readonly #startNs: number;
   readonly #background = new BackgroundThreads();
+  /** The classes in which a background thread takes locks. */
+  readonly #contested = new Set<string>();
   #isCalm = true;
 
   constructor(input: SearchInput) {
@@ -106,6 +96,10 @@ export class FailpointSearch {
   #see(arrival: Arrival): void {
     const { point, site } = arrival;
     this.#background.see(arrival);
+    if (site.kind === "lock" && this.#background.has(arrival)) {
+      this.#contested.add(site.className);
+      if (this.#delaysBackground(arrival)) arrival.recall();
+    }
     const { counts, striker, actions } = this.#input;
     const key = keyOf(point);
     const isRoutine = this.#isCalm && striker.isWhole;
@@ -115,10 +109,19 @@ export class FailpointSearch {
     for (const action of actions) if (fits(action, site)) counts.add(action, point, 0);
   }
 
+  /** A race needs one thread to overtake another. So on each server, the background and the other threads take turns at being slow. */
+  #delaysBackground({ server }: Arrival): boolean {
+    const { actions, context } = this.#input;
+    const turn = Math.floor(this.#nowMs() / background.turnMs) + context.cluster.servers.indexOf(server);
+    return actions.includes("delay") && turn % 2 === 1;
+  }
+
   async #delays(): Promise<void> {
     const { context, striker } = this.#input;
     while (!context.stopping) {
-      const isWanted = this.#lottery("delay", choosiness.delay, ({ point }) => point.role !== "none");
+      const wins = this.#lottery("delay", choosiness.delay, ({ point }) => point.role !== "none");
+      const isWanted = (arrival: Arrival): boolean =>
+        !this.#delaysBackground(arrival) && !this.#background.has(arrival) && wins(arrival);
       const arrival = await striker.next("delay", isWanted, () => false);
       if (arrival !== undefined) await this.#strike("delay", arrival, this.#nowMs());
     }
@@ -128,7 +131,10 @@ export class FailpointSearch {
     const { context, striker, random } = this.#input;
     const lane = async (own: ServerName): Promise<void> => {
       const isWanted = (arrival: Arrival): boolean =>
-        arrival.server === own && this.#background.has(arrival) && random.chance(background.share);
+        arrival.server === own &&
+        this.#delaysBackground(arrival) &&
+        this.#background.has(arrival) &&
+        random.chance(background.share);
       while (!context.stopping) {
         const arrival = await striker.next("delay", isWanted, () => false);
         if (arrival !== undefined) await this.#strike("delay", arrival, this.#nowMs(), background.holdMs);
@@ -185,9 +191,7 @@ export class FailpointSearch {
     const { counts, random } = this.#input;
     const weightOf = ({ point, site }: Seen): number => {
       const rarity = 1 / (1 + counts.of(action, point)) ** 2;
-      return action === "delay"
-        ? rarity
-        : rarity * interest[site.kind] * (point.role === "leader" ? leaderInterest : 1);
+      return rarity * interestOf(action, site, point.role, this.#contested.has(site.className));
     };
     const candidates = [...this.#seen.values()].filter(
       (seen) => isCandidate(seen) && fits(action, seen.site),

@@ -125,6 +125,11 @@ test("seeds mutants together, and credits none with the violation of another", a
   });
 });
 
+test("halves the mutants that have taken effect before", async () => {
+  const { trials } = await scored(["aB", "ab1", "ab2", "ab3"], 2000);
+  expect(trials.slice(2)).toEqual(["b: aB ab1", "b: ab2 ab3", "b: aB", "b: ab1"]);
+});
+
 test("misses a mutant whose job comes too late", async () => {
   expect((await scored(["B", "C"], 2000)).scores).toEqual(["B b 2", "C missed 2"]);
 });

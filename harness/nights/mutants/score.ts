@@ -96,7 +96,7 @@ export async function scoreMutants(
   const tryGroup = async (job: Job, group: readonly string[]): Promise<readonly (readonly string[])[]> => {
     const trial = await tryMutants(job, group, Math.min(...group.map(leftMs)));
     if (stop.aborted) return [];
-    const { settled, again } = divide(group, trial);
+    const { settled, again } = divide(group, trial, (file) => atLarge.get(file)!.tookEffect);
     for (const file of settled) {
       const score = withTrial(atLarge.get(file)!, trial, trial.fired.includes(file));
       atLarge.set(file, score);
@@ -119,16 +119,17 @@ export async function scoreMutants(
 function divide(
   group: readonly string[],
   { hasFailed, fired }: MutantTrial,
+  hasPassedBefore: (file: string) => boolean,
 ): { readonly settled: readonly string[]; readonly again: readonly (readonly string[])[] } {
   if (!hasFailed || group.length === 1) return { settled: group, again: [] };
   const suspects = fired.length === 0 ? group : fired;
-  const others = group.filter((file) => !suspects.includes(file));
-  if (suspects.length === 1) return { settled: suspects, again: [others] };
-  // Most mutants that take effect are caught at once, so halving would only add runs.
-  return {
-    settled: [],
-    again: [...suspects.map((file) => [file]), ...(others.length === 0 ? [] : [others])],
-  };
+  const without = (some: readonly string[]): readonly string[] =>
+    group.filter((file) => !some.includes(file));
+  if (suspects.length === 1) return { settled: suspects, again: [without(suspects)] };
+  // Most mutants are caught when they first take effect, so halving those would only add runs.
+  const singles = fired.filter((file) => !hasPassedBefore(file)).map((file) => [file]);
+  const parts = singles.length > 0 ? singles : [suspects.slice(0, suspects.length / 2)];
+  return { settled: [], again: [...parts, without(parts.flat())].filter((part) => part.length > 0) };
 }
 
 function untried(file: string): MutantScore {
