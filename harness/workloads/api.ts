@@ -113,6 +113,8 @@ async function sendBurst(
   const manner = random.weighted({ patient: 480, impatient: 480, closes: 30, moves: 9, large: 1 });
   const burst = Array.from({ length }, () => (manner === "large" ? requests.drawLarge() : requests.draw()));
   if (manner === "closes") {
+    // The whole life of some sessions is one pipeline.
+    if (random.chance(0.3)) await session.close();
     const behind = [...requests.drawEphemerals(), ...burst.splice(random.between(0, length))];
     burst.push(...requests.drawEphemerals(), { op: "closeSession" });
     burst.push(...behind.filter((request) => mayCreateBehindClose || !createsEphemeral(request)));
