@@ -112,6 +112,11 @@ const table: readonly Ordinary[] = [
     pattern: /^LearnerHandler is too far behind \(/,
   },
   {
+    // A learner sends a REVALIDATE (type 6) in the middle of its handshake. The leader hangs up, and the learner connects again.
+    cause: "elections",
+    pattern: /^(First packet )?6,-1,#[0-9a-f]+,v\{\}/,
+  },
+  {
     // A leader and a learner find that they are incompatible, and look for a leader again.
     cause: "elections",
     pattern:

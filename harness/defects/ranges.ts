@@ -3,7 +3,7 @@ import { reproductions } from "./reproductions.ts";
 import { type RunTally, talliesOf } from "./track-record.ts";
 
 /** All that the track record has about a defect. */
-export function talliesOfDefect(defect: ServerDefect): readonly RunTally[] {
+function talliesOfDefect(defect: ServerDefect): readonly RunTally[] {
   return reproductions.filter((each) => each.defect === defect).flatMap((each) => talliesOf(each));
 }
 

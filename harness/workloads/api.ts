@@ -18,7 +18,7 @@ export interface ApiOptions {
   readonly size: number;
   /** If 1, the first client ends by sending real servers a `check` outside a multi, which they must survive. */
   readonly loneCheck: number;
-  /** If 1, local sessions also create ephemeral znodes behind their close. Stock servers keep those (`upgrade-after-close`). */
+  /** If 1, local sessions close often, and create ephemeral znodes behind their close. Stock servers keep those (`upgrade-after-close`). */
   readonly lateUpgrade: number;
 }
 
@@ -77,7 +77,7 @@ export const api: Workload<ApiOptions> = {
       // Some bursts are long enough to meet the servers' throttling.
       const length = random.between(1, random.chance(0.01) ? 10 * pipeline : pipeline);
       for (let paced = 1; paced < length; paced++) await worker.pace();
-      await sendBurst(worker, session, requests, length, lateUpgrade === 1 || !context.traits.localSessions);
+      await sendBurst(worker, session, requests, length, lateUpgrade === 1);
       const next = random.weighted({ stay: 935, move: 50, close: 3, crash: 2, tryWrongPassword: 10 });
       if (next !== "stay") await session[next]();
     }
@@ -107,14 +107,21 @@ async function sendBurst(
   session: Session,
   requests: ApiRequests,
   length: number,
-  mayCreateBehindClose: boolean,
+  upgradesLate: boolean,
 ): Promise<void> {
   const { random, context } = worker;
-  const manner = random.weighted({ patient: 480, impatient: 480, closes: 30, moves: 9, large: 1 });
+  const manner = random.weighted({
+    patient: 480,
+    impatient: 480,
+    closes: upgradesLate ? 500 : 30,
+    moves: 9,
+    large: 1,
+  });
   const burst = Array.from({ length }, () => (manner === "large" ? requests.drawLarge() : requests.draw()));
   if (manner === "closes") {
     // The whole life of some sessions is one pipeline.
     if (random.chance(0.3)) await session.close();
+    const mayCreateBehindClose = upgradesLate || !context.traits.localSessions;
     const behind = [...requests.drawEphemerals(), ...burst.splice(random.between(0, length))];
     burst.push(...requests.drawEphemerals(), { op: "closeSession" });
     burst.push(...behind.filter((request) => mayCreateBehindClose || !createsEphemeral(request)));

@@ -4,8 +4,8 @@ export const upgradeAfterClose: DefectFinding = {
   id: "upgrade-after-close",
   title: "A local session that is upgraded behind its close keeps its ephemeral znodes",
   story: [
-    "A client has a local session on the leader. It sends closeSession, and at once the create of an ephemeral znode.",
-    "The leader marks the close as local, so it becomes no transaction.",
+    "A client has a local session on the leader. It sends a write, closeSession, and at once the create of an ephemeral znode.",
+    "The leader marks the close as local, so it becomes no transaction. It waits behind the write.",
     "The create upgrades the session, and the leader begins to track it as a global one.",
     "The leader applies the close, and stops tracking the session.",
     "The upgrade and the create are committed. This leader never expires the session, so the znode stays.",
