@@ -152,3 +152,13 @@ table("4882", [
     hole("1:7"),
   ],
 ]);
+
+const relays = log("Observing new leader sid=1", "Revalidating client: 0x7");
+const late = (on: string, at = 3, session = "0x7"): Finding => found("late-write", on, { at, session });
+table("session-returns", [
+  ["a session that returns to a follower through its observer", relays, late("s1")],
+  ["another follower", relays, late("s2")],
+  ["another session", relays, late("s1", 3, "0x8")],
+  ["much later", relays, late("s1", 9)],
+  ["the master is the leader", { ...relays, s1: { 1: logs.leads } }, late("s1")],
+]);

@@ -35,7 +35,7 @@ export function findTriggers(findings: readonly Finding[], facts: Facts): readon
 }
 
 function inLog({ server, triggers = [] }: ReadServerLog, facts: Facts): readonly MetTrigger[] {
-  return triggers.flatMap(({ kind, timeMs, untilMs, zxids, learner: id }) => {
+  return triggers.flatMap(({ kind, timeMs, untilMs, zxids, session, learner: id }) => {
     const timeNs = facts.clock(server, timeMs) ?? -Infinity;
     const untilNs = facts.clock(server, untilMs);
     if (kind === "disk-error" || kind === "disk-error-in-sync")
@@ -60,7 +60,10 @@ function inLog({ server, triggers = [] }: ReadServerLog, facts: Facts): readonly
       return { kind, server, timeNs: facts.startOfTerm(server, timeNs), zxids };
     if (id === undefined) return { kind, server, timeNs, untilNs, zxids };
     const learner = facts.logs.find((log) => log.facts?.id === id)?.server;
-    return learner === undefined ? [] : { kind, server, timeNs, zxids, learner };
+    if (learner === undefined) return [];
+    // A leader tells its own clients from those of its observers.
+    if (kind === "session-relayed" && facts.leadsFrom(learner, timeNs) === timeNs) return [];
+    return { kind, server, timeNs, untilNs, zxids, session, learner };
   });
 }
 

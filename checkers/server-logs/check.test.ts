@@ -141,6 +141,19 @@ java.io.EOFException
     expect(await outcomesOn(log)).toEqual([`server-logs ${verdict}`]);
   });
 
+  // From an observer of 3.9.6 whose leader began to serve while it sent the snapshot.
+  test.each([
+    ["synchronization - snap", "holds"],
+    ["broadcast", "unknown"],
+  ])("in the phase %s, another digest at the start of an epoch is %s", async (phase, verdict) => {
+    const log = [
+      "INFO Learner - Getting a snapshot from leader 0x30000033a",
+      `INFO QuorumPeer - Peer state changed: observing - ${phase}`,
+      `WARN DataTree - Message:Digests are not matching. Value is Zxid. Value:${0x4_0000_0001}`,
+    ].map((line) => `2026-12-29 05:03:39,900 [x] ${line}\n`);
+    expect(await outcomesOn(log.join(""))).toEqual([`server-logs ${verdict}`]);
+  });
+
   // From a server of 3.9.6 that took the snapshot while it applied a multi.
   test.each([
     [0x1_0000_01ea, "holds"],

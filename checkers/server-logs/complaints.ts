@@ -1,4 +1,4 @@
-import type { LogFindingKind, Severity } from "../../model/index.ts";
+import { type LogFindingKind, type Severity, counterOf } from "../../model/index.ts";
 import { complaintsMax } from "../sentences/index.ts";
 import { textOfException, type LogEntry } from "./log-entries.ts";
 import { everyday, ordinaryCause, type Cause } from "./ordinary.ts";
@@ -63,6 +63,8 @@ export class Complaints {
   #reasonLine = Number.NEGATIVE_INFINITY;
   /** The last transaction in the last snapshot that a leader sent. */
   #snapshotEnd = Number.NEGATIVE_INFINITY;
+  /** True while it applies what the leader sends with that snapshot. */
+  #isInSnap = false;
   #snapshotMs: number | undefined;
   /** The transaction whose digest is in the last snapshot that it read from its disk. */
   #digestInSnapshot: number | undefined;
@@ -92,6 +94,7 @@ export class Complaints {
     if (message === "LOOKING") this.#elections++;
     const [, end] = /^Getting a snapshot from leader 0x([0-9a-f]+)/.exec(message) ?? [];
     if (end !== undefined) [this.#snapshotEnd, this.#snapshotMs] = [Number.parseInt(end, 16), entry.timeMs];
+    if (message.startsWith("Peer state changed: ")) this.#isInSnap = message.endsWith(" - snap");
     const [, digested] = /^The digest in the snapshot .* with zxid as (0x[0-9a-f]+)/.exec(message) ?? [];
     if (digested !== undefined) this.#digestInSnapshot = Number(digested);
     if (this.#isFromFuzzySnapshot(entry)) return this.#count("fuzzy snapshots");
@@ -115,6 +118,8 @@ export class Complaints {
   #isFromFuzzySnapshot({ message, timeMs = Infinity }: LogEntry): boolean {
     const [, value, zxid = value] = otherDigest.exec(message) ?? [];
     if (Number(zxid) === this.#digestInSnapshot) return true;
+    // A new leader's snapshot has a zxid of the old epoch, and can contain the first transactions of the new one.
+    if (zxid !== undefined && this.#isInSnap && counterOf(Number(zxid)) <= fuzzyTransactionsMax) return true;
     const isJustAfter = timeMs - (this.#snapshotMs ?? -Infinity) <= fuzzyMs;
     return zxid !== undefined && Number(zxid) <= this.#snapshotEnd + (isJustAfter ? fuzzyTransactionsMax : 0);
   }

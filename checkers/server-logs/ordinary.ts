@@ -112,7 +112,13 @@ const table: readonly Ordinary[] = [
     pattern: /^LearnerHandler is too far behind \(/,
   },
   {
-    // A learner sends a REVALIDATE (type 6) in the middle of its handshake. The leader hangs up, and the learner connects again.
+    // An observer master's thread can outlive its term, and forward a session before the next connection to a leader exists.
+    cause: "shutdown",
+    pattern:
+      /^java\.lang\.NullPointerException: .*leaderOs" is null at .*\bObserverMaster\.revalidateSession\b/,
+  },
+  {
+    // Or its REVALIDATE (type 6) lands in the handshake. The leader hangs up, and the follower connects again.
     cause: "elections",
     pattern: /^(First packet )?6,-1,#[0-9a-f]+,v\{\}/,
   },

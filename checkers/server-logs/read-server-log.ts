@@ -11,6 +11,7 @@ import type { Cause } from "./ordinary.ts";
 import { OverwrittenSnapshots } from "./overwritten-snapshots.ts";
 import type { LogPattern } from "./patterns.ts";
 import { DiffsFromFiles } from "./diffs-from-files.ts";
+import { RelayedSessions } from "./relayed-sessions.ts";
 import { EmbeddedEvents, ZookeeperEvents, type ServerEvent } from "./server-events.ts";
 import { type LoggedTrigger, TermTriggers } from "./triggers.ts";
 import { Truncations } from "./truncations.ts";
@@ -73,7 +74,13 @@ export async function readServerLines(
   const diffs = new DiffsFromFiles();
   const syncs = new UnfinishedSyncs();
   const snapshots = new OverwrittenSnapshots();
-  const terms = [new TermTriggers(), new Truncations(), new LateCommits(), new EarlyExpiries()];
+  const terms = [
+    new TermTriggers(),
+    new Truncations(),
+    new LateCommits(),
+    new EarlyExpiries(),
+    new RelayedSessions(),
+  ];
   const loaded: LoadedSnapshot[] = [];
   const complaints = new Complaints(explains, patterns);
   const reached = new Set<string>();

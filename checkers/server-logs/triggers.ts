@@ -12,7 +12,8 @@ export interface LoggedTrigger {
   readonly untilMs?: number | undefined;
   /** The transactions that it can affect, if the log names them. */
   readonly zxids?: ZxidRange | undefined;
-  /** The myid of the learner to which the server sent these transactions. */
+  readonly session?: string;
+  /** The myid of the server on which the symptom shows, such as the learner that got these transactions. */
   readonly learner?: number;
 }
 

@@ -71,6 +71,8 @@ export const triggerKinds = [
   "term-ended",
   /** It applied the leader's refusal of a request from one of its connections, whose session had moved. */
   "session-moved",
+  /** As an observer, it revalidated a session through a follower, which thereby owns that session again. */
+  "session-relayed",
   "power-cut",
   "restart",
   /** It received a snapshot from its leader. */

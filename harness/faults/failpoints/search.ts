@@ -225,7 +225,9 @@ export class FailpointSearch {
     const { random, counts, striker } = this.#input;
     // Every order of magnitude is equally likely.
     const holdMs = Math.round(min * (max / min) ** random.fraction());
-    const plan = { action, ...arrival.point, stalls: action === "reset" && random.chance(0.5) };
+    // In a recovery, roles change faster than they are polled, so a replay could wait in vain for the same one.
+    const role = this.#seen.get(keyOf(arrival.point))!.isRoutine ? arrival.point.role : "none";
+    const plan = { action, ...arrival.point, role, stalls: action === "reset" && random.chance(0.5) };
     counts.add(action, arrival.point, 1);
     const id = this.#input.schedule({ startMs, holdMs, family: failpointFamily.name, plan });
     return striker.strike(id, arrival, plan, holdMs);

@@ -35,9 +35,10 @@ export function trialsIn(place: JobEnvironment, stop: AbortSignal): TryMutants {
     const named = verdicts
       .filter((each) => caughtBy.includes(each.name))
       .flatMap(({ issues = [] }) => issues);
+    const fired = mutants.filter((file) => markersIn(file).some((marker) => printed.has(marker)));
     return {
-      fired: mutants.filter((file) => markersIn(file).some((marker) => printed.has(marker))),
-      hasFailed: caughtBy.length > 0 || run === undefined,
+      fired,
+      hasFailed: (caughtBy.length > 0 && fired.length > 0) || run === undefined,
       caughtBy,
       blamedOn: [...new Set(named.map(({ issue }) => issue))],
       excusedBy: verdicts.flatMap(({ causedBy }) => causedBy ?? []),

@@ -20,6 +20,7 @@ export const sessionReturns: ServerDefect = {
   proposal: "the owner of a session is one connection of its client, and not a server",
   mechanisms: [
     { trigger: "late-write-after-return", symptoms: ["late-write-after-return"], echoes: ["late-write"] },
+    { trigger: "session-relayed", symptoms: ["late-write"] },
   ],
   explorations: [
     {
