@@ -149,7 +149,7 @@ java.io.EOFException
     const log = [
       "INFO Learner - Getting a snapshot from leader 0x30000033a",
       `INFO QuorumPeer - Peer state changed: observing - ${phase}`,
-      `WARN DataTree - Message:Digests are not matching. Value is Zxid. Value:${0x4_0000_0001}`,
+      "WARN DataTree - Message:Digests are not matching. Value is Zxid. Value:17179869185",
     ].map((line) => `2026-12-29 05:03:39,900 [x] ${line}\n`);
     expect(await outcomesOn(log.join(""))).toEqual([`server-logs ${verdict}`]);
   });

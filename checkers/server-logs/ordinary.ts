@@ -115,7 +115,7 @@ const table: readonly Ordinary[] = [
     // An observer master's thread can outlive its term, and forward a session before the next connection to a leader exists.
     cause: "shutdown",
     pattern:
-      /^java\.lang\.NullPointerException: .*leaderOs" is null at .*\bObserverMaster\.revalidateSession\b/,
+      /^java\.lang\.NullPointerException: .*(leaderOs|sender)" is null at .*\bObserverMaster\.revalidateSession\b/,
   },
   {
     // Or its REVALIDATE (type 6) lands in the handshake. The leader hangs up, and the follower connects again.

@@ -26,6 +26,7 @@ import type {
   ServerBuild,
   ServerTiming,
 } from "../cluster.ts";
+import type { Failpoints } from "../failpoints.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
 import { type InterposedServer, Interposer } from "../interposer/interposer.ts";
 import type { ConnectionOptions } from "../protocol/connection.ts";
@@ -91,7 +92,6 @@ export class DockerCluster implements Cluster {
   readonly clock: Clock;
   /** The id in the label `zabcheck.run` of all containers, networks and volumes of this run. */
   readonly run: string;
-  failpoints: DockerFailpoints | undefined;
   readonly #engine: Engine;
   readonly #options: DockerClusterOptions;
   readonly #images: Images;
@@ -112,6 +112,7 @@ export class DockerCluster implements Cluster {
   #placed: Promise<TrialEnvironment> | undefined;
   /** The servers, then the spares. */
   #members: readonly DockerServer[] = [];
+  #failpoints: DockerFailpoints | undefined;
   #disks: Disks | undefined;
   /** Exists if messages are recorded, watched or held. */
   #diskRecord: string | undefined;
@@ -198,6 +199,10 @@ export class DockerCluster implements Cluster {
 
   get clocksAhead(): ClockReading | undefined {
     return this.#entrance?.tunnel.clocksAhead;
+  }
+
+  get failpoints(): Failpoints | undefined {
+    return this.#failpoints;
   }
 
   get repairs(): readonly Repair[] {
@@ -300,7 +305,7 @@ export class DockerCluster implements Cluster {
     const { failpoints } = this.#options;
     if (failpoints === undefined) return;
     const sites = await sitesOfImage(this.#engine, this.#images.ids[0]!, this.#images.tools);
-    this.failpoints = await openFailpoints(sites, failpoints, this.servers, this.#seen);
+    this.#failpoints = await openFailpoints(sites, failpoints, this.servers, this.#seen);
   }
 
   async #startServers(): Promise<void> {
@@ -365,7 +370,7 @@ export class DockerCluster implements Cluster {
       voters: this.voters.length,
       spares: this.spares.length,
       addressOf: (i) => addressIn(network.subnet, i + 2),
-      ownRules: (server) => this.failpoints?.rulesOf(server, entrance) ?? "",
+      ownRules: (server) => this.#failpoints?.rulesOf(server, entrance) ?? "",
       disks: this.#disks,
       prepared: this.#prepared,
       messages: this.#interposer !== undefined,
@@ -384,7 +389,7 @@ export class DockerCluster implements Cluster {
       HostConfig: { NetworkMode: network },
       NetworkingConfig: { EndpointsConfig: { [network]: { IPAMConfig: { IPv4Address: address } } } },
     };
-    const offered = this.failpoints === undefined ? [] : [this.failpoints.port];
+    const offered = this.#failpoints === undefined ? [] : [this.#failpoints.port];
     this.#entrance = await startTunnelContainer(this.#engine, container, offered, address);
     const { tunnel } = this.#entrance;
     const { system } = this.#options;
@@ -525,7 +530,7 @@ export class DockerCluster implements Cluster {
     this.#clients.clear();
     this.#faults.stop();
     this.#interposer?.close();
-    this.failpoints?.close();
+    this.#failpoints?.close();
     await this.#faults.inTurn(async () => {
       await all([this.#entrance ?? [], this.#members].flat(), (part) => part.remove());
       await this.#disks?.remove();

@@ -202,6 +202,7 @@ test("without the trigger in the server's log, the same symptoms only resemble t
   expect(verdicts.flatMap(({ issues = [] }) => issues)).toEqual([]);
   expect(verdicts.find(({ name }) => name === "logs-readable")?.resembles).toMatchObject([
     { issue: "torn-record" },
+    { issue: "padded-log" },
   ]);
 });
 

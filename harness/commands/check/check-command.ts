@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type Format, isWholeHistory, isCaptureFile } from "../../../checkers/readers/index.ts";
-import { storedVerdict, worst } from "../../../checkers/verdict.ts";
+import { type Verdict, storedVerdict, worst } from "../../../checkers/verdict.ts";
 import { InputError, OperationError } from "../../../model/errors.ts";
 import { complain, printJson } from "../../terminal/command-line.ts";
 import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
@@ -120,7 +120,6 @@ async function checkFile(file: string, flags: CheckFlags): Promise<FileOutcome> 
 
 async function checkInPlace(file: string, flags: CheckFlags): Promise<FileOutcome> {
   flags.given.refuse(searchOptions, "a history of the type zookeeper");
-  const { attribute } = await import("../../../checkers/attribution/index.ts");
   const { judgeZookeeper, readZookeeperFile } = await import("../../../checkers/zookeeper/index.ts");
   const began = performance.now();
   const { history, operations, warnings: found, partial } = readZookeeperFile(file);
@@ -140,7 +139,13 @@ async function checkInPlace(file: string, flags: CheckFlags): Promise<FileOutcom
     seconds,
     readSeconds,
     operations,
-    checks: attribute(verdicts).map(storedVerdict),
+    checks: (await withCauses(verdicts)).map(storedVerdict),
     observations,
   };
+}
+
+/** Attribution loads the checkers of disks, which a history without findings does not need. */
+async function withCauses(verdicts: readonly Verdict[]): Promise<readonly Verdict[]> {
+  if (verdicts.every(({ findings = [] }) => findings.length === 0)) return verdicts;
+  return (await import("../../../checkers/attribution/index.ts")).attribute(verdicts);
 }

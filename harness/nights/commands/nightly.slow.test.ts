@@ -166,9 +166,7 @@ test("gives the user's build and settings to every run of the plan docker", asyn
   const { runs } = JSON.parse(stdout) as { readonly runs: readonly object[] };
   for (const run of runs) expect(run).toMatchObject({ image: "my/zk", set: { snapCount: "50" } });
   expect(stdout).not.toContain("releases");
-  expect(runs).toContainEqual(
-    expect.objectContaining({ jvm: ["-Dzookeeper.snapCount=200", expect.any(String), "-Xmx1g"] }),
-  );
+  expect(runs).toContainEqual(expect.objectContaining({ jvm: ["-Dzookeeper.snapCount=100", "-Xmx1g"] }));
 });
 
 test("random walks of a model fail a night if they find a counterexample, and pass otherwise", async () => {
