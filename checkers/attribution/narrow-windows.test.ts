@@ -162,3 +162,13 @@ table("session-returns", [
   ["much later", relays, late("s1", 9)],
   ["the master is the leader", { ...relays, s1: { 1: logs.leads } }, late("s1")],
 ]);
+
+const repeats = "Current zxid 4294967302 is <= 4294967302 for create2";
+const old = (...lines: readonly string[]): Scene => ({ ...log(...lines), release: "3.8.7" });
+const twice = found("logged-twice", "s3", { zxids: "1:6" });
+table("4712", [
+  ["a log that has grown beyond the vote", old(runs, votes("1:5"), repeats), twice],
+  ["the log thread had ended", old(runs, "SyncRequestProcessor exited!", votes("1:5"), repeats), twice],
+  ["the vote had that transaction", old(runs, votes("1:6"), repeats), twice],
+  ["a release with the fix", log(runs, votes("1:5"), repeats), twice],
+]);

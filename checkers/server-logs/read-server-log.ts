@@ -2,6 +2,7 @@ import { createReadStream, existsSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { Complaints, type Complaint, type Explains } from "./complaints.ts";
 import { EarlyExpiries } from "./early-expiries.ts";
+import { LateAppends } from "./late-appends.ts";
 import { LateCommits } from "./late-commits.ts";
 import { type LoadedSnapshot, noteLoadedSnapshot } from "./loaded-snapshots.ts";
 import { LogEntries } from "./log-entries.ts";
@@ -77,6 +78,7 @@ export async function readServerLines(
   const terms = [
     new TermTriggers(),
     new Truncations(),
+    new LateAppends(),
     new LateCommits(),
     new EarlyExpiries(),
     new RelayedSessions(),

@@ -201,8 +201,8 @@ test("without the trigger in the server's log, the same symptoms only resemble t
   expect(nightlyOutcome(verdicts)).toBe("violated");
   expect(verdicts.flatMap(({ issues = [] }) => issues)).toEqual([]);
   expect(verdicts.find(({ name }) => name === "logs-readable")?.resembles).toMatchObject([
-    { issue: "torn-record" },
     { issue: "padded-log" },
+    { issue: "torn-record" },
   ]);
 });
 

@@ -36,7 +36,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("failpoints"), () => {
     }));
     const directory = await run("--schedule", JSON.stringify(schedule));
     expect(readFileSync(join(directory, "servers/s1/server.log"), "utf8")).toMatch(
-      /No space left on device\s+at \S*FileChannelImpl\.force/,
+      /No space left on device(\s+at .*)*?\s+at \S*FileChannelImpl\.force/,
     );
     expect(readRunManifest(directory).verdicts.find(({ name }) => name === "tested")).toMatchObject({
       verdict: "unknown",

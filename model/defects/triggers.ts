@@ -55,6 +55,8 @@ export const triggerKinds = [
   "diff-across-snapshot",
   /** It lost its leader between NEWLEADER and UPTODATE, and voted without what it had logged. */
   "vote-without-logged",
+  /** It voted while the log thread of its last term still ran, and its log already had the next transaction. */
+  "append-after-term",
   /** It could not write a log or a snapshot. */
   "disk-error",
   /** It died in a synchronization, before it had written the new epoch. */

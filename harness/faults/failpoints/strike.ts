@@ -1,5 +1,6 @@
 import { z } from "zod";
-import { type FailpointSite, type ServerRole, isInputOutput } from "../../../clusters/index.ts";
+import type { ServerRole } from "../../../clusters/cluster.ts";
+import { type FailpointSite, isInputOutput } from "../../../clusters/failpoints.ts";
 import { InputError } from "../../../model/index.ts";
 import { firstIssue } from "../../input/json-file.ts";
 import type { FaultPlan } from "../families/fault-family.ts";

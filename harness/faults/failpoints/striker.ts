@@ -53,6 +53,11 @@ export class Striker {
   /** Receives threads, and keeps track of the servers' roles, until the run ends. */
   async watch(): Promise<void> {
     const context = this.#context;
+    // The workload's first requests must not silence their failpoints before the roles are known.
+    this.#failpoints.listen((hit) => {
+      hit.recall();
+      hit.release();
+    });
     try {
       this.#roles = await context.cluster.roles();
       this.#failpoints.listen((hit) => this.#receive(hit));

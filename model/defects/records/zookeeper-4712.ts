@@ -21,6 +21,7 @@ export const zookeeper4712: ServerDefect = {
         "digest-mismatch",
       ],
     },
+    { trigger: "append-after-term", symptoms: repeatedTransactions },
   ],
   logPatterns: [
     {
