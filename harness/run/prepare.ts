@@ -315,13 +315,15 @@ async function prepareFaults(
   return usable;
 }
 
-/** The same for the actions at failpoints. Some of them are families too. */
+/** The same for the actions at failpoints. Some of them are families too, but the family `delay` slows links, not threads. */
 async function prepareActions(
   cluster: Cluster,
   actions: readonly StrikeAction[],
   leaveOut: LeaveOut,
 ): Promise<readonly StrikeAction[]> {
-  const needed = allFamilies.filter(({ name }) => actions.some((action) => action === name));
+  const needed = allFamilies.filter(
+    ({ name }) => name !== "delay" && actions.some((action) => action === name),
+  );
   const usable = await prepareFaults(cluster, needed, leaveOut);
   return actions.filter((action) =>
     needed.every((family) => family.name !== action || usable.includes(family)),
