@@ -1,4 +1,11 @@
-import type { Finding, PlannedRestore, ServerDisk, TriggerKind, Zxid } from "../../model/index.ts";
+import type {
+  Finding,
+  PlannedRestore,
+  ServerDisk,
+  Transaction,
+  TriggerKind,
+  Zxid,
+} from "../../model/index.ts";
 import { parentPath } from "../../model/sequential/znodes/index.ts";
 import { AclReplay } from "../restores/acl-replay.ts";
 import { type LoggedChange, changesOf, orphansOf } from "../restores/changes.ts";
