@@ -36,8 +36,12 @@ export class StrikeCounts {
   save(): FailpointCoverage {
     const all = readCounts(this.#path);
     for (const [key, strikes] of this.#own) all.set(key, (all.get(key) ?? 0) + strikes);
-    mkdirSync(dirname(this.#path), { recursive: true });
-    writeAtomically(this.#path, JSON.stringify(Object.fromEntries(all), null, 1));
+    try {
+      mkdirSync(dirname(this.#path), { recursive: true });
+      writeAtomically(this.#path, JSON.stringify(Object.fromEntries(all), null, 1));
+    } catch {
+      // A full or read-only cache must not cost a finished run its verdict.
+    }
     return { run: coverageOf(this.#own), build: coverageOf(all) };
   }
 }

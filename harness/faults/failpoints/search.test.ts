@@ -139,6 +139,14 @@ test("adds up the counts of overlapping runs, and survives a damaged file", () =
   expect(other.save()).toEqual({ run: { struck: 0, seen: 1 }, build: { struck: 1, seen: 2 } });
 });
 
+test("reports its counts even if it cannot store them", () => {
+  const file = countsFile();
+  writeFileSync(file, "");
+  const counts = new StrikeCounts(join(file, "below-a-file.json"));
+  counts.add("kill", { at: "x", stack: [], role: "none" }, 1);
+  expect(counts.save().run).toEqual({ struck: 1, seen: 1 });
+});
+
 test.each([
   [{}, true],
   [{ stack: ["A.b"] }, true],
