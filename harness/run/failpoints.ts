@@ -9,7 +9,14 @@ import { FailpointSearch } from "../faults/failpoints/search.ts";
 import type { StrikeAction } from "../faults/failpoints/strike.ts";
 import { failpointFamily } from "../faults/families/failpoints.ts";
 import type { Striker } from "../faults/failpoints/striker.ts";
-import { type Schedule, type TimedFault, type WrittenSchedule, formatSchedule } from "../faults/schedule.ts";
+import {
+  type Schedule,
+  type TimedFault,
+  type WrittenSchedule,
+  faultsMax,
+  formatSchedule,
+} from "../faults/schedule.ts";
+import { wholeRun } from "../judge/tested.ts";
 import type { RunSpec } from "./spec.ts";
 
 /** The share of the locks and hand-overs that a search with restarts has. */
@@ -68,7 +75,7 @@ export async function searchFailpoints(
   const struck: TimedFault[] = [];
   const written = (): WrittenSchedule => formatSchedule({ faults: struck, steps: [] });
   const schedule = (fault: TimedFault): number => {
-    struck.push(fault);
+    if (struck.push(fault) === strikesMax) stopEarly(context, directory);
     // Delays are too many to write the manifest for each. The history has them at once.
     if (fault.plan["action"] !== "delay") directory.update({ schedule: written() });
     return struck.length - 1;
@@ -76,4 +83,14 @@ export async function searchFailpoints(
   const random = new Random(directory.manifest.seed).fork("failpoints");
   await new FailpointSearch({ context, striker, counts, random, actions, schedule }).run();
   directory.update({ schedule: written(), failpoints: counts.save() });
+}
+
+/** A longer schedule could not be read again. The margin is for threads that have already been chosen. */
+const strikesMax = faultsMax - 100;
+
+function stopEarly(context: FaultContext, directory: RunDirectory): void {
+  context.stop();
+  const reason = `it ended after ${strikesMax} strikes, because a schedule cannot hold more; use several shorter runs`;
+  const { machineLimits = [] } = directory.manifest;
+  directory.update({ machineLimits: [...machineLimits, { name: wholeRun, reason }] });
 }
