@@ -68,6 +68,8 @@ export class Complaints {
   #snapshotMs: number | undefined;
   /** The transaction whose digest is in the last snapshot that it read from its disk. */
   #digestInSnapshot: number | undefined;
+  /** The name of the snapshot that it has begun to write, and not finished. */
+  #unfinishedSnapshot: string | undefined;
   /** True if it has reported a tree that differs from the leader's, and has received no snapshot since. */
   #hasOtherTree = false;
   /** How often it has looked for a leader. A refusal to start after that is another incident. */
@@ -97,7 +99,10 @@ export class Complaints {
     if (message.startsWith("Peer state changed: ")) this.#isInSnap = message.endsWith(" - snap");
     const [, digested] = /^The digest in the snapshot .* with zxid as (0x[0-9a-f]+)/.exec(message) ?? [];
     if (digested !== undefined) this.#digestInSnapshot = Number(digested);
-    if (this.#isFromFuzzySnapshot(entry)) return this.#count("fuzzy snapshots");
+    const [, begun] = /^Snapshotting: .*\/(snapshot\.\S+)$/.exec(message) ?? [];
+    if (begun !== undefined || message.startsWith("Snapshot taken in ")) this.#unfinishedSnapshot = begun;
+    if (this.#isFromFuzzySnapshot(entry) || this.#isAboutUnfinishedSnapshot(message))
+      return this.#count("fuzzy snapshots");
     this.#hasOtherTree = end === undefined && (this.#hasOtherTree || otherDigest.test(message));
     if (!this.#byPattern(text, entry)) this.#message(message, level === "ERROR" || level === "FATAL", entry);
     for (const exception of exceptions) {
@@ -122,6 +127,12 @@ export class Complaints {
     if (zxid !== undefined && this.#isInSnap && counterOf(Number(zxid)) <= fuzzyTransactionsMax) return true;
     const isJustAfter = timeMs - (this.#snapshotMs ?? -Infinity) <= fuzzyMs;
     return zxid !== undefined && Number(zxid) <= this.#snapshotEnd + (isJustAfter ? fuzzyTransactionsMax : 0);
+  }
+
+  /** A leader looks at its newest snapshot when a learner joins. It skips a compressed one that is still empty. */
+  #isAboutUnfinishedSnapshot(message: string): boolean {
+    const [, name] = /^Read incorrect number of bytes from (\S+)$/.exec(message) ?? [];
+    return name !== undefined && name === this.#unfinishedSnapshot;
   }
 
   #message(message: string, isError: boolean, entry: LogEntry): void {

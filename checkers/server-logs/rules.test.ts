@@ -229,6 +229,16 @@ test.each<readonly [Cause, string, boolean]>([
   expect((await read([entry], { explains: () => false })).complaints).toHaveLength(needsFault ? 1 : 0);
 });
 
+test("a snapshot may be empty only while its server writes it", async () => {
+  const begins = (zxid: string): string => `Snapshotting: 0x${zxid} to /data/snapshot.${zxid}.gz`;
+  const isEmpty = "!Read incorrect number of bytes from snapshot.1a.gz";
+  const complaintsAfter = async (...entries: readonly string[]) =>
+    (await read([...entries, isEmpty], { explains: () => false })).complaints;
+  expect(await complaintsAfter(begins("1a"))).toHaveLength(0);
+  expect(await complaintsAfter(begins("1b"))).toHaveLength(1);
+  expect(await complaintsAfter(begins("1a"), "Snapshot taken in 5 ms")).toHaveLength(1);
+});
+
 const joined = "Learner received UPTODATE";
 const cannotJoin = "Exception when observing the leader\na.Error";
 const noChannel = "Cannot open channel to 12 at election address";
