@@ -51,8 +51,14 @@ export function isInputOutput({ kind }: FailpointSite): boolean {
   return kind !== "reply" && kind !== "lock" && kind !== "hand-over";
 }
 
-/** The site as a breakpoint. A thread that takes from a queue stops after the call, with the work in its hands. */
-export function breakpointAt({ className, method, call }: FailpointSite): { method: string; at: string } {
-  const side = /\.(take|poll)$/.test(call) ? "after" : "before";
+/**
+ * The site as a breakpoint. A thread that takes from a queue stops after the call, with the work in its hands. So does one that
+ * creates, renames or deletes a file: the disk before that call is the disk after an earlier failpoint.
+ */
+export function breakpointAt({ className, method, call, kind }: FailpointSite): {
+  method: string;
+  at: string;
+} {
+  const side = kind === "file" || /\.(take|poll)$/.test(call) ? "after" : "before";
   return { method: `${className.split(".").at(-1)}.${method}`, at: `${side} ${call}` };
 }

@@ -28,10 +28,10 @@ class org.example.Sender {
 
 test("finds failpoints in classes that no list names", () => {
   expect(sitesIn(disassembly).map((site) => `${site.kind}: ${placeOf(breakpointAt(site))}`)).toEqual([
-    "file: Journal$Writer.save before FileOutputStream.<init>",
+    "file: Journal$Writer.save after FileOutputStream.<init>",
     "write: Journal$Writer.save before BufferedOutputStream.flush",
     "sync: Journal$Writer.save before FileChannel.force",
-    "file: Journal$Writer.save before Files.move",
+    "file: Journal$Writer.save after Files.move",
     "lock: Sender.run before synchronized",
     "hand-over: Sender.run after BlockingQueue.take",
     "send: Sender.run before BufferedOutputStream.flush",

@@ -11,8 +11,13 @@ const interest: { readonly [kind in FailpointKind]: number } = {
   lock: 0.1,
   "hand-over": 0.1,
 };
-/** To other servers, a crash looks like a reset, which is cheaper. So crashes prefer the disk. */
-const crashAtSendInterest = 0.15;
+const crashInterest: typeof interest = {
+  ...interest,
+  // To other servers, a crash looks like a reset, which is cheaper. So crashes prefer the disk.
+  send: 0.15,
+  // A file that was just created or renamed leaves a state that a start seldom meets (Pillai et al., OSDI 2014).
+  file: 5,
+};
 /** A strike at the leader leads to an election, which is the richest recovery. */
 const leaderInterest = 3;
 /** A delay shows a race if another thread reads the same data meanwhile (TSVD; Li et al., SOSP 2019). */
@@ -26,6 +31,6 @@ export function interestOf(
   isContested: boolean,
 ): number {
   if (action === "delay") return isContested ? contestedInterest : 1;
-  const ofKind = kind === "send" && action !== "reset" ? crashAtSendInterest : interest[kind];
+  const ofKind = action === "reset" ? interest[kind] : crashInterest[kind];
   return role === "leader" ? leaderInterest * ofKind : ofKind;
 }
