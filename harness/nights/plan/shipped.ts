@@ -83,13 +83,23 @@ const specialRuns = [
   { options: { loneCheck: 1 } },
 ];
 
+/** Two more servers take the processor time of the clients, and fewer faults then touch the quorum. Other runs draw five. */
+const servers = 3;
+
 /**
  * The parts of the plan `docker`, with their shares of its time. The first ones find the most.
  */
 const dockerParts = [
   // Snapshots are frequent, so that failpoints meet them. A drawn setting overrides this flag.
-  { share: 0.45, workloads: ["api"], faults: ["failpoints"], rate: 400, jvm: ["-Dzookeeper.snapCount=100"] },
-  { share: 0.15, workloads: ["api"], faults: ["aimed"], rate: 600 },
+  {
+    share: 0.45,
+    workloads: ["api"],
+    faults: ["failpoints"],
+    servers,
+    rate: 400,
+    jvm: ["-Dzookeeper.snapCount=100"],
+  },
+  { share: 0.15, workloads: ["api"], faults: ["aimed"], servers, rate: 600 },
   // These show every loss of a write or of a session, and few enough writes allow a DIFF.
   { share: 0.15, workloads: ["register", "set", "sessions"], faults: ["aimed"] },
   {
@@ -122,6 +132,7 @@ async function dockerPlan(
   const quiet = {
     workloads: ["api"],
     faults: ["none"],
+    servers,
     ...common,
     time: formatDuration(quietMs),
   };
