@@ -97,7 +97,9 @@ function withoutConflicts(spec: RunSpec, spell: (name: string) => string): RunSp
   ] as const)
     if (spec[option] !== undefined && spec[needed] === undefined)
       throw new InputError(`${spell(option)} needs ${spell(needed)}`, "add that, or leave it out");
-  if (spec.schedule !== undefined && families.length > 0) throw exclude("schedule", "faults");
+  // A schedule can take the place of a search for failpoints. The run then draws the settings of that search.
+  if (spec.schedule !== undefined && families.length > 0 && spec.faults !== "failpoints")
+    throw exclude("schedule", "faults");
   if (!isOpen && clientFaults.length > 0 && !hasPrograms(spec))
     throw new InputError(
       `${spell("faults")}: ${clientFaults[0]} strikes programs`,

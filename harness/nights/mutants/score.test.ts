@@ -95,7 +95,7 @@ test("a slow job does not get more than the mutant's time", async () => {
 });
 
 /** Scores mutants whose names list the jobs in which they take effect, in capitals if that breaks a check. */
-async function scored(mutants: readonly string[], timeMs: number) {
+async function scored(mutants: readonly string[], timeMs: number, replayed?: string) {
   const trials: string[] = [];
   const scores: string[] = [];
   await scoreMutants(
@@ -108,8 +108,9 @@ async function scored(mutants: readonly string[], timeMs: number) {
       async tryMutants({ id }, group) {
         trials.push(`${id}: ${group.join(" ")}`);
         const hasFailed = group.some((name) => name.includes(id.toUpperCase()));
-        const fired = group.filter((name) => name.toLowerCase().includes(id));
-        return { ...caught, fired, hasFailed, caughtBy: hasFailed ? [id] : [], seconds: 1 };
+        const fired = group.filter((name) => name.toLowerCase().includes(id.toLowerCase()));
+        const replay = id === replayed ? job(id.toUpperCase(), []) : undefined;
+        return { ...caught, fired, hasFailed, replay, caughtBy: hasFailed ? [id] : [], seconds: 1 };
       },
       onScore: ({ mutant, caughtBy, seconds }) =>
         scores.push(`${mutant} ${caughtBy[0] ?? "missed"} ${seconds}`),
@@ -123,6 +124,10 @@ test("seeds mutants together, and credits none with the violation of another", a
     trials: ["a: A ab C x", "a: A", "a: ab", "a: C x", "b: ab C x", "c: ab C x", "c: ab x"],
     scores: ["A a 1", "C c 3", "ab missed 3", "x missed 3"],
   });
+});
+
+test("gives smaller groups the replay of the run that failed", async () => {
+  expect((await scored(["A", "ab"], 2000, "a")).trials).toEqual(["a: A ab", "A: A", "A: ab", "b: ab"]);
 });
 
 test("halves the mutants that have taken effect before", async () => {

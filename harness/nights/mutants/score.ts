@@ -65,6 +65,14 @@ export interface MutantTrial extends Pick<
   readonly fired: readonly string[];
   /** True if the job was violated, or could not do its work. One mutant may then have hidden another. */
   readonly hasFailed: boolean;
+  /** The job that repeats this run's faults, if the seed does not. */
+  readonly replay?: Job | undefined;
+}
+
+/** Mutants that wait to be tried together. */
+interface Attempt {
+  readonly job: Job;
+  readonly group: readonly string[];
 }
 
 /** Runs a job with the mutants of these files, for at most `timeMs`. */
@@ -93,7 +101,7 @@ export async function scoreMutants(
   const { timeMs, parallel, stop, tryMutants, onScore } = options;
   const atLarge = new Map(mutants.map((file) => [file, untried(file)]));
   const leftMs = (file: string): number => timeMs - 1000 * atLarge.get(file)!.seconds;
-  const tryGroup = async (job: Job, group: readonly string[]): Promise<readonly (readonly string[])[]> => {
+  const tryGroup = async ({ job, group }: Attempt): Promise<readonly Attempt[]> => {
     const trial = await tryMutants(job, group, Math.min(...group.map(leftMs)));
     if (stop.aborted) return [];
     const { settled, again } = divide(group, trial, (file) => atLarge.get(file)!.tookEffect);
@@ -102,13 +110,13 @@ export async function scoreMutants(
       atLarge.set(file, score);
       if (score.caughtBy.length > 0 && atLarge.delete(file)) onScore(score);
     }
-    return again;
+    return again.map((part) => ({ job: trial.replay ?? job, group: part }));
   };
   for (const job of jobs) {
     const inTime = [...atLarge.keys()].filter((file) => job.expectedMs <= leftMs(file));
-    const waiting: (readonly string[])[] = inTime.length === 0 ? [] : [inTime];
+    const waiting: Attempt[] = inTime.length === 0 ? [] : [{ job, group: inTime }];
     while (waiting.length > 0 && !stop.aborted) {
-      const more = await Promise.all(waiting.splice(0, parallel).map((group) => tryGroup(job, group)));
+      const more = await Promise.all(waiting.splice(0, parallel).map(tryGroup));
       waiting.push(...more.flat());
     }
   }

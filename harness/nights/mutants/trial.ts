@@ -4,9 +4,11 @@ import { join } from "node:path";
 import { filesBelow } from "../../../clusters/index.ts";
 import { OperationError } from "../../../model/index.ts";
 import { writeAtomically } from "../../../results/index.ts";
+import { parseSchedule } from "../../faults/schedule.ts";
+import type { Job } from "../plan/job.ts";
 import { jobId } from "../plan/jobs-of-plan.ts";
 import { type JobEnvironment, doJob } from "../scheduler/do-job.ts";
-import { newestRun } from "../scheduler/job-result.ts";
+import { type KeptRun, newestRun } from "../scheduler/job-result.ts";
 import { type TryMutants, mutantName } from "./score.ts";
 
 /** Runs jobs in this place. A trial throws OperationError if the servers do not start with a single mutant. */
@@ -39,6 +41,7 @@ export function trialsIn(place: JobEnvironment, stop: AbortSignal): TryMutants {
     return {
       fired,
       hasFailed: (caughtBy.length > 0 && fired.length > 0) || run === undefined,
+      replay: run && replayOf(ordinary, run),
       caughtBy,
       blamedOn: [...new Set(named.map(({ issue }) => issue))],
       excusedBy: verdicts.flatMap(({ causedBy }) => causedBy ?? []),
@@ -46,6 +49,17 @@ export function trialsIn(place: JobEnvironment, stop: AbortSignal): TryMutants {
       directory: result.directory,
     };
   };
+}
+
+/**
+ * A search avoids the failpoints that it has struck, so it would not find the same crash again. Delays are so many that a new search
+ * is as good as a replay.
+ */
+function replayOf(job: Job, { manifest, directory }: KeptRun): Job | undefined {
+  if (manifest.kind !== "run" || manifest.failpoints === undefined) return undefined;
+  const { faults } = parseSchedule(manifest.schedule, directory);
+  if (faults.every(({ plan }) => plan["action"] === "delay")) return undefined;
+  return { ...job, words: [...job.words, "--schedule", directory] };
 }
 
 /** Writes the rules of all into one file, and returns its path. Byteman refuses two rules with the same name. */
