@@ -53,7 +53,7 @@ export function isInputOutput({ kind }: FailpointSite): boolean {
 
 /**
  * The site as a breakpoint. A thread that takes from a queue stops after the call, with the work in its hands. So does one that
- * creates, renames or deletes a file: the disk before that call is the disk after an earlier failpoint.
+ * creates, renames or deletes a file, so that a crash leaves the changed directory behind.
  */
 export function breakpointAt({ className, method, call, kind }: FailpointSite): {
   method: string;

@@ -15,7 +15,7 @@ const crashInterest: typeof interest = {
   ...interest,
   // To other servers, a crash looks like a reset, which is cheaper. So crashes prefer the disk.
   send: 0.15,
-  // A file that was just created or renamed leaves a state that a start seldom meets (Pillai et al., OSDI 2014).
+  // Recovery code seldom sees a file that was only just created or renamed (Pillai et al., OSDI 2014).
   file: 5,
 };
 /** A strike at the leader leads to an election, which is the richest recovery. */

@@ -52,8 +52,8 @@ export function trialsIn(place: JobEnvironment, stop: AbortSignal): TryMutants {
 }
 
 /**
- * A search avoids the failpoints that it has struck, so it would not find the same crash again. Delays are so many that a new search
- * is as good as a replay.
+ * The job that replays a search for failpoints. A new search would avoid the strikes of this one.
+ * A search with only delays gets no replay, because a new one also strikes over a hundred times.
  */
 function replayOf(job: Job, { manifest, directory }: KeptRun): Job | undefined {
   if (manifest.kind !== "run" || manifest.failpoints === undefined) return undefined;

@@ -83,7 +83,7 @@ const specialRuns = [
   { options: { loneCheck: 1 } },
 ];
 
-/** Two more servers take the processor time of the clients, and fewer faults then touch the quorum. Other runs draw five. */
+/** Five voters slow the clients down, and need more faults to lose a quorum. Other jobs may draw five. */
 const servers = 3;
 
 /**
