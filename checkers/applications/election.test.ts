@@ -45,6 +45,27 @@ test.each<[string, string, string, Partial<ElectionOptions>?]>([
     "holds",
     `${take(1)}; c1 disconnects; unseen c1 delete /l; c1 connects s1; ${take(2)}; ${write(1)}`,
   ],
+  ["a lock that is stolen from an owner from before the capture", "unknown", `unseen ${stolen}; ${write(1)}`],
+  [
+    "a deleted predecessor from before the capture",
+    "unknown",
+    `unseen ${enter(1)}; ${join(2)}; c2 delete ${candidate(0)}; c2 getChildren /q`,
+  ],
+  [
+    "a deleted waiter",
+    "holds",
+    `${join(1)}; ${join(2)}; c1 delete ${candidate(1)}; c1 delete ${candidate(0)}; ${join(3)}`,
+  ],
+  [
+    "a lock that is stolen after its owner has reconnected",
+    "unknown",
+    `${take(1)}; c1 disconnects; c1 connects s1; c2 delete /l; ${take(2)}; ${write(1)}`,
+  ],
+  [
+    "a release of a lock that was taken elsewhere",
+    "holds",
+    `c1 ping; c1 disconnects; unseen ${take(1)}; c1 connects s1; c1 delete /l; ${take(2)}`,
+  ],
   ["a failover", "holds", split(1, 3000, 3000, 3000)],
   ["a split ensemble", "violated", split(1, 5000, 5000, 5000)],
   ["a split by unknown clocks", "unknown", split(1, 5000, 5000, 5000), { clockErrorMs: undefined }],

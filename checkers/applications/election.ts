@@ -6,7 +6,7 @@ import {
   type Guarantee,
   oneLeader,
 } from "../../model/recipes/index.ts";
-import { epochOf } from "../../model/zxid.ts";
+import { epochOf, formatZxid } from "../../model/zxid.ts";
 import { type Overlap, checkOverlaps } from "../recipes/holders.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import type { Verdict } from "../verdict.ts";
@@ -14,7 +14,8 @@ import { readEvents } from "../zookeeper/history/read-events.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
 import { outlastsFailover } from "../zookeeper/partial/epochs.ts";
 import { checkGuardedWrites } from "./guarded-writes.ts";
-import { type ElectionOptions, Ownership } from "./ownership.ts";
+import { candidatesKnown, isId } from "./known-sessions.ts";
+import { type ElectionOptions, type OwnerDeletion, Ownership } from "./ownership.ts";
 import { type ImpliedTenure, impliedTenures } from "./tenures.ts";
 
 /** Judges an application's election or lock by its traffic, which may be partial (docs/captures.md). */
@@ -32,7 +33,7 @@ export function checkElection(history: ZookeeperHistory, options: ElectionOption
   // The page needs these to draw who leads.
   const { hasAllRequests = false, clockErrorMs } = options;
   const evidence = { election, hasAllRequests, ...(clockErrorMs !== undefined && { clockErrorMs }) };
-  const owners = { ...checkOwners(history, tenures, ownership.candidacies, options), evidence };
+  const owners = { ...checkOwners(history, tenures, ownership, options), evidence };
   if (guards.length > 0) return [owners, checkGuardedWrites(history, ownership, options)];
   const detail = `${owners.detail}; without --guards, it is not judged who acts as the leader`;
   return [owners.verdict === "holds" ? { ...owners, detail } : owners];
@@ -45,7 +46,7 @@ function unknown({ name, meaning }: Guarantee, detail: string): Verdict {
 function checkOwners(
   history: ZookeeperHistory,
   tenures: readonly ImpliedTenure[],
-  candidacies: Ownership["candidacies"],
+  { candidacies, deletions }: Ownership,
   options: ElectionOptions,
 ): Verdict {
   if (tenures.length === 0)
@@ -62,7 +63,36 @@ function checkOwners(
       promise.notJudged("the traffic does not show whether their sessions stepped down");
     else promise.checked();
   }
-  return checkOverlaps(promise, overlaps, []);
+  const verdict = checkOverlaps(promise, overlaps, []);
+  const eviction = evictionsIn(deletions, history, options).find(isUnjudged(tenures));
+  if (verdict.verdict !== "holds" || eviction === undefined) return verdict;
+  const { step, znode } = eviction;
+  const detail = `session ${step.session} deleted ${znode} of another session at ${formatZxid(step.zxid)}, and the traffic does not show whether that one stepped down`;
+  return { ...verdict, verdict: "unknown", detail };
+}
+
+/** The deletions by a session that surely did not own the znode. */
+function evictionsIn(
+  deletions: readonly OwnerDeletion[],
+  history: ZookeeperHistory,
+  options: ElectionOptions,
+): readonly OwnerDeletion[] {
+  const knowsCandidates = candidatesKnown(history, options);
+  return deletions.filter(({ step, candidacy }) => {
+    const owners = [...(candidacy?.sessions ?? [])];
+    if (owners.includes(step.session)) return false;
+    return knowsCandidates(step) || (isId(step.session) && owners.some(isId));
+  });
+}
+
+/** Whether an evicted owner has a successor, and had become the owner unseen, or may have stepped down unseen. */
+function isUnjudged(tenures: readonly ImpliedTenure[]): (eviction: OwnerDeletion) => boolean {
+  const byCandidacy = new Map(tenures.map((tenure) => [tenure.candidacy, tenure]));
+  return ({ step, candidacy }) => {
+    const successor = tenures.find(({ begin }) => begin.zxid >= step.zxid);
+    const own = candidacy && byCandidacy.get(candidacy);
+    return successor !== undefined && (own === undefined || own.doubtfulZxid >= successor.begin.zxid);
+  };
 }
 
 /** A partial history may lack the end of a session. So two tenures overlap only if an answer shows that the older one lived on. */

@@ -1,6 +1,4 @@
-import { parentPath } from "../../model/sequential/znodes/index.ts";
 import { unknownBlame } from "../blame.ts";
-import { groupBy } from "../group-by.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import type { Verdict } from "../verdict.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
@@ -8,9 +6,8 @@ import { writesOf } from "../zookeeper/history/written.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
 import { HistoryFacts } from "../zookeeper/partial/facts.ts";
 import { referTo } from "../zookeeper/promises/describe.ts";
+import { candidatesKnown, isId } from "./known-sessions.ts";
 import { type SeenCandidacy, type ElectionOptions, type Ownership, isWithin } from "./ownership.ts";
-
-const isId = (session: string): boolean => session.startsWith("0x");
 
 /** A guarded write is a violation if its session surely had no candidate at that zxid, or if another one surely came first. */
 export function checkGuardedWrites(
@@ -71,27 +68,6 @@ export function checkGuardedWrites(
     verdict: "unknown",
     vacuous: false,
     detail: `the traffic shows no write of ${unwritten}`,
-  };
-}
-
-/** Whether the history shows every candidate that a session had created before one of its writes. */
-function candidatesKnown(
-  { sessions, open }: ZookeeperHistory,
-  { election, hasAllRequests }: ElectionOptions,
-): (write: Step) => boolean {
-  const lives = groupBy(sessions, ({ what }) => what.session);
-  const unanswered = groupBy(
-    open.filter((step) =>
-      writesOf(step).some(({ op, path }) => op === "create" && [path, parentPath(path)].includes(election)),
-    ),
-    ({ session }) => session,
-  );
-  return ({ session, server, invokedAt }) => {
-    const [first, next] = lives.get(session) ?? [];
-    if (first?.what.f !== "connect" || first.what.resumed) return false;
-    if (unanswered.get(session)?.some((create) => create.invokedAt < invokedAt) === true) return false;
-    // After its first connection, a session may have used a server that nobody captured.
-    return hasAllRequests === true || (first.what.server === server && invokedAt < (next?.index ?? Infinity));
   };
 }
 

@@ -48,6 +48,14 @@ export interface GuardedWrite {
   readonly own: SeenCandidacy | undefined;
 }
 
+/** A request that deleted a candidate with no known one before it. */
+export interface OwnerDeletion {
+  readonly step: Step;
+  readonly znode: string;
+  /** Undefined if nothing else shows the znode. */
+  readonly candidacy: SeenCandidacy | undefined;
+}
+
 /** The order at one zxid. A multi may take the lock and write, or write and release it. */
 const phases = { create: 0, write: 1, delete: 2, read: 3 } as const;
 
@@ -55,6 +63,7 @@ const phases = { create: 0, write: 1, delete: 2, read: 3 } as const;
 export class Ownership {
   readonly candidacies: SeenCandidacy[] = [];
   readonly writes: GuardedWrite[] = [];
+  readonly deletions: OwnerDeletion[] = [];
   readonly #election: string;
   readonly #guards: readonly string[];
   readonly #live = new Map<string, SeenCandidacy>();
@@ -90,7 +99,7 @@ export class Ownership {
     const writes = writesOf(step);
     const lastOfEach = new Map(writes.filter(({ op }) => op !== "setData").map((each) => [each.path, each]));
     for (const { op, path, mode } of lastOfEach.values())
-      if (op === "delete") this.#at(zxid, "delete", () => this.#delete(path, step));
+      if (op === "delete") this.#at(zxid, "delete", () => this.#deleteBy(step, path));
       else if (mode.startsWith("ephemeral")) this.#planSighting(path, zxid, session, step);
     if (step.op === "closeSession")
       this.#at(zxid, "delete", () => this.#of(session).forEach(({ znode }) => this.#live.delete(znode)));
@@ -141,6 +150,14 @@ export class Ownership {
     this.candidacies.push(candidacy);
     this.#live.set(znode, candidacy);
     return candidacy;
+  }
+
+  #deleteBy(step: Step, znode: string): void {
+    const number = this.#numberOf(znode);
+    const candidacy = this.#live.get(znode);
+    if (number !== undefined && number <= (lowestOf(this.#live.values())?.number ?? Infinity))
+      this.deletions.push({ step, znode, candidacy });
+    this.#delete(znode, step);
   }
 
   #delete(znode: string, deletion: Sighting): void {

@@ -16,6 +16,7 @@ type Served = Pick<Step, "invokedAt" | "completedAt" | "zxid"> & { readonly isWr
 export interface ImpliedTenure extends Tenure {
   readonly session: string;
   readonly znode: string;
+  readonly candidacy: SeenCandidacy;
   readonly begin: Event & { readonly zxid: number };
   readonly served: Served[];
   /** Its request to delete its znode, if it surely had heard of no loss before. */
@@ -55,6 +56,7 @@ function follow(
     process: `session ${session}`,
     session,
     znode: candidacy.znode,
+    candidacy,
     begin,
     served: [],
     doubtfulZxid: 0,
