@@ -6,7 +6,7 @@ import { checkHolders } from "./holders.ts";
 import { outcome } from "./testing/histories.ts";
 
 /** What a program reports at a time in seconds. */
-type Told = readonly [second: number, program: 0 | 1, f: ProgramEvent | "ask", token?: number];
+type Told = readonly [second: number, program: 0 | 1, f: ProgramEvent | "ask" | "leave", token?: number];
 
 function history(...told: readonly Told[]): HistoryBuilder {
   const builder = new HistoryBuilder();
@@ -15,6 +15,7 @@ function history(...told: readonly Told[]): HistoryBuilder {
   for (const [second, program, f, token] of told) {
     builder.at(second * 1e9);
     if (f === "ask") builder.invoke(`client-${program}`, "lead").ok(`client-${program}`);
+    else if (f === "leave") builder.invoke(`client-${program}`, f);
     else {
       const value = token === undefined ? null : { token };
       builder.add({ process: `program-${program}`, type: "info", f, value });
@@ -27,6 +28,19 @@ function judge(name: string, ...told: readonly Told[]): string {
   const { events } = history(...told);
   return outcome([checkHolders(events, oneLeader), checkClaimedTokens(events)], name);
 }
+
+test.each<[string, string, leaver: 0 | 1, stepsDownAt: number]>([
+  ["a leaving leader steps down a moment late", "holds", 0, 1.3],
+  ["a leaving leader steps down a second late", "violated", 0, 2.2],
+  ["a leader that was not leaving steps down a moment late", "violated", 1, 1.3],
+])("%s: %s", (_, expected, leaver, stepsDownAt) => {
+  const overlap: Told[] = [
+    [1, 0, "believes"],
+    [1.1, leaver, "leave"],
+    [1.2, 1, "believes"],
+  ];
+  expect(judge("OneLeader", ...overlap, [stepsDownAt, 0, "believes-no-more"])).toBe(expected);
+});
 
 describe("a system without sessions", () => {
   test("holders may take turns, and a program that does not notice its loss is found", () => {

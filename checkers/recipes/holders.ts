@@ -1,5 +1,6 @@
 import { type Event, parentPath, sessionsProcess } from "../../model/index.ts";
 import {
+  clientOfProgram,
   type Guarantee,
   oneLeader,
   programOf,
@@ -16,9 +17,10 @@ import { SessionEnds } from "./session-ends.ts";
 
 /**
  * How long a program that is awake may keep its role beside a successor, in session timeouts: if it hears nothing from the
- * servers, and after they have told it that its session has ended.
+ * servers, and after they have told it that its session has ended. While it leaves, it gets a moment, because Curator's
+ * LeaderLatch sends its delete just before it calls its listeners.
  */
-const graceTimeouts = { silence: 2, told: 1 };
+const graceTimeouts = { silence: 2, told: 1, leaving: 0.25 };
 
 /** Two tenures that should exclude each other. It begins with the newer one. */
 export interface Overlap {
@@ -55,6 +57,10 @@ export function checkOverlaps(
   let [tolerated, longestMs] = [0, 0];
   for (const overlap of overlaps) {
     judge ??= new OverlapJudge(events, promise.name === oneLeader.name ? "leader" : "lock");
+    if (judge.isHandOver(overlap)) {
+      promise.count("brief overlaps with a leaving leader");
+      continue;
+    }
     const finding = judge.findingFor(overlap);
     if (finding === undefined) {
       tolerated++;
@@ -92,6 +98,7 @@ class OverlapJudge {
   readonly #ends: SessionEnds | undefined;
   readonly #frozen: ReturnType<typeof pausesOf>;
   readonly #cut: ReturnType<typeof pausesOf>;
+  readonly #leaves: readonly Event[];
 
   constructor(events: readonly Event[], role: "leader" | "lock") {
     this.#events = events;
@@ -102,10 +109,22 @@ class OverlapJudge {
     this.#ends = hasSessions ? new SessionEnds(events) : undefined;
     this.#frozen = pausesOf(events, "frozen", "awake");
     this.#cut = pausesOf(events, "cut", "mended");
+    this.#leaves = events.filter(({ type, f }) => type === "invoke" && f === "leave");
   }
 
   durationMs(overlap: Overlap): number {
     return (this.#endNs(overlap) - overlap.newer.begin.time) / 1e6;
+  }
+
+  /** True if the older program had been asked to leave, and stepped down just after its successor began. */
+  isHandOver({ older, newer }: Overlap): boolean {
+    if (this.#program === undefined || older.end === undefined) return false;
+    const client = clientOfProgram(older.process);
+    const isLeaving = this.#leaves.some(
+      ({ process, index }) => process === client && older.begin.index < index && index < newer.begin.index,
+    );
+    const lateMs = this.#awakeMs({ older, newer, end: older.end }, older, newer.begin.time);
+    return isLeaving && lateMs <= graceTimeouts.leaving * this.#program.sessionMs;
   }
 
   /** Undefined if the overlap is tolerated. */

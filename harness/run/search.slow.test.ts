@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -33,6 +33,21 @@ test("a search stores its first failure as a schedule", async () => {
   const { verdict, directory } = await run({ ...lock, program: wrong, sessionTimeout: "1s" });
   expect(verdict).toBe("violated");
   expect(readRunManifest(directory).schedule).toContain("all take turns");
+});
+
+test("a leader must step down before it deletes its znode", async () => {
+  const [right, late] = [packagePath("examples/programs/node_election.mjs"), join(results, "late.mjs")];
+  const stepDownThenDelete = /^( +lead\(false\);\n)(.*?"remove", path\);\n)/ms;
+  writeFileSync(late, readFileSync(right, "utf8").replace(stepDownThenDelete, "$2$1"));
+  symlinkSync(packagePath("node_modules"), join(results, "node_modules"));
+  const handOver = ["c0 joins", "c1 joins", "delay delete reply 1 of c0", "c0 leaves"];
+  const schedule = ["all take turns", ...handOver, "all take turns", "end"];
+  const verdictOn = async (file: string): Promise<string> => {
+    const options = { workload: "leader-election", clients: 2, schedule, results };
+    return (await run({ ...options, program: `${process.execPath} ${file}` })).verdict;
+  };
+  expect(await verdictOn(right)).toBe("holds");
+  expect(await verdictOn(late)).toBe("violated");
 });
 
 test("other workloads have no scenarios", async () => {

@@ -87,8 +87,7 @@ export class Player {
   }
 
   async #leave(): Promise<unknown> {
-    this.client.giveUp();
-    const done = await this.client.perform(this.#turns.give);
+    const done = await this.client.giveUp(this.#turns.give);
     this.#refusals = done === undefined ? this.#refusals + 1 : 0;
     if (this.#refusals >= refusalsMax) await this.client.restart();
     return done;

@@ -7,6 +7,7 @@ import { ClientOperations } from "../clients/client-operations.ts";
 import type { Worker } from "../clients/worker.ts";
 import { ClientNetwork } from "./client-network.ts";
 import { type AnswerShape, type SubjectAnswer, shaped } from "./lines.ts";
+import { ProgramClaim } from "./program-claim.ts";
 import { SubjectProgram } from "./program.ts";
 
 export interface SubjectOptions {
@@ -47,13 +48,13 @@ export class SubjectClient {
   #answer: Promise<SubjectAnswer | undefined> | undefined;
   /** Undefined if the value in the answer means nothing. Then the history repeats the value of the request. */
   #shape: AnswerShape | undefined;
-  #believes = false;
+  readonly #claim = new ProgramClaim((isHeld, token) =>
+    this.tell(isHeld ? "believes" : "believes-no-more", token === undefined ? null : { token }),
+  );
   /** True between `lead` and `leave`, even while another client leads. */
   #isCandidate = false;
   /** True between `acquire` and `release`, even if the program has said that it lost the lock. */
   #hasAcquired = false;
-  /** True if the program withdraws its claim by itself before it answers `leave`. */
-  #withdraws = false;
   #counted = 0;
   #copy = 0;
   #done = 0;
@@ -108,7 +109,7 @@ export class SubjectClient {
   }
 
   get believes(): boolean {
-    return this.#believes;
+    return this.#claim.isHeld;
   }
 
   get isCandidate(): boolean {
@@ -147,7 +148,8 @@ export class SubjectClient {
       op === "lead"
         ? this.#lead(program, () => false)
         : program.request(op, value, ({ ok, token }) => {
-            if (op === "acquire" && ok === true) this.#believe(true, token);
+            if (op === "acquire" && ok === true) this.#claim.report(true, token);
+            if (op === "leave") this.#claim.endLeaving();
           }),
     );
   }
@@ -232,9 +234,11 @@ export class SubjectClient {
       await context.sleep(Math.min(leftMs, 100));
   }
 
-  /** From now on, nothing relies on what the program believes it holds. Call it before the release request. */
-  giveUp(): void {
-    this.#believe(false);
+  /** Releases the lock, or leaves the election. Returns what `perform` does. */
+  giveUp(op: "release" | "leave"): Promise<Done | undefined> {
+    if (op === "release") this.#claim.release();
+    else this.#claim.beginLeaving();
+    return this.perform(op);
   }
 
   /** Ends the program, as a supervisor does with one that is stuck waiting. The next operation starts another copy. */
@@ -273,7 +277,7 @@ export class SubjectClient {
     if (this.#program === undefined) return;
     this.#program = undefined;
     this.#copy++;
-    this.#believes = false;
+    this.#claim.forget();
     this.#isCandidate = false;
     this.#hasAcquired = false;
     this.tell("killed");
@@ -302,10 +306,7 @@ export class SubjectClient {
       },
       transcript: join(dirname(context.recorder.path), `${nameOfClient(number)}.txt`),
       now: () => context.now(),
-      onEvent: ({ value, token }) => {
-        this.#withdraws ||= !value && this.operation === "leave";
-        this.#believe(value, token);
-      },
+      onEvent: ({ value, token }) => this.#claim.report(value, token),
       onFailure: (error, hasEnded) => {
         // A program may end when it has lost its session. It is started again, as a supervisor would.
         if (!hasEnded || !this.#hasStarted) this.#failure ??= error;
@@ -359,22 +360,15 @@ export class SubjectClient {
   async #lead(program: SubjectProgram, givesUp: () => boolean): Promise<SubjectAnswer | undefined> {
     const joined = this.#isCandidate ? { id: 0, ok: true } : await program.request("join");
     if (joined?.ok !== true) return joined;
-    while (!this.#believes && this.#program === program) {
+    while (!this.believes && this.#program === program) {
       await this.#worker.context.sleep(sliceMs);
-      if (this.#believes || !givesUp() || this.#worker.context.stopping) continue;
+      if (this.believes || !givesUp() || this.#worker.context.stopping) continue;
       const left = await program.request("leave");
-      if (!this.#withdraws) this.#believe(false);
+      this.#claim.endWaiting();
       this.#isCandidate = left !== undefined && left.ok !== true;
       return left?.ok === true ? { id: 0, ok: false, error: "did not wait any longer" } : left;
     }
     return this.#program === program ? joined : undefined;
-  }
-
-  #believe(believes: boolean, token?: number): void {
-    // A lock may be announced first, and get its token with the answer.
-    if (believes === this.#believes && !(believes && token !== undefined)) return;
-    this.#believes = believes;
-    this.tell(believes ? "believes" : "believes-no-more", token === undefined ? null : { token });
   }
 
   tell(f: ProgramEvent, value: Json = null): void {

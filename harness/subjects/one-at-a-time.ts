@@ -1,4 +1,3 @@
-import type { SubjectClient } from "./client.ts";
 import { type SubjectTask, turnRestMs } from "./task.ts";
 
 /** How long a client usually holds an exclusive resource, in ms. */
@@ -14,10 +13,6 @@ const phases = { slow: 7, both: 11 };
 
 /** Acquires an exclusive resource, holds it for a while, and releases it. */
 export function oneAtATime(take: "acquire" | "lead", give: "release" | "leave"): SubjectTask {
-  const giveBack = async (client: SubjectClient): Promise<void> => {
-    client.giveUp();
-    await client.perform(give);
-  };
   return {
     turns: { take, give },
     async turn(client, { random, context }) {
@@ -33,15 +28,18 @@ export function oneAtATime(take: "acquire" | "lead", give: "release" | "leave"):
       if ((await taken) === undefined) return;
       // A client that has lost it may get it back.
       await client.pause(forMs);
-      if (!context.stopping) await giveBack(client);
+      if (!context.stopping) await client.giveUp(give);
     },
     async settle(client, { context }) {
       await client.finish();
       // This includes a client that reports a lost connection, because its session may still own the lock.
-      if (client.hasAcquired) await giveBack(client);
+      if (client.hasAcquired) await client.giveUp(give);
       // A candidate that has lost the lead still takes part, and eventually leads again.
       while (!context.stopping) {
-        if ((await client.perform(take)) !== undefined) return giveBack(client);
+        if ((await client.perform(take)) !== undefined) {
+          await client.giveUp(give);
+          return;
+        }
         await client.pause(holdMs);
       }
     },
