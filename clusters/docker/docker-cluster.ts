@@ -14,7 +14,6 @@ import {
 } from "../../model/index.ts";
 import type {
   AppliedFault,
-  ClusterClient,
   Clock,
   ClockReading,
   Cluster,
@@ -29,20 +28,18 @@ import type {
 import type { Failpoints } from "../failpoints.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
 import { type InterposedServer, Interposer } from "../interposer/interposer.ts";
-import type { ConnectionOptions } from "../protocol/connection.ts";
-import { connectToServer, dialectOf, type ServerStatus } from "../protocol/index.ts";
 import { realClock } from "../real-clock.ts";
 import { faultsOfSystems } from "../systems/index.ts";
-import type { Tunnel } from "../tunnel/tunnel.ts";
 import { askAnother } from "./administrator.ts";
 import { all } from "./all.ts";
 import { buildOf, withAllSettings } from "./build.ts";
-import { type Settings, clientPort, ensembleSettings, timingOf } from "./configuration.ts";
+import { type Settings, ensembleSettings, timingOf } from "./configuration.ts";
 import { DiskWatch } from "./disk-watch.ts";
 import { Disks } from "./disks.ts";
 import { DockerServer } from "./docker-server.ts";
 import { connectEngine, type Engine } from "./engine.ts";
 import { ensembleVersion } from "./ensemble-version.ts";
+import { Entrance } from "./entrance.ts";
 import { type DockerFailpoints, openFailpoints, sitesOfImage } from "./failpoints/index.ts";
 import { FaultControl } from "./fault-control.ts";
 import { hindranceIn } from "./faults/hindrance.ts";
@@ -63,13 +60,12 @@ import { type Images, imagesOf } from "./images/of-ensemble.ts";
 import { type DockerClusterOptions, validate } from "./options.ts";
 import { temporaryLabels } from "./owner.ts";
 import { planMembers } from "./plans.ts";
-import { awaitQuorum, statusesOf, statusOf, type Watched } from "./quorum.ts";
+import { awaitQuorum, statusesOf, type Watched } from "./quorum.ts";
 import { removeNetwork } from "./removal.ts";
 import { restoreSnapshots } from "./restore.ts";
 import { makeScratch, removeScratch } from "./scratch.ts";
 import { attachTo } from "./shell.ts";
 import { addressIn, createNetwork } from "./subnet.ts";
-import { type TunnelContainer, startTunnelContainer } from "./tunnel-container.ts";
 import { UndoJournal } from "./undo-journal.ts";
 import { sweep } from "./undo-killed-runs.ts";
 
@@ -104,7 +100,7 @@ export class DockerCluster implements Cluster {
   readonly #seen: DockerEnsemble;
   readonly #faults: FaultControl;
   readonly #watched: Watched;
-  readonly #clients = new Set<ClusterClient>();
+  readonly #entrance: Entrance;
   readonly #repairs: Repair[] = [];
   readonly #prepared = new Set<Preparation>();
   /** The results of probes. Some kinds of faults share one. */
@@ -114,13 +110,9 @@ export class DockerCluster implements Cluster {
   #members: readonly DockerServer[] = [];
   #failpoints: DockerFailpoints | undefined;
   #disks: Disks | undefined;
-  /** Exists if messages are recorded, watched or held. */
   #diskRecord: string | undefined;
+  /** Exists if messages are recorded, watched or held. */
   #interposer: Interposer | undefined;
-  /** Where the connections of all clients enter the servers' network. No fault affects its address. */
-  #entrance: TunnelContainer | undefined;
-  /** For each member: where programs on this machine reach its client port, and a system's other ports. */
-  readonly #forwarded = new Map<ServerName, readonly Endpoint[]>();
   #network: string | undefined;
   /** The release of each image, if known: from the image's name or label, or from a server. */
   readonly #releases = new Map<string, string>();
@@ -150,6 +142,7 @@ export class DockerCluster implements Cluster {
     this.#engine = engine;
     this.#options = options;
     this.#images = images;
+    this.#entrance = new Entrance(options);
     this.#progress = options.progress ?? (() => {});
     this.kind = options.system === undefined ? "docker" : "system";
     this.run = `${new Date()
@@ -198,7 +191,7 @@ export class DockerCluster implements Cluster {
   }
 
   get clocksAhead(): ClockReading | undefined {
-    return this.#entrance?.tunnel.clocksAhead;
+    return this.#entrance.clocksAhead;
   }
 
   get failpoints(): Failpoints | undefined {
@@ -311,7 +304,7 @@ export class DockerCluster implements Cluster {
   async #startServers(): Promise<void> {
     await all(this.#members, async (member) => {
       await member.openSide();
-      const { clocksAhead } = this.#requireTunnel();
+      const { clocksAhead } = this.#entrance.requireTunnel();
       if (this.#diskRecord !== undefined)
         member.diskWatch = new DiskWatch(this.#engine, member.plan, this.#diskRecord, clocksAhead);
     });
@@ -330,7 +323,7 @@ export class DockerCluster implements Cluster {
     await member.startServer();
     const deadline = performance.now() + startTimeoutDefaultMs;
     const isStarting = async (): Promise<boolean> =>
-      (await this.#statusOf(member)) === undefined && (await member.state()).running;
+      (await this.#entrance.statusOf(member.name)) === undefined && (await member.state()).running;
     while (performance.now() < deadline && (await isStarting())) await sleep(pollMs);
   }
 
@@ -377,35 +370,10 @@ export class DockerCluster implements Cluster {
     });
     // Set before the members are created, so that a failure removes partly created ones, too.
     this.#members = planned.members;
-    const enter = (): Promise<void> => this.#enter(name, entrance);
-    await all([planned.create, enter], (step) => step());
-  }
-
-  async #enter(network: string, address: string): Promise<void> {
-    const container = {
-      name: `zabcheck-${this.run}-clients`,
-      Image: this.#images.tools,
-      Labels: temporaryLabels(this.run),
-      HostConfig: { NetworkMode: network },
-      NetworkingConfig: { EndpointsConfig: { [network]: { IPAMConfig: { IPv4Address: address } } } },
-    };
     const offered = this.#failpoints === undefined ? [] : [this.#failpoints.port];
-    this.#entrance = await startTunnelContainer(this.#engine, container, offered, address);
-    const { tunnel } = this.#entrance;
-    const { system } = this.#options;
-    const ports = [system?.port ?? clientPort, ...(system?.otherPorts ?? [])];
-    for (const { name, plan } of this.#members)
-      this.#forwarded.set(name, await all(ports, (port) => tunnel.forward({ host: plan.address, port })));
-  }
-
-  /** Throws OperationError if the tunnel has ended. The servers would look dead, and get the blame. */
-  #requireTunnel(): Tunnel {
-    if (this.#entrance?.tunnel.isOpen === true) return this.#entrance.tunnel;
-    throw new OperationError(
-      "tunnel",
-      "no connection leads through the Docker Engine to the servers any more",
-      "did the Engine or the network to it go away, or did somebody remove the containers?",
-    );
+    const plan = { run: this.run, toolsImage: this.#images.tools, network: name, address: entrance, offered };
+    const enter = (): Promise<void> => this.#entrance.open(this.#engine, plan, this.#members);
+    await all([planned.create, enter], (step) => step());
   }
 
   #interposed(): readonly InterposedServer[] {
@@ -444,29 +412,7 @@ export class DockerCluster implements Cluster {
     const member = this.#member(options.server);
     if (this.#state !== "started")
       return { connected: false, failure: "refused", reason: "the cluster does not run" };
-    const tunnel = this.#requireTunnel();
-    const host = member.plan.address;
-    const result = await connectToServer({
-      ...options,
-      host,
-      port: clientPort,
-      // A forwarded port would accept a connection to a dead server. Histories tell that from a refusal.
-      dial: (port) => tunnel.dial({ host, port }),
-      ...this.#clientTls,
-      dialect: dialectOf(this.#releases.get(member.image) ?? ""),
-    });
-    if (result.connected) {
-      for (const client of this.#clients) if (!client.connected) this.#clients.delete(client);
-      this.#clients.add(result.client);
-    }
-    return result;
-  }
-
-  /** Our clients use the secure port if there is one. The certificates cannot name the containers, so they are not verified. */
-  get #clientTls(): Partial<Pick<ConnectionOptions, "port" | "tls">> {
-    const { configuration, settings } = this.#options;
-    const port = Number(settings?.["secureClientPort"] ?? configuration?.["secureClientPort"]);
-    return port > 0 ? { port, tls: { rejectUnauthorized: false } } : {};
+    return this.#entrance.connect(member.plan.address, this.#releases.get(member.image), options);
   }
 
   async roles(): Promise<ReadonlyMap<ServerName, ServerRole>> {
@@ -526,13 +472,12 @@ export class DockerCluster implements Cluster {
 
   async stop(): Promise<void> {
     if (this.#state === "stopped") return;
-    for (const client of this.#clients) client.disconnect();
-    this.#clients.clear();
+    this.#entrance.disconnectClients();
     this.#faults.stop();
     this.#interposer?.close();
     this.#failpoints?.close();
     await this.#faults.inTurn(async () => {
-      await all([this.#entrance ?? [], this.#members].flat(), (part) => part.remove());
+      await all([this.#entrance, ...this.#members], (part) => part.remove());
       await this.#disks?.remove();
       if (this.#network !== undefined) await removeNetwork(this.#engine, this.#network);
       this.#journal.close();
@@ -549,21 +494,7 @@ export class DockerCluster implements Cluster {
   }
 
   endpoints(): ReadonlyMap<ServerName, Endpoint> {
-    const suffixes = ["", ...(this.#options.system?.otherPorts ?? []).map((port) => `:${port}`)];
-    return new Map(
-      suffixes.flatMap((suffix, at) =>
-        this.servers.map((name) => [name + suffix, this.#forwarded.get(name)![at]!] as const),
-      ),
-    );
-  }
-
-  async #statusOf(member: DockerServer): Promise<ServerStatus | undefined> {
-    const { system } = this.#options;
-    this.#requireTunnel();
-    const endpoint = this.#forwarded.get(member.name)![0]!;
-    if (system === undefined) return statusOf(endpoint);
-    const role = await system.role(endpoint);
-    return role === "none" ? undefined : { role, zxid: undefined, release: undefined };
+    return this.#entrance.endpoints(this.servers);
   }
 
   #watchedBy(): Watched {
@@ -571,7 +502,7 @@ export class DockerCluster implements Cluster {
       members: () => this.#members.filter((member, i) => i < this.servers.length || !member.killed),
       voters: () => this.voters,
       needsLeader: this.kind === "docker" && this.voters.length > 1,
-      status: (member) => this.#statusOf(member),
+      status: (member) => this.#entrance.statusOf(member.name),
       silent: () => {
         const faults = this.#faults.inForce();
         const dead = faults.filter(({ kind }) => kind === "kill" || kind === "pause" || kind === "power-cut");
@@ -605,7 +536,7 @@ export class DockerCluster implements Cluster {
   async #awaitServing(member: DockerServer, timeoutMs: number): Promise<"serves" | "ended" | "silent"> {
     const deadline = performance.now() + timeoutMs;
     for (;;) {
-      const status = await this.#statusOf(member);
+      const status = await this.#entrance.statusOf(member.name);
       if (status !== undefined && status.role !== "none") {
         if (status.release !== undefined) this.#releases.set(member.image, status.release);
         return "serves";

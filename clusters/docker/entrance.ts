@@ -1,0 +1,127 @@
+import { OperationError, type ServerName } from "../../model/index.ts";
+import type { ClockReading, ClusterClient, ConnectOptions, ConnectResult, Endpoint } from "../cluster.ts";
+import type { ConnectionOptions } from "../protocol/connection.ts";
+import { connectToServer, dialectOf, type ServerStatus } from "../protocol/index.ts";
+import type { Tunnel } from "../tunnel/tunnel.ts";
+import { all } from "./all.ts";
+import { clientPort } from "./configuration.ts";
+import type { DockerServer } from "./docker-server.ts";
+import type { Engine } from "./engine.ts";
+import type { DockerClusterOptions } from "./options.ts";
+import { temporaryLabels } from "./owner.ts";
+import { statusOf } from "./quorum.ts";
+import { type TunnelContainer, startTunnelContainer } from "./tunnel-container.ts";
+
+/** Where the container of an entrance runs. */
+export interface EntrancePlan {
+  readonly run: string;
+  readonly toolsImage: string;
+  readonly network: string;
+  readonly address: string;
+  /** The ports of this machine that the servers can reach at that address. */
+  readonly offered: readonly number[];
+}
+
+/** Where the connections of all clients enter the servers' network. No fault affects its address. */
+export class Entrance {
+  readonly #options: DockerClusterOptions;
+  readonly #clients = new Set<ClusterClient>();
+  /** For each member: where programs on this machine reach its client port, and a system's other ports. */
+  readonly #forwarded = new Map<ServerName, readonly Endpoint[]>();
+  #container: TunnelContainer | undefined;
+
+  constructor(options: DockerClusterOptions) {
+    this.#options = options;
+  }
+
+  /** Undefined until it is open. */
+  get clocksAhead(): ClockReading | undefined {
+    return this.#container?.tunnel.clocksAhead;
+  }
+
+  /** Starts its container, and forwards ports of this machine to the members. Throws OperationError. */
+  async open(
+    engine: Engine,
+    { run, toolsImage, network, address, offered }: EntrancePlan,
+    members: readonly DockerServer[],
+  ): Promise<void> {
+    const container = {
+      name: `zabcheck-${run}-clients`,
+      Image: toolsImage,
+      Labels: temporaryLabels(run),
+      HostConfig: { NetworkMode: network },
+      NetworkingConfig: { EndpointsConfig: { [network]: { IPAMConfig: { IPv4Address: address } } } },
+    };
+    this.#container = await startTunnelContainer(engine, container, offered, address);
+    const { tunnel } = this.#container;
+    const { system } = this.#options;
+    const ports = [system?.port ?? clientPort, ...(system?.otherPorts ?? [])];
+    for (const { name, plan } of members)
+      this.#forwarded.set(name, await all(ports, (port) => tunnel.forward({ host: plan.address, port })));
+  }
+
+  /** Throws OperationError if the tunnel has ended. The servers would look dead, and get the blame. */
+  requireTunnel(): Tunnel {
+    if (this.#container?.tunnel.isOpen === true) return this.#container.tunnel;
+    throw new OperationError(
+      "tunnel",
+      "no connection leads through the Docker Engine to the servers any more",
+      "did the Engine or the network to it go away, or did somebody remove the containers?",
+    );
+  }
+
+  /** Connects one of our clients to the server with this address. */
+  async connect(host: string, release: string | undefined, options: ConnectOptions): Promise<ConnectResult> {
+    const tunnel = this.requireTunnel();
+    const result = await connectToServer({
+      ...options,
+      host,
+      port: clientPort,
+      // A forwarded port would accept a connection to a dead server. Histories tell that from a refusal.
+      dial: (port) => tunnel.dial({ host, port }),
+      ...this.#clientTls,
+      dialect: dialectOf(release ?? ""),
+    });
+    if (result.connected) {
+      for (const client of this.#clients) if (!client.connected) this.#clients.delete(client);
+      this.#clients.add(result.client);
+    }
+    return result;
+  }
+
+  /** Our clients use the secure port if there is one. The certificates cannot name the containers, so they are not verified. */
+  get #clientTls(): Partial<Pick<ConnectionOptions, "port" | "tls">> {
+    const { configuration, settings } = this.#options;
+    const port = Number(settings?.["secureClientPort"] ?? configuration?.["secureClientPort"]);
+    return port > 0 ? { port, tls: { rejectUnauthorized: false } } : {};
+  }
+
+  /** See `Cluster.endpoints`. */
+  endpoints(servers: readonly ServerName[]): ReadonlyMap<ServerName, Endpoint> {
+    const suffixes = ["", ...(this.#options.system?.otherPorts ?? []).map((port) => `:${port}`)];
+    return new Map(
+      suffixes.flatMap((suffix, at) =>
+        servers.map((name) => [name + suffix, this.#forwarded.get(name)![at]!] as const),
+      ),
+    );
+  }
+
+  /** What a server reports; undefined if it does not answer. */
+  async statusOf(server: ServerName): Promise<ServerStatus | undefined> {
+    const { system } = this.#options;
+    this.requireTunnel();
+    const endpoint = this.#forwarded.get(server)![0]!;
+    if (system === undefined) return statusOf(endpoint);
+    const role = await system.role(endpoint);
+    return role === "none" ? undefined : { role, zxid: undefined, release: undefined };
+  }
+
+  disconnectClients(): void {
+    for (const client of this.#clients) client.disconnect();
+    this.#clients.clear();
+  }
+
+  async remove(): Promise<void> {
+    await this.#container?.remove();
+  }
+}
