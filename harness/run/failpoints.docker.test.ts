@@ -34,7 +34,8 @@ describe.skipIf(docker.reason !== undefined)(docker.title("failpoints"), () => {
       family: "failpoints",
       plan: { action: "io-error", at: `FileTxnLog.${method} before FileChannel.force` },
     }));
-    const directory = await run("--schedule", JSON.stringify(schedule));
+    // The plan `mutants` replays a search by adding the schedule to its words.
+    const directory = await run("--faults", "failpoints", "--schedule", JSON.stringify(schedule));
     expect(readFileSync(join(directory, "servers/s1/server.log"), "utf8")).toMatch(
       /No space left on device(\s+at .*)*?\s+at \S*FileChannelImpl\.force/,
     );

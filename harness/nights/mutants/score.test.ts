@@ -94,6 +94,24 @@ test("a slow job does not get more than the mutant's time", async () => {
   });
 });
 
+test.each([
+  ["a search with a kill", "kill", true, true],
+  ["a search with only delays", "delay", true, false],
+  ["a replay", "kill", false, false],
+])("which trial leaves a schedule for the smaller groups: %s", async (_, action, isSearch, isReplayed) => {
+  const { sheet, rules } = interrupted();
+  const place = { directory: sheet.directory, ...standIn(sheet.directory) };
+  const schedule = [
+    { startMs: 0, holdMs: 1, family: "failpoints", plan: { action, at: "Log.a before flush" } },
+  ];
+  const counts = { struck: 1, seen: 1 };
+  const failpoints = isSearch ? { run: counts, build: counts } : undefined;
+  const search = job("search", ["writes", JSON.stringify({ schedule, failpoints })]);
+  const { replay, directory } = await trialsIn(place, new AbortController().signal)(search, rules, 60_000);
+  const words = [...search.words, "--schedule", join(sheet.directory, directory!)];
+  expect(replay?.words).toEqual(isReplayed ? words : undefined);
+});
+
 /** Scores mutants whose names list the jobs in which they take effect, in capitals if that breaks a check. */
 async function scored(mutants: readonly string[], timeMs: number, replayed?: string) {
   const trials: string[] = [];

@@ -307,6 +307,13 @@ test("a night of 15 minutes has an observer, even if its seed draws none", async
   expect(early.map(commandOfJob).join("\n")).toContain("--observers 1");
 });
 
+test("searches for failpoints have three voters, whatever their seeds draw", async () => {
+  const plan = await parsePlan(await shippedPlans["docker"]!(3_600_000, 1), "shipped");
+  const searches = jobsOf(plan, 1).filter(({ topic }) => topic.faults === "failpoints");
+  expect(searches.length).toBeGreaterThan(10);
+  for (const search of searches) expect(commandOfJob(search)).toContain("--servers 3");
+});
+
 test("the docker plan is three releases with every workload and every fault, as many rounds as its time has room for", async () => {
   const of = async (hours: number, parallel = 1): Promise<NightlyPlan> =>
     parsePlan(await shippedPlans["docker"]!(hours * 3_600_000, parallel), "shipped");

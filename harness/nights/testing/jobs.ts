@@ -64,7 +64,7 @@ const unknown = {
  * Writes a stand-in for zabcheck into `folder` and returns the command line that starts it. Its first argument selects its
  * behaviour: holds, violates, unknown, hangs (ends when asked), confesses (hangs, with a violation), deaf (does not end when
  * asked), crashes (after its first operation), dies (killed by itself), refuses, absent (cannot start), eats (memory),
- * sleeps MS. Each call adds a line to `calls`, as soon as it is ready for signals.
+ * sleeps MS, writes JSON (fields of its manifest). Each call adds a line to `calls`, as soon as it is ready for signals.
  */
 export function standIn(folder: string): { readonly command: readonly string[]; readonly calls: string } {
   const calls = join(folder, "calls");
@@ -101,6 +101,7 @@ const forever = () => setInterval(() => {}, 1000);
 const supervised = () => process.stdin.on("end", () => process.exit(130)).resume();
 switch (what) {
   case "holds": keep({}); break;
+  case "writes": keep(JSON.parse(argument)); break;
   case "violates": keep(${JSON.stringify(violated)}); process.exitCode = 1; break;
   case "unknown": keep(${JSON.stringify(unknown)}); process.exitCode = 2; break;
   case "sleeps": supervised(); setTimeout(() => { keep({}); process.exit(0); }, Number(argument)); break;
