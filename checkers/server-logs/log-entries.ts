@@ -32,6 +32,7 @@ const charactersMax = 2000;
 const exceptionsMax = 8;
 const framesMax = 4;
 const causesMax = 4;
+const interruptionsMax = 100;
 
 /** The number of lines that an exception's message may span before its frames. */
 const messageLinesMax = 3;
@@ -41,14 +42,15 @@ const exceptionLine =
 /** With the module before the class, as Java prints it since Java 9. */
 const frameLine = /^\s+at (?:\S+\/)?([\w$.]+)\.([\w$]+)\.([\w$<>]+)\(/;
 
-/** Groups the lines of a server's log into entries. Emits each entry when the next begins, and the last at the end. */
+/** Groups the lines of a server's log into entries. Emits them in their order, and the last ones at the end. */
 export class LogEntries {
   readonly #take: (entry: LogEntry) => void;
   /** True once a line began with a time. */
   hasEntries = false;
   #line = 0;
   #timeMs: number | undefined;
-  #current: Draft | undefined;
+  /** The newest entry. Before it, an entry whose stack trace may go on, and what has interrupted that. */
+  readonly #drafts: Draft[] = [];
 
   constructor(take: (entry: LogEntry) => void) {
     this.#take = take;
@@ -61,20 +63,29 @@ export class LogEntries {
       const head = headOf(line);
       this.hasEntries ||= head !== undefined;
       if (head !== undefined) this.#begin(line, head);
-      else if (this.#current?.continues(line) !== true)
-        this.#begin(line, { level: undefined, message: line, timeMs: this.#timeMs });
+      else this.#takeBare(line);
     }
   }
 
   end(): void {
-    if (this.#current !== undefined) this.#take(this.#current.entry);
-    this.#current = undefined;
+    for (const { entry } of this.#drafts.splice(0)) this.#take(entry);
+  }
+
+  /** A line without a time belongs to an exception, or has bypassed the logger. One of the latter can interrupt a stack trace. */
+  #takeBare(line: string): void {
+    if (this.#drafts.at(-1)?.continues(line) === true) return;
+    const traced = this.#drafts.findLast(({ entry }) => entry.exceptions.length > 0);
+    if (traced?.continues(line) === true) return;
+    if (traced === undefined || this.#drafts.length > interruptionsMax) this.end();
+    this.#drafts.push(
+      new Draft({ line: this.#line, text: line, level: undefined, message: line, timeMs: this.#timeMs }),
+    );
   }
 
   #begin(text: string, head: EntryHead): void {
     this.end();
     this.#timeMs = head.timeMs;
-    this.#current = new Draft({ line: this.#line, text, ...head });
+    this.#drafts.push(new Draft({ line: this.#line, text, ...head }));
   }
 }
 
