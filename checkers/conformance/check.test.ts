@@ -377,6 +377,24 @@ it("lets a leader accept an epoch and lose its learner before it can announce it
   expect(deviationWith(...unanswered, ...follows("100000000"))).toBe("wrong-new-epoch");
 });
 
+it("tells a leader that has forgotten its accepted epoch from one that ignores its follower's", () => {
+  const accepts = [
+    "3>2 2.1 FOLLOWERINFO 0 server=3",
+    "2>3 2.1 LEADERINFO 100000000",
+    "3>2 2.1 ACKEPOCH 0 epoch=0",
+    "3>2 2.1 close",
+  ];
+  const deviationWith = (follower: number, accepted: string) => {
+    const leads = [
+      `${follower}>3 3.1 FOLLOWERINFO ${accepted} server=${follower}`,
+      `3>${follower} 3.1 LEADERINFO 100000000`,
+    ];
+    return walk(recordOf([...accepts, ...leads]), 3).deviation;
+  };
+  expect(deviationWith(1, "0")).toMatchObject({ server: 3, wrong: { kind: "accepted-epoch-forgotten" } });
+  expect(deviationWith(2, "100000000")?.wrong.kind).toBe("wrong-new-epoch");
+});
+
 it("identifies a history by its epoch alone if a server has led in it or got its leader's snapshot", () => {
   const joins = (learner: number, leader: number, link: string, ...messages: readonly string[]): string[] =>
     messages.map((message) => {

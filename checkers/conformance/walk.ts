@@ -210,6 +210,12 @@ class Walker {
 
   #newEpoch(leader: ModelLeader, link: LearnerConnection, epoch: number): void {
     const isFirst = leader.awaits === "CEPOCH";
+    // An epoch that is right for its follower, but not above its own, shows that the leader has forgotten that one.
+    if (isFirst && link.accepted < epoch && epoch <= leader.epoch)
+      refuse(link.leader, {
+        kind: "accepted-epoch-forgotten",
+        details: { case: "accepted-epoch-proposed", epoch, known: leader.epoch },
+      });
     leader.countEpochs(epoch);
     // A real leader also stays above the epoch of an observer (`Leader.getEpochToPropose`). The model gets there by starting again.
     if (isFirst && this.#hasObserverWith(link.leader, epoch - 1))

@@ -19,6 +19,7 @@ export interface MessageDetails {
   "observer-in-quorum": { sender: Sent; epoch: number; observer: number };
   "malformed-epoch": { sender: Sent; type: string; zxid: ZabZxid };
   "accepted-epoch-forgotten": OtherEpoch;
+  "accepted-epoch-proposed": { sender: Sent; epoch: number; known: number };
   "accepted-epoch-invented": OtherEpoch;
   "wrong-new-epoch": { sender: Sent; epoch: number; expected: number };
   "history-changed": { sender: Sent; zxid: ZabZxid; known: ZabZxid };
@@ -66,6 +67,8 @@ export const messageSentences: Sentences<MessageDetails> = {
   "malformed-epoch": ({ sender, type, zxid }) =>
     `${who(sender)} sends ${type} with ${show(zxid)}, which is not an epoch`,
   "accepted-epoch-forgotten": otherEpoch,
+  "accepted-epoch-proposed": ({ sender, epoch, known }) =>
+    `${who(sender)} proposes epoch ${epoch}; by its own answers it has already accepted ${known}`,
   "accepted-epoch-invented": otherEpoch,
   "wrong-new-epoch": ({ sender, epoch, expected }) =>
     `${who(sender)} proposes epoch ${epoch}; the epochs that it heard of lead to ${expected}`,
