@@ -93,5 +93,5 @@ export function checkAnswers({ events, disks, traits, foreign }: AnswersInput): 
   if (foreign !== undefined && foreign.isRelayed !== true) return verdicts;
   // The exchanges of foreign clients lack the unanswered writes, and those are the ones that can be late.
   const sent = foreign === undefined ? exchanges : withGrowingXids(exchangesOf(events));
-  return [...verdicts, checkRequestOrder(log, sent, events)];
+  return [...verdicts, checkRequestOrder(log, sent, events, oldest.localSessions)];
 }

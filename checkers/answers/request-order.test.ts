@@ -12,10 +12,12 @@ import { exchangesOf } from "./exchanges.ts";
 import { checkRequestOrder, withGrowingXids } from "./request-order.ts";
 
 const session = "0x1";
+/** Stands for the end of the session among the logged writes. */
+const close = 0;
 const request = { op: "setData", path: "/a", data: "", version: -1 } as const;
 
 /** Write 1 stays unanswered on s1, and write 2 is answered by s2. Then the session may go to `next`. */
-function verdictOn(logged: readonly number[], next?: string): Verdict {
+function verdictOn(logged: readonly number[], next?: string, hasLocalSessions = false): Verdict {
   const history = new HistoryBuilder();
   const connect = (server: string): unknown =>
     history.add(
@@ -47,13 +49,21 @@ function verdictOn(logged: readonly number[], next?: string): Verdict {
   const records = logged.map((cxid, at): LoggedTransaction => ({
     transaction: {
       header: { session, cxid, zxid: at + 1, timeMs: 0 },
-      body: { type: "setData", path: "/a", data: "", version: at },
+      body:
+        cxid === close
+          ? { type: "closeSession", paths: [] }
+          : { type: "setData", path: "/a", data: "", version: at },
     },
     offset: 0,
     content: "",
   }));
   const { events } = history;
-  return checkRequestOrder({ start: new ZnodeTree(), records }, exchangesOf(events), events);
+  return checkRequestOrder(
+    { start: new ZnodeTree(), records },
+    exchangesOf(events),
+    events,
+    hasLocalSessions,
+  );
 }
 
 test("an unanswered write may take effect before the next one, or never", () => {
@@ -94,4 +104,13 @@ test.each([
     verdict: "violated",
     findings: [{ kind, blame: { all: ["s1"] } }],
   });
+});
+
+test.each([
+  ["late-write-after-end", [2, close, 1], true],
+  ["late-write", [2, close, 1], false],
+  ["late-write", [2, 1, close], true],
+  ["repeated-write", [1, close, 1], true],
+])("%s: the log has %j, with local sessions: %s", (kind, order, hasLocalSessions) => {
+  expect(verdictOn(order, undefined, hasLocalSessions).findings).toMatchObject([{ kind }]);
 });

@@ -8,6 +8,13 @@ import type { CommittedLog } from "../transaction-logs/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { type Exchange, referTo, writesByHeader, pathOf } from "./exchanges.ts";
 
+/** A write that the log has behind a later one of its session, or behind itself. */
+interface LateWrite {
+  readonly exchange: Exchange;
+  readonly zxid: Zxid;
+  readonly after: Exchange;
+}
+
 /**
  * Checks that the writes of each session take effect in the order in which it sent them, and at most once. That includes
  * unanswered writes. O(n).
@@ -16,6 +23,7 @@ export function checkRequestOrder(
   { records }: CommittedLog,
   exchanges: readonly Exchange[],
   events: readonly Event[],
+  hasLocalSessions: boolean,
 ): Verdict {
   const promise = new PromiseCheck(
     "request-order",
@@ -23,8 +31,11 @@ export function checkRequestOrder(
   );
   const requestOf = writesByHeader(exchanges);
   const newest = new Map<string, { readonly exchange: Exchange; readonly zxid: Zxid }>();
-  const late: { readonly exchange: Exchange; readonly zxid: Zxid; readonly after: Exchange }[] = [];
+  const late: LateWrite[] = [];
+  const endOfSession = new Map<string, Zxid>();
   for (const { header, body } of records.map(({ transaction }) => transaction)) {
+    if (body.type === "closeSession" && !endOfSession.has(header.session))
+      endOfSession.set(header.session, header.zxid);
     const exchange = requestOf(header);
     if (exchange === undefined || refusalIn(body) !== undefined || body.type === "closeSession") continue;
     const before = newest.get(header.session);
@@ -33,10 +44,11 @@ export function checkRequestOrder(
       late.push({ exchange, zxid: header.zxid, after: before.exchange });
     else newest.set(header.session, { exchange, zxid: header.zxid });
   }
-  for (const { exchange, zxid, after } of late) {
-    const lateKind = hasReturned(exchange, zxid, events) ? "late-write-after-return" : "late-write";
+  for (const write of late) {
+    const { exchange, zxid, after } = write;
+    const hasEnded = zxid > (endOfSession.get(exchange.conversation.session) ?? Infinity);
     promise.broken({
-      kind: exchange === after ? "repeated-write" : lateKind,
+      kind: kindOf(write, hasLocalSessions && hasEnded, events),
       details: { write: referTo(exchange), zxid, after: referTo(after) },
       at: after.completion,
       with: [exchange.invocation, exchange.completion, after.invocation],
@@ -63,6 +75,13 @@ export function withGrowingXids(exchanges: readonly Exchange[]): readonly Exchan
       .map(({ completion }) => completion.xid ?? 0);
     return xids.every((xid, at) => xid > (xids[at - 1] ?? 0)) ? own : [];
   });
+}
+
+/** `passesForLocal`: its session had ended, and the leader takes a session that it does not know for a local one. */
+function kindOf({ exchange, zxid, after }: LateWrite, passesForLocal: boolean, events: readonly Event[]) {
+  if (exchange === after) return "repeated-write";
+  if (passesForLocal && !isAnswer(exchange.completion)) return "late-write-after-end";
+  return hasReturned(exchange, zxid, events) ? "late-write-after-return" : "late-write";
 }
 
 /** True if the session contacted the server of its unanswered write again, before anybody had seen that write's zxid. */

@@ -94,7 +94,7 @@ export class TransactionJudge {
       };
     if (request.op === "reconfig" || request.op === "closeSession" || sessionErrors.has(refusal?.error))
       return undefined;
-    // With local sessions, a leader cannot tell a closed session of a follower from a local one.
+    // With local sessions, a leader cannot tell a closed session of a follower from a local one (`write-after-end`).
     if (refusal === undefined && this.#closed.has(header.session) && !this.#traits.localSessions)
       return { kind: "success-after-session-end", details: { case: "logged-after-session-end" } };
     const parts = request.op === "multi" ? request.operations : [request];

@@ -35,6 +35,7 @@ export interface WriteDetails {
   "overtaken-write": { session: string; write: OperationReference; zxid: Zxid; by: OperationReference };
   "late-write": LateWrite;
   "late-write-after-return": LateWrite;
+  "late-write-after-end": LateWrite;
   "repeated-write": LateWrite;
   "missing-sequence-number": { create: OperationReference; path: string };
   "repeated-sequence-number": {
@@ -72,6 +73,7 @@ export const writeSentences: Sentences<WriteDetails> = {
     `and took effect at ${formatZxid(zxid)}, after it (${formatZxid(by.zxid)})`,
   "late-write": lateWrite,
   "late-write-after-return": lateWrite,
+  "late-write-after-end": (details) => `${lateWrite(details)}, and after the end of that session`,
   "repeated-write": ({ write, zxid }) =>
     `${nameOf(write)} took effect at ${formatZxid(zxid)}, for the second time`,
   "missing-sequence-number": ({ create, path }) =>

@@ -28,6 +28,7 @@ export const guaranteeKinds = {
   /** A write took effect after one that its session sent later. */
   "late-write": "conduct",
   /** The same for an unanswered write, after its session had returned to the server that got it. */
+  "late-write-after-end": "conduct",
   "late-write-after-return": "conduct",
   /** The log has one request twice. */
   "repeated-write": "conduct",
