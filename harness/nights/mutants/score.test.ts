@@ -156,3 +156,19 @@ test("halves the mutants that have taken effect before", async () => {
 test("misses a mutant whose job comes too late", async () => {
   expect((await scored(["B", "C"], 2000)).scores).toEqual(["B b 2", "C missed 2"]);
 });
+
+test("says that a mutant took effect, even if it did so only in a group that failed", async () => {
+  const scores: MutantScore[] = [];
+  await scoreMutants(["x", "y"], [job("a", [], { expectedMs: 1000 })], {
+    timeMs: 1000,
+    parallel: 1,
+    stop: new AbortController().signal,
+    tryMutants: async (_, group) => ({
+      ...caught,
+      hasFailed: group.length > 1,
+      fired: group.length > 1 ? group : [],
+    }),
+    onScore: (score) => scores.push(score),
+  });
+  expect(scores).toMatchObject(["x", "y"].map((mutant) => ({ mutant, tookEffect: true, caughtBy: [] })));
+});

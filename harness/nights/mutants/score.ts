@@ -100,10 +100,13 @@ export async function scoreMutants(
 ): Promise<void> {
   const { timeMs, parallel, stop, tryMutants, onScore } = options;
   const atLarge = new Map(mutants.map((file) => [file, untried(file)]));
+  // A failed run of a group counts for no score, but shows which mutants take effect.
+  const fired = new Set<string>();
   const leftMs = (file: string): number => timeMs - 1000 * atLarge.get(file)!.seconds;
   const tryGroup = async ({ job, group }: Attempt): Promise<readonly Attempt[]> => {
     const trial = await tryMutants(job, group, Math.min(...group.map(leftMs)));
     if (stop.aborted) return [];
+    for (const file of trial.fired) fired.add(file);
     const { settled, again } = divide(group, trial, (file) => atLarge.get(file)!.tookEffect);
     for (const file of settled) {
       const score = withTrial(atLarge.get(file)!, trial, trial.fired.includes(file));
@@ -120,7 +123,7 @@ export async function scoreMutants(
       waiting.push(...more.flat());
     }
   }
-  if (!stop.aborted) for (const score of atLarge.values()) onScore(score);
+  if (!stop.aborted) for (const [file, score] of atLarge) onScore({ ...score, tookEffect: fired.has(file) });
 }
 
 /** The mutants of a group for which a trial counts, and the smaller groups that need the job again. */
