@@ -133,7 +133,8 @@ table("a refusal to start", [
   ["it never synchronized", "new", { s3: { 1: looks, 8: starts } }, oldEpoch],
   ["it has joined since that crash", "new", { s3: { ...died, 3: starts, 4: joined, 20: joined } }, oldEpoch],
   ["it joins only later", "1653", { s3: { ...died, 20: joined } }, oldEpoch],
-  ["it lost power", "unsynced-epoch", cut("s3"), oldEpoch],
+  ["it lost power", "unsynced-epoch", { ...cut("s3"), release: "3.6.2" }, oldEpoch],
+  ["it lost power, and its release reads currentEpoch.tmp", "new", cut("s3"), oldEpoch],
   ["no snapshot after a power cut", "2310", cut("s3"), noSnapshot],
   ["no snapshot after another server's power cut", "new", cut("s1"), noSnapshot],
   [

@@ -8,6 +8,7 @@ import {
   triggerKinds,
 } from "../../model/defects/index.ts";
 import { type Finding, blamedServers } from "../../model/findings/index.ts";
+import { includesChange } from "../../model/index.ts";
 import { groupBy } from "../group-by.ts";
 import type { Facts } from "./facts.ts";
 import { type MetTrigger, isWithin } from "./triggers.ts";
@@ -61,9 +62,11 @@ export function sightings(
 ): readonly Sighting[] {
   const possible = triggered(symptom, triggers, facts).filter(({ defect, mechanism, trigger }) => {
     const releases = facts.releases(trigger === undefined ? [] : [trigger.server]);
-    if (releases.length > 0) return releases.some((release) => hasDefect(release, defect));
+    const { fixedIn = defect.fixedIn } = mechanism;
+    if (releases.length > 0)
+      return releases.some((release) => hasDefect(release, defect) && !includesChange(release, fixedIn));
     // Without a release, a fixed defect must show its faulty code at work.
-    return defect.fixedIn.length === 0 || mechanism.trigger === symptom.kind;
+    return fixedIn.length === 0 || mechanism.trigger === symptom.kind;
   });
   const best = Math.min(...possible.map(rank));
   // A fix that does not work must not pass as a defect with a less specific trigger.

@@ -92,6 +92,8 @@ export interface DefectMechanism {
   readonly symptoms: readonly FindingKind[];
   /** How other checks report the same incident. These count only beside an explained symptom. */
   readonly echoes?: readonly FindingKind[];
+  /** The first release of each line that no longer shows the defect in this way, although it still has it. */
+  readonly fixedIn?: readonly string[];
 }
 
 /** For a finding that contains its own trigger. */

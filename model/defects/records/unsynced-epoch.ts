@@ -13,12 +13,13 @@ export const unsyncedEpoch: ServerDefect = {
   mechanisms: [
     {
       trigger: "power-cut",
-      symptoms: [
-        "accepted-epoch-forgotten",
-        "wrong-current-epoch",
-        "current-epoch-behind",
-        "refuses-current-epoch",
-      ],
+      symptoms: ["accepted-epoch-forgotten", "wrong-current-epoch", "current-epoch-behind"],
+    },
+    // A lost rename leaves currentEpoch.tmp, from which a server starts since ZOOKEEPER-4269.
+    {
+      trigger: "power-cut",
+      symptoms: ["refuses-current-epoch"],
+      fixedIn: ["3.5.10", "3.6.3", "3.7.1", "3.8.0"],
     },
   ],
   reproductions: [
