@@ -172,6 +172,8 @@ export interface Cluster {
    * there is no such reason.
    */
   hindrance(): Promise<string | undefined>;
+  /** The servers whose processes have ended. Absent if the servers are not our processes. */
+  exited?(): Promise<readonly ServerName[]>;
   apply(fault: Fault): Promise<AppliedFault>;
   /** Undoes every fault that is still in force. */
   heal(): Promise<void>;

@@ -60,7 +60,7 @@ import { type Images, imagesOf } from "./images/of-ensemble.ts";
 import { type DockerClusterOptions, validate } from "./options.ts";
 import { temporaryLabels } from "./owner.ts";
 import { planMembers } from "./plans.ts";
-import { awaitQuorum, statusesOf, type Watched } from "./quorum.ts";
+import { awaitQuorum, exitedServers, statusesOf, type Watched } from "./quorum.ts";
 import { removeNetwork } from "./removal.ts";
 import { restoreSnapshots } from "./restore.ts";
 import { makeScratch, removeScratch } from "./scratch.ts";
@@ -418,6 +418,10 @@ export class DockerCluster implements Cluster {
   async roles(): Promise<ReadonlyMap<ServerName, ServerRole>> {
     const statuses = await statusesOf(this.#watched);
     return new Map([...statuses].map(([server, status]) => [server, status?.role ?? "none"]));
+  }
+
+  exited(): Promise<readonly ServerName[]> {
+    return exitedServers(this.#watched);
   }
 
   async awaitQuorum(timeoutMs: number): Promise<void> {

@@ -96,6 +96,13 @@ function refuseStandalone(watched: Watched, statuses: Statuses): void {
   );
 }
 
+/** The servers whose containers do not run. */
+export async function exitedServers(watched: Watched): Promise<readonly ServerName[]> {
+  const members = watched.members();
+  const states = await Promise.all(members.map((member) => member.state()));
+  return members.filter((_, at) => !states[at]!.running).map(({ name }) => name);
+}
+
 async function assertAlive(watched: Watched, starting: boolean): Promise<void> {
   const faulty = watched.faulty();
   for (const member of watched.members()) {

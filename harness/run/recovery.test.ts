@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Verdict } from "../../checkers/index.ts";
 import type { Cluster } from "../../clusters/index.ts";
-import { OperationError, type OperationErrorCode } from "../../model/index.ts";
+import { OperationError, type OperationErrorCode, blamedServers } from "../../model/index.ts";
 import { performIn } from "../testing/trial.ts";
 
 let results = "";
@@ -64,6 +64,29 @@ test("does not call one dead server a lost quorum", async () => {
   expect((await recoveryWith({ awaitQuorum: failing("server-died") }))?.detail).toMatch(
     /^A server is down after/,
   );
+});
+
+test.each([
+  ["a survivor that joins late", ["s1"], 5, "server-down s1"],
+  ["a survivor that never joins", ["s1"], Infinity, "server-down s1, not-serving s3"],
+  ["a survivor without a quorum", ["s1", "s2"], Infinity, "server-down s1, server-down s2"],
+])("whom it blames beside a dead server: %s", async (_, exited, pollsToJoin, expected) => {
+  let polls = 0;
+  const verdict = await recoveryWith({
+    awaitQuorum: failing("server-died"),
+    async exited() {
+      polls++;
+      return exited;
+    },
+    roles: async () =>
+      new Map([
+        ["s1", "none"],
+        ["s2", "leader"],
+        ["s3", polls > pollsToJoin ? "follower" : "none"],
+      ]),
+  });
+  const blamed = verdict?.findings?.map(({ kind, blame }) => `${kind} ${blamedServers(blame).join()}`);
+  expect(blamed?.join(", ")).toBe(expected);
 });
 
 test("does not blame hindered servers for clients that do not finish in time", async () => {

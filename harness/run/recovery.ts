@@ -2,7 +2,7 @@ import type { Verdict } from "../../checkers/index.ts";
 import { describeFinding, type RuleReport } from "../../checkers/sentences/index.ts";
 import type { Cluster } from "../../clusters/index.ts";
 import { firstFinalProcess } from "../../model/history/index.ts";
-import { type Finding, plural, OperationError } from "../../model/index.ts";
+import { type Finding, type ServerName, plural, OperationError } from "../../model/index.ts";
 import type { RunContext } from "../clients/run-context.ts";
 import { Session } from "../clients/session.ts";
 import type { FaultRunner } from "../faults/fault-runner.ts";
@@ -13,6 +13,7 @@ import type { PreparedRun } from "./prepare.ts";
 
 /** How long the ensemble may take to serve again after every fault was undone. */
 export const recoveryMs = 60_000;
+const pollMs = 250;
 
 /** The error codes of Cluster.awaitQuorum that blame the servers. All other errors say nothing about them. */
 const failuresOfServers: ReadonlySet<string> = new Set(["no-quorum", "server-died"]);
@@ -65,23 +66,13 @@ export async function recover(
       const detail = `The ensemble did not recover, and the servers cannot be blamed: ${error.message}`;
       return { ...named, verdict: "unknown", detail, counts };
     }
-    const isDown = error.code === "server-died";
-    const report: RuleReport = {
-      kind: isDown ? "server-down" : "not-serving",
-      details: {
-        case: "no-recovery",
-        isDown,
-        waited: duration(recoveryMs),
-        error: error.message,
-        hint: error.hint,
-      },
-    };
-    const summary = describeFinding(report);
+    const findings = await notRecovered(cluster, error, healedNs);
+    const summary = describeFinding(findings[0]!);
     return {
       ...named,
       verdict: "violated",
       detail: summary,
-      findings: await notServing(cluster, report, healedNs),
+      findings,
       violation: { summary, isInDetail: true, events: [], time: healedNs },
       counts,
     };
@@ -117,12 +108,51 @@ export async function recover(
   return { ...named, verdict: "holds", detail, ...vacuous, counts };
 }
 
-/** One finding for each server that does not serve. If all claim to serve, they do not agree on one leader. */
-async function notServing(cluster: Cluster, report: RuleReport, timeNs: number): Promise<readonly Finding[]> {
-  const roles = await cluster.roles();
-  const silent = cluster.servers.filter((server) => roles.get(server) === "none");
+/** One finding for each server that is down or does not serve. If all claim to serve, they do not agree on one leader. */
+async function notRecovered(
+  cluster: Cluster,
+  error: OperationError,
+  timeNs: number,
+): Promise<readonly Finding[]> {
+  const finding = (blame: Finding["blame"], isDown: boolean, reason: string): Finding => {
+    const report: RuleReport = {
+      kind: isDown ? "server-down" : "not-serving",
+      details: { case: "no-recovery", isDown, waited: duration(recoveryMs), error: reason, hint: error.hint },
+    };
+    return { ...report, severity: "violation", blame, timeNs, events: [] };
+  };
+  const hasDied = error.code === "server-died";
+  const { exited, stuck } = hasDied ? await awaitSurvivors(cluster) : { exited: [], stuck: [] };
+  if (exited.length > 0) {
+    return [
+      ...exited.map((server) => finding({ all: [server] }, true, error.message)),
+      ...stuck.map((server) => finding({ all: [server] }, false, `${server} runs, but has no role`)),
+    ];
+  }
+  const silent = await withoutRole(cluster);
   const blames = silent.length === 0 ? [{ oneOf: [] }] : silent.map((server) => ({ all: [server] }));
-  return blames.map((blame) => ({ ...report, severity: "violation", blame, timeNs, events: [] }));
+  return blames.map((blame) => finding(blame, hasDied, error.message));
+}
+
+/** After a server has died, the others still get their time to recover. Without a quorum, none of them is to blame. */
+async function awaitSurvivors(
+  cluster: Cluster,
+): Promise<{ readonly exited: readonly ServerName[]; readonly stuck: readonly ServerName[] }> {
+  const { voters, clock } = cluster;
+  const untilNs = clock.now() + recoveryMs * 1e6;
+  for (;;) {
+    const exited = (await cluster.exited?.()) ?? [];
+    const runs = (server: ServerName): boolean => !exited.includes(server);
+    const isQuorum = 2 * voters.filter(runs).length > voters.length;
+    const stuck = isQuorum ? (await withoutRole(cluster)).filter(runs) : [];
+    if (stuck.length === 0 || clock.now() >= untilNs) return { exited, stuck };
+    await clock.sleep(pollMs);
+  }
+}
+
+async function withoutRole(cluster: Cluster): Promise<readonly ServerName[]> {
+  const roles = await cluster.roles();
+  return cluster.servers.filter((server) => roles.get(server) === "none");
 }
 
 /** Undoes the remaining faults. Returns the reason if that fails. */
