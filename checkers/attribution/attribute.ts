@@ -122,12 +122,17 @@ class Causes {
       .map((each) => ({ ...finding, kind: "commit-failed", timeNs: each.timeNs }));
   }
 
+  /** A server that loads its database again after an error does not exit if that fails. It tries in every election. */
+  #keepsRefusing(server: string, { kind, details, timeNs = -Infinity }: Finding): boolean {
+    return preventsStart(kind) && Number(details?.["count"]) > 1 && !this.#facts.joinsAfter(server, timeNs);
+  }
+
   /** True if another check has reported the same incident in its own way. */
   #isEcho(finding: Finding, { mechanism, symptom }: Sighting): boolean {
     const [server = ""] = blamedServers(symptom.blame);
     const isThere = blamedServers(finding.blame).includes(server);
     const isListed = mechanism.echoes?.includes(finding.kind) === true;
-    if (finding.kind === "not-serving") return isThere && isListed;
+    if (finding.kind === "not-serving") return isThere && (isListed || this.#keepsRefusing(server, symptom));
     if (finding.kind === "server-down" || finding.kind === "cannot-start") {
       const staysDown =
         this.#facts.next("looks for a leader", server, symptom.timeNs ?? Infinity) === Infinity;

@@ -89,6 +89,13 @@ export class Facts {
     return found?.timeNs ?? Infinity;
   }
 
+  /** True if the server leads, or is synchronized by a leader, after `timeNs`; or if its log cannot tell when. */
+  joinsAfter(server: ServerName, timeNs: number): boolean {
+    return this.#eventsOf(server).some(
+      (each) => ["leads", "DIFF", "TRUNC", "SNAP"].includes(each.kind) && (each.timeNs ?? Infinity) > timeNs,
+    );
+  }
+
   /** When the server next gets an empty disk. It then fetches everything from its leader. */
   nextEmptied(server: ServerName, timeNs: number): number {
     const found = this.faults.find(

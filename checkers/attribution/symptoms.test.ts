@@ -125,6 +125,9 @@ const cut = (server: string): Scene => ({
 const noSnapshot = found("refuses-without-snapshot", "s3", { at: 9 });
 const down = found("server-down", "s3", { at: 30 });
 const emptyLog = found("refuses-empty-log", "s3", { at: 9 });
+const looping: Scene = { s3: { 8: logFails, 10: looks }, release: "3.8.7" };
+const refusesAgain = { ...emptyLog, details: { ...emptyLog.details, count: 2 } };
+const stuck = (server: string): Finding => found("not-serving", server, { at: 30 });
 
 table("a refusal to start", [
   ["it died in a synchronization", "1653", { s3: died }, oldEpoch],
@@ -145,6 +148,16 @@ table("a refusal to start", [
   ],
   ["an empty log after a crash", "2332", { s3: { 1: starts, 8: starts }, release: "3.9.2" }, emptyLog],
   ["an empty log at its first start", "new", { s3: { 8: starts }, release: "3.9.2" }, emptyLog],
+  ["it refuses in every election", "2332", looping, refusesAgain, stuck("s3")],
+  ["it refused once", "new", looping, emptyLog, stuck("s3")],
+  ["another server does not serve", "new", looping, refusesAgain, stuck("s1")],
+  [
+    "it has joined since",
+    "new",
+    { ...looping, s3: { ...looping.s3, 20: diff("2:1") } },
+    refusesAgain,
+    stuck("s3"),
+  ],
   ["it stays down", "1653", { s3: died }, oldEpoch, down],
   ["its disk shows that", "1653", { s3: died }, oldEpoch, found("cannot-start", "s3")],
   ["another server is down", "new", { s3: died }, oldEpoch, found("server-down", "s1")],

@@ -72,7 +72,7 @@ export class Complaints {
   #unfinishedSnapshot: string | undefined;
   /** True if it has reported a tree that differs from the leader's, and has received no snapshot since. */
   #hasOtherTree = false;
-  /** How often it has looked for a leader. A refusal to start after that is another incident. */
+  /** How often it has voted, which needs its database. A refusal to load that afterwards is another incident. */
   #elections = 0;
   /** Requests that failed with an exception that was judged. The server dumps each one's bytes in an entry of its own. */
   #dumpsExpected = 0;
@@ -93,7 +93,7 @@ export class Complaints {
 
   take(entry: LogEntry): void {
     const { level, message, text, exceptions } = entry;
-    if (message === "LOOKING") this.#elections++;
+    if (message.startsWith("New election. ")) this.#elections++;
     const [, end] = /^Getting a snapshot from leader 0x([0-9a-f]+)/.exec(message) ?? [];
     if (end !== undefined) [this.#snapshotEnd, this.#snapshotMs] = [Number.parseInt(end, 16), entry.timeMs];
     if (message.startsWith("Peer state changed: ")) this.#isInSnap = message.endsWith(" - snap");
