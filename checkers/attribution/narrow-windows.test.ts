@@ -172,3 +172,24 @@ table("4712", [
   ["the vote had that transaction", old(runs, votes("1:6"), repeats), twice],
   ["a release with the fix", log(runs, votes("1:5"), repeats), twice],
 ]);
+
+const observes = "New election. My id = 3, proposed zxid=0x8000000000000000";
+const diffFrom = (zxid: string): string => `Got zxid 0x${zxid} expected 0x1`;
+table("4712", [
+  ["an observer's log had the start of its DIFF", old(runs, observes, diffFrom("100000006"), repeats), twice],
+  ["its DIFF began elsewhere", old(runs, observes, diffFrom("100000005"), repeats), twice],
+  ["a follower's DIFF began before its vote", old(runs, votes("1:6"), diffFrom("100000006"), repeats), twice],
+]);
+
+const prepares = "PrepRequestProcessor (sid:3) started";
+const prepared = "PrepRequestProcessor exited loop!";
+const skips = (at: number): Finding => found("commit-skips-proposal", "s1", { at });
+table("late-proposal", [
+  ["the thread ends in the next term", log(prepares, looks, "LEADING", prepared), skips(9)],
+  ["it ends before that", log(prepares, looks, prepared, "LEADING", prepares, prepared), skips(9)],
+  ["it ends after that", log(prepares, looks, "LEADING", looks, prepared), skips(9)],
+  ["its server follows", log(prepares, looks, "FOLLOWING", prepared), skips(9)],
+  ["after a restart", log(prepares, starts, "LEADING", prepares, prepared), skips(9)],
+  ["an earlier commit", log(prepares, looks, "LEADING", prepared), skips(3)],
+  ["a commit in a later term", log(prepares, looks, "LEADING", prepared, looks), skips(9)],
+]);

@@ -52,6 +52,8 @@ function inLog({ server, triggers = [] }: ReadServerLog, facts: Facts): readonly
         concerns: (finding: Finding) => finding.timeNs !== undefined || (finding.zxid ?? Infinity) > after,
       };
     }
+    if (kind === "proposal-outlives-term")
+      return facts.logs.map(({ server: learner }) => ({ kind, server, timeNs, untilNs, learner }));
     if (kind === "open-log-deleted") {
       const to = Math.min(zxids!.to, unsafeAround(server, timeNs, facts).to);
       return { kind, server, timeNs, zxids: { after: zxids!.after, to } };

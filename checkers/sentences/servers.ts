@@ -57,6 +57,7 @@ export const serverSentences: Sentences<ServerDetails> = {
   "refuses-empty-log": asRecorded("refuses-empty-log"),
   "unreadable-check": asRecorded("unreadable-check"),
   "commit-without-proposal": asRecorded("commit-without-proposal"),
+  "commit-skips-proposal": asRecorded("commit-skips-proposal"),
   "unexpected-ack": asRecorded("unexpected-ack"),
   "log-thread-outlives-term": asRecorded("log-thread-outlives-term"),
   "acl-missing": asRecorded("acl-missing"),

@@ -4,6 +4,7 @@ import { Complaints, type Complaint, type Explains } from "./complaints.ts";
 import { EarlyExpiries } from "./early-expiries.ts";
 import { LateAppends } from "./late-appends.ts";
 import { LateCommits } from "./late-commits.ts";
+import { LateProposals } from "./late-proposals.ts";
 import { type LoadedSnapshot, noteLoadedSnapshot } from "./loaded-snapshots.ts";
 import { LogEntries } from "./log-entries.ts";
 import { LogFacts } from "./log-facts.ts";
@@ -80,6 +81,7 @@ export async function readServerLines(
     new Truncations(),
     new LateAppends(),
     new LateCommits(),
+    new LateProposals(),
     new EarlyExpiries(),
     new RelayedSessions(),
   ];

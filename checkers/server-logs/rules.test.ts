@@ -94,6 +94,10 @@ const rules: { readonly [kind in LogFindingKind]: readonly [Row, Row, ...Row[]] 
     ["commit-without-proposal", nullAt("Learner.syncWithLeader")],
     ["", closedAt("Learner.syncWithLeader")],
   ],
+  "commit-skips-proposal": [
+    ["commit-skips-proposal", "Committing zxid 0x200000001 but next pending txn 0x100000008"],
+    ["", "Committing global session 0x1"],
+  ],
   "unexpected-ack": [
     ["unexpected-ack", "NEWLEADER ACK from sid: 2 is from a different epoch"],
     ["", "NEWLEADER ACK from sid: 2"],
@@ -117,7 +121,8 @@ const rules: { readonly [kind in LogFindingKind]: readonly [Row, Row, ...Row[]] 
   "refuses-hole": [
     ["refuses-hole", hole, exits, hole],
     ["", "Committed proposal"],
-    ["refuses-hole, refuses-hole", hole, "LOOKING", hole],
+    ["refuses-hole, refuses-hole", hole, "New election. My id = 1", hole],
+    ["refuses-hole", hole, "LOOKING", hole],
   ],
   "cannot-truncate": [
     ["cannot-truncate undecided", trunc, "!Not able to truncate the log 0x10", exits],

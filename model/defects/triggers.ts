@@ -41,6 +41,8 @@ export const triggerKinds = [
   "snapshot-outlives-term",
   /** Its CommitProcessor still ran when it replayed its log at the end of a term, or in a later term. */
   "commit-outlives-term",
+  /** The PrepRequestProcessor of its last term ended while it led again. */
+  "proposal-outlives-term",
   /** As a new leader, it ended sessions before its start was complete. */
   "expiry-in-start",
   /** It refuses its leader, because it has accepted a newer epoch. */

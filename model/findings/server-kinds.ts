@@ -130,6 +130,8 @@ export const logKinds = {
   "log-thread-outlives-term": "conduct",
   /** A commit during a synchronization found no proposal. */
   "commit-without-proposal": "conduct",
+  /** A follower has a proposal that its leader passed over. */
+  "commit-skips-proposal": "data",
   /** A leader got an acknowledgement of a proposal when it waited for that of NEWLEADER. */
   "unexpected-ack": "conduct",
   /** A znode refers to an ACL that the server does not have. */

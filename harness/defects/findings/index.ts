@@ -3,6 +3,7 @@ export * from "./accepted-epoch.ts";
 export * from "./expired-session.ts";
 export * from "./growing-snapshot.ts";
 export * from "./kept-ack.ts";
+export * from "./late-proposal.ts";
 export * from "./leader-zxid.ts";
 export * from "./lost-child.ts";
 export * from "./observer-sync.ts";

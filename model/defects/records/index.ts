@@ -12,6 +12,7 @@ export * from "./foreign-watches.ts";
 export * from "./growing-snapshot.ts";
 export * from "./kazoo-lock.ts";
 export * from "./kept-ack.ts";
+export * from "./late-proposal.ts";
 export * from "./leader-zxid.ts";
 export * from "./lost-child.ts";
 export * from "./observer-sync.ts";

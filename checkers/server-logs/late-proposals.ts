@@ -1,0 +1,32 @@
+import type { LogEntry } from "./log-entries.ts";
+import type { ServerEvent } from "./server-events.ts";
+import type { LoggedTrigger } from "./triggers.ts";
+
+/** The thread proposes its last write just before it ends. */
+const beforeEndMs = 100;
+
+/** Finds a PrepRequestProcessor that ends only when its server leads again. The trigger lasts until the end of that term. */
+export class LateProposals {
+  readonly all: LoggedTrigger[] = [];
+  #running = 0;
+  /** How many of the running ones belong to an earlier term, while the server leads. */
+  #late = 0;
+
+  /** `events` are those that this entry reports. */
+  take({ message, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
+    if (events.some(({ kind }) => kind === "starts")) this.#running = 0;
+    if (/^PrepRequestProcessor \(sid:\d+\) started/.test(message)) this.#running++;
+    if (message === "LEADING") this.#late = this.#running;
+    if (message === "LOOKING") this.#endTerm(timeMs);
+    if (message !== "PrepRequestProcessor exited loop!" || this.#running === 0) return;
+    this.#running--;
+    if (this.#late === 0 || timeMs === undefined) return;
+    this.#late--;
+    this.all.push({ kind: "proposal-outlives-term", timeMs: timeMs - beforeEndMs });
+  }
+
+  #endTerm(untilMs: number | undefined): void {
+    this.#late = 0;
+    for (const [at, trigger] of this.all.entries()) this.all[at] = { untilMs, ...trigger };
+  }
+}
