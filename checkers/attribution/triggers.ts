@@ -35,38 +35,40 @@ export function findTriggers(findings: readonly Finding[], facts: Facts): readon
 }
 
 function inLog({ server, triggers = [] }: ReadServerLog, facts: Facts): readonly MetTrigger[] {
-  return triggers.flatMap(({ kind, timeMs, untilMs, zxids, session, learner: id }) => {
-    const timeNs = facts.clock(server, timeMs) ?? -Infinity;
-    const untilNs = facts.clock(server, untilMs);
-    if (kind === "disk-error" || kind === "disk-error-in-sync")
-      return { kind, server, timeNs, zxids: unsafeAround(server, timeNs, facts) };
-    if (kind === "snapshot-lost" && !followsPowerCut(server, timeNs, facts)) return [];
-    if (kind === "commit-outlives-term") {
-      // What is found on a disk has no time, so its zxid must show that it came later.
-      const { after } = unsafeAround(server, timeNs, facts);
-      return {
-        kind,
-        server,
-        timeNs,
-        untilNs,
-        concerns: (finding: Finding) => finding.timeNs !== undefined || (finding.zxid ?? Infinity) > after,
-      };
-    }
-    if (kind === "proposal-outlives-term")
-      return facts.logs.map(({ server: learner }) => ({ kind, server, timeNs, untilNs, learner }));
-    if (kind === "open-log-deleted") {
-      const to = Math.min(zxids!.to, unsafeAround(server, timeNs, facts).to);
-      return { kind, server, timeNs, zxids: { after: zxids!.after, to } };
-    }
-    if (kind === "leads-after-diff")
-      return { kind, server, timeNs: facts.startOfTerm(server, timeNs), zxids };
-    if (id === undefined) return { kind, server, timeNs, untilNs, zxids };
-    const learner = facts.logs.find((log) => log.facts?.id === id)?.server;
-    if (learner === undefined) return [];
-    // A leader tells its own clients from those of its observers.
-    if (kind === "session-relayed" && facts.leadsFrom(learner, timeNs) === timeNs) return [];
-    return { kind, server, timeNs, untilNs, zxids, session, learner };
-  });
+  return triggers.flatMap(
+    ({ kind, timeMs, untilMs, zxids, session, learner: id }): MetTrigger | MetTrigger[] => {
+      const timeNs = facts.clock(server, timeMs) ?? -Infinity;
+      const untilNs = facts.clock(server, untilMs);
+      if (kind === "disk-error" || kind === "disk-error-in-sync")
+        return { kind, server, timeNs, zxids: unsafeAround(server, timeNs, facts) };
+      if (kind === "snapshot-lost" && !followsPowerCut(server, timeNs, facts)) return [];
+      if (kind === "commit-outlives-term") {
+        // What is found on a disk has no time, so its zxid must show that it came later.
+        const { after } = unsafeAround(server, timeNs, facts);
+        return {
+          kind,
+          server,
+          timeNs,
+          untilNs,
+          concerns: (finding: Finding) => finding.timeNs !== undefined || (finding.zxid ?? Infinity) > after,
+        };
+      }
+      if (kind === "proposal-outlives-term")
+        return facts.logs.map(({ server: learner }) => ({ kind, server, timeNs, untilNs, learner }));
+      if (kind === "open-log-deleted") {
+        const to = Math.min(zxids!.to, unsafeAround(server, timeNs, facts).to);
+        return { kind, server, timeNs, zxids: { after: zxids!.after, to } };
+      }
+      if (kind === "leads-after-diff")
+        return { kind, server, timeNs: facts.startOfTerm(server, timeNs), zxids };
+      if (id === undefined) return { kind, server, timeNs, untilNs, zxids };
+      const learner = facts.logs.find((log) => log.facts?.id === id)?.server;
+      if (learner === undefined) return [];
+      // A leader tells its own clients from those of its observers.
+      if (kind === "session-relayed" && facts.leadsFrom(learner, timeNs) === timeNs) return [];
+      return { kind, server, timeNs, untilNs, zxids, session, learner };
+    },
+  );
 }
 
 /** How far a server's log and what its clients see may be apart. */
