@@ -20,6 +20,8 @@ export interface ServerDisk {
   readonly id?: number;
   /** Texts that may name the ensemble's members (`server.1=...`): the server's zoo.cfg and its dynamic part. */
   readonly configurations?: readonly string[];
+  /** The one of them that zoo.cfg names as its dynamicConfigFile. */
+  readonly dynamicConfiguration?: string;
   /** Sorted by the zxids in their names, which is how the server reads them. */
   readonly logs: readonly LogFile[];
   /** In the order of their zxids. */

@@ -33,14 +33,21 @@ const rules: { readonly [kind in keyof typeof ensembleKinds]: readonly [Row, Row
     ["by its status", "not-serving s1", role("none")],
     ["a follower", "", role("follower")],
     ["four failures to join", "not-serving s1", { log: { ...three, 4: cannotJoin } }],
-    ["three", "", { log: three }],
-    ["four, and then it stops", "", { log: { ...three, 4: cannotJoin, 5: "Exiting normally" } }],
+    ["three", "not-serving s1 (undecided)", { log: three }],
+    [
+      "four, and then it stops",
+      "not-serving s1 (undecided)",
+      { log: { ...three, 4: cannotJoin, 5: "Exiting normally" } },
+    ],
     [
       "more than five minutes without a leader",
       "not-serving s1",
       { log: { 1: "LOOKING", 302: "FOLLOWING" } },
     ],
-    ["five minutes", "", { log: { 1: "LOOKING", 301: "x" } }],
+    ["a log that shows nothing", "not-serving s1 (undecided)", { log: { 1: "x" } }],
+    ["beside one that serves", "", { log: { 1: "x" } }, role("leader")],
+    ["a rotated log with sessions", "", { log: { 1: "Committing global session 0x1" } }],
+    ["five minutes", "not-serving s1 (undecided)", { log: { 1: "LOOKING", 301: "x" } }],
     ["a long term", "", { log: { 1: "LOOKING", 2: leads, 400: "x" } }],
     ["idle after a DIFF", "", { log: { 1: "LOOKING", 2: "Getting a diff from the leader", 400: "x" } }],
     ["idle after a SNAP", "", { log: { 1: "LOOKING", 2: "Getting a snapshot from leader", 400: "x" } }],
@@ -50,14 +57,23 @@ const rules: { readonly [kind in keyof typeof ensembleKinds]: readonly [Row, Row
       { log: { 1: "LOOKING", 2: "Truncating log to get in sync with the leader", 400: "x" } },
     ],
   ],
+  "unusual-warning": [
+    ["one that no pattern knows", "unusual-warning s1 (undecided)", { log: { 1: serves, 2: "WARN Odd" } }],
+    ["one of every start", "", { log: { 1: "WARN maxCnxns is not configured", 2: serves } }],
+  ],
   "cannot-start": [
     ["only one lacks its myid", "cannot-start s1", { disk }, { disk: { ...disk, id: 2 } }],
     ["no myid was given", "", { disk }, { disk }],
     ["only one was given", "", { disk }, { disk }, { disk: { ...disk, id: 3 } }],
   ],
   "duplicate-id": [
-    ["in a status and a log", "duplicate-id s1|s2", { status: { id: 1 } }, { log: { 1: "myid=1" } }],
-    ["different ones", "", { status: { id: 1 } }, { log: { 1: "myid=2" } }],
+    [
+      "in a status and a log",
+      "duplicate-id s1|s2",
+      { status: { id: 1 } },
+      { log: { 1: "myid=1", 2: serves } },
+    ],
+    ["different ones", "", { status: { id: 1 } }, { log: { 1: "myid=2", 2: serves } }],
   ],
   "standalone-server": [
     ["beside another", "standalone-server s1", role("standalone"), role("leader")],
@@ -127,7 +143,12 @@ const rules: { readonly [kind in keyof typeof ensembleKinds]: readonly [Row, Row
       refusing,
       {
         disk,
-        log: { 1: "Snapshotting: 0x100000003", 2: "Starting quorum peer", 3: "proposed zxid=0x100000001" },
+        log: {
+          1: "Snapshotting: 0x100000003",
+          2: "Starting quorum peer",
+          3: "proposed zxid=0x100000001",
+          4: serves,
+        },
       },
     ],
   ],
@@ -277,18 +298,30 @@ test.each<readonly [string, object, readonly Given[]]>([
 
 test.each<readonly [keyof typeof refusalKinds, Given]>([
   ["hole", { disk: s1([11, 13]) }],
-  ["no-snapshot", fails("No snapshot found, but there are log entries")],
+  ["no-snapshot", { disk: s1([11], { snapshots: [], currentEpoch: 1 }) }],
   ["bad-snapshots", fails("Not able to find valid snapshots")],
-  ["empty-log", fails("EOFException at FileHeader.deserialize")],
   ["bad-log", fails("CRC check failed")],
   ["long-record", fails("Unreasonable length")],
-  ["epoch", fails("Found abc in /data/currentEpoch")],
-  ["myid", fails("My id 12 not in the peer list")],
+  ["epoch", { disk: s1([11], { currentEpoch: 0 }) }],
+  ["myid", fails("myid file is missing")],
+  ["not-member", fails("My id 12 not in the peer list")],
   ["port", fails("BindException")],
 ])("a server gets the remedy for %s", async (kind, server) => {
   expect((await diagnosed([server, { disk }])).remedies).toEqual([
     expect.stringContaining(refusalKinds[kind].remedy),
   ]);
+});
+
+test.each<readonly [keyof typeof refusalKinds, string, Given]>([
+  ["no-snapshot", "purged logs", { disk: s1([12], { snapshots: [], currentEpoch: 1 }) }],
+  ["no-snapshot", "a missing epoch", { disk: s1([21], { snapshots: [], currentEpoch: 2 }) }],
+  ["no-snapshot", "no disk", fails("No snapshot found, but there are log entries")],
+  ["empty-log", "no disk", fails("EOFException at FileHeader.deserialize")],
+  ["epoch", "no disk", fails("Found abc in /data/currentEpoch")],
+])("the remedy for %s is withheld with %s", async (kind, _, server) => {
+  const [remedy] = (await diagnosed([server])).remedies;
+  expect(remedy).toContain(refusalKinds[kind].causes);
+  expect(remedy).not.toContain(refusalKinds[kind].remedy);
 });
 
 test("a server that runs gets a remedy only if its epoch keeps it from joining", async () => {
@@ -375,7 +408,7 @@ test("only what was given is judged, and a log keeps its other errors", async ()
   const later = async (...servers: readonly Given[]): Promise<readonly string[]> =>
     (await diagnosed(servers)).checks.slice(4).map(({ name, verdict }) => `${name} ${verdict}`);
   expect(await later(role("leader"))).toEqual([]);
-  expect(await later(fails("Odd"))).toEqual(["server-logs unknown"]);
+  expect(await later(fails("Odd"))).toEqual(["warnings unknown", "server-logs unknown"]);
 });
 
 test("a server without a disk does not hide that another one lacks its myid", async () => {

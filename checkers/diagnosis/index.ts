@@ -1,4 +1,4 @@
-import { type Finding, defaultRelease, hexZxid } from "../../model/index.ts";
+import { type Finding, defaultRelease, faultEvents, hexZxid } from "../../model/index.ts";
 import { type CauseEvidence, attribute } from "../attribution/index.ts";
 import { reasonOf } from "../sentences/index.ts";
 import {
@@ -13,11 +13,14 @@ import {
   configuredVoters,
   type TransactionLogOptions,
 } from "../transaction-logs/index.ts";
-import { type Verdict, storedVerdict, worst } from "../verdict.ts";
+import { type Verdict, storedVerdict } from "../verdict.ts";
 import { checkNothingForgotten, differingZnodes, treeAtStart } from "./loss.ts";
-import { checkOneEnsemble, checkServes, checkStarts, remediesFor, roleOf } from "./members.ts";
+import { checkOneEnsemble, checkStarts, remediesFor, roleOf } from "./members.ts";
 import { type ExaminedServer, type GivenServer, newestOnDisk } from "./server.ts";
+import { checkServes, isServing } from "./service.ts";
 import { predictStart } from "./start.ts";
+import { summaryOf } from "./summary.ts";
+import { type EnsembleWarning, checkWarnings, warningsOf } from "./warnings.ts";
 
 export { type GivenServer, type SavedStatus, parseSavedStatus } from "./server.ts";
 
@@ -43,6 +46,7 @@ export interface ServerOverview {
   readonly znodes: number | undefined;
   readonly lastRole: string | undefined;
   readonly release: string;
+  /** "yes" says only that it can load its data. */
   readonly starts: "yes" | "no" | "unknown" | undefined;
   /** Why it does not start, or why that is unknown. */
   readonly reason: string | undefined;
@@ -64,6 +68,8 @@ export interface Diagnosis {
   readonly checks: readonly Verdict[];
   /** The znodes that differ, if something is wrong. */
   readonly differences: readonly string[];
+  /** The warnings and errors of the logs, the best explanation first. */
+  readonly warnings: readonly EnsembleWarning[];
   readonly timeline: readonly TimelineEntry[];
 }
 
@@ -76,13 +82,16 @@ export function diagnose(given: readonly GivenServer[], options: DiagnosisOption
   const logs = servers.flatMap(({ log }) => log ?? []);
   const voters = options.voters?.length ?? configuredVoters(disks)?.size;
   const { unread = [], run } = options;
+  const isOfRun = run !== undefined || faultEvents(options.history ?? []).length > 0;
+  const warnings = warningsOf(servers);
   const found = [
     checkStarts(servers),
-    checkServes(servers),
+    checkServes(servers, isOfRun),
     checkOneEnsemble(servers),
     checkNothingForgotten(servers, voters),
     ...(disks.length === 0 ? [] : checkTransactionLogs(disks, options)),
     ...(options.restores === undefined ? [] : [options.restores]),
+    ...(logs.length === 0 || isOfRun ? [] : [checkWarnings(warnings, logs.length)]),
     ...(logs.length === 0
       ? []
       : [judgeServerLogs(run === undefined ? logs.map(withoutRefusals) : logs, run)]),
@@ -94,11 +103,12 @@ export function diagnose(given: readonly GivenServer[], options: DiagnosisOption
     .toSorted((a, b) => (b.newest ?? 0) - (a.newest ?? 0));
   const isWrong = checks.some(({ verdict }) => verdict === "violated");
   return {
-    summary: summaryOf(checks, disks.length),
+    summary: summaryOf(checks, servers),
     overview: servers.map(overviewOf),
     remedies: remediesFor(servers),
     checks,
     differences: isWrong && reference !== undefined ? differingZnodes(servers, reference) : [],
+    warnings,
     timeline: timelineOf(servers),
   };
 }
@@ -148,6 +158,7 @@ function examined(
   const conditions = {
     release,
     needsId: others.length > 0 && others.every(({ id }) => id !== undefined),
+    isServing: isServing(server),
     maxBufferBytes: log?.facts?.maxBufferBytes,
   };
   return {
@@ -183,6 +194,10 @@ function overviewOf(server: ExaminedServer): ServerOverview {
     status?.zxid ??
     log?.facts?.zxid;
   const state = log?.facts?.last.state;
+  const hasFailed = start?.starts === "yes" && state === "has failed" && !isServing(server);
+  const outlook = hasFailed
+    ? ({ starts: "unknown", reason: "its data load, but it ended with an error" } as const)
+    : start;
   const isUnchanged = start?.starts === "yes" && start.zxid === start.snapshot?.zxid;
   return {
     ...{
@@ -195,43 +210,9 @@ function overviewOf(server: ExaminedServer): ServerOverview {
     lastZxid: zxid === undefined ? undefined : hexZxid(zxid),
     znodes: (isUnchanged ? start.snapshot?.nodes : treeAtStart(server)?.size) ?? status?.nodes,
     lastRole: roleOf(server) ?? (state === "unknown" ? undefined : state),
-    starts: start?.starts,
-    reason: start === undefined || start.starts === "yes" ? undefined : reasonOf(start),
+    starts: outlook?.starts,
+    reason: outlook === undefined || outlook.starts === "yes" ? undefined : reasonOf(outlook),
   };
-}
-
-/** The properties that matter most, in this order: the first violated one gives the summary. */
-const byWeight = [
-  "nothing-forgotten",
-  "nothing-missing",
-  "acknowledged-on-disk",
-  "starts",
-  "one-ensemble",
-  "serves",
-  "nothing-kept",
-  "zxid-order",
-];
-
-function summaryOf(checks: readonly Verdict[], disks: number): string {
-  const outcome = worst(checks.map(({ verdict }) => verdict));
-  // A file that could not be read is the reason for every other `unknown`.
-  const order = outcome === "unknown" ? ["files-read", "logs-readable", ...byWeight] : byWeight;
-  const rank = ({ name }: Verdict): number => (order.includes(name) ? order.indexOf(name) : order.length);
-  const [first] = checks.filter(({ verdict }) => verdict === outcome).toSorted((a, b) => rank(a) - rank(b));
-  if (first === undefined || outcome === "holds") {
-    const transactions = checks.find(({ name }) => name === "nothing-missing")?.counts?.["transactions"] ?? 0;
-    return disks === 0
-      ? "What was given shows nothing wrong, but no disk was given."
-      : `Nothing was found wrong: the disks agree on ${transactions} transactions. They cannot show what all of them have lost.`;
-  }
-  const missing = first.counts?.["missing"] ?? 0;
-  const lead = {
-    violated:
-      missing === 0 ? "" : `${missing} ${missing === 1 ? "transaction is" : "transactions are"} missing: `,
-    "known-defect": "A server showed a known defect: ",
-    unknown: "It is unknown whether all is well: ",
-  }[outcome];
-  return `${lead}${(first.violation?.summary ?? first.detail).replace(/\.$/, "")}.`;
 }
 
 function timelineOf(servers: readonly ExaminedServer[]): readonly TimelineEntry[] {

@@ -1,10 +1,10 @@
 import type { Finding } from "../../model/index.ts";
 import { groupBy } from "../group-by.ts";
-import { describeFinding, type RuleReport, type ReportWithout, completed } from "../sentences/index.ts";
+import { describeFinding, type RuleReport } from "../sentences/index.ts";
 import { parseConfiguration } from "../transaction-logs/index.ts";
 import { type CheckCoverage, type Verdict, violatedWith } from "../verdict.ts";
 import { namesOf, names } from "../names-of.ts";
-import { refusalKinds } from "./refusals.ts";
+import { refusalKinds, remedyFor } from "./refusals.ts";
 import type { ExaminedServer } from "./server.ts";
 
 /** A violation for which one of these servers is to blame. */
@@ -13,7 +13,12 @@ export function problem(servers: readonly { readonly name: string }[], report: R
   return { ...report, severity: "violation", blame, events: [] };
 }
 
-/** A verdict that is violated if there are any findings, and vacuous if nothing could be examined. */
+/** A finding about these servers that proves no violation. */
+export function doubt(servers: readonly string[], report: RuleReport): Finding {
+  return { ...report, severity: "undecided", blame: { all: servers }, events: [] };
+}
+
+/** A verdict that is violated by a problem, unknown with a doubt, and vacuous if nothing could be examined. */
 export function verdictOnProblems(
   name: string,
   meaning: string,
@@ -22,19 +27,27 @@ export function verdictOnProblems(
   held: string,
 ): Verdict {
   const common = { name, meaning, findings, coverage };
-  if (findings.length > 0) return { ...common, ...violatedWith(findings.map(describeFinding).join("; ")) };
+  const problems = findings.filter(({ severity }) => severity !== "undecided");
+  if (problems.length > 0) return { ...common, ...violatedWith(problems.map(describeFinding).join("; ")) };
+  if (findings.length > 0)
+    return { ...common, verdict: "unknown", detail: findings.map(describeFinding).join("; ") };
   return coverage.examined === 0
     ? { ...common, verdict: "holds", vacuous: true, detail: "nothing that was given shows it" }
     : { ...common, verdict: "holds", detail: held };
 }
 
 /** This many of the servers were examined. */
-function share(examined: number, servers: readonly ExaminedServer[]): CheckCoverage {
+export function share(examined: number, servers: readonly unknown[]): CheckCoverage {
   return { examined, skipped: servers.length - examined };
 }
 
 export function checkStarts(servers: readonly ExaminedServer[]): Verdict {
   const problems = servers.flatMap(({ name, start, release }) => {
+    if (start?.starts === "unknown" && start.needsSetting === true)
+      return doubt([name], {
+        kind: "cannot-start",
+        details: { case: "may-not-start", server: name, reason: start.reason },
+      });
     if (start?.starts !== "no") return [];
     const { kind: refusal, file, offset, reason, failsAt } = start;
     const details = { server: name, release, refusal, file, offset, reason };
@@ -47,53 +60,13 @@ export function checkStarts(servers: readonly ExaminedServer[]): Verdict {
     "Every server can start from its disk.",
     problems,
     share(starting.length + problems.length, servers),
-    `${namesOf(starting)} will start`,
-  );
-}
-
-/** An election takes seconds, and the synchronization of a large tree some minutes. */
-const joining = { failuresMax: 3, msMax: 300_000 };
-
-export function checkServes(servers: readonly ExaminedServer[]): Verdict {
-  const problems = servers.flatMap(({ name, log, status }) => {
-    const found = (report: ReportWithout<"server">): readonly Finding[] => [
-      problem([{ name }], completed("server", name, report)),
-    ];
-    if (status?.role === "none") return found({ kind: "not-serving", details: {} });
-    if (log?.facts === undefined || status?.role !== undefined) return [];
-    const {
-      last: { state, reason, sinceMs },
-      failedJoins,
-      lastTimeMs = 0,
-    } = log.facts;
-    const forMs = lastTimeMs - (sinceMs ?? lastTimeMs);
-    if (state === "has failed") return found({ kind: "server-down", details: { reason } });
-    if (state === "joins" && failedJoins > joining.failuresMax)
-      return found({ kind: "not-serving", details: { case: "cannot-join", failedJoins, reason } });
-    // Before 3.6, an idle follower logs nothing that shows that it serves.
-    const isLooking =
-      log.events.findLast(
-        ({ kind }) => kind === "looks for a leader" || kind === "DIFF" || kind === "SNAP" || kind === "TRUNC",
-      )?.kind === "looks for a leader";
-    return state === "joins" && isLooking && forMs > joining.msMax
-      ? found({ kind: "not-serving", details: { case: "without-leader", forMs, reason } })
-      : [];
-  });
-  const serving = servers.filter(({ log, status }) =>
-    status?.role === undefined ? log?.facts?.last.state === "serves" : status.role !== "none",
-  );
-  return verdictOnProblems(
-    "serves",
-    "Every server serves at the end of its log.",
-    problems,
-    share(serving.length + problems.length, servers),
-    `${namesOf(serving)} served when last seen`,
+    `${namesOf(starting)} can load the data; settings, ports and permissions were not examined`,
   );
 }
 
 /** For each server that does not start, or has ended with a known error: what to do, and what may have caused it. */
 export function remediesFor(servers: readonly ExaminedServer[]): readonly string[] {
-  return servers.flatMap(({ name, start, log }) => {
+  return servers.flatMap(({ name, start, log, disk }) => {
     const { state, reason = "" } = log?.facts?.last ?? {};
     if (
       state === "joins" &&
@@ -106,10 +79,10 @@ export function remediesFor(servers: readonly ExaminedServer[]): readonly string
     const kind =
       start?.starts === "no"
         ? refusalKinds[start.kind]
-        : Object.values(refusalKinds).find(({ logged }) => state === "has failed" && logged.test(reason));
-    return kind === undefined
-      ? []
-      : [`${name}: ${kind.remedy}.${kind.causes === undefined ? "" : ` Possible causes: ${kind.causes}.`}`];
+        : Object.values(refusalKinds).find(({ logged }) => state === "has failed" && logged?.test(reason));
+    if (kind === undefined) return [];
+    const remedy = remedyFor(kind, start?.starts === "no" ? disk : undefined);
+    return [`${name}: ${remedy}.${kind.causes === undefined ? "" : ` Possible causes: ${kind.causes}.`}`];
   });
 }
 

@@ -1,9 +1,14 @@
+import { type ServerDisk, type Zxid, counterOf, epochOf } from "../../model/index.ts";
+import { runsOf } from "../transaction-logs/index.ts";
+
 /** A reason why a server refuses to start. */
 export interface RefusalKind {
-  /** What a server logs for it. */
-  readonly logged: RegExp;
+  /** What a server logs for it, unless only its disk tells it from another kind. */
+  readonly logged?: RegExp;
   /** What makes this server start, as a sentence. It never replaces or wipes a disk (README.md). */
   readonly remedy: string;
+  /** For a remedy that changes what the server loads: whether this disk allows it. */
+  readonly isSafe?: (disk: ServerDisk) => boolean;
   /** Known ways in which it comes about. */
   readonly causes?: string;
 }
@@ -18,6 +23,8 @@ export type RefusalName =
   | "replay"
   | "epoch"
   | "myid"
+  | "not-member"
+  | "removed"
   | "port";
 
 const noRemedy = "No remedy is known that is sure to keep its transactions";
@@ -25,8 +32,8 @@ const noRemedy = "No remedy is known that is sure to keep its transactions";
 export const refusalKinds: { readonly [name in RefusalName]: RefusalKind } = {
   "no-snapshot": {
     logged: /No snapshot found, but there are log entries/,
-    remedy:
-      "If its first log begins with the ensemble's first transaction, start it once with snapshot.trust.empty=true",
+    remedy: "Start it once with snapshot.trust.empty=true",
+    isSafe: (disk) => hasLogsAfter(disk, 0),
     causes:
       "an upgrade from 3.4, which writes no first snapshot (ZOOKEEPER-3056); deleted or cut snapshots; a power cut before the first one was synced",
   },
@@ -37,7 +44,8 @@ export const refusalKinds: { readonly [name in RefusalName]: RefusalKind } = {
   },
   "empty-log": {
     logged: /EOFException.*FileHeader\.deserialize|Unable to run quorum server.*EOFException/,
-    remedy: "Delete that log file, which has no transaction",
+    remedy: "Move that log file, which has no transaction, out of its folder",
+    isSafe: (disk) => hasLogsAfter(disk, validSnapshots(disk).at(-1) ?? 0),
     causes: "a full disk, or a crash, when the file was created (ZOOKEEPER-2332)",
   },
   "bad-log": {
@@ -59,21 +67,56 @@ export const refusalKinds: { readonly [name in RefusalName]: RefusalKind } = {
   },
   replay: {
     logged: /Failed to fetch acls for/,
-    remedy: "If it has an older snapshot and all logs since then, move the newest snapshot out of its folder",
+    remedy: "Move the newest snapshot out of its folder",
+    isSafe: (disk) => hasLogsAfter(disk, validSnapshots(disk).at(-2)),
     causes: "an ACL that was replaced while the snapshot was written (ZOOKEEPER-4689)",
   },
   epoch: {
     logged: /The (current|accepted) epoch, |Found .* in \S+Epoch/,
     remedy:
-      "Write the epoch of its last zxid into currentEpoch, and the highest acceptedEpoch of all servers into acceptedEpoch",
+      "Write the epoch of its last zxid into currentEpoch, and the highest acceptedEpoch of all servers into acceptedEpoch. Keep a copy of both files, and never lower a number",
+    isSafe: (disk) => hasLogsAfter(disk, validSnapshots(disk).at(-1) ?? 0),
     causes: "a crash or a full disk during an election (ZOOKEEPER-1653), or files of different times",
   },
   myid: {
-    logged: /myid file is missing|serverid .* is not a number|My id \d+ not in the peer list/,
+    logged: /myid file is missing|serverid .* is not a number/,
     remedy: "Write the server's number from zoo.cfg into myid",
+  },
+  "not-member": {
+    logged: /My id \d+ not in the peer list/,
+    remedy:
+      "If its configuration lists its address, write that line's number into myid. Otherwise add it to the ensemble",
+  },
+  removed: {
+    remedy:
+      "Its myid is right. To bring it back, add its line to its dynamic configuration file, start it, and run reconfig -add",
   },
   port: {
     logged: /BindException/,
     remedy: "End the process that uses its port, or correct its address",
   },
 };
+
+/** The remedy, if its precondition holds. `disk` is undefined unless it shows the refusal. */
+export function remedyFor({ remedy, isSafe }: RefusalKind, disk: ServerDisk | undefined): string {
+  if (isSafe === undefined) return remedy;
+  if (disk === undefined)
+    return "The remedy depends on its disk. Add a current copy of its dataDir and dataLogDir";
+  return isSafe(disk) ? remedy : noRemedy;
+}
+
+function validSnapshots({ snapshots }: ServerDisk): readonly Zxid[] {
+  return snapshots.filter(({ invalid }) => invalid === undefined).map(({ zxid }) => zxid);
+}
+
+/** True if the logs continue from this zxid without a visible gap. A skipped epoch may have had transactions. */
+function hasLogsAfter(disk: ServerDisk, zxid: Zxid | undefined): boolean {
+  if (zxid === undefined) return false;
+  let last = zxid;
+  for (const { from, to } of runsOf(disk).flatMap(({ runs }) => runs)) {
+    const beginsNextEpoch = epochOf(from) === epochOf(last) + 1 && counterOf(from) === 1;
+    if (from > last + 1 && !beginsNextEpoch) return false;
+    last = Math.max(last, to);
+  }
+  return true;
+}

@@ -54,7 +54,12 @@ test.for<readonly [string, string, ServerDisk, Partial<StartConditions>?]>([
     member(12, "server.1=a", "server.2=a\n server.12 : b"),
     { needsId: true },
   ],
-  ["a myid outside of it", "myid", member(3, "server.1=a", "server.2=b\n#server.3=c")],
+  ["a myid outside of it", "not-member", member(3, "server.1=a", "server.2=b\n#server.3=c")],
+  [
+    "only in an old one",
+    "removed",
+    { ...member(3, "standaloneEnabled=false", "server.3=c"), dynamicConfiguration: "server.1=a" },
+  ],
   ["a standalone configuration", "at 1:2", member(3, "server.1=a")],
   ["a configuration without a myid", "at 1:2", { ...sound, configurations: ["server.1=a\nserver.2=b"] }],
   ["a snapshot after its log", "at 1:4", snapshots({}, {})],
@@ -104,7 +109,8 @@ test.for<readonly [string, string, ServerDisk, Partial<StartConditions>?]>([
   ["records behind it", "bad-log", logs(file([], { ...header, behind: { records: [], more: true } }))],
   ["a long end of a session", "long-record", logs(long(3e6))],
   ["the same within its limit", "at 1:1", logs(long(3e6)), { maxBufferBytes: 1.5e6 }],
-  ["a long request, which proves a higher limit", "at 1:1", logs(long(3e6), long(3e6, false))],
+  ["a long request, with an unknown limit", "unknown", logs(long(3e6, false))],
+  ["the same on a server that serves", "at 1:1", logs(long(3e6), long(3e6, false)), { isServing: true }],
 ])("%s: %s", ([, expected, disk, conditions]) => {
   const outlook = predictStart(disk, { release: "3.9.6", needsId: false, ...conditions });
   expect(

@@ -24,12 +24,14 @@ export type StartOutlook =
       readonly failsAt?: Zxid;
       readonly reason: string;
     }
-  | { readonly starts: "unknown"; readonly reason: string };
+  | { readonly starts: "unknown"; readonly reason: string; readonly needsSetting?: true };
 
 export interface StartConditions {
   readonly release: string;
   /** True if other servers were given with their myid, so that this one lacks it on its disk. */
   readonly needsId: boolean;
+  /** True if it served when it was last seen, with its present settings. */
+  readonly isServing?: boolean;
   /** The setting jute.maxbuffer, if it is known. */
   readonly maxBufferBytes?: number | undefined;
 }
@@ -59,15 +61,8 @@ export function predictStart(disk: ServerDisk, conditions: StartConditions): Sta
   if (ofId !== undefined) return ofId;
   if (disk.id === undefined && needsId)
     return { starts: "no", kind: "myid", file: undefined, reason: "it has no file myid" };
-  const members = new Set(
-    [...(disk.configurations ?? []).join("\n").matchAll(/^\s*server\.(\d+)\s*[=:]/gm)].map(([, id]) =>
-      Number(id),
-    ),
-  );
-  if (disk.id !== undefined && members.size > 1 && !members.has(disk.id)) {
-    const reason = `its myid is ${disk.id}, and its configuration has no server.${disk.id}`;
-    return { starts: "no", kind: "myid", file: undefined, reason };
-  }
+  const outside = outsideOfEnsemble(disk);
+  if (outside !== undefined) return outside;
 
   const tried = disk.snapshots.filter(({ isSkipped }) => isSkipped !== true);
   const snapshot = tried.findLast(
@@ -111,8 +106,50 @@ export function predictStart(disk: ServerDisk, conditions: StartConditions): Sta
           file: disk.acceptedEpoch?.path,
           reason: `its accepted epoch ${accepted} is below its current epoch ${current}`,
         }
-      : { starts: "yes", zxid, snapshot })
+      : (unknownLimit(logsAfter(logs, snapshot?.zxid ?? 0), conditions) ?? { starts: "yes", zxid, snapshot }))
   );
+}
+
+/** QuorumPeerConfig.isDistributed and QuorumPeer.start. */
+function outsideOfEnsemble({
+  id,
+  configurations = [],
+  dynamicConfiguration,
+}: ServerDisk): Problem | undefined {
+  const membersIn = (text: string): ReadonlySet<number> =>
+    new Set([...text.matchAll(/^\s*server\.(\d+)\s*[=:]/gm)].map(([, number]) => Number(number)));
+  const all = configurations.join("\n");
+  const members = membersIn(dynamicConfiguration ?? all);
+  const membersMin = /^\s*standaloneEnabled\s*=\s*false/m.test(all) ? 1 : 2;
+  if (id === undefined || members.size < membersMin || members.has(id)) return undefined;
+  if (membersIn(all).has(id))
+    return {
+      starts: "no",
+      kind: "removed",
+      file: undefined,
+      reason: "reconfig has removed it from the ensemble",
+    };
+  const reason = `its myid is ${id}, and its configuration has no server.${id}`;
+  return { starts: "no", kind: "not-member", file: undefined, reason };
+}
+
+/** A long record shows that the limit was raised once, but not that it still is. */
+function unknownLimit(
+  logs: readonly LogRuns[],
+  { maxBufferBytes, isServing }: StartConditions,
+): Problem | undefined {
+  const long = logs
+    .flatMap(({ oversized = [] }) => oversized)
+    .find(({ bytes }) => bytes > recordBytesUsualMax);
+  if (long === undefined || maxBufferBytes !== undefined || isServing === true) return undefined;
+  const reason = `a record has ${long.bytes} bytes, which is too long for the default jute.maxbuffer`;
+  return { starts: "unknown", reason, needsSetting: true };
+}
+
+/** The logs that a server reads after a snapshot. */
+function logsAfter(logs: readonly LogRuns[], zxid: Zxid): readonly LogRuns[] {
+  const first = logs.findLastIndex(({ firstZxid }) => firstZxid <= zxid);
+  return logs.slice(Math.max(0, first));
 }
 
 /** Only for the releases that `AclReplay` follows, and if every record after the snapshot was decoded. */
@@ -162,12 +199,7 @@ function replayLogs(
   const bytesMax =
     maxBufferBytes === undefined ? (isRaised ? Infinity : recordBytesUsualMax) : 2 * maxBufferBytes;
   let last: Zxid | undefined;
-  for (const log of logs.slice(
-    Math.max(
-      0,
-      logs.findLastIndex(({ firstZxid }) => firstZxid <= after),
-    ),
-  )) {
+  for (const log of logsAfter(logs, after)) {
     const { path: file, end, runs, oversized = [] } = log;
     const long = oversized.find(({ bytes }) => bytes > bytesMax);
     if (long !== undefined)

@@ -16,16 +16,22 @@ type LogLines = {
 /** What keeps a server from starting, and where it is on the disk. */
 type StartProblem = { file?: string | undefined; offset?: number | undefined; reason: string };
 
+/** `reason` is a warning in the server's own log, or in that of `loggedBy`. */
+type Outage = { server: string; reason?: string | undefined; loggedBy?: string | undefined };
+
 /** A zxid in a server's log: one that a client had seen, or its own. */
 type ZxidClaim = { server: string; zxid: Zxid; isClients: boolean };
 
 /** The details of findings about what servers log, and the state of an ensemble. */
 export interface ServerDetails extends Record<LogFindingKind, LogLines> {
   "cannot-start": { server: string; release: string; refusal: string } & StartProblem;
-  "server-down": { server: string; reason?: string | undefined };
-  "not-serving": { server: string };
-  "cannot-join": { server: string; failedJoins: number; reason?: string | undefined };
-  "without-leader": { server: string; forMs: number; reason?: string | undefined };
+  "may-not-start": { server: string; reason: string };
+  "server-down": Outage;
+  "not-serving": Outage;
+  "no-sign-of-service": Outage;
+  "cannot-join": Outage & { failedJoins: number };
+  "without-leader": Outage & { forMs: number };
+  "unusual-warning": { servers: readonly string[]; quote: string; count: number; outages: number };
   "duplicate-id": { servers: readonly string[]; id: string };
   "standalone-server": { server: string };
   "split-brain": { servers: readonly string[] };
@@ -65,12 +71,19 @@ export const serverSentences: Sentences<ServerDetails> = {
   "refuses-zeroed-log": asRecorded("refuses-zeroed-log"),
   "refuses-hole": asRecorded("refuses-hole"),
   "cannot-start": (details) => `${details.server} will not start on ${details.release}: ${reasonOf(details)}`,
-  "server-down": ({ server, reason }) => `${server} ended with an error${quoted(reason)}`,
-  "not-serving": ({ server }) => `${server} says that it does not serve`,
-  "cannot-join": ({ server, failedJoins, reason }) =>
-    `${server} does not serve, and has failed ${failedJoins} times to join a leader${quoted(reason)}`,
-  "without-leader": ({ server, forMs, reason }) =>
-    `${server} has been without a leader for ${Math.round(forMs / 60_000)} minutes${quoted(reason)}`,
+  "may-not-start": ({ server, reason }) => `${server} may not start: ${reason}`,
+  "server-down": (outage) => `${outage.server} ended with an error${quoted(outage)}`,
+  "not-serving": (outage) => `${outage.server} does not serve${quoted(outage)}`,
+  "no-sign-of-service": (outage) =>
+    `${outage.server} shows no sign of service at the end of its log${quoted(outage)}`,
+  "cannot-join": (outage) =>
+    `${outage.server} does not serve, and has failed ${outage.failedJoins} times to join a leader${quoted(outage)}`,
+  "without-leader": (outage) =>
+    `${outage.server} has been without a leader for ${Math.round(outage.forMs / 60_000)} minutes${quoted(outage)}`,
+  "unusual-warning": ({ servers, quote, count, outages }) =>
+    outages === 0
+      ? `${inWords(servers)} warned ${times(count)}: ${quote}`
+      : `${inWords(servers)} stopped serving ${times(outages)}, just after this warning: ${quote}`,
   "duplicate-id": ({ servers, id }) => `${inWords(servers)} have the same id, ${id}`,
   "standalone-server": ({ server }) => `${server} runs standalone, apart from the others`,
   "split-brain": ({ servers }) => `${inWords(servers)} each lead`,
@@ -107,9 +120,13 @@ function describePlace({ server, count, timeMs, zeroMs }: LogLines): string {
   return `${often}${count === 1 ? "" : ", first"} at ${time}`;
 }
 
-/** An error from a server's log, without the methods that it came from. */
-function quoted(reason: string | undefined): string {
-  return reason === undefined ? "" : `: ${reason.replace(/ at \w+\.[\w$<>]+(, [\w$.<>]+)*/, "")}`;
+function times(count: number): string {
+  return count === 1 ? "once" : `${count} times`;
+}
+
+function quoted({ reason, loggedBy }: Outage): string {
+  if (reason === undefined) return "";
+  return loggedBy === undefined ? `: ${reason}` : `, and ${loggedBy} logs: ${reason}`;
 }
 
 /** The reason, after the file and the byte if they are known. */

@@ -206,11 +206,12 @@ export class Complaints {
 }
 
 /** The same error names different zxids, addresses and threads each time. */
-function withoutNumbers(text: string): string {
+export function withoutNumbers(text: string): string {
   return shortened(text).replaceAll(/(0x)?[0-9a-f]*\d[0-9a-f]*/g, "N");
 }
 
-function shortened(text: string): string {
+/** On one line, and of a bounded length. */
+export function shortened(text: string): string {
   const line = text.replaceAll(/\s+/g, " ").trim();
   return line.length <= textCharactersMax ? line : `${line.slice(0, textCharactersMax)}…`;
 }

@@ -15,3 +15,5 @@ export { headOf, unwrap } from "./layouts.ts";
 
 export { describeDetails } from "./server-events.ts";
 export { milestones } from "./milestones.ts";
+export { type WarningGroup, isAlarming } from "./warning-groups.ts";
+export { warningKinds } from "./warning-kinds.ts";

@@ -71,13 +71,16 @@ export class LogFacts {
         ?.toLowerCase() ?? "",
     );
     this.#role = role ?? this.#role;
-    if (/^(Reading configuration from|Starting (quorum peer|server)\b)/.test(message)) {
+    if (
+      /^(Reading configuration from|Starting (quorum peer|server)\b|currentEpoch not found)/.test(message)
+    ) {
       if (message.startsWith("Starting"))
         this.#role = message.startsWith("Starting server") ? "standalone" : undefined;
       this.appliedBeforeStart = this.#applied;
       // A standalone server serves once it has not failed.
       become(this.#role === "standalone" && message.startsWith("Starting") ? "serves" : "starts");
     } else if (signsOfService.test(message)) become("serves");
+    else if (this.last.state === "unknown" && signsOfSessions.test(message)) become("serves");
     else if (message === "LOOKING")
       become("joins", this.last.state === "joins" ? this.last.reason : undefined);
     else if (
@@ -109,5 +112,8 @@ const roles: ReadonlyMap<string, LastState["role"]> = new Map([
 /** Only since 3.6 does a server say that it serves. Earlier ones show it by what they do. */
 const signsOfService =
   /^Peer state changed: \w+ - broadcast|^Have quorum of supporters|^Learner received UPTODATE|^Established session|^Got zxid 0x\S+ expected|^Configuring CommitProcessor with \d+ worker/;
+/** All that a rotated log may show of a long term. */
+const signsOfSessions =
+  /^(Committing global session|Submitting global closeSession|Expiring session)| as it has seen zxid /;
 const signsOfFailure =
   /exiting abnormally|^Unable to load database on disk|^Severe unrecoverable error|^Terminating due to java\.lang\.|^# A fatal error has been detected/;

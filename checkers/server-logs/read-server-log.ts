@@ -18,6 +18,7 @@ import { EmbeddedEvents, ZookeeperEvents, type ServerEvent } from "./server-even
 import { type LoggedTrigger, TermTriggers } from "./triggers.ts";
 import { Truncations } from "./truncations.ts";
 import { UnfinishedSyncs } from "./unfinished-syncs.ts";
+import { type WarningGroup, WarningGroups } from "./warning-groups.ts";
 
 /** What the log of one server shows. */
 export interface ReadServerLog {
@@ -27,6 +28,8 @@ export interface ReadServerLog {
   readonly events: readonly ServerEvent[];
   /** Signs of defects, and errors that nothing explains. Empty for embedded servers, which log no errors. */
   readonly complaints: readonly Complaint[];
+  /** All warnings and errors, whatever their cause. Absent for embedded servers. */
+  readonly warnings?: readonly WarningGroup[];
   /** The moments at which it met the trigger of a known defect. */
   readonly triggers?: readonly LoggedTrigger[];
   readonly loaded?: readonly LoadedSnapshot[];
@@ -87,11 +90,13 @@ export async function readServerLines(
   ];
   const loaded: LoadedSnapshot[] = [];
   const complaints = new Complaints(explains, patterns);
+  const warnings = new WarningGroups(patterns);
   const reached = new Set<string>();
   const entries = new LogEntries((entry) => {
     const reported = events.take(entry);
     for (const each of terms) each.take(entry, reported);
     facts.take(entry);
+    warnings.take(entry, facts.last.state);
     diffs.take(entry);
     syncs.take(entry);
     snapshots.take(entry);
@@ -111,6 +116,7 @@ export async function readServerLines(
     facts,
     milestones: [...reached],
     complaints: complaints.all,
+    warnings: warnings.all,
     ordinary: complaints.ordinary,
   };
 }

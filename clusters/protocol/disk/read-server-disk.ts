@@ -97,6 +97,10 @@ function readServer(folder: ServerFolder, options: ServerDiskOptions): ServerDis
   }
   const id = numberIn("myid")?.epoch;
   const configurations = files.filter((path) => configurationName.test(basename(path))).flatMap(textOf);
+  const [, dynamicPath = ""] = /^\s*dynamicConfigFile\s*=\s*(\S+)/m.exec(configurations.join("\n")) ?? [];
+  const [dynamicConfiguration] = files
+    .filter((path) => basename(path) === basename(dynamicPath))
+    .flatMap(textOf);
   const snapshots = named(snapshotName).map(({ path, zxid }) => readSnapshotFile(path, zxid, options));
   return {
     name: folder.name,
@@ -104,6 +108,7 @@ function readServer(folder: ServerFolder, options: ServerDiskOptions): ServerDis
     ...(id === undefined ? {} : { id }),
     ...(skimmed.length === 0 ? {} : { skimmed }),
     ...(configurations.length === 0 ? {} : { configurations }),
+    ...(dynamicConfiguration === undefined ? {} : { dynamicConfiguration }),
     logs,
     snapshots,
     ...epochs,

@@ -148,7 +148,7 @@ describe("diagnose", () => {
     expect(refused.errors).toMatch(/--voters s9: no server has this name/);
     putServer("s3", logFile(whole));
     expect((await checkLogs(root)).output.summary).toBe(
-      "Nothing was found wrong: the disks agree on 4 transactions. They cannot show what all of them have lost.",
+      "Nothing was found wrong in the 4 transactions on the disks. Service was not examined: add the servers' logs, or their answers to srvr.",
     );
     expect((await checkLogs(join(root, "s1"))).output.summary).toBe(
       "It is unknown whether all is well: only one server was given, so there is nothing to compare.",
@@ -190,7 +190,7 @@ describe("diagnose", () => {
     [
       "a server without a quorum",
       [srvr("leader"), "This ZooKeeper instance is not currently serving requests\n"],
-      /zk2 says that it does not serve/,
+      /zk2 does not serve/,
     ],
     ["different members", [conf(3), conf(4)], /configurations differ/],
   ])("saved answers show %s", async (_, answers, summary) => {

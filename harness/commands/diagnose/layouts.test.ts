@@ -43,7 +43,10 @@ const mismatch = "Digests are not matching. Value is Zxid. Last value:4294967301
 
 describe.each(Object.entries(layouts))("a log in the layout of %s", (_, layout) => {
   test("holds without an error", async () => {
-    writeFileSync(join(root, "zk1.log"), `${layout("INFO", started)}\n`);
+    writeFileSync(
+      join(root, "zk1.log"),
+      `${layout("INFO", started)}\n${layout("INFO", "Established session 0x1")}\n`,
+    );
     expect(await main(["diagnose", "--verbose", root])).toBe(0);
   });
 

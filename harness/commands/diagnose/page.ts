@@ -1,7 +1,7 @@
 import type { Diagnosis, GivenServer } from "../../../checkers/index.ts";
 import { renderHistory } from "../../../results/index.ts";
 import { readableLogs } from "../../judge/readable-log.ts";
-import { cautions, serverTable, timelineRows } from "./text.ts";
+import { cautions, serverTable, timelineRows, warningColumns, warningRows } from "./text.ts";
 
 /** A browser is slow with longer tables. */
 const eventsMax = 5000;
@@ -18,6 +18,7 @@ export function diagnosisPage(diagnosis: Diagnosis, servers: readonly GivenServe
     { name: "Servers", summary: "", columns, rows },
     list("Remedies", "for each server", remedies),
     list("Znodes that differ", "znode", differences),
+    { name: "Warnings", summary: "", columns: warningColumns, rows: warningRows(diagnosis.warnings) },
     {
       name: "Timeline",
       summary: timeline.length > eventsMax ? `the last ${eventsMax} of ${timeline.length} events` : "",

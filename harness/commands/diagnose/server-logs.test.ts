@@ -29,10 +29,11 @@ function checkLogs(...words: readonly string[]): Promise<number> {
   return main(["diagnose", "--verbose", root, ...words]);
 }
 
+const serves = "2026-12-18 03:51:30,000 [x] INFO X - Peer state changed: following - broadcast\n";
 const nullPointer = `2026-12-18 03:51:29,023 [x] WARN Follower - Exception when following the leader
 java.lang.NullPointerException: Cannot read field "hdr" because "pif" is null
 	at org.apache.zookeeper.server.quorum.Learner.syncWithLeader(Learner.java:655)
-`;
+${serves}`;
 
 test("exits 3 for a known defect in a server's log, or 0 with --known-defects report", async () => {
   expect(await checkLogs()).toBe(0);
@@ -60,13 +61,14 @@ test("accepts logs by option or in the directories, and refuses files that are n
 test("applies and validates a user's patterns", async () => {
   writeFileSync(
     join(root, "s1", "zookeeper.log"),
-    "2026-12-18 03:51:29,023 [x] WARN X - Too many connections\n",
+    `2026-12-18 03:51:29,023 [x] WARN X - Too many connections\n${serves}`,
   );
   const patterns = (...list: readonly object[]): readonly string[] => [
     "--log-patterns",
     JSON.stringify(list),
   ];
-  expect(await checkLogs()).toBe(0);
+  expect(await checkLogs()).toBe(2);
+  expect(await checkLogs(...patterns({ pattern: "Too many", verdict: "holds" }))).toBe(0);
   expect(await checkLogs(...patterns({ pattern: "Too many", verdict: "violated" }))).toBe(1);
   expect(stdout).toMatch(/^VIOLATED +server-logs +s1 at .*Too many connections/m);
   expect(await checkLogs(...patterns({ pattern: "Too (many", verdict: "violated" }))).toBe(64);

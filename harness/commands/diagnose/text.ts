@@ -8,6 +8,8 @@ import { allVerdictLines } from "../../terminal/verdicts.ts";
 import type { GivenFiles } from "./given-files.ts";
 
 const timelineMax = 20;
+const warningsMax = 20;
+const startCells = { yes: "its data load", no: "NO", unknown: "unknown" };
 
 /** What is wrong and what to do about it, within the width of the screen. */
 export function briefDiagnosisLines(diagnosis: Diagnosis, { unread }: GivenFiles): readonly string[] {
@@ -57,6 +59,7 @@ export function diagnosisLines(
       lines.map((line) => `  ${line}`),
     );
   const recent = isWhole ? timeline : timeline.slice(-timelineMax);
+  const warnings = isWhole ? diagnosis.warnings : diagnosis.warnings.slice(0, warningsMax);
   const listed = (paths: readonly string[]): string => {
     const ofDisk = paths.filter((path) => isDiskFile(path) || basename(path) === "myid");
     const folders = [
@@ -76,6 +79,12 @@ export function diagnosisLines(
     ...allVerdictLines(checks),
     ...indented("Before you repair", cautions(diagnosis)),
     ...indented("Znodes that differ", differences),
+    ...indented(
+      warnings.length < diagnosis.warnings.length
+        ? `${warnings.length} of ${diagnosis.warnings.length} groups of warnings (--timeline shows all)`
+        : "Warnings",
+      warnings.length === 0 ? [] : table([warningColumns, ...warningRows(warnings)]),
+    ),
     ...indented(
       recent.length < timeline.length
         ? `The last ${recent.length} of ${timeline.length} events (--timeline shows all)`
@@ -104,18 +113,30 @@ export function serverTable({ overview }: Diagnosis): readonly (readonly string[
           lastZxid && formatLoggedZxid(parseZxid(lastZxid)),
           znodes,
           lastRole,
-          starts && `${starts === "no" ? "NO" : starts} (${release})`,
+          starts && `${startCells[starts]} (${release})`,
         ].map((cell) => String(cell ?? "-")),
     ),
   ];
 }
 
 export function timelineRows(timeline: Diagnosis["timeline"]): readonly (readonly string[])[] {
-  return timeline.map(({ timeMs, server, text }) => [
-    new Date(timeMs).toISOString().replace("T", " ").slice(0, -1),
-    server,
-    text.slice(0, 160),
+  return timeline.map(({ timeMs, server, text }) => [formatTime(timeMs), server, text.slice(0, 160)]);
+}
+
+export const warningColumns: readonly string[] = ["count", "first", "last", "servers", "warning"];
+
+export function warningRows(warnings: Diagnosis["warnings"]): readonly (readonly string[])[] {
+  return warnings.map(({ count, firstMs, lastMs, servers, quote }) => [
+    String(count),
+    formatTime(firstMs),
+    formatTime(lastMs),
+    servers.join(","),
+    quote,
   ]);
+}
+
+function formatTime(timeMs: number | undefined): string {
+  return timeMs === undefined ? "-" : new Date(timeMs).toISOString().replace("T", " ").slice(0, -1);
 }
 
 function table(rows: readonly (readonly string[])[]): readonly string[] {

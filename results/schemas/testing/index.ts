@@ -30,6 +30,19 @@ const diagnoseOutput: z.ZodType = z.object({
   ),
   remedies: sentences,
   differences: sentences,
+  warnings: z
+    .array(
+      z.object({
+        servers: z.array(z.string()),
+        quote: z.string(),
+        count: z.int(),
+        firstMs: z.number().optional(),
+        lastMs: z.number().optional(),
+        outages: z.int().describe("how often a server stopped serving just after it"),
+        isAlarming: z.boolean().describe("false if a restart causes it, too, or another check judges it"),
+      }),
+    )
+    .describe("grouped by template and root exception, the best explanation first"),
   timeline: z.array(z.object({ timeMs: z.number(), server: z.string(), text: z.string() })),
   filesOfServers: z.record(z.string(), z.array(z.string())),
   unread: z.array(z.object({ file: z.string(), reason: z.string(), couldMatter: z.boolean() })),

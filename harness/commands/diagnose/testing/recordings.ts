@@ -5,7 +5,9 @@ import { join } from "node:path";
 import { afterAll } from "vitest";
 
 /** Unpacks an archive of `recordings/` into a folder that is removed after the tests, and returns its path. */
-export function unpackRecordings(name: "broken-ensembles" | "known-defects" | "long-runs"): string {
+export function unpackRecordings(
+  name: "broken-ensembles" | "known-defects" | "long-runs" | "outages",
+): string {
   const folder = mkdtempSync(join(tmpdir(), "zabcheck-recordings-"));
   afterAll(() => rmSync(folder, { recursive: true }));
   execFileSync("tar", ["-xzf", join(import.meta.dirname, "recordings", `${name}.tar.gz`), "-C", folder]);

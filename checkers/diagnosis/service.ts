@@ -1,0 +1,73 @@
+import type { Finding } from "../../model/index.ts";
+import { namesOf } from "../names-of.ts";
+import { warningKinds } from "../server-logs/index.ts";
+import type { Verdict } from "../verdict.ts";
+import { doubt, problem, share, verdictOnProblems } from "./members.ts";
+import type { GivenServer } from "./server.ts";
+import { bestFirst, explanationFor } from "./warnings.ts";
+
+/** An election takes seconds, and the synchronization of a large tree some minutes. */
+const joining = { failuresMax: 3, msMax: 300_000 };
+
+/** True if its status or the end of its log shows that it serves. */
+export function isServing(server: GivenServer): boolean {
+  const { log, status } = server;
+  if (status?.role !== undefined) return status.role !== "none";
+  if (log?.facts?.last.state !== "joins") return log?.facts?.last.state === "serves";
+  // An idle follower of 3.4 logs nothing after its synchronization.
+  return hasFoundLeader(server) && (log.releases.at(-1)?.startsWith("3.4.") ?? true);
+}
+
+function hasFoundLeader({ log }: GivenServer): boolean {
+  const last = log?.events.findLast(({ kind }) =>
+    ["looks for a leader", "DIFF", "SNAP", "TRUNC"].includes(kind),
+  );
+  return last !== undefined && last.kind !== "looks for a leader";
+}
+
+/** `isOfRun`: the logs may end in the middle of a fault, so only a lasting failure counts. */
+export function checkServes(servers: readonly GivenServer[], isOfRun: boolean): Verdict {
+  const serving = servers.filter(isServing);
+  // A server that misses its peers says less than a peer that knows why it is away.
+  const findings = bestFirst(servers, (server) => [
+    warningKinds.indexOf(explanationFor(server, servers)?.kind ?? "notice"),
+  ])
+    .filter((server) => !isServing(server))
+    .flatMap((server) => whyNotServing(server, servers) ?? [])
+    .filter(({ severity }) => !isOfRun || severity === "violation");
+  return verdictOnProblems(
+    "serves",
+    "Every server serves at the end of its log.",
+    findings,
+    share(serving.length + findings.length, servers),
+    `${namesOf(serving)} served when last seen`,
+  );
+}
+
+function whyNotServing(given: GivenServer, all: readonly GivenServer[]): Finding | undefined {
+  const { name: server, log, status } = given;
+  const { last, failedJoins = 0, lastTimeMs = 0 } = log?.facts ?? {};
+  const best = explanationFor(given, all);
+  const loggedBy = best?.server === server ? undefined : best?.server;
+  const details = { server, reason: best?.quote ?? last?.reason, loggedBy };
+  const kind = "not-serving";
+  if (last?.state === "has failed") return problem([given], { kind: "server-down", details });
+  if (last?.state === "joins") {
+    const forMs = lastTimeMs - (last.sinceMs ?? lastTimeMs);
+    if (failedJoins > joining.failuresMax)
+      return problem([given], { kind, details: { ...details, case: "cannot-join", failedJoins } });
+    if (forMs > joining.msMax && !hasFoundLeader(given))
+      return problem([given], { kind, details: { ...details, case: "without-leader", forMs } });
+    if (
+      best?.kind === "unusual" &&
+      best.isOfQuorum &&
+      best.count > joining.failuresMax &&
+      !all.some(isServing)
+    )
+      return problem([given], { kind, details });
+  }
+  if (status?.role === "none") return problem([given], { kind, details });
+  // A quiet log needs another server as evidence that the ensemble serves.
+  if (last === undefined || (last.state === "unknown" && all.some(isServing))) return undefined;
+  return doubt([server], { kind, details: { ...details, case: "no-sign-of-service" } });
+}

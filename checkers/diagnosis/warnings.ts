@@ -1,0 +1,119 @@
+import { groupBy } from "../group-by.ts";
+import { type WarningGroup, isAlarming, warningKinds } from "../server-logs/index.ts";
+import type { Verdict } from "../verdict.ts";
+import { doubt, verdictOnProblems } from "./members.ts";
+import type { GivenServer } from "./server.ts";
+
+/** The warnings of all servers that have the same template and root exception. Times are in ms since 1970. */
+export interface EnsembleWarning {
+  readonly servers: readonly string[];
+  readonly quote: string;
+  readonly count: number;
+  readonly firstMs: number | undefined;
+  readonly lastMs: number | undefined;
+  /** How often a server stopped serving just after it; 0 if it is so frequent that this may be chance. */
+  readonly outages: number;
+  /** False if a rolling restart causes it, too, or another check judges it. */
+  readonly isAlarming: boolean;
+}
+
+const countPerOutageMax = 10;
+/** Each restart of a leader interrupts the others once, and its log may be missing. */
+const unseenStartsMax = 2;
+
+/** The highest scores first. A later score only breaks ties. */
+export function bestFirst<Item>(
+  items: readonly Item[],
+  scores: (item: Item) => readonly (number | boolean)[],
+): Item[] {
+  return items.toSorted((a, b) => {
+    const ofA = scores(a);
+    const differences = scores(b).map((score, at) => Number(score) - Number(ofA[at]));
+    return differences.find((difference) => difference !== 0) ?? 0;
+  });
+}
+
+function groupsOf({ name, log }: GivenServer): readonly (WarningGroup & { readonly server: string })[] {
+  return (log?.warnings ?? []).map((group) => ({ ...group, server: name }));
+}
+
+/** The warning that best explains why a server does not serve. Sometimes only the other end of a connection logs it. */
+export function explanationFor(
+  server: GivenServer,
+  all: readonly GivenServer[],
+): (WarningGroup & { readonly server: string }) | undefined {
+  const { state, sinceMs = Infinity } = server.log?.facts?.last ?? {};
+  const own = groupsOf(server).filter(({ kind, isUnresolved }) => kind !== "notice" && isUnresolved);
+  const ofOthers = all
+    .filter((other) => other !== server && state === "joins")
+    .flatMap(groupsOf)
+    .filter(({ kind, isOfQuorum, firstMs = 0 }) => kind === "unusual" && isOfQuorum && firstMs >= sinceMs);
+  return bestFirst([...own, ...ofOthers], (group) => [
+    group.isSinceStart,
+    state === "has failed" && group.isFatal && group.hasException,
+    group.isOfQuorum || state !== "joins",
+    warningKinds.indexOf(group.kind),
+    group.server === server.name,
+    group.hasException,
+    group.count,
+  ])[0];
+}
+
+/** All groups of all logs, the best explanation of an outage first. */
+export function warningsOf(servers: readonly GivenServer[]): readonly EnsembleWarning[] {
+  const starts = servers
+    .flatMap(({ log }) => log?.events ?? [])
+    .filter(({ kind }) => kind === "starts").length;
+  const merged = [...groupBy(servers.flatMap(groupsOf), ({ template }) => template).values()].map(
+    (groups) => {
+      const first = groups[0]!;
+      const times = groups
+        .flatMap(({ firstMs, lastMs }) => [firstMs, lastMs])
+        .filter((ms) => ms !== undefined);
+      times.sort((a, b) => a - b);
+      const count = groups.reduce((sum, group) => sum + group.count, 0);
+      const outages = groups.reduce((sum, group) => sum + group.outages, 0);
+      const isChance = count > countPerOutageMax * outages;
+      const exceedsRestarts =
+        first.kind !== "notice" &&
+        !first.isJudged &&
+        groups.some((group) => group.outages > starts + unseenStartsMax);
+      const warning = {
+        servers: groups.map(({ server }) => server),
+        quote: first.quote,
+        count,
+        firstMs: times[0],
+        lastMs: times.at(-1),
+        outages: isChance ? 0 : outages,
+        isAlarming: isAlarming(first) || exceedsRestarts,
+      };
+      return { first, warning };
+    },
+  );
+  return bestFirst(merged, ({ first, warning }) => [
+    warning.isAlarming,
+    warning.isAlarming && warning.outages > 0,
+    warningKinds.indexOf(first.kind),
+    // One failure often logs several lines, and that with the exception says most.
+    warning.count * (first.hasException ? 3 : 1),
+  ]).map(({ warning }) => warning);
+}
+
+const reportedMax = 3;
+
+/** A warning proves no harm, so this is `unknown` at worst. */
+export function checkWarnings(warnings: readonly EnsembleWarning[], logs: number): Verdict {
+  const findings = warnings
+    .filter((warning) => warning.isAlarming)
+    .slice(0, reportedMax)
+    .map(({ servers, quote, count, outages }) =>
+      doubt(servers, { kind: "unusual-warning", details: { servers, quote, count, outages } }),
+    );
+  return verdictOnProblems(
+    "warnings",
+    "Servers log only the warnings that a restart causes, too.",
+    findings,
+    { examined: logs, skipped: 0 },
+    "no warning is unusual",
+  );
+}

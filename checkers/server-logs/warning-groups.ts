@@ -1,0 +1,128 @@
+import { shortened, withoutNumbers } from "./complaints.ts";
+import { type LogEntry, type LoggedException, textOfException } from "./log-entries.ts";
+import type { LastState } from "./log-facts.ts";
+import type { LogPattern } from "./patterns.ts";
+import { signatures } from "./signatures.ts";
+import { type WarningKind, quoteOf, rootOf, warningKindOf } from "./warning-kinds.ts";
+
+/** The warnings and errors of one log that have the same template and root exception. */
+export interface WarningGroup {
+  readonly template: string;
+  /** The first of them. */
+  readonly quote: string;
+  readonly kind: WarningKind;
+  readonly hasException: boolean;
+  /** True if it comes from the code that connects the servers with each other. */
+  readonly isOfQuorum: boolean;
+  /** True if a signature or a user's pattern gives it a verdict in `judgeServerLogs`. */
+  readonly isJudged: boolean;
+  readonly firstMs: number | undefined;
+  lastMs: number | undefined;
+  count: number;
+  /** How often the server stopped serving just after it. */
+  outages: number;
+  /** True if the server has not served since, except for a moment. */
+  isUnresolved: boolean;
+  isSinceStart: boolean;
+  /** True if the server exited with it. */
+  isFatal: boolean;
+}
+
+const groupsMax = 200;
+/** The usual syncLimit. */
+const justBeforeMs = 10_000;
+
+/** Groups all warnings, errors and exceptions of a log, and relates them to the times at which the server served. */
+export class WarningGroups {
+  readonly #patterns: readonly LogPattern[];
+  readonly #groups = new Map<string, WarningGroup>();
+  #state: LastState["state"] = "unknown";
+
+  constructor(patterns: readonly LogPattern[]) {
+    this.#patterns = patterns;
+  }
+
+  get all(): readonly WarningGroup[] {
+    return [...this.#groups.values()];
+  }
+
+  /** `state` is that of the server after the entry. */
+  take(entry: LogEntry, state: LastState["state"]): void {
+    const { exceptions, timeMs } = entry;
+    for (const exception of exceptions.length === 0 && isWarning(entry) ? [undefined] : exceptions) {
+      const group = this.#groupOf(entry, exception);
+      group.count++;
+      group.lastMs = timeMs;
+      group.isUnresolved = state !== "serves";
+      group.isSinceStart = true;
+      group.isFatal ||= state === "has failed" && this.#state !== state;
+    }
+    if (state !== this.#state) this.#become(state, timeMs);
+  }
+
+  #become(state: LastState["state"], timeMs = Infinity): void {
+    for (const group of this.#groups.values()) {
+      if (state === "starts") group.isSinceStart = false;
+      else if (state === "serves") group.isUnresolved = false;
+      else if (this.#state === "serves" && timeMs - (group.lastMs ?? 0) <= justBeforeMs) {
+        group.outages = Math.min(group.outages + 1, group.count);
+        group.isUnresolved = true;
+      }
+    }
+    this.#state = state;
+  }
+
+  #groupOf(entry: LogEntry, exception: LoggedException | undefined): WarningGroup {
+    // An uncaught exception appears below any line.
+    const message = isWarning(entry) ? entry.message : "";
+    const trace = exception === undefined ? "" : textOfException(exception);
+    const kind = warningKindOf(message, exception);
+    const isJudged =
+      this.#patterns.some(({ pattern }) => pattern.test(entry.text) || pattern.test(trace)) ||
+      signatures.some(({ pattern }) => pattern.test(message) || pattern.test(trace));
+    const root = exception === undefined ? "" : rootOf(exception);
+    const template = [kind, isJudged, templateOf(message), templateOf(root)].join(" ");
+    const known = this.#groups.get(template);
+    if (known !== undefined) return known;
+    if (this.#groups.size >= groupsMax) this.#forgetOne();
+    const group = {
+      template,
+      quote: shortened(quoteOf(message, exception)).replaceAll(/\p{Cc}/gu, "?"),
+      kind,
+      hasException: exception !== undefined,
+      isOfQuorum: /Quorum|Learner|Leader|Follower|ListenerHandler/.test(entry.text + trace),
+      isJudged,
+      firstMs: entry.timeMs,
+      lastMs: entry.timeMs,
+      count: 0,
+      outages: 0,
+      isUnresolved: false,
+      isSinceStart: true,
+      isFatal: false,
+    };
+    this.#groups.set(template, group);
+    return group;
+  }
+
+  /** A flood of templates must not keep out the error at the end, or push out the last reason for an alarm. */
+  #forgetOne(): void {
+    const [least] = this.all.toSorted(
+      (a, b) => Number(isAlarming(a)) - Number(isAlarming(b)) || a.count - b.count,
+    );
+    this.#groups.delete(least!.template);
+  }
+}
+
+/** True if no restart explains it, and no other check reports it. */
+export function isAlarming({ kind, isJudged }: WarningGroup): boolean {
+  return (kind === "unusual" || kind === "timeout") && !isJudged;
+}
+
+function isWarning({ level }: LogEntry): boolean {
+  return level === "WARN" || level === "ERROR" || level === "FATAL";
+}
+
+/** Without numbers, addresses and paths. */
+function templateOf(text: string): string {
+  return withoutNumbers(text).replaceAll(/\/\S*/g, "/");
+}

@@ -1,0 +1,87 @@
+import { type LoggedException, textOfException } from "./log-entries.ts";
+import { ordinaryCause } from "./ordinary.ts";
+
+/**
+ * From the worst explanation of an outage to the best. A rolling restart causes the first three: a `notice` explains nothing,
+ * and the next two say that the other side was away. What no pattern knows is `unusual`.
+ */
+export const warningKinds = ["notice", "disconnected", "unreachable", "timeout", "unusual"] as const;
+export type WarningKind = (typeof warningKinds)[number];
+
+/** Messages without an exception that healthy servers log, or that only follow the real reason. */
+const notices: readonly RegExp[] = [
+  // A start.
+  /^(maxCnxns is not configured|Either no config or no quorum defined|No server failure will be tolerated|Non-optim\w+ configuration)/,
+  / is relative\. Prepend |contextPath ends with|^Empty contextPath|has uncovered http methods|^Peer type from servers list/,
+  // The end of a connection between servers.
+  /^(Send worker leaving|Interrupting SendWorker|Interrupted while waiting for message|Connection broken for id|Exception when using channel|\*+ GOODBYE)/,
+  // An election, a synchronization, or a reconfiguration.
+  /^(PeerState set to LOOKING|Got zxid 0x\w+ expected 0x1$|Got zxid 0x\w+0{7}1 expected|First is 0x|Truncating log to get in sync|Commit+ing zxid 0x\w+0{8} from)/,
+  /^(DIFF sync got new epoch proposal|Cannot send TRUNC to peer|Unable to find proposals from txnlog|Failed to (un)?register MBean)/,
+  /^(Restarting Leader Election|Clobbering already-set|Suggested leader|skipACL is set|Unhandled scenario for peer)/,
+  // A client or a probe that hangs up, or comes during an election.
+  /^(Unable to read additional data from client|Connection request from old client|Unsuccessful handshake with session 0x0$)/,
+  /^Exception causing close of session .*(not running|Connection reset|Broken pipe|: null$)/,
+  // A logger can let other lines come between these and their exceptions.
+  /^Unexpected exception( in LearnerHandler| causing shutdown while sock still open|, tries=.*)?:? *$/i,
+  /^(Close of session \w+$|caught end of stream exception|Exception (when following the leader|while shutting down acceptor))/,
+  /^(Exiting JVM with code|QuorumPeer main thread exited)/,
+];
+
+const timeout = /Read timed out|Timeout while waiting for/;
+const unreachable =
+  /\b(Connect|NoRouteToHost|UnknownHost|UnresolvedAddress)Exception\b|connect timed out|^Cannot open channel to/i;
+const disconnected =
+  /\b(EOF|ClosedChannel|AsynchronousClose)Exception\b|Socket (is )?closed|Connection reset|Broken pipe|Failed connect to|Channel eof|outbound has (been )?closed|peer shut down/;
+/** A client that is ahead of one server tries another. If it is ahead of all, `nothing-forgotten` reports that. */
+const ofClientOrTerm =
+  /\b(EndOfStream|CancelledKey)Exception\b|ZooKeeperServer not running|ZK down|as it has seen zxid|changes proposed in reconfig/;
+
+/** The first line of the innermost cause. */
+export function rootOf({ what, causes }: LoggedException): string {
+  return causes.at(-1) ?? what;
+}
+
+/** An exception decides, if there is one. Unlike `ordinaryCause`, this assumes that nobody has injected a fault. */
+export function warningKindOf(message: string, exception: LoggedException | undefined): WarningKind {
+  if (exception === undefined && notices.some((pattern) => pattern.test(message))) return "notice";
+  const root = exception === undefined ? message : rootOf(exception);
+  const cause = exception && ordinaryCause(textOfException(exception));
+  if (timeout.test(root)) return "timeout";
+  if (unreachable.test(root)) return "unreachable";
+  if (disconnected.test(root) && cause !== "damaged files") return "disconnected";
+  const isHarmlessRace = cause === "connections" && root.includes("NullPointerException");
+  return cause === "shutdown" || cause === "purges" || isHarmlessRace || ofClientOrTerm.test(root)
+    ? "notice"
+    : "unusual";
+}
+
+/** Warnings that hide the setting to which they refer. */
+const meanings: readonly (readonly [RegExp, string])[] = [
+  [/\bLen error\b/, "a request was longer than jute.maxbuffer, or malformed"],
+  [/Read timed out.*\bLearnerHandler\b/, "a follower was silent for longer than syncLimit or initLimit"],
+  [
+    /Read timed out.*when (following|observing) the leader/,
+    "the leader was silent for longer than syncLimit or initLimit",
+  ],
+  [/^Too many connections from/, "a client's address has reached maxClientCnxns"],
+];
+
+/** The root exception first, because the end of a long quote is cut; then what the server was doing. */
+export function quoteOf(message: string, exception: LoggedException | undefined): string {
+  const whole = exception === undefined ? message : `${textOfException(exception)} ${message}`;
+  const meaning = meanings.find(([pattern]) => pattern.test(whole))?.[1];
+  const root = exception === undefined ? message : withoutPackages(rootOf(exception));
+  if (meaning !== undefined) return `${meaning} (${root})`;
+  if (exception === undefined) return root;
+  const isVague = /^Unexpected exception|exiting abnormally/.test(message);
+  const outer = exception.causes.length === 0 ? "" : withoutPackages(exception.what);
+  const context = isVague ? outer : message.trim();
+  return context === "" ? root : `${root} (${context})`;
+}
+
+function withoutPackages(line: string): string {
+  return line
+    .replaceAll(/\b(?:[a-z]\w*\.)+(?:\w+\$)*(?=\w*(?:Exception|Error)\b)/g, "")
+    .replace(/: null$/, "");
+}

@@ -1,0 +1,40 @@
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { main } from "../../main.ts";
+import { catchPrinted, forgetPrinted, stdout } from "../../testing/printed.ts";
+import { unpackRecordings } from "./testing/recordings.ts";
+
+catchPrinted();
+const cases = unpackRecordings("outages");
+const logsOf = (name: string): readonly string[] =>
+  readdirSync(join(cases, name)).map((server) => join(cases, name, server, "zookeeper.log"));
+
+test.each<[string, RegExp]>([
+  ["unresolved-name", /Unresolved address/],
+  ["unwritable-folder", /Cannot write to data directory/],
+  ["one-of-three", /Connection refused.*election address zk[23]/],
+  ["client-without-tls", /not an SSL\/TLS record/],
+  ["empty-trust-store", /^No server serves.*trustAnchors/],
+  ["wrong-password", /failed to SASL authenticate/],
+  ["admin-port", /already in use.*port 8080/],
+  ["certificate", /^No server serves.*subject alternative names/],
+  ["long-request", /12 times.*jute\.maxbuffer/],
+  ["stalled-followers", /stopped serving 4 times.*syncLimit/],
+])("two lines name the cause of %s, with and without srvr", async (name, cause) => {
+  for (const paths of [[join(cases, name)], logsOf(name)]) {
+    forgetPrinted();
+    expect(await main(["diagnose", ...paths])).toBeOneOf([1, 2]);
+    const lines = stdout.split("\n\n")[0]!.split("\n");
+    expect(lines.length).toBeLessThanOrEqual(2);
+    expect(lines.join(" ")).toMatch(cause);
+  }
+});
+
+test.each(["restarts-3.4", "restarts-3.9"])(
+  "%s raise no alarm, and their warnings are listed",
+  async (name) => {
+    expect(await main(["diagnose", "--verbose", ...logsOf(name)])).toBe(0);
+    expect(stdout).toMatch(/^ +\d+ +2026-.* 2026-.* zk1.*Connection refused/m);
+  },
+);
