@@ -79,3 +79,8 @@ describe("EDN", () => {
     },
   );
 });
+
+test("tells apart keywords that differ in any one letter", () => {
+  const words = [":aaaa", ":baaa", ":abaa", ":aaba", ":aaab", ":aaaa"];
+  expect(parseEdn(`[${words.join(" ")}]`)).toEqual(words);
+});

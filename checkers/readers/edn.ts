@@ -21,8 +21,8 @@ const depthMax = 200;
  * (`#object[...]`, `#"regex"`, `#'var`) are accepted, too. Throws EdnError for anything else and for text after the form.
  */
 export function parseEdn(text: string, texts: Texts = new Texts()): Json {
-  const { value, end } = parseFirstEdn(text, texts);
-  const parser = new Parser(text, texts, end);
+  const parser = new Parser(text, texts);
+  const value = parser.form(0);
   parser.skip();
   if (parser.at < text.length) throw new EdnError("expected nothing more", parser.at);
   return value;
@@ -80,39 +80,43 @@ const isDelimiter: Uint8Array = Uint8Array.from({ length: 128 }, (_, code) =>
 /** Every integer of this many digits is exact as a number. */
 const exactDigits = 15;
 const digit0 = 48;
+const colon = 58;
+const closingBrace = 125;
 
 class Parser {
   readonly #text: string;
   readonly #texts: Texts;
-  at: number;
+  at: number = 0;
 
-  constructor(text: string, texts: Texts, at: number = 0) {
+  constructor(text: string, texts: Texts) {
     this.#text = text;
     this.#texts = texts;
-    this.at = at;
   }
 
-  /** Skips white space, commas, comments and discarded forms. */
-  skip(depth: number = 0): void {
-    for (;;) {
-      const c = this.#text.charCodeAt(this.at);
+  /** Skips white space, commas, comments and discarded forms. Returns the code of the next character, or -1 at the end. */
+  skip(depth: number = 0): number {
+    const text = this.#text;
+    while (this.at < text.length) {
+      const c = text.charCodeAt(this.at);
       if (c === 32 || (c >= 9 && c <= 13) || c === 44) this.at++;
       else if (c === 59) this.#skipLine();
-      else if (c === 35 && this.#text.charCodeAt(this.at + 1) === 95) {
+      else if (c === 35 && text.charCodeAt(this.at + 1) === 95) {
         this.at += 2;
         this.form(depth + 1);
-      } else return;
+      } else return c;
     }
+    return -1;
   }
 
   form(depth: number): Json {
     if (depth > depthMax)
       throw new EdnError(`expected at most ${String(depthMax)} forms inside each other`, this.at);
-    this.skip(depth);
-    const c = this.#text[this.at];
-    if (c === undefined) throw new EdnError("expected a form, the text ends", this.at);
+    const code = this.skip(depth);
+    if (code === -1) throw new EdnError("expected a form, the text ends", this.at);
+    if (code === colon) return this.#keyword(this.at);
     const integer = this.#smallInteger();
     if (integer !== undefined) return integer;
+    const c = String.fromCharCode(code);
     if (c === "{") return this.#map(depth);
     if (c === "[") return this.#sequence("]", depth);
     if (c === "(") return this.#sequence(")", depth);
@@ -132,11 +136,7 @@ class Parser {
   #sequence(close: string, depth: number): Json[] {
     this.at++;
     const items: Json[] = [];
-    for (;;) {
-      this.skip(depth);
-      if (this.#text[this.at] === close) break;
-      items.push(this.form(depth + 1));
-    }
+    while (this.skip(depth) !== close.charCodeAt(0)) items.push(this.form(depth + 1));
     this.at++;
     // An array that grew has room for 16 more items, and a history has millions of short ones.
     return items.slice();
@@ -152,20 +152,12 @@ class Parser {
   #map(depth: number, namespace?: string): Json {
     const map: { [key: string]: Json } = {};
     this.at++;
-    for (;;) {
-      this.skip(depth);
-      if (this.#text[this.at] === "}") break;
+    for (let next = this.skip(depth); next !== closingBrace; next = this.skip(depth)) {
       const from = this.at;
-      const key = this.form(depth + 1);
-      this.skip(depth);
-      if (this.#text[this.at] === "}")
+      const key = next === colon ? qualified(this.#keyword(from + 1), namespace) : this.form(depth + 1);
+      if (this.skip(depth) === closingBrace)
         throw new EdnError("expected a value for the last key of the map", this.at);
-      const name =
-        typeof key === "string"
-          ? this.#text[from] === ":"
-            ? this.#texts.own(qualified(key.slice(1), namespace))
-            : key
-          : JSON.stringify(key);
+      const name = typeof key === "string" ? key : JSON.stringify(key);
       const value = this.form(depth + 1);
       if (Object.hasOwn(map, name))
         throw new EdnError(`expected each key of the map once, not ${name} twice`, from);
@@ -287,9 +279,21 @@ class Parser {
   }
 
   #token(): string {
-    const from = this.at;
-    while (this.at < this.#text.length && !this.#isDelimiterAt(this.at)) this.at++;
-    return this.#text.slice(from, this.at);
+    return this.#text.slice(this.at, this.#skipToken());
+  }
+
+  /** Returns where it ends. */
+  #skipToken(): number {
+    let at = this.at;
+    while (at < this.#text.length && !this.#isDelimiterAt(at)) at++;
+    return (this.at = at);
+  }
+
+  /** Reads a keyword, and returns its text from that offset: with or without its colon. */
+  #keyword(from: number): string {
+    const colonAt = this.at++;
+    if (this.#skipToken() === colonAt + 1) throw new EdnError("expected a name after :", colonAt);
+    return this.#texts.word(this.#text, from, this.at);
   }
 
   #isDelimiterAt(at: number): boolean {
@@ -325,11 +329,6 @@ class Parser {
     if (token === "nil" || token === "null") return null;
     if (token === "true") return true;
     if (token === "false") return false;
-    const first = token.charCodeAt(0);
-    if (first === 58) {
-      if (token.length === 1) throw new EdnError("expected a name after :", from);
-      return this.#texts.own(token);
-    }
     if (!/^[+-]?\d/.test(token)) return this.#texts.own(token);
     const value = readNumber(token);
     if (value === undefined) throw new EdnError(`expected a number, not ${token.slice(0, 40)}`, from);

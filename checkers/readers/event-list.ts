@@ -55,7 +55,8 @@ export class EventList {
       event.f === "drain" && wasSet(event.value) ? { unordered: event.value } : event.value,
     );
     const { process, type, f } = event;
-    const own = { index: 0, time: 0, process, type, f, value };
+    // With a small integer as its first time, V8 would rebuild each event when it gets the real one.
+    const own = { index: 0, time: Number.NaN, process, type, f, value };
     for (const field in event)
       if (!(field in own)) Object.assign(own, { [field]: event[field as keyof Evidence] });
     this.#events.push(own);

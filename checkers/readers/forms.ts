@@ -8,14 +8,15 @@ export interface TopForm {
 
 /** In EDN, these begin a form that ends with a later bracket than the first: a discarded form, metadata. */
 const prefixed = /^(?:#_|#?\^)/;
+/** Characters that cannot end a form or a text, or hide such an end. */
+const plain = /[^"\\;()[\]{}]*/y;
 
 /**
  * Splits text, line by line, into the maps of a history, which follow each other or are in one vector or list. The text is
  * EDN or JSON: the class knows just enough of both to find where a map ends.
  */
 export class TopForms {
-  #parts: string[] = [];
-  #length: number = 0;
+  #form: string = "";
   #depth: number = 0;
   #inString: boolean = false;
   #startLine: number = 0;
@@ -25,7 +26,7 @@ export class TopForms {
 
   /** The characters of the current form. */
   get pending(): number {
-    return this.#length;
+    return this.#form.length;
   }
 
   /** Whether one vector or list holds all forms. */
@@ -35,7 +36,7 @@ export class TopForms {
 
   /** What is still open at the end of the file, and the line where it began. */
   get unfinished(): { readonly what: string; readonly line: number } | undefined {
-    if (this.#length > 0 && extentOf(this.#parts.join("")) !== "nothing")
+    if (this.#form.length > 0 && extentOf(this.#form) !== "nothing")
       return { what: this.#inString ? "a text" : "a map", line: this.#startLine };
     return this.#around === "]" || this.#around === ")"
       ? { what: "the list of all events", line: 1 }
@@ -44,8 +45,13 @@ export class TopForms {
 
   /** Takes a line and emits the forms that end on it. Returns any error found between them. */
   line(text: string, number: number, take: (form: TopForm) => void): string | undefined {
-    let from = this.#length > 0 ? 0 : -1;
+    let from = this.#form.length > 0 ? 0 : -1;
     for (let at = 0; at < text.length; at++) {
+      if (from !== -1) {
+        plain.lastIndex = at;
+        plain.test(text);
+        at = plain.lastIndex;
+      }
       const c = text.charCodeAt(at);
       if (this.#inString) {
         if (c === 92) at++;
@@ -83,18 +89,16 @@ export class TopForms {
 
   /** Emits the form that has ended. Returns false if only its first part has ended. */
   #give(take: (form: TopForm) => void): boolean {
-    const text = this.#parts.join("");
+    const text = this.#form;
     const extent = prefixed.test(text) ? extentOf(text) : "whole";
     if (extent === "part") return false;
-    this.#parts = [];
-    this.#length = 0;
+    this.#form = "";
     if (extent === "whole") take({ text, line: this.#startLine });
     return true;
   }
 
   #keep(text: string): void {
-    this.#parts.push(text);
-    this.#length += text.length;
+    this.#form += text;
   }
 
   #outside(c: string): string | undefined {

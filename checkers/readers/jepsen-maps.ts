@@ -92,7 +92,8 @@ export class JepsenMapsReader implements HistoryReader {
         "give the history.edn beside it",
       );
     }
-    const type = this.#nameOf(map["type"])?.toLowerCase();
+    const written = this.#nameOf(map["type"]);
+    const type = eventTypes.has(written) ? written : written?.toLowerCase();
     if (!eventTypes.has(type))
       throw this.#broken(
         line,
@@ -131,7 +132,7 @@ export class JepsenMapsReader implements HistoryReader {
   /** A keyword or text as a name. */
   #nameOf(value: Json | undefined): string | undefined {
     if (typeof value !== "string" || value === "" || value === ":") return undefined;
-    return this.#texts.own(value.startsWith(":") ? value.slice(1) : value);
+    return this.#texts.word(value, value.startsWith(":") ? 1 : 0, value.length);
   }
 
   /** A field's name as written in the file. */
@@ -168,7 +169,8 @@ function historyIn(map: Fields): readonly Fields[] | undefined {
 }
 
 /** The extra fields of this project's own events, if a history without its header has them. */
-function evidenceOf({ error, zxid, xid, server, session, stat }: Fields): Evidence {
+function evidenceOf({ error, zxid, xid, server, session, stat }: Fields): Evidence | undefined {
+  if ((error ?? zxid ?? xid ?? server ?? session ?? stat) === undefined) return undefined;
   return {
     ...(Number.isSafeInteger(zxid) ? { zxid: zxid as number } : {}),
     ...(typeof server === "string" ? { server } : {}),

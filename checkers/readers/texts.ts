@@ -1,5 +1,6 @@
 /** The number of texts that are cached at a time. */
 const knownMax = 1 << 16;
+const slots = 256;
 /** A substring of this length or more refers to the text that it was cut from, and V8 keeps that in memory, too. */
 const cutByReference = 13;
 
@@ -9,6 +10,15 @@ const cutByReference = 13;
  */
 export class Texts {
   readonly #known: Map<string, string> = new Map();
+  readonly #words: string[] = Array.from({ length: slots }, () => "");
+
+  /** Like `own` for a part of a text. A word that was seen lately costs no new string. */
+  word(text: string, from: number, to: number): string {
+    const slot = (31 * text.charCodeAt(from) + 7 * text.charCodeAt((from + to) >> 1) + to - from) % slots;
+    const known = this.#words[slot];
+    if (known?.length === to - from && text.startsWith(known, from)) return known;
+    return (this.#words[slot] = this.own(text.slice(from, to)));
+  }
 
   own(text: string): string {
     const known = this.#known.get(text);
