@@ -100,6 +100,17 @@ describe("the initial value", () => {
     expect(stderr).toContain("--initial [5 is not a value in JSON or EDN");
   });
 
+  test("is not guessed to be that of a failed write", async () => {
+    const text = edn(
+      ":process 0 :type :invoke :f :write :value 8 :index 10",
+      ":process 0 :type :fail :f :write :value 8 :index 11",
+      ":process 0 :type :invoke :f :read :value nil :index 14",
+      ":process 0 :type :ok :f :read :value 8 :index 15",
+    );
+    expect(await main(["check", file("a.edn", text), "--as", "register"])).toBe(2);
+    expect(await main(["check", file("a.edn", text), "--as", "register", "--initial", "8"])).toBe(0);
+  });
+
   test("is unknown if the history begins in the middle", async () => {
     const excerpt = (value: string): string =>
       edn(

@@ -1,6 +1,10 @@
 import { eventNames } from "../../../checkers/event-names.ts";
 import type { FileHistory, Verdict, Observation, LinearizabilityVerdict } from "../../../checkers/index.ts";
-import { linearizable, linearizableInParallel } from "../../../checkers/linearizability/index.ts";
+import {
+  type LinearizabilityOptions,
+  linearizable,
+  linearizableInParallel,
+} from "../../../checkers/linearizability/index.ts";
 import type { Event, Json, RecordedCall, SequentialSpecification } from "../../../model/index.ts";
 import {
   casRegister,
@@ -63,7 +67,9 @@ export async function judgeObject(
       given === undefined
         ? judgeRegister(history, unknown, options)
         : linearizable(history.events, unknown, options);
-    return { verdicts: [withFailedWrite(verdict, history.events)], initial, warnings };
+    const isGuessed = given === undefined && verdict.verdict === "holds";
+    const doubt = isGuessed ? readOfFailedWrite(history.events, name, options) : undefined;
+    return { verdicts: [doubt ?? withFailedWrite(verdict, history.events)], initial, warnings };
   }
   // That specification remembers the calls that it has interpreted, so another thread cannot use it.
   const found =
@@ -82,6 +88,20 @@ export async function judgeObject(
     warnings,
     ...(value === undefined ? {} : { initial: { value, isAssumed: given === undefined } }),
   };
+}
+
+/** The file of one Jepsen key looks like an excerpt. A guessed initial value must not hide that a failed write was read. */
+function readOfFailedWrite(
+  events: readonly Event[],
+  name: string,
+  options: LinearizabilityOptions,
+): Verdict | undefined {
+  if (!events.some(({ type }) => type === "fail")) return undefined;
+  const fromNull = linearizable(events, registers[name]!(null), options);
+  const explained = withFailedWrite(fromNull, events);
+  return explained === fromNull
+    ? undefined
+    : unsure(explained, "only an initial value that is not known can explain it");
 }
 
 function invocationsOf(events: readonly Event[]): readonly RecordedCall[] {
