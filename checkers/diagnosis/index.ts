@@ -1,6 +1,7 @@
 import { type Finding, defaultRelease, hexZxid } from "../../model/index.ts";
 import { type CauseEvidence, attribute } from "../attribution/index.ts";
 import { reasonOf } from "../sentences/index.ts";
+import { type RepairStep, describeRepairStep } from "../sentences/repairs.ts";
 import {
   type ReadServerLog,
   type ServerEvent,
@@ -16,6 +17,9 @@ import {
 import { type Verdict, storedVerdict, worst } from "../verdict.ts";
 import { checkNothingForgotten, differingZnodes, treeAtStart } from "./loss.ts";
 import { checkOneEnsemble, checkServes, checkStarts, remediesFor, roleOf } from "./members.ts";
+import { checkOneHistory, findDivergences } from "./one-history.ts";
+import { planRepair } from "./repair.ts";
+import { Replicas } from "./replicas.ts";
 import { type ExaminedServer, type GivenServer, newestOnDisk } from "./server.ts";
 import { predictStart } from "./start.ts";
 
@@ -61,6 +65,8 @@ export interface Diagnosis {
   readonly summary: string;
   readonly overview: readonly ServerOverview[];
   readonly remedies: readonly string[];
+  /** How to repair the disks, in this order; empty if none is broken. */
+  readonly steps: readonly (RepairStep & { readonly text: string })[];
   readonly checks: readonly Verdict[];
   /** The znodes that differ, if something is wrong. */
   readonly differences: readonly string[];
@@ -76,11 +82,14 @@ export function diagnose(given: readonly GivenServer[], options: DiagnosisOption
   const logs = servers.flatMap(({ log }) => log ?? []);
   const voters = options.voters?.length ?? configuredVoters(disks)?.size;
   const { unread = [], run } = options;
+  const replicas = new Replicas(servers, options.voters);
+  const divergences = findDivergences(replicas);
   const found = [
     checkStarts(servers),
     checkServes(servers),
     checkOneEnsemble(servers),
     checkNothingForgotten(servers, voters),
+    ...(disks.length === 0 ? [] : [checkOneHistory(divergences, replicas, servers.length)]),
     ...(disks.length === 0 ? [] : checkTransactionLogs(disks, options)),
     ...(options.restores === undefined ? [] : [options.restores]),
     ...(logs.length === 0
@@ -88,15 +97,28 @@ export function diagnose(given: readonly GivenServer[], options: DiagnosisOption
       : [judgeServerLogs(run === undefined ? logs.map(withoutRefusals) : logs, run)]),
     ...(unread.length === 0 ? [] : [unreadFiles(unread)]),
   ];
-  const checks = attribute(found, { ...run, logs, disks, release: options.release }).map(storedVerdict);
+  // Disks that were lost look like several known defects, but are none of them.
+  const hasLostDisks = divergences.some(({ kind }) => kind === "began-again" || kind === "stale-quorum");
+  const evidence = { ...run, logs, disks, release: options.release };
+  const checks = (hasLostDisks ? found : attribute(found, evidence)).map(storedVerdict);
   const [reference] = servers
     .filter(({ start }) => start?.starts === "yes")
     .toSorted((a, b) => (b.newest ?? 0) - (a.newest ?? 0));
+  const steps = planRepair(replicas, {
+    divergences,
+    violations: found
+      .flatMap(({ findings = [] }) => findings)
+      .filter(({ severity }) => severity === "violation"),
+    missing: unread.length === 0 ? replicas.missing : [...replicas.missing, { part: "unread" }],
+  });
+  // A server that starts again on its own disk can erase another history, or lose its own.
+  const needsRemedies = divergences.length === 0 && !steps.some(({ kind }) => kind === "move-aside");
   const isWrong = checks.some(({ verdict }) => verdict === "violated");
   return {
     summary: summaryOf(checks, disks.length),
     overview: servers.map(overviewOf),
-    remedies: remediesFor(servers),
+    remedies: needsRemedies ? remediesFor(servers) : [],
+    steps: steps.map((step) => ({ ...step, text: describeRepairStep(step) })),
     checks,
     differences: isWrong && reference !== undefined ? differingZnodes(servers, reference) : [],
     timeline: timelineOf(servers),
@@ -202,6 +224,7 @@ function overviewOf(server: ExaminedServer): ServerOverview {
 
 /** The properties that matter most, in this order: the first violated one gives the summary. */
 const byWeight = [
+  "one-history",
   "nothing-forgotten",
   "nothing-missing",
   "acknowledged-on-disk",

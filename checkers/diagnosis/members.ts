@@ -101,7 +101,7 @@ export function remediesFor(servers: readonly ExaminedServer[]): readonly string
       /Leaders epoch, \S+ is less than accepted epoch/.test(reason)
     )
       return [
-        `${name}: It has accepted a later epoch than its leader's. Stop it, write the leader's epoch into its acceptedEpoch, and start it.`,
+        `${name}: It has accepted a later epoch than its leader's. The others may have lost their data, so leave its files as they are. If the check one-history holds for all disks, restart the leader.`,
       ];
     const kind =
       start?.starts === "no"

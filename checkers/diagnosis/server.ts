@@ -19,6 +19,8 @@ export interface SavedStatus {
 export interface GivenServer {
   readonly name: string;
   readonly disk?: ServerDisk | undefined;
+  /** True if an empty dataLogDir was given, which shows that its logs were not just left out. */
+  readonly hasEmptyFolder?: boolean | undefined;
   readonly log?: ReadServerLog | undefined;
   readonly status?: SavedStatus | undefined;
 }

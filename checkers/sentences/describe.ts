@@ -9,6 +9,7 @@ import { messageSentences } from "./messages.ts";
 import { readSentences } from "./reads.ts";
 import { type Remarks, describeDoubt, describeExample } from "./remarks.ts";
 import type { AllDetails } from "./report.ts";
+import { lineageSentences } from "./repairs.ts";
 import { serverSentences } from "./servers.ts";
 import { sessionSentences } from "./sessions.ts";
 import { watchSentences } from "./watches.ts";
@@ -27,6 +28,7 @@ const sentences: Sentences<AllDetails> = {
   ...diskSentences,
   ...agreementSentences,
   ...messageSentences,
+  ...lineageSentences,
   ...serverSentences,
   other: ({ text }) => text,
 };

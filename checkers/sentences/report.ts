@@ -8,6 +8,7 @@ import type { FactDetails } from "./facts.ts";
 import type { MessageDetails } from "./messages.ts";
 import type { ReadDetails } from "./reads.ts";
 import type { Remarks } from "./remarks.ts";
+import type { LineageDetails } from "./repairs.ts";
 import type { ServerDetails } from "./servers.ts";
 import type { SessionDetails } from "./sessions.ts";
 import type { WatchDetails } from "./watches.ts";
@@ -25,6 +26,7 @@ export type AllDetails = WriteDetails &
   DiskDetails &
   AgreementDetails &
   MessageDetails &
+  LineageDetails &
   ServerDetails & { other: { text: string } };
 
 type Name = keyof AllDetails;

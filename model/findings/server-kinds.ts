@@ -174,6 +174,18 @@ export const ensembleKinds = {
   "transactions-forgotten": "data",
 } as const;
 
+/** In the histories of an operator's disks. */
+const lineageKinds = {
+  /** Servers have a history that began after that of another disk, and shares nothing with it. */
+  "began-again": "conduct",
+  /** A quorum has empty disks, or disks that are an epoch or an hour behind another one. */
+  "stale-quorum": "conduct",
+  /** Servers have continued without a committed write that another disk has. */
+  "znodes-lost": "data",
+  /** Two disks have different znodes, and no transaction in common. */
+  "unrelated-disks": "data",
+} as const;
+
 /** In what a build restores from a snapshot and its log. */
 const restoreKinds = {
   /** The server's own classes throw an exception when they restore a snapshot. */
@@ -183,11 +195,13 @@ const restoreKinds = {
 } as const;
 
 export const serverKinds: typeof restoreKinds &
+  typeof lineageKinds &
   typeof diskKinds &
   typeof messageKinds &
   typeof logKinds &
   typeof ensembleKinds = {
   ...restoreKinds,
+  ...lineageKinds,
   ...diskKinds,
   ...messageKinds,
   ...logKinds,

@@ -1,4 +1,4 @@
-import { mkdirSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import {
   type GivenServer,
@@ -103,11 +103,13 @@ export async function gather(paths: readonly string[], options: GatheringOptions
       `${paths.join(", ")}: expected a server's data directory or log, found no version-2 folder and no log in it`,
       "see docs/diagnose.md for how to collect them",
     );
+  const emptyPlaces = roots.flatMap(emptyLogFolders).map(placeOfServer);
   const names = distinctNames(servers.all.map(({ place }) => place));
   return {
-    servers: servers.all.map(({ disk, log, status }, at) => ({
+    servers: servers.all.map(({ place, disk, log, status }, at) => ({
       name: names[at]!,
       status,
+      hasEmptyFolder: emptyPlaces.includes(place),
       disk: disk && { ...disk, name: names[at]! },
       log: log && { ...log, server: names[at]! },
     })),
@@ -117,6 +119,14 @@ export async function gather(paths: readonly string[], options: GatheringOptions
       ...skipped.map((file) => ({ file, reason: notRegular, couldMatter: isDiskFile(file) })),
     ],
   };
+}
+
+/** A folder beside myid is in dataDir, and says nothing about dataLogDir. */
+function emptyLogFolders(root: string): readonly string[] {
+  return readdirSync(root, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isDirectory() && ["version-2", "datalog"].includes(entry.name))
+    .map(({ parentPath, name }) => join(parentPath, name))
+    .filter((folder) => readdirSync(folder).length === 0 && !existsSync(join(folder, "..", "myid")));
 }
 
 interface Collected extends Pick<GivenServer, "disk"> {

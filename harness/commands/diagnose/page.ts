@@ -16,6 +16,11 @@ export function diagnosisPage(diagnosis: Diagnosis, servers: readonly GivenServe
   });
   const tables = [
     { name: "Servers", summary: "", columns, rows },
+    list(
+      "What to do",
+      "in this order",
+      diagnosis.steps.map(({ text }, at) => `${at + 1}. ${text}`),
+    ),
     list("Remedies", "for each server", remedies),
     list("Znodes that differ", "znode", differences),
     {

@@ -23,6 +23,7 @@ export function briefDiagnosisLines(diagnosis: Diagnosis, { unread }: GivenFiles
       "",
       unread.map(({ file }) => ({ name: file })),
     ),
+    ...stepLines(diagnosis),
     ...section(
       "Remedies",
       remedies.flatMap((remedy) => wrap("  ", remedy)),
@@ -34,10 +35,17 @@ export function briefDiagnosisLines(diagnosis: Diagnosis, { unread }: GivenFiles
   ];
 }
 
-/** What an operator must know before a repair; empty if nothing was found wrong. */
-export function cautions({ checks }: Diagnosis): readonly string[] {
-  if (checks.every(({ verdict }) => verdict === "holds")) return [];
+/** What an operator must know before a repair; empty if nothing was found wrong, or if the steps say it. */
+export function cautions({ checks, steps }: Diagnosis): readonly string[] {
+  if (steps.length > 0 || checks.every(({ verdict }) => verdict === "holds")) return [];
   return ["Keep a backup of every disk. Any of them may have writes that the others lack."];
+}
+
+function stepLines({ steps }: Diagnosis): readonly string[] {
+  return section(
+    "What to do",
+    steps.flatMap(({ text }, at) => wrap(`  ${at + 1}. `, text)),
+  );
 }
 
 function section(title: string, lines: readonly string[]): readonly string[] {
@@ -71,6 +79,7 @@ export function diagnosisLines(
     summary,
     "",
     ...table(serverTable(diagnosis)),
+    ...stepLines(diagnosis),
     ...indented("Remedies", remedies),
     "",
     ...allVerdictLines(checks),

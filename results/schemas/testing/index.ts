@@ -29,6 +29,20 @@ const diagnoseOutput: z.ZodType = z.object({
     }),
   ),
   remedies: sentences,
+  steps: z
+    .array(
+      z.object({
+        kind: z.enum(["copy", "collect", "keep", "extract", "stop", "move-aside", "start", "diagnose"]),
+        text: z.string(),
+        servers: z.array(z.string()).optional(),
+        source: z.string().optional().describe("move-aside: the server that has all their writes"),
+        server: z.string().optional().describe("extract: whose files have the znodes"),
+        files: z.array(z.string()).optional(),
+        znodes: z.array(z.string()).optional(),
+        missing: z.array(z.object({ part: z.string(), server: z.string().optional() })).optional(),
+      }),
+    )
+    .describe("how to repair the disks, in this order"),
   differences: sentences,
   timeline: z.array(z.object({ timeMs: z.number(), server: z.string(), text: z.string() })),
   filesOfServers: z.record(z.string(), z.array(z.string())),

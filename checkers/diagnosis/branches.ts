@@ -1,0 +1,152 @@
+import {
+  type LogFile,
+  type ServerDisk,
+  type SnapshotFile,
+  type Transaction,
+  ZnodeTree,
+  type Zxid,
+  counterOf,
+  epochOf,
+  makeZxid,
+} from "../../model/index.ts";
+import { runsOf } from "../transaction-logs/index.ts";
+import { newestOnDisk } from "./server.ts";
+
+/** One history on a disk: the current one, or one that a leader's snapshot has replaced. */
+export interface Branch {
+  readonly server: string;
+  /** Undefined without a valid snapshot, or if the disk is too large. */
+  readonly tree: ZnodeTree | undefined;
+  /** The zxid of `tree`. It is below `newest` if a log is damaged, or has a hole. */
+  readonly zxid: Zxid;
+  readonly newest: Zxid;
+  /** The disk itself shows that the transactions up to this one were committed. */
+  readonly committed: Zxid;
+  /**
+   * The leader's clock at each transaction that a record or a Stat still shows, in ms. An ensemble that has lost its disks
+   * uses the same zxids again, but at other times.
+   */
+  readonly times: ReadonlyMap<Zxid, number>;
+  /** Where its log changes the epoch. It has no transaction between these two. */
+  readonly jumps: readonly { readonly from: Zxid; readonly to: Zxid }[];
+  /** The snapshot and the logs that build `tree`. */
+  readonly files: readonly string[];
+}
+
+/** The history with which the server would continue, as far as it can be read. */
+export function currentBranch(disk: ServerDisk): Branch {
+  return { ...branchBefore(disk, Infinity), newest: newestOnDisk(disk) };
+}
+
+/** The history before each snapshot that may have come from a leader, newest first. Only one tree is in memory at a time. */
+export function* replacedBranches(disk: ServerDisk): Generator<Branch> {
+  for (const { zxid } of receivedSnapshots(disk).toReversed()) {
+    const branch = branchBefore(disk, zxid);
+    if (branch.tree !== undefined && branch.zxid > 0) yield branch;
+  }
+}
+
+function validSnapshots({ snapshots }: ServerDisk): readonly SnapshotFile[] {
+  return snapshots.filter(({ invalid, unread }) => invalid === undefined && unread === undefined);
+}
+
+/** A server's own snapshot has the zxid of a record in its log. */
+function receivedSnapshots(disk: ServerDisk): readonly SnapshotFile[] {
+  const runs = runsOf(disk).flatMap((log) => log.runs);
+  return validSnapshots(disk).filter(
+    ({ zxid }) => zxid > 0 && !runs.some(({ from, to }) => from <= zxid && zxid <= to),
+  );
+}
+
+function branchBefore(disk: ServerDisk, end: Zxid): Branch {
+  const snapshots = validSnapshots(disk).filter(({ zxid }) => zxid < end);
+  // Earlier records may belong to another history. A purge can have deleted the snapshot that would show that.
+  const begin = (receivedSnapshots(disk).findLast(({ zxid }) => zxid < end) ?? snapshots[0])?.zxid ?? 0;
+  const transactions = disk.logs
+    .flatMap((log) => log.records.concat(log.end.behind?.records ?? []))
+    .map(({ transaction }) => transaction)
+    .filter(({ header }) => begin <= header.zxid && header.zxid < end);
+  const { tree, zxid, files } = replay(disk, snapshots.at(-1), end);
+  const times = new Map(transactions.map(({ header }) => [header.zxid, header.timeMs]));
+  for (const [path, node] of tree?.entries() ?? []) {
+    // Each server writes its configuration there by itself.
+    if (path !== "/zookeeper/config") times.set(node.czxid, node.ctime).set(node.mzxid, node.mtime);
+  }
+  times.delete(0);
+  const committed = lastCommitted(zxid, snapshots, transactions);
+  const isWhole =
+    disk.skimmed === undefined &&
+    disk.strange === undefined &&
+    snapshots.length > 0 &&
+    !disk.logs.some(hidesRecords);
+  const jumps = isWhole ? jumpsIn(transactions, begin) : [];
+  return { server: disk.name, tree, zxid, newest: zxid, committed, times, jumps, files };
+}
+
+function hidesRecords({ end }: LogFile): boolean {
+  return end.kind === "damaged" || end.kind === "unread" || end.behind !== undefined;
+}
+
+function jumpsIn(transactions: readonly Transaction[], begin: Zxid): Branch["jumps"] {
+  return transactions
+    .map(({ header }, at) => ({ from: transactions[at - 1]?.header.zxid ?? begin, to: header.zxid }))
+    .filter(({ to }) => counterOf(to) === 1);
+}
+
+/** Applies the log to a snapshot, up to `end` or the first transaction that is missing. */
+function replay(
+  disk: ServerDisk,
+  snapshot: SnapshotFile | undefined,
+  end: Zxid,
+): Pick<Branch, "tree" | "zxid" | "files"> {
+  const { logs, skimmed = [] } = disk;
+  let zxid = snapshot?.zxid ?? 0;
+  const files = new Set(snapshot === undefined ? [] : [snapshot.path]);
+  const isSkimmed = skimmed.some(({ runs }) => runs.some(({ to }) => to > zxid));
+  const lacksBeginning = snapshot === undefined && (logs[0]?.firstZxid ?? 0) > makeZxid(1, 1);
+  if (isSkimmed || lacksBeginning) return { tree: undefined, zxid, files: [] };
+  const tree = snapshot === undefined ? new ZnodeTree() : snapshot.readTree?.();
+  // Damage or a hole can hide the end of an epoch.
+  let isBroken = false;
+  for (const log of logs) {
+    for (const { header, body } of log.records.map(({ transaction }) => transaction)) {
+      if (header.zxid === zxid) isBroken = false;
+      if (header.zxid <= zxid || header.zxid >= end) continue;
+      isBroken = header.zxid !== zxid + 1 && (isBroken || counterOf(header.zxid) !== 1);
+      if (isBroken) continue;
+      tree?.applyUnasked(header, body);
+      zxid = header.zxid;
+      files.add(log.path);
+    }
+    isBroken ||= hidesRecords(log);
+  }
+  return { tree, zxid, files: [...files] };
+}
+
+/** A leader without a quorum gives up after syncLimit, which is usually 10 s. */
+const uncommittedMsMax = 600_000;
+
+/** A log also has proposals that were never committed, but only at its end. */
+function lastCommitted(
+  last: Zxid,
+  snapshots: readonly SnapshotFile[],
+  transactions: readonly Transaction[],
+): Zxid {
+  // A standalone server needs no quorum.
+  if (epochOf(last) === 0) return last;
+  // A new leader writes a snapshot of its whole log before it has a quorum, so only a later transaction confirms one.
+  const applied = snapshots.findLast(({ zxid }) => zxid < last)?.zxid ?? 0;
+  let committed = Math.max(applied, makeZxid(epochOf(last), 0));
+  const lastMs = transactions.at(-1)?.header.timeMs ?? 0;
+  const opened = new Map<string, Zxid>();
+  for (const { header, body } of transactions) {
+    if (lastMs - header.timeMs > uncommittedMsMax) committed = Math.max(committed, header.zxid);
+    // A client waits for its session before it writes. A local session becomes global together with an ephemeral znode.
+    const hasWaited =
+      body.type === "setData" || body.type === "delete" || (body.type === "create" && !body.ephemeral);
+    if (hasWaited) committed = Math.max(committed, opened.get(header.session) ?? 0);
+    if (body.type === "createSession") opened.set(header.session, header.zxid);
+    else opened.delete(header.session);
+  }
+  return committed;
+}

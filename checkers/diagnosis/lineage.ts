@@ -1,0 +1,100 @@
+import { type Znode, type ZnodeTree, type Zxid, epochOf } from "../../model/index.ts";
+import { ownerKind, parentPath } from "../../model/sequential/znodes/index.ts";
+import type { Branch } from "./branches.ts";
+
+/** How much of one branch another one has. Znodes are those that outlive their sessions. */
+export interface Lineage {
+  /** Both have the same history up to this zxid; 0 if nothing links them. */
+  readonly common: Zxid;
+  /** True if one zxid names different transactions. */
+  readonly hasConflict: boolean;
+  /** The paths whose last change, which may be a deletion, is not known to be in the other branch. */
+  readonly unmatched: readonly string[];
+  /** Those of them whose last change the other branch has provably gone past, without making it. */
+  readonly skipped: readonly string[];
+  /** True if there is proof that the other branch can replace this one. */
+  readonly isContained: boolean;
+}
+
+/** What `other` has of `own`. O(znodes x depth + records). */
+export function lineage(own: Branch, other: Branch): Lineage {
+  const { common, hasConflict } = commonPast(own, other);
+  const isPrefix = common >= own.newest;
+  const [ours, theirs] = [own.tree, other.tree];
+  if (ours === undefined || theirs === undefined)
+    return { common, hasConflict, unmatched: [], skipped: [], isContained: isPrefix };
+  const unmatched: string[] = [];
+  const skipped: string[] = [];
+  const commonToTrees = Math.min(common, own.zxid, other.zxid);
+  for (const [path, node] of lastingZnodes(ours)) {
+    const counterpart = theirs.node(path);
+    const hasAcl = hasAclOf(node, counterpart, isPrefix);
+    if (hasAcl && hasContentOf(node, counterpart)) continue;
+    const changed = lastChange(theirs, path);
+    if (hasAcl && node.mzxid <= commonToTrees && changed > commonToTrees) continue;
+    unmatched.push(path);
+    const isJumped =
+      node.mzxid > common && other.jumps.some(({ from, to }) => from < node.mzxid && node.mzxid < to);
+    if (isJumped || (hasAcl && node.mzxid <= other.zxid && changed <= node.mzxid)) skipped.push(path);
+  }
+  for (const [path, { czxid }] of lastingZnodes(theirs))
+    if (czxid <= commonToTrees && ours.node(path) === undefined) unmatched.push(path);
+  const isContained = unmatched.length === 0 && (isPrefix || own.zxid === own.newest);
+  return { common, hasConflict, unmatched: unmatched.toSorted(), skipped: skipped.toSorted(), isContained };
+}
+
+/** The znodes that clients have written, without the ephemeral ones. */
+export function lastingZnodes(tree: ZnodeTree): readonly (readonly [string, Readonly<Znode>])[] {
+  return [...tree.entries()].filter(([path, { mzxid, ephemeralOwner }]) => {
+    const isServersOwn = mzxid === 0 || path === "/zookeeper/config" || path.endsWith("/zookeeper_stats");
+    return !isServersOwn && ownerKind(ephemeralOwner) !== "session";
+  });
+}
+
+/** Two servers with the same transaction agree on all before it, and had the same leader for the rest of its epoch. */
+function commonPast(own: Branch, other: Branch): Pick<Lineage, "common" | "hasConflict"> {
+  const inBoth = [...own.times.keys()].filter((zxid) => other.times.has(zxid)).toSorted((a, b) => a - b);
+  const conflict = inBoth.findIndex((zxid) => own.times.get(zxid) !== other.times.get(zxid));
+  if (conflict !== -1) return { common: inBoth[conflict - 1] ?? 0, hasConflict: true };
+  const shared = inBoth.at(-1) ?? 0;
+  const epoch = epochOf(shared);
+  // Every standalone server writes in epoch 0.
+  const common = epoch === 0 ? shared : Math.min(lastIn(own, epoch), lastIn(other, epoch));
+  return { common, hasConflict: false };
+}
+
+function lastIn({ times, newest }: Branch, epoch: number): Zxid {
+  if (epochOf(newest) === epoch) return newest;
+  return [...times.keys()].reduce((last, zxid) => (epochOf(zxid) === epoch ? Math.max(last, zxid) : last), 0);
+}
+
+function isSameZnode(one: Znode, other: Znode): boolean {
+  return one.czxid === other.czxid && one.ctime === other.ctime;
+}
+
+/** An operator who brings a znode back gives it a new Stat, so only its data and ACL count. */
+function hasContentOf(node: Znode, other: Znode | undefined): boolean {
+  return other?.data === node.data && (isSameZnode(node, other) || aclText(node) === aclText(other));
+}
+
+/** A change of an ACL leaves no zxid in the Stat. So another ACL is only a later one if the whole history is shared. */
+function hasAclOf(node: Znode, other: Znode | undefined, isPrefix: boolean): boolean {
+  if (other === undefined || !isSameZnode(node, other)) return true;
+  return aclText(node) === aclText(other) || (isPrefix && other.aversion > node.aversion);
+}
+
+function aclText({ acl }: Znode): string {
+  return JSON.stringify(acl.map(({ scheme, id, permissions }) => [scheme, id, permissions]));
+}
+
+/** The newest zxid at which this path can have been written or deleted. */
+function lastChange(tree: ZnodeTree, path: string): Zxid {
+  const node = tree.node(path);
+  if (node !== undefined) return node.mzxid;
+  let above = parentPath(path);
+  while (above !== "/" && tree.node(above) === undefined) above = parentPath(above);
+  const { creates, children, czxid, pzxid } = tree.node(above)!;
+  // No transaction has created /zookeeper.
+  const living = (children?.size ?? 0) - (above === "/" ? 1 : 0);
+  return creates === living ? czxid : pzxid;
+}

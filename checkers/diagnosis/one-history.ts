@@ -1,0 +1,149 @@
+import { type Finding, epochOf } from "../../model/index.ts";
+import { names, namesOf } from "../names-of.ts";
+import { describeFinding } from "../sentences/index.ts";
+import { type Verdict, outcomeOfSeverity, violatedWith } from "../verdict.ts";
+import { type Branch, replacedBranches } from "./branches.ts";
+import { lastingZnodes } from "./lineage.ts";
+import type { Replica, Replicas } from "./replicas.ts";
+
+/** From the gravest on. `model/findings` says what each means. */
+const kinds = ["began-again", "stale-quorum", "znodes-lost", "unrelated-disks"] as const;
+
+/** Znodes that one disk has, and that other servers have lost, or may have. */
+export interface Divergence {
+  readonly kind: (typeof kinds)[number];
+  readonly holder: string;
+  /** True if the holder has lost them too, and only its older files have them. */
+  readonly isReplaced: boolean;
+  readonly files: readonly string[];
+  readonly znodes: readonly string[];
+  readonly lacking: readonly string[];
+}
+
+/** Compares every history on every disk with the current one of each server. The gravest comes first. */
+export function findDivergences(replicas: Replicas): readonly Divergence[] {
+  const found: Divergence[] = [];
+  for (const { branch, disk } of replicas.all) {
+    found.push(...divergenceOf(branch, false, replicas));
+    for (const replaced of replacedBranches(disk)) {
+      const isKept = replicas.all.some((other) => replicas.contains(other.branch, replaced));
+      if (!isKept) found.push(...divergenceOf(replaced, true, replicas));
+    }
+  }
+  return found.toSorted((a, b) => kinds.indexOf(a.kind) - kinds.indexOf(b.kind));
+}
+
+function divergenceOf(own: Branch, isReplaced: boolean, replicas: Replicas): readonly Divergence[] {
+  const others = replicas.all.filter(({ branch }) => !replicas.contains(branch, own));
+  const stale = others.filter((other) => isStale(other, own, replicas));
+  const lackingByKind = {
+    "began-again": others.filter((other) => beganAgain(other, own, replicas)),
+    "stale-quorum": !isReplaced && replicas.isQuorum(stale) ? stale : [],
+    "znodes-lost": others.filter((other) => hasLost(other, own, replicas)),
+    "unrelated-disks": others.filter(({ branch }) => !isReplaced && isUnrelated(branch, own, replicas)),
+  };
+  const kind = kinds.find((each) => lackingByKind[each].length > 0);
+  if (kind === undefined) return [];
+  const lacking = lackingByKind[kind];
+  const znodes = replicas.lineage(own, lacking[0]!.branch).unmatched;
+  return [
+    { kind, holder: own.server, isReplaced, files: own.files, znodes, lacking: names(lacking).toSorted() },
+  ];
+}
+
+/** True if `other` has a history of its own, which began after that of `own`. */
+function beganAgain({ branch: other }: Replica, own: Branch, replicas: Replicas): boolean {
+  const { common, hasConflict, skipped } = replicas.lineage(own, other);
+  if (common > 0 || other.newest === 0 || firstTimeMs(other) < firstTimeMs(own)) return false;
+  return hasConflict || skipped.length > 0 || replicas.lineage(other, own).skipped.length > 0;
+}
+
+function firstTimeMs({ times }: Branch): number {
+  return [...times.values()].reduce((first, timeMs) => Math.min(first, timeMs), Infinity);
+}
+
+/** Disks are copied one after the other, so one may lack what was written in this much time. */
+const copyingMsMax = 3_600_000;
+
+/** True if `other` cannot have been in the quorum with which `own` wrote. */
+function isStale({ branch: other, epoch }: Replica, own: Branch, replicas: Replicas): boolean {
+  const hasMore = own.tree === undefined || replicas.lineage(own, other).unmatched.length > 0;
+  const laterMs = [...own.times]
+    .filter(([zxid]) => zxid > other.newest)
+    .map(([, timeMs]) => timeMs)
+    .toSorted((a, b) => a - b);
+  const lagMs = (laterMs.at(-1) ?? 0) - (laterMs[0] ?? 0);
+  return hasMore && (other.newest === 0 || epoch < epochOf(own.newest) || lagMs > copyingMsMax);
+}
+
+/** True if `other` has continued without a write that was committed. */
+function hasLost({ branch: other, epoch }: Replica, own: Branch, replicas: Replicas): boolean {
+  const { common, unmatched, skipped, hasConflict } = replicas.lineage(own, other);
+  // A deletion leaves no zxid in the tree, so only the logs show that it was lost.
+  const hasJumped = other.jumps.some(
+    ({ from, to }) =>
+      from === common && from < own.committed && own.committed < to && own.times.has(from + 1),
+  );
+  const written = (path: string): number => own.tree?.node(path)?.mzxid ?? Infinity;
+  const isCommitted = (path: string): boolean => written(path) <= own.committed;
+  const isLeftBehind = (path: string): boolean =>
+    written(path) > other.newest && epochOf(written(path)) < epoch;
+  return (
+    ((hasConflict || hasJumped) && unmatched.length > 0) ||
+    skipped.some(isCommitted) ||
+    unmatched.filter(isLeftBehind).some(isCommitted)
+  );
+}
+
+function isUnrelated(other: Branch, own: Branch, replicas: Replicas): boolean {
+  const { common, unmatched } = replicas.lineage(own, other);
+  const isAhead = other.newest >= own.newest;
+  return common === 0 && unmatched.length > 0 && (isAhead || lastingZnodes(other.tree!).length > 0);
+}
+
+/** `servers` also counts those whose disks were not given whole. */
+export function checkOneHistory(
+  divergences: readonly Divergence[],
+  replicas: Replicas,
+  servers: number,
+): Verdict {
+  const examined = replicas.all.filter(({ branch }) => branch.tree !== undefined).length;
+  const findings = divergences.map(asFinding);
+  const common = {
+    name: "one-history",
+    meaning: "All disks have one history, and every quorum has its writes.",
+    findings,
+    coverage: { examined, skipped: servers - examined },
+  };
+  const [first] = findings;
+  if (first?.severity === "violation") return { ...common, ...violatedWith(describeFinding(first)) };
+  if (first !== undefined)
+    return { ...common, verdict: outcomeOfSeverity[first.severity], detail: describeFinding(first) };
+  return examined < 2
+    ? { ...common, verdict: "holds", vacuous: true, detail: "there are no two trees to compare" }
+    : {
+        ...common,
+        verdict: "holds",
+        detail: `the znodes of ${examined} servers fit one history${describeTails(replicas)}`,
+      };
+}
+
+/** Writes that the next leader lacks are no finding unless they were committed, but nobody should overlook them. */
+function describeTails(replicas: Replicas): string {
+  const leader = replicas.all[0]!;
+  const others = replicas.all.filter(({ branch }) => !replicas.contains(leader.branch, branch));
+  return others.length === 0
+    ? ""
+    : `; ${leader.name} may lack the last writes of ${namesOf(others)}, which may never have been committed`;
+}
+
+function asFinding({ kind, holder, isReplaced, files, znodes, lacking }: Divergence): Finding {
+  const file = isReplaced ? files.at(-1) : undefined;
+  return {
+    kind,
+    severity: kind === "unrelated-disks" ? "undecided" : "violation",
+    blame: { all: lacking },
+    events: [],
+    details: { holder, file, lacking, znode: znodes[0], count: znodes.length },
+  };
+}

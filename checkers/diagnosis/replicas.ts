@@ -1,0 +1,96 @@
+import { type ServerDisk, counterOf, epochOf } from "../../model/index.ts";
+import type { MissingFiles } from "../sentences/repairs.ts";
+import { configuredVoters, runsOf } from "../transaction-logs/index.ts";
+import { type Branch, currentBranch } from "./branches.ts";
+import { type Lineage, lineage } from "./lineage.ts";
+import type { ExaminedServer } from "./server.ts";
+
+/** A server whose whole disk was given. */
+export interface Replica extends ExaminedServer {
+  readonly disk: ServerDisk;
+  readonly branch: Branch;
+  /** The epoch with which it votes. */
+  readonly epoch: number;
+  readonly isVoter: boolean;
+}
+
+/** The disks of an ensemble, and how their histories relate. */
+export class Replicas {
+  /** The winner of an election comes first. */
+  readonly all: readonly Replica[];
+  readonly quorum: number;
+  readonly missing: readonly MissingFiles[];
+  readonly #lineages = new WeakMap<Branch, Map<Branch, Lineage>>();
+
+  /** `voters` are their names; by default the newest configuration on the disks decides. */
+  constructor(servers: readonly ExaminedServer[], voters: readonly string[] | undefined) {
+    const ids = configuredVoters(servers.flatMap(({ disk }) => disk ?? []));
+    const votes = ({ name, id }: ExaminedServer): boolean =>
+      voters?.includes(name) ?? (id === undefined || ids === undefined || ids.has(id));
+    const size = voters?.length ?? ids?.size;
+    const missing = servers.flatMap((server) => missingFilesOf(server) ?? []);
+    if (size === undefined) missing.push({ part: "configuration" });
+    else if (servers.filter(votes).length < size) missing.push({ part: "voters" });
+    this.missing = missing;
+    this.quorum = Math.floor((size ?? servers.length) / 2) + 1;
+    this.all = servers
+      .filter((server) => missingFilesOf(server) === undefined || hasOnlyMyid(server))
+      .map((server): Replica => {
+        const disk = server.disk!;
+        const branch = currentBranch(disk);
+        const epoch = Math.max(disk.currentEpoch?.epoch ?? 0, epochOf(branch.newest));
+        return { ...server, disk, branch, epoch, isVoter: votes(server) };
+      })
+      .toSorted(byVote);
+  }
+
+  /** What `other` has of `own`. */
+  lineage(own: Branch, other: Branch): Lineage {
+    const known = this.#lineages.get(own) ?? new Map<Branch, Lineage>();
+    this.#lineages.set(own, known);
+    if (!known.has(other)) known.set(other, lineage(own, other));
+    return known.get(other)!;
+  }
+
+  /** True if there is proof that `source` can replace `target`. */
+  contains(source: Branch, target: Branch): boolean {
+    return source === target || this.lineage(target, source).isContained;
+  }
+
+  isQuorum(some: readonly Replica[]): boolean {
+    return some.filter(({ isVoter }) => isVoter).length >= this.quorum;
+  }
+}
+
+/** Negative if `one` wins an election against `other` by its data (FastLeaderElection.totalOrderPredicate). */
+export function byVote(one: Replica, other: Replica): number {
+  return other.epoch - one.epoch || other.branch.newest - one.branch.newest;
+}
+
+/** Such a server starts empty. If its logs were only left out, it refuses to start, which does no harm. */
+export function hasOnlyMyid({ disk, status }: ExaminedServer): boolean {
+  if (disk?.id === undefined || status?.zxid !== undefined) return false;
+  return (
+    runsOf(disk).length + disk.snapshots.length === 0 &&
+    (disk.currentEpoch ?? disk.acceptedEpoch) === undefined
+  );
+}
+
+function missingFilesOf({
+  name: server,
+  disk,
+  start,
+  status,
+  newest = 0,
+  hasEmptyFolder,
+}: ExaminedServer): MissingFiles | undefined {
+  if (disk === undefined || start?.starts === "unknown") return { part: "dataDir", server };
+  if (disk.logs.length > 0 || disk.skimmed !== undefined) return undefined;
+  // Without a log, something must show that the server has none.
+  const { zxid } = status ?? {};
+  const settings = (disk.configurations ?? []).join("\n");
+  const hasOneFolder = /^\s*dataDir\b/m.test(settings) && !/^\s*dataLogDir\b/m.test(settings);
+  const hasNone = hasEmptyFolder === true || hasOneFolder || zxid === newest;
+  const hasMore = zxid !== undefined && zxid > newest && counterOf(zxid) > 0;
+  return hasNone && !hasMore ? undefined : { part: "dataLogDir", server };
+}

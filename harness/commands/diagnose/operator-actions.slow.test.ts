@@ -1,0 +1,161 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import fc from "fast-check";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { type Diagnosis, diagnose } from "../../../checkers/index.ts";
+import { defaultRelease } from "../../../model/index.ts";
+import { sized } from "../../../model/testing/index.ts";
+import { makeProgress } from "../../terminal/progress.ts";
+import { gather } from "./given-files.ts";
+import { OperatedEnsemble, actions } from "./testing/operated-ensemble.ts";
+import { type OperatedServers, type StockTree, operatedServers } from "./testing/operated-servers.ts";
+
+/* Stock servers are the oracle: they say what each disk has, before the advice is followed and after. */
+
+const root = mkdtempSync(join(tmpdir(), "zabcheck-operators-"));
+const seed = Number(process.env["ZABCHECK_SEED"] ?? 1);
+const numRuns = Number(process.env["ZABCHECK_DISKS"] ?? sized(3, 200));
+const timeout = 240_000;
+let stock: OperatedServers;
+/** How many diagnoses had each kind of step. */
+const followed = new Map<string, number>();
+
+beforeAll(async () => {
+  stock = await operatedServers(defaultRelease, join(root, "jars"));
+}, timeout);
+afterAll(() => {
+  stock.stop();
+  console.log(`seed ${seed}; steps followed:`, Object.fromEntries(followed));
+  if (process.env["ZABCHECK_KEEP"] === undefined) rmSync(root, { recursive: true, force: true });
+});
+
+async function diagnosisOf(folder: string): Promise<Diagnosis> {
+  const scratch = mkdtempSync(join(root, "scratch"));
+  const { servers } = await gather([folder], {
+    scratch,
+    progress: await makeProgress({ json: true, quiet: true }),
+  });
+  return diagnose(servers, { release: defaultRelease });
+}
+
+function writesIn(...trees: readonly (StockTree | undefined)[]): readonly string[] {
+  return [...new Set(trees.flatMap((tree) => [...(tree?.data.values() ?? [])]))];
+}
+
+function without(writes: readonly string[], kept: readonly string[]): readonly string[] {
+  return writes.filter((write) => !kept.some((data) => data.startsWith(write)));
+}
+
+/** Follows every step, also of the next diagnoses. Returns what it has extracted, and the trees of the servers that it has started. */
+async function follow(ensemble: OperatedEnsemble, first: Diagnosis) {
+  const extracted: string[] = [];
+  let { steps } = first;
+  for (let round = 1; ; round++) {
+    expect(steps[0]?.kind ?? "copy").toBe("copy");
+    const copiedBack: string[] = [];
+    for (const step of steps) {
+      if (step.kind === "move-aside") for (const server of step.servers) ensemble.wipe(server);
+      if (step.kind !== "extract") continue;
+      const tree = await ensemble.load(step.files);
+      for (const [path, data] of [...(tree?.data ?? [])].filter(([each]) => step.znodes.includes(each))) {
+        extracted.push(data);
+        copiedBack.push(`${path}=${data}`);
+      }
+    }
+    for (const kind of new Set(steps.map((step) => step.kind)))
+      followed.set(kind, (followed.get(kind) ?? 0) + 1);
+    const groups = steps.flatMap((step) => (step.kind === "start" ? [step.servers] : []));
+    if (groups.length > 0) return { extracted, started: await ensemble.serve(groups) };
+    if (round === 3 || !steps.some(({ kind }) => kind === "diagnose" || kind === "collect"))
+      return { extracted };
+    const kept = steps.flatMap((step) => (step.kind === "keep" ? step.servers : []));
+    const others = ensemble.servers.filter((server) => !kept.includes(server));
+    if (kept.length > 0 && others.length >= ensemble.quorum) await ensemble.serve([others], copiedBack, 5000);
+    ({ steps } = await diagnosisOf(ensemble.collect()));
+  }
+}
+
+/** All writes in the files, and those of the server that would lead. */
+async function writesOn(ensemble: OperatedEnsemble) {
+  const trees = await Promise.all(ensemble.servers.map((server) => ensemble.trees(server)));
+  const votes = ensemble.servers.map((server, at) => ({
+    epoch: ensemble.epoch(server),
+    tree: trees[at]!.at(-1),
+  }));
+  const [leader] = votes
+    .filter(({ tree }) => tree !== undefined)
+    .toSorted((a, b) => b.epoch - a.epoch || b.tree!.zxid - a.tree!.zxid);
+  return { all: writesIn(...trees.flat()), ofLeader: writesIn(leader?.tree) };
+}
+
+const accident = actions(
+  "wipe",
+  "wipe",
+  "restore",
+  "restore",
+  "scale",
+  "wipe data",
+  "wipe datalog",
+  "damage",
+);
+const routine = actions("restart", "restart", "purge");
+/** An accident does most harm if its servers start first. */
+const harmful = fc
+  .tuple(accident, actions("restart"))
+  .map(([first, restart]) => [first, { ...restart, order: first.order }]);
+const incidents = fc.record({
+  wasStandalone: fc.constantFrom(false, false, false, false, true),
+  start: actions("scale"),
+  episodes: fc.array(fc.oneof(harmful, harmful, fc.tuple(accident), fc.tuple(routine, routine)), {
+    minLength: 1,
+    maxLength: 3,
+  }),
+  omitted: fc.option(fc.constantFrom("zk2", "zk3", "zk1/datalog", "zk2/datalog", "zk3/data"), {
+    freq: 2,
+    nil: undefined,
+  }),
+});
+
+// Elections differ from run to run, so shrinking would not end at the same failure.
+test.concurrent.for(
+  fc.sample(incidents, { numRuns, seed, unbiased: true }).map((each, at) => ({ ...each, at })),
+)(
+  "incident $at: a loss is reported, and the steps lose no write",
+  { timeout },
+  async ({ wasStandalone, start, episodes, omitted, at }) => {
+    const ensemble = new OperatedEnsemble(stock, join(root, `incident${at}`), wasStandalone ? 1 : 3);
+    const all = [wasStandalone ? [start] : [], ...episodes].flat();
+    expect(await ensemble.begin(start.writes)).toBe(true);
+    for (const action of all) await ensemble.perform(action);
+    const before = await writesOn(ensemble);
+    const whole = ensemble.collect();
+    const what = `${whole}: ${all.map(({ kind, order, count }) => `${kind} ${count} of ${order.join("")}`).join(", ")}`;
+    const { checks } = await diagnosisOf(whole);
+    if (checks.every(({ verdict }) => verdict !== "violated"))
+      expect(without(before.all, before.ofLeader), `unreported in ${what}`).toEqual([]);
+
+    const { extracted, started } = await follow(ensemble, await diagnosisOf(ensemble.collect(omitted)));
+    const remaining = started?.map((tree) => writesIn(tree)) ?? [(await writesOn(ensemble)).all];
+    for (const writes of remaining)
+      expect(without(before.all, [...writes, ...extracted]), `lost in ${what}`).toEqual([]);
+    // A server whose logs were left out can refuse to start.
+    if (omitted?.endsWith("datalog") !== true)
+      expect(started ?? ensemble.servers, `not serving in ${what}`).toHaveLength(ensemble.servers.length);
+  },
+);
+
+test.concurrent("a single damaged follower gets steps that stop no other server", { timeout }, async () => {
+  const ensemble = new OperatedEnsemble(stock, join(root, "follower"), 3);
+  await ensemble.begin(["create", "set", "delete"]);
+  expect((await diagnosisOf(ensemble.collect())).steps).toEqual([]);
+  const before = await writesOn(ensemble);
+  await ensemble.perform({ kind: "damage", order: [1], count: 1, writes: [] });
+  const diagnosis = await diagnosisOf(ensemble.collect());
+  expect(diagnosis.steps.slice(1, 3)).toMatchObject([
+    { kind: "stop", servers: ["zk1"] },
+    { kind: "move-aside", servers: ["zk1"] },
+  ]);
+  const { started } = await follow(ensemble, diagnosis);
+  expect(started?.map((tree) => without(before.all, writesIn(tree)))).toEqual([[], [], []]);
+});
