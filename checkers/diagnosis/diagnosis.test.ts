@@ -348,6 +348,7 @@ test("a hole gets its cause from the server's log", async () => {
 test.each<readonly [string, readonly Given[], readonly string[]]>([
   ["nothing-forgotten", [{ disk: s1([11, 13]), log: { 1: refuses("200000001") } }, { disk }], []],
   ["nothing-missing", [{ disk: s1([11, 13]) }], ["a.zip was not read"]],
+  ["one-ensemble", [{ disk: s1([11, 13]), ...role("standalone") }, role("standalone")], []],
   ["one-ensemble", [role("none"), role("standalone")], []],
   ["zxid-order", [{ disk: s1([11, 21, 12]) }, { disk: s1([at(11, "x")]) }], []],
   ["files-read", [{ disk }], ["a.zip was not read"]],

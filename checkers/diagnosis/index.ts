@@ -1,4 +1,4 @@
-import { type Finding, defaultRelease, faultEvents, hexZxid } from "../../model/index.ts";
+import { type Finding, defaultRelease, hexZxid } from "../../model/index.ts";
 import { type CauseEvidence, attribute } from "../attribution/index.ts";
 import { reasonOf } from "../sentences/index.ts";
 import { type RepairStep, describeRepairStep } from "../sentences/repairs.ts";
@@ -33,6 +33,8 @@ export interface DiagnosisOptions extends TransactionLogOptions {
   readonly release?: string | undefined;
   /** For the servers of a run: what relates their logs to its history. */
   readonly run?: Pick<CauseEvidence, "events" | "zeroMs" | "relayed" | "isEmbedded"> | undefined;
+  /** True if faults were injected, so that warnings are expected. */
+  readonly hasFaults?: boolean;
   /** The verdict of `checkRestores`, if a real server was asked. */
   readonly restores?: Verdict | undefined;
   /** The files that could matter and were not read, each with the reason. */
@@ -88,7 +90,7 @@ export function diagnose(given: readonly GivenServer[], options: DiagnosisOption
   const logs = servers.flatMap(({ log }) => log ?? []);
   const voters = options.voters?.length ?? configuredVoters(disks)?.size;
   const { unread = [], run } = options;
-  const isOfRun = run !== undefined || faultEvents(options.history ?? []).length > 0;
+  const isOfRun = run !== undefined || options.hasFaults === true;
   const warnings = warningsOf(servers);
   const replicas = new Replicas(servers, options.voters);
   const divergences = findDivergences(replicas);

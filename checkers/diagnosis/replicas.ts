@@ -84,7 +84,8 @@ function missingFilesOf({
   newest = 0,
   hasEmptyFolder,
 }: ExaminedServer): MissingFiles | undefined {
-  if (disk === undefined || start?.starts === "unknown") return { part: "dataDir", server };
+  if (disk === undefined || (start?.starts === "unknown" && start.needsSetting !== true))
+    return { part: "dataDir", server };
   if (disk.logs.length > 0 || disk.skimmed !== undefined) return undefined;
   // Without a log, something must show that the server has none.
   const { zxid } = status ?? {};

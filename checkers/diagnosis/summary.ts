@@ -23,12 +23,12 @@ const columnsMax = 100;
 /** What is wrong, in at most two lines. */
 export function summaryOf(checks: readonly Verdict[], servers: readonly GivenServer[]): string {
   const outcome = worst(checks.map(({ verdict }) => verdict));
-  const rank = outcome === "unknown" ? rankOfDoubt : ({ name }: Verdict): number => rankIn(byWeight, name);
+  const rank = outcome === "unknown" ? rankOfDoubt : rankOfProblem;
   const [first] = checks.filter(({ verdict }) => verdict === outcome).toSorted((a, b) => rank(a) - rank(b));
   if (first === undefined || outcome === "holds") return describeHealth(checks, servers);
   const findings = (first.findings ?? []).filter(({ severity }) => outcomeOfSeverity[severity] === outcome);
   const lead = leadOf(first, servers.length > 1 && findings.length === servers.length);
-  const sentence = (text: string): string => `${lead}${text.replace(/\.$/, "")}.`;
+  const sentence = (text: string): string => `${lead}${text}${/[.?]$/.test(text) ? "" : "."}`;
   const whole = sentence(first.violation?.summary ?? first.detail);
   // The server that knows the reason for an outage need not be the one that proves it.
   const best = (first.name === "serves" ? first.findings?.find(hasReason) : undefined) ?? findings[0];
@@ -42,6 +42,11 @@ function hasReason({ details }: Finding): boolean {
 
 function rankIn(order: readonly string[], name: string): number {
   return order.includes(name) ? order.indexOf(name) : order.length;
+}
+
+/** Servers that each run alone have different data, but that is only the consequence. */
+function rankOfProblem({ name, findings = [] }: Verdict): number {
+  return findings.filter(({ kind }) => kind === "standalone-server").length > 1 ? -1 : rankIn(byWeight, name);
 }
 
 /** What a log says comes before what is missing, so that one more file never hides it. */

@@ -25,7 +25,7 @@ test("warnings are grouped across servers, by template and root exception", asyn
   ]);
 });
 
-test.each<readonly [string, RegExp, ...Given[]]>([
+test.for<readonly [string, RegExp, ...Given[]]>([
   ["a rare warning before a usual one", /Odd/, logOf("LOOKING", refused, refused, "WARN Leader: Odd")],
   [
     "not one that it has overcome",
@@ -63,7 +63,7 @@ test.each<readonly [string, RegExp, ...Given[]]>([
       "WARN Odd",
     ),
   ],
-])("the summary has %s", async (_, expected, ...servers) => {
+])("the summary has %s", async ([, expected, ...servers]) => {
   expect((await diagnosed(servers)).summary).toMatch(expected);
 });
 
@@ -74,7 +74,9 @@ test.each([
 ])("a status, a disk, another server or an unread file never hides the reason (%#)", async (log, status) => {
   for (const more of [{}, status, { disk: s1([11]) }])
     for (const others of [[], [role("none")], [logOf("LOOKING", refused)]]) {
-      const { summary } = await diagnosed([...others, { ...log, ...more }], { unread: ["a.log was not read"] });
+      const { summary } = await diagnosed([...others, { ...log, ...more }], {
+        unread: ["a.log was not read"],
+      });
       if (others.length === 0 || status.status?.role === "none") expect(summary).toContain("Odd");
     }
 });

@@ -133,6 +133,7 @@ async function diagnoseCommand(
       ...(voters === undefined ? {} : { voters }),
       release: flags.release,
       restores,
+      hasFaults,
       run: manifest && { ...causeEvidenceIn(manifest), events: history },
       unread: files.unread
         .filter(({ couldMatter }) => couldMatter)
