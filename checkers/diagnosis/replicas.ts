@@ -27,7 +27,7 @@ export class Replicas {
     const ids = configuredVoters(servers.flatMap(({ disk }) => disk ?? []));
     const votes = ({ name, id }: ExaminedServer): boolean =>
       voters?.includes(name) ?? (id === undefined || ids === undefined || ids.has(id));
-    const size = voters?.length ?? ids?.size;
+    const size = voters?.length ?? ids?.size ?? (isStandalone(servers) ? 1 : undefined);
     const missing = servers.flatMap((server) => missingFilesOf(server) ?? []);
     if (size === undefined) missing.push({ part: "configuration" });
     else if (servers.filter(votes).length < size) missing.push({ part: "voters" });
@@ -65,6 +65,11 @@ export class Replicas {
 /** Negative if `one` wins an election against `other` by its data (FastLeaderElection.totalOrderPredicate). */
 export function byVote(one: Replica, other: Replica): number {
   return other.epoch - one.epoch || other.branch.newest - one.branch.newest;
+}
+
+/** For servers whose files name no members. */
+function isStandalone([only, ...others]: readonly ExaminedServer[]): boolean {
+  return others.length === 0 && only?.newest !== undefined && only.newest > 0 && epochOf(only.newest) === 0;
 }
 
 /** Such a server starts empty. If its logs were only left out, it refuses to start, which does no harm. */

@@ -61,7 +61,7 @@ export function describeRepairStep(step: RepairStep): string {
     case "diagnose":
       return "Collect the files again, and run zabcheck diagnose on them.";
     case "collect":
-      return `Start no server and change no disk yet. Run zabcheck diagnose again with ${inWords(step.missing.map(describeMissing))}.`;
+      return `Do not replace a disk yet, or start a server with an empty or old one. Run zabcheck diagnose again with ${inWords(step.missing.map(describeMissing))}.`;
     case "stop":
       return `Stop ${inWords(step.servers)}, and prevent automatic restarts.`;
     case "start":
@@ -69,7 +69,7 @@ export function describeRepairStep(step: RepairStep): string {
     case "keep":
       return (
         `Do not wipe or overwrite ${inWords(step.servers)}: no other disk provably has the same writes. ` +
-        "Do not let a server rejoin the others yet, because that can erase writes on either side."
+        "A server that joins others with different data can erase writes on either side, so do not let one rejoin yet."
       );
     case "move-aside":
       return (
