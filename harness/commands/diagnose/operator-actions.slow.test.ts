@@ -34,7 +34,7 @@ async function diagnosisOf(folder: string): Promise<Diagnosis> {
   const scratch = mkdtempSync(join(root, "scratch"));
   const { servers } = await gather([folder], {
     scratch,
-    progress: await makeProgress({ json: true, quiet: true }),
+    progress: await makeProgress({ quiet: true }),
   });
   return diagnose(servers, { release: defaultRelease });
 }
