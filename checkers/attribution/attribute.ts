@@ -70,6 +70,8 @@ class Causes {
 
   /** The defects with this symptom that lack their trigger, or that the release has fixed. */
   resembledBy(finding: Finding): readonly KnownIssue[] {
+    // Only a failed replay has a zxid. The other reasons not to start have nothing in common with it.
+    if (finding.kind === "cannot-start" && finding.zxid === undefined) return [];
     const releases = this.#facts.releases(blamedServers(finding.blame));
     const met = triggered(finding, this.#triggers, this.#facts);
     return suspects(finding).flatMap(({ defect }) => {

@@ -6,9 +6,11 @@ import {
   ZnodeTree,
   type Zxid,
   counterOf,
+  digestVersion,
   epochOf,
   makeZxid,
 } from "../../model/index.ts";
+import { lastShown } from "../transaction-logs/fuzzy-range.ts";
 import { runsOf } from "../transaction-logs/index.ts";
 import { newestOnDisk } from "./server.ts";
 
@@ -27,6 +29,8 @@ export interface Branch {
    * uses the same zxids again, but at other times.
    */
   readonly times: ReadonlyMap<Zxid, number>;
+  /** True if its tree is not the one that its last leader had, as when that leader took another history for its own. */
+  readonly isMixed: boolean;
   /** Where its log changes the epoch. It has no transaction between these two. */
   readonly jumps: readonly { readonly from: Zxid; readonly to: Zxid }[];
   /** The snapshot and the logs that build `tree`. */
@@ -61,18 +65,20 @@ function receivedSnapshots(disk: ServerDisk): readonly SnapshotFile[] {
 function branchBefore(disk: ServerDisk, end: Zxid): Branch {
   const snapshots = validSnapshots(disk).filter(({ zxid }) => zxid < end);
   // Earlier records may belong to another history. A purge can have deleted the snapshot that would show that.
-  const begin = (receivedSnapshots(disk).findLast(({ zxid }) => zxid < end) ?? snapshots[0])?.zxid ?? 0;
+  const first = receivedSnapshots(disk).findLast(({ zxid }) => zxid < end) ?? snapshots[0];
+  const begin = first?.zxid ?? 0;
   const transactions = disk.logs
     .flatMap((log) => log.records.concat(log.end.behind?.records ?? []))
     .map(({ transaction }) => transaction)
     .filter(({ header }) => begin <= header.zxid && header.zxid < end);
   const { tree, zxid, files } = replay(disk, snapshots.at(-1), end);
   const times = new Map(transactions.map(({ header }) => [header.zxid, header.timeMs]));
-  for (const [path, node] of tree?.entries() ?? []) {
-    // Each server writes its configuration there by itself.
-    if (path !== "/zookeeper/config") times.set(node.czxid, node.ctime).set(node.mzxid, node.mtime);
+  let isMixed = hasWrongDigest(disk, tree, snapshots.at(-1));
+  const oldest = begin < zxid ? first?.readTree?.() : undefined;
+  for (const [each, timeMs] of [...timesIn(oldest), ...timesIn(tree)]) {
+    isMixed ||= (times.get(each) ?? timeMs) !== timeMs;
+    times.set(each, timeMs);
   }
-  times.delete(0);
   const committed = lastCommitted(zxid, snapshots, transactions);
   const isWhole =
     disk.skimmed === undefined &&
@@ -80,7 +86,30 @@ function branchBefore(disk: ServerDisk, end: Zxid): Branch {
     snapshots.length > 0 &&
     !disk.logs.some(hidesRecords);
   const jumps = isWhole ? jumpsIn(transactions, begin) : [];
-  return { server: disk.name, tree, zxid, newest: zxid, committed, times, jumps, files };
+  return { server: disk.name, tree, zxid, newest: zxid, committed, times, isMixed, jumps, files };
+}
+
+/** The zxids in the Stats of a tree, each with its time. */
+function* timesIn(tree: ZnodeTree | undefined): Generator<readonly [Zxid, number]> {
+  for (const [path, { czxid, ctime, mzxid, mtime }] of tree?.entries() ?? []) {
+    if (czxid > 0) yield [czxid, ctime];
+    // Each server writes its configuration there by itself.
+    if (mzxid > 0 && path !== "/zookeeper/config") yield [mzxid, mtime];
+  }
+}
+
+/** Compares the tree with the digest that the leader logged last, unless the snapshot is still fuzzy there. */
+function hasWrongDigest(
+  { logs }: ServerDisk,
+  tree: ZnodeTree | undefined,
+  snapshot: SnapshotFile | undefined,
+): boolean {
+  if (tree === undefined || snapshot === undefined || tree.lastProcessedZxid <= lastShown(snapshot))
+    return false;
+  const last = logs
+    .flatMap(({ records }) => records)
+    .findLast(({ transaction }) => transaction.header.zxid === tree.lastProcessedZxid);
+  return last?.digest?.version === digestVersion && Number(last.digest.value) !== tree.digest;
 }
 
 function hidesRecords({ end }: LogFile): boolean {

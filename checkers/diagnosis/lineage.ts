@@ -25,7 +25,8 @@ export function lineage(own: Branch, other: Branch): Lineage {
     return { common, hasConflict, unmatched: [], skipped: [], isContained: isPrefix };
   const unmatched: string[] = [];
   const skipped: string[] = [];
-  const commonToTrees = Math.min(common, own.zxid, other.zxid);
+  // A shared transaction says nothing about the znodes that another history has left.
+  const commonToTrees = own.isMixed || other.isMixed ? 0 : Math.min(common, own.zxid, other.zxid);
   for (const [path, node] of lastingZnodes(ours)) {
     const counterpart = theirs.node(path);
     const hasAcl = hasAclOf(node, counterpart, isPrefix);
@@ -44,7 +45,7 @@ export function lineage(own: Branch, other: Branch): Lineage {
 }
 
 /** The znodes that clients have written, without the ephemeral ones. */
-export function lastingZnodes(tree: ZnodeTree): readonly (readonly [string, Readonly<Znode>])[] {
+function lastingZnodes(tree: ZnodeTree): readonly (readonly [string, Readonly<Znode>])[] {
   return [...tree.entries()].filter(([path, { mzxid, ephemeralOwner }]) => {
     const isServersOwn = mzxid === 0 || path === "/zookeeper/config" || path.endsWith("/zookeeper_stats");
     return !isServersOwn && ownerKind(ephemeralOwner) !== "session";

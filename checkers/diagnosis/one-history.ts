@@ -3,7 +3,6 @@ import { names, namesOf } from "../names-of.ts";
 import { describeFinding } from "../sentences/index.ts";
 import { type Verdict, outcomeOfSeverity, violatedWith } from "../verdict.ts";
 import { type Branch, replacedBranches } from "./branches.ts";
-import { lastingZnodes } from "./lineage.ts";
 import type { Replica, Replicas } from "./replicas.ts";
 
 /** From the gravest on. `model/findings` says what each means. */
@@ -17,6 +16,8 @@ export interface Divergence {
   readonly isReplaced: boolean;
   readonly files: readonly string[];
   readonly znodes: readonly string[];
+  /** The first of them that exists. The holder has deleted the others before it. */
+  readonly example: string | undefined;
   readonly lacking: readonly string[];
 }
 
@@ -46,8 +47,17 @@ function divergenceOf(own: Branch, isReplaced: boolean, replicas: Replicas): rea
   if (kind === undefined) return [];
   const lacking = lackingByKind[kind];
   const znodes = replicas.lineage(own, lacking[0]!.branch).unmatched;
+  const example = znodes.find((path) => own.tree?.node(path) !== undefined);
   return [
-    { kind, holder: own.server, isReplaced, files: own.files, znodes, lacking: names(lacking).toSorted() },
+    {
+      kind,
+      holder: own.server,
+      isReplaced,
+      files: own.files,
+      znodes,
+      example,
+      lacking: names(lacking).toSorted(),
+    },
   ];
 }
 
@@ -97,8 +107,7 @@ function hasLost({ branch: other, epoch }: Replica, own: Branch, replicas: Repli
 
 function isUnrelated(other: Branch, own: Branch, replicas: Replicas): boolean {
   const { common, unmatched } = replicas.lineage(own, other);
-  const isAhead = other.newest >= own.newest;
-  return common === 0 && unmatched.length > 0 && (isAhead || lastingZnodes(other.tree!).length > 0);
+  return common === 0 && unmatched.length > 0 && other.newest >= own.newest;
 }
 
 /** `servers` also counts those whose disks were not given whole. */
@@ -137,13 +146,13 @@ function describeTails(replicas: Replicas): string {
     : `; ${leader.name} may lack the last writes of ${namesOf(others)}, which may never have been committed`;
 }
 
-function asFinding({ kind, holder, isReplaced, files, znodes, lacking }: Divergence): Finding {
+function asFinding({ kind, holder, isReplaced, files, znodes, example, lacking }: Divergence): Finding {
   const file = isReplaced ? files.at(-1) : undefined;
   return {
     kind,
     severity: kind === "unrelated-disks" ? "undecided" : "violation",
     blame: { all: lacking },
     events: [],
-    details: { holder, file, lacking, znode: znodes[0], count: znodes.length },
+    details: { holder, file, lacking, znode: example, count: example === undefined ? 0 : znodes.length },
   };
 }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { type LoggedTransaction, type ServerDisk, blamedServers } from "../../model/index.ts";
-import { creation, s1, snap, txn } from "../transaction-logs/testing/rows.ts";
+import { creation, digested, s1, snap, txn } from "../transaction-logs/testing/rows.ts";
 import type { DiskOptions } from "../transaction-logs/testing/server-disks.ts";
 import type { Diagnosis } from "./index.ts";
 import { type Given, diagnosed, role } from "./testing/diagnosed.ts";
@@ -123,6 +123,14 @@ function brief({ steps }: Diagnosis): string {
 const resync = "copy, stop s1, move-aside s1, start s2 s3, start s1";
 const recovered = has([...anew, later(5, create(12, "/a")), later(5, create(13, "/b"))]);
 
+const deleting = purged(22, [...past, opens(13), set(14, "/a"), create(21, "/y"), remove(22, "/y")]);
+const damage = { kind: "damaged", offset: 99, reason: "checksum" } as const;
+const mixed = has([set(14, "/a")], { snapshots: [snap(13, [...anew, ...past])], end: damage });
+const digestDiffers = has([digested(...past, set(14, "/a"))], {
+  snapshots: [snap(13, [...past, create(13, "/x")])],
+  end: damage,
+});
+
 describe("steps", () => {
   test.for<Row>([
     ["nothing is broken", "", sound, next, next],
@@ -151,6 +159,20 @@ describe("steps", () => {
       broken(past),
       unlinked,
       unlinked,
+    ],
+    [
+      "it has a znode of another history under a shared zxid",
+      "copy, keep s1, extract /x, diagnose",
+      mixed,
+      deleting,
+      deleting,
+    ],
+    [
+      "only a digest shows that znode",
+      "copy, keep s1, extract /x, diagnose",
+      digestDiffers,
+      deleting,
+      deleting,
     ],
     ["a voter was left out", "copy, collect", broken(past), next],
     ["logs were left out", "copy, collect", broken(past), next, withoutLogs],

@@ -1,7 +1,7 @@
 import { inWords, plural } from "../../model/plural.ts";
 import { type Sentences, fileName } from "./words.ts";
 
-/** `file` is set if only the holder's older files have the znodes. `znode` is absent if the trees are too large to compare. */
+/** `file` is set if only the holder's older files have the znodes. `znode` is absent if the trees are too large to compare, or only deletions were lost. */
 type HeldZnodes = {
   holder: string;
   file?: string | undefined;
@@ -27,7 +27,7 @@ export const lineageSentences: Sentences<LineageDetails> = {
     `nothing shows that ${held.holder} shares its history with ${inWords(held.lacking)}; ${describeHolder(held)}`,
 };
 
-function describeHolder({ holder, file, znode = "the data", count }: HeldZnodes): string {
+function describeHolder({ holder, file, znode = "the writes", count }: HeldZnodes): string {
   const place = file === undefined ? holder : `${fileName(file)} of ${holder}`;
   return `${place} still has ${znode}${count > 1 ? ` and ${plural(count - 1, "more znode")}` : ""}`;
 }

@@ -25,14 +25,14 @@ export function briefDiagnosisLines(diagnosis: Diagnosis, { unread }: GivenFiles
       "",
       unread.map(({ file }) => ({ name: file })),
     ),
+    ...section(
+      "Before you repair",
+      cautions(diagnosis).flatMap((caution) => wrap("  ", caution)),
+    ),
     ...stepLines(diagnosis),
     ...section(
       "Remedies",
       remedies.flatMap((remedy) => wrap("  ", remedy)),
-    ),
-    ...section(
-      "Before you repair",
-      cautions(diagnosis).flatMap((caution) => wrap("  ", caution)),
     ),
   ];
 }
@@ -82,11 +82,11 @@ export function diagnosisLines(
     summary,
     "",
     ...table(serverTable(diagnosis)),
+    ...indented("Before you repair", cautions(diagnosis)),
     ...stepLines(diagnosis),
     ...indented("Remedies", remedies),
     "",
     ...allVerdictLines(checks),
-    ...indented("Before you repair", cautions(diagnosis)),
     ...indented("Znodes that differ", differences),
     ...indented(
       warnings.length < diagnosis.warnings.length
