@@ -94,7 +94,7 @@ export class ServerConnection implements ClusterClient {
 
   constructor(options: ConnectionOptions, socket: Duplex, frames: FrameReader, response: ConnectResponse) {
     this.server = options.server;
-    this.isReadOnly = response.readOnly;
+    this.isReadOnly = response.readOnly === true;
     this.#options = options;
     this.#socket = socket;
     this.#frames = frames;

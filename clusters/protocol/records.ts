@@ -12,20 +12,20 @@ export interface ConnectRequest {
   readonly session: string;
   /** In hex. */
   readonly password: string;
-  readonly readOnly: boolean;
+  /** Undefined for a client that leaves it out, as those before 3.4 do. */
+  readonly readOnly: boolean | undefined;
 }
 
+/** Like a stock server, it ignores bytes after the last field. */
 export function readConnectRequest(reader: JuteReader): ConnectRequest {
-  const request = {
+  return {
     protocolVersion: reader.i32("protocolVersion"),
     lastZxidSeen: reader.zxid("lastZxidSeen"),
     timeoutMs: reader.i32("timeOut"),
     session: reader.hex64("sessionId"),
     password: (reader.buffer("passwd") ?? Buffer.alloc(0)).toString("hex"),
-    readOnly: reader.remaining > 0 && reader.bool("readOnly"),
+    readOnly: reader.remaining > 0 ? reader.bytes[reader.offset] !== 0 : undefined,
   };
-  reader.expectEnd("the connect request");
-  return request;
 }
 
 export function writeConnectRequest(writer: JuteWriter, request: ConnectRequest): void {
@@ -34,7 +34,7 @@ export function writeConnectRequest(writer: JuteWriter, request: ConnectRequest)
   writer.i32(request.timeoutMs);
   writer.hex64(request.session);
   writer.buffer(Buffer.from(request.password, "hex"));
-  writer.bool(request.readOnly);
+  if (request.readOnly !== undefined) writer.bool(request.readOnly);
 }
 
 export interface ConnectResponse {
@@ -43,7 +43,8 @@ export interface ConnectResponse {
   readonly timeoutMs: number;
   readonly session: string;
   readonly password: string;
-  readonly readOnly: boolean;
+  /** Undefined in the response to a request without it. */
+  readonly readOnly: boolean | undefined;
 }
 
 export function readConnectResponse(reader: JuteReader): ConnectResponse {
@@ -64,7 +65,7 @@ export function writeConnectResponse(writer: JuteWriter, response: ConnectRespon
   writer.i32(response.timeoutMs);
   writer.hex64(response.session);
   writer.buffer(Buffer.from(response.password, "hex"));
-  writer.bool(response.readOnly);
+  if (response.readOnly !== undefined) writer.bool(response.readOnly);
 }
 
 export interface ReplyHeader {

@@ -47,6 +47,7 @@ export class ClientSocket {
   #state: "new" | "connecting" | "connected" | "ended" = "new";
   #count = 0;
   #losesReply = false;
+  #knowsReadOnly = true;
   /** Packet counts, as four-letter words report them. */
   received = 0;
   sent = 0;
@@ -130,7 +131,12 @@ export class ClientSocket {
   }
 
   #connect(frame: Buffer): void {
-    const { session, password, timeoutMs, lastZxidSeen } = readConnectRequest(new JuteReader(frame));
+    const { session, password, timeoutMs, lastZxidSeen, readOnly } = readConnectRequest(
+      new JuteReader(frame),
+    );
+    this.#knowsReadOnly = readOnly !== undefined;
+    // A server refuses even a new session to a client that has seen more than it has.
+    if (session === "0x0" && lastZxidSeen > this.#server.tree.tree.lastProcessedZxid) return this.end();
     this.#state = "connecting";
     const resume = session === "0x0" ? undefined : { session, password, timeoutMs, lastZxidSeen };
     this.#toServer.send({ type: "connect", timeoutMs, resume });
@@ -204,7 +210,11 @@ export class ClientSocket {
 
   #greet(session: { readonly session: string; readonly password: string; readonly timeoutMs: number }): void {
     this.#writer.frame((writer) =>
-      writeConnectResponse(writer, { protocolVersion: 0, readOnly: false, ...session }),
+      writeConnectResponse(writer, {
+        protocolVersion: 0,
+        readOnly: this.#knowsReadOnly ? false : undefined,
+        ...session,
+      }),
     );
   }
 

@@ -17,6 +17,7 @@ import {
 import { writeRequest } from "../protocol/requests.ts";
 import { parseMonitor } from "../testing/fake-server.ts";
 import { frame } from "../testing/frame.ts";
+import { handshakeForms, replyToHandshake } from "../testing/handshakes.ts";
 import { ServedCluster } from "./index.ts";
 import fc from "fast-check";
 
@@ -163,6 +164,10 @@ const hello = frame((writer) =>
     readOnly: false,
   }),
 );
+
+test.each(handshakeForms)("answers a handshake as stock does: %s", async (_, hex, reply) => {
+  expect(await replyToHandshake({ host: "127.0.0.1", port: port() }, hex)).toBe(reply);
+});
 
 test("answers the requests that only other clients send", async () => {
   const client = new RawClient();
