@@ -77,7 +77,9 @@ export function exchangesOf(events: readonly Event[], isForeign: boolean = false
       if (current !== undefined) open.set(process, [event, current]);
       continue;
     }
-    const [invocation, current] = open.get(process) ?? [];
+    const [invocation, asked] = open.get(process) ?? [];
+    // A request that was sent before the reply to its handshake does not name its session yet.
+    const current = isForeign && invocation?.session !== event.session ? bySession.get(key) : asked;
     open.delete(process);
     if (invocation === undefined || current === undefined || event.xid === undefined) continue;
     const request = requestOf(invocation);

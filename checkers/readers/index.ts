@@ -9,3 +9,4 @@ export {
   unpackedChunksOf,
   type FileHistory,
 } from "./read-file.ts";
+export { endPipes, isPipe } from "./pipes.ts";

@@ -6,6 +6,7 @@ import type { Json } from "../../model/json.ts";
 import { etcdClientsIn, historiesIn } from "./directory.ts";
 import type { Format, ParsedHistory, HistoryReader } from "./history-reader.ts";
 import { bytesAt, openFile, unreadable } from "./open-file.ts";
+import { pipeChunks } from "./pipes.ts";
 import { isPacked, unpackChunks, unpackedBytesOf, isGzip } from "./unpack.ts";
 
 const chunkBytes = 1 << 20;
@@ -144,19 +145,19 @@ const begunPipes = new Map<string, AsyncIterable<Uint8Array>>();
 
 /** The first unpacked chunk of a pipe. `unpackedChunksOf` delivers it again. */
 async function peek(path: string): Promise<Uint8Array | undefined> {
-  const raw = await withFirst(chunksOf(path));
+  const raw = await withFirst(pipeChunks(path));
   const { first, all } = isGzip(raw.first) ? await withFirst(unpackChunks(path, raw.all)) : raw;
   begunPipes.set(path, all);
   return first;
 }
 
 async function withFirst(
-  chunks: AsyncIterableIterator<Uint8Array> | IterableIterator<Uint8Array>,
+  chunks: AsyncIterableIterator<Uint8Array>,
 ): Promise<{ readonly first: Uint8Array | undefined; readonly all: AsyncIterable<Uint8Array> }> {
   const first = (await chunks.next()).value as Uint8Array | undefined;
   async function* all(): AsyncGenerator<Uint8Array> {
-    if (first !== undefined) yield first.slice();
-    for await (const chunk of chunks) yield chunk.slice();
+    if (first !== undefined) yield first;
+    yield* chunks;
   }
   return { first, all: all() };
 }

@@ -21,6 +21,7 @@ export interface FactDetails {
   "change-not-made": { path: string; change: ChangeReference };
   "stat-lacks-change": { seen: Sighting; change: ChangeReference };
   "version-skipped": { seen: Sighting; version: number; replaced: number };
+  "name-given-again": { path: string; later: OperationReference; earlier: OperationReference };
   "wrong-version": { seen: Sighting; earlier: OperationReference; versions: Pair<number> };
   "data-differ": { seen: Sighting; earlier: OperationReference };
   "missing-znode": { path: string; now: Presence; later: OperationReference; created: Zxid };
@@ -42,6 +43,8 @@ export const factSentences: Sentences<FactDetails> = {
   "stat-lacks-change": ({ seen, change }) => `${shows(seen)} without ${describeChange(change)}`,
   "version-skipped": ({ seen, version, replaced }) =>
     `${shows(seen)} in version ${version}, although it replaced version ${replaced}`,
+  "name-given-again": ({ path, later, earlier }) =>
+    `${nameOf(later)} got the name ${path}, which ${nameOf(earlier)} had got in another epoch`,
   "wrong-version": ({ seen, earlier, versions }) =>
     `${shows(seen)} in version ${versions[1]}, after ${nameOf(earlier)} showed version ${versions[0]}`,
   "data-differ": ({ seen, earlier }) =>

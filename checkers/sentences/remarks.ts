@@ -9,6 +9,8 @@ type PlainDoubt =
   | "unanswered-arrival"
   | "reused-barrier"
   | "unknown-settings"
+  | "unseen-partition"
+  | "unseen-deletions"
   | "unknown-clocks"
   | "unseen-requests"
   | "unclear-values"
@@ -33,6 +35,9 @@ export type RangeExample = {
 const doubts: { readonly [doubt in PlainDoubt]: string } = {
   "unanswered-arrival": "its client may have been there before, in an operation that was not answered",
   "reused-barrier": "the barrier was reused, and no size is given",
+  "unseen-partition":
+    "that is too early, unless its server was cut off from the leader or somebody else closed it",
+  "unseen-deletions": "writes were lost, unless its parent was deleted unseen; --logs can tell",
   "unknown-clocks": "the captures' clocks may differ; --clock-error says by how much",
   "unknown-settings":
     "the ensemble is split, unless a long syncLimit, read-only mode or wrong clocks explain it",

@@ -31,6 +31,7 @@ export interface SessionDetails {
   "leaderless-session": { server: string; session: string };
   "wrong-password-accepted": { server: string; session: string };
   "live-session-expired": { session: string; timeoutNs: number; afterNs: number; server: string };
+  "busy-session-expired": { session: string; afterMs: number; server: string };
   "two-epochs": { servers: Pair<string>; epochs: Pair<number>; overlapMs: number };
   "unguarded-write": {
     write: OperationReference;
@@ -72,6 +73,8 @@ export const sessionSentences: Sentences<SessionDetails> = {
     `session ${session} with a timeout of ${Math.round(timeoutNs / 1e6)} ms was expired ` +
     `${Math.round(afterNs / 1e6)} ms after a request that ${server} answered, ` +
     "although that server reached its leader and no fault was in force",
+  "busy-session-expired": ({ session, afterMs, server }) =>
+    `session ${session} had expired ${seconds(afterMs)} after a request that ${server} answered`,
   "two-epochs": ({ servers, epochs, overlapMs }) =>
     `two epochs side by side: ${servers[0]} still served epoch ${epochs[0]}, ${seconds(overlapMs)} after ${servers[1]} served epoch ${epochs[1]}`,
   "unguarded-write": ({ write, session, guarded, election, owner }) =>

@@ -15,6 +15,8 @@ export { readZookeeperFile } from "./history/read-file.ts";
 export { judgesRequest } from "./history/operation-kinds.ts";
 
 export { checkPartial, judgePartial } from "./partial/check.ts";
+export { ServerGroups } from "./partial/server-groups.ts";
+export { HistoryWindow } from "./partial/window.ts";
 export { findUnwrittenData } from "./promises/unwritten-data.ts";
 export { readEvents } from "./history/read-events.ts";
 export type { ZookeeperHistory } from "./history/zookeeper-history.ts";

@@ -13,6 +13,7 @@ import { checkEpochs } from "./epochs.ts";
 import { HistoryFacts } from "./facts.ts";
 import { checkKnownWatches } from "./known-watches.ts";
 import { checkResumedSessions, checkWritesAcrossClocks } from "./across-servers.ts";
+import { checkBusyExpiries, checkRollback } from "./suspicions.ts";
 import { Lists } from "../history/step-lists.ts";
 
 export interface PartialOptions extends Partiality {
@@ -20,6 +21,8 @@ export interface PartialOptions extends Partiality {
   readonly logged?: readonly Transaction[] | undefined;
   /** How far the clocks of two servers differ at most, in ms. By default, only zxids order what different servers did. */
   readonly clockErrorMs?: number | undefined;
+  /** Adds the checks of suspicions.ts. A run knows its faults and has the logs, so it does not need them. */
+  readonly reportsSuspicions?: boolean;
 }
 
 /**
@@ -41,7 +44,7 @@ export function judgePartial(history: ZookeeperHistory, options: PartialOptions)
   );
   return [
     coverageOf(history, facts, options),
-    checkFacts(facts).verdict("no fact about a znode contradicts another", "facts"),
+    checkFacts(facts, history.positioned).verdict("no fact about a znode contradicts another", "facts"),
     checkKnownWatches(history, facts).verdict("watches report known changes, once and in time", "events"),
     ...[...ofOrder.values()].map((parts) => ({ ...together(parts), ...combinedFindings(parts) })),
     checkResumedSessions(history).verdict(
@@ -49,6 +52,8 @@ export function judgePartial(history: ZookeeperHistory, options: PartialOptions)
       "resumed sessions",
     ),
     checkEpochs(history, clockErrorMs),
+    ...(options.reportsSuspicions === true ? [checkBusyExpiries(history)] : []),
+    ...(options.reportsSuspicions === true && logged.length === 0 ? [checkRollback(history, facts)] : []),
     ...(hasOneClock || clockErrorMs === undefined ? [] : [checkWritesAcrossClocks(history, clockErrorMs)]),
   ];
 }

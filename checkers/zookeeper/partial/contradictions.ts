@@ -24,7 +24,7 @@ export function referToChange({ type, after, zxid, shownBy }: KnownChange): Chan
 }
 
 /** Finds facts about znodes that cannot all be true, whatever the transactions outside the history did. O(n log n). */
-export function checkFacts(facts: HistoryFacts): PromiseCheck {
+export function checkFacts(facts: HistoryFacts, writes: readonly Step[]): PromiseCheck {
   const promise = new PromiseCheck(
     "consistent-facts",
     "What answers and events show of a znode at a zxid never contradicts what others show.",
@@ -36,7 +36,31 @@ export function checkFacts(facts: HistoryFacts): PromiseCheck {
     checkPresences(path, own, facts, promise);
     checkLists(path, own, promise);
   }
+  for (const step of writes) if (step.op === "multi" && step.outcome === "ok") checkMulti(step, promise);
   return promise;
+}
+
+/** In a multi that succeeds, a setData makes the version after the one that it or an earlier part has named. */
+function checkMulti(step: Step, promise: PromiseCheck): void {
+  const versions = new Map<string, number>();
+  for (const [at, part] of step.operations.entries()) {
+    const { path } = part;
+    if (part.op !== "check" && part.op !== "setData") versions.delete(path);
+    else if (part.version >= 0 && !versions.has(path)) versions.set(path, part.version);
+    const [result, replaced] = [step.results?.[at], versions.get(path)];
+    if (result?.op !== "setData") continue;
+    versions.delete(path);
+    const { version } = result.stat;
+    if (replaced !== undefined && countFrom(replaced, version) !== 1)
+      promise.broken({
+        kind: "wrong-write-result",
+        details: { case: "version-skipped", seen: { operation: referTo(step), path }, version, replaced },
+        at: step.reply,
+        with: [step.invocation],
+        blame: blameShown(step.reply),
+        path,
+      });
+  }
 }
 
 /** The blame for events that contradict each other. A fact from the log has no event, and is trusted. */

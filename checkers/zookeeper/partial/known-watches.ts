@@ -90,11 +90,7 @@ class KnownWatches {
     for (const moment of inOrderOfEvents(this.#history, watching)) {
       if ("life" in moment) {
         const { life } = moment;
-        if ("server" in life)
-          this.#connections.set(
-            `${life.session} ${life.server}`,
-            new ConnectionWatches(life.f === "connect"),
-          );
+        if ("server" in life) this.#restart(life.session, life.server, life.f === "connect");
       } else if ("watch" in moment)
         this.#fired(this.#of(moment.watch.session, moment.watch.server), moment.watch);
       else if ("asked" in moment) this.#ask(moment.asked, 1);
@@ -106,6 +102,15 @@ class KnownWatches {
       }
     }
     return this.#promise;
+  }
+
+  #restart(session: string, server: string, isConnect: boolean): void {
+    const [before, own] = [this.#of(session, server), new ConnectionWatches(isConnect)];
+    this.#connections.set(`${session} ${server}`, own);
+    if (!isConnect || before.isWhole) return;
+    // A client may send requests before its handshake is answered.
+    for (const [key, count] of before.asked) own.asked.set(key, count);
+    for (const path of before.persistent) own.persistent.add(path);
   }
 
   #of(session: string, server: string): ConnectionWatches {

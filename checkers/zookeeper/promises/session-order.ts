@@ -26,6 +26,8 @@ export class SessionOrderCheck {
   /** Receives all steps in the order of their invocations. */
   readonly see: See = (step) => {
     if (!step.isAnswered || step.op === "addAuth") return;
+    // Recordings erase this zxid if the session may be local.
+    if (step.op === "closeSession" && step.zxid === 0) return;
     const isKnown = step.zxid > 0 && !isUnknownSession(step.session);
     if (!isKnown) this.sameServer.notJudged("the history does not record their sessions and zxids");
     if (!isKnown || (step.isWrite && !step.hasPosition)) return;

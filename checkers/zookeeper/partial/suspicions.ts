@@ -1,0 +1,85 @@
+import { parentPath } from "../../../model/sequential/znodes/index.ts";
+import { epochOf } from "../../../model/zxid.ts";
+import { unknownBlame } from "../../blame.ts";
+import { PromiseCheck } from "../../promise-check.ts";
+import { EventReference } from "../../recorded-events.ts";
+import type { Verdict } from "../../verdict.ts";
+import { inOrderOfEvents } from "../history/moments.ts";
+import type { Step } from "../history/steps.ts";
+import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
+import { referTo } from "../promises/describe.ts";
+import type { HistoryFacts } from "./facts.ts";
+
+/* Signs of a fault that something outside the history could also explain. Their verdict is at worst `unknown`. */
+
+/** Two ticks of zoo_sample.cfg. It is assumed if the history lacks the handshake. */
+const shortestTimeoutMs = 4000;
+
+/** Finds sessions that had expired less than half their timeout after they were served. O(n log n). */
+export function checkBusyExpiries(history: ZookeeperHistory): Verdict {
+  const promise = new PromiseCheck("busy-sessions", "A session does not expire while it is being served.");
+  const { events, closings } = history;
+  const ended = new Set(closings.map(({ session }) => session));
+  const timeouts = new Map<string, number>();
+  const served = new Map<string, number>();
+  const expired = (session: string, index: number): void => {
+    const last = served.get(session);
+    if (last === undefined || ended.has(session)) return;
+    ended.add(session);
+    promise.checked();
+    const afterMs = (events.timeAt(index) - events.timeAt(last)) / 1e6;
+    if (afterMs < (timeouts.get(session) ?? shortestTimeoutMs) / 2)
+      promise.broken({
+        kind: "live-session-expired",
+        details: { case: "busy-session-expired", session, afterMs, server: events.at(last).server ?? "" },
+        at: new EventReference(events, index),
+        with: [new EventReference(events, last)],
+        blame: unknownBlame,
+        doubt: "unseen-partition",
+      });
+  };
+  for (const moment of inOrderOfEvents(history)) {
+    if ("other" in moment) served.set(moment.other.session, moment.index);
+    else if ("answered" in moment) {
+      const { session, error, invokedAt } = moment.answered;
+      if (error === "SessionExpired") expired(session, moment.index);
+      else served.set(session, invokedAt);
+    } else if ("life" in moment) {
+      if (moment.life.f === "connect") timeouts.set(moment.life.session, moment.life.timeoutMs);
+      if (moment.life.f === "session-expired") expired(moment.life.session, moment.index);
+    }
+  }
+  return promise.verdict("sessions expire only after a silence", "expired sessions");
+}
+
+/** Finds what a restored backup leaves: a new epoch gives out a sequential name again, or lacks a persistent znode. */
+export function checkRollback({ creates }: ZookeeperHistory, facts: HistoryFacts): Verdict {
+  const promise = new PromiseCheck("no-rollback", "A new epoch continues where the one before it ended.");
+  const named = new Map<string, Step>();
+  const vanished: string[] = [];
+  for (const step of creates.filter(({ outcome }) => outcome === "ok")) {
+    const path = step.created;
+    const [earlier, own] = [named.get(path), facts.byPath.get(path)];
+    named.set(path, step);
+    const isLasting = step.mode === "persistent" || step.mode === "persistent-sequential";
+    const deletions = isLasting && earlier === undefined ? (own?.undated("data") ?? []) : [];
+    if (deletions.some(({ after = 0, zxid }) => epochOf(after) < epochOf(zxid))) vanished.push(path);
+    if (!step.createsSequential) continue;
+    promise.checked();
+    if (earlier === undefined || epochOf(earlier.zxid) >= epochOf(step.zxid)) continue;
+    const changes = [path, parentPath(path)].flatMap((each) => facts.byPath.get(each)?.changes ?? []);
+    if (!changes.some(({ type, zxid }) => type !== "data" && earlier.zxid < zxid && zxid < step.zxid))
+      promise.broken({
+        kind: "wrong-write-result",
+        details: { case: "name-given-again", path, earlier: referTo(earlier), later: referTo(step) },
+        at: step.reply,
+        with: [earlier.reply],
+        blame: unknownBlame,
+        path,
+        doubt: "unseen-deletions",
+      });
+  }
+  const why = `a later epoch lacks them, such as ${vanished[0]}, and only --logs can tell whether somebody deleted them`;
+  promise.notJudged(why, vanished.length);
+  return promise.verdict("no epoch repeats a sequential name", "created znodes");
+}
