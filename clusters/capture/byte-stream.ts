@@ -2,7 +2,7 @@ import type { Segment } from "./segments.ts";
 
 /** Receives what one end of a TCP connection has sent. */
 export interface StreamListener {
-  /** The next bytes. They begin where a segment does, and stay valid. */
+  /** The next bytes. They stay valid. */
   data(bytes: Buffer): void;
   /** The capture lacks some bytes here. */
   gap(): void;
@@ -19,6 +19,8 @@ export class ByteStream {
   readonly #listener: StreamListener;
   #next: number | undefined;
   #waiting: { readonly sequence: number; readonly bytes: Buffer }[] = [];
+  /** The bytes that came after the stream had passed them. */
+  repeatedBytes = 0;
 
   constructor(listener: StreamListener) {
     this.#listener = listener;
@@ -50,14 +52,15 @@ export class ByteStream {
   #skipTo(sequence: number): void {
     this.#next = sequence;
     this.#listener.gap();
-    this.#deliver();
+    this.#deliver(true);
   }
 
-  #deliver(): void {
+  #deliver(isAfterGap = false): void {
     for (let first = this.#waiting[0]; first !== undefined; first = this.#waiting[0]) {
       const seen = distance(first.sequence, this.#next!);
       if (seen < 0) return;
       this.#waiting.shift();
+      if (!isAfterGap) this.repeatedBytes += Math.min(seen, first.bytes.length);
       if (seen >= first.bytes.length) continue;
       this.#next = (first.sequence + first.bytes.length) >>> 0;
       this.#listener.data(first.bytes.subarray(seen));

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import type { Event } from "../../model/index.ts";
 import { CaptureReader } from "./capture-reader.ts";
 import { type Framing, historyOf, packetOf, packetsOf, pcapOf, pcapngOf, recorded } from "./testing/index.ts";
+import { TrafficAccount } from "./traffic-account.ts";
 
 const kafka = recorded("kafka").bytes;
 const packets = packetsOf(kafka).slice(0, 900);
@@ -49,8 +50,7 @@ test("segments may be split, repeated and swapped, and sequence numbers may wrap
             timeUs,
           );
         const draw = draws.next().value as number;
-        // A connection is recognised by a whole handshake.
-        if (payload.length < 60 || draw > 10) return draw === 11 ? [part(0), part(0)] : [part(0)];
+        if (payload.length < 12 || draw > 10) return draw === 11 ? [part(0), part(0)] : [part(0)];
         return draw % 2 === 0 ? [part(0, 20 + draw), part(draw)] : [part(draw), part(0, draw)];
       });
       expect(answers(historyOf(pcapOf(changed)).events)).toEqual(answers(expected));
@@ -60,10 +60,13 @@ test("segments may be split, repeated and swapped, and sequence numbers may wrap
 });
 
 test("chunks may end anywhere", () => {
-  const [reader, bytes] = [new CaptureReader({ file: "a.pcap" }), pcapngOf(packets)];
+  const [reader, bytes] = [
+    new CaptureReader({ file: "a.pcap", account: new TrafficAccount() }),
+    pcapngOf(packets),
+  ];
   let count = 0;
   for (let at = 0; at < bytes.length; at += 77) count += reader.write(bytes.subarray(at, at + 77)).length;
-  expect(count + reader.end().events.length).toBe(expected.length);
+  expect(count + reader.end().length).toBe(expected.length);
 });
 
 test("a history has no password, and no hash of one", () => {
@@ -78,8 +81,8 @@ test("captures that cannot be read say why", () => {
   const tls = packets.map(({ segment, timeUs }) =>
     packetOf({ ...segment, payload: Buffer.alloc(segment.payload!.length, Buffer.from([0x17, 3])) }, timeUs),
   );
-  expect(() => historyOf(pcapOf(tls))).toThrow(/no ZooKeeper server answers.*encrypted with TLS/);
-  expect(() => historyOf(pcapOf(packets.map((packet) => ({ ...packet, linkType: 127 }))))).toThrow(
+  expect(historyOf(pcapOf(tls)).account.warnings.join()).toMatch(/encrypted with TLS/);
+  expect(historyOf(pcapOf(packets.map((packet) => ({ ...packet, linkType: 127 })))).warnings.join()).toMatch(
     /unknown link type/,
   );
   expect(historyOf(pcapOf(packets, 200)).warnings.join()).toMatch(/are shortened; capture without -s/);

@@ -1,10 +1,11 @@
-import { InputError } from "../../model/errors.ts";
 import { type EventDraft, missingPackets } from "../../model/sequential/znodes/index.ts";
 import { ProtocolError } from "../protocol/index.ts";
-import { ByteStream } from "./byte-stream.ts";
-import { Dialogue, Recording, type RecordingOptions, beginsWithRequest } from "./dialogue.ts";
+import { Dialogue, Recording, type RecordingOptions, captureEnded } from "./dialogue.ts";
+import { Flow, openingOf } from "./flow.ts";
 import { type Packet, PacketReader } from "./packets.ts";
 import { type Segment, isKnownLinkType, segmentOf } from "./segments.ts";
+import { RecentMap } from "./recent-map.ts";
+import type { TrafficAccount } from "./traffic-account.ts";
 
 /** An event with the time of its packet, in µs since 1970. */
 export interface CapturedEvent {
@@ -12,7 +13,13 @@ export interface CapturedEvent {
   readonly event: EventDraft;
 }
 
-export interface CaptureOptions extends Pick<RecordingOptions, "disguise" | "disguiseName" | "processes"> {
+export interface CaptureOptions extends Pick<
+  RecordingOptions,
+  "disguise" | "disguiseName" | "processes" | "legs"
+> {
+  readonly account: TrafficAccount;
+  /** The servers to decode, as "address:port". By default, all. */
+  readonly servers?: readonly string[] | undefined;
   /** Names the capture in messages. */
   readonly file: string;
   /** Present if the history has several captures. */
@@ -25,53 +32,40 @@ export interface CaptureOptions extends Pick<RecordingOptions, "disguise" | "dis
  */
 export type SeenBytes = Map<string, Map<string, { readonly from: number; to: number }>>;
 
-/** One TCP connection. Its ends are unknown until one of them sends something that only a ZooKeeper client would. */
-interface Flow {
-  readonly streams: ReadonlyMap<string, ByteStream>;
-  /** The sequence number of its SYN, if the capture has it. */
-  readonly opening: number | undefined;
-  known?: { readonly client: string; readonly dialogue: Dialogue };
-  /** True for the same connection with translated addresses, as `tcpdump -i any` sees it on the host of a container. */
-  readonly isCopy: boolean;
-}
-
 /** A copy of a packet comes within this many packets. */
 const recentMax = 256;
 const wrongInARowMax = 4;
+const flowsMax = 20_000;
+/** Events wait this long, so that those of a proxy's second leg can still be taken back. */
+const held = { us: 2e6, eventsMax: 20_000 };
 
 /**
  * Reads a packet capture in the format pcap or pcapng as a stream, and decodes the connections of ZooKeeper's clients on any
- * port. Its bytes are hostile: whatever they are, it throws nothing but the InputError of `end`.
+ * port. Its bytes are hostile: whatever they are, it throws nothing.
  */
 export class CaptureReader {
-  readonly #packets = new PacketReader((packet) => this.#take(packet));
+  #packets = new PacketReader((packet) => this.#take(packet));
   readonly #options: CaptureOptions;
   readonly #recording: Recording;
   readonly #flows = new Map<string, Flow>();
   readonly #recent: Segment[] = [];
-  readonly #events: CapturedEvent[] = [];
-  readonly #wrongChecksums = new Map<string, number>();
-  #hasCopies = false;
-  #hasAnswers = false;
-  readonly #counts = { packets: 0, shortened: 0, damaged: 0, encrypted: 0, foreign: 0 };
+  readonly #events: (CapturedEvent & { readonly source: Dialogue })[] = [];
+  readonly #inHistory = new WeakSet<Dialogue>();
+  readonly #wrongChecksums = new RecentMap<string, number>();
+  #counts = { packets: 0, shortened: 0, damaged: 0, foreign: 0 };
+  #segments = 0;
   #timeUs = 0;
   #broken: string | undefined;
 
   constructor(options: CaptureOptions) {
     this.#options = options;
-    const record = (event: EventDraft): void => {
-      this.#hasAnswers ||= event.zxid !== undefined;
-      this.#events.push({ timeUs: this.#timeUs, event });
-    };
+    const record = (event: EventDraft, source?: Dialogue): void =>
+      void this.#events.push({ timeUs: this.#timeUs, event, source: source! });
     this.#recording = new Recording({ ...options, record });
+    for (const server of options.servers ?? []) options.account.addServer(server);
   }
 
-  /** True once a server has answered a client. */
-  get hasAnswers(): boolean {
-    return this.#hasAnswers;
-  }
-
-  /** Returns the events that this chunk completes. Their times never decrease. */
+  /** Returns the next events, except the newest. Their times never decrease. */
   write(chunk: Uint8Array): readonly CapturedEvent[] {
     try {
       if (this.#broken === undefined) this.#packets.write(chunk);
@@ -79,30 +73,43 @@ export class CaptureReader {
       if (!(error instanceof ProtocolError)) throw error;
       this.#broken = `it is damaged at byte ${this.#packets.offset}, and the rest was left out: ${error.message}`;
     }
-    return this.#events.splice(0);
+    const young = this.#events.findIndex(({ timeUs }) => timeUs > this.#timeUs - held.us);
+    return this.flush(young === -1 ? Infinity : Math.max(young, this.#events.length - held.eventsMax));
   }
 
-  /**
-   * Returns the last events, and what the capture could not show, each as a sentence. Throws InputError if no server has answered
-   * a client in it.
-   */
-  end(): { readonly events: readonly CapturedEvent[]; readonly warnings: readonly string[] } {
-    const { file } = this.#options;
-    for (const flow of this.#flows.values()) this.#close(flow, "the capture ended");
-    const { packets, shortened, damaged, encrypted, foreign } = this.#counts;
+  /** Returns the events that `write` has held back. */
+  flush(count: number = Infinity): readonly CapturedEvent[] {
+    return this.#events.splice(0, count).filter(({ source }) => {
+      if (!source.isSecondLeg) this.#inHistory.add(source);
+      return this.#inHistory.has(source);
+    });
+  }
+
+  /** True if the rest of this file cannot be read. */
+  get isBroken(): boolean {
+    return this.#broken !== undefined;
+  }
+
+  /** Returns what this file could not show, each as a sentence. The connections continue in the next file. */
+  endFile(): readonly string[] {
+    const { packets, shortened, damaged, foreign } = this.#counts;
     const warnings = [
       this.#broken ?? (this.#packets.isTorn ? "its last packet is cut off" : undefined),
+      packets === 0 ? "it has no packets" : undefined,
       shortened > 0 ? `${shortened} of ${packets} packets are shortened; capture without -s` : undefined,
       damaged > 0 ? `${damaged} of ${packets} packets have a wrong checksum` : undefined,
-      encrypted > 0 ? `${encrypted} of ${packets} packets are encrypted with TLS` : undefined,
       foreign > 0 ? `${foreign} of ${packets} packets have an unknown link type` : undefined,
-    ].filter((each) => each !== undefined);
-    if (!this.#hasAnswers && !this.#hasCopies)
-      throw new InputError(
-        `${file}: no ZooKeeper server answers a client in its ${packets} packets${warnings.map((each) => `; ${each}`).join("")}`,
-        "capture both directions of a plain client port: tcpdump -i any -w zk.pcap port 2181",
-      );
-    return { events: this.#events.splice(0), warnings: warnings.map((each) => `${file}: ${each}`) };
+    ];
+    this.#packets = new PacketReader((packet) => this.#take(packet));
+    this.#counts = { packets: 0, shortened: 0, damaged: 0, foreign: 0 };
+    this.#broken = undefined;
+    return warnings.filter((each) => each !== undefined);
+  }
+
+  /** Completes the account, and returns the last events. */
+  end(): readonly CapturedEvent[] {
+    for (const flow of this.#flows.values()) flow.settle(captureEnded, this.#options.account);
+    return this.flush();
   }
 
   #take(packet: Packet): void {
@@ -110,19 +117,18 @@ export class CaptureReader {
     if (!isKnownLinkType(packet.linkType)) this.#counts.foreign++;
     const segment = segmentOf(packet);
     if (segment === undefined) return;
-    const { from, to, payload, acknowledged } = segment;
     const flow = this.#flowOf(segment);
-    const [own, other] = [flow.streams.get(from)!, flow.streams.get(to)!];
-    if (flow.isCopy) return;
-    if (this.#isDamaged(segment)) return void this.#counts.damaged++;
-    if (this.#isInOtherCapture(segment)) return;
-    if (payload === undefined) this.#counts.shortened++;
-    else if (flow.known === undefined && payload[0] === 0x17 && payload[1] === 3) this.#counts.encrypted++;
+    flow.lastPacket = ++this.#segments;
+    this.#recent[this.#segments % recentMax] = segment;
+    if (flow.ignored !== undefined) return flow.skip(segment, flow.ignored);
+    if (this.#isDamaged(segment)) {
+      this.#counts.damaged++;
+      return flow.skip(segment, "shortened or damaged");
+    }
+    if (this.#isInOtherCapture(segment)) return flow.skip(segment, "repeated");
+    if (segment.payload === undefined) this.#counts.shortened++;
     this.#timeUs = Math.max(this.#timeUs, packet.timeUs);
-    if (acknowledged !== undefined) other.acknowledged(acknowledged);
-    own.take(segment);
-    // The other end may still answer, so only the server's end counts.
-    if (segment.isEnd && flow.known?.client !== from) this.#close(flow, "the connection was closed");
+    flow.take(segment);
   }
 
   /** Some network cards leave any number in the checksum. Their hosts send many wrong ones in a row. */
@@ -140,8 +146,7 @@ export class CaptureReader {
     const ranges = shared.get(`${from} ${to}`) ?? new Map();
     shared.set(`${from} ${to}`, ranges);
     for (const [other, range] of ranges)
-      if (other !== file && (sequence - range.from) >>> 0 <= (range.to - range.from) >>> 0)
-        return (this.#hasCopies = true);
+      if (other !== file && (sequence - range.from) >>> 0 <= (range.to - range.from) >>> 0) return true;
     const own = ranges.get(file);
     if (own === undefined) ranges.set(file, { from: sequence, to: sequence });
     else if (((sequence - own.to) | 0) > 0) own.to = sequence;
@@ -149,48 +154,46 @@ export class CaptureReader {
   }
 
   #flowOf(segment: Segment): Flow {
-    const { from, to, isSyn, sequence, acknowledged } = segment;
+    const { from, to, sequence, acknowledged } = segment;
     const key = from < to ? `${from} ${to}` : `${to} ${from}`;
-    const recent = this.#recent;
-    recent[this.#counts.packets % recentMax] = segment;
-    const opening = isSyn && acknowledged === undefined ? sequence : undefined;
-    const old = this.#flows.get(key);
+    const [old, opening] = [this.#flows.get(key), openingOf(segment)];
     if (old !== undefined && (opening === undefined || opening === old.opening)) return old;
-    if (old !== undefined) this.#close(old, "the connection was closed");
-    const isCopy = recent.some(
-      (other) =>
-        other.sequence === sequence &&
-        other.acknowledged === acknowledged &&
-        (other.from !== from || other.to !== to),
+    if (old !== undefined) old.settle("the connection was closed", this.#options.account);
+    else if (this.#flows.size >= flowsMax) this.#forgetFlows();
+    const flow = new Flow(
+      segment,
+      (client, server) => new Dialogue(this.#recording, client, this.#nameOf(server)),
     );
-    const streamFrom = (sender: string, receiver: string): readonly [string, ByteStream] => [
-      sender,
-      new ByteStream({
-        data: (bytes) => {
-          if (flow.known === undefined && beginsWithRequest(bytes))
-            flow.known = {
-              client: sender,
-              dialogue: new Dialogue(this.#recording, sender, this.#nameOf(receiver)),
-            };
-          if (flow.known?.client === sender) flow.known.dialogue.fromClient(bytes);
-          else flow.known?.dialogue.fromServer(bytes);
-        },
-        gap: () => flow.known?.dialogue.end(missingPackets),
-      }),
-    ];
-    const flow: Flow = { streams: new Map([streamFrom(from, to), streamFrom(to, from)]), opening, isCopy };
+    // On the host of a container, `tcpdump -i any` sees each packet again with translated addresses.
+    const isOriginal = (other: Segment): boolean =>
+      other.sequence === sequence &&
+      other.acknowledged === acknowledged &&
+      (other.from !== from || other.to !== to) &&
+      this.#isChosen(other);
+    if (!this.#isChosen(segment)) flow.ignored = "of other servers";
+    else if (this.#recent.some(isOriginal)) flow.ignored = "repeated";
     this.#flows.set(key, flow);
     return flow;
+  }
+
+  #isChosen({ from, to }: Segment): boolean {
+    return this.#options.servers?.some((server) => server === from || server === to) ?? true;
+  }
+
+  /** Forgets closed connections first, then the quietest. One that continues is decoded like one from before the capture. */
+  #forgetFlows(): void {
+    const flows = [...this.#flows].sort(
+      ([, a], [, b]) => Number(b.isClosed) - Number(a.isClosed) || a.lastPacket - b.lastPacket,
+    );
+    for (const [key, flow] of flows.slice(0, flowsMax / 10)) {
+      flow.settle(missingPackets, this.#options.account);
+      this.#flows.delete(key);
+    }
   }
 
   /** Each capture has its own clock, and several hosts may have the same address. */
   #nameOf(server: string): string {
     const { shared, file } = this.#options;
     return shared === undefined ? server : `${server} in ${file}`;
-  }
-
-  #close({ streams, known }: Flow, reason: string): void {
-    for (const stream of streams.values()) stream.flush();
-    known?.dialogue.end(reason);
   }
 }

@@ -10,9 +10,9 @@ import {
   znodeCompletion,
   znodeInvocation,
   createsEphemeral,
+  isWrite,
 } from "../../model/sequential/znodes/index.ts";
 import { specialXid } from "../protocol/codes.ts";
-import { FrameReader } from "../protocol/frames.ts";
 import { ProtocolError } from "../protocol/index.ts";
 import { JuteReader } from "../protocol/jute-reader.ts";
 import {
@@ -26,6 +26,10 @@ import {
 import { readAnswer } from "../protocol/replies.ts";
 import { readRequest } from "../protocol/requests.ts";
 import { type Disguise, disguisedAuth, disguisedEntry, disguisedPath, newDisguise } from "./disguise.ts";
+import { MessageStream, beginsHandshake, beginsReply, beginsRequest } from "./message-stream.ts";
+import type { ProxyLegs } from "./proxy-legs.ts";
+import { RecentMap } from "./recent-map.ts";
+import type { TrafficAccount } from "./traffic-account.ts";
 
 /** The fields of requests and results that list paths or names. `data` is such a list in setWatches. */
 const pathLists = ["children", "ephemerals", "data", "exists", "persistent", "persistentRecursive"];
@@ -33,9 +37,9 @@ const pathLists = ["children", "ephemerals", "data", "exists", "persistent", "pe
 /** Where the events of all connections go, and what these connections know of each other. */
 export class Recording {
   /** The passwords that servers have given out, by session. They stay in memory. */
-  readonly passwords: Map<string, string> = new Map();
+  readonly passwords: RecentMap<string, string> = new RecentMap();
   /** The sessions that have created an ephemeral znode. Such a session is not local to one server. */
-  readonly globalSessions: Set<string> = new Set();
+  readonly globalSessions: RecentMap<string, true> = new RecentMap();
   /** Replaces credentials, in the same way for all connections. */
   readonly disguiseId: Disguise = newDisguise();
   readonly options: RecordingOptions;
@@ -64,7 +68,10 @@ export class Recording {
 
 export interface RecordingOptions {
   /** Appends an event to the history. */
-  readonly record: (event: EventDraft) => void;
+  readonly record: (event: EventDraft, source?: Dialogue) => void;
+  /** Only captures have these two. */
+  readonly legs?: ProxyLegs;
+  readonly account?: TrafficAccount;
   /** Replaces the data of a znode. By default they are kept. */
   readonly disguise?: Disguise | undefined;
   /** Replaces the name of a znode. By default it is kept. */
@@ -83,68 +90,60 @@ interface InFlight {
 }
 
 const sasl = 102;
-/** Far above jute.maxbuffer's default, which installations raise. */
-const frameBytesMax = 64 * 1024 * 1024;
+/** A capture of one direction has no replies. */
+const inFlightMax = 50_000;
 
-/** True if these bytes begin with a whole handshake or request of a client. */
-export function beginsWithRequest(bytes: Buffer): boolean {
-  const frame = firstFrame(bytes);
-  return frame !== undefined && (attempt(frame, readRequest) ?? attempt(frame, readHandshake)) !== undefined;
-}
-
-function firstFrame(bytes: Buffer): Buffer | undefined {
-  const length = bytes.length < 12 ? -1 : bytes.readInt32BE(0);
-  return length < 8 || length > bytes.length - 4 ? undefined : bytes.subarray(4, 4 + length);
-}
-
-function readHandshake(reader: JuteReader): ConnectRequest {
-  const request = readConnectRequest(reader);
-  if (request.protocolVersion !== 0) throw new ProtocolError("protocolVersion: expected 0");
-  return request;
-}
-
-function attempt<Result>(frame: Buffer, read: (reader: JuteReader) => Result): Result | undefined {
-  try {
-    return read(new JuteReader(frame));
-  } catch (error) {
-    if (error instanceof ProtocolError) return undefined;
-    throw error;
-  }
-}
+/** The reason for the end of a connection that may well continue. */
+export const captureEnded = "the capture ended";
 
 /**
  * Turns the bytes of one client connection into events. After a gap, or after bytes that make no sense, the history has the end
- * of the connection. Each direction then continues at the next segment that begins with a message.
+ * of the connection. Each direction then continues at its next message.
  */
 export class Dialogue {
   readonly #recording: Recording;
   readonly #server: string;
   /** The session, or a name for the connection if its handshake is not in the capture. */
   #session: string;
-  #requests: FrameReader | undefined;
-  #replies: FrameReader | undefined;
+  readonly #requests = new MessageStream((head, isFirst) => {
+    this.#mayBeHandshake = isFirst && beginsHandshake(head);
+    return this.#mayBeHandshake || beginsRequest(head);
+  });
+  // A reply that was sent while its request was being skipped is skipped, too.
+  readonly #replies = new MessageStream((head) =>
+    beginsReply(head, (xid) => this.#inFlight.some((each) => each.xid === xid)),
+  );
+  #mayBeHandshake: boolean;
+  #number = 0;
+  #saslXid: number | undefined;
   #handshake: ConnectRequest | undefined;
   #inFlight: InFlight[] = [];
   /** True if the history has something of this connection since its last gap. */
   #isOpen = false;
+  decodedBytes = 0;
+  hasHandshake = false;
+  hasReplies = false;
+  /** True if a message made no sense, although the one before it did. */
+  hasMalformed = false;
+  /** True if another connection has the same requests. Nothing more is recorded of this one. */
+  isSecondLeg = false;
 
   /** `isWhole` is true if it gets the connection's bytes from the first one on. */
   constructor(recording: Recording, client: string, server: string, isWhole: boolean = false) {
-    if (isWhole)
-      [this.#requests, this.#replies] = [new FrameReader(frameBytesMax), new FrameReader(frameBytesMax)];
+    if (isWhole) for (const stream of [this.#requests, this.#replies]) stream.align();
+    this.#mayBeHandshake = isWhole;
     this.#recording = recording;
     this.#server = server;
     this.#session = `from ${client} to ${server}`;
   }
 
   fromClient(bytes: Buffer): void {
-    if (this.#requests === undefined && !beginsWithRequest(bytes)) return;
-    this.#read((this.#requests ??= new FrameReader(frameBytesMax)), bytes, (frame) => this.#request(frame));
+    this.#read(this.#requests, bytes, (frame) => this.#request(frame));
+    if (this.#inFlight.length > inFlightMax) this.end(missingPackets);
   }
 
   fromServer(bytes: Buffer): void {
-    if (this.#replies === undefined && !this.#beginsWithReply(bytes)) return;
-    this.#read((this.#replies ??= new FrameReader(frameBytesMax)), bytes, (frame) => this.#reply(frame));
+    this.#read(this.#replies, bytes, (frame) => this.#reply(frame));
   }
 
   /** Requests in flight stay unanswered. */
@@ -153,7 +152,7 @@ export class Dialogue {
     for (const each of this.#inFlight.splice(0))
       this.#complete(each, { outcome: "unknown", reason, xid: each.xid });
     if (this.#isOpen)
-      this.#recording.options.record(
+      this.#record(
         sessionEventDraft({
           f: "disconnect",
           session,
@@ -163,41 +162,57 @@ export class Dialogue {
         }),
       );
     this.#isOpen = false;
-    this.#requests = this.#replies = this.#handshake = undefined;
+    if (this.#handshake !== undefined && reason !== missingPackets && reason !== captureEnded) {
+      const { session: asked, lastZxidSeen } = this.#handshake;
+      this.#recording.options.account?.addRefusal({ session: asked, server, lastZxidSeen });
+    }
+    this.#handshake = undefined;
+    this.#requests.reset();
+    this.#replies.reset();
   }
 
-  #beginsWithReply(bytes: Buffer): boolean {
-    if (this.#handshake !== undefined) return true;
-    const xid = bytes.length >= 20 && bytes.readInt32BE(0) >= 16 ? bytes.readInt32BE(4) : undefined;
-    // A reply that was sent while its request was being skipped is skipped, too.
-    return (
-      this.#inFlight.some((each) => each.xid === xid) ||
-      (xid === specialXid.event && bytes.readInt32BE(16) === 0) ||
-      (xid === specialXid.ping && bytes.readInt32BE(0) === 16)
-    );
+  #record(event: EventDraft): void {
+    this.#recording.options.record(event, this);
   }
 
-  #read(frames: FrameReader, bytes: Buffer, take: (frame: Buffer) => void): void {
+  #endAsSecondLeg(): void {
+    this.isSecondLeg = true;
+    this.end("another connection has the same requests");
+  }
+
+  #read(stream: MessageStream, bytes: Buffer, take: (frame: Buffer) => void): void {
+    if (this.isSecondLeg) return;
     try {
-      frames.push(bytes);
-      for (let frame = frames.next(); frame !== undefined; frame = frames.next()) take(frame);
+      stream.write(bytes, (frame) => {
+        this.#number ||= this.#recording.options.legs?.nextConnection() ?? 0;
+        take(frame);
+        this.decodedBytes += 4 + frame.length;
+        this.hasReplies ||= stream === this.#replies;
+      });
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
+      this.hasMalformed ||= stream.framesInARow > 0;
       this.end(missingPackets);
     }
   }
 
   #request(frame: Buffer): void {
-    const handshake = this.#isOpen ? undefined : attempt(frame, readHandshake);
-    if (handshake !== undefined) return void (this.#handshake = handshake);
-    if (frame.length >= 8 && frame.readInt32BE(4) === sasl) return;
+    const isHandshake = this.#mayBeHandshake && new JuteReader(frame).i32("protocolVersion") === 0;
+    this.#mayBeHandshake = false;
+    if (isHandshake) {
+      this.#handshake = readConnectRequest(new JuteReader(frame));
+      this.hasHandshake = true;
+      return this.#replies.align();
+    }
+    if (frame.length >= 8 && frame.readInt32BE(4) === sasl)
+      return void (this.#saslXid = frame.readInt32BE(0));
     const { xid, type, request: sent } = readRequest(new JuteReader(frame));
     if (sent === undefined) return;
     const request = this.#disguised(sent);
     const process = this.#recording.takeProcess();
     this.#isOpen = true;
     this.#inFlight.push({ xid, type, request, process });
-    this.#recording.options.record(
+    this.#record(
       Object.assign(znodeInvocation(process, request), { session: this.#session, server: this.#server }),
     );
   }
@@ -209,7 +224,7 @@ export class Dialogue {
     if (header.xid === specialXid.event) {
       const event = this.#disguised(readWatchEvent(reader, header.zxid));
       this.#isOpen = true;
-      return this.#recording.options.record(
+      return this.#record(
         watchEventDraft(event, {
           session: this.#session,
           server: this.#server,
@@ -217,24 +232,41 @@ export class Dialogue {
         }),
       );
     }
+    const { globalSessions, options } = this.#recording;
+    if (header.zxid > 0) options.account?.addReply(this.#server, header.zxid);
     if (header.xid === specialXid.ping) return this.#pinged(header.zxid);
     const at = this.#inFlight.findIndex(({ xid }) => xid === header.xid);
     const asked = this.#inFlight[at];
-    if (asked === undefined) return;
+    if (asked === undefined) {
+      // Without its request, a reply cannot be decoded.
+      if (header.xid !== this.#saslXid) this.decodedBytes -= 4 + frame.length;
+      return;
+    }
+    if (this.#isRepeatedWrite(asked, header.zxid)) return this.#endAsSecondLeg();
     const read = readAnswer(reader, asked.request, asked.type, header);
     const answer = read.error === null ? { ...read, result: this.#disguised(read.result) } : read;
     this.#inFlight.splice(at, 1);
-    const { globalSessions, options } = this.#recording;
-    if (answer.error === null && createsEphemeral(asked.request)) globalSessions.add(this.#session);
+    if (answer.error === null && createsEphemeral(asked.request)) globalSessions.set(this.#session, true);
     // The end of a local session is answered with the zxid of another transaction.
     const isPlaceUnknown =
       asked.request.op === "closeSession" &&
       options.isEmbedded !== true &&
-      !globalSessions.has(this.#session);
+      globalSessions.get(this.#session) === undefined;
     this.#complete(asked, {
       outcome: "answered",
       xid: asked.xid,
       answer: isPlaceUnknown ? { ...answer, zxid: 0 } : answer,
+    });
+  }
+
+  #isRepeatedWrite({ request, xid }: InFlight, zxid: number): boolean {
+    const { legs } = this.#recording.options;
+    if (legs === undefined || zxid <= 0 || !isWrite(request)) return false;
+    return legs.repeatsWrite(zxid, {
+      connection: this.#number,
+      session: this.#session.startsWith("0x") ? this.#session : undefined,
+      xid,
+      request: "path" in request ? `${request.op} ${request.path}` : request.op,
     });
   }
 
@@ -243,8 +275,8 @@ export class Dialogue {
     if (this.#inFlight.length > 0 || zxid <= 0) return;
     const process = this.#recording.takeProcess();
     const ping = { process, f: "ping", value: {}, session: this.#session, server: this.#server };
-    this.#recording.options.record({ ...ping, type: "invoke" });
-    this.#recording.options.record({ ...ping, type: "ok", zxid, xid: specialXid.ping });
+    this.#record({ ...ping, type: "invoke" });
+    this.#record({ ...ping, type: "ok", zxid, xid: specialXid.ping });
     this.#recording.releaseProcess(process);
   }
 
@@ -254,10 +286,12 @@ export class Dialogue {
   ): void {
     const { passwords, options } = this.#recording;
     this.#handshake = undefined;
+    if (options.legs?.repeatsHandshake(this.#number, timeoutMs > 0 ? session : `expired ${asked}`) === true)
+      return this.#endAsSecondLeg();
     if (timeoutMs <= 0) {
       // A wrong password gets the same answer as an expired session.
       if (passwords.get(asked) === given)
-        options.record(
+        this.#record(
           sessionEventDraft({ f: "session-expired", session: asked, process: this.#recording.firstProcess }),
         );
       return;
@@ -265,7 +299,7 @@ export class Dialogue {
     passwords.set(session, password);
     this.#session = session;
     this.#isOpen = true;
-    this.#recording.options.record(
+    this.#record(
       sessionEventDraft({
         f: "connect",
         session,
@@ -279,7 +313,7 @@ export class Dialogue {
   }
 
   #complete({ process, request }: InFlight, outcome: ZnodeOutcome): void {
-    this.#recording.options.record(
+    this.#record(
       znodeCompletion(process, request, outcome, { session: this.#session, server: this.#server }),
     );
     if (outcome.outcome === "answered") this.#recording.releaseProcess(process);

@@ -1,3 +1,6 @@
 export { CaptureReader, type CapturedEvent, type SeenBytes } from "./capture-reader.ts";
 export { Dialogue, Recording } from "./dialogue.ts";
 export { type Disguise, disguisedPath, newDisguise } from "./disguise.ts";
+export { ProxyLegs } from "./proxy-legs.ts";
+export { type CaptureSpan, joinRotated, spanOf } from "./rotation.ts";
+export { TrafficAccount } from "./traffic-account.ts";

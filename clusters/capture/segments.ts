@@ -11,6 +11,8 @@ export interface Segment {
   readonly isSyn: boolean;
   /** FIN or RST. */
   readonly isEnd: boolean;
+  /** Of its payload on the wire, in bytes. */
+  readonly length: number;
   /** Undefined if the capture has only a part of it. */
   readonly payload: Buffer | undefined;
   /** A sender that leaves the checksum to its network card has none to verify. */
@@ -80,6 +82,7 @@ function tcpSegment(ip: Buffer, from: number, end: number, addresses: Buffer): S
     acknowledged: (set & flags.ack) === 0 ? undefined : bytes.readUInt32BE(8),
     isSyn: (set & flags.syn) !== 0,
     isEnd: (set & (flags.fin | flags.rst)) !== 0,
+    length: end - from - headerBytes,
     payload: isWhole ? bytes.subarray(headerBytes) : undefined,
     checksum: isWhole ? checksumOf(bytes, addresses) : "none",
   };

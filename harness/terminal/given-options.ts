@@ -20,6 +20,10 @@ export class GivenOptions {
     });
   }
 
+  has(flag: string): boolean {
+    return this.#flags.includes(flag);
+  }
+
   /** Throws InputError if one of these flags was given: "--port does not apply to " and then `situation`. */
   refuse(flags: readonly string[], situation: string, hint: string = "leave it out"): void {
     const flag = this.#flags.find((each) => flags.includes(each));

@@ -14,6 +14,8 @@ import { requestType, writeRequest } from "../../protocol/requests.ts";
 import { CaptureReader } from "../capture-reader.ts";
 import { type Packet, PacketReader } from "../packets.ts";
 import { type Segment, segmentOf } from "../segments.ts";
+import { ProxyLegs } from "../proxy-legs.ts";
+import { TrafficAccount } from "../traffic-account.ts";
 
 /**
  * Folders with tcpdump's capture of three stock servers whose leader is killed, and one server's log. The clients of `kafka` are
@@ -27,6 +29,15 @@ export function recorded(name: "kafka" | "recipes"): {
   const folder = join(import.meta.dirname, name);
   const file = join(folder, "capture.pcap.gz");
   return { folder, file, bytes: gunzipSync(readFileSync(file)) };
+}
+
+/**
+ * Small captures of other clients on 3.9.6. All are healthy but `c-go-rust`, whose server has the mutant m33 and owes the C client
+ * an event. `early-setwatches` has a folder with the log.
+ */
+export function clientCapture(name: string): { readonly folder: string; readonly bytes: Buffer } {
+  const folder = join(import.meta.dirname, "clients", name);
+  return { folder, bytes: gunzipSync(readFileSync(`${folder}.pcap.gz`)) };
 }
 
 export interface TcpPacket extends Packet {
@@ -84,7 +95,7 @@ export type Framing = "ethernet" | "vlan" | "cooked" | "cooked2" | "raw";
 
 /** A packet with this segment and a right checksum. For IPv6, each address gets twelve zeros in front. */
 export function packetOf(
-  segment: Omit<Segment, "checksum">,
+  segment: Omit<Segment, "checksum" | "length">,
   timeUs: number,
   framing: Framing = "ethernet",
   isIpv6: boolean = false,
@@ -122,14 +133,16 @@ export function packetOf(
   return { linkType, timeUs, bytes: Buffer.concat([Buffer.from([...link, ...ip]), addresses, tcp]) };
 }
 
-/** The history in a capture, with the data of its znodes. Throws InputError if it has none. */
+/** The history in a capture, with the data of its znodes. */
 export function historyOf(capture: Buffer): {
   readonly events: readonly Event[];
   readonly warnings: readonly string[];
+  readonly account: TrafficAccount;
 } {
-  const reader = new CaptureReader({ file: "a.pcap" });
+  const account = new TrafficAccount();
+  const reader = new CaptureReader({ file: "a.pcap", account, legs: new ProxyLegs() });
   const first = reader.write(capture);
-  const { events, warnings } = reader.end();
+  const [warnings, events] = [reader.endFile(), reader.end()];
   const all = [...first, ...events];
   return {
     events: all.map(({ timeUs, event }, index) => ({
@@ -138,6 +151,7 @@ export function historyOf(capture: Buffer): {
       ...event,
     })),
     warnings,
+    account,
   };
 }
 
@@ -192,4 +206,67 @@ export function writeRegisterCapture(path: string, operations: number): void {
     records = [];
   }
   closeSync(file);
+}
+
+/** The same bytes in other segments. `cut` chooses where a payload of this length is split. */
+export function resegmented(
+  packets: readonly TcpPacket[],
+  cut: (length: number) => number,
+): readonly Packet[] {
+  return packets.flatMap(({ segment, timeUs }) => {
+    const { payload = Buffer.alloc(0), sequence } = segment;
+    const at = payload.length < 2 ? 0 : cut(payload.length);
+    const rest = packetOf({ ...segment, sequence: sequence + at, payload: payload.subarray(at) }, timeUs);
+    if (at === 0) return [rest];
+    return [packetOf({ ...segment, isEnd: false, payload: payload.subarray(0, at) }, timeUs), rest];
+  });
+}
+
+/** Adds the connections between the clients and a proxy in front of each server. */
+export function withOuterLegs(
+  packets: readonly TcpPacket[],
+  servers: readonly string[],
+): readonly TcpPacket[] {
+  const outside = (end: string): string => end.replace(/^\d+/, "99");
+  return packets.flatMap((inner) => {
+    const { from, to, sequence, acknowledged } = inner.segment;
+    const segment = {
+      ...inner.segment,
+      from: outside(from),
+      to: outside(to),
+      sequence: sequence + 1e9,
+      acknowledged: acknowledged && acknowledged + 1e9,
+    };
+    const outer = { ...packetOf(segment, inner.timeUs), segment };
+    return servers.includes(to) ? [outer, inner] : [inner, outer];
+  });
+}
+
+/** A connection on which client and server take turns, and that the server closes. */
+export function connectionOf(
+  client: string,
+  server: string,
+  payloads: readonly Buffer[],
+  timeUs: number,
+): readonly Packet[] {
+  const [ends, sent] = [
+    [client, server],
+    [1000, 2000],
+  ];
+  return [...payloads, undefined].map((payload, at) => {
+    const side = payload === undefined ? 1 : at % 2;
+    const numbers = { sequence: sent[side]!, acknowledged: sent[1 - side]! };
+    sent[side]! += payload?.length ?? 0;
+    return packetOf(
+      {
+        from: ends[side]!,
+        to: ends[1 - side]!,
+        ...numbers,
+        isSyn: false,
+        isEnd: payload === undefined,
+        payload,
+      },
+      timeUs,
+    );
+  });
 }

@@ -1,131 +1,165 @@
-import { closeSync, mkdtempSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { unpackedChunksOf } from "../../../checkers/index.ts";
-import {
-  CaptureReader,
-  type CapturedEvent,
-  type Disguise,
-  type SeenBytes,
-  disguisedPath,
-  newDisguise,
-} from "../../../clusters/index.ts";
-import { InputError, OperationError, encodeEvent, encodeHeader } from "../../../model/index.ts";
-import type { FileOutcome } from "./file-outcome.ts";
-import type { CheckFlags } from "./flags.ts";
+import { closeSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { setTimeout } from "node:timers/promises";
+import { isPipe } from "../../../checkers/readers/index.ts";
+import { describeFinding } from "../../../checkers/sentences/index.ts";
+import { disguisedPath, newDisguise } from "../../../clusters/index.ts";
+import { type Finding, InputError, OperationError, encodeEvent, encodeHeader } from "../../../model/index.ts";
+import { withInterruption } from "../../terminal/interruption.ts";
+import { checkDecoded, checkHandshakes } from "./capture-account.ts";
+import { CaptureInput, capturesIn } from "./capture-input.ts";
+import { type FileOutcome, outcomeOf } from "./file-outcome.ts";
+import { type CheckFlags, needsAllEvents } from "./flags.ts";
+import { writeHistoryPage } from "./history-page.ts";
+import { WindowCheck } from "./window-check.ts";
+
+const tickMs = 500;
 
 /**
- * Turns packet captures of one ensemble into one partial history in a file, and lets `check` judge that. Throws InputError for a
- * capture without ZooKeeper's traffic, and OperationError if the history cannot be written.
+ * Judges the packet captures of one ensemble while it reads them. Throws InputError if none has ZooKeeper's traffic, and
+ * OperationError if the history cannot be written.
  */
-export async function checkCaptures(
-  files: readonly string[],
-  flags: CheckFlags,
-  check: (history: string, flags: CheckFlags) => Promise<FileOutcome>,
-): Promise<FileOutcome> {
-  if (flags.as !== undefined && !["zookeeper", "znodes"].includes(flags.as))
-    throw new InputError(`--as ${flags.as}: a capture is judged by ZooKeeper's promises`, "leave --as out");
+export async function checkCaptures(files: readonly string[], flags: CheckFlags): Promise<FileOutcome> {
   const began = performance.now();
+  const captures = await capturesIn([...new Set(files)]);
+  const [file, hasOneClock] = [files.join(", "), captures.length === 1];
+  refuseOptions(files, flags);
+  // A log was copied after its capture had ended.
+  const isLive = files.some(isPipe) && flags.logs === undefined;
   const disguise = flags.keepData === true ? undefined : newDisguise();
   const disguiseName = flags.hashPaths === true ? newDisguise() : undefined;
   const hashed = (znode: string): string => (disguiseName ? disguisedPath(znode, disguiseName) : znode);
-  const folder = mkdtempSync(join(tmpdir(), "zabcheck-capture-"));
-  const path = flags.history ?? join(folder, "history.jsonl");
+  const check = new WindowCheck({
+    ...flags,
+    hasOneClock,
+    disguise,
+    window: needsAllEvents(flags) ? Infinity : flags.window,
+    election: flags.election && hashed(flags.election),
+    guards: flags.guards?.map(hashed),
+    onViolation: isLive ? announce : undefined,
+  });
+  const history = flags.history === undefined ? undefined : new PartialFile(flags.history);
+  let hasAnswers = false;
+  const input = new CaptureInput(captures, { disguise, disguiseName, servers: flags.servers }, (event) => {
+    hasAnswers ||= event.zxid !== undefined;
+    history?.append(encodeEvent(event));
+    check.add(event);
+  });
   try {
-    const warnings = await writeHistory(path, [...new Set(files)], disguise, disguiseName);
-    const seconds = (performance.now() - began) / 1000;
-    const file = files.join(", ");
-    const outcome = await check(path, {
-      ...flags,
-      as: "zookeeper",
-      format: "zabcheck",
-      disguise,
-      election: flags.election && hashed(flags.election),
-      guards: flags.guards?.map(hashed),
-      title: file,
-    });
-    const later = outcome.warnings.map((warning) => warning.replace(path, file));
-    return {
-      ...outcome,
-      file,
-      format: "pcap",
-      readSeconds: seconds + outcome.readSeconds,
-      warnings: [...warnings, ...later],
-    };
+    history?.append(encodeHeader({ hasOneClock }));
+    await readUntilStopped(
+      input,
+      isLive ? check : undefined,
+      flags.given.has("--time") ? began + flags.time : Infinity,
+    );
+    if (!hasAnswers && input.account.unansweredHandshakes === 0) throw noTraffic(file, input);
+    history?.complete();
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    history?.close();
   }
+  return conclude(file, input, check, flags, began);
+}
+
+function refuseOptions(files: readonly string[], flags: CheckFlags): void {
+  if (flags.as !== undefined && !["zookeeper", "znodes"].includes(flags.as))
+    throw new InputError(`--as ${flags.as}: a capture is judged by ZooKeeper's promises`, "leave --as out");
+  flags.given.refuse(
+    ["--memory", "--independent-keys", "--all-keys", "--initial", "--workload", "--save"],
+    "a capture",
+  );
+  if (files.length === 1) flags.given.refuse(["--clock-error"], "a history with one clock");
+  if (needsAllEvents(flags)) flags.given.refuse(["--window"], "--logs or --election, which need all events");
+}
+
+const printLine = (line: string): void => void process.stderr.write(`${line.replaceAll(/\p{Cc}/gu, "?")}\n`);
+
+function announce(check: string, finding: Finding): void {
+  printLine(`${new Date().toISOString()}  VIOLATED  ${check}  ${describeFinding(finding)}`);
+}
+
+/** Reads up to the end of the input, a signal or the deadline. Meanwhile, `live` judges what has arrived. */
+function readUntilStopped(
+  input: CaptureInput,
+  live: WindowCheck | undefined,
+  deadlineMs: number,
+): Promise<void> {
+  const read = async (interruption: AbortSignal): Promise<void> => {
+    interruption.addEventListener("abort", () => input.stop());
+    const ticks = new AbortController();
+    const tick = async (): Promise<void> => {
+      for (;;) {
+        await setTimeout(tickMs, undefined, { signal: ticks.signal });
+        if (performance.now() >= deadlineMs) input.stop();
+        if (live !== undefined) input.flush();
+        live?.preview();
+      }
+    };
+    await Promise.race([input.read(), tick()]).finally(() => ticks.abort());
+  };
+  return withInterruption(read, printLine, "judging what has arrived");
+}
+
+function noTraffic(file: string, { account, warnings }: CaptureInput): InputError {
+  return new InputError(
+    [`${file}: no ZooKeeper server answers a client`, checkDecoded(account, []).detail, ...warnings].join(
+      "; ",
+    ),
+    "capture both directions of a client port without TLS: tcpdump -i any -w zk.pcap port 2181",
+  );
+}
+
+async function conclude(
+  file: string,
+  input: CaptureInput,
+  check: WindowCheck,
+  { report }: CheckFlags,
+  beganMs: number,
+): Promise<FileOutcome> {
+  const { events, observations, ...judged } = check.end(file);
+  const checks = [
+    checkDecoded(input.account, input.unfinished),
+    ...judged.checks,
+    ...checkHandshakes(input.account),
+  ];
+  const { verdict, warnings } = outcomeOf(file, checks, [...input.warnings, ...judged.warnings]);
+  const { operations, seconds } = check;
+  const readSeconds = (performance.now() - beganMs) / 1000 - seconds;
+  if (report !== undefined)
+    await writeHistoryPage(report, { file, format: "pcap", events }, checks, warnings, observations);
+  return { file, format: "pcap", verdict, warnings, seconds, readSeconds, operations, checks, observations };
 }
 
 const textCharactersMax = 1 << 20;
 
-/** Merges the events of the captures by their times. Returns the warnings about the captures. */
-async function writeHistory(
-  path: string,
-  files: readonly string[],
-  disguise: Disguise | undefined,
-  disguiseName: Disguise | undefined,
-): Promise<readonly string[]> {
-  const warnings: string[] = [];
-  const shared: SeenBytes | undefined = files.length === 1 ? undefined : new Map();
-  const sources = files.map((file, first) => {
-    const processes = { first, step: files.length };
-    const reader = new CaptureReader({ file, disguise, disguiseName, shared, processes });
-    return { batches: batchesOf(file, reader, warnings), waiting: [] as CapturedEvent[] };
-  });
-  const partial = `${path}.partial`;
-  const descriptor = writing(path, () => openSync(partial, "w"));
-  try {
-    let [text, index, zeroUs] = [encodeHeader({ hasOneClock: files.length === 1 }), 0, 0];
-    for (;;) {
-      for (const source of sources.filter(({ waiting }) => waiting.length === 0)) {
-        const { value } = await source.batches.next();
-        if (value === undefined) sources.splice(sources.indexOf(source), 1);
-        else source.waiting = value.toReversed();
-      }
-      if (sources.length === 0) break;
-      while (sources.every(({ waiting }) => waiting.length > 0)) {
-        const { waiting } = sources.reduce((a, b) =>
-          b.waiting.at(-1)!.timeUs < a.waiting.at(-1)!.timeUs ? b : a,
-        );
-        const { timeUs, event } = waiting.pop()!;
-        if (index === 0) zeroUs = timeUs;
-        text += encodeEvent({
-          index: index++,
-          time: Math.min(Number.MAX_SAFE_INTEGER, Math.round(1000 * (timeUs - zeroUs))),
-          ...event,
-        });
-        if (text.length < textCharactersMax) continue;
-        writing(path, () => writeFileSync(descriptor, text));
-        text = "";
-      }
-    }
-    writing(path, () => {
-      writeFileSync(descriptor, text);
-      renameSync(partial, path);
-    });
-    return warnings;
-  } finally {
-    closeSync(descriptor);
-    rmSync(partial, { force: true });
-  }
-}
+/** A file that gets its name when it is complete. */
+class PartialFile {
+  readonly #path: string;
+  readonly #descriptor: number;
+  #text = "";
 
-async function* batchesOf(
-  file: string,
-  reader: CaptureReader,
-  warnings: string[],
-): AsyncGenerator<readonly CapturedEvent[], undefined> {
-  try {
-    for await (const chunk of unpackedChunksOf(file)) yield reader.write(chunk);
-  } catch (error) {
-    // A compressed file that is cut off has its first packets all the same.
-    if (!(error instanceof InputError) || !reader.hasAnswers) throw error;
-    warnings.push(error.message);
+  constructor(path: string) {
+    this.#path = path;
+    this.#descriptor = writing(path, () => openSync(`${path}.partial`, "w"));
   }
-  const end = reader.end();
-  warnings.push(...end.warnings);
-  yield end.events;
+
+  append(text: string): void {
+    this.#text += text;
+    if (this.#text.length >= textCharactersMax) this.#flush();
+  }
+
+  complete(): void {
+    this.#flush();
+    writing(this.#path, () => renameSync(`${this.#path}.partial`, this.#path));
+  }
+
+  close(): void {
+    closeSync(this.#descriptor);
+    rmSync(`${this.#path}.partial`, { force: true });
+  }
+
+  #flush(): void {
+    writing(this.#path, () => writeFileSync(this.#descriptor, this.#text));
+    this.#text = "";
+  }
 }
 
 function writing<Result>(path: string, write: () => Result): Result {

@@ -1,6 +1,6 @@
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { type Format, isWholeHistory, isCaptureFile } from "../../../checkers/readers/index.ts";
+import { type Format, isWholeHistory, isCaptureFile, isPipe } from "../../../checkers/readers/index.ts";
 import { type Verdict, storedVerdict, worst } from "../../../checkers/verdict.ts";
 import { InputError, OperationError } from "../../../model/errors.ts";
 import { complain, printJson } from "../../terminal/command-line.ts";
@@ -9,7 +9,7 @@ import { exitOutcome } from "../../terminal/known-defects.ts";
 import { withLargerHeap } from "../../terminal/larger-heap.ts";
 import { tell } from "../../terminal/story.ts";
 import { outcomeOf, type FileOutcome } from "./file-outcome.ts";
-import { type CheckFlags, electionOptions, searchOptions } from "./flags.ts";
+import { type CheckFlags, electionOptions, needsAllEvents, searchOptions } from "./flags.ts";
 import { notJudged } from "./not-judged.ts";
 import { workloadOfRun } from "./run-beside.ts";
 import { checkStory } from "./story.ts";
@@ -27,7 +27,7 @@ export async function checkFiles(
   if (flags.guards !== undefined && flags.election === undefined)
     throw new InputError("--guards needs --election", "name the znode of the election or lock, too");
   const files = await Promise.all(names.map((name) => pathOf(name, flags.results)));
-  const code = await withLargerHeap(files);
+  const code = await withLargerHeap(await heldInMemory(files, flags));
   if (code !== undefined) {
     process.exitCode = code;
     return;
@@ -41,7 +41,7 @@ export async function checkFiles(
     try {
       checked.push(
         await (captures.includes(file)
-          ? (await import("./check-captures.ts")).checkCaptures(captures, flags, checkFile)
+          ? (await import("./check-captures.ts")).checkCaptures(captures, flags)
           : checkFile(file, flags)),
       );
     } catch (error) {
@@ -77,6 +77,14 @@ async function pathOf(name: string, results: string): Promise<string> {
   return isRun(name, results) ? findRun(name, results) : name;
 }
 
+/** A capture needs only its window. A pipe must stay unread, because another process may take over. */
+async function heldInMemory(files: readonly string[], flags: CheckFlags): Promise<readonly string[]> {
+  if (needsAllEvents(flags) || flags.given.has("--window")) return files;
+  const held: string[] = [];
+  for (const file of files) if (!isPipe(file) && !(await isCaptureFile(file))) held.push(file);
+  return held;
+}
+
 /** Throws InputError for an option that only captures have. */
 async function capturesAmong(
   files: readonly string[],
@@ -84,14 +92,18 @@ async function capturesAmong(
 ): Promise<readonly string[]> {
   const captures: string[] = [];
   for (const file of files)
-    if (format === "pcap" || (format === "auto" && (await isCaptureFile(file)))) captures.push(file);
+    if (["auto", "pcap"].includes(format) && ((await isCaptureFile(file)) || format === "pcap"))
+      captures.push(file);
   if (captures.length === 0 && (history !== undefined || keepData === true))
     throw new InputError(
       `${history === undefined ? "--keep-data" : "--history"} is for packet captures`,
       "leave it out",
     );
-  if (captures.length === 0) given.refuse(["--hash-paths"], "a history or a run");
-  return captures;
+  if (captures.length === 0) given.refuse(["--hash-paths", "--servers", "--window"], "a history or a run");
+  // tcpdump leaves an empty file if it is killed before its first packet.
+  const isEmpty = (file: string): boolean =>
+    existsSync(file) && statSync(file).isFile() && statSync(file).size === 0;
+  return captures.length === 0 ? [] : files.filter((file) => captures.includes(file) || isEmpty(file));
 }
 
 const zookeeperNames: ReadonlySet<string | undefined> = new Set(["zookeeper", "znodes"]);

@@ -42,13 +42,7 @@ async function checkHistory(
   if (flags.report !== undefined) {
     const { writeHistoryPage } = await import("./history-page.ts");
     const notes = initial === undefined ? warnings : [...warnings, initialLine(initial, history.format)];
-    await writeHistoryPage(
-      flags.report,
-      { ...history, file: flags.title ?? history.file },
-      checks,
-      notes.map((note) => note.replace(history.file, flags.title ?? history.file)),
-      observations,
-    );
+    await writeHistoryPage(flags.report, history, checks, notes, observations);
   }
   return { verdict, seconds, ...(initial === undefined ? {} : { initial }), warnings, checks, observations };
 }

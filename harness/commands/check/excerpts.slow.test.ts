@@ -29,6 +29,7 @@ async function judged(events: readonly Event[], as: string, initial?: string): P
     given: new GivenOptions(new Command()),
     format: "auto",
     time: 10_000,
+    window: 16,
     memory: 2 ** 28,
     results: folder,
   };

@@ -26,9 +26,14 @@ export interface CheckFlags extends Verbosity {
   readonly hashPaths?: boolean;
   /** In ms. */
   readonly clockError?: number;
-  /** For a history that was made from captures: what has replaced its data, and its name in a report. */
-  readonly disguise?: ((data: string) => string) | undefined;
-  readonly title?: string;
+  readonly servers?: readonly string[] | undefined;
+  /** In events. */
+  readonly window: number;
+}
+
+/** A replay of the log, and the owners of an election, depend on events of any age. */
+export function needsAllEvents({ logs, election }: CheckFlags): boolean {
+  return (logs ?? election) !== undefined;
 }
 
 /** The options that only an application's traffic has. */

@@ -3,6 +3,8 @@ import type { FileHistory, Verdict, Observation } from "../../../checkers/index.
 import { OperationError } from "../../../model/errors.ts";
 import type { Event } from "../../../model/index.ts";
 
+type ShownHistory = Pick<FileHistory, "file" | "format" | "events" | "lineOf">;
+
 const drawnNs = 1e6;
 
 /** Events with times that can be drawn. The times of a history without a clock only count its events. */
@@ -19,7 +21,7 @@ function drawable(events: readonly Event[]): {
 }
 
 /** The line numbers of events, if they are complete. In an excerpt, missing invocations have no line. */
-function lineNumbers({ events, lineOf }: FileHistory): FileHistory["lineOf"] {
+function lineNumbers({ events, lineOf }: ShownHistory): FileHistory["lineOf"] {
   const lines = lineOf === undefined ? [] : events.map(({ index }) => lineOf(index));
   return lines.every((line, at) => at === 0 || line > (lines[at - 1] as number)) ? lineOf : undefined;
 }
@@ -27,7 +29,7 @@ function lineNumbers({ events, lineOf }: FileHistory): FileHistory["lineOf"] {
 /** Writes an HTML page about a judged history. Throws OperationError if it cannot be written. */
 export async function writeHistoryPage(
   path: string,
-  history: FileHistory,
+  history: ShownHistory,
   verdicts: readonly Verdict[],
   notes: readonly string[],
   observations?: readonly Observation[],

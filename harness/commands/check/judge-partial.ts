@@ -30,26 +30,31 @@ export interface PartialHistory extends Partiality {
   readonly events?: readonly Event[];
 }
 
+/** The options for a partial history. */
+export interface PartialFlags extends Pick<CheckFlags, "election" | "guards" | "logs" | "clockError"> {
+  /** What has replaced the data of a capture. */
+  readonly disguise?: ((data: string) => string) | undefined;
+}
+
+/** Like `verdictsByFacts`, with observations. */
+export function judgeWithFacts(history: PartialHistory, flags: PartialFlags): HistoryJudgement {
+  return { verdicts: verdictsByFacts(history, flags), observations: observe(history.steps, flags.election) };
+}
+
 /** Judges a partial history by its facts. With `--logs`, the znode model also answers each request. Throws InputError. */
-export function judgeWithFacts(
+export function verdictsByFacts(
   { steps, events = [], hasOneClock }: PartialHistory,
-  {
-    logs,
-    clockError,
-    disguise,
-    election,
-    guards,
-  }: Pick<CheckFlags, "election" | "guards" | "logs" | "clockError" | "disguise">,
-): HistoryJudgement {
+  { logs, clockError, disguise, election, guards }: PartialFlags,
+): readonly Verdict[] {
   if (logs !== undefined && events.some(({ value }) => /\/#[\w-]{16}#/.test(JSON.stringify(value))))
     throw new InputError("--logs: hashed paths do not match a log", "check the capture without --hash-paths");
   const disks = logs === undefined ? undefined : readServerDisks(logs);
   const logged = disks && loggedBeside(steps, disks, logs!.join(", "));
-  const verdicts: readonly Verdict[] = [
+  return [
     ...(election === undefined
       ? []
       : checkElection(steps, { election, guards, clockErrorMs: hasOneClock ? 0 : clockError })),
-    ...judgePartial(steps, { hasOneClock, logged, clockErrorMs: clockError }),
+    ...judgePartial(steps, { hasOneClock, logged, clockErrorMs: clockError, reportsSuspicions: true }),
     ...(disks === undefined
       ? []
       : checkAnswers({
@@ -59,7 +64,6 @@ export function judgeWithFacts(
           foreign: { disguise: disguise ?? lostDisguise(events) },
         })),
   ];
-  return { verdicts, observations: observe(steps, election) };
 }
 
 /** The log up to the last zxid in it that a client has seen. What follows may never have been committed. */

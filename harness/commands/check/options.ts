@@ -44,7 +44,7 @@ export function defineCheck(command: Command): void {
     .addOption(
       optionWithDefault(
         "--time <duration>",
-        "time limit of the search in each file; beyond it the verdict is unknown",
+        "time limit of the search in each file; beyond it the verdict is unknown. If given, it also ends the reading of a capture",
         parseDurationMs,
         "5m",
       ),
@@ -74,6 +74,19 @@ export function defineCheck(command: Command): void {
       "only the owner of --election may write this znode and those below it; may be repeated",
       (path: string, before: readonly string[] | undefined) => [...(before ?? []), parseZnodePath(path)],
     )
+    .option(
+      "--servers <list>",
+      "for captures: the servers of one ensemble, as 10.0.0.1:2181,10.0.0.2:2181",
+      parseServers,
+    )
+    .addOption(
+      optionWithDefault(
+        "--window <events>",
+        "for captures: how many events are kept in memory",
+        parseWindow,
+        "200000",
+      ),
+    )
     .option("--history <file>", "write the history that captures show")
     .option("--keep-data", "do not replace the data of captured znodes by hashes")
     .option("--hash-paths", "also replace the names of captured znodes by hashes")
@@ -91,12 +104,27 @@ export function defineCheck(command: Command): void {
     .addHelpText("after", () => `\n${help()}`)
     .action(async (files: readonly string[], flags: Omit<CheckFlags, "given">) => {
       const { checkFiles } = await import("./check-command.ts");
+      const { endPipes } = await import("../../../checkers/readers/index.ts");
       await checkFiles(
         files.map((file) => (file === "-" ? "/dev/stdin" : file)),
         { ...flags, given: new GivenOptions(command) },
         command.parent?.args ?? [],
-      );
+      ).finally(endPipes);
     });
+}
+
+function parseServers(text: string): readonly string[] {
+  const servers = text.split(",");
+  if (servers.every((each) => /^(?:(?:\d+\.){3}\d+|\[(?:[\da-f]+:){7}[\da-f]+\]):\d+$/.test(each)))
+    return servers;
+  throw new InvalidArgumentError(
+    "expected addresses with ports, such as 10.0.0.1:2181 or [0:0:0:0:0:0:0:1]:2181",
+  );
+}
+
+function parseWindow(text: string): number {
+  if (/^\d+$/.test(text) && Number(text) >= 16) return Number(text);
+  throw new InvalidArgumentError("expected a number of events, at least 16");
 }
 
 function help(): string {
@@ -122,7 +150,8 @@ from being judged; else 3 for a known defect, 2 if a verdict is unknown, 0 if al
 
 Examples:
   zabcheck check latest
-  zabcheck check zk1.pcap zk2.pcap zk3.pcap
+  zabcheck check zk1.pcap zk2.pcap zk3.pcap --logs zk1-data
+  tcpdump -i any -U -w - port 2181 | zabcheck check -
   zabcheck check zk*.pcap --election /app/leader --guards /app/state
   zabcheck check store/etcd/latest --as cas-register
   zabcheck check c50-bad.txt --as kv --all-keys --json`;

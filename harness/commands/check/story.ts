@@ -65,6 +65,9 @@ export function checkStory(
     outcome,
     about: only === undefined ? `${holding} of ${checked.length} files hold` : shortPath(only.file),
     next: [
+      ...(only?.format === "pcap" && outcome !== "violated" && (flags.logs ?? flags.hashPaths) === undefined
+        ? ["hint:   a capture alone misses many faults; add --logs with a copy of a server's data"]
+        : []),
       ...(flags.report === undefined ? [] : [fileLine("report", flags.report)]),
       ...(more.length === 0 ? [] : commandLines(commandOf(...words, ...more))),
     ],

@@ -1,0 +1,117 @@
+import { missingPackets } from "../../model/sequential/znodes/index.ts";
+import { ByteStream } from "./byte-stream.ts";
+import type { Dialogue } from "./dialogue.ts";
+import type { Segment } from "./segments.ts";
+import { type ByteFate, ByteTally, type TrafficAccount } from "./traffic-account.ts";
+
+/** One end of a connection. */
+interface End {
+  readonly address: string;
+  readonly stream: ByteStream;
+  /** The first bytes that it has sent. */
+  head: string;
+  /** Decodes the connection with this end as the client, until the other end turns out to be that. */
+  dialogue: Dialogue | undefined;
+}
+
+const headBytes = 8;
+/** A capture that begins or ends may cut off this much: the reply to closeSession, or the length of a frame. */
+const strayBytesMax = 20;
+
+/** One TCP connection. It is decoded in both directions until a reply shows which end is the server. */
+export class Flow {
+  /** The sequence number of its SYN, if the capture has it. */
+  readonly opening: number | undefined;
+  /** Why all its bytes are left out. */
+  ignored: ByteFate | undefined;
+  /** The number of its last packet. */
+  lastPacket = 0;
+  isClosed = false;
+  readonly #ends: readonly [End, End];
+  readonly #tally = new ByteTally();
+  #newBytes = 0;
+
+  constructor(first: Segment, dialogueOf: (client: string, server: string) => Dialogue) {
+    this.opening = openingOf(first);
+    const endAt = (address: string, dialogue: Dialogue | undefined): End => {
+      const data = (bytes: Buffer): void => this.#decode(address, bytes);
+      return {
+        address,
+        dialogue,
+        head: "",
+        stream: new ByteStream({ data, gap: () => this.#end(missingPackets) }),
+      };
+    };
+    const { from, to } = first;
+    const reverse = this.opening === undefined ? dialogueOf(to, from) : undefined;
+    this.#ends = [endAt(from, dialogueOf(from, to)), endAt(to, reverse)];
+  }
+
+  /** Counts a segment without decoding it. */
+  skip({ length }: Segment, fate: ByteFate): void {
+    this.#tally.count(fate, length);
+  }
+
+  take(segment: Segment): void {
+    const [own, other] = this.#endsFrom(segment.from);
+    if (segment.acknowledged !== undefined) other.stream.acknowledged(segment.acknowledged);
+    if (segment.payload === undefined) this.skip(segment, "shortened or damaged");
+    else this.#newBytes += segment.length;
+    own.stream.take(segment);
+    // The other end may still answer, so only the server's end counts.
+    if (segment.isEnd && (own.dialogue?.decodedBytes ?? 0) === 0) this.#close("the connection was closed");
+  }
+
+  /** Ends the connection, and accounts for its bytes. */
+  settle(reason: string, account: TrafficAccount): void {
+    this.#close(reason);
+    const [tally, [a, b]] = [this.#tally, this.#ends];
+    const isReverse = (b.dialogue?.decodedBytes ?? -1) > (a.dialogue?.decodedBytes ?? -1);
+    const [client, server] = isReverse ? [b, a] : [a, b];
+    const { decodedBytes, hasHandshake, hasReplies, hasMalformed, isSecondLeg } = client.dialogue!;
+    const repeated = isSecondLeg ? this.#newBytes : a.stream.repeatedBytes + b.stream.repeatedBytes;
+    const decoded = isSecondLeg ? 0 : decodedBytes;
+    const rest = this.#newBytes - repeated - decoded;
+    const unread = rest + (tally.bytes.get("shortened or damaged") ?? 0);
+    const isWord = this.#ends.some(({ head }) => /^[a-z]{4}\s*$/.test(head));
+    const isUndecoded = hasMalformed || (!hasReplies && !isWord && unread > strayBytesMax);
+    tally.count("repeated", repeated);
+    tally.count("decoded", decoded);
+    if (isUndecoded) {
+      const isTls = this.#ends.some(({ head }) => ["\x16\x03", "\x17\x03"].includes(head.slice(0, 2)));
+      tally.count(isTls ? "encrypted" : "not understood", rest);
+      tally.undecoded = 1;
+      tally.names = [`${client.address} to ${server.address}`];
+    } else tally.count(isWord ? "in four-letter words" : "in incomplete exchanges", rest);
+    if (hasReplies || hasHandshake) account.addServer(server.address);
+    account.addConnection([server.address, client.address], tally);
+  }
+
+  #endsFrom(sender: string): readonly [End, End] {
+    return this.#ends[0].address === sender ? this.#ends : [this.#ends[1], this.#ends[0]];
+  }
+
+  #decode(sender: string, bytes: Buffer): void {
+    const [own, other] = this.#endsFrom(sender);
+    if (own.head.length < headBytes) own.head += bytes.toString("latin1", 0, headBytes - own.head.length);
+    other.dialogue?.fromServer(bytes);
+    if (other.dialogue?.hasReplies !== true) return own.dialogue?.fromClient(bytes);
+    own.dialogue?.end(missingPackets);
+    own.dialogue = undefined;
+  }
+
+  #close(reason: string): void {
+    this.isClosed = true;
+    for (const { stream } of this.#ends) stream.flush();
+    this.#end(reason);
+  }
+
+  #end(reason: string): void {
+    for (const { dialogue } of this.#ends) dialogue?.end(reason);
+  }
+}
+
+/** The sequence number of a segment that opens a connection. */
+export function openingOf({ isSyn, acknowledged, sequence }: Segment): number | undefined {
+  return isSyn && acknowledged === undefined ? sequence : undefined;
+}

@@ -1,0 +1,90 @@
+import { opCode, specialXid } from "../protocol/codes.ts";
+import { FrameReader } from "../protocol/frames.ts";
+
+/** Far above jute.maxbuffer's default, which installations raise. */
+const frameBytesMax = 64 * 1024 * 1024;
+/** This many bytes are enough to recognise the beginning of any message. */
+const headBytes = 33;
+const slash = 0x2f;
+const opCodes: ReadonlySet<number> = new Set(Object.values(opCode));
+
+const intAt = (bytes: Buffer, at: number): number => (at + 4 > bytes.length ? NaN : bytes.readInt32BE(at));
+
+/** True if the bytes begin like a ConnectRequest with its length. */
+export function beginsHandshake(head: Buffer): boolean {
+  const afterPassword = intAt(head, 0) - 28 - Math.max(0, intAt(head, 28));
+  return intAt(head, 4) === 0 && (afterPassword === 0 || afterPassword === 1);
+}
+
+/** True if the bytes begin like a request. Those with little to recognise them by are left out. */
+export function beginsRequest(head: Buffer): boolean {
+  const [length, xid, type, first] = [intAt(head, 0), intAt(head, 4), intAt(head, 8), intAt(head, 12)];
+  if (type === opCode.ping) return length === 8 && xid === specialXid.ping;
+  if (type === opCode.closeSession) return length === 8;
+  if (type === opCode.auth) return xid === specialXid.auth;
+  if (type === opCode.setWatches || type === opCode.setWatches2) return xid === specialXid.setWatches;
+  if (type === opCode.multi || type === opCode.multiRead) return opCodes.has(first) && head[25] === slash;
+  return opCodes.has(type) && first > 0 && first <= length - 12 && head[16] === slash;
+}
+
+/** True if the bytes begin like a watch event, or like the reply to a ping or to an open request. */
+export function beginsReply(head: Buffer, isOpen: (xid: number) => boolean): boolean {
+  const [length, xid, error] = [intAt(head, 0), intAt(head, 4), intAt(head, 16)];
+  if (xid === specialXid.event) return error === 0 && intAt(head, 28) === length - 28 && head[32] === slash;
+  if (xid === specialXid.ping) return error === 0 && length === 16;
+  const hasZxid = intAt(head, 8) !== 0 || intAt(head, 12) !== 0;
+  return length >= 16 && error <= 0 && error > -200 && (hasZxid || xid < 0) && isOpen(xid);
+}
+
+/** Splits one direction of a connection into frames. It may begin in the middle of one, and then looks for the next. */
+export class MessageStream {
+  readonly #begins: (head: Buffer, isFirst: boolean) => boolean;
+  #frames: FrameReader | undefined;
+  #tail: Buffer = Buffer.alloc(0);
+  #hasSkipped = false;
+  /** The frames since it last had to look for one. */
+  framesInARow = 0;
+
+  /** `begins` recognises a message. `isFirst` is true at the stream's first byte. */
+  constructor(begins: (head: Buffer, isFirst: boolean) => boolean) {
+    this.#begins = begins;
+  }
+
+  /** The next byte is known to begin a frame. */
+  align(): void {
+    this.#frames ??= new FrameReader(frameBytesMax);
+  }
+
+  /** The next byte may be anywhere in a frame. */
+  reset(): void {
+    this.#frames = undefined;
+    this.#tail = Buffer.alloc(0);
+    this.#hasSkipped = true;
+    this.framesInARow = 0;
+  }
+
+  /** Passes on the frames that these bytes complete. Throws ProtocolError. */
+  write(bytes: Buffer, take: (frame: Buffer) => void): void {
+    const rest = this.#frames === undefined ? this.#search(bytes) : bytes;
+    if (rest === undefined) return;
+    this.align();
+    this.#frames!.push(rest);
+    for (let frame = this.#frames?.next(); frame !== undefined; frame = this.#frames?.next()) {
+      take(frame);
+      this.framesInARow++;
+    }
+  }
+
+  #search(chunk: Buffer): Buffer | undefined {
+    const bytes = Buffer.concat([this.#tail, chunk]);
+    for (let at = 0; at + 12 <= bytes.length; at++) {
+      const length = bytes.readInt32BE(at);
+      if (length < 8 || length > frameBytesMax) continue;
+      if (this.#begins(bytes.subarray(at, at + 4 + length), at === 0 && !this.#hasSkipped))
+        return bytes.subarray(at);
+    }
+    this.#hasSkipped ||= bytes.length > headBytes;
+    this.#tail = Buffer.from(bytes.subarray(-headBytes));
+    return undefined;
+  }
+}

@@ -1,0 +1,102 @@
+import type { Zxid } from "../../model/zxid.ts";
+
+/** What became of a byte of TCP payload. docs/captures.md explains each. */
+export type ByteFate =
+  | "decoded"
+  | "repeated"
+  | "in four-letter words"
+  | "in incomplete exchanges"
+  | "shortened or damaged"
+  | "of other servers"
+  | "encrypted"
+  | "not understood";
+
+const namedMax = 3;
+const refusalsMax = 1000;
+
+/** The bytes of some connections. */
+export class ByteTally {
+  readonly bytes: Map<ByteFate, number> = new Map();
+  /** The number of connections that were not decoded, and the names of the first few. */
+  undecoded = 0;
+  names: readonly string[] = [];
+
+  count(fate: ByteFate, bytes: number): void {
+    if (bytes > 0) this.bytes.set(fate, (this.bytes.get(fate) ?? 0) + bytes);
+  }
+
+  add(other: ByteTally): void {
+    for (const [fate, bytes] of other.bytes) this.count(fate, bytes);
+    this.undecoded += other.undecoded;
+    this.names = [...this.names, ...other.names].slice(0, namedMax);
+  }
+}
+
+/** A handshake without a reply. */
+export interface Refusal {
+  readonly session: string;
+  readonly server: string;
+  readonly lastZxidSeen: Zxid;
+}
+
+/** What captures have besides their history: the fate of each byte at a server's port, and the refused clients. */
+export class TrafficAccount {
+  /** A port may turn out to be a server's after its first connections have ended. */
+  readonly #byPort = new Map<string, ByteTally>();
+  /** At first, the customary clientPort and secureClientPort. */
+  readonly #serverPorts = new Set(["2181", "2281"]);
+  readonly #lastReplies = new Map<string, { readonly zxid: Zxid; readonly refusalsBefore: number }>();
+  readonly #refusals = new Map<string, Refusal & { readonly number: number }>();
+  unansweredHandshakes = 0;
+
+  /** Notes that a ZooKeeper server listens at this address. */
+  addServer(address: string): void {
+    this.#serverPorts.add(portOf(address));
+  }
+
+  /** Adds a connection that has ended. */
+  addConnection(ends: readonly string[], tally: ByteTally): void {
+    const ports = ends.map(portOf);
+    const known = ports.find((port) => this.#serverPorts.has(port));
+    for (const port of known === undefined ? new Set(ports) : [known]) {
+      if (!this.#byPort.has(port)) this.#byPort.set(port, new ByteTally());
+      this.#byPort.get(port)!.add(tally);
+    }
+  }
+
+  addReply(server: string, zxid: Zxid): void {
+    this.#lastReplies.set(server, { zxid, refusalsBefore: this.unansweredHandshakes });
+  }
+
+  addRefusal(refusal: Refusal): void {
+    const number = ++this.unansweredHandshakes;
+    const key = `${refusal.server} ${refusal.lastZxidSeen}`;
+    if (!this.#refusals.has(key)) this.#refusals.set(key, { ...refusal, number });
+    if (this.#refusals.size > refusalsMax) this.#refusals.delete(this.#refusals.keys().next().value!);
+  }
+
+  /** The refusals by servers that continued to serve, and never reached what the client had seen. */
+  get clientsAhead(): readonly (Refusal & { readonly serverZxid: Zxid })[] {
+    return [...this.#refusals.values()].flatMap(({ number, ...refusal }) => {
+      const last = this.#lastReplies.get(refusal.server);
+      const isAhead = last !== undefined && last.refusalsBefore >= number && last.zxid < refusal.lastZxidSeen;
+      return isAhead ? [{ ...refusal, serverZxid: last.zxid }] : [];
+    });
+  }
+
+  /** Notes on traffic at other ports that may be ZooKeeper's. */
+  get warnings(): readonly string[] {
+    const hasTls = [...this.#byPort].some(
+      ([port, { bytes }]) => !this.#serverPorts.has(port) && bytes.has("encrypted"),
+    );
+    return hasTls ? ["connections that are encrypted with TLS were left out"] : [];
+  }
+
+  get total(): ByteTally {
+    const total = new ByteTally();
+    for (const [port, tally] of this.#byPort) if (this.#serverPorts.has(port)) total.add(tally);
+    return total;
+  }
+}
+
+const portOf = (address: string): string => address.slice(address.lastIndexOf(":") + 1);

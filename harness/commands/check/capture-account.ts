@@ -1,0 +1,48 @@
+import type { Verdict } from "../../../checkers/index.ts";
+import type { TrafficAccount } from "../../../clusters/index.ts";
+import { formatZxid } from "../../../model/index.ts";
+import { plural } from "../../../model/plural.ts";
+
+/** Says what became of each byte. `unfinished` are the files that were not read to their end. */
+export function checkDecoded({ total }: TrafficAccount, unfinished: readonly string[]): Verdict {
+  const { bytes, undecoded, names } = total;
+  const sum = [...bytes.values()].reduce((before, count) => before + count, 0);
+  const fates = [...bytes]
+    .sort(([, a], [, b]) => b - a)
+    .map(([fate, count]) => `${count.toLocaleString("en")} ${fate}`);
+  const lacks = unfinished.map((file) => `${file} was not read to its end`);
+  if (undecoded > 0)
+    lacks.push(`${plural(undecoded, "connection")} could not be decoded, such as ${names.join(", ")}`);
+  return {
+    name: "decoded",
+    meaning: "Every connection to a server's port was decoded.",
+    verdict: lacks.length === 0 ? "holds" : "unknown",
+    detail: [...lacks, `${plural(sum, "byte")} at the servers' ports: ${fates.join(", ") || "none"}`].join(
+      "; ",
+    ),
+    findings: [],
+    counts: { bytes: sum, ...Object.fromEntries(bytes), "undecoded connections": undecoded },
+  };
+}
+
+/** A verdict on the handshakes without a reply, if there are any. */
+export function checkHandshakes({ unansweredHandshakes, clientsAhead }: TrafficAccount): readonly Verdict[] {
+  if (unansweredHandshakes === 0) return [];
+  const [first] = clientsAhead;
+  const cause =
+    first === undefined
+      ? "that is usual while a server has no leader"
+      : `${first.server} refused session ${first.session}, which had seen ${formatZxid(first.lastZxidSeen)}, and reached only ` +
+        `${formatZxid(first.serverZxid)}: it has lost data, unless it lags or the client comes from another ensemble`;
+  return [
+    {
+      name: "handshakes",
+      meaning: "No server that serves stays behind what a client has seen.",
+      verdict: first === undefined ? "holds" : "unknown",
+      detail: `${plural(unansweredHandshakes, "handshake")} got no reply; ${cause}`,
+      findings: [],
+      counts: { unanswered: unansweredHandshakes, ahead: clientsAhead.length },
+      evidence: clientsAhead.slice(0, 20).map((each) => ({ ...each })),
+    },
+  ];
+}

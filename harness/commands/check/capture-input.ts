@@ -1,0 +1,120 @@
+import { setImmediate } from "node:timers/promises";
+import { endPipes, isPipe, unpackedChunksOf } from "../../../checkers/readers/index.ts";
+import {
+  CaptureReader,
+  type CaptureSpan,
+  type CapturedEvent,
+  type Disguise,
+  ProxyLegs,
+  type SeenBytes,
+  TrafficAccount,
+  joinRotated,
+  spanOf,
+} from "../../../clusters/index.ts";
+import { type Event, InputError } from "../../../model/index.ts";
+
+interface InputOptions {
+  readonly disguise: Disguise | undefined;
+  readonly disguiseName: Disguise | undefined;
+  readonly servers: readonly string[] | undefined;
+}
+
+/** The files of each capture, in order. One capture has one clock. */
+export async function capturesIn(files: readonly string[]): Promise<readonly (readonly string[])[]> {
+  if (files.length === 1) return [files];
+  const spans: CaptureSpan[] = [];
+  for (const file of files) if (!isPipe(file)) spans.push(await spanOf(file, chunksOf(file, [])));
+  return [...joinRotated(spans), ...files.filter(isPipe).map((pipe) => [pipe])];
+}
+
+async function* chunksOf(file: string, warnings: string[]): AsyncGenerator<Uint8Array> {
+  let hasBegun = false;
+  try {
+    for await (const chunk of unpackedChunksOf(file)) {
+      hasBegun = true;
+      yield chunk;
+      // Files are read synchronously, which would keep signals waiting.
+      await setImmediate();
+    }
+  } catch (error) {
+    // A compressed file that is cut off has its first packets all the same.
+    if (!(error instanceof InputError) || !hasBegun) throw error;
+    warnings.push(error.message);
+  }
+}
+
+/** Merges captures into one history, by the times of their packets. */
+export class CaptureInput {
+  readonly account: TrafficAccount = new TrafficAccount();
+  readonly warnings: string[] = [];
+  /** The files that were not read to their end. */
+  readonly unfinished: string[] = [];
+  readonly #sources: readonly { readonly files: readonly string[]; readonly reader: CaptureReader }[];
+  readonly #take: (event: Event) => void;
+  #index = 0;
+  #zeroUs: number | undefined;
+  #isStopped = false;
+
+  constructor(captures: readonly (readonly string[])[], options: InputOptions, take: (event: Event) => void) {
+    const shared: SeenBytes | undefined = captures.length === 1 ? undefined : new Map();
+    const common = { ...options, shared, account: this.account, legs: new ProxyLegs() };
+    this.#sources = captures.map((files, first) => {
+      const processes = { first, step: captures.length };
+      return { files, reader: new CaptureReader({ ...common, file: files[0]!, processes }) };
+    });
+    this.#take = take;
+  }
+
+  /** Passes on all events, up to the end of the input or to `stop`. */
+  async read(): Promise<void> {
+    const sources = this.#sources.map(({ files, reader }) => ({
+      batches: this.#batchesOf(files, reader),
+      waiting: [] as CapturedEvent[],
+    }));
+    while (sources.length > 0) {
+      const empty = sources.find(({ waiting }) => waiting.length === 0);
+      if (empty === undefined) {
+        const next = sources.reduce((a, b) => (b.waiting.at(-1)!.timeUs < a.waiting.at(-1)!.timeUs ? b : a));
+        this.#pass(next.waiting.pop()!);
+        continue;
+      }
+      const { value } = await empty.batches.next();
+      if (value === undefined) sources.splice(sources.indexOf(empty), 1);
+      else empty.waiting = value.toReversed();
+    }
+    this.warnings.push(...this.account.warnings);
+  }
+
+  /** Passes on the newest events without waiting for more packets. Several captures have to wait for each other. */
+  flush(): void {
+    if (this.#sources.length === 1) for (const each of this.#sources[0]!.reader.flush()) this.#pass(each);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    endPipes();
+  }
+
+  #pass({ timeUs, event }: CapturedEvent): void {
+    this.#zeroUs ??= timeUs;
+    const time = Math.min(Number.MAX_SAFE_INTEGER, Math.round(1000 * (timeUs - this.#zeroUs)));
+    this.#take({ index: this.#index++, time, ...event });
+  }
+
+  async *#batchesOf(
+    files: readonly string[],
+    reader: CaptureReader,
+  ): AsyncGenerator<readonly CapturedEvent[], undefined> {
+    for (const file of files) {
+      for await (const chunk of chunksOf(file, this.warnings)) {
+        const isCutShort = this.#isStopped && !isPipe(file);
+        if (!isCutShort) yield reader.write(chunk);
+        if (!isCutShort && !reader.isBroken) continue;
+        this.unfinished.push(file);
+        break;
+      }
+      for (const warning of reader.endFile()) this.warnings.push(`${file}: ${warning}`);
+    }
+    yield reader.end();
+  }
+}

@@ -1,0 +1,20 @@
+import { spawnSync } from "node:child_process";
+import { writeRegisterCapture } from "../../../clusters/capture/testing/index.ts";
+import { main } from "../../main.ts";
+
+/* Prints the time and memory that `zabcheck check -` needs for 10,000,000 operations on 100 registers, from a pipe. */
+const [count = "10000000", role] = process.argv.slice(2);
+const operations = Number(count);
+if (role === "write") writeRegisterCapture("/dev/stdout", operations);
+else if (role === "check") {
+  process.exitCode = await main(["check", "-"]);
+  const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage();
+  const rate = (seconds: number): string =>
+    `${seconds.toFixed(0)} s, ${Math.round(operations / seconds)} operations/s`;
+  process.stdout.write(
+    `elapsed: ${rate(process.uptime())}\nprocessor: ${rate((userCPUTime + systemCPUTime) / 1e6)}\nmemory: ${Math.round(maxRSS / 1024)} MiB\n`,
+  );
+} else {
+  const words = ["-c", '"$@" write | "$@" check', "sh", process.execPath, import.meta.filename, count];
+  process.exitCode = spawnSync("sh", words, { stdio: "inherit" }).status ?? 1;
+}

@@ -1,0 +1,168 @@
+import { attribute } from "../../../checkers/attribution/index.ts";
+import { type Observation, observe } from "../../../checkers/index.ts";
+import { type Verdict, byWeight, storedVerdict } from "../../../checkers/verdict.ts";
+import {
+  HistoryWindow,
+  ServerGroups,
+  type ZookeeperHistory,
+  readEvents,
+} from "../../../checkers/zookeeper/index.ts";
+import type { Event, Finding, Partiality } from "../../../model/index.ts";
+import { plural } from "../../../model/plural.ts";
+import type { CheckFlags } from "./flags.ts";
+import { type PartialFlags, verdictsByFacts } from "./judge-partial.ts";
+import { notJudged } from "./not-judged.ts";
+
+interface WindowOptions extends Partiality, PartialFlags, Pick<CheckFlags, "servers" | "window"> {
+  /** Gets the first new violation of a check, each time that the window is judged. */
+  readonly onViolation?: ((check: string, finding: Finding) => void) | undefined;
+}
+
+interface WindowOutcome {
+  readonly checks: readonly Verdict[];
+  readonly warnings: readonly string[];
+  /** Those of the first window with a violation, or else of the last one. */
+  readonly events: readonly Event[];
+  readonly observations: readonly Observation[];
+}
+
+const isViolated = ({ verdict }: Verdict): boolean => verdict === "violated";
+
+/** Judges a partial history of any length, each time that its window is full. Each check keeps its worst verdict. */
+export class WindowCheck {
+  operations = 0;
+  /** The time spent on judging. */
+  seconds = 0;
+  readonly #options: WindowOptions;
+  readonly #window: HistoryWindow;
+  readonly #servers = new ServerGroups();
+  readonly #worst = new Map<string, Verdict>();
+  /** By check: the last event of a violation that was announced. */
+  readonly #announced = new Map<string, number>();
+  #violating: readonly Event[] | undefined;
+  #windows = 0;
+  #hasNews = false;
+  #nextPreviewMs = 0;
+
+  constructor(options: WindowOptions) {
+    this.#options = options;
+    this.#window = new HistoryWindow(options.window);
+  }
+
+  add(event: Event): void {
+    if (this.#window.isFull) {
+      this.#conclude();
+      this.#window.forget();
+    }
+    if (event.type === "invoke") this.operations++;
+    this.#hasNews = true;
+    this.#window.add(event);
+  }
+
+  /** Announces the violations in a window that is not full yet. It uses at most a fifth of the time. */
+  preview(): void {
+    if (this.#hasNews && performance.now() >= this.#nextPreviewMs) this.#judge();
+  }
+
+  /** `file` names the input in warnings. */
+  end(file: string): WindowOutcome {
+    const last = this.#conclude();
+    const events = this.#violating ?? this.#window.events;
+    const steps = events === this.#window.events ? last : readEvents(events);
+    const warnings = [...notJudged(file, steps.others)];
+    if (this.#violating !== undefined && this.#mayBeSeveralEnsembles) warnings.push(this.#groupsHint);
+    const { operations, watches } = this.#window.forgotten;
+    if (this.#windows > 1)
+      warnings.push(
+        `judged in ${this.#windows} windows: ${plural(operations, "operation")} were forgotten after their window, ${watches} of them with ` +
+          "watches that could still fire. Each verdict has the counts of one window. A larger --window forgets less",
+      );
+    return {
+      checks: [...this.#worst.values()],
+      warnings,
+      events,
+      observations: observe(steps, this.#options.election),
+    };
+  }
+
+  #conclude(): ZookeeperHistory {
+    const { steps, verdicts } = this.#judge();
+    this.#windows++;
+    if (verdicts.some(isViolated)) this.#violating ??= this.#window.events;
+    for (const verdict of verdicts) {
+      const before = this.#worst.get(verdict.name);
+      if (before === undefined || rankOf(verdict) < rankOf(before))
+        this.#worst.set(verdict.name, storedVerdict(verdict));
+    }
+    return steps;
+  }
+
+  #judge(): { readonly steps: ZookeeperHistory; readonly verdicts: readonly Verdict[] } {
+    const began = performance.now();
+    const { events } = this.#window;
+    const steps = readEvents(events);
+    this.#servers.add(steps);
+    let verdicts = this.#verdictsOf(events, steps);
+    if (this.#holdsOnlyApart(verdicts)) verdicts = [this.#undecidedEnsemble(verdicts)];
+    if (verdicts.some(({ findings = [] }) => findings.length > 0)) verdicts = attribute(verdicts, { events });
+    for (const verdict of verdicts.filter(isViolated)) this.#announce(verdict);
+    const tookMs = performance.now() - began;
+    this.seconds += tookMs / 1000;
+    this.#nextPreviewMs = began + 5 * tookMs;
+    this.#hasNews = false;
+    return { steps, verdicts };
+  }
+
+  #verdictsOf(events: readonly Event[], steps = readEvents(events)): readonly Verdict[] {
+    return verdictsByFacts({ hasOneClock: this.#options.hasOneClock, steps, events }, this.#options);
+  }
+
+  #announce({ name, findings = [] }: Verdict): void {
+    const endOf = ({ events }: Finding): number => events.at(-1) ?? 0;
+    const before = this.#announced.get(name) ?? -1;
+    const news = findings.filter((each) => each.severity === "violation" && endOf(each) > before);
+    this.#announced.set(
+      name,
+      news.reduce((last, each) => Math.max(last, endOf(each)), before),
+    );
+    if (news.length > 0) this.#options.onViolation?.(name, news[0]!);
+  }
+
+  get #mayBeSeveralEnsembles(): boolean {
+    return this.#options.servers === undefined && this.#servers.groups.length > 1;
+  }
+
+  get #groupsHint(): string {
+    const groups = this.#servers.groups.map((group) => group.join(",")).join(" and ");
+    return `${groups} share no session and no znode, so they may be different ensembles; name the servers of one with --servers`;
+  }
+
+  /** True if unrelated servers number their writes independently, and each group is consistent in itself. */
+  #holdsOnlyApart(verdicts: readonly Verdict[]): boolean {
+    if (!this.#mayBeSeveralEnsembles || (this.#options.logs ?? this.#options.election) !== undefined)
+      return false;
+    if (!verdicts.some((each) => each.name === "writes-linearizable" && isViolated(each))) return false;
+    return this.#servers.groups.every((group) => {
+      const own = this.#window.events.filter(({ server }) => server === undefined || group.includes(server));
+      return !this.#verdictsOf(own).some(isViolated);
+    });
+  }
+
+  #undecidedEnsemble(verdicts: readonly Verdict[]): Verdict {
+    const broken = verdicts.filter(isViolated).map(({ name }) => name);
+    return {
+      name: "one-ensemble",
+      meaning: "All captured servers belong to one ensemble.",
+      verdict: "unknown",
+      detail: `${this.#groupsHint}. If they are one, it is split and violates ${broken.join(", ")}`,
+      findings: [],
+      evidence: this.#servers.groups,
+    };
+  }
+}
+
+/** The lower, the more a verdict says. A window that had nothing to judge gives way to one that had. */
+function rankOf({ verdict, vacuous, coverage, findings = [] }: Verdict): number {
+  const isUntested = vacuous === true || (coverage?.examined === 0 && findings.length === 0);
+  return byWeight.indexOf(verdict) + (isUntested ? byWeight.length : 0);
+}
