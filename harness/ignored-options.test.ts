@@ -50,6 +50,8 @@ test.each([
   ["run register --cluster embedded", "--system etcd"],
   ["nightly embedded", "--fixed 4882"],
   ["check HISTORY", "--hash-paths"],
+  ["check HISTORY", "--window 100"],
+  ["check HISTORY", "--servers 10.0.0.1:2181"],
   ["check HISTORY", "--election /a"],
   ["check RUN", "--election /a"],
   ["check HISTORY", "--workload register"],

@@ -338,8 +338,8 @@ export class Dialogue {
       const acl = value.map((entry: Acl) => disguisedEntry(entry, disguiseId));
       return isEmbedded ? acl : maskedAcl(acl);
     };
-    const copy = { ...part } as Record<string, unknown>;
-    for (const name of Object.keys(copy)) copy[name] = change(name, copy[name]);
+    const copy = {} as Record<string, unknown>;
+    for (const name in part) copy[name] = change(name, part[name]);
     return copy as Part;
   }
 }

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { ServerDisk, WatchEvent, ZnodeAnswer, ZnodeRequest } from "../../model/index.ts";
 import type { ClusterClient, ConnectOptions, ConnectResult } from "../cluster.ts";
 import { createDockerCluster, type DockerCluster } from "../docker/index.ts";
+import { handshakeForms, replyToHandshake } from "../testing/handshakes.ts";
 import { dockerForTests } from "../testing/index.ts";
 import { type Dialect, dialectOf } from "./codes.ts";
 import { readServerDisks } from "./disk/index.ts";
@@ -56,6 +57,10 @@ describe.skipIf(docker.reason !== undefined).each(sampled(releases, (_, at) => a
     afterAll(async () => {
       client?.disconnect();
       await cluster?.stop();
+    });
+
+    test.each(handshakeForms)("a handshake gets the embedded ensemble's reply: %s", async (_, hex, reply) => {
+      expect(await replyToHandshake(cluster.endpoints().get("s1")!, hex)).toBe(reply);
     });
 
     test("creates nodes of every mode that the release has", async () => {

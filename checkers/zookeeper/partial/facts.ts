@@ -106,7 +106,7 @@ export function changeAfter(changes: readonly KnownChange[], zxid: Zxid): KnownC
 
 /** Gives each change the sum of the times of all entries for that change. */
 function addUpTimes(changes: readonly KnownChange[]): void {
-  for (let [from, to] = [0, 1]; from < changes.length; from = to++) {
+  for (let from = 0, to = 1; from < changes.length; from = to++) {
     while (changes[to]?.zxid === changes[from]!.zxid) to++;
     if (to - from === 1) continue;
     for (const same of groupBy(changes.slice(from, to), ({ type }) => type).values()) {

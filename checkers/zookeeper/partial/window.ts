@@ -128,5 +128,7 @@ function weightOf({ value }: Event): number {
 function bytesOf(value: unknown): number {
   if (typeof value === "string") return 24 + value.length;
   if (typeof value !== "object" || value === null) return 8;
-  return Object.values(value).reduce((sum: number, each) => sum + bytesOf(each), 24);
+  let bytes = 24;
+  for (const name in value) bytes += bytesOf(value[name as keyof object]);
+  return bytes;
 }

@@ -53,7 +53,11 @@ export function packetsOf(capture: Buffer): readonly TcpPacket[] {
   return packets;
 }
 
-const words = (...values: readonly number[]): Buffer => Buffer.from(Uint32Array.from(values).buffer);
+function words(...values: readonly number[]): Buffer {
+  const bytes = Buffer.allocUnsafe(4 * values.length);
+  values.forEach((value, at) => bytes.writeUInt32LE(value >>> 0, 4 * at));
+  return bytes;
+}
 
 /** A file in the format pcap. It has at most `snapBytes` of each packet. */
 export function pcapOf(packets: readonly Packet[], snapBytes: number = 262_144): Buffer {
@@ -162,6 +166,12 @@ export function writeRegisterCapture(path: string, operations: number): void {
   const { tree } = server;
   const preparation = new RequestPreparation(tree, { checkSessions: false, appliesAtOnce: true });
   const sent = Array.from({ length: 16 }, (_, i) => [1e6 * i, 2e9 + 1e6 * i]);
+  // Building each packet anew takes longer than checking it. They have no checksum, as with offloading.
+  const headers = sent.map((_, client) =>
+    connectionOf(`10.0.0.2:${40_000 + client}`, "10.0.0.1:2181", [Buffer.alloc(0), Buffer.alloc(0)], 0).map(
+      ({ bytes }) => bytes.fill(0, 50, 52),
+    ),
+  );
   let records = [pcapOf([])];
   for (let i = 0; i < operations; i++) {
     const [client, znode, data] = [i % 16, `/r${i < 100 ? i : random.below(100)}`, String(i)];
@@ -181,7 +191,6 @@ export function writeRegisterCapture(path: string, operations: number): void {
       request.op === "getData"
         ? server.answer(request, client)
         : server.apply(header, preparation.prepare(header, request, []));
-    const ends = [`10.0.0.2:${40_000 + client}`, "10.0.0.1:2181"];
     for (const side of [0, 1]) {
       writer.frame(() =>
         side === 0
@@ -189,16 +198,11 @@ export function writeRegisterCapture(path: string, operations: number): void {
           : writeAnswer(writer, i + 1, requestType(request, "3.6"), answer),
       );
       const [payload, numbers] = [writer.take(), sent[client]!];
-      const segment = {
-        from: ends[side]!,
-        to: ends[1 - side]!,
-        sequence: numbers[side]!,
-        acknowledged: numbers[1 - side]!,
-        isSyn: false,
-        isEnd: false,
-        payload,
-      };
-      records.push(pcapRecordOf(packetOf(segment, 100 * i + 50 * side)));
+      const bytes = Buffer.concat([headers[client]![side]!, payload]);
+      bytes.writeUInt16BE(40 + payload.length, 16);
+      bytes.writeUInt32BE(numbers[side]! >>> 0, 38);
+      bytes.writeUInt32BE(numbers[1 - side]! >>> 0, 42);
+      records.push(pcapRecordOf({ linkType: 1, timeUs: 100 * i + 50 * side, bytes }));
       numbers[side]! += payload.length;
     }
     if (records.length < 1000 && i < operations - 1) continue;

@@ -84,7 +84,7 @@ export function defineCheck(command: Command): void {
         "--window <events>",
         "for captures: how many events are kept in memory",
         parseWindow,
-        "200000",
+        "100000",
       ),
     )
     .option("--history <file>", "write the history that captures show")

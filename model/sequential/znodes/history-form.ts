@@ -88,7 +88,9 @@ export function znodeCompletion(
   const { answer, xid } = outcome;
   const evidence = { zxid: answer.zxid, server, session, xid };
   if (answer.error === null) {
-    return { process, type: "ok", f, value: { ...value, ...(answer.result as JsonObject) }, ...evidence };
+    // V8 gives each object that is made of two spreads a hidden class of its own.
+    const answered = Object.assign({}, value, answer.result as JsonObject);
+    return { process, type: "ok", f, value: answered, zxid: answer.zxid, server, session, xid };
   }
   const results: JsonObject =
     answer.results === undefined ? {} : { results: answer.results as unknown as Json };
