@@ -79,7 +79,9 @@ export function exchangesOf(events: readonly Event[], isForeign: boolean = false
     }
     const [invocation, asked] = open.get(process) ?? [];
     // A request that was sent before the reply to its handshake does not name its session yet.
-    const current = isForeign && invocation?.session !== event.session ? bySession.get(key) : asked;
+    const isEarly =
+      isForeign && asked !== undefined && !isNamed(asked.conversation) && session.startsWith("0x");
+    const current = isEarly ? bySession.get(key) : asked;
     open.delete(process);
     if (invocation === undefined || current === undefined || event.xid === undefined) continue;
     const request = requestOf(invocation);

@@ -88,3 +88,14 @@ test("captures that cannot be read say why", () => {
   expect(historyOf(pcapOf(packets, 200)).warnings.join()).toMatch(/are shortened; capture without -s/);
   expect(historyOf(pcapOf(packets).subarray(0, -3)).warnings.join()).toMatch(/last packet is cut off/);
 });
+
+test("a flood of short connections is counted, and does not displace the open ones", () => {
+  const framed = packets.map(({ segment, timeUs }) => packetOf(segment, timeUs));
+  const flood = Array.from({ length: 21_000 }, (_, i) => {
+    const segment = { from: `10.9.9.9:${3000 + i}`, to: "10.9.9.1:2181", sequence: i, acknowledged: 1 };
+    return packetOf({ ...segment, isSyn: false, isEnd: true, payload: Buffer.from("ruok") }, 0);
+  });
+  const { events, account } = historyOf(pcapOf([...framed.slice(0, 450), ...flood, ...framed.slice(450)]));
+  expect(events).toEqual(expected);
+  expect(account.total.bytes.get("in four-letter words")).toBe(4 * flood.length);
+});

@@ -18,6 +18,7 @@ import { JuteReader } from "../protocol/jute-reader.ts";
 import {
   type ConnectRequest,
   type ConnectResponse,
+  type ReplyHeader,
   readConnectRequest,
   readConnectResponse,
   readReplyHeader,
@@ -162,10 +163,8 @@ export class Dialogue {
         }),
       );
     this.#isOpen = false;
-    if (this.#handshake !== undefined && reason !== missingPackets && reason !== captureEnded) {
-      const { session: asked, lastZxidSeen } = this.#handshake;
-      this.#recording.options.account?.addRefusal({ session: asked, server, lastZxidSeen });
-    }
+    if (this.#handshake !== undefined && reason !== missingPackets && reason !== captureEnded)
+      this.#refused(this.#handshake);
     this.#handshake = undefined;
     this.#requests.reset();
     this.#replies.reset();
@@ -173,6 +172,14 @@ export class Dialogue {
 
   #record(event: EventDraft): void {
     this.#recording.options.record(event, this);
+  }
+
+  #refused({ session, lastZxidSeen }: ConnectRequest): void {
+    const { legs, account } = this.#recording.options;
+    // All clients without a session send the same handshake.
+    this.isSecondLeg =
+      session !== "0x0" && legs?.repeatsHandshake(this.#number, `refused ${session}`) === true;
+    if (!this.isSecondLeg) account?.addRefusal({ session, server: this.#server, lastZxidSeen });
   }
 
   #endAsSecondLeg(): void {
@@ -242,7 +249,7 @@ export class Dialogue {
       if (header.xid !== this.#saslXid) this.decodedBytes -= 4 + frame.length;
       return;
     }
-    if (this.#isRepeatedWrite(asked, header.zxid)) return this.#endAsSecondLeg();
+    if (this.#isRepeatedWrite(asked, header)) return this.#endAsSecondLeg();
     const read = readAnswer(reader, asked.request, asked.type, header);
     const answer = read.error === null ? { ...read, result: this.#disguised(read.result) } : read;
     this.#inFlight.splice(at, 1);
@@ -259,9 +266,11 @@ export class Dialogue {
     });
   }
 
-  #isRepeatedWrite({ request, xid }: InFlight, zxid: number): boolean {
+  #isRepeatedWrite({ request, xid }: InFlight, { zxid, error }: ReplyHeader): boolean {
     const { legs } = this.#recording.options;
     if (legs === undefined || zxid <= 0 || !isWrite(request)) return false;
+    // These may carry the zxid of another transaction.
+    if (error !== 0 || request.op === "closeSession") return false;
     return legs.repeatsWrite(zxid, {
       connection: this.#number,
       session: this.#session.startsWith("0x") ? this.#session : undefined,
