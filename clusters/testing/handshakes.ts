@@ -6,7 +6,7 @@ const request = ({
   session = "00",
   password = `00000010${"00".repeat(16)}`,
   end = "00",
-}): string => `${version}${zxid.padStart(16, "0")}` + `00001770${session.padStart(16, "0")}${password}${end}`;
+}): string => `${version}${zxid.padStart(16, "0")}00001770${session.padStart(16, "0")}${password}${end}`;
 
 /** Forms of a ConnectRequest in hex, and how a stock server replies. */
 export const handshakeForms: readonly (readonly [form: string, hex: string, reply: string])[] = [

@@ -79,7 +79,7 @@ test.each([
 });
 
 const handshake = (epoch: string): string =>
-  `0000002d00000000${epoch}00000000000017700000000000000007` + `00000010${"00".repeat(17)}`;
+  `0000002d00000000${epoch}0000000000001770000000000000000700000010${"00".repeat(17)}`;
 const [ping, pong] = ["00000008fffffffe0000000b", `00000010fffffffe${"00".repeat(12)}`];
 
 test.each([
