@@ -14,6 +14,8 @@ import { requestType, writeRequest } from "../../protocol/requests.ts";
 import { CaptureReader } from "../capture-reader.ts";
 import { type Packet, PacketReader } from "../packets.ts";
 import { type Segment, segmentOf } from "../segments.ts";
+import { ProxyLegs } from "../proxy-legs.ts";
+import { TrafficAccount } from "../traffic-account.ts";
 
 /**
  * Folders with tcpdump's capture of three stock servers whose leader is killed, and one server's log. The clients of `kafka` are
@@ -29,6 +31,15 @@ export function recorded(name: "kafka" | "recipes"): {
   return { folder, file, bytes: gunzipSync(readFileSync(file)) };
 }
 
+/**
+ * Small captures of other clients on 3.9.6. All are healthy but `c-go-rust`, whose server has the mutant m33 and owes the C client
+ * an event. `early-setwatches` has a folder with the log.
+ */
+export function clientCapture(name: string): { readonly folder: string; readonly bytes: Buffer } {
+  const folder = join(import.meta.dirname, "clients", name);
+  return { folder, bytes: gunzipSync(readFileSync(`${folder}.pcap.gz`)) };
+}
+
 export interface TcpPacket extends Packet {
   readonly segment: Segment;
 }
@@ -42,7 +53,11 @@ export function packetsOf(capture: Buffer): readonly TcpPacket[] {
   return packets;
 }
 
-const words = (...values: readonly number[]): Buffer => Buffer.from(Uint32Array.from(values).buffer);
+function words(...values: readonly number[]): Buffer {
+  const bytes = Buffer.allocUnsafe(4 * values.length);
+  values.forEach((value, at) => bytes.writeUInt32LE(value >>> 0, 4 * at));
+  return bytes;
+}
 
 /** A file in the format pcap. It has at most `snapBytes` of each packet. */
 export function pcapOf(packets: readonly Packet[], snapBytes: number = 262_144): Buffer {
@@ -84,7 +99,7 @@ export type Framing = "ethernet" | "vlan" | "cooked" | "cooked2" | "raw";
 
 /** A packet with this segment and a right checksum. For IPv6, each address gets twelve zeros in front. */
 export function packetOf(
-  segment: Omit<Segment, "checksum">,
+  segment: Omit<Segment, "checksum" | "length">,
   timeUs: number,
   framing: Framing = "ethernet",
   isIpv6: boolean = false,
@@ -122,14 +137,16 @@ export function packetOf(
   return { linkType, timeUs, bytes: Buffer.concat([Buffer.from([...link, ...ip]), addresses, tcp]) };
 }
 
-/** The history in a capture, with the data of its znodes. Throws InputError if it has none. */
+/** The history in a capture, with the data of its znodes. */
 export function historyOf(capture: Buffer): {
   readonly events: readonly Event[];
   readonly warnings: readonly string[];
+  readonly account: TrafficAccount;
 } {
-  const reader = new CaptureReader({ file: "a.pcap" });
+  const account = new TrafficAccount();
+  const reader = new CaptureReader({ file: "a.pcap", account, legs: new ProxyLegs() });
   const first = reader.write(capture);
-  const { events, warnings } = reader.end();
+  const [warnings, events] = [reader.endFile(), reader.end()];
   const all = [...first, ...events];
   return {
     events: all.map(({ timeUs, event }, index) => ({
@@ -138,6 +155,7 @@ export function historyOf(capture: Buffer): {
       ...event,
     })),
     warnings,
+    account,
   };
 }
 
@@ -148,6 +166,12 @@ export function writeRegisterCapture(path: string, operations: number): void {
   const { tree } = server;
   const preparation = new RequestPreparation(tree, { checkSessions: false, appliesAtOnce: true });
   const sent = Array.from({ length: 16 }, (_, i) => [1e6 * i, 2e9 + 1e6 * i]);
+  // Building each packet anew takes longer than checking it. They have no checksum, as with offloading.
+  const headers = sent.map((_, client) =>
+    connectionOf(`10.0.0.2:${40_000 + client}`, "10.0.0.1:2181", [Buffer.alloc(0), Buffer.alloc(0)], 0).map(
+      ({ bytes }) => bytes.fill(0, 50, 52),
+    ),
+  );
   let records = [pcapOf([])];
   for (let i = 0; i < operations; i++) {
     const [client, znode, data] = [i % 16, `/r${i < 100 ? i : random.below(100)}`, String(i)];
@@ -167,7 +191,6 @@ export function writeRegisterCapture(path: string, operations: number): void {
       request.op === "getData"
         ? server.answer(request, client)
         : server.apply(header, preparation.prepare(header, request, []));
-    const ends = [`10.0.0.2:${40_000 + client}`, "10.0.0.1:2181"];
     for (const side of [0, 1]) {
       writer.frame(() =>
         side === 0
@@ -175,16 +198,11 @@ export function writeRegisterCapture(path: string, operations: number): void {
           : writeAnswer(writer, i + 1, requestType(request, "3.6"), answer),
       );
       const [payload, numbers] = [writer.take(), sent[client]!];
-      const segment = {
-        from: ends[side]!,
-        to: ends[1 - side]!,
-        sequence: numbers[side]!,
-        acknowledged: numbers[1 - side]!,
-        isSyn: false,
-        isEnd: false,
-        payload,
-      };
-      records.push(pcapRecordOf(packetOf(segment, 100 * i + 50 * side)));
+      const bytes = Buffer.concat([headers[client]![side]!, payload]);
+      bytes.writeUInt16BE(40 + payload.length, 16);
+      bytes.writeUInt32BE(numbers[side]! >>> 0, 38);
+      bytes.writeUInt32BE(numbers[1 - side]! >>> 0, 42);
+      records.push(pcapRecordOf({ linkType: 1, timeUs: 100 * i + 50 * side, bytes }));
       numbers[side]! += payload.length;
     }
     if (records.length < 1000 && i < operations - 1) continue;
@@ -192,4 +210,67 @@ export function writeRegisterCapture(path: string, operations: number): void {
     records = [];
   }
   closeSync(file);
+}
+
+/** The same bytes in other segments. `cut` chooses where a payload of this length is split. */
+export function resegmented(
+  packets: readonly TcpPacket[],
+  cut: (length: number) => number,
+): readonly Packet[] {
+  return packets.flatMap(({ segment, timeUs }) => {
+    const { payload = Buffer.alloc(0), sequence } = segment;
+    const at = payload.length < 2 ? 0 : cut(payload.length);
+    const rest = packetOf({ ...segment, sequence: sequence + at, payload: payload.subarray(at) }, timeUs);
+    if (at === 0) return [rest];
+    return [packetOf({ ...segment, isEnd: false, payload: payload.subarray(0, at) }, timeUs), rest];
+  });
+}
+
+/** Adds the connections between the clients and a proxy in front of each server. */
+export function withOuterLegs(
+  packets: readonly TcpPacket[],
+  servers: readonly string[],
+): readonly TcpPacket[] {
+  const outside = (end: string): string => end.replace(/^\d+/, "99");
+  return packets.flatMap((inner) => {
+    const { from, to, sequence, acknowledged } = inner.segment;
+    const segment = {
+      ...inner.segment,
+      from: outside(from),
+      to: outside(to),
+      sequence: sequence + 1e9,
+      acknowledged: acknowledged && acknowledged + 1e9,
+    };
+    const outer = { ...packetOf(segment, inner.timeUs), segment };
+    return servers.includes(to) ? [outer, inner] : [inner, outer];
+  });
+}
+
+/** A connection on which client and server take turns, and that the server closes. */
+export function connectionOf(
+  client: string,
+  server: string,
+  payloads: readonly Buffer[],
+  timeUs: number,
+): readonly Packet[] {
+  const [ends, sent] = [
+    [client, server],
+    [1000, 2000],
+  ];
+  return [...payloads, undefined].map((payload, at) => {
+    const side = payload === undefined ? 1 : at % 2;
+    const numbers = { sequence: sent[side]!, acknowledged: sent[1 - side]! };
+    sent[side]! += payload?.length ?? 0;
+    return packetOf(
+      {
+        from: ends[side]!,
+        to: ends[1 - side]!,
+        ...numbers,
+        isSyn: false,
+        isEnd: payload === undefined,
+        payload,
+      },
+      timeUs,
+    );
+  });
 }
