@@ -42,11 +42,13 @@ export function currentBranch(disk: ServerDisk): Branch {
   return { ...branchBefore(disk, Infinity), newest: newestOnDisk(disk) };
 }
 
-/** The history before each snapshot that may have come from a leader, newest first. Only one tree is in memory at a time. */
-export function* replacedBranches(disk: ServerDisk): Generator<Branch> {
+/** The history before each snapshot that may have come from a leader, and that snapshot. It reads one pair at a time, the newest first. */
+export function* replacedBranches(
+  disk: ServerDisk,
+): Generator<{ readonly before: Branch; readonly after: Branch }> {
   for (const { zxid } of receivedSnapshots(disk).toReversed()) {
-    const branch = branchBefore(disk, zxid);
-    if (branch.tree !== undefined && branch.zxid > 0) yield branch;
+    const before = branchBefore(disk, zxid);
+    if (before.tree !== undefined && before.zxid > 0) yield { before, after: branchBefore(disk, zxid + 1) };
   }
 }
 

@@ -25,22 +25,28 @@ export interface Divergence {
 export function findDivergences(replicas: Replicas): readonly Divergence[] {
   const found: Divergence[] = [];
   for (const { branch, disk } of replicas.all) {
-    found.push(...divergenceOf(branch, false, replicas));
-    for (const replaced of replacedBranches(disk)) {
-      const isKept = replicas.all.some((other) => replicas.contains(other.branch, replaced));
-      if (!isKept) found.push(...divergenceOf(replaced, true, replicas));
+    found.push(...divergenceOf(branch, replicas));
+    for (const { before, after } of replacedBranches(disk)) {
+      const isKept = replicas.all.some((other) => replicas.contains(other.branch, before));
+      if (!isKept) found.push(...divergenceOf(before, replicas, after));
     }
   }
   return found.toSorted((a, b) => kinds.indexOf(a.kind) - kinds.indexOf(b.kind));
 }
 
-function divergenceOf(own: Branch, isReplaced: boolean, replicas: Replicas): readonly Divergence[] {
+/** `successor` is the snapshot that has replaced this branch. It shows a loss even if the znode was overwritten since. */
+function divergenceOf(own: Branch, replicas: Replicas, successor?: Branch): readonly Divergence[] {
+  const isReplaced = successor !== undefined;
+  const isLostBySnapshot =
+    isReplaced && hasLost({ branch: successor, epoch: epochOf(successor.zxid) }, own, replicas);
   const others = replicas.all.filter(({ branch }) => !replicas.contains(branch, own));
   const stale = others.filter((other) => isStale(other, own, replicas));
   const lackingByKind = {
     "began-again": others.filter((other) => beganAgain(other, own, replicas)),
     "stale-quorum": !isReplaced && replicas.isQuorum(stale) ? stale : [],
-    "znodes-lost": others.filter((other) => hasLost(other, own, replicas)),
+    "znodes-lost": others.filter(
+      (other) => hasLost(other, own, replicas) || (isLostBySnapshot && other.name === own.server),
+    ),
     "unrelated-disks": others.filter(({ branch }) => !isReplaced && isUnrelated(branch, own, replicas)),
   };
   const kind = kinds.find((each) => lackingByKind[each].length > 0);
@@ -87,7 +93,11 @@ function isStale({ branch: other, epoch }: Replica, own: Branch, replicas: Repli
 }
 
 /** True if `other` has continued without a write that was committed. */
-function hasLost({ branch: other, epoch }: Replica, own: Branch, replicas: Replicas): boolean {
+function hasLost(
+  { branch: other, epoch }: Pick<Replica, "branch" | "epoch">,
+  own: Branch,
+  replicas: Replicas,
+): boolean {
   const { common, unmatched, skipped, hasConflict } = replicas.lineage(own, other);
   // A deletion leaves no zxid in the tree, so only the logs show that it was lost.
   const hasJumped = other.jumps.some(

@@ -100,6 +100,11 @@ describe("one-history", () => {
       "began-again s1",
       has(past, { snapshots: [snap(0, []), snap(20, [])] }),
     ],
+    [
+      "a snapshot that lacks writes, which were overwritten since",
+      "znodes-lost s1",
+      has([...committed, set(22, "/a"), set(23, "/b")], { snapshots: [snap(0, []), snap(21, past)] }),
+    ],
     ["a snapshot that continues the log", "", has(past, { snapshots: [snap(0, []), snap(13, tail)] })],
   ])("%s", async ([, expected, ...servers]) => {
     const { checks } = await diagnosisOf(servers);
