@@ -41,7 +41,7 @@ export function checkStory(
   const [only] = checked.length === 1 ? checked : [];
   const wantsPage = outcome === "violated" && only !== undefined && flags.report === undefined;
   const election =
-    (flags.election ?? flags.hashPaths ?? flags.save) === undefined
+    (flags.election ?? flags.hashPaths ?? flags.save) === undefined && !flags.given.has("--window")
       ? suggestedElection(only?.observations)
       : undefined;
   const more = wantsPage
