@@ -45,10 +45,17 @@ export function currentBranch(disk: ServerDisk): Branch {
 /** The history before each snapshot that may have come from a leader, and that snapshot. It reads one pair at a time, the newest first. */
 export function* replacedBranches(
   disk: ServerDisk,
+  current: Branch,
 ): Generator<{ readonly before: Branch; readonly after: Branch }> {
   for (const { zxid } of receivedSnapshots(disk).toReversed()) {
     const before = branchBefore(disk, zxid);
     if (before.tree !== undefined && before.zxid > 0) yield { before, after: branchBefore(disk, zxid + 1) };
+  }
+  if (!current.isMixed) return;
+  // The transactions of another history can have overwritten what any of its own snapshots has.
+  for (const { zxid } of validSnapshots(disk).toReversed()) {
+    const before = branchBefore(disk, zxid + 1);
+    if (before.tree !== undefined && !before.isMixed && zxid > 0) yield { before, after: current };
   }
 }
 

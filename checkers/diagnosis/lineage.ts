@@ -10,7 +10,7 @@ export interface Lineage {
   readonly hasConflict: boolean;
   /** The paths whose last change, which may be a deletion, is not known to be in the other branch. */
   readonly unmatched: readonly string[];
-  /** Those of them whose last change the other branch has provably gone past, without making it. */
+  /** Those of them whose last change, or a sibling's, the other branch has provably gone past without making it. */
   readonly skipped: readonly string[];
   /** True if there is proof that the other branch can replace this one. */
   readonly isContained: boolean;
@@ -24,7 +24,7 @@ export function lineage(own: Branch, other: Branch): Lineage {
   if (ours === undefined || theirs === undefined)
     return { common, hasConflict, unmatched: [], skipped: [], isContained: isPrefix };
   const unmatched: string[] = [];
-  const skipped: string[] = [];
+  const skipped = new Set<string>();
   // A shared transaction says nothing about the znodes that another history has left.
   const commonToTrees = own.isMixed || other.isMixed ? 0 : Math.min(common, own.zxid, other.zxid);
   for (const [path, node] of lastingZnodes(ours)) {
@@ -36,12 +36,23 @@ export function lineage(own: Branch, other: Branch): Lineage {
     unmatched.push(path);
     const isJumped =
       node.mzxid > common && other.jumps.some(({ from, to }) => from < node.mzxid && node.mzxid < to);
-    if (isJumped || (hasAcl && node.mzxid <= other.zxid && changed <= node.mzxid)) skipped.push(path);
+    if (isJumped || (hasAcl && node.mzxid <= other.zxid && changed <= node.mzxid)) skipped.add(path);
   }
+  const passed = Math.min(own.committed, other.zxid);
+  const absent = unmatched.filter(
+    (path) => theirs.node(path) === undefined && ours.node(path)!.czxid <= passed,
+  );
+  for (const path of moreThanDeleted(absent, ours, theirs)) skipped.add(path);
   for (const [path, { czxid }] of lastingZnodes(theirs))
     if (czxid <= commonToTrees && ours.node(path) === undefined) unmatched.push(path);
   const isContained = unmatched.length === 0 && (isPrefix || own.zxid === own.newest);
-  return { common, hasConflict, unmatched: unmatched.toSorted(), skipped: skipped.toSorted(), isContained };
+  return {
+    common,
+    hasConflict,
+    unmatched: unmatched.toSorted(),
+    skipped: [...skipped].toSorted(),
+    isContained,
+  };
 }
 
 /** The znodes that clients have written, without the ephemeral ones. */
@@ -94,8 +105,26 @@ function lastChange(tree: ZnodeTree, path: string): Zxid {
   if (node !== undefined) return node.mzxid;
   let above = parentPath(path);
   while (above !== "/" && tree.node(above) === undefined) above = parentPath(above);
-  const { creates, children, czxid, pzxid } = tree.node(above)!;
+  const { czxid, pzxid } = tree.node(above)!;
+  return deletionsUnder(tree, above) === 0 ? czxid : pzxid;
+}
+
+/** How many children of this znode were ever deleted. */
+function deletionsUnder(tree: ZnodeTree, path: string): number {
+  const { creates, children } = tree.node(path)!;
   // No transaction has created /zookeeper.
-  const living = (children?.size ?? 0) - (above === "/" ? 1 : 0);
-  return creates === living ? czxid : pzxid;
+  const living = (children?.size ?? 0) - (path === "/" ? 1 : 0);
+  return creates - living;
+}
+
+/** The absent znodes whose parent lacks more children in `theirs` than it has ever deleted there. */
+function moreThanDeleted(absent: readonly string[], ours: ZnodeTree, theirs: ZnodeTree): readonly string[] {
+  const counts = new Map<string, number>();
+  for (const parent of absent.map(parentPath)) counts.set(parent, (counts.get(parent) ?? 0) + 1);
+  return absent.filter((path) => {
+    const parent = parentPath(path);
+    const counterpart = theirs.node(parent);
+    if (counterpart === undefined || !isSameZnode(ours.node(parent)!, counterpart)) return false;
+    return counts.get(parent)! > deletionsUnder(theirs, parent);
+  });
 }

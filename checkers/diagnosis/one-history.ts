@@ -3,13 +3,13 @@ import { names, namesOf } from "../names-of.ts";
 import { describeFinding } from "../sentences/index.ts";
 import { type Verdict, outcomeOfSeverity, violatedWith } from "../verdict.ts";
 import { type Branch, replacedBranches } from "./branches.ts";
-import type { Replica, Replicas } from "./replicas.ts";
+import type { DiskReplica, Replicas } from "./replicas.ts";
 
 /** From the gravest on. `model/findings` says what each means. */
 const kinds = ["began-again", "stale-quorum", "znodes-lost", "unrelated-disks"] as const;
 
 /** Znodes that one disk has, and that other servers have lost, or may have. */
-export interface Divergence {
+export interface DiskDivergence {
   readonly kind: (typeof kinds)[number];
   readonly holder: string;
   /** True if the holder has lost them too, and only its older files have them. */
@@ -22,11 +22,11 @@ export interface Divergence {
 }
 
 /** Compares every history on every disk with the current one of each server. The gravest comes first. */
-export function findDivergences(replicas: Replicas): readonly Divergence[] {
-  const found: Divergence[] = [];
+export function findDivergences(replicas: Replicas): readonly DiskDivergence[] {
+  const found: DiskDivergence[] = [];
   for (const { branch, disk } of replicas.all) {
     found.push(...divergenceOf(branch, replicas));
-    for (const { before, after } of replacedBranches(disk)) {
+    for (const { before, after } of replacedBranches(disk, branch)) {
       const isKept = replicas.all.some((other) => replicas.contains(other.branch, before));
       if (!isKept) found.push(...divergenceOf(before, replicas, after));
     }
@@ -35,7 +35,7 @@ export function findDivergences(replicas: Replicas): readonly Divergence[] {
 }
 
 /** `successor` is the snapshot that has replaced this branch. It shows a loss even if the znode was overwritten since. */
-function divergenceOf(own: Branch, replicas: Replicas, successor?: Branch): readonly Divergence[] {
+function divergenceOf(own: Branch, replicas: Replicas, successor?: Branch): readonly DiskDivergence[] {
   const isReplaced = successor !== undefined;
   const isLostBySnapshot =
     isReplaced && hasLost({ branch: successor, epoch: epochOf(successor.zxid) }, own, replicas);
@@ -68,7 +68,7 @@ function divergenceOf(own: Branch, replicas: Replicas, successor?: Branch): read
 }
 
 /** True if `other` has a history of its own, which began after that of `own`. */
-function beganAgain({ branch: other }: Replica, own: Branch, replicas: Replicas): boolean {
+function beganAgain({ branch: other }: DiskReplica, own: Branch, replicas: Replicas): boolean {
   const { common, hasConflict, skipped } = replicas.lineage(own, other);
   if (common > 0 || other.newest === 0 || firstTimeMs(other) < firstTimeMs(own)) return false;
   return hasConflict || skipped.length > 0 || replicas.lineage(other, own).skipped.length > 0;
@@ -82,7 +82,7 @@ function firstTimeMs({ times }: Branch): number {
 const copyingMsMax = 3_600_000;
 
 /** True if `other` cannot have been in the quorum with which `own` wrote. */
-function isStale({ branch: other, epoch }: Replica, own: Branch, replicas: Replicas): boolean {
+function isStale({ branch: other, epoch }: DiskReplica, own: Branch, replicas: Replicas): boolean {
   const hasMore = own.tree === undefined || replicas.lineage(own, other).unmatched.length > 0;
   const laterMs = [...own.times]
     .filter(([zxid]) => zxid > other.newest)
@@ -94,7 +94,7 @@ function isStale({ branch: other, epoch }: Replica, own: Branch, replicas: Repli
 
 /** True if `other` has continued without a write that was committed. */
 function hasLost(
-  { branch: other, epoch }: Pick<Replica, "branch" | "epoch">,
+  { branch: other, epoch }: Pick<DiskReplica, "branch" | "epoch">,
   own: Branch,
   replicas: Replicas,
 ): boolean {
@@ -122,7 +122,7 @@ function isUnrelated(other: Branch, own: Branch, replicas: Replicas): boolean {
 
 /** `servers` also counts those whose disks were not given whole. */
 export function checkOneHistory(
-  divergences: readonly Divergence[],
+  divergences: readonly DiskDivergence[],
   replicas: Replicas,
   servers: number,
 ): Verdict {
@@ -156,7 +156,7 @@ function describeTails(replicas: Replicas): string {
     : `; ${leader.name} may lack the last writes of ${namesOf(others)}, which may never have been committed`;
 }
 
-function asFinding({ kind, holder, isReplaced, files, znodes, example, lacking }: Divergence): Finding {
+function asFinding({ kind, holder, isReplaced, files, znodes, example, lacking }: DiskDivergence): Finding {
   const file = isReplaced ? files.at(-1) : undefined;
   return {
     kind,

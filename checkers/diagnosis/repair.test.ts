@@ -70,6 +70,7 @@ describe("one-history", () => {
     ["one zxid at two times", "began-again s2 s3", sound, has(anew), has(anew)],
     ["a tree that has never lost a znode", "began-again s2", sound, purged(21, [create(21, "/x")])],
     ["a tree in which all may have been deleted", "unrelated-disks s2", sound, unlinked],
+    ["a tree that lacks more than it has deleted", "began-again s2", has(committed), unlinked],
     ["a deletion that was purged", "", sound, purged(22, [...past, remove(21, "/a"), set(22, "/b")])],
     ["a proposal that the next epoch lacks", "", has(tail), next, next],
     ["the same before a later session", "znodes-lost s2 s3", has(committed), next, next],

@@ -1,13 +1,13 @@
 import { type Finding, blamedServers, diskKinds } from "../../model/index.ts";
 import { names } from "../names-of.ts";
 import type { MissingFiles, RepairStep } from "../sentences/repairs.ts";
-import type { Divergence } from "./one-history.ts";
+import type { DiskDivergence } from "./one-history.ts";
 import type { RefusalName } from "./refusals.ts";
-import { type Replica, type Replicas, byVote, hasOnlyMyid } from "./replicas.ts";
+import { type DiskReplica, type Replicas, byVote, hasOnlyMyid } from "./replicas.ts";
 
 /** What the checks have found. */
 export interface RepairEvidence {
-  readonly divergences: readonly Divergence[];
+  readonly divergences: readonly DiskDivergence[];
   readonly violations: readonly Finding[];
   readonly missing: readonly MissingFiles[];
 }
@@ -52,8 +52,8 @@ export function planRepair(replicas: Replicas, evidence: RepairEvidence): readon
 
 function chooseRepair(
   replicas: Replicas,
-  damaged: readonly Replica[],
-  losses: readonly Divergence[],
+  damaged: readonly DiskReplica[],
+  losses: readonly DiskDivergence[],
   evidence: RepairEvidence,
 ): readonly RepairStep[] {
   const source = replicas.all.find((each) => !damaged.includes(each) && isSource(each, replicas, evidence));
@@ -67,7 +67,7 @@ function chooseRepair(
   return resynchronize(source, targets, replicas);
 }
 
-function isDamaged({ name, start }: Replica, violations: readonly Finding[]): boolean {
+function isDamaged({ name, start }: DiskReplica, violations: readonly Finding[]): boolean {
   if (start?.starts === "no" && ofData.has(start.kind)) return true;
   return violations.some(
     ({ kind, blame }) => kind in diskKinds && "all" in blame && blame.all.includes(name),
@@ -76,7 +76,7 @@ function isDamaged({ name, start }: Replica, violations: readonly Finding[]): bo
 
 /** True if it can lead, and provably has what every other disk has. */
 function isSource(
-  { name, start, branch, isVoter }: Replica,
+  { name, start, branch, isVoter }: DiskReplica,
   replicas: Replicas,
   { violations }: RepairEvidence,
 ): boolean {
@@ -91,14 +91,14 @@ function isSource(
 }
 
 /** A leader sends only what follows a server's last zxid, so that server must have the same history up to there. */
-function canFollow(replica: Replica, source: Replica, replicas: Replicas): boolean {
+function canFollow(replica: DiskReplica, source: DiskReplica, replicas: Replicas): boolean {
   const { common, hasConflict } = replicas.lineage(replica.branch, source.branch);
   return byVote(source, replica) <= 0 && !hasConflict && (common > 0 || replica.branch.times.size === 0);
 }
 
 function resynchronize(
-  source: Replica,
-  targets: readonly Replica[],
+  source: DiskReplica,
+  targets: readonly DiskReplica[],
   replicas: Replicas,
 ): readonly RepairStep[] {
   // A server that serves can have acknowledged writes since its files were collected.
@@ -119,13 +119,13 @@ function resynchronize(
   return steps.filter(({ servers }) => servers.length > 0);
 }
 
-function isServing({ status }: Replica): boolean {
+function isServing({ status }: DiskReplica): boolean {
   return status?.role !== undefined && status.role !== "none";
 }
 
 /** No disk can replace the others. The history that most servers share stays, and the znodes of the others are read from copies. */
-function salvage(replicas: Replicas, damaged: readonly Replica[]): readonly RepairStep[] {
-  const support = (one: Replica): number =>
+function salvage(replicas: Replicas, damaged: readonly DiskReplica[]): readonly RepairStep[] {
+  const support = (one: DiskReplica): number =>
     damaged.includes(one)
       ? 0
       : replicas.all.filter(({ branch }) => replicas.contains(one.branch, branch)).length;

@@ -6,7 +6,7 @@ import { type Lineage, lineage } from "./lineage.ts";
 import type { ExaminedServer } from "./server.ts";
 
 /** A server whose whole disk was given. */
-export interface Replica extends ExaminedServer {
+export interface DiskReplica extends ExaminedServer {
   readonly disk: ServerDisk;
   readonly branch: Branch;
   /** The epoch with which it votes. */
@@ -17,7 +17,7 @@ export interface Replica extends ExaminedServer {
 /** The disks of an ensemble, and how their histories relate. */
 export class Replicas {
   /** The winner of an election comes first. */
-  readonly all: readonly Replica[];
+  readonly all: readonly DiskReplica[];
   readonly quorum: number;
   readonly missing: readonly MissingFiles[];
   readonly #lineages = new WeakMap<Branch, Map<Branch, Lineage>>();
@@ -35,7 +35,7 @@ export class Replicas {
     this.quorum = Math.floor((size ?? servers.length) / 2) + 1;
     this.all = servers
       .filter((server) => missingFilesOf(server) === undefined || hasOnlyMyid(server))
-      .map((server): Replica => {
+      .map((server): DiskReplica => {
         const disk = server.disk!;
         const branch = currentBranch(disk);
         const epoch = Math.max(disk.currentEpoch?.epoch ?? 0, epochOf(branch.newest));
@@ -57,13 +57,13 @@ export class Replicas {
     return source === target || this.lineage(target, source).isContained;
   }
 
-  isQuorum(some: readonly Replica[]): boolean {
+  isQuorum(some: readonly DiskReplica[]): boolean {
     return some.filter(({ isVoter }) => isVoter).length >= this.quorum;
   }
 }
 
 /** Negative if `one` wins an election against `other` by its data (FastLeaderElection.totalOrderPredicate). */
-export function byVote(one: Replica, other: Replica): number {
+export function byVote(one: DiskReplica, other: DiskReplica): number {
   return other.epoch - one.epoch || other.branch.newest - one.branch.newest;
 }
 
