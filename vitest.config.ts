@@ -29,7 +29,7 @@ class SlowFirst extends BaseSequencer {
   }
 }
 
-const rooms = "{model,checkers,clusters,results,harness}";
+const moduleNames = "{model,checkers,clusters,results,harness}";
 const slow = "**/*.{slow,docker}.test.ts";
 
 /** A project loads this file again without the mode, so it cannot inherit the plugin. */
@@ -43,12 +43,12 @@ const config: ViteUserConfigFnObject = defineConfig(({ mode }) => ({
   test: {
     projects: [
       // `npm test`: they need nothing but Node.
-      { ...project(mode), test: { name: "fast", include: [`${rooms}/**/*.test.ts`], exclude: [slow] } },
+      { ...project(mode), test: { name: "fast", include: [`${moduleNames}/**/*.test.ts`], exclude: [slow] } },
       // `npm run test:all` adds those that take long, or need Docker, a browser, Java or Redis.
       // Three files share the processors, so the limit only has to catch a hang.
       {
         ...project(mode),
-        test: { name: "slow", include: [`${rooms}/${slow}`], testTimeout: 400_000, hookTimeout: 400_000 },
+        test: { name: "slow", include: [`${moduleNames}/${slow}`], testTimeout: 400_000, hookTimeout: 400_000 },
       },
     ],
     exclude: ["**/node_modules/**", "dist/**", "**/*.large.test.ts"],

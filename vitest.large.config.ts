@@ -1,20 +1,20 @@
 import { defineConfig, type ViteUserConfig } from "vitest/config";
 import { builtFiles } from "./vitest.config.ts";
 
-const rooms = "{model,checkers,clusters,results,harness}";
+const moduleNames = "{model,checkers,clusters,results,harness}";
 
 /** The tests that take minutes: `npm run test:large`. */
 const config: ViteUserConfig = defineConfig({
   test: {
     projects: [
-      { extends: true, test: { name: "large", include: [`${rooms}/**/*.large.test.ts`] } },
+      { extends: true, test: { name: "large", include: [`${moduleNames}/**/*.large.test.ts`] } },
       // The gate runs only a sample of these files' series. See model/testing/index.ts.
       {
         extends: true,
         plugins: [builtFiles("dist")],
         test: {
           name: "full",
-          include: [`${rooms}/**/*.{slow,docker}.test.ts`],
+          include: [`${moduleNames}/**/*.{slow,docker}.test.ts`],
           env: { ZABCHECK_TEST_SIZE: "full" },
           server: { deps: { external: [/\/dist\//] } },
         },

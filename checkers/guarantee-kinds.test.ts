@@ -10,7 +10,7 @@ import { readRules } from "./zookeeper/testing/scripts/rule-tables.ts";
 const testedElsewhere = ["not-linearizable", "leaked-watches", "two-epochs", "unguarded-write"];
 
 test("each of ZooKeeper's rules has a row in which a check finds nothing else", () => {
-  const rows = ["zookeeper", "answers"].flatMap((folder) =>
+  const rows = ["zookeeper", "responses"].flatMap((folder) =>
     readRules(join(import.meta.dirname, folder, "testing/rules")),
   );
   const alone = rows.flatMap(({ findings }) => {

@@ -1,7 +1,7 @@
 /// <reference types="node" preserve="true" />
 export * from "./known-issues.ts";
 export * from "./verdict.ts";
-export * from "./promise-check.ts";
+export * from "./guarantee-check.ts";
 export * from "./same-cause.ts";
 export * from "./linearizability/index.ts";
 export * from "./readers/index.ts";
@@ -18,7 +18,7 @@ export { checkSessionPasswords } from "./zookeeper/session-passwords.ts";
 export { checkReadOnlyMode } from "./zookeeper/read-only-mode.ts";
 export { checkWatchLeaks, leakedSessions } from "./zookeeper/watch-leaks.ts";
 export { checkWireProtocol } from "./zookeeper/wire-protocol.ts";
-export * from "./answers/index.ts";
+export * from "./responses/index.ts";
 
 export { checkAvailability } from "./zookeeper/availability.ts";
 

@@ -3,7 +3,7 @@ import { checkLeadership, namedChecks } from "./recipes/index.ts";
 import { checkZookeeper } from "./zookeeper/index.ts";
 import { simulatedHistory } from "./zookeeper/testing/simulated-history.ts";
 
-test("every verdict of a named check says what its property promises", () => {
+test("every verdict of a named check says what its property guarantees", () => {
   const histories = [[], simulatedHistory({ seed: 1, steps: 50 })];
   const verdicts = histories.flatMap((events) => [
     ...namedChecks.flatMap(({ check }) => check(events)),

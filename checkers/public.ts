@@ -1,7 +1,7 @@
 /// <reference types="node" preserve="true" />
 /**
- * `zabcheck/checkers`: explore models and judge histories, transaction logs and server logs. Only names that are listed here
- * are stable; rooms use `index.ts`.
+ * `zabcheck/checkers`: explore models and check histories, transaction logs and server logs. Only names that are listed here
+ * are stable; modules use `index.ts`.
  */
 export type { Finding } from "../model/index.ts";
 export type { Outcome, Verdict, Violation } from "./verdict.ts";
@@ -26,12 +26,12 @@ export {
 // Histories, disks and logs of ZooKeeper.
 export {
   checkZookeeper,
-  judgeZookeeper,
+  analyzeZookeeper,
   readZookeeperFile,
   type ZookeeperOptions,
 } from "./zookeeper/index.ts";
 export { checkTransactionLogs, type TransactionLogOptions } from "./transaction-logs/index.ts";
-export { judgeServerLogs, readServerLog } from "./server-logs/index.ts";
+export { analyzeServerLogs, readServerLog } from "./server-logs/index.ts";
 
 // Known defects.
 export { attribute, type CauseEvidence } from "./attribution/index.ts";

@@ -4,7 +4,7 @@ import { storedFinding } from "./sentences/index.ts";
 
 /**
  * Neither `unknown` nor `known-defect` is a pass. `unknown` says what was not tested or not decided. `known-defect` says
- * that no promise was seen broken, but that a server showed a defect that ZooKeeper's issue tracker describes.
+ * that no guarantee was seen broken, but that a server showed a defect that ZooKeeper's issue tracker describes.
  */
 export type Outcome = "holds" | "violated" | "known-defect" | "unknown";
 
@@ -13,7 +13,7 @@ export interface Verdict {
   /** The property: "linearizable", "session-order", "TotalOrder". */
   readonly name: string;
   readonly verdict: Outcome;
-  /** What the property promises, in one sentence, regardless of the outcome: "Every acknowledged write survives." */
+  /** What the property guarantees, in one sentence, regardless of the outcome: "Every acknowledged write survives." */
   readonly meaning?: string;
   /** One sentence for people: what held and within which bounds, what broke, or what was left undone. */
   readonly detail: string;
@@ -34,7 +34,7 @@ export interface Verdict {
   readonly issues?: readonly KnownIssue[];
   /** Known defects with the symptom of an unexplained finding. They are hints for people, and decide nothing. */
   readonly resembles?: readonly KnownIssue[];
-  /** Figures: operations judged, keys, states, anomalies by class. */
+  /** Figures: operations checked, keys, states, anomalies by class. */
   readonly counts?: { readonly [name: string]: number };
   /** What servers sent each other around the event that was found, in order of time. */
   readonly messages?: readonly ServerMessage[];

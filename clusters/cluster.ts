@@ -4,7 +4,7 @@ import type {
   MessageEvent,
   Repair,
   WatchEvent,
-  ZnodeAnswer,
+  ZnodeResponse,
   ClientRequest,
   Zxid,
   ProtocolBreach,
@@ -41,7 +41,7 @@ export interface ClockReading {
  * was written to the socket, so the request certainly did not happen. `unknown` means that it may have happened.
  */
 export type RequestOutcome =
-  | { readonly outcome: "answered"; readonly answer: ZnodeAnswer; readonly xid: number }
+  | { readonly outcome: "answered"; readonly response: ZnodeResponse; readonly xid: number }
   | { readonly outcome: "unsent"; readonly reason: string }
   | { readonly outcome: "unknown"; readonly reason: string; readonly xid: number };
 

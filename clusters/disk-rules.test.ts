@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { Fault } from "../model/fault.ts";
 import { refuseSharedDisk } from "./disk-rules.ts";
 
-const damage = (server: string): Fault => ({ kind: "damage", servers: [server], damage: "flipped" });
+const damage = (server: string): Fault => ({ kind: "corrupt-log", servers: [server], damage: "flipped" });
 const full = (server: string): Fault => ({ kind: "disk-full", servers: [server] });
 
 test.for<readonly [string, boolean, Fault, Fault]>([

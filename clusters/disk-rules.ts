@@ -8,7 +8,7 @@ import type { ServerName } from "../model/server-names.ts";
  * that time, and fewer than half of the voters may be hit.
  */
 export function refuseDamage(
-  { servers }: FaultOf<"damage">,
+  { servers }: FaultOf<"corrupt-log">,
   voters: readonly ServerName[],
   inForce: readonly Fault[],
   roles: ReadonlyMap<ServerName, ServerRole>,
@@ -26,7 +26,7 @@ export function refuseDamageOf(voters: number): string | undefined {
     : `an ensemble of ${voters} has no minority that may lose its log: take 3 servers or more`;
 }
 
-const destroying: readonly FaultKind[] = ["disk-full", "disk-error", "damage"];
+const destroying: readonly FaultKind[] = ["disk-full", "disk-error", "corrupt-log"];
 
 /**
  * The reason why a server's disk may not fail now; undefined if it may. `unfinished` contains all faults that are not
@@ -51,7 +51,7 @@ export function refuseDiskFault(
  */
 export function refuseSharedDisk(fault: Fault, unfinished: readonly Fault[]): string | undefined {
   const rivals = unfinished.filter(
-    ({ kind }) => destroying.includes(kind) && [kind, fault.kind].includes("damage"),
+    ({ kind }) => destroying.includes(kind) && [kind, fault.kind].includes("corrupt-log"),
   );
   const shared = rivals.flatMap(serversOf).find((server) => serversOf(fault).includes(server));
   return shared === undefined ? undefined : `another fault still has the disk of ${shared}`;

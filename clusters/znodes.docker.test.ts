@@ -11,7 +11,7 @@ import {
   type Stat,
   type SubResult,
   type WatchEvent,
-  type ZnodeAnswer,
+  type ZnodeResponse,
   type ZnodeRequest,
   ZnodeServer,
 } from "../model/index.ts";
@@ -22,7 +22,7 @@ import { below, type ClientStep, clientSteps } from "./testing/znode-operations.
 
 /*
  * Compares the specification of znodes with a real server. Both execute the same random lists of operations, and
- * every answer, error, event, zxid and Stat is compared, except for times.
+ * every response, error, event, zxid and Stat is compared, except for times.
  */
 const docker = await dockerForTests();
 
@@ -47,7 +47,7 @@ describe.skipIf(docker.reason !== undefined).each(sampled(releases, (_, at) => a
       await cluster?.stop();
     });
 
-    test("random operations give the same answers and events", async () => {
+    test("random operations give the same responses and events", async () => {
       let list = 0;
       const addAuth = { op: "addAuth", scheme: "digest", auth: "u:p" } as const;
       const acl = [{ permissions: 31, scheme: "auth", id: "" }];
@@ -155,11 +155,11 @@ class SideBySide {
   async #openSession(side: Side): Promise<void> {
     const connected = await this.#connect(side);
     const session = connected.credentials.session;
-    // The server's first answer shows the zxid at which the session was created.
+    // The server's first response shows the zxid at which the session was created.
     const ask: ZnodeRequest = { op: "exists", path: "/" };
     const outcome = await connected.request(ask);
-    if (outcome.outcome !== "answered") throw new Error(`no answer: ${outcome.reason}`);
-    this.#zxid = outcome.answer.zxid;
+    if (outcome.outcome !== "answered") throw new Error(`no response: ${outcome.reason}`);
+    this.#zxid = outcome.response.zxid;
     const header = { session, cxid: 0, zxid: this.#zxid, timeMs: 0 };
     this.#server.apply(header, this.#leader.createSession(header, 10_000));
     this.#leader.applied(this.#zxid);
@@ -204,28 +204,28 @@ class SideBySide {
     if (outcome.outcome === "unsent" && outcome.reason.includes("has no")) return;
     if (outcome.outcome !== "answered") throw new Error(`${JSON.stringify(request)}: ${outcome.reason}`);
     const expected = this.#specified(side, request);
-    expect({ request, answer: comparable(request, outcome.answer) }).toEqual({
+    expect({ request, response: comparable(request, outcome.response) }).toEqual({
       request,
-      answer: comparable(request, expected, outcome.answer),
+      response: comparable(request, expected, outcome.response),
     });
   }
 
-  #specified(side: Side, request: ZnodeRequest): ZnodeAnswer {
+  #specified(side: Side, request: ZnodeRequest): ZnodeResponse {
     if (!isWrite(request)) {
       if (request.op === "addAuth") {
         const identity = authenticate(request.scheme, request.auth);
         if (identity !== undefined) side.identities.push(identity);
       }
-      return this.#server.answer(request, side.connection);
+      return this.#server.respond(request, side.connection);
     }
     const session = side.client.credentials.session;
     const header = { session, cxid: 0, zxid: ++this.#zxid, timeMs: 0 };
-    const answer = this.#server.apply(header, this.#leader.prepare(header, request, side.identities));
+    const response = this.#server.apply(header, this.#leader.prepare(header, request, side.identities));
     this.#leader.applied(header.zxid);
-    return answer;
+    return response;
   }
 
-  /** An answer comes after all earlier events. */
+  /** A response comes after all earlier events. */
   async #flush(): Promise<void> {
     for (const { client } of this.#sides)
       if (client.connected) await client.request({ op: "exists", path: "/" });
@@ -247,16 +247,16 @@ class SideBySide {
  * Everything that must be equal: all fields except times, the order of children, and what the protocol does not
  * contain.
  */
-function comparable(request: ZnodeRequest, answer: ZnodeAnswer, real: ZnodeAnswer = answer): unknown {
-  const zxid = request.op === "addAuth" ? 0 : answer.zxid;
-  const results = answer.error === null ? answer.result.results : answer.results;
+function comparable(request: ZnodeRequest, response: ZnodeResponse, real: ZnodeResponse = response): unknown {
+  const zxid = request.op === "addAuth" ? 0 : response.zxid;
+  const results = response.error === null ? response.result.results : response.results;
   const told = real.error === null ? real.result.results : real.results;
   const parts =
     request.op === "multi" ? results?.map((result, i) => withoutTimes(result, told?.[i])) : undefined;
-  if (answer.error !== null) return { error: answer.error, zxid, parts };
+  if (response.error !== null) return { error: response.error, zxid, parts };
   if (request.op === "check" || request.op === "sync" || request.op === "multi")
     return { error: null, zxid, parts };
-  const { path, data, stat, children, acl } = answer.result;
+  const { path, data, stat, children, acl } = response.result;
   const shows = real.error === null && real.result.stat !== undefined;
   return {
     error: null,

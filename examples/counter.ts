@@ -27,7 +27,7 @@ export const counter: Workload = {
     while (await worker.pace()) {
       const read = await session.perform({ op: "getData", path });
       if (read.type !== "ok") continue;
-      const { data, stat } = read.answer.result;
+      const { data, stat } = read.response.result;
       const version = worker.variant === "any-version" ? -1 : stat!.version;
       await session.perform({ op: "setData", path, data: String(Number(data) + 1), version });
     }

@@ -47,7 +47,7 @@ test("an invalid duration", () =>
   ));
 test("an unknown fault", () => refuses(64, /unknown fault 'kil'/, ...run, "--faults", "kil"));
 test("a word for many faults within a list", () =>
-  refuses(64, /the faults 'aimed' cannot be part of a list/, ...run, "--faults", "aimed,kill"));
+  refuses(64, /the faults 'targeted' cannot be part of a list/, ...run, "--faults", "targeted,kill"));
 test("an unknown variant", () =>
   refuses(
     64,

@@ -49,9 +49,9 @@ test("no folder imports itself through its siblings", () => {
 
 test("a cycle through three folders is found, whichever files make it", () => {
   const chain: readonly Import[] = [
-    ["room/a/one.ts", "room/b/inner/one.ts"],
-    ["room/b/two.ts", "room/c/one.ts"],
+    ["module/a/one.ts", "module/b/inner/one.ts"],
+    ["module/b/two.ts", "module/c/one.ts"],
   ];
   expect(importsOnCycles(chain)).toEqual([]);
-  expect(importsOnCycles([...chain, ["room/c/two.ts", "room/a/two.ts"]])).toHaveLength(3);
+  expect(importsOnCycles([...chain, ["module/c/two.ts", "module/a/two.ts"]])).toHaveLength(3);
 });

@@ -30,9 +30,9 @@ beforeAll(async () => {
   }
   const { directory, history } = await performIn(folder, "register", { time: "1s", rate: 10 });
   paths.set("RUN", directory).set("HISTORY", history).set("DISK", join(directory, "servers/s1/version-2"));
-  const answer = join(folder, "zk1.txt");
-  writeFileSync(answer, "This ZooKeeper instance is not currently serving requests\n");
-  paths.set("ANSWER", answer);
+  const response = join(folder, "zk1.txt");
+  writeFileSync(response, "This ZooKeeper instance is not currently serving requests\n");
+  paths.set("ANSWER", response);
 });
 
 async function expectRefusal(line: string, reason: string): Promise<void> {

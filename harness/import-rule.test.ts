@@ -23,10 +23,10 @@ function lint(files: { readonly [path: string]: string }): readonly string[] {
   }
 }
 
-/** The imports that the linter refuses in a room. */
-function refused(room: string, specifiers: readonly string[]): readonly string[] {
+/** The imports that the linter refuses in a module. */
+function refused(moduleName: string, specifiers: readonly string[]): readonly string[] {
   const probes = specifiers.map((specifier, at) => [
-    `${room}/part/probe-${at}.ts`,
+    `${moduleName}/part/probe-${at}.ts`,
     `import { x } from "${specifier}";\nexport const y = x;\n`,
   ]);
   const lines = lint(Object.fromEntries(probes) as { readonly [path: string]: string }).filter((line) =>
@@ -35,7 +35,7 @@ function refused(room: string, specifiers: readonly string[]): readonly string[]
   return specifiers.filter((_, at) => lines.some((line) => line.includes(`probe-${at}.ts`)));
 }
 
-const below: { readonly [room: string]: readonly string[] } = {
+const below: { readonly [moduleName: string]: readonly string[] } = {
   model: [],
   checkers: ["model"],
   clusters: ["model"],
@@ -43,14 +43,14 @@ const below: { readonly [room: string]: readonly string[] } = {
   harness: ["model", "checkers", "clusters", "results"],
 };
 
-test.each(Object.entries(below))("%s/ sees only the doors of the rooms below it", (room, seen) => {
-  const others = Object.keys(below).filter((other) => other !== room);
+test.each(Object.entries(below))("%s/ sees only the doors of the modules below it", (moduleName, seen) => {
+  const others = Object.keys(below).filter((other) => other !== moduleName);
   const doors = (other: string): string[] =>
     ["index.ts", "thing.ts", "part/index.ts", "part/inner/index.ts"].map((file) => `../../${other}/${file}`);
   const inside = (other: string): string[] =>
     ["public.ts", "part/thing.ts", "part/inner/thing.ts"].map((file) => `../../${other}/${file}`);
   const own = ["./sibling.ts", "../other-part/thing.ts"];
-  expect(refused(room, [...own, ...others.flatMap((other) => [...doors(other), ...inside(other)])])).toEqual(
+  expect(refused(moduleName, [...own, ...others.flatMap((other) => [...doors(other), ...inside(other)])])).toEqual(
     others.flatMap((other) => (seen.includes(other) ? inside(other) : [...doors(other), ...inside(other)])),
   );
 });
@@ -67,8 +67,8 @@ test("the page runs in a browser", () => {
   ]);
 });
 
-test("a run does not know that nights exist", () => {
-  expect(refused("harness", ["../nights/index.ts", "../../harness/nights/nightly/plan.ts"])).toHaveLength(2);
+test("a run does not know that nightly runs exist", () => {
+  expect(refused("harness", ["../nights/index.ts", "../../harness/nightly/nightly/plan.ts"])).toHaveLength(2);
 });
 
 test("no file may import itself through others, not even for a type", () => {

@@ -23,18 +23,18 @@ const commands: { readonly [heading: string]: readonly Row[] } = {
   "Test servers and programs under faults:": [
     [
       "run",
-      "run a workload against an ensemble under faults, and judge it",
+      "run a workload against an ensemble under faults, and check it",
       async () => (await import("./commands/run/run.ts")).defineRun,
     ],
     [
       "nightly",
       "run a plan of runs and explorations, and write a summary",
-      async () => (await import("./nights/commands/nightly.ts")).defineNightly,
+      async () => (await import("./nightly/commands/nightly.ts")).defineNightly,
     ],
     [
       "worker",
       "take the jobs of plans from a queue, on any number of hosts",
-      async () => (await import("./nights/commands/worker.ts")).defineWorker,
+      async () => (await import("./nightly/commands/worker.ts")).defineWorker,
     ],
     [
       "embedded",
@@ -42,10 +42,10 @@ const commands: { readonly [heading: string]: readonly Row[] } = {
       async () => (await import("./commands/embedded/embedded.ts")).defineEmbedded,
     ],
   ],
-  "Judge what you already have:": [
+  "Check what you already have:": [
     [
       "check",
-      "judge a stored run, or histories from anywhere",
+      "check a stored run, or histories from anywhere",
       async () => (await import("./commands/check/options.ts")).defineCheck,
     ],
     [
@@ -123,7 +123,7 @@ export async function makeProgram(
   isHelp: boolean = true,
 ): Promise<Command> {
   const program = new Command("zabcheck")
-    .description("Checks that ZooKeeper and its protocol ZAB keep their promises.")
+    .description("Checks that ZooKeeper and its protocol ZAB keep their guarantees.")
     .version(version(), "-V, --version")
     // Otherwise `run --version 3.8.4` would print our own version, and exit with 0.
     .enablePositionalOptions()

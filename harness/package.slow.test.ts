@@ -66,7 +66,7 @@ test("a small check loads only what it needs", async () => {
   expect(loaded).toContain("zabcheck/dist/checkers/linearizability/linearizable.js");
   const packages = new Set(loaded.map((url) => url.split("/")[0]));
   expect([...packages]).toEqual(["zabcheck", "commander"]);
-  const rooms = new Set(loaded.map((url) => /^zabcheck\/dist\/(.*)\/[^/]*$/.exec(url)?.[1]));
+  const moduleNames = new Set(loaded.map((url) => /^zabcheck\/dist\/(.*)\/[^/]*$/.exec(url)?.[1]));
   for (const heavy of [
     "model/zab",
     "checkers/exploration/search",
@@ -75,12 +75,12 @@ test("a small check loads only what it needs", async () => {
     "results",
     "harness/commands/explore",
   ])
-    expect([...rooms]).not.toContain(heavy);
+    expect([...moduleNames]).not.toContain(heavy);
   for (const reader of ["jepsen-log", "jepsen-maps", "etcd-report"])
     expect(loaded).not.toContain(`zabcheck/dist/checkers/readers/${reader}.js`);
 });
 
-test("a check of ZooKeeper's promises loads neither models nor other checkers", async () => {
+test("a check of ZooKeeper's guarantees loads neither models nor other checkers", async () => {
   const loaded = await loadedBy("check", join(storedRun, "history.jsonl"), "--as", "zookeeper");
   expect(loaded).toContain("zabcheck/dist/checkers/zookeeper/check.js");
   const heavy = /\/(?:specification|recipes|exploration|linearizability|clusters)\//;
@@ -121,7 +121,7 @@ largeTest("the installed command runs an ensemble and stores the run in the curr
   expect(directory.startsWith(join(folder, "zabcheck-results", "register"))).toBe(true);
 });
 
-test("a user's own specification judges a history in 20 lines", async () => {
+test("a user's own specification checks a history in 20 lines", async () => {
   const source = `import { linearizable } from "zabcheck/checkers";
 import { HistoryBuilder } from "zabcheck/model";
 

@@ -21,7 +21,7 @@ const publicNames: { readonly [entry: string]: { readonly values: string; readon
       PerPair PerServer RecordedHistory SequentialSpecification Server Value`,
   },
   checkers: {
-    values: `attribute checkTransactionLogs checkZookeeper describeFinding explore judgeServerLogs judgeZookeeper
+    values: `attribute checkTransactionLogs checkZookeeper describeFinding explore analyzeServerLogs analyzeZookeeper
       linearizable readHistory readServerLog readZookeeperFile`,
     types: `Counterexample ExplorationOptions ExplorationResult FileHistory CauseEvidence Finding LinearizabilityOptions
       LinearizabilityVerdict Outcome TransactionLogOptions Verdict Violation ZookeeperOptions`,
@@ -33,13 +33,13 @@ const publicNames: { readonly [entry: string]: { readonly values: string; readon
   },
   results: { values: "findRun readManifest renderRun", types: "Manifest RunManifest" },
   harness: {
-    values: "ClientOperations PromiseCheck createIfAbsent judgeRun option pairOperations run startEnsemble",
-    types: `Check EnsembleOptions Event Operation Outcome Performed RunJudgement RunOptions RunReport RunRequest Session Settle
+    values: "ClientOperations GuaranteeCheck createIfAbsent analyzeRun option pairOperations run startEnsemble",
+    types: `Check EnsembleOptions Event Operation Outcome Performed RunAnalysis RunOptions RunReport RunRequest Session Settle
       TestEnsemble Verdict Worker Workload`,
   },
 };
 
-/** A user's program. It explores a model, judges a history, and runs an ensemble. */
+/** A user's program. It explores a model, checks a history, and runs an ensemble. */
 const program = `import { explore, linearizable, type Verdict } from "zabcheck/checkers";
 import { createDockerCluster, EmbeddedCluster, type Cluster, type Fault } from "zabcheck/clusters";
 import { HistoryBuilder, opaque, register, vocabulary, type Model, type SequentialSpecification } from "zabcheck/model";

@@ -19,5 +19,5 @@ export { createIfAbsent } from "./clients/create-if-absent.ts";
 
 // Checks.
 export { pairOperations, type Event, type Operation } from "../model/index.ts";
-export { PromiseCheck, type Outcome, type Verdict } from "../checkers/index.ts";
-export { judgeRun, type RunJudgement } from "./judge/judge-run.ts";
+export { GuaranteeCheck, type Outcome, type Verdict } from "../checkers/index.ts";
+export { analyzeRun, type RunAnalysis } from "./analysis/analyze-run.ts";

@@ -142,7 +142,7 @@ describe("a planted secret is in no file and no output", () => {
     }
   });
 
-  test("of a night with a failing program", async () => {
+  test("of a nightly run with a failing program", async () => {
     const run = { workload: "lock", time: "1s", clients: 1, program: echoing("planted-10") };
     await zabcheck("nightly", fileWith("plan.json", JSON.stringify({ name: "p", runs: [run] })), "--verbose");
     expect(readFileSync(join(results, "nightly-p/latest/junit.xml"), "utf8")).toContain("REDACTED");
@@ -158,7 +158,7 @@ describe("a planted secret is in no file and no output", () => {
   });
 });
 
-test("a workload's history has no password, and its ACLs are still judged", async () => {
+test("a workload's history has no password, and its ACLs are still checked", async () => {
   const { history, manifest } = await performIn(newFolder(), "api", { time: "3s", rate: 300, seed: 1 });
   const text = readFileSync(history, "utf8");
   expect([text.includes('"alice:a"'), text.includes("NoAuth"), manifest.outcome]).toEqual([

@@ -44,9 +44,9 @@ async function explored(words: readonly string[], exitCode: number): Promise<Out
 }
 
 async function expectHolds(words: readonly string[], { name, measures = [] }: Model<unknown>): Promise<void> {
-  const { checks, notJudged, witnesses, actions } = await explored(words, 0);
+  const { checks, notChecked, witnesses, actions } = await explored(words, 0);
   expect(checks.filter(({ verdict, vacuous }) => verdict !== "holds" || vacuous)).toEqual([]);
-  expect(notJudged).toEqual([]);
+  expect(notChecked).toEqual([]);
   expect(witnesses.filter((each) => !each.seen && !isMeasuring(measures, each.name))).toEqual([]);
   // The only measure is how many clients one departure wakes.
   expect(measures.filter((measure) => greatest(measure, witnesses) !== 1)).toEqual([]);
@@ -66,8 +66,8 @@ async function expectBreaks(
   const implied = isStuck ? (model.temporalProperties ?? []).map(({ name }) => name) : [];
   const violated = checks.filter(({ name, verdict }) => verdict === "violated" && !implied.includes(name));
   // One history can break several guarantees about reads.
-  const judged = model.history === undefined ? violated : violated.slice(0, 1);
-  expect(judged.map(({ name }) => name)).toEqual([property]);
+  const checked = model.history === undefined ? violated : violated.slice(0, 1);
+  expect(checked.map(({ name }) => name)).toEqual([property]);
 }
 
 async function expectExercised(words: readonly string[], property: string): Promise<void> {

@@ -45,7 +45,7 @@ export type Fault =
   /** The server loses power, and everything that its disk had not synced (fsync). */
   | { readonly kind: "power-cut"; readonly servers: readonly ServerName[] }
   /** Each server gets only this share of one processor. */
-  | { readonly kind: "starve"; readonly servers: readonly ServerName[]; readonly share: number }
+  | { readonly kind: "cpu-throttle"; readonly servers: readonly ServerName[]; readonly share: number }
   | { readonly kind: "disk-full"; readonly servers: readonly ServerName[] }
   /** Every write to the transaction log fails, or every fsync of it. */
   | {
@@ -56,7 +56,7 @@ export type Fault =
   /** Every fsync of the transaction log is delayed by this much, and so does the allocation of a new log. */
   | { readonly kind: "slow-disk"; readonly servers: readonly ServerName[]; readonly delayMs: number }
   /** The servers are stopped, their newest transaction logs are damaged, and they are started again. */
-  | { readonly kind: "damage"; readonly servers: readonly ServerName[]; readonly damage: LogDamage }
+  | { readonly kind: "corrupt-log"; readonly servers: readonly ServerName[]; readonly damage: LogDamage }
   /** The servers' wall clocks jump forwards or backwards. */
   | { readonly kind: "clock"; readonly servers: readonly ServerName[]; readonly offsetMs: number }
   /**
@@ -94,11 +94,11 @@ export const faultKinds: readonly FaultKind[] = Object.keys({
   kill: true,
   pause: true,
   "power-cut": true,
-  starve: true,
+  "cpu-throttle": true,
   "disk-full": true,
   "disk-error": true,
   "slow-disk": true,
-  damage: true,
+  "corrupt-log": true,
   clock: true,
   "clock-rate": true,
   "rolling-restart": true,

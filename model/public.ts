@@ -1,10 +1,10 @@
 /**
  * `zabcheck/model`: write a model or a data type, and build or read histories. Only names that are listed here are stable;
- * rooms use `index.ts`.
+ * modules use `index.ts`.
  */
 
 // Models: state, actions, properties.
-export { disabled, vacuous, type Judgement } from "./specification/returned.ts";
+export { disabled, vacuous, type Analysis } from "./specification/returned.ts";
 export {
   forAll,
   opaque,

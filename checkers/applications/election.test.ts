@@ -8,7 +8,7 @@ import { type ElectionOptions, checkElection, withImpliedClaims } from "./index.
 
 const eventsOf = (script: string) =>
   new ScriptedHistory(`unseen c9 create /q; unseen c9 create /s; ${script}`.split("; "), undefined).events;
-const judge = (script: string, options: Partial<ElectionOptions> = {}) =>
+const evaluate = (script: string, options: Partial<ElectionOptions> = {}) =>
   checkElection(readEvents(eventsOf(script)), {
     election: script.includes("/q") ? "/q" : "/l",
     clockErrorMs: 0,
@@ -72,7 +72,7 @@ test.each<[string, string, string, Partial<ElectionOptions>?]>([
   ["only a waiter", "unknown", `unseen ${enter(1)}; ${join(2)}`],
   ["a wrong path", "unknown", take(1), { election: "/other" }],
 ])("OneLeader: %s: %s", (_, expected, script, options) => {
-  const [verdict] = judge(script, options);
+  const [verdict] = evaluate(script, options);
   assertWellFormed(verdict!);
   expect(verdict?.verdict).toBe(expected);
 });
@@ -96,7 +96,7 @@ test.each<[string, string, string, Partial<ElectionOptions>?]>([
   ],
   ["nobody, for one of two paths", "unknown", `${take(1)}; ${write(1)}`, { guards: ["/s", "/typo"] }],
 ])("a guarded write by %s: %s", (_, expected, script, options) => {
-  const [, verdict] = judge(script, { guards: ["/s"], ...options });
+  const [, verdict] = evaluate(script, { guards: ["/s"], ...options });
   assertWellFormed(verdict!);
   expect(verdict?.verdict).toBe(expected);
 });
@@ -115,7 +115,7 @@ test("a split ensemble and a stranger's write have one finding each", () => {
     ({ name }) => name === "one-epoch",
   );
   expect(epochs?.findings).toMatchObject([{ kind: "two-epochs", details: { epochs: [1, 2] } }]);
-  const [, writes] = judge(`${take(1)}; ${write(2)}`, { guards: ["/s"] });
+  const [, writes] = evaluate(`${take(1)}; ${write(2)}`, { guards: ["/s"] });
   expect(writes?.findings).toMatchObject([{ kind: "unguarded-write", session: "0x2", path: "/l" }]);
 });
 
@@ -160,7 +160,7 @@ test("whole traffic shows exactly the wrong writes, and a part of it accuses nob
   fc.assert(
     fc.property(fc.boolean(), moves, fc.boolean(), (isQueue, chosen, isPartial) => {
       const { script, wrong } = simulate(isQueue, [[1, false, false], ...chosen], isPartial);
-      const [owners, writes] = judge(script, { guards: ["/s"] });
+      const [owners, writes] = evaluate(script, { guards: ["/s"] });
       const found = writes!
         .findings!.filter(({ severity }) => severity === "violation")
         .map(({ zxid }) => zxid! % 2 ** 32);

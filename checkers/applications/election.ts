@@ -8,7 +8,7 @@ import {
 } from "../../model/recipes/index.ts";
 import { epochOf, formatZxid } from "../../model/zxid.ts";
 import { type Overlap, checkOverlaps } from "../recipes/holders.ts";
-import { PromiseCheck } from "../promise-check.ts";
+import { GuaranteeCheck } from "../guarantee-check.ts";
 import type { Verdict } from "../verdict.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
@@ -18,7 +18,7 @@ import { candidatesKnown, isId } from "./known-sessions.ts";
 import { type ElectionOptions, type OwnerDeletion, Ownership } from "./ownership.ts";
 import { type ImpliedTenure, impliedTenures } from "./tenures.ts";
 
-/** Judges an application's election or lock by its traffic, which may be partial (docs/captures.md). */
+/** Checks an application's election or lock by its traffic, which may be partial (docs/captures.md). */
 export function checkElection(history: ZookeeperHistory, options: ElectionOptions): readonly Verdict[] {
   const { election, guards = [] } = options;
   const ownership = new Ownership(history, options);
@@ -35,7 +35,7 @@ export function checkElection(history: ZookeeperHistory, options: ElectionOption
   const evidence = { election, hasAllRequests, ...(clockErrorMs !== undefined && { clockErrorMs }) };
   const owners = { ...checkOwners(history, tenures, ownership, options), evidence };
   if (guards.length > 0) return [owners, checkGuardedWrites(history, ownership, options)];
-  const detail = `${owners.detail}; without --guards, it is not judged who acts as the leader`;
+  const detail = `${owners.detail}; without --guards, it is not checked who acts as the leader`;
   return [owners.verdict === "holds" ? { ...owners, detail } : owners];
 }
 
@@ -51,20 +51,20 @@ function checkOwners(
 ): Verdict {
   if (tenures.length === 0)
     return unknown(oneLeader, `the traffic shows no session becoming the owner of ${options.election}`);
-  const promise = new PromiseCheck(oneLeader.name, oneLeader.meaning);
+  const guarantee = new GuaranteeCheck(oneLeader.name, oneLeader.meaning);
   const untold = candidacies.filter(({ znode, grants }) => znode === options.election && grants.length === 0);
-  promise.notJudged("the traffic does not show how they began", untold.length);
+  guarantee.notChecked("the traffic does not show how they began", untold.length);
   const overlaps: Overlap[] = [];
   for (const [at, older] of tenures.entries()) {
     const newer = tenures[at + 1];
     const overlap = newer && overlapOf(older, newer, history, options);
     if (overlap !== undefined) overlaps.push(overlap);
     if (overlap === undefined && older.doubtfulZxid >= (newer?.begin.zxid ?? Infinity))
-      promise.notJudged("the traffic does not show whether their sessions stepped down");
-    else promise.checked();
+      guarantee.notChecked("the traffic does not show whether their sessions stepped down");
+    else guarantee.checked();
   }
-  const verdict = checkOverlaps(promise, overlaps, []);
-  const eviction = evictionsIn(deletions, history, options).find(isUnjudged(tenures));
+  const verdict = checkOverlaps(guarantee, overlaps, []);
+  const eviction = evictionsIn(deletions, history, options).find(isUnchecked(tenures));
   if (verdict.verdict !== "holds" || eviction === undefined) return verdict;
   const { step, znode } = eviction;
   const detail = `session ${step.session} deleted ${znode} of another session at ${formatZxid(step.zxid)}, and the traffic does not show whether that one stepped down`;
@@ -86,7 +86,7 @@ function evictionsIn(
 }
 
 /** Whether an evicted owner has a successor, and had become the owner unseen, or may have stepped down unseen. */
-function isUnjudged(tenures: readonly ImpliedTenure[]): (eviction: OwnerDeletion) => boolean {
+function isUnchecked(tenures: readonly ImpliedTenure[]): (eviction: OwnerDeletion) => boolean {
   const byCandidacy = new Map(tenures.map((tenure) => [tenure.candidacy, tenure]));
   return ({ step, candidacy }) => {
     const successor = tenures.find(({ begin }) => begin.zxid >= step.zxid);
@@ -95,7 +95,7 @@ function isUnjudged(tenures: readonly ImpliedTenure[]): (eviction: OwnerDeletion
   };
 }
 
-/** A partial history may lack the end of a session. So two tenures overlap only if an answer shows that the older one lived on. */
+/** A partial history may lack the end of a session. So two tenures overlap only if a response shows that the older one lived on. */
 function overlapOf(
   older: ImpliedTenure,
   newer: ImpliedTenure,

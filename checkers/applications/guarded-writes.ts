@@ -1,11 +1,11 @@
 import { unknownBlame } from "../blame.ts";
-import { PromiseCheck } from "../promise-check.ts";
+import { GuaranteeCheck } from "../guarantee-check.ts";
 import type { Verdict } from "../verdict.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
 import { writesOf } from "../zookeeper/history/written.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
 import { HistoryFacts } from "../zookeeper/partial/facts.ts";
-import { referTo } from "../zookeeper/promises/describe.ts";
+import { referTo } from "../zookeeper/guarantees/describe.ts";
 import { candidatesKnown, isId } from "./known-sessions.ts";
 import { type SeenCandidacy, type ElectionOptions, type Ownership, isWithin } from "./ownership.ts";
 
@@ -16,7 +16,7 @@ export function checkGuardedWrites(
   options: ElectionOptions,
 ): Verdict {
   const { election, guards = [] } = options;
-  const promise = new PromiseCheck(
+  const guarantee = new GuaranteeCheck(
     "guarded-writes",
     "Only the owner of an election or a lock writes what it guards.",
   );
@@ -36,14 +36,14 @@ export function checkGuardedWrites(
       : isBehind && isPlaced && owner !== undefined && isId(step.session);
     const mayOwn =
       isFirst || lowest?.sessions.size === 0 || !(isId(step.session) || competitors.has(step.session));
-    if (isFirst && isPlaced) promise.checked();
-    else if (preparesLayout(step)) promise.notJudged("a candidate may create empty znodes before it joins");
-    else if (isSetup) promise.notJudged("anybody may create the guarded znode");
+    if (isFirst && isPlaced) guarantee.checked();
+    else if (preparesLayout(step)) guarantee.notChecked("a candidate may create empty znodes before it joins");
+    else if (isSetup) guarantee.notChecked("anybody may create the guarded znode");
     else if (!isProven && mayOwn)
-      promise.notJudged("the traffic does not show whether the writer was the owner");
+      guarantee.notChecked("the traffic does not show whether the writer was the owner");
     else {
-      promise.checked();
-      promise.broken({
+      guarantee.checked();
+      guarantee.broken({
         kind: "unguarded-write",
         details: {
           write: referTo(step),
@@ -60,7 +60,7 @@ export function checkGuardedWrites(
       });
     }
   }
-  const verdict = promise.verdict(`only the owner of ${election} writes`, "writes");
+  const verdict = guarantee.verdict(`only the owner of ${election} writes`, "writes");
   const unwritten = guards.find((root) => !writes.some(({ path }) => isWithin(path, root)));
   if (verdict.verdict !== "holds" || unwritten === undefined) return verdict;
   return {

@@ -32,7 +32,7 @@ export interface SeenCandidacy {
   last: Sighting;
   /** True from the zxid at which all candidates before it are known. */
   isPlaced: boolean;
-  /** The answers that told its session that it is the owner. */
+  /** The responses that told its session that it is the owner. */
   readonly grants: Step[];
 }
 
@@ -123,7 +123,7 @@ export class Ownership {
       this.#at(zxid, "read", () => this.#list(step, children));
   }
 
-  /** The znode has existed from `czxid` up to this answer. */
+  /** The znode has existed from `czxid` up to this response. */
   #planSighting(znode: string, czxid: Zxid, session: string, step: Step): void {
     if (this.#numberOf(znode) === undefined) return;
     this.#at(czxid, "create", () => {

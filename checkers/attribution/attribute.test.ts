@@ -9,7 +9,7 @@ const event = { process: 0, type: "ok", f: "exists", value: null } as const;
 const full: Scene = { s3: { 10: logs.logFails }, history: { 19: event, 20: event, 21: event } };
 const known = (severity: Severity): Finding => found("hole-in-log", "s3", { severity, zxids: "1:7" });
 const fresh = (severity: Severity): Finding => found("hole-in-log", "s1", { severity, zxids: "1:9" });
-const judged = async (verdict: Verdict, scene = full): Promise<Verdict> =>
+const checked = async (verdict: Verdict, scene = full): Promise<Verdict> =>
   attribute([verdict], await evidenceOf(scene))[0]!;
 const defect = "ZOOKEEPER-4882";
 
@@ -26,14 +26,14 @@ test.for<readonly [string, string, string | undefined, Finding, ...Finding[]]>([
   ["an open question", "unknown", undefined, fresh("undecided")],
   ["behaviour by design", "holds", undefined, found("stale-sync", "s1", { severity: "warning" })],
 ])("%s: %s, caused by %s", async ([, outcome, cause, ...findings]) => {
-  const { verdict, causedBy, violation } = await judged(verdictOn(...findings));
+  const { verdict, causedBy, violation } = await checked(verdictOn(...findings));
   expect([verdict, causedBy, violation !== undefined]).toEqual([outcome, cause, outcome === "violated"]);
 });
 
 test("a verdict that is partly explained shows the first new finding", async () => {
   const messages = [{ time: 1, from: "s1", to: "s2", text: "ACK" }];
   const shown = (fields: Parameters<typeof found>[2]): Promise<Verdict> =>
-    judged({
+    checked({
       ...verdictOn(
         known("violation"),
         found("wrong-read", "s1", { details: { case: "other", text: "A" }, ...fields }),
@@ -54,14 +54,14 @@ test("a verdict that is partly explained shows the first new finding", async () 
     time: 20e9,
   });
   expect((await shown({})).violation).toStrictEqual({ summary: "A", isInDetail: true, events: [] });
-  expect(await judged({ ...verdictOn(fresh("anomaly"), known("anomaly")), messages })).toMatchObject({
+  expect(await checked({ ...verdictOn(fresh("anomaly"), known("anomaly")), messages })).toMatchObject({
     messages,
   });
 });
 
 test("a symptom alone resembles the defects of its release, and changes nothing else", async () => {
   const alone = verdictOn(fresh("violation"));
-  const { resembles, ...rest } = await judged(alone);
+  const { resembles, ...rest } = await checked(alone);
   expect(rest).toStrictEqual(alone);
   expect(attribute([alone], { isEmbedded: true })).toStrictEqual([alone]);
   expect(resembles?.map(({ issue }) => issue).toSorted()).toEqual([
@@ -76,13 +76,13 @@ test("a symptom alone resembles the defects of its release, and changes nothing 
     "torn-record",
     "unlinked-log",
   ]);
-  expect(await judged(verdictOn(known("violation")))).not.toHaveProperty("resembles");
+  expect(await checked(verdictOn(known("violation")))).not.toHaveProperty("resembles");
 });
 
 test("a fixed defect with its trigger is resembled, and one that came later is not", async () => {
   const verdict = verdictOn(found("multi-without-stat", "s1"));
-  expect((await judged(verdict)).resembles).toMatchObject([{ issue: "ZOOKEEPER-4026" }]);
-  expect(await judged(verdict, { release: "3.4.14" })).toStrictEqual(verdict);
+  expect((await checked(verdict)).resembles).toMatchObject([{ issue: "ZOOKEEPER-4026" }]);
+  expect(await checked(verdict, { release: "3.4.14" })).toStrictEqual(verdict);
 });
 
 test("a name in the user's tracker is described by its finding", async () => {
@@ -91,7 +91,7 @@ test("a name in the user's tracker is described by its finding", async () => {
     causes: ["OPS-7"],
     details: { server: "s1", count: 1, quote: "Slow." },
   });
-  expect((await judged(verdictOn(finding))).issues).toEqual([
+  expect((await checked(verdictOn(finding))).issues).toEqual([
     { issue: "OPS-7", summary: describeFinding(finding), fixedIn: [] },
   ]);
 });
@@ -104,7 +104,7 @@ test("a verdict without findings is never excused", async () => {
 test("a stored verdict keeps a new finding behind a thousand explained ones", async () => {
   const many = Array.from({ length: 1000 }, () => known("violation"));
   const { findings = [] } = storedVerdict(
-    await judged(verdictOn(known("violation"), ...many, fresh("violation"))),
+    await checked(verdictOn(known("violation"), ...many, fresh("violation"))),
   );
   expect(findings).toHaveLength(21);
   expect(findings.at(-1)).toMatchObject(fresh("violation"));

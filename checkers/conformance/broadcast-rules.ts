@@ -5,7 +5,7 @@ import { type LearnerConnection, endOf, linksOf } from "./links.ts";
 import { zxidOf } from "./zxids.ts";
 
 /**
- * Judges messages from position `from` on by the rules of the broadcast alone. They need no history of the servers, so they
+ * Checks messages from position `from` on by the rules of the broadcast alone. They need no history of the servers, so they
  * still apply after the members have changed or a disk was replaced. Each learner acknowledges and commits in order, and a
  * leader commits only what enough followers have acknowledged. O(n).
  */
@@ -13,7 +13,7 @@ export function checkBroadcast(
   events: readonly MessageEvent[],
   from: number,
   voters: number,
-): { readonly judged: number; readonly deviations: readonly Deviation[] } {
+): { readonly checked: number; readonly deviations: readonly Deviation[] } {
   // The quorum without the leader, if one voter has left.
   const followersMin = Math.floor((voters - 1) / 2);
   const links = linksOf(events);
@@ -41,7 +41,7 @@ export function checkBroadcast(
     const lacksQuorum = link.upToDate && zxid[0] === epoch && followers < followersMin;
     return lacksQuorum ? { kind: "commit-without-quorum", details: { zxid } } : undefined;
   };
-  let judged = 0;
+  let checked = 0;
   const deviations: Deviation[] = [];
   for (const [at, event] of events.entries()) {
     const link = links.get(event.link);
@@ -50,10 +50,10 @@ export function checkBroadcast(
     if (event.type === "COMMITANDACTIVATE") link.order.committed(zxidOf(event.zxid ?? "0"));
     const problem = problemOf(event, link, link.epoch);
     if (at < from || !isBroadcast(event)) continue;
-    judged++;
+    checked++;
     if (problem !== undefined) deviations.push({ at, event, server: event.from, wrong: problem });
   }
-  return { judged, deviations };
+  return { checked, deviations };
 }
 
 /** True for the three messages of the broadcast, which name a transaction. */

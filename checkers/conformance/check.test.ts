@@ -99,7 +99,7 @@ it("has nothing to report for a run whose servers sent nothing", () => {
   expect(checkConformance([], { voters: 3 })).toMatchObject({ verdict: "holds", vacuous: true });
 });
 
-it("judges up to the first message that was dropped on purpose", () => {
+it("checks up to the first message that was dropped on purpose", () => {
   const at = indexOf(({ type }, at) => type === "PROPOSAL" && at > recorded.length / 2);
   const verdict = checkConformance(recorded.with(at, { ...recorded[at]!, action: "drop" }), { voters: 3 });
   expect(verdict.verdict).toBe("holds");
@@ -108,12 +108,12 @@ it("judges up to the first message that was dropped on purpose", () => {
   expect(verdict.coverage).toEqual({ examined, skipped: passed - examined });
 });
 
-it("cannot judge what it cannot decode", () => {
+it("cannot check what it cannot decode", () => {
   const events = [...recorded.slice(0, -1), { ...recorded.at(-1)!, action: "undecoded" as const }];
   expect(checkConformance(events, { voters: 3 }).verdict).toBe("unknown");
 });
 
-it("judges up to the point where the ensemble changes", () => {
+it("checks up to the point where the ensemble changes", () => {
   const at = indexOf(({ type }) => type === "ACKEPOCH");
   const wrong = recorded.with(at, { ...recorded[at]!, zxid: "700000007" });
   const end = { timeMs: recorded[at]!.timeMs, reason: "server 4 joined" };
@@ -398,8 +398,8 @@ it("tells a leader that has forgotten its accepted epoch from one that ignores i
 it("identifies a history by its epoch alone if a server has led in it or got its leader's snapshot", () => {
   const joins = (learner: number, leader: number, link: string, ...messages: readonly string[]): string[] =>
     messages.map((message) => {
-      const isAnswer = /^(LEADERINFO|SNAP|DIFF|TRUNC|PROPOSAL|COMMIT|NEWLEADER)/.test(message);
-      return `${isAnswer ? `${leader}>${learner}` : `${learner}>${leader}`} ${link} ${message}`;
+      const isResponse = /^(LEADERINFO|SNAP|DIFF|TRUNC|PROPOSAL|COMMIT|NEWLEADER)/.test(message);
+      return `${isResponse ? `${leader}>${learner}` : `${learner}>${leader}`} ${link} ${message}`;
     });
   const ended = (...synchronization: readonly string[]): readonly string[] => [
     ...oneIsOpen,
@@ -484,7 +484,7 @@ it("lets a leader serve on the acknowledgement of a learner that left before UPT
   expect(verdictWith()).toBe("violated");
 });
 
-it("keeps judging the broadcast after the ensemble has changed, and says how much", () => {
+it("keeps checking the broadcast after the ensemble has changed, and says how much", () => {
   const end = {
     timeMs: recorded[indexOf(({ type }) => type === "COMMIT")]!.timeMs,
     reason: "server 4 joined",
@@ -522,7 +522,7 @@ it("wants a follower to sync a transaction before it acknowledges it", () => {
   expect(verdictAfter("logged log.1 100000003", 95)).toBe("vacuous");
   expect(verdictAfter("unwatched", 95)).toBe("vacuous");
   expect(checkSyncedAcks([ack, { ...ack, zxid: "100000000" }], [], 0).counts).toMatchObject({
-    "not judged": 1,
+    "not checked": 1,
   });
 });
 
@@ -541,7 +541,7 @@ it("rejects a leader that chooses its epoch when only an observer has connected"
   });
 });
 
-it("lets an observer hear the epoch first, even if the follower leaves before its answer", () => {
+it("lets an observer hear the epoch first, even if the follower leaves before its response", () => {
   const inTime = observerFirst.with(2, { ...observerFirst[2]!, timeMs: 720 });
   for (const events of [inTime, inTime.slice(0, 3)])
     expect(checkConformance(events, { voters: 3 }).verdict).toBe("holds");

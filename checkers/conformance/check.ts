@@ -26,13 +26,13 @@ export interface RecordEnd {
   readonly timeMs: number;
   /** A clause: "the members of the ensemble changed". */
   readonly reason: string;
-  /** True if what follows should have been judged, and cannot be. */
+  /** True if what follows should have been checked, and cannot be. */
   readonly isUnreadable?: boolean;
 }
 
 /**
- * Judges whether the recorded messages of a run are a behaviour of the Zab model. The model cannot continue after a
- * deviation, so later messages are judged by the rules of the broadcast alone.
+ * Checks whether the recorded messages of a run are a behaviour of the Zab model. The model cannot continue after a
+ * deviation, so later messages are checked by the rules of the broadcast alone.
  * `events` may be in any order. The model has no observers. For them, it only checks when a leader sends its new
  * epoch, and the mode of the synchronization.
  * Votes, pings and the messages about sessions are not checked.
@@ -44,22 +44,22 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
   const end = [endOfSense(sorted), options.end]
     .filter((each) => each !== undefined)
     .toSorted((one, other) => one.timeMs - other.timeMs)[0];
-  const judged = end === undefined ? sorted : sorted.filter(({ timeMs }) => timeMs < end.timeMs);
-  const walked = walk(judged, options.voters, options);
+  const checked = end === undefined ? sorted : sorted.filter(({ timeMs }) => timeMs < end.timeMs);
+  const walked = walk(checked, options.voters, options);
   const steps = [...walked.taken.values()].reduce((sum, count) => sum + count, 0);
   const recorded = sorted.filter(({ action }) => action === "pass").length;
   const readable = endOfSense(sorted)?.timeMs ?? Infinity;
-  const modelled = walked.deviation === undefined ? judged.length : walked.deviation.at + 1;
+  const modelled = walked.deviation === undefined ? checked.length : walked.deviation.at + 1;
   const legible = sorted.filter(({ timeMs }) => timeMs < readable);
   const later = modelled < legible.length ? checkBroadcast(legible, modelled, options.voters) : undefined;
   const deviations = [walked.deviation ?? [], later?.deviations ?? []].flat();
-  const examined = walked.checked + (later?.judged ?? 0);
+  const examined = walked.checked + (later?.checked ?? 0);
   const coverage = { examined, skipped: recorded - examined };
   const counts = {
     messages: walked.checked,
     steps,
     "choices of DIFF, TRUNC or SNAP": walked.syncModes,
-    ...(later === undefined ? {} : { "by the rules of the broadcast": later.judged }),
+    ...(later === undefined ? {} : { "by the rules of the broadcast": later.checked }),
     "not checked": coverage.skipped,
   };
   const [deviation] = deviations;
@@ -77,9 +77,9 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
   }
   const until = end === undefined ? "" : `, up to ${when(end.timeMs)}, when ${end.reason}`;
   const rest =
-    later === undefined || later.judged === 0
+    later === undefined || later.checked === 0
       ? ""
-      : ` Another ${later.judged} keep the rules of the broadcast: order, and a quorum for each commit.`;
+      : ` Another ${later.checked} keep the rules of the broadcast: order, and a quorum for each commit.`;
   const unchecked = coverage.skipped === 0 ? "" : ` Not checked: ${coverage.skipped} others, such as votes.`;
   const detail = `${steps} steps of the model explain ${walked.checked} messages between the servers${until}.${rest}${unchecked}`;
   if (end?.isUnreadable === true) return { name, verdict: "unknown", meaning, detail, coverage, counts };

@@ -22,7 +22,7 @@ export class Discoveries {
     if (epoch <= before.epoch) return;
     this.#newest.set(leader, { epoch, at });
     if (this.#links.has(link)) return;
-    // A follower counts even if it has left before the answer.
+    // A follower counts even if it has left before the response.
     const heard = [...this.#links.values()].filter(
       (each) =>
         each.leader === leader &&

@@ -131,7 +131,7 @@ export class Hindsight {
   }
 }
 
-/** An ACKEPOCH has the epoch -1 if it is not a promise. */
+/** An ACKEPOCH has the epoch -1 if it is not a guarantee. */
 function reportIn({ zxid = "0", details }: MessageEvent): DiskReport {
   const epoch = Number(details?.["epoch"]);
   return { zxid: zxidOf(zxid), currentEpoch: epoch >= 0 ? epoch : undefined };

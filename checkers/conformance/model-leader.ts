@@ -46,7 +46,7 @@ export class ModelLeader {
     return this.#model.state.acceptedEpoch[this.#server];
   }
 
-  /** Its initial history and all its proposals; undefined until a quorum has promised. */
+  /** Its initial history and all its proposals; undefined until a quorum has guaranteed. */
   get history(): Log | undefined {
     const term = this.#model.state.term[this.#server];
     if (term?.awaits === "ACK") return term.committed.concat(term.open.map(({ transaction }) => transaction));

@@ -20,7 +20,7 @@ export interface RecordedDiskEvent {
 const toleranceMs = 2;
 
 /**
- * Checks that a follower acknowledges a proposal only after it has synced the file with it. It judges the acknowledgements of
+ * Checks that a follower acknowledges a proposal only after it has synced the file with it. It checks the acknowledgements of
  * transactions whose write was recorded. A leader acknowledges to itself, which no message shows. O(n log n).
  */
 export function checkSyncedAcks(
@@ -40,13 +40,13 @@ export function checkSyncedAcks(
   });
   const early = acks.filter(({ isEarly }) => isEarly);
   const skipped = sorted.filter(acknowledgesProposal).length - acks.length;
-  const rest = skipped === 0 ? "" : ` Not judged: ${skipped} more, whose write or sync was not recorded.`;
+  const rest = skipped === 0 ? "" : ` Not checked: ${skipped} more, whose write or sync was not recorded.`;
   const named = {
     name: "synced-acks",
     meaning: "A follower acknowledges only what it has synced to its disk.",
     findings: early.map(({ event }) => asFinding(event, zeroMs)),
     coverage: { examined: acks.length, skipped },
-    counts: { checked: acks.length, violations: early.length, "not judged": skipped },
+    counts: { checked: acks.length, violations: early.length, "not checked": skipped },
   };
   const [first] = early;
   if (first === undefined)
@@ -79,7 +79,7 @@ function asFinding({ from, zxid = "0", timeMs }: MessageEvent, zeroMs: number): 
   };
 }
 
-/** The answers to NEWLEADER and UPTODATE have the counter 0. */
+/** The responses to NEWLEADER and UPTODATE have the counter 0. */
 function acknowledgesProposal({ type, action, zxid }: MessageEvent): boolean {
   return type === "ACK" && action === "pass" && zxidOf(zxid ?? "0")[1] > 0;
 }
@@ -98,7 +98,7 @@ function syncsIn(disks: readonly RecordedDiskEvent[]): ReadonlyMap<string, Sync>
     for (const key of waiting.get(file) ?? []) if (!syncs.has(key)) syncs.set(key, sync);
     waiting.delete(file);
   };
-  // A run is judged while its servers are still watched. Each record then ends with its last event.
+  // A run is checked while its servers are still watched. Each record then ends with its last event.
   const ends = new Map(disks.map((event) => [event.server, { ...event, what: "unwatched" }]));
   for (const { timeMs, server, what } of [...disks, ...ends.values()]) {
     const [kind, name, zxid] = what.split(" ");

@@ -53,7 +53,7 @@ export function walk(events: readonly MessageEvent[], voters: number, options: W
 /** Messages whose zxid is an epoch alone. */
 const namesEpoch: ReadonlySet<MessageEvent["type"]> = new Set(["FOLLOWERINFO", "LEADERINFO", "NEWLEADER"]);
 
-/** The epoch in an ACKEPOCH that is not a promise. */
+/** The epoch in an ACKEPOCH that is not a guarantee. */
 const noPromise = -1;
 
 class Walker {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { type ServerDisk, ensembleKinds } from "../../model/index.ts";
 import { expectDetails, type RowFindings } from "../testing/details.ts";
-import { at } from "../transaction-logs/testing/judged-disks.ts";
+import { at } from "../transaction-logs/testing/checked-disks.ts";
 import { creation, digested, fieldsIn, s1, snap, txn, zx } from "../transaction-logs/testing/rows.ts";
 import { parseSavedStatus } from "./index.ts";
 import { refusalKinds } from "./refusals.ts";
@@ -405,7 +405,7 @@ test.each([
   expect(parseSavedStatus(text)).toStrictEqual(status);
 });
 
-test("only what was given is judged, and a log keeps its other errors", async () => {
+test("only what was given is checked, and a log keeps its other errors", async () => {
   const later = async (...servers: readonly Given[]): Promise<readonly string[]> =>
     (await diagnosed(servers)).checks.slice(4).map(({ name, verdict }) => `${name} ${verdict}`);
   expect(await later(role("leader"))).toEqual([]);

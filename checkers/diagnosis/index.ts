@@ -6,7 +6,7 @@ import {
   type ReadServerLog,
   type ServerEvent,
   describeDetails,
-  judgeServerLogs,
+  analyzeServerLogs,
   preventsStart,
 } from "../server-logs/index.ts";
 import {
@@ -65,7 +65,7 @@ export interface TimelineEntry {
   readonly text: string;
 }
 
-/** The answers of `zabcheck diagnose`, in their order. */
+/** The responses of `zabcheck diagnose`, in their order. */
 export interface Diagnosis {
   /** One sentence that says what is wrong. */
   readonly summary: string;
@@ -105,7 +105,7 @@ export function diagnose(given: readonly GivenServer[], options: DiagnosisOption
     ...(logs.length === 0 || isOfRun ? [] : [checkWarnings(warnings, logs.length)]),
     ...(logs.length === 0
       ? []
-      : [judgeServerLogs(run === undefined ? logs.map(withoutRefusals) : logs, run)]),
+      : [analyzeServerLogs(run === undefined ? logs.map(withoutRefusals) : logs, run)]),
     ...(unread.length === 0 ? [] : [unreadFiles(unread)]),
   ];
   // Disks that were lost look like several known defects, but are none of them.

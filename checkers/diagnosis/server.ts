@@ -3,7 +3,7 @@ import type { ReadServerLog } from "../server-logs/index.ts";
 import { runsOf } from "../transaction-logs/index.ts";
 import type { StartOutlook } from "./start.ts";
 
-/** A saved answer to `srvr`, `stat`, `mntr` or `conf`. */
+/** A saved response to `srvr`, `stat`, `mntr` or `conf`. */
 export interface SavedStatus {
   /** "none" if it said that it does not serve. */
   readonly role?: string | undefined;
@@ -46,7 +46,7 @@ export function newestOnDisk(disk: ServerDisk): Zxid {
   ].reduce((most, zxid) => Math.max(most, zxid), 0);
 }
 
-/** Undefined if the text is none of these answers. */
+/** Undefined if the text is none of these responses. */
 export function parseSavedStatus(text: string): SavedStatus | undefined {
   const field = (names: string): string | undefined =>
     new RegExp(`^(?:${names})(?:: *|\\t+| +|=)(\\S+)`, "m").exec(text)?.[1];

@@ -68,7 +68,7 @@ function describeHealth(checks: readonly Verdict[], servers: readonly GivenServe
   const serving = servers.filter(isServing).length;
   const service =
     serving === 0
-      ? "Service was not examined: add the servers' logs, or their answers to srvr."
+      ? "Service was not examined: add the servers' logs, or their responses to srvr."
       : `${serving === servers.length ? "Every server" : `${serving} of ${servers.length} servers`} served when last seen.`;
   if (servers.every(({ disk }) => disk === undefined))
     return `What was given shows nothing wrong, but no disk was given. ${service}`;

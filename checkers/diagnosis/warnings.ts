@@ -13,7 +13,7 @@ export interface EnsembleWarning {
   readonly lastMs: number | undefined;
   /** How often a server stopped serving just after it; 0 if it is so frequent that this may be chance. */
   readonly outages: number;
-  /** False if a rolling restart causes it, too, or another check judges it. */
+  /** False if a rolling restart causes it, too, or another check checks it. */
   readonly isAlarming: boolean;
 }
 
@@ -76,7 +76,7 @@ export function warningsOf(servers: readonly GivenServer[]): readonly EnsembleWa
       const isChance = count > countPerOutageMax * outages;
       const exceedsRestarts =
         first.kind !== "notice" &&
-        !first.isJudged &&
+        !first.isChecked &&
         groups.some((group) => group.outages > starts + unseenStartsMax);
       const warning = {
         servers: groups.map(({ server }) => server),

@@ -1,6 +1,6 @@
 import {
-  judgeState,
-  judgeStep,
+  checkundefinedtate,
+  checkundefinedtep,
   take,
   type RepairableIssue,
   type Model,
@@ -77,10 +77,10 @@ function isBrokenAgain(model: Model<unknown>, { initial, steps, property }: Coun
     state = next;
   }
   const invariant = model.invariants?.find(({ name }) => name === property);
-  if (invariant !== undefined) return judgeState(invariant, state as never) === false;
+  if (invariant !== undefined) return checkundefinedtate(invariant, state as never) === false;
   const step = model.stepProperties?.find(({ name }) => name === property);
   const last = steps.at(-1);
   if (step === undefined || last === undefined) return false;
   const taken = { action: last.action, parameters: last.parameters.map(decodeValue) };
-  return judgeStep(step, before as never, state as never, taken) === false;
+  return checkundefinedtep(step, before as never, state as never, taken) === false;
 }

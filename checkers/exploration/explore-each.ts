@@ -35,7 +35,7 @@ export async function exploreEach(
     violated.push(...found);
     if (counterexample !== null) counterexamples.push(counterexample);
     if (counterexample?.kind === "deadlock") deadlock = false;
-    // A property that needs the whole graph is judged only after a complete exploration, one after the other.
+    // A property that needs the whole graph is checked only after a complete exploration, one after the other.
     const others = verdicts.filter(
       (each) => !found.includes(each) && (violated.length === 0 || each.name !== noProperty),
     );
@@ -44,7 +44,7 @@ export async function exploreEach(
     const place = ({ name }: Verdict): number => order.indexOf(name);
     const all = [...violated, ...others].toSorted((a, b) => place(a) - place(b));
     const [first = null] = counterexamples;
-    const notJudged = result.notJudged.filter(({ name }) => !broken.includes(name));
-    return { ...result, verdicts: all, notJudged, counterexample: first, counterexamples };
+    const notChecked = result.notChecked.filter(({ name }) => !broken.includes(name));
+    return { ...result, verdicts: all, notChecked, counterexample: first, counterexamples };
   }
 }

@@ -27,10 +27,10 @@ import { chunkIntsFor } from "./storage/frontier.ts";
 import { makeSharedMemory, stopReason, word, type SharedMemory } from "./storage/shared-memory.ts";
 import { makeSpillFolder } from "./storage/spill.ts";
 import { watch } from "./watch-search.ts";
-import { judgeWholeGraph, type Explored } from "./whole-graph.ts";
+import { checkWholeGraph, type Explored } from "./whole-graph.ts";
 
 /**
- * Explores every state that a model can reach, breadth-first by default, and judges the model's properties. Throws
+ * Explores every state that a model can reach, breadth-first by default, and checks the model's properties. Throws
  * InputError if the parameters do not fit or the model cannot be evaluated.
  */
 export async function explore(
@@ -61,7 +61,7 @@ async function exploreAny(
   try {
     const result = await exploreWith(subject, model, options, spill);
     const others = propertiesOf(whole).filter((name) => options.properties?.includes(name) === false);
-    return { ...result, notJudged: [...others.map(notSelected), ...result.notJudged] };
+    return { ...result, notChecked: [...others.map(notSelected), ...result.notChecked] };
   } catch (error) {
     // What looked like a table has gained or lost a key, so the search starts again. A checkpoint could not record that.
     const lower = { ...depths, ...depthsAvoiding(error) };
@@ -73,7 +73,7 @@ async function exploreAny(
 }
 
 /** The entry for a property that was left out because others were asked for. */
-export function notSelected(name: string): ExplorationResult["notJudged"][number] {
+export function notSelected(name: string): ExplorationResult["notChecked"][number] {
   return { name, reason: "not selected" };
 }
 
@@ -161,7 +161,7 @@ async function exploreWith(
   });
 }
 
-/** Judges the graph of all states, and builds the result. `own` is what only the kind of search knows. */
+/** Checks the graph of all states, and builds the result. `own` is what only the kind of search knows. */
 async function conclude(
   searched: Pick<Explored, "program" | "visited" | "elapsedMs"> & { readonly memory: SharedMemory },
   options: ExplorationOptions,
@@ -176,9 +176,9 @@ async function conclude(
     isInMemory: control[word.runs] === 0,
   };
   const audited = await withAllAudited(explored, control, options);
-  const judged = await judgeWholeGraph(audited, options);
+  const checked = await checkWholeGraph(audited, options);
   for (const each of new Set([program, audited.program])) each.auditor.finish();
-  return summarise({ program, memory, mode, view, symmetry, deadlock, workers, ...own, ...judged });
+  return summarise({ program, memory, mode, view, symmetry, deadlock, workers, ...own, ...checked });
 }
 
 /** The search again with every state audited, if that is wanted and cheap. Otherwise the given search. */

@@ -1,5 +1,5 @@
 export { type EncodedValue, decodeValue, encodeValue } from "./states/value-codec.ts";
-export { describeLoop, describeReturn } from "./findings/broken-promise.ts";
+export { describeLoop, describeReturn } from "./findings/liveness-violation.ts";
 export { evaluate } from "./conditions/evaluate.ts";
 export { parseExpression } from "./conditions/syntax.ts";
 export { changedParts } from "./findings/changes.ts";

@@ -21,8 +21,8 @@ import { lamportMutex } from "./testing/published/lamport-mutex.ts";
 import { peterson, type PetersonFairness } from "./testing/published/peterson.ts";
 import { terminationDetection } from "./testing/published/termination-detection.ts";
 import { graphOf, graphPlan } from "./testing/random-graphs.ts";
-import { judgeNaively } from "./testing/slow-liveness.ts";
-import { judgeWholeGraph } from "./whole-graph.ts";
+import { checkNaively } from "./testing/slow-liveness.ts";
+import { checkWholeGraph } from "./whole-graph.ts";
 
 it("agrees with its slow twin on random graphs with random fairness, and shows fair behaviours", async () => {
   await fc.assert(
@@ -32,7 +32,7 @@ it("agrees with its slow twin on random graphs with random fairness, and shows f
       const { verdicts, counterexample } = await explore(model);
       const [verdict] = verdicts;
       fc.pre(verdict?.detail.startsWith("nothing was tested") === false);
-      expect(verdict.verdict).toBe(judgeNaively(model, model.temporalProperties![0]!));
+      expect(verdict.verdict).toBe(checkNaively(model, model.temporalProperties![0]!));
       if (counterexample !== null)
         expect(replay(definitionOf(model), traceOf(model, null, counterexample)).outcome).toBe("broken");
     }),
@@ -81,14 +81,14 @@ const rows: readonly Row[] = [
 ];
 
 it.each(rows.map((row) => [row[0].name, row[0].parameters, ...row] as const))(
-  "judges the published specification %s as TLC does: %j",
+  "checks the published specification %s as TLC does: %j",
   async (_, __, model, counts, holds) => {
     const result = await exploreEach(definitionOf(model), { audit: "sample" });
     expect([result.generated, result.distinct, result.depth]).toEqual(counts);
-    const judged = result.verdicts.filter(({ name }) =>
+    const checked = result.verdicts.filter(({ name }) =>
       model.temporalProperties?.some((property) => property.name === name),
     );
-    expect(judged.map(({ verdict }) => verdict)).toEqual(
+    expect(checked.map(({ verdict }) => verdict)).toEqual(
       holds.map((each) => (each === cutOff ? each : each ? "holds" : "violated")),
     );
     expect(result.counterexamples).toHaveLength(holds.filter((each) => each === false).length);
@@ -141,7 +141,7 @@ function room(fairness: "weak" | "strong", bounds: Partial<Model<Queue>> = {}): 
   } satisfies Model<Queue>);
 }
 
-describe("a temporal property is judged soundly", () => {
+describe("a temporal property is checked soundly", () => {
   it.each([
     ["as it is", {}],
     ["with symmetry", { symmetry: true }],
@@ -167,10 +167,10 @@ describe("a temporal property is judged soundly", () => {
       const { verdicts } = await explore(room("weak"), options);
       expect(verdicts).toMatchObject([{ verdict: "unknown", detail: expect.stringContaining(reason) }]);
     }
-    const { verdicts, notJudged } = await explore(room("weak"), { liveness: false });
-    expect({ verdicts: verdicts.map(({ name }) => name), notJudged }).toEqual({
+    const { verdicts, notChecked } = await explore(room("weak"), { liveness: false });
+    expect({ verdicts: verdicts.map(({ name }) => name), notChecked }).toEqual({
       verdicts: ["(no property)"],
-      notJudged: [{ name: "WhoWaitsEnters", reason: "switched off; --liveness judges it" }],
+      notChecked: [{ name: "WhoWaitsEnters", reason: "switched off; --liveness checks it" }],
     });
   });
 
@@ -182,8 +182,8 @@ describe("a temporal property is judged soundly", () => {
     });
     const visited = undefined as never;
     const explored = { program, visited, isComplete: true, isInMemory: false, elapsedMs: 0 };
-    expect(await judgeWholeGraph(explored, {})).toMatchObject({
-      promises: [{ reason: expect.stringContaining("the states did not fit into memory") }],
+    expect(await checkWholeGraph(explored, {})).toMatchObject({
+      temporalResults: [{ reason: expect.stringContaining("the states did not fit into memory") }],
     });
   });
 });
@@ -211,7 +211,7 @@ describe("where a constraint cuts behaviours off", () => {
     return verdicts[0]?.verdict;
   };
 
-  it("a promise that is kept within the bounds holds", async () => {
+  it("a temporal property that is kept within the bounds holds", async () => {
     expect(await verdictOf(eventually("Three", (now) => now.n === 3))).toBe("holds");
     const twoToFour = leadsTo(
       "TwoToFour",
@@ -221,7 +221,7 @@ describe("where a constraint cuts behaviours off", () => {
     expect(await verdictOf(twoToFour)).toBe("holds");
   });
 
-  it("a promise that could be kept beyond them is neither broken nor kept", async () => {
+  it("a temporal property that could be kept beyond them is neither broken nor kept", async () => {
     expect(await verdictOf(eventually("Nine", (now) => now.n === 9))).toBe("unknown");
     expect(await verdictOf(alwaysEventually("OneAgain", (now) => now.n === 1))).toBe("unknown");
   });

@@ -19,7 +19,7 @@ function propertiesOf(model: Model<unknown>): readonly Property[] {
     recoverable,
     temporalProperties,
     witnesses,
-    history?.promises,
+    history?.guarantees,
   ];
   return lists.flatMap((properties) => properties ?? []);
 }

@@ -11,7 +11,7 @@ export interface ExplorationOptions {
   readonly variant?: string;
   /** The URL of the module that exports the definition. Several workers need it, unless the model is built in. */
   readonly module?: string;
-  /** Judge only these properties. A path to a witness is sought if it is named here; by default witnesses are only noted. */
+  /** Check only these properties. A path to a witness is sought if it is named here; by default witnesses are only noted. */
   readonly properties?: readonly string[];
   /** States that differ only by a permutation of symmetric identities count as one. */
   readonly symmetry?: boolean;
@@ -25,7 +25,7 @@ export interface ExplorationOptions {
   readonly seed?: number;
   readonly walksMax?: number;
   /**
-   * Whether to judge the model's `recoverable` properties, and its temporal ones. By default they are judged up to a million
+   * Whether to check the model's `recoverable` properties, and its temporal ones. By default they are checked up to a million
    * states, and are `unknown` beyond that. With `false` they get no verdict.
    */
   readonly recoverability?: boolean;

@@ -129,7 +129,7 @@ function modelOf(changes: Partial<Model<State>>): Model<unknown> {
 }
 
 /** What the engine and its slow twin say, which must be the same; then that. */
-async function judged(changes: Partial<Model<State>>): Promise<object> {
+async function checked(changes: Partial<Model<State>>): Promise<object> {
   const model = modelOf(changes);
   const [fast, slow] = [await explore(model), exploreNaively(model)];
   const { generated, distinct, depth, counterexample, witnesses } = fast;
@@ -141,19 +141,19 @@ async function judged(changes: Partial<Model<State>>): Promise<object> {
 
 describe.each(Object.entries(questions))("%s", (_, asks) => {
   it("works in an invariant", async () => {
-    expect(await judged({ invariants: [invariant("NotBoth", (now) => !asks(now))] })).toMatchObject({
+    expect(await checked({ invariants: [invariant("NotBoth", (now) => !asks(now))] })).toMatchObject({
       broken: 3,
     });
   });
 
   it("works in a step property", async () => {
     const steps = stepProperty("NeverBoth", (before, after) => asks(before) || !asks(after));
-    expect(await judged({ stepProperties: [steps] })).toMatchObject({ broken: 3 });
+    expect(await checked({ stepProperties: [steps] })).toMatchObject({ broken: 3 });
   });
 
   it("works in a constraint and in a witness", async () => {
-    const judgement = await judged({ constraint: (now) => !asks(now), witnesses: [witness("Both", asks)] });
-    expect(judgement).toMatchObject({ distinct: 3, seen: true });
+    const analysis = await checked({ constraint: (now) => !asks(now), witnesses: [witness("Both", asks)] });
+    expect(analysis).toMatchObject({ distinct: 3, seen: true });
   });
 
   it("works in an action and in a list of parameters, on the state and on the draft", async () => {
@@ -166,7 +166,7 @@ describe.each(Object.entries(questions))("%s", (_, asks) => {
         return undefined;
       },
     );
-    expect(await judged({ actions: [lead, rest] })).toMatchObject({ distinct: 7 });
+    expect(await checked({ actions: [lead, rest] })).toMatchObject({ distinct: 7 });
   });
 });
 
@@ -180,7 +180,7 @@ describe("a table of a state", () => {
     const steps = stepProperty("NeverSecond", (before, after) =>
       isSame(before, after) ? vacuous : after.voters.size < 2,
     );
-    expect(await judged({ stepProperties: [steps] })).toMatchObject({ broken: 3 });
+    expect(await checked({ stepProperties: [steps] })).toMatchObject({ broken: 3 });
   });
 
   it.each<[string, (now: Now<State>, next: State) => unknown, object]>([
@@ -246,7 +246,7 @@ describe("a table of a state", () => {
     };
     for (const keyOf of [(now: Now<State>) => now, (now: Now<State>) => now.role]) {
       const invariants = [invariant("NotBoth", (now) => cached(keyOf(now), now.role) < 2)];
-      expect(await judged({ invariants })).toMatchObject({ broken: 3 });
+      expect(await checked({ invariants })).toMatchObject({ broken: 3 });
     }
   });
 

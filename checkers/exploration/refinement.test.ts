@@ -43,7 +43,7 @@ function commit(start: string): Model<unknown> {
   });
 }
 
-async function judge(start: string, variant?: string): Promise<string | undefined> {
+async function evaluate(start: string, variant?: string): Promise<string | undefined> {
   const model = twoPhaseCommit.build({ managers: 3 }, variant) as Model<Commit>;
   const property = refinement<Commit>("ImplementsCommit", {
     initial: model.initial,
@@ -55,12 +55,12 @@ async function judge(start: string, variant?: string): Promise<string | undefine
 }
 
 it("holds if every step is one of the abstract model, or changes nothing there", async () => {
-  expect(await judge("working")).toBe("holds");
+  expect(await evaluate("working")).toBe("holds");
 });
 
 it("is violated by a step or a beginning that the abstract model does not have", async () => {
-  expect(await judge("working", "unprepared-commit")).toBe("violated");
-  expect(await judge("prepared")).toBe("violated");
+  expect(await evaluate("working", "unprepared-commit")).toBe("violated");
+  expect(await evaluate("prepared")).toBe("violated");
 });
 
 it("says which variable the mapping forgot", () => {

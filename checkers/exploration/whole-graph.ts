@@ -1,9 +1,9 @@
 import type { Model } from "../../model/index.ts";
 import { isEnding } from "../running-calls.ts";
-import type { GraphResults, Promised, Unjudged } from "./findings/ended.ts";
-import { conditionsOf, judgePromise } from "./graph/promises.ts";
-import { judgeRecoverable } from "./graph/recoverability.ts";
-import { StateGraph, Unjudgeable } from "./graph/state-graph.ts";
+import type { GraphResults, TemporalResult, Unchecked } from "./findings/ended.ts";
+import { conditionsOf, checkTemporalProperty } from "./graph/temporal-properties.ts";
+import { checkRecoverable } from "./graph/recoverability.ts";
+import { StateGraph, Uncheckable } from "./graph/state-graph.ts";
 import { memoryMax, type ExplorationOptions } from "./options.ts";
 import { BreadthFirst } from "./search/breadth-first.ts";
 import { Program } from "./search/program.ts";
@@ -22,17 +22,17 @@ export interface Explored {
   readonly elapsedMs: number;
 }
 
-/** Up to this many states, properties of the whole graph are judged by default. It takes a second pass over all states. */
+/** Up to this many states, properties of the whole graph are checked by default. It takes a second pass over all states. */
 const statesMax = 1_000_000;
 
-/** What judging a temporal property takes beside the graph, for each state. */
-const judgingBytes = 64;
+/** What checking a temporal property takes beside the graph, for each state. */
+const checkingBytes = 64;
 
 /** The option that switches a kind of property on or off. */
 type Switch = "recoverability" | "liveness";
 
-/** Judges what needs the graph of all states. Each `recoverable` and each temporal property gets one result, in their order. */
-export async function judgeWholeGraph(
+/** Checks what needs the graph of all states. Each `recoverable` and each temporal property gets one result, in their order. */
+export async function checkWholeGraph(
   explored: Explored,
   options: ExplorationOptions,
 ): Promise<GraphResults> {
@@ -45,7 +45,7 @@ export async function judgeWholeGraph(
   });
   const recoveries = recoverable.map(
     (each) =>
-      whyNot("recoverability", explored, options) ?? unlessUnjudgeable(() => judgeRecoverable(graph(), each)),
+      whyNot("recoverability", explored, options) ?? unlessUncheckable(() => checkRecoverable(graph(), each)),
   );
   // Symmetry and views merge states that differ only in which client waits, and would hide one that waits forever.
   const isMerged = program.fingerprints.permutations.length > 1 || options.view === true;
@@ -54,19 +54,19 @@ export async function judgeWholeGraph(
       ? explored
       : (whyNot("liveness", explored, options) ??
         (isMerged ? await exploreUnmerged(explored, options) : explored));
-  const judging = once(() => {
+  const checking = once(() => {
     const { program: own, visited: all } = states as Explored;
     const whole = states === explored ? graph() : new StateGraph(own, all, memoryMax(options), look);
-    whole.require(whole.bytes + judgingBytes * whole.states);
+    whole.require(whole.bytes + checkingBytes * whole.states);
     return { whole, conditions: conditionsOf(fairness, own.transitions.instances) };
   });
-  const promises = temporalProperties.map((each) =>
+  const temporalResults = temporalProperties.map((each) =>
     "why" in states
       ? states
-      : unlessUnjudgeable((): Promised => {
-          const { whole, conditions } = judging();
+      : unlessUncheckable((): TemporalResult => {
+          const { whole, conditions } = checking();
           return {
-            ...judgePromise(whole, conditions, each),
+            ...checkTemporalProperty(whole, conditions, each),
             statesUnmerged: isMerged ? whole.states : undefined,
           };
         }),
@@ -74,22 +74,22 @@ export async function judgeWholeGraph(
   if (!("why" in states) && states !== explored) states.program.auditor.finish();
   // The signal is still waiting to be heard. If nobody listened any more, it would end the command before it has printed.
   if (isEnding()) await new Promise((resolve) => setImmediate(resolve));
-  return { recoveries, promises };
+  return { recoveries, temporalResults };
 }
 
 function whyNot(
   option: Switch,
   { visited, isComplete, isInMemory }: Explored,
   options: ExplorationOptions,
-): Unjudged | undefined {
+): Unchecked | undefined {
   if (options[option] === false) return { why: "switched off", option };
   if (!isComplete) return { why: "incomplete" };
   if (!isInMemory) return { why: "impossible", reason: "the states did not fit into memory; raise --memory" };
   return options[option] === true || visited.distinct <= statesMax ? undefined : tooMany(option, "");
 }
 
-function tooMany(option: Switch, how: string): Unjudged {
-  const reason = `there are more than ${statesMax.toLocaleString("en")} states${how}; use --${option} to judge it anyway, or --no-${option} to leave it out`;
+function tooMany(option: Switch, how: string): Unchecked {
+  const reason = `there are more than ${statesMax.toLocaleString("en")} states${how}; use --${option} to check it anyway, or --no-${option} to leave it out`;
   return { why: "impossible", reason };
 }
 
@@ -97,8 +97,8 @@ function tooMany(option: Switch, how: string): Unjudged {
 function untilEnd({ elapsedMs }: Explored, { timeMs, signal }: ExplorationOptions): () => void {
   const endMs = performance.now() + (timeMs ?? Number.POSITIVE_INFINITY) - elapsedMs;
   return () => {
-    if (isEnding() || signal?.aborted === true) throw new Unjudgeable("it was interrupted");
-    if (performance.now() > endMs) throw new Unjudgeable("the time was up; raise --time");
+    if (isEnding() || signal?.aborted === true) throw new Uncheckable("it was interrupted");
+    if (performance.now() > endMs) throw new Uncheckable("the time was up; raise --time");
   };
 }
 
@@ -106,7 +106,7 @@ function untilEnd({ elapsedMs }: Explored, { timeMs, signal }: ExplorationOption
 async function exploreUnmerged(
   explored: Explored,
   options: ExplorationOptions,
-): Promise<Explored | Unjudged> {
+): Promise<Explored | Unchecked> {
   const how = options.view === true ? " without a view" : " without symmetry";
   // Most orbits of a large model have several states, so it is not worth trying.
   const orbit = Math.min(explored.program.fingerprints.permutations.length, 6);
@@ -169,11 +169,11 @@ function once<T>(compute: () => T): () => T {
   };
 }
 
-function unlessUnjudgeable<T>(judge: () => T): T | Unjudged {
+function unlessUncheckable<T>(evaluate: () => T): T | Unchecked {
   try {
-    return judge();
+    return evaluate();
   } catch (error) {
-    if (error instanceof Unjudgeable) return { why: "impossible", reason: error.message };
+    if (error instanceof Uncheckable) return { why: "impossible", reason: error.message };
     throw error;
   }
 }

@@ -209,7 +209,7 @@ largeTest("counts the same with several workers if states differ only in ghosts"
 });
 
 it.each([0, 3999])(
-  "judges state %i while another worker reads a variable for the first time",
+  "checks state %i while another worker reads a variable for the first time",
   async (bad) => {
     // The first worker to reach the last level pauses before it reads x. Meanwhile the other one takes all other chunks.
     const { model, module } = await written(

@@ -90,7 +90,7 @@ test.each<[string, number[], number, number[], boolean]>([
   },
 );
 
-/** Seven concurrent calls, and then one whose answer nothing explains. */
+/** Seven concurrent calls, and then one whose response nothing explains. */
 function crowd(put: string, take: string): readonly TimedOperation[] {
   const history = new HistoryBuilder();
   for (let process = 0; process < 7; process++) history.invoke(process, put, 2 ** process);

@@ -120,11 +120,11 @@ function earliestOf(
   let isEarliest = true;
   const fails = (position: number): boolean => {
     if (position < 0) return false;
-    const answer = oracle.fails(
+    const response = oracle.fails(
       upTo(operations, (operations[byReturn[position] as number] as TimedOperation).return),
     );
-    if (answer === undefined) isEarliest = false;
-    return answer ?? false;
+    if (response === undefined) isEarliest = false;
+    return response ?? false;
   };
   const hint =
     finding.unexplained === undefined ? byReturn.length - 1 : byReturn.indexOf(finding.unexplained);

@@ -33,7 +33,7 @@ function together(histories: readonly (readonly Event[])[]): Event[] {
 }
 
 describe("independent keys", () => {
-  test.each(Object.entries(types))("of a %s are judged one by one", (name, specification) => {
+  test.each(Object.entries(types))("of a %s are checked one by one", (name, specification) => {
     const seen = new Set<string>();
     fc.assert(
       fc.property(draws, fc.integer({ min: 1, max: 3 }), (draw, keys) => {

@@ -30,15 +30,15 @@ export function splitByIndependentKey(
     if (!isTuple(argument)) return undefined;
     const key = keys.get(argument[0]) ?? JSON.stringify(argument[0]);
     if (typeof argument[0] !== "object") keys.set(argument[0], key);
-    const answer = isTuple(result) ? result : undefined;
+    const response = isTuple(result) ? result : undefined;
     if (
       result !== undefined &&
-      (answer === undefined || (answer[0] !== argument[0] && JSON.stringify(answer[0]) !== key))
+      (response === undefined || (response[0] !== argument[0] && JSON.stringify(response[0]) !== key))
     )
       return undefined;
     isCertain ||= withoutArgument.has(f) && argument[1] === null;
     isCertain ||= f === "cas" && isTuple(argument[1]) && !Array.isArray(argument[0]);
-    const own = { ...operation, argument: argument[1] as Json, result: answer?.[1] };
+    const own = { ...operation, argument: argument[1] as Json, result: response?.[1] };
     const others = byKey.get(key);
     if (others === undefined) byKey.set(key, [own]);
     else others.push(own);

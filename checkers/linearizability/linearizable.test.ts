@@ -81,7 +81,7 @@ describe("the definition", () => {
     expect(linearizable(events, casRegister()).verdict).toBe("violated");
   });
 
-  test("a history without operations holds, and says that nothing was judged", () => {
+  test("a history without operations holds, and says that nothing was checked", () => {
     expect(linearizable([], casRegister())).toMatchObject({ verdict: "holds", vacuous: true });
   });
 });
@@ -133,7 +133,7 @@ describe("the independent verifier", () => {
     expect(refuteOrder(operations, [0, 1], casRegister())).toBeUndefined();
   });
 
-  test("refuses an order against real time, an impossible answer, a missing and a repeated operation", () => {
+  test("refuses an order against real time, an impossible response, a missing and a repeated operation", () => {
     expect(refuteOrder(operations, [1, 0], casRegister(1))).toContain("began when it had returned");
     expect(refuteOrder(operations, [0, 1], casRegister(5))).toBeUndefined();
     expect(refuteOrder([operations[1]!], [0], casRegister())).toContain("impossible");

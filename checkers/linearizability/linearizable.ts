@@ -1,7 +1,7 @@
 import { InputError } from "../../model/errors.ts";
 import type { Event, Json, SequentialSpecification, Finding } from "../../model/index.ts";
 import { blameOneOf } from "../blame.ts";
-import { toFinding } from "../promise-check.ts";
+import { toFinding } from "../guarantee-check.ts";
 import { describeFinding } from "../sentences/index.ts";
 import { worst, type Outcome, type Verdict, type Violation } from "../verdict.ts";
 import { explain, type Explanation } from "./explanation.ts";
@@ -14,7 +14,7 @@ export interface LinearizabilityOptions {
   readonly timeMs?: number;
   /** Bytes that the search may hold, approximately; 2 GiB by default. */
   readonly memoryBytes?: number;
-  /** Judge every object, even after a violation. */
+  /** Check every object, even after a violation. */
   readonly allKeys?: boolean;
   /** "search" skips the specialised algorithms. */
   readonly algorithm?: "auto" | "search";
@@ -49,7 +49,7 @@ export interface LinearizabilityVerdict extends Verdict {
 }
 
 /**
- * Judges whether a history is linearizable (Herlihy & Wing, TOPLAS 12(3), 1990) with respect to a sequential
+ * Checks whether a history is linearizable (Herlihy & Wing, TOPLAS 12(3), 1990) with respect to a sequential
  * specification, which takes only a few lines to write:
  *
  * ```ts
@@ -141,7 +141,7 @@ export function verdictOn<State>(
   return verdictOf(specification, verdicts, operations, untestedBy(objects, specification));
 }
 
-/** The result to report instead of `holds` if no answer could have been wrong. */
+/** The result to report instead of `holds` if no response could have been wrong. */
 function untestedBy<State>(
   objects: readonly Obj<State>[],
   specification: SequentialSpecification<State>,
@@ -243,7 +243,7 @@ function objectVerdict<State>(
       ...common,
       verdict: "unknown",
       algorithm: "none",
-      detail: "not judged: another key's violation ended the check",
+      detail: "not checked: another key's violation ended the check",
     };
   }
   const algorithm = finding.algorithm.name;
@@ -304,7 +304,7 @@ function verdictOf<State>(
   const named = (object: ObjectVerdict): string => (object.key === undefined ? "" : `key ${object.key}: `);
   const verdict: LinearizabilityVerdict = {
     name: "linearizable",
-    meaning: "Some order of the operations explains all answers, and respects real time.",
+    meaning: "Some order of the operations explains all responses, and respects real time.",
     verdict: outcome,
     detail:
       broken !== undefined

@@ -14,7 +14,7 @@ export interface Minimised {
 
 /**
  * Reduces failing operations to a subset that still fails (QuickXplain: Junker, AAAI 2004). The other operations are made
- * harmless: a read is dropped, and anything else may have happened at any time after its call, with any answer, or never. So
+ * harmless: a read is dropped, and anything else may have happened at any time after its call, with any response, or never. So
  * a subset that still fails makes the whole history fail, and also fails by itself.
  *
  * `earliest` is always kept. `involved` are the operations most likely to contain the failure; it may be empty.
@@ -44,7 +44,7 @@ export function minimise<State>(
   return { kept: withEarliest(kept, earliest), isMinimal: !oracle.isOutOfTime, from, cut: -1 };
 }
 
-/** Also true of an operation answered after the completion in question, because its answer is still known. */
+/** Also true of an operation answered after the completion in question, because its response is still known. */
 function isAnswered(operations: readonly TimedOperation[], at: number): boolean {
   return operations[at]?.result !== undefined;
 }

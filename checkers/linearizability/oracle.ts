@@ -9,7 +9,7 @@ const oneQuestionMs = 400;
 const bytesMax = 2 ** 28;
 
 /**
- * The operations that began before `end`. Those that had not returned by then keep their answer, but need not have happened.
+ * The operations that began before `end`. Those that had not returned by then keep their response, but need not have happened.
  * Indexes do not change.
  */
 export function upTo(operations: readonly TimedOperation[], end: number): TimedOperation[] {
@@ -43,8 +43,8 @@ export class Oracle<State> {
   /** The same, starting from each of some states. */
   failsFromAll(operations: readonly TimedOperation[], states: readonly State[]): boolean | undefined {
     for (const state of states) {
-      const answer = this.failsFrom(operations, startingAt(this.specification, state));
-      if (answer !== true) return answer;
+      const response = this.failsFrom(operations, startingAt(this.specification, state));
+      if (response !== true) return response;
     }
     return true;
   }

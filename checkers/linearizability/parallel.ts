@@ -80,7 +80,7 @@ async function decideInWorkers(
   let isOver = false;
   const work = async (worker: Worker): Promise<void> => {
     for (let at = waiting.shift(); at !== undefined && !isOver; at = waiting.shift()) {
-      const finding = await answerOf(worker, taskFor(at));
+      const finding = await responseOf(worker, taskFor(at));
       if (finding === undefined) return;
       findings[at] = finding;
       if (finding.verdict !== "violated" || allKeys) continue;
@@ -96,7 +96,7 @@ async function decideInWorkers(
 }
 
 /** Undefined if the worker was terminated. If a worker fails, for example out of memory, its object stays unknown. */
-function answerOf(worker: Worker, task: WorkerTask): Promise<ObjectFinding | undefined> {
+function responseOf(worker: Worker, task: WorkerTask): Promise<ObjectFinding | undefined> {
   return new Promise((resolve) => {
     worker.removeAllListeners();
     worker.once("message", resolve);

@@ -15,22 +15,22 @@ import { isLinearizableSlowly } from "./testing/slow-twin.ts";
 const register = withUnknownValue(casRegister());
 
 /** Calls one after the other. */
-function judge(...calls: readonly (readonly [f: string, argument: Json, result: Json])[]): string {
+function evaluate(...calls: readonly (readonly [f: string, argument: Json, result: Json])[]): string {
   const history = new HistoryBuilder();
   for (const [f, argument, result] of calls) history.invoke(0, f, argument).ok(0, result);
   return linearizable(history.events, register).verdict;
 }
 
 test("a register of unknown value may answer the first read with anything, and then has to keep it", () => {
-  expect(judge(["read", null, 7], ["read", null, 7])).toBe("holds");
-  expect(judge(["read", null, 7], ["read", null, 8])).toBe("violated");
-  expect(judge(["cas", [7, 8], true], ["read", null, 8])).toBe("holds");
-  expect(judge(["cas", [7, 8], false], ["cas", [7, 8], true])).toBe("violated");
-  expect(judge(["cas", [7, 8], true], ["read", null, 7])).toBe("violated");
-  expect(judge(["write", 4, null], ["read", null, 1])).toBe("violated");
+  expect(evaluate(["read", null, 7], ["read", null, 7])).toBe("holds");
+  expect(evaluate(["read", null, 7], ["read", null, 8])).toBe("violated");
+  expect(evaluate(["cas", [7, 8], true], ["read", null, 8])).toBe("holds");
+  expect(evaluate(["cas", [7, 8], false], ["cas", [7, 8], true])).toBe("violated");
+  expect(evaluate(["cas", [7, 8], true], ["read", null, 7])).toBe("violated");
+  expect(evaluate(["write", 4, null], ["read", null, 1])).toBe("violated");
 });
 
-test("an excerpt is judged like a whole history that starts from its initial value", () => {
+test("an excerpt is checked like a whole history that starts from its initial value", () => {
   const type = simulatedTypes["plain register"];
   if (type === undefined) throw new Error("no such type");
   const shape = { processes: 3, operations: 20, unanswered: 0, failed: 0 };
@@ -56,12 +56,12 @@ test("a register of unknown value is linearizable if and only if it is from some
     const isPossible = [null, 0, 1, 2, 3].some((value) =>
       isLinearizableSlowly(operations, casRegister(value)),
     );
-    const judged = linearizableOperations(operations, register);
-    const { verdict } = judged;
+    const checked = linearizableOperations(operations, register);
+    const { verdict } = checked;
     if (verdict === "unknown" && operations.every((operation) => operation.return === Infinity)) continue;
     expect(verdict, `seed ${seed}`).toBe(isPossible ? "holds" : "violated");
     found[isPossible ? "holds" : "violated"]++;
-    if (!isPossible) expect(judged.objects[0]?.explanation?.confirmed).toBe("impossible");
+    if (!isPossible) expect(checked.objects[0]?.explanation?.confirmed).toBe("impossible");
   }
   expect(Math.min(found.holds, found.violated)).toBeGreaterThan(300);
 });

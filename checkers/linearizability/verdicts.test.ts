@@ -5,11 +5,11 @@ import { splitByIndependentKey } from "./independent.ts";
 import { type LinearizabilityOptions, linearizable } from "./linearizable.ts";
 import { operationsOf } from "./operations.ts";
 import { linearizableInParallel } from "./parallel.ts";
-import { type CallsRow, calls, judge, read, readKey, write } from "./testing/calls.ts";
+import { type CallsRow, calls, evaluate, read, readKey, write } from "./testing/calls.ts";
 
 test("not-linearizable: one of the servers in the smallest counterexample is to blame", () => {
-  expect(judge([read(null), write(1), read(1)]).findings).toEqual([]);
-  const { name, findings, coverage, evidence } = judge([read(null), write(1), read(null)]);
+  expect(evaluate([read(null), write(1), read(1)]).findings).toEqual([]);
+  const { name, findings, coverage, evidence } = evaluate([read(null), write(1), read(null)]);
   expect([name, coverage]).toEqual(["linearizable", { examined: 3, skipped: 0 }]);
   expect(findings).toMatchObject([
     {
@@ -36,7 +36,7 @@ test("not-linearizable: one of the servers in the smallest counterexample is to 
 });
 
 test("the evidence for a legal history is its order", () => {
-  expect(judge([["write", 1], read(null), read(1)], { algorithm: "search" }).evidence).toStrictEqual({
+  expect(evaluate([["write", 1], read(null), read(1)], { algorithm: "search" }).evidence).toStrictEqual({
     objects: [
       {
         verdict: "holds",
@@ -52,7 +52,7 @@ test("the evidence for a legal history is its order", () => {
 test.each<[string, readonly CallsRow[], string, boolean?]>([
   ["no operation", [], "holds", true],
   [
-    "no answer",
+    "no response",
     [
       ["write", 1],
       ["read", null],
@@ -62,7 +62,7 @@ test.each<[string, readonly CallsRow[], string, boolean?]>([
   ["only answers that are always possible", [write(1), ["read", null]], "holds", true],
   ["a read", [write(1), read(1)], "holds"],
 ])("a history with %s", (...[, rows, outcome, vacuous]) => {
-  const verdict = judge(rows);
+  const verdict = evaluate(rows);
   expect([verdict.verdict, verdict.vacuous]).toEqual([outcome, vacuous]);
 });
 
@@ -70,7 +70,7 @@ describe("keys", () => {
   const rows = [write(["a", 1]), readKey("b", 7), readKey("c", 7)];
 
   test("each violated key has its finding", () => {
-    expect(judge(rows, { independentKeys: true, allKeys: true })).toMatchObject({
+    expect(evaluate(rows, { independentKeys: true, allKeys: true })).toMatchObject({
       findings: [{ blame: { all: ["s2"] } }, { blame: { all: ["s3"] } }],
       counts: { operations: 3, objects: 3, undecided: 0, violated: 2 },
       evidence: { objects: [{ key: '"a"' }, { key: '"b"' }, { key: '"c"' }] },
@@ -78,7 +78,7 @@ describe("keys", () => {
   });
 
   test("by default, the keys after a violation are skipped", () => {
-    expect(judge(rows, { independentKeys: true })).toMatchObject({
+    expect(evaluate(rows, { independentKeys: true })).toMatchObject({
       coverage: { examined: 2, skipped: 1 },
       objects: [
         { verdict: "holds", isIndependent: true },
@@ -89,12 +89,12 @@ describe("keys", () => {
   });
 
   test("one read tests something, whichever key it has", () => {
-    expect(judge([write(["a", 1]), readKey("b", null)], { independentKeys: true }).vacuous).toBeUndefined();
+    expect(evaluate([write(["a", 1]), readKey("b", null)], { independentKeys: true }).vacuous).toBeUndefined();
   });
 
   test("pairs are keys only on request", () => {
     const keys = (options: LinearizabilityOptions, ...more: CallsRow[]) =>
-      judge([write(["a", 1]), ...more], options).objects.map(({ key }) => key);
+      evaluate([write(["a", 1]), ...more], options).objects.map(({ key }) => key);
     expect(() => keys({}, readKey("a", 1))).toThrow(InputError);
     expect(() => keys({ independentKeys: false }, readKey("a", 1))).toThrow(InputError);
     expect(keys({ independentKeys: true })).toEqual([undefined]);
@@ -215,7 +215,7 @@ describe("events", () => {
 
   test.each([
     ["a report of a numbered process", [event]],
-    ["an answer to a named process that has not asked", [{ ...event, process: "client-1", type: "ok" }]],
+    ["a response to a named process that has not asked", [{ ...event, process: "client-1", type: "ok" }]],
     ["a second completion", [{ ...event, type: "invoke" }, event, event]],
     ["a time that is not a number", [{ ...event, type: "invoke", time: Number.NaN }]],
   ] as const)("%s is bad input", (_, events) => {

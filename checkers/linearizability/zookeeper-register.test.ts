@@ -54,13 +54,13 @@ test("a stale read holds, and one that goes back is explained, on each independe
   const history = new HistoryBuilder();
   const done = (process: number, f: string, value: number): unknown =>
     history.invoke(process, f, ["k", f === "read" ? null : value]).ok(process, ["k", value]);
-  const judged = () =>
+  const checked = () =>
     linearizable(history.events, specificationNamed("zookeeper-register"), { independentKeys: true });
   for (const value of [1, 2, 3]) done(0, "write", value);
   done(1, "read", 2);
-  expect(judged().verdict).toBe("holds");
+  expect(checked().verdict).toBe("holds");
   done(1, "read", 1);
-  expect(judged().violation?.earliest).toMatchObject({ index: 9, f: "read" });
+  expect(checked().violation?.earliest).toMatchObject({ index: 9, f: "read" });
 });
 
 test("a cas shows independent keys, and they can be declared", () => {

@@ -12,7 +12,7 @@ import {
 } from "../../model/index.ts";
 import { buildModel, explore, replay, traceOf, type ExplorationOptions } from "../exploration/index.ts";
 import { exploreHistories, type HistoryExploration } from "./explore-histories.ts";
-import { observer, withPromises } from "./tally.ts";
+import { observer, withGuarantees } from "./tally.ts";
 
 function modelOf(parameters: ModelParameters, variant?: string): Model<unknown> {
   return buildModel(zabModel, { parameters, ...(variant === undefined ? {} : { variant }) });
@@ -26,7 +26,7 @@ function said({ result }: HistoryExploration): { readonly [name: string]: string
 
 function found({ examples }: HistoryExploration): { readonly [name: string]: number } {
   return Object.fromEntries(
-    examples.map(({ promise, kind, counterexample }) => [`${promise.name} ${kind}`, counterexample.length]),
+    examples.map(({ declared, kind, counterexample }) => [`${declared.name} ${kind}`, counterexample.length]),
   );
 }
 
@@ -73,14 +73,14 @@ describe("the histories of ZAB", () => {
 });
 
 describe("what is covered", () => {
-  it("is not every history after a checkpoint, which does not keep what was judged", async () => {
+  it("is not every history after a checkpoint, which does not keep what was checked", async () => {
     const checkpoint = mkdtempSync(join(tmpdir(), "zabcheck-histories-"));
     onTestFinished(() => rmSync(checkpoint, { recursive: true, force: true }));
     const model = modelOf({ ...oneRead, servers: 2 });
     await exploreHistories(model, { checkpoint, depthMax: 3 });
     const { result } = await exploreHistories(model, { resume: checkpoint });
-    const promised = result.verdicts.filter(({ counts }) => counts !== undefined);
-    expect(new Set(promised.map(({ verdict }) => verdict))).toEqual(new Set(["unknown"]));
+    const guaranteed = result.verdicts.filter(({ counts }) => counts !== undefined);
+    expect(new Set(guaranteed.map(({ verdict }) => verdict))).toEqual(new Set(["unknown"]));
   });
 
   it("is every history of every run, as enumerating all paths shows", async () => {
@@ -121,16 +121,16 @@ describe("what is covered", () => {
 });
 
 describe("a model that records histories", () => {
-  it("has counterexamples that can be run again, and break the promise again", async () => {
+  it("has counterexamples that can be run again, and break the guarantee again", async () => {
     const model = modelOf({ servers: 2 }, "stale-read");
     const { examples } = await exploreHistories(model, symmetric);
     const counterexample = examples[0]?.counterexample;
     if (counterexample === undefined) throw new Error("no counterexample");
-    const judging: ModelDefinition = {
+    const checking: ModelDefinition = {
       ...zabModel,
-      build: (...given) => withPromises(zabModel.build(...given)),
+      build: (...given) => withGuarantees(zabModel.build(...given)),
     };
-    const again = replay(judging, traceOf(withPromises(model), null, counterexample));
+    const again = replay(checking, traceOf(withGuarantees(model), null, counterexample));
     expect(again).toMatchObject({ outcome: "broken", differs: false });
   });
 
@@ -142,17 +142,17 @@ describe("a model that records histories", () => {
     await expect(exploreHistories(without)).rejects.toThrow("records no history");
   });
 
-  it("reports its promises as unknown if its checker is unavailable", async () => {
+  it("reports its guarantees as unknown if its checker is unavailable", async () => {
     const model = { ...modelOf({ ...oneRead, servers: 2 }), invariants: [] };
-    const promises = [{ name: "NoSuch", as: "zookeeper", verdict: "no-such-verdict" }];
+    const guarantees = [{ name: "NoSuch", as: "zookeeper", verdict: "no-such-verdict" }];
     const exploration = await exploreHistories({
       ...model,
-      history: { variable: "history" as never, promises },
+      history: { variable: "history" as never, guarantees },
     });
     expect(said(exploration)).toEqual({ NoSuch: "unknown" });
     const wrong = {
       ...model,
-      history: { variable: "history" as never, promises: [{ name: "X", as: "no such" }] },
+      history: { variable: "history" as never, guarantees: [{ name: "X", as: "no such" }] },
     };
     await expect(exploreHistories(wrong)).rejects.toThrow("no such");
   });

@@ -1,4 +1,4 @@
-import { InputError, eventsOf, type Event, type HistoryPromise, type Model } from "../../model/index.ts";
+import { InputError, eventsOf, type Event, type HistoryGuarantee, type Model } from "../../model/index.ts";
 import {
   decodeValue,
   describeBounds,
@@ -9,10 +9,10 @@ import {
   type ExplorationResult,
 } from "../exploration/index.ts";
 import type { Verdict, Violation } from "../verdict.ts";
-import { judgedEvents, judgeOf } from "./judges.ts";
-import { observer, recordedIn, sought, Tally, type PromiseTally } from "./tally.ts";
+import { checkedEvents, findChecker } from "./checkers.ts";
+import { observer, recordedIn, sought, Tally, type GuaranteeTally } from "./tally.ts";
 
-/** How much of a model's histories was judged. */
+/** How much of a model's histories was checked. */
 export type HistoryCoverage =
   /** Every history that any run produces within the bounds. */
   | "every"
@@ -25,22 +25,22 @@ export type HistoryCoverage =
   /** The histories seen after the exploration was resumed. A checkpoint does not keep what was found before. */
   | "since a checkpoint";
 
-/** A history that breaks a promise, or shows a known anomaly, and the steps that lead to it. */
+/** A history that breaks a guarantee, or shows a known anomaly, and the steps that lead to it. */
 export interface HistoryExample {
-  readonly promise: HistoryPromise;
+  readonly guarantee: HistoryGuarantee;
   readonly kind: "violation" | "anomaly";
   readonly counterexample: Counterexample;
-  /** The part of the history that the promise is about, as `zabcheck check --as` takes it. */
+  /** The part of the history that the guarantee is about, as `zabcheck check --as` takes it. */
   readonly events: readonly Event[];
   /** The checker's verdict on it; undefined for an anomaly. */
   readonly violation: Violation | undefined;
 }
 
 export interface HistoryExploration {
-  /** The exploration, with the promises among its verdicts. */
+  /** The exploration, with the guarantees among its verdicts. */
   readonly result: ExplorationResult;
   readonly coverage: HistoryCoverage;
-  readonly tallies: readonly PromiseTally[];
+  readonly tallies: readonly GuaranteeTally[];
   readonly examples: readonly HistoryExample[];
 }
 
@@ -49,14 +49,14 @@ export interface HistoryExploration {
  *
  * WHAT IS COVERED. Without `view`, the history is part of a state's identity, so a state is visited once for each history
  * that leads to it. A complete breadth-first exploration then sees every history of every run within the model's bounds, and
- * every prefix of one. Judging all of them also judges the complete runs, because each promise is prefix-closed: once
+ * every prefix of one. Checking all of them also checks the complete runs, because each guarantee is prefix-closed: once
  * broken, it stays broken. Then `holds` covers every history. With `view`, only one history is kept for each state, and
  * walks see only the histories that they walk. Violations found there are real; otherwise the verdict is `unknown`.
  *
- * A separate search then looks for each violated promise and each known anomaly that was seen. If it is breadth-first, it
- * finds a shortest path. For that search, a promise is an invariant of the variable that holds the
+ * A separate search then looks for each violated guarantee and each known anomaly that was seen. If it is breadth-first, it
+ * finds a shortest path. For that search, a guarantee is an invariant of the variable that holds the
  * history. Throws InputError for a model that records no history, and for several workers, which cannot be told what to
- * judge.
+ * check.
  */
 export async function exploreHistories(
   model: Model<unknown>,
@@ -67,8 +67,8 @@ export async function exploreHistories(
   if (history === undefined)
     throw new InputError(`the model ${model.name} records no history`, "explore it without its histories");
   if ((options.workers ?? 1) > 1)
-    throw new InputError(`${options.workers} workers and histories`, "histories are judged by one worker");
-  const tallies = history.promises.map((promise) => new Tally(promise));
+    throw new InputError(`${options.workers} workers and histories`, "histories are checked by one worker");
+  const tallies = history.guarantees.map((guarantee) => new Tally(guarantee));
   const see = (events: readonly Event[]): void => {
     for (const tally of tallies) tally.add(events);
   };
@@ -81,14 +81,14 @@ export async function exploreHistories(
     if (violated > 0) examples.push(...(await exampleOf(model, tally, "violation", options)));
     if (anomalous > 0) examples.push(...(await exampleOf(model, tally, "anomaly", options)));
   }
-  const promises = found.map((tally): Verdict => {
-    const { meaning } = tally.promise;
+  const guarantees = found.map((tally): Verdict => {
+    const { meaning } = tally.guarantee;
     const verdict = verdictOf(tally, coverage, explored, examples);
     return meaning === undefined ? verdict : { ...verdict, meaning };
   });
   const verdicts = [
-    ...explored.verdicts.filter(({ name }) => name !== noProperty || promises.length === 0),
-    ...promises,
+    ...explored.verdicts.filter(({ name }) => name !== noProperty || guarantees.length === 0),
+    ...guarantees,
   ];
   const first = examples.find(({ kind }) => kind === "violation");
   const counterexample = explored.counterexample ?? first?.counterexample ?? null;
@@ -101,7 +101,7 @@ function coverageOf({ mode, view, ending }: ExplorationResult): HistoryCoverage 
   return ending === "complete" ? "every" : "some";
 }
 
-/** A path to a history that breaks the promise or shows its anomaly. A breadth-first search finds the shortest. */
+/** A path to a history that breaks the guarantee or shows its anomaly. A breadth-first search finds the shortest. */
 async function exampleOf(
   model: Model<unknown>,
   tally: Tally,
@@ -119,35 +119,35 @@ async function exampleOf(
   // None if time ran out before it was found again.
   if (counterexample === null) return [];
   const last = counterexample.steps.at(-1)?.state ?? counterexample.initial;
-  const { promise } = tally;
+  const { guarantee } = tally;
   const events = eventsOf(recordedIn(model, decodeValue(last)));
-  const { violation } = judgeOf(promise)(events);
-  return [{ promise, kind, counterexample, events: judgedEvents(promise, events), violation }];
+  const { violation } = findChecker(guarantee)(events);
+  return [{ guarantee, kind, counterexample, events: checkedEvents(guarantee, events), violation }];
 }
 
 function verdictOf(
-  tally: PromiseTally,
+  tally: GuaranteeTally,
   coverage: HistoryCoverage,
   explored: ExplorationResult,
   examples: readonly HistoryExample[],
 ): Verdict {
-  const { promise, judged, exercised, violated, unknown, anomalous } = tally;
-  const { name, anomaly } = promise;
+  const { guarantee, checked, exercised, violated, unknown, anomalous } = tally;
+  const { name, anomaly } = guarantee;
   const bounds = describeBounds(explored);
   const counts = {
-    histories: judged,
+    histories: checked,
     exercised,
     violated,
     ...(anomaly === undefined ? {} : { [anomaly]: anomalous }),
   };
   const names = explored.symmetry ? ", and up to the names of clients" : "";
-  const histories = `${number(judged)} histories (beginnings included${names})`;
+  const histories = `${number(checked)} histories (beginnings included${names})`;
   const known =
     anomalous === 0
       ? ""
       : `; ${number(anomalous)} of them show the known anomaly ${anomaly ?? ""}, which is not a violation`;
   if (violated > 0) {
-    const example = examples.find((each) => each.promise === promise && each.kind === "violation");
+    const example = examples.find((each) => each.guarantee === guarantee && each.kind === "violation");
     const why = example?.violation === undefined ? "" : `; one of them: ${example.violation.summary}`;
     const summary = `${number(violated)} of ${histories} break ${name}${why}`;
     const violation = { events: [], ...example?.violation, summary, isInDetail: false };
@@ -173,17 +173,17 @@ function number(value: number): string {
   return value.toLocaleString("en");
 }
 
-/** Describes what was judged, if that is not everything. */
+/** Describes what was checked, if that is not everything. */
 function describeCoverage(coverage: HistoryCoverage): string {
   switch (coverage) {
     case "every":
-      return "every history was judged";
+      return "every history was checked";
     case "one a state":
-      return "one history was judged for each state, that of the way on which it was found first; leave out --view";
+      return "one history was checked for each state, that of the way on which it was found first; leave out --view";
     case "walks":
-      return "those of random walks were judged";
+      return "those of random walks were checked";
     case "since a checkpoint":
-      return "those before the checkpoint were not judged again; leave out --resume";
+      return "those before the checkpoint were not checked again; leave out --resume";
     case "some":
       return "not all was explored";
   }

@@ -1,2 +1,2 @@
 export { exploreHistories, type HistoryExample, type HistoryExploration } from "./explore-histories.ts";
-export { withPromises } from "./tally.ts";
+export { withGuarantees } from "./tally.ts";

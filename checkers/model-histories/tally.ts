@@ -4,20 +4,20 @@ import {
   eventsOf,
   vacuous,
   type Event,
-  type HistoryPromise,
+  type HistoryGuarantee,
   type Invariant,
-  type Judgement,
+  type Analysis,
   type Model,
   type RecordedHistory,
   type Value,
 } from "../../model/index.ts";
-import { judgeOf, type Judge } from "./judges.ts";
+import { findChecker, type Checker } from "./checkers.ts";
 
-/** The results for one promise over the histories that an exploration saw. */
-export interface PromiseTally {
-  readonly promise: HistoryPromise;
-  /** The number of distinct histories judged, and how many of them exercised the promise. */
-  readonly judged: number;
+/** The results for one guarantee over the histories that an exploration saw. */
+export interface GuaranteeTally {
+  readonly guarantee: HistoryGuarantee;
+  /** The number of distinct histories checked, and how many of them exercised the guarantee. */
+  readonly checked: number;
   readonly exercised: number;
   readonly violated: number;
   readonly unknown: number;
@@ -25,13 +25,13 @@ export interface PromiseTally {
   readonly anomalous: number;
 }
 
-/** A judge's verdict on a history, in one word. */
+/** A check's verdict on a history, in one word. */
 export type Saying = Outcome | "vacuous" | "anomaly";
 
-/** Judges each history once as it arrives, and counts the results. */
+/** Checks each history once as it arrives, and counts the results. */
 export class Tally {
-  readonly promise: HistoryPromise;
-  readonly #judge: Judge;
+  readonly guarantee: HistoryGuarantee;
+  readonly #evaluate: Checker;
   readonly #counts: { [saying in Saying]: number } = {
     holds: 0,
     vacuous: 0,
@@ -41,9 +41,9 @@ export class Tally {
     anomaly: 0,
   };
 
-  constructor(promise: HistoryPromise) {
-    this.promise = promise;
-    this.#judge = judgeOf(promise);
+  constructor(guarantee: HistoryGuarantee) {
+    this.guarantee = guarantee;
+    this.#evaluate = findChecker(guarantee);
   }
 
   add(events: readonly Event[]): void {
@@ -51,19 +51,19 @@ export class Tally {
   }
 
   say(events: readonly Event[]): Saying {
-    const { verdict, vacuous: isVacuous, counts } = this.#judge(events);
+    const { verdict, vacuous: isVacuous, counts } = this.#evaluate(events);
     if (verdict !== "holds") return verdict;
-    const { anomaly } = this.promise;
+    const { anomaly } = this.guarantee;
     if (anomaly !== undefined && (counts?.[anomaly] ?? 0) > 0) return "anomaly";
     return isVacuous === true ? "vacuous" : "holds";
   }
 
-  get result(): PromiseTally {
+  get result(): GuaranteeTally {
     const { holds, vacuous: unexercised, violated, unknown, anomaly } = this.#counts;
     const exercised = holds + violated + anomaly;
     return {
-      promise: this.promise,
-      judged: exercised + unexercised + unknown,
+      guarantee: this.guarantee,
+      checked: exercised + unexercised + unknown,
       exercised,
       violated,
       unknown,
@@ -73,10 +73,10 @@ export class Tally {
 }
 
 /**
- * Only a history that ends with a completion is worth judging. An operation that was only invoked need not have happened, so
+ * Only a history that ends with a completion is worth checking. An operation that was only invoked need not have happened, so
  * it cannot cause a new violation.
  */
-function isWorthJudging(history: RecordedHistory): boolean {
+function isWorthChecking(history: RecordedHistory): boolean {
   const last = history.at(-1);
   return last !== undefined && !last.some(({ type }) => type === "invoke");
 }
@@ -89,28 +89,28 @@ export function observer(
   const seen = new Set<string>();
   return (now) => {
     const recorded = recordedIn(model, now);
-    if (!isWorthJudging(recorded)) return;
+    if (!isWorthChecking(recorded)) return;
     const key = canonical(recorded as Value);
     if (!seen.has(key)) see(eventsOf(recorded));
     seen.add(key);
   };
 }
 
-/** A model with its promises among its invariants, so that code that knows nothing of histories can check them. */
-export function withPromises(model: Model<unknown>): Model<unknown> {
-  const promises = (model.history?.promises ?? []).map((promise) => {
-    const tally = new Tally(promise);
-    return historyInvariant(model, promise.name, (recorded) => {
+/** A model with its guarantees among its invariants, so that code that knows nothing of histories can check them. */
+export function withGuarantees(model: Model<unknown>): Model<unknown> {
+  const guarantees = (model.history?.guarantees ?? []).map((guarantee) => {
+    const tally = new Tally(guarantee);
+    return historyInvariant(model, guarantee.name, (recorded) => {
       const saying = tally.say(eventsOf(recorded));
       return saying === "vacuous" ? vacuous : saying !== "violated";
     });
   });
-  return { ...model, invariants: [...(model.invariants ?? []), ...promises] };
+  return { ...model, invariants: [...(model.invariants ?? []), ...guarantees] };
 }
 
-/** A model whose only invariant fails when a promise's judge gives this result for a history. */
+/** A model whose only invariant fails when a guarantee's checker gives this result for a history. */
 export function sought(model: Model<unknown>, tally: Tally, saying: Saying): Model<unknown> {
-  const { name } = tally.promise;
+  const { name } = tally.guarantee;
   const look = historyInvariant(model, name, (recorded) => tally.say(eventsOf(recorded)) !== saying);
   const { history: _, ...rest } = model;
   return { ...rest, invariants: [look], stepProperties: [], recoverable: [], temporalProperties: [] };
@@ -125,14 +125,14 @@ export function recordedIn({ history }: Model<unknown>, state: unknown): Recorde
 function historyInvariant(
   model: Model<unknown>,
   name: string,
-  judge: (recorded: RecordedHistory) => Judgement,
+  evaluate: (recorded: RecordedHistory) => Analysis,
 ): Invariant<unknown> {
   return {
     name,
     parameters: [[]],
     holds: (now) => {
       const recorded = recordedIn(model, now);
-      return isWorthJudging(recorded) ? judge(recorded) : vacuous;
+      return isWorthChecking(recorded) ? evaluate(recorded) : vacuous;
     },
   };
 }

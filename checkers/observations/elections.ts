@@ -7,10 +7,10 @@ import { type Observation, counted, rowsMax } from "./observation.ts";
 
 const telltale = /lead|elect|latch|controller|master|primary|(?<!b)lock|owner|active/i;
 
-/** Paths that look like elections or locks, except the one that was `judged`. Each row begins with the path. */
-export function observeElections({ answered }: ZookeeperHistory, judged: string | undefined): Observation {
+/** Paths that look like elections or locks, except the one that was `checked`. Each row begins with the path. */
+export function observeElections({ answered }: ZookeeperHistory, checked: string | undefined): Observation {
   const found = [...groupBy(answered.flatMap(candidaciesIn), ({ path }) => path)]
-    .filter(([path, own]) => path !== judged && own.some(({ isTelling }) => isTelling))
+    .filter(([path, own]) => path !== checked && own.some(({ isTelling }) => isTelling))
     .sort(([, a], [, b]) => b.length - a.length);
   const updates = answered.flatMap((step) =>
     writesOf(step).flatMap(({ op, path }) =>
@@ -29,7 +29,7 @@ export function observeElections({ answered }: ZookeeperHistory, judged: string 
   return {
     name: "elections",
     summary:
-      `Not judged: ${path} looks like an election or a lock` +
+      `Not checked: ${path} looks like an election or a lock` +
       (found.length > 1 ? `, like ${counted(found.length - 1, "more path")}.` : ".") +
       (foreign > 0
         ? ` ${counted(foreign, "write")} of ${sibling} came from sessions not seen as candidates; if only the owner may write it, add --guards.`

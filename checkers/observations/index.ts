@@ -6,9 +6,9 @@ import { observeHerds, observeLoad, observeSessions } from "./traffic.ts";
 export type { Observation } from "./observation.ts";
 
 /** Says what the clients in a history did, without knowing their application. These are guesses, never verdicts. O(n log n). */
-export function observe(history: ZookeeperHistory, judgedElection?: string): readonly Observation[] {
+export function observe(history: ZookeeperHistory, checkedElection?: string): readonly Observation[] {
   return [
-    observeElections(history, judgedElection),
+    observeElections(history, checkedElection),
     observeSessions(history),
     observeHerds(history),
     ...observeLoad(history),

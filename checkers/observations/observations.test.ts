@@ -20,7 +20,7 @@ test("suggests a lock and what it may guard, and finds its herd", () => {
       znodeCompletion(
         0,
         request,
-        { outcome: "answered", xid: 1, answer: { error: null, zxid: ++zxid, result } },
+        { outcome: "answered", xid: 1, response: { error: null, zxid: ++zxid, result } },
         where,
       ),
     );

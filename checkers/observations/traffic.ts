@@ -121,7 +121,7 @@ export function observeLoad({ steps, answered, events }: ZookeeperHistory): read
     {
       name: "latency",
       summary: `${most?.[0]} took ${most?.[2]} ms in the median, and ${most?.[3]} ms at the 99th percentile.`,
-      columns: ["request", "answers", "median (ms)", "p99 (ms)", "longest (ms)"],
+      columns: ["request", "responses", "median (ms)", "p99 (ms)", "longest (ms)"],
       rows: latencies,
     },
   ];

@@ -2,7 +2,7 @@ import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { unreadable } from "./open-file.ts";
 
-/** Files with a whole history, the best first: some lack times, and a log may lack answers. */
+/** Files with a whole history, the best first: some lack times, and a log may lack responses. */
 const historyNames = ["history.jsonl", "history.edn", "history.json", "history.txt", "jepsen.log"];
 /** Where a store keeps its last run, and one that is still in progress. */
 const lastRuns = [".", "latest", "current"];

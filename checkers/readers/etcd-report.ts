@@ -59,7 +59,7 @@ export class EtcdReportReader implements HistoryReader {
     const warnings =
       this.#files.size === 1
         ? [
-            `${this.#file}: one file of operations; a report has one for each client, give its directory to judge all`,
+            `${this.#file}: one file of operations; a report has one for each client, give its directory to check all`,
           ]
         : [];
     return {
@@ -131,8 +131,8 @@ function textOrNone(value: unknown): string {
 }
 
 /**
- * True if requests are missing. etcd starts at revision 1, so an answer cannot show a higher revision than the requests so
- * far can produce. In a whole report, only the first answer counts; after that, such a revision is a defect.
+ * True if requests are missing. etcd starts at revision 1, so a response cannot show a higher revision than the requests so
+ * far can produce. In a whole report, only the first response counts; after that, such a revision is a defect.
  */
 function lacksRequests(events: readonly Event[], isWhole: boolean): boolean {
   let begun = 0;

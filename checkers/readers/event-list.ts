@@ -120,7 +120,7 @@ export class EventList {
       event.time = last = time <= last ? last + 1 : time;
     });
     if (ties > 0) {
-      const what = `invocations that have the time of the answer before them: ${String(ties)}`;
+      const what = `invocations that have the time of the response before them: ${String(ties)}`;
       warnings.push(
         `${this.#file}: ${what}; the order of the lines counts, so it must be that of the events`,
       );

@@ -26,7 +26,7 @@ export interface ParsedHistory {
   /** True if the file begins in the middle of a recording, so that the object's initial state is unknown. */
   readonly isExcerpt: boolean;
   /**
-   * The number of leading invocations that are not in the file and were built from their answers. Absent if none is missing.
+   * The number of leading invocations that are not in the file and were built from their responses. Absent if none is missing.
    */
   readonly begunBefore?: number;
   /** "file:line" of an event of this history. */

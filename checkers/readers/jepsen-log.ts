@@ -58,8 +58,8 @@ export class JepsenLogReader implements HistoryReader {
     if (match === null) return;
     const [, name, type, f, rest = ""] = match as unknown as [string, string, EventType, string, string?];
     const process = /^\d+$/.test(name) ? Number(name) : this.#texts.own(name.replace(/^:/, ""));
-    const isAnswer = type === "invoke" || type === "ok";
-    const { value, error } = this.#valueOf(rest, isAnswer && typeof process === "number");
+    const isResponse = type === "invoke" || type === "ok";
+    const { value, error } = this.#valueOf(rest, isResponse && typeof process === "number");
     const event = { process, type: this.#texts.own(type) as EventType, f: this.#texts.own(f), value };
     this.#list.add(error === "" ? event : { ...event, error }, {
       line: this.#lines.line,

@@ -232,7 +232,7 @@ describe("clocks", () => {
     const history = at(0, 1, 1, 2);
     expect(times(history)).toEqual([0, 1, 2, 3]);
     expect(history.warnings).toEqual([
-      expect.stringContaining("have the time of the answer before them: 1;"),
+      expect.stringContaining("have the time of the response before them: 1;"),
     ]);
   });
 

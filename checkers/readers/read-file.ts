@@ -49,7 +49,7 @@ export async function readEdnValue(text: string): Promise<Json> {
 const wholeBeginning = /^\uFEFF?\{\s*"format"[^\n]*\n\{\s*"index"\s*:\s*0\b/;
 
 /**
- * Whether this is a file of this project's own JSON lines that begins with the first event: such a history can be judged
+ * Whether this is a file of this project's own JSON lines that begins with the first event: such a history can be checked
  * while its events stay in the file. Compressed files and excerpts have to be read whole.
  */
 export function isWholeHistory(path: string, format: Format | "auto"): boolean {

@@ -1,7 +1,7 @@
 import { type Event, isFinalRead, type Json, type Operation, pairOperations } from "../../model/index.ts";
 import { unknownBlame } from "../blame.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../promise-check.ts";
+import { GuaranteeCheck } from "../guarantee-check.ts";
 
 export interface AccountOptions {
   /** The prefix of the accounts' paths. */
@@ -16,12 +16,12 @@ export interface AccountOptions {
  * acknowledged transfers, give or take the unanswered ones. O(n).
  */
 export function checkAccounts(events: readonly Event[], { prefix, initial }: AccountOptions): Verdict[] {
-  const audits = new PromiseCheck(
+  const audits = new GuaranteeCheck(
     "audits",
     "Transfers between accounts never change the sum of all balances.",
   );
-  const refused = new PromiseCheck("forgeries", "A multi whose check fails changes nothing.");
-  const final = new PromiseCheck(
+  const refused = new GuaranteeCheck("failed-multis", "A multi whose check fails changes nothing.");
+  const final = new GuaranteeCheck(
     "final-balances",
     "Every acknowledged transfer is in the final balances once.",
   );
@@ -67,7 +67,7 @@ export function checkAccounts(events: readonly Event[], { prefix, initial }: Acc
   }
   return [
     audits.verdict("balances that are read at one time have the correct sum", "audits"),
-    refused.verdict("a multi whose check fails is refused", "forgeries"),
+    refused.verdict("a multi whose check fails is refused", "failed-multis"),
     final.verdict("every acknowledged transfer is in the final balances once", "final balances"),
   ];
 }
@@ -77,7 +77,7 @@ interface Bounds {
   most: number;
 }
 
-function checkAudit(completion: Event, invocation: Event, initial: number, audits: PromiseCheck): void {
+function checkAudit(completion: Event, invocation: Event, initial: number, audits: GuaranteeCheck): void {
   audits.checked();
   const balances = field(completion, "balances") as readonly number[];
   const sum = balances.reduce((all, balance) => all + balance, 0);

@@ -1,7 +1,7 @@
 import { type Event, isFinalRead, type Json, type Operation, pairOperations } from "../../model/index.ts";
 import { blameOneOf, unknownBlame } from "../blame.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../promise-check.ts";
+import { GuaranteeCheck } from "../guarantee-check.ts";
 import { groupBy } from "../group-by.ts";
 
 /** A list as a client saw it. */
@@ -21,8 +21,8 @@ interface Sight {
  * contain every acknowledged element. O(n log n).
  */
 export function checkAppendLists(events: readonly Event[]): Verdict[] {
-  const order = new PromiseCheck("list-order", "Everybody sees a list grow in the same order.");
-  const kept = new PromiseCheck(
+  const order = new GuaranteeCheck("list-order", "Everybody sees a list grow in the same order.");
+  const kept = new GuaranteeCheck(
     "list-nothing-lost",
     "Every element whose append was acknowledged stays in its list.",
   );
@@ -58,7 +58,7 @@ export function checkAppendLists(events: readonly Event[]): Verdict[] {
 function checkElements(
   { list, elements, invocation, completion }: Sight,
   appends: ReadonlyMap<string, Operation>,
-  order: PromiseCheck,
+  order: GuaranteeCheck,
 ): void {
   order.checked();
   const seen = new Set<string>();
@@ -98,7 +98,7 @@ function checkElements(
 function checkKept(
   { list, elements, invocation, completion }: Sight,
   acknowledged: readonly Operation[],
-  kept: PromiseCheck,
+  kept: GuaranteeCheck,
 ): void {
   kept.checked();
   const there = new Set(elements);
@@ -117,7 +117,7 @@ function checkKept(
   }
 }
 
-function checkPrefixes(byLength: readonly Sight[], order: PromiseCheck): void {
+function checkPrefixes(byLength: readonly Sight[], order: GuaranteeCheck): void {
   for (const [i, sight] of byLength.entries()) {
     const longer = byLength[i + 1];
     if (longer === undefined) return;
@@ -140,7 +140,7 @@ function checkRealTime(
   list: string,
   { elements }: Sight,
   appends: ReadonlyMap<string, Operation>,
-  order: PromiseCheck,
+  order: GuaranteeCheck,
 ): void {
   let latest: Operation | undefined;
   for (const element of elements) {

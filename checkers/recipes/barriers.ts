@@ -3,7 +3,7 @@ import { unknownBlame } from "../blame.ts";
 import { MinHeap } from "../min-heap.ts";
 import type { Doubt } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../promise-check.ts";
+import { GuaranteeCheck } from "../guarantee-check.ts";
 import { groupBy } from "../group-by.ts";
 import { lossesOf } from "./losses.ts";
 import { signsOfLife } from "./signs-of-life.ts";
@@ -27,7 +27,7 @@ const lateShown = 20;
  * further sign of life: a client that loses its session loses its place, and cannot know that.
  */
 export function checkBarriers(events: readonly Event[]): Verdict[] {
-  const promise = new PromiseCheck(
+  const guarantee = new GuaranteeCheck(
     "double-barrier",
     "Nobody enters or leaves a barrier before all others are there.",
   );
@@ -51,10 +51,10 @@ export function checkBarriers(events: readonly Event[]): Verdict[] {
         completion?.type !== "ok" || lost.has(process) || lost.has(completion.session ?? process),
     ).length;
     const size = sizeOf(entering.length > 0 ? entering : leaving);
-    deal(`enter ${name}`, entering, size, 0, mayBeGone, promise);
-    deal(`leave ${name}`, leaving, size, gone, mayBeGone, promise);
+    deal(`enter ${name}`, entering, size, 0, mayBeGone, guarantee);
+    deal(`leave ${name}`, leaving, size, gone, mayBeGone, guarantee);
   }
-  return [promise.verdict("nobody passes a barrier before all have arrived", "barriers")];
+  return [guarantee.verdict("nobody passes a barrier before all have arrived", "barriers")];
 }
 
 /** Operations are in call order. `gone` participants need not have begun, like those that `mayBeGone`. */
@@ -64,11 +64,11 @@ function deal(
   { size, doubt }: Size,
   gone: number,
   mayBeGone: (operation: Operation, index: number) => boolean,
-  promise: PromiseCheck,
+  guarantee: GuaranteeCheck,
 ): void {
   const returned = operations.filter(({ completion }) => completion?.type === "ok");
   if (returned.length === 0) return;
-  promise.checked();
+  guarantee.checked();
   returned.sort((a, b) => indexOf(a) - indexOf(b));
   const waiting = new MinHeap(indexOf);
   /** Operations that the others did not wait for. They do not form a round of their own. */
@@ -101,7 +101,7 @@ function deal(
     const mayBeBack = operations.some((other) => isFollowedBy(other, operation))
       ? "unanswered-arrival"
       : undefined;
-    promise.broken({
+    guarantee.broken({
       kind: "barrier-passed-early",
       details: {
         process: operation.process,

@@ -5,10 +5,10 @@ import { operationsOf, splitByIndependentKey } from "../linearizability/index.ts
 import { byWeight, type Verdict, withDetail } from "../verdict.ts";
 
 /**
- * Judges each of Jepsen's independent keys separately, if all values have one. For each property, the worst verdict counts
+ * Checks each of Jepsen's independent keys separately, if all values have one. For each property, the worst verdict counts
  * and names its key.
  */
-export function judgeByKey(
+export function checkByKey(
   events: readonly Event[],
   check: (events: readonly Event[]) => readonly Verdict[],
 ): readonly Verdict[] {

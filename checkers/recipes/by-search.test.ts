@@ -18,7 +18,7 @@ function outcome(seed: number, defect?: SimulatedDefect): string {
 }
 
 describe("checkWritesBySearch", () => {
-  test("accepts the writes of an ensemble that keeps its promises", () => {
+  test("accepts the writes of an ensemble that keeps its guarantees", () => {
     for (let seed = 1; seed <= 20; seed++) expect(outcome(seed)).toBe("holds");
   });
 

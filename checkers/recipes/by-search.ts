@@ -17,7 +17,7 @@ import type { Verdict } from "../verdict.ts";
 
 /*
  * Checks that treat the ensemble as a black box. They ignore zxids and search for an order of the operations that explains
- * every answer. Plain reads are left out, because they may be stale. Final reads are included.
+ * every response. Plain reads are left out, because they may be stale. Final reads are included.
  */
 
 /** The time limit of a search. Beyond it the verdict is `unknown`. */
@@ -27,7 +27,7 @@ const searchOptions = { timeMs: searchMs, allKeys: true };
 const registerFunctions: ReadonlySet<string> = new Set(["setData", "create", "delete"]);
 
 /**
- * Judges whether the writes to some znodes are linearizable, each znode on its own. Answers show versions and errors, and
+ * Checks whether the writes to some znodes are linearizable, each znode on its own. Answers show versions and errors, and
  * final reads show the data. `isRegister` selects the znodes: persistent ones that no multi writes.
  */
 export function checkWritesBySearch(
@@ -39,12 +39,12 @@ export function checkWritesBySearch(
   return {
     ...withOriginals(aboutZnodes(found, pathIn), byIndex(history)),
     name: "writes-by-search",
-    meaning: "Some order of the writes to each znode explains all their answers and the final reads.",
+    meaning: "Some order of the writes to each znode explains all their responses and the final reads.",
   };
 }
 
 /**
- * The writes to some znodes as calls of versioned registers. A definite error becomes an answer (`ok` with `{error}`),
+ * The writes to some znodes as calls of versioned registers. A definite error becomes a response (`ok` with `{error}`),
  * because BadVersion says something about the znode. Requests that were never sent are left out.
  */
 function asVersionedRegisters(
@@ -112,13 +112,13 @@ export function withOriginals(verdict: Verdict, history: readonly Event[]): Verd
   };
 }
 
-/** Judges compare-and-set operations, `cas {path, old, new}`, together with the final reads. */
+/** Checks compare-and-set operations, `cas {path, old, new}`, together with the final reads. */
 export function checkExchangesBySearch(history: readonly Event[], initial: string): Verdict {
   const found = linearizable(asCasRegisters(history), eachPath(casRegister(initial)), searchOptions);
   return {
     ...withOriginals(aboutZnodes(found, pathIn), byIndex(history)),
     name: "cas-by-search",
-    meaning: "Some order of the compare-and-sets explains all their answers and the final reads.",
+    meaning: "Some order of the compare-and-sets explains all their responses and the final reads.",
   };
 }
 
@@ -154,7 +154,7 @@ function eachPath(register: SequentialSpecification<Json>): SequentialSpecificat
   };
 }
 
-/** Judges the children of a path as a set: create adds, delete removes, and the final lists show each element. */
+/** Checks the children of a path as a set: create adds, delete removes, and the final lists show each element. */
 export function checkSetBySearch(history: readonly Event[], parent: string): Verdict {
   const origins = asSet(history, parent);
   // A final list becomes many calls, so the events need new numbers.
@@ -167,7 +167,7 @@ export function checkSetBySearch(history: readonly Event[], parent: string): Ver
       originals,
     ),
     name: "set-by-search",
-    meaning: "Some order of the additions and removals explains all their answers and the final reads.",
+    meaning: "Some order of the additions and removals explains all their responses and the final reads.",
   };
 }
 

@@ -1,7 +1,7 @@
 import type { Event } from "../../model/index.ts";
 import { claimOf, clientOfProgram } from "../../model/recipes/index.ts";
 import { unknownBlame } from "../blame.ts";
-import { PromiseCheck } from "../promise-check.ts";
+import { GuaranteeCheck } from "../guarantee-check.ts";
 import type { Verdict } from "../verdict.ts";
 
 /**
@@ -9,8 +9,8 @@ import type { Verdict } from "../verdict.ts";
  * which tokens are seen proves nothing, because a program may be frozen before it shows its own.
  */
 export function checkClaimedTokens(events: readonly Event[]): Verdict {
-  const promise = new PromiseCheck(
-    "tokens-rise",
+  const guarantee = new GuaranteeCheck(
+    "fencing-tokens",
     "A client that asks later for leadership or for the lock gets a greater fencing token.",
   );
   const seen = new Map<number, Event>();
@@ -22,12 +22,12 @@ export function checkClaimedTokens(events: readonly Event[]): Verdict {
     if (type === "invoke" && (f === "lead" || f === "acquire")) known.set(process, greatest);
     const token = f === "believes" ? claimOf(event).token : undefined;
     if (token === undefined) continue;
-    promise.checked();
+    guarantee.checked();
     const floor = known.get(clientOfProgram(process)) ?? -Infinity;
     const same = seen.get(token);
     // After a disconnection, a client can take up its role again.
     if (same !== undefined && same.process !== process)
-      promise.broken({
+      guarantee.broken({
         kind: "repeated-token",
         details: { process, other: same.process, token },
         at: event,
@@ -35,7 +35,7 @@ export function checkClaimedTokens(events: readonly Event[]): Verdict {
         blame: unknownBlame,
       });
     else if (token < floor)
-      promise.broken({
+      guarantee.broken({
         kind: "falling-token",
         details: { process, token, floor },
         at: event,
@@ -45,5 +45,5 @@ export function checkClaimedTokens(events: readonly Event[]): Verdict {
     seen.set(token, event);
     greatest = Math.max(greatest, token);
   }
-  return promise.verdict("later holders have greater fencing tokens", "tokens");
+  return guarantee.verdict("later holders have greater fencing tokens", "tokens");
 }

@@ -10,7 +10,7 @@ import { fifoQueue } from "../../model/sequential/index.ts";
 import { unknownBlame } from "../blame.ts";
 import { linearizableOperations, operationsOf, type TimedOperation } from "../linearizability/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../promise-check.ts";
+import { GuaranteeCheck } from "../guarantee-check.ts";
 import { placeOfEvent } from "../event-names.ts";
 
 const queueFunctions: ReadonlySet<string> = new Set(["enqueue", "dequeue", "drain"]);
@@ -21,7 +21,7 @@ const queueFunctions: ReadonlySet<string> = new Set(["enqueue", "dequeue", "drai
  * operation in progress. The linearizability checker verifies FIFO order. O(n log n) if the elements are distinct.
  */
 export function checkQueue(events: readonly Event[]): Verdict[] {
-  const promise = new PromiseCheck(
+  const guarantee = new GuaranteeCheck(
     "queue-elements",
     "Each element comes out of the queue once, and none is lost.",
   );
@@ -29,11 +29,11 @@ export function checkQueue(events: readonly Event[]): Verdict[] {
   const calls = operationsOf(events.filter(({ f }) => queueFunctions.has(f)));
   const operations = queue.interpret?.(calls) ?? calls;
   const elements = elementsOf(operations);
-  for (const element of elements.values()) checkElement(element, promise);
-  checkLost(operations, elements, promise);
+  for (const element of elements.values()) checkElement(element, guarantee);
+  checkLost(operations, elements, guarantee);
   const order = linearizableOperations(operations, queue);
   return [
-    promise.verdict("each element comes out once, and none is lost", "elements"),
+    guarantee.verdict("each element comes out once, and none is lost", "elements"),
     {
       ...order,
       name: "queue-order",
@@ -48,7 +48,7 @@ interface Element {
   readonly name: string;
   /** In call order. */
   readonly put: TimedOperation[];
-  /** In the order of their answers. */
+  /** In the order of their responses. */
   readonly taken: TimedOperation[];
 }
 
@@ -70,13 +70,13 @@ function elementsOf(operations: readonly TimedOperation[]): ReadonlyMap<string, 
 }
 
 /** The k-th of several equal elements cannot come out before the k-th was put in. */
-function checkElement({ name, put, taken }: Element, promise: PromiseCheck): void {
-  promise.checked(taken.length);
+function checkElement({ name, put, taken }: Element, guarantee: GuaranteeCheck): void {
+  guarantee.checked(taken.length);
   for (const [at, operation] of taken.entries()) {
     const source = put[at];
     if (source !== undefined && source.call < operation.return) continue;
     const before = taken[at - 1];
-    promise.broken({
+    guarantee.broken({
       kind: before === undefined ? "dequeued-before-enqueue" : "repeated-dequeue",
       details: { element: name },
       at: operation.completion as Event,
@@ -90,16 +90,16 @@ function checkElement({ name, put, taken }: Element, promise: PromiseCheck): voi
 function checkLost(
   operations: readonly TimedOperation[],
   elements: ReadonlyMap<string, Element>,
-  promise: PromiseCheck,
+  guarantee: GuaranteeCheck,
 ): void {
   const dequeues = operations.filter(({ f }) => f === "dequeue");
   const empty = dequeues.findLast(({ result }) => result === null);
   if (empty === undefined || dequeues.some(({ result }) => result === undefined)) return;
-  promise.checked();
+  guarantee.checked();
   for (const { name, put, taken } of elements.values()) {
     const lost = put.filter((operation) => operation.return < empty.call)[taken.length];
     if (lost === undefined) continue;
-    promise.broken({
+    guarantee.broken({
       kind: "lost-queue-element",
       details: { case: "queue-found-empty", element: name, put: placeOfEvent(lost.completion!) },
       at: empty.completion as Event,
@@ -122,8 +122,8 @@ export interface UniqueIdsOptions {
  * id if the order is checked. O(n log n).
  */
 export function checkUniqueIds(events: readonly Event[], options: UniqueIdsOptions = {}): Verdict[] {
-  const unique = new PromiseCheck("unique-ids", "No id is given twice.");
-  const increasing = new PromiseCheck("increasing-ids", "An id that is asked for later is greater.");
+  const unique = new GuaranteeCheck("unique-ids", "No id is given twice.");
+  const increasing = new GuaranteeCheck("increasing-ids", "An id that is asked for later is greater.");
   const given = new Map<string, Operation>();
   const answered = pairOperations(events).filter(
     ({ f, completion }) => f === "generate" && completion?.type === "ok" && completion.value !== null,
@@ -150,7 +150,7 @@ export function checkUniqueIds(events: readonly Event[], options: UniqueIdsOptio
   return verdicts;
 }
 
-function checkIncreasing(operations: readonly Operation[], promise: PromiseCheck, wraps: boolean): void {
+function checkIncreasing(operations: readonly Operation[], guarantee: GuaranteeCheck, wraps: boolean): void {
   const isGreater = (one: bigint, other: bigint): boolean =>
     wraps ? BigInt.asIntN(32, one - other) > 0n : one > other;
   const done = operations.toSorted((a, b) => indexOf(a) - indexOf(b));
@@ -163,11 +163,11 @@ function checkIncreasing(operations: readonly Operation[], promise: PromiseCheck
       if (greatest === undefined || isGreater(number, greatest.number))
         greatest = { number, operation: other };
     }
-    promise.checked();
+    guarantee.checked();
     const number = numberOf(operation);
     if (greatest === undefined || isGreater(number, greatest.number)) continue;
     const other = greatest.operation.completion;
-    promise.broken({
+    guarantee.broken({
       kind: "falling-id",
       details: { id: String(number), earlier: String(greatest.number) },
       at: operation.completion as Event,
@@ -190,6 +190,6 @@ function numberOf({ completion }: Operation): bigint {
   throw new EventError(
     completion?.index ?? 0,
     `the id ${JSON.stringify(value)} has no order; expected an integer, or text with one at its end`,
-    "Judge without asking for increasing ids.",
+    "Check without asking for increasing ids.",
   );
 }

@@ -1,7 +1,7 @@
 import { type Event, type Json, pairOperations } from "../../model/index.ts";
 import { blameOneOf } from "../blame.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../promise-check.ts";
+import { GuaranteeCheck } from "../guarantee-check.ts";
 
 interface Seen {
   readonly version: number;
@@ -16,11 +16,11 @@ interface Seen {
  * happens after all writes and must see every acknowledged one. O(n log n).
  */
 export function checkConfiguration(events: readonly Event[]): Verdict[] {
-  const order = new PromiseCheck(
+  const order = new GuaranteeCheck(
     "configuration-order",
     "Nobody reads an older configuration after a newer one.",
   );
-  const last = new PromiseCheck(
+  const last = new GuaranteeCheck(
     "configuration-last",
     "In the end everybody has the configuration that was published last.",
   );

@@ -25,15 +25,15 @@ function countMissing(events: readonly Event[], leaseMs: number): number {
   const done = all.filter(({ completion }) => completion?.type === "ok");
   const pairs = done.flatMap((join) => done.map((list) => ({ join, list })));
   return pairs.filter(({ join, list }) => {
-    const [member, answer] = [join.invocation.value as string, list.completion!];
+    const [member, response] = [join.invocation.value as string, list.completion!];
     const leave = all.find(({ f, invocation }) => f === "leave" && invocation.value === member);
     return (
       join.f === "join" &&
       list.f === "members" &&
       join.completion!.index < list.invocation.index &&
-      answer.index < (leave?.invocation.index ?? Infinity) &&
-      answer.time < join.invocation.time + leaseMs * 1e6 &&
-      !(answer.value as readonly string[]).includes(member)
+      response.index < (leave?.invocation.index ?? Infinity) &&
+      response.time < join.invocation.time + leaseMs * 1e6 &&
+      !(response.value as readonly string[]).includes(member)
     );
   }).length;
 }

@@ -1,7 +1,7 @@
 import { type Event, type Json, type Operation, pairOperations } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../promise-check.ts";
-import { withOldestAnswer } from "./current-reads.ts";
+import { GuaranteeCheck } from "../guarantee-check.ts";
+import { withOldestResponse } from "./current-reads.ts";
 import { completionOf } from "./member.ts";
 
 /**
@@ -10,7 +10,7 @@ import { completionOf } from "./member.ts";
  * a time.
  */
 export function checkCurrentMembers(events: readonly Event[], leaseMs: number): Verdict {
-  const promise = new PromiseCheck(
+  const guarantee = new GuaranteeCheck(
     "current-members",
     "A list shows every member that joined before it, and whose lease cannot have expired.",
   );
@@ -26,10 +26,10 @@ export function checkCurrentMembers(events: readonly Event[], leaseMs: number): 
       if (event.time >= join.invocation.time + leaseMs * 1e6) joins.delete(member);
       const joined = completionOf(join);
       if (!joins.has(member) || joined.index > operation.invocation.index) continue;
-      promise.checked();
+      guarantee.checked();
       if ((event.value as readonly Json[]).includes(member)) continue;
       oldestNs = Math.max(oldestNs, operation.invocation.time - joined.time);
-      promise.broken({
+      guarantee.broken({
         kind: "stale-members",
         details: { member, reader: event.process },
         at: event,
@@ -37,5 +37,5 @@ export function checkCurrentMembers(events: readonly Event[], leaseMs: number): 
       });
     }
   }
-  return withOldestAnswer(promise.verdict("lists show the members that joined before", "entries"), oldestNs);
+  return withOldestResponse(guarantee.verdict("lists show the members that joined before", "entries"), oldestNs);
 }

@@ -2,14 +2,14 @@ import { shortSeconds } from "../sentences/index.ts";
 import { completionOf } from "./member.ts";
 import { type Event, type Operation, pairOperations } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../promise-check.ts";
+import { GuaranteeCheck } from "../guarantee-check.ts";
 
 /**
  * A register: `write v` and `cas [old, v]`, each value once, and `read` -> v. A read is stale if another value had replaced
- * its own before it began. Linearizability forbids this; this check shows how old the answers are. O(n log n).
+ * its own before it began. Linearizability forbids this; this check shows how old the responses are. O(n log n).
  */
 export function checkCurrentReads(events: readonly Event[]): Verdict {
-  const promise = new PromiseCheck(
+  const guarantee = new GuaranteeCheck(
     "current-reads",
     "A read shows every write that ended before the read began.",
   );
@@ -18,29 +18,29 @@ export function checkCurrentReads(events: readonly Event[]): Verdict {
   const replaced = replacements(operations, reads);
   let longestNs = 0;
   for (const read of reads) {
-    promise.checked();
+    guarantee.checked();
     const by = replaced.get(valueOf(read));
     if (by === undefined) continue;
     const staleNs = read.invocation.time - completionOf(by).time;
     if (completionOf(by).index > read.invocation.index) continue;
     longestNs = Math.max(longestNs, staleNs);
-    promise.broken({
+    guarantee.broken({
       kind: "replaced-value",
       details: { value: valueOf(read), by: valueOf(by), staleNs },
       at: completionOf(read),
       with: [by.invocation, by.completion, read.invocation],
     });
   }
-  const verdict = promise.verdict("no read returns a value that was replaced before", "reads");
-  return withOldestAnswer(verdict, longestNs);
+  const verdict = guarantee.verdict("no read returns a value that was replaced before", "reads");
+  return withOldestResponse(verdict, longestNs);
 }
 
 /** Adds the worst answer's staleness to a violation. */
-export function withOldestAnswer(verdict: Verdict, staleNs: number): Verdict {
+export function withOldestResponse(verdict: Verdict, staleNs: number): Verdict {
   if (verdict.verdict === "holds") return verdict;
   return {
     ...verdict,
-    detail: `${verdict.detail}; the oldest answer was ${shortSeconds(staleNs)} out of date`,
+    detail: `${verdict.detail}; the oldest response was ${shortSeconds(staleNs)} out of date`,
     counts: { ...verdict.counts, "ms out of date": Math.round(staleNs / 1e6) },
   };
 }
@@ -59,7 +59,7 @@ function replacements(
     const { index } = completionOf(operation);
     there.set(valueOf(operation), Math.min(index, there.get(valueOf(operation)) ?? Infinity));
   }
-  // Later writes, in the order of their answers.
+  // Later writes, in the order of their responses.
   const later = writes.toSorted((a, b) => b.invocation.index - a.invocation.index);
   const values = [...there].toSorted(([, a], [, b]) => b - a);
   const found = new Map<string, Operation>();

@@ -101,17 +101,17 @@ test.each([
   ["membership", "join leave members", "membership"],
   ["ids", "generate", "unique-ids"],
   ["increasing-ids", "generate", "increasing-ids"],
-])("--as %s judges %s, and gives the verdict %s", (name, functions, verdict) => {
+])("--as %s checks %s, and gives the verdict %s", (name, functions, verdict) => {
   const named = namedChecks.find((each) => each.name === name)!;
-  expect(functions.split(" ").filter((f) => !named.judges(f))).toEqual([]);
+  expect(functions.split(" ").filter((f) => !named.checkers(f))).toEqual([]);
   const found = named
     .check(numbered([call("kill", null, null, { process: "nemesis" })]))
     .find((each) => each.name === verdict);
   expect(found?.verdict).toBe("holds");
-  expect(found?.counts ?? {}).not.toHaveProperty("calls of ZooKeeper not judged");
+  expect(found?.counts ?? {}).not.toHaveProperty("calls of ZooKeeper not checked");
 });
 
-test("a key without operations to judge does not make the others vacuous", () => {
+test("a key without operations to check does not make the others vacuous", () => {
   const ids = namedChecks.find(({ name }) => name === "ids")!;
   const [verdict] = ids.check(
     numbered([
@@ -146,7 +146,7 @@ test("the search over compare-and-set quotes the values, and keeps overlapping e
   });
 });
 
-test("a key may have an operation without an answer", () => {
+test("a key may have an operation without a response", () => {
   const ids = namedChecks.find(({ name }) => name === "ids")!;
   const calls = [
     ending("open", call("generate", ["a", null])),

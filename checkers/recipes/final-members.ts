@@ -2,7 +2,7 @@ import { type Event, type Json, pairOperations } from "../../model/index.ts";
 import { hindranceOf, isSettling } from "../../model/recipes/index.ts";
 import { hindered } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../promise-check.ts";
+import { GuaranteeCheck } from "../guarantee-check.ts";
 
 /** What is known about a member at one time: since which event it has been in the group, or out of it. */
 interface Standing {
@@ -18,7 +18,7 @@ interface Standing {
  * O(n).
  */
 export function checkFinalMembers(events: readonly Event[]): Verdict {
-  const promise = new PromiseCheck("final-members", "In the end each list of members shows who is there.");
+  const guarantee = new GuaranteeCheck("final-members", "In the end each list of members shows who is there.");
   const begin = events.find((event) => isSettling(event, "settling"));
   const hindrance = hindranceOf(events);
   const before = new Map<string, Standing>();
@@ -47,11 +47,11 @@ export function checkFinalMembers(events: readonly Event[]): Verdict {
     else if (begun.has(event)) moved.add(String(value));
     const invocation = catchUps.get(event);
     if (invocation === undefined || begin === undefined || event.index < begin.index) continue;
-    promise.checked();
+    guarantee.checked();
     const listed = new Set((value as readonly Json[]).map(String));
     for (const [member, { belongs, event: since }] of before) {
       if (moved.has(member) || belongs === listed.has(member)) continue;
-      promise.broken({
+      guarantee.broken({
         kind: belongs ? "missing-final-member" : "surviving-member",
         details: { member },
         at: event,
@@ -60,5 +60,5 @@ export function checkFinalMembers(events: readonly Event[]): Verdict {
       });
     }
   }
-  return promise.verdict("the final lists contain exactly the members", "lists");
+  return guarantee.verdict("the final lists contain exactly the members", "lists");
 }

@@ -1,14 +1,14 @@
 import type { Event } from "../../model/index.ts";
 import { unknownBlame } from "../blame.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../promise-check.ts";
-import { referTo } from "../zookeeper/promises/describe.ts";
+import { GuaranteeCheck } from "../guarantee-check.ts";
+import { referTo } from "../zookeeper/guarantees/describe.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
 import { certainHolds } from "./locks.ts";
 
 /*
- * Judges locks by what they guard. Each lock has a znode that readers read and that writers write while they hold the lock.
+ * Checks locks by what they guard. Each lock has a znode that readers read and that writers write while they hold the lock.
  * A writer writes its fencing token, the czxid of its own znode in the queue. Sessions make this check exact where real time
  * does not: an expired session's write is refused, so zombies leave no trace.
  */
@@ -19,7 +19,7 @@ import { certainHolds } from "./locks.ts";
  * nothing but the lock keeps them apart. `isGuard` says which paths are guarded znodes. O(n log n).
  */
 export function checkGuardWriters(events: readonly Event[], isGuard: (path: string) => boolean): Verdict {
-  const promise = new PromiseCheck(
+  const guarantee = new GuaranteeCheck(
     "guard-writers",
     "Only one holder of a lock at a time writes to what the lock guards.",
   );
@@ -28,14 +28,14 @@ export function checkGuardWriters(events: readonly Event[], isGuard: (path: stri
   );
   const last = new Map<string, { readonly token: number; readonly step: Step }>();
   for (const step of writes.toSorted((a, b) => a.zxid - b.zxid)) {
-    promise.checked();
+    guarantee.checked();
     const token = Number(step.data);
     const before = last.get(step.path);
     if (before === undefined || token >= before.token) {
       last.set(step.path, { token, step });
       continue;
     }
-    promise.broken({
+    guarantee.broken({
       kind: "overlapping-writers",
       details: { write: referTo(step), token, earlier: before.token },
       at: step.completion ?? step.invocation,
@@ -44,7 +44,7 @@ export function checkGuardWriters(events: readonly Event[], isGuard: (path: stri
       path: step.path,
     });
   }
-  return promise.verdict("those who have a lock write in turn", "guarded writes");
+  return guarantee.verdict("those who have a lock write in turn", "guarded writes");
 }
 
 /**
@@ -55,7 +55,7 @@ export function checkGuardReaders(
   events: readonly Event[],
   guardOf: (lock: string) => string | undefined,
 ): Verdict {
-  const promise = new PromiseCheck(
+  const guarantee = new GuaranteeCheck(
     "guard-readers",
     "Nobody writes to what a lock guards while others hold the lock for reading.",
   );
@@ -73,11 +73,11 @@ export function checkGuardReaders(
     const within = own.filter((step) => step.invokedAt > from.index && step.completedAt < until);
     const [first] = within;
     if (first?.stat === undefined || within.length < 2) continue;
-    promise.checked();
+    guarantee.checked();
     const { version } = first.stat;
     const other = within.find(({ stat }) => stat?.version !== version);
     if (other?.completion === undefined) continue;
-    promise.broken({
+    guarantee.broken({
       kind: "write-under-read-lock",
       details: { read: referTo(other), version: other.stat!.version, earlier: version },
       at: other.completion,
@@ -86,5 +86,5 @@ export function checkGuardReaders(
       path: other.path,
     });
   }
-  return promise.verdict("nobody writes while others read", "holds for reading");
+  return guarantee.verdict("nobody writes while others read", "holds for reading");
 }

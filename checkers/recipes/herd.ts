@@ -9,14 +9,14 @@ import {
 import { noHerd } from "../../model/recipes/index.ts";
 import { blameOneOf } from "../blame.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../promise-check.ts";
+import { GuaranteeCheck } from "../guarantee-check.ts";
 
 /**
  * No herd effect: deleting a znode wakes at most one client, by a watch on it or on its parent. `counts` selects those znodes.
  * A numbered path is deleted only once. Any other event is traced to its deletion by its zxid, which servers send since 3.9. O(n).
  */
 export function checkHerd(events: readonly Event[], counts: (path: string) => boolean): Verdict {
-  const promise = new PromiseCheck(noHerd.name, noHerd.meaning);
+  const guarantee = new GuaranteeCheck(noHerd.name, noHerd.meaning);
   const deleted = deletions(events);
   const woken = new Map<string, { readonly first: Event; readonly session: string }>();
   for (const event of events) {
@@ -26,17 +26,17 @@ export function checkHerd(events: readonly Event[], counts: (path: string) => bo
     const path = type === "NodeDeleted" ? watch.path : deleted.get(zxid);
     const isNumbered = path !== undefined && sequenceNumber(nodeName(path)) !== undefined;
     if (!isNumbered && zxid < 0) {
-      promise.notJudged("their watch events have no zxid");
+      guarantee.notChecked("their watch events have no zxid");
       continue;
     }
     if (path === undefined || !counts(path)) continue;
     const departure = isNumbered ? path : `${path} ${zxid}`;
     const before = woken.get(departure);
     if (before === undefined) {
-      promise.checked();
+      guarantee.checked();
       woken.set(departure, { first: event, session });
     } else if (before.session !== session) {
-      promise.broken({
+      guarantee.broken({
         kind: "herd",
         details: { path, sessions: [before.session, session] },
         at: event,
@@ -46,7 +46,7 @@ export function checkHerd(events: readonly Event[], counts: (path: string) => bo
       });
     }
   }
-  return promise.verdict("a departure wakes at most one client", "departures");
+  return guarantee.verdict("a departure wakes at most one client", "departures");
 }
 
 /** The znode that each zxid removed: by a delete, or by closing the session that had created it last. */

@@ -24,7 +24,7 @@ function history(...told: readonly Told[]): HistoryBuilder {
   return builder;
 }
 
-function judge(name: string, ...told: readonly Told[]): string {
+function evaluate(name: string, ...told: readonly Told[]): string {
   const { events } = history(...told);
   return outcome([checkHolders(events, oneLeader), checkClaimedTokens(events)], name);
 }
@@ -39,12 +39,12 @@ test.each<[string, string, leaver: 0 | 1, stepsDownAt: number]>([
     [1.1, leaver, "leave"],
     [1.2, 1, "believes"],
   ];
-  expect(judge("OneLeader", ...overlap, [stepsDownAt, 0, "believes-no-more"])).toBe(expected);
+  expect(evaluate("OneLeader", ...overlap, [stepsDownAt, 0, "believes-no-more"])).toBe(expected);
 });
 
 describe("a system without sessions", () => {
   test("holders may take turns, and a program that does not notice its loss is found", () => {
-    expect(judge("OneLeader", [1, 0, "believes"], [2, 0, "believes-no-more"], [2, 1, "believes"])).toBe(
+    expect(evaluate("OneLeader", [1, 0, "believes"], [2, 0, "believes-no-more"], [2, 1, "believes"])).toBe(
       "holds",
     );
     const both = history([1, 0, "believes"], [2, 1, "believes"], [9, 1, "believes-no-more"]).events;
@@ -63,7 +63,7 @@ describe("a system without sessions", () => {
     const verdict = checkHolders(history(...frozen, [61, 0, "believes-no-more"]).events, oneLeader);
     expect(verdict.verdict).toBe("holds");
     expect(verdict.counts).toMatchObject({ "tolerated overlaps": 1 });
-    expect(judge("OneLeader", ...frozen, [66, 0, "believes-no-more"])).toBe("violated");
+    expect(evaluate("OneLeader", ...frozen, [66, 0, "believes-no-more"])).toBe("violated");
   });
 
   test("two holders are found if no session can have expired, however short the overlap", () => {
@@ -84,17 +84,17 @@ describe("a system without sessions", () => {
       [5, 0, ends],
       [5, 0, "believes"],
     ];
-    expect(judge("OneLeader", ...late, [5.1, 1, "believes"], [5.2, 0, "believes-no-more"])).toBe("holds");
+    expect(evaluate("OneLeader", ...late, [5.1, 1, "believes"], [5.2, 0, "believes-no-more"])).toBe("holds");
   });
 
   test("a program that was killed no longer holds anything", () => {
     expect(
-      judge("OneLeader", [1, 0, "believes"], [2, 0, "killed"], [3, 1, "believes"], [90, 1, "killed"]),
+      evaluate("OneLeader", [1, 0, "believes"], [2, 0, "killed"], [3, 1, "believes"], [90, 1, "killed"]),
     ).toBe("holds");
   });
 
   test("nobody held anything", () => {
-    expect(judge("OneLeader", [1, 0, "ask"])).toBe("vacuous");
+    expect(evaluate("OneLeader", [1, 0, "ask"])).toBe("vacuous");
   });
 });
 
@@ -106,14 +106,14 @@ describe("fencing tokens", () => {
       [3, 0, "believes-no-more"],
       [4, 1, "ask"],
     ];
-    expect(judge("tokens-rise", ...first, [5, 1, "believes", 6])).toBe("holds");
-    expect(judge("tokens-rise", ...first, [5, 1, "believes", 5])).toBe("violated");
-    expect(judge("tokens-rise", ...first, [5, 1, "believes", 4])).toBe("violated");
+    expect(evaluate("fencing-tokens", ...first, [5, 1, "believes", 6])).toBe("holds");
+    expect(evaluate("fencing-tokens", ...first, [5, 1, "believes", 5])).toBe("violated");
+    expect(evaluate("fencing-tokens", ...first, [5, 1, "believes", 4])).toBe("violated");
   });
 
   test("a program that was frozen may show its token late", () => {
     expect(
-      judge("tokens-rise", [1, 0, "ask"], [2, 1, "ask"], [3, 1, "believes", 6], [4, 0, "believes", 5]),
+      evaluate("fencing-tokens", [1, 0, "ask"], [2, 1, "ask"], [3, 1, "believes", 6], [4, 0, "believes", 5]),
     ).toBe("holds");
   });
 });

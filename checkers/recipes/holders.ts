@@ -9,7 +9,7 @@ import {
   tenuresIn,
 } from "../../model/recipes/index.ts";
 import { unknownBlame } from "../blame.ts";
-import { type BrokenPromise, PromiseCheck } from "../promise-check.ts";
+import { type BrokenGuarantee, GuaranteeCheck } from "../guarantee-check.ts";
 import type { NamedOverlap, RuleReport } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { awakeFor, pausesOf } from "./program-pauses.ts";
@@ -28,9 +28,9 @@ export interface Overlap {
   readonly newer: Tenure;
   /** Undefined if both last until the end of the history. */
   readonly end: Event | undefined;
-  /** For tenures that traffic implies: their election, and the answer which shows that the older session lived on. */
+  /** For tenures that traffic implies: their election, and the response which shows that the older session lived on. */
   readonly evidence?: { readonly path: string; readonly shownBy: Event };
-  readonly doubt?: BrokenPromise["doubt"];
+  readonly doubt?: BrokenGuarantee["doubt"];
 }
 
 /**
@@ -41,34 +41,34 @@ export interface Overlap {
  * without sessions shows nothing of the kind, so durations decide there. O(n log n) if few tenures overlap.
  */
 export function checkHolders(events: readonly Event[], { name, meaning }: Guarantee): Verdict {
-  const promise = new PromiseCheck(name, meaning);
+  const guarantee = new GuaranteeCheck(name, meaning);
   const tenures = tenuresIn(events);
-  promise.checked(tenures.length);
-  return checkOverlaps(promise, overlapsOf(tenures), events);
+  guarantee.checked(tenures.length);
+  return checkOverlaps(guarantee, overlapsOf(tenures), events);
 }
 
 /** Like `checkHolders`, for a caller that finds the overlaps itself. `events` may show the ends of sessions. */
 export function checkOverlaps(
-  promise: PromiseCheck,
+  guarantee: GuaranteeCheck,
   overlaps: Iterable<Overlap>,
   events: readonly Event[],
 ): Verdict {
-  let judge: OverlapJudge | undefined;
+  let evaluate: OverlapChecker | undefined;
   let [tolerated, longestMs] = [0, 0];
   for (const overlap of overlaps) {
-    judge ??= new OverlapJudge(events, promise.name === oneLeader.name ? "leader" : "lock");
-    if (judge.isHandOver(overlap)) {
-      promise.count("brief overlaps with a leaving leader");
+    evaluate ??= new OverlapChecker(events, guarantee.name === oneLeader.name ? "leader" : "lock");
+    if (evaluate.isHandOver(overlap)) {
+      guarantee.count("brief overlaps with a leaving leader");
       continue;
     }
-    const finding = judge.findingFor(overlap);
+    const finding = evaluate.findingFor(overlap);
     if (finding === undefined) {
       tolerated++;
-      longestMs = Math.max(longestMs, judge.durationMs(overlap));
-    } else promise.broken(finding);
+      longestMs = Math.max(longestMs, evaluate.durationMs(overlap));
+    } else guarantee.broken(finding);
   }
-  promise.count("tolerated overlaps", tolerated);
-  const verdict = promise.verdict("one at a time", "claims");
+  guarantee.count("tolerated overlaps", tolerated);
+  const verdict = guarantee.verdict("one at a time", "claims");
   if (verdict.verdict !== "holds" || tolerated === 0) return verdict;
   const remark = `${tolerated} overlapped with a client that had expired unawares, for up to ${Math.ceil(longestMs)} ms`;
   return { ...verdict, detail: `${verdict.detail}; ${remark}: only a fencing token prevents harm then` };
@@ -90,7 +90,7 @@ function endOf({ end }: { readonly end?: Event | undefined }): number {
   return end?.index ?? Infinity;
 }
 
-class OverlapJudge {
+class OverlapChecker {
   readonly #events: readonly Event[];
   readonly #role: "leader" | "lock";
   readonly #program: ProgramStart | undefined;
@@ -128,7 +128,7 @@ class OverlapJudge {
   }
 
   /** Undefined if the overlap is tolerated. */
-  findingFor(overlap: Overlap): BrokenPromise | undefined {
+  findingFor(overlap: Overlap): BrokenGuarantee | undefined {
     const { older, newer } = overlap;
     const ends = this.#ends;
     if (ends === undefined) return this.#tooSoon(overlap) ?? this.#tooLong(overlap, older);
@@ -148,7 +148,7 @@ class OverlapJudge {
   }
 
   /** The client keeps its claim, although it was told that its session has ended. */
-  #ignoresEnd(overlap: Overlap, zombie: Tenure): BrokenPromise | undefined {
+  #ignoresEnd(overlap: Overlap, zombie: Tenure): BrokenGuarantee | undefined {
     const told = this.#ends?.noticeOf(zombie.session);
     if (told === undefined || told.index > endOf(overlap)) return undefined;
     const isInTime =
@@ -168,7 +168,7 @@ class OverlapJudge {
   }
 
   /** The program keeps its claim for longer than any client library takes to give up a silent connection. */
-  #tooLong(overlap: Overlap, zombie: Tenure): BrokenPromise | undefined {
+  #tooLong(overlap: Overlap, zombie: Tenure): BrokenGuarantee | undefined {
     if (this.#program === undefined) return undefined;
     const { sessionMs } = this.#program;
     const awakeMs = this.#awakeMs(overlap, zombie, overlap.newer.begin.time);
@@ -186,7 +186,7 @@ class OverlapJudge {
    * The older holder's lease cannot have expired yet. It was in contact when it got the role. Unless it was frozen or cut off, it
    * learned that within two thirds of its timeout, after which clients abandon a connection. So a quarter is left at least.
    */
-  #tooSoon(overlap: Overlap): BrokenPromise | undefined {
+  #tooSoon(overlap: Overlap): BrokenGuarantee | undefined {
     const { older, newer } = overlap;
     const sessionMs = this.#program?.sessionMs ?? 0;
     const afterMs = Math.round((newer.begin.time - older.begin.time) / 1e6);
@@ -222,7 +222,7 @@ function located(
   { older, newer, evidence, doubt }: Overlap,
   report: RuleReport,
   notice?: Event,
-): BrokenPromise {
+): BrokenGuarantee {
   const path = evidence?.path ?? (newer.znode && parentPath(newer.znode));
   return {
     ...report,

@@ -67,7 +67,7 @@ function electionOf(list: typeof moves extends fc.Arbitrary<infer Moves> ? Moves
   return recorder.builder.events;
 }
 
-test("leadership is judged as by trying every pair", () => {
+test("leadership is checked as by trying every pair", () => {
   const seen = new Map<string, number>();
   const note = (what: string): unknown => seen.set(what, (seen.get(what) ?? 0) + 1);
   fc.assert(

@@ -2,12 +2,12 @@ import { type Event, nodeName, parentPath, sequenceNumber, type Zxid } from "../
 import { candidatesPath, fencing, guardPath, oneLeader, parseTokens } from "../../model/recipes/index.ts";
 import { firstAtLeast } from "../ascending.ts";
 import { blameFor, unknownBlame } from "../blame.ts";
-import { PromiseCheck } from "../promise-check.ts";
+import { GuaranteeCheck } from "../guarantee-check.ts";
 import type { Verdict } from "../verdict.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
-import { referTo } from "../zookeeper/promises/describe.ts";
+import { referTo } from "../zookeeper/guarantees/describe.ts";
 import { replayHistory } from "../zookeeper/replay/replay.ts";
 import { candidaciesBelow, type Candidacy, numbersThatFall } from "./candidates.ts";
 import { checkHolders } from "./holders.ts";
@@ -20,7 +20,7 @@ export interface LeadershipOptions {
 }
 
 /**
- * Judges an election by the recipe (model/recipes/leader-election/history-form.ts): one client leads at a time; at each zxid one
+ * Checks an election by the recipe (model/recipes/leader-election/history-form.ts): one client leads at a time; at each zxid one
  * candidate is the lowest; the guarded znode's tokens strictly increase. O(n log n).
  */
 export function checkLeadership(events: readonly Event[], options: LeadershipOptions = {}): Verdict[] {
@@ -30,7 +30,7 @@ export function checkLeadership(events: readonly Event[], options: LeadershipOpt
     wants: (path) => path === parent || parentPath(path) === parent,
   });
   const candidacies = candidaciesBelow(parent, changes);
-  const lowest = new PromiseCheck("one-lowest-candidate", "At any time one candidate has the lowest number.");
+  const lowest = new GuaranteeCheck("one-lowest-candidate", "At any time one candidate has the lowest number.");
   const born = allBorn(candidacies, history, parent);
   lowest.checked(born.length);
   const endings = (changes.get(parent) ?? []).filter(({ type }) => type === "deleted");
@@ -88,7 +88,7 @@ function firstsOfZxids(events: readonly Event[]): Event[] {
 
 /** The guarded znode accepts tokens in strictly increasing order. */
 function checkTokens(history: ZookeeperHistory, guard: string): Verdict {
-  const promise = new PromiseCheck(fencing.name, fencing.meaning);
+  const guarantee = new GuaranteeCheck(fencing.name, fencing.meaning);
   const steps = history.steps.filter((step) => step.path === guard && step.outcome === "ok" && step.zxid > 0);
   steps.sort((a, b) => a.zxid - b.zxid);
   let newest: { readonly token: Zxid; readonly step: Step } | undefined;
@@ -96,10 +96,10 @@ function checkTokens(history: ZookeeperHistory, guard: string): Verdict {
     const data = step.op === "setData" || step.op === "getData" ? step.data : undefined;
     if (typeof data !== "string") continue;
     const tokens = parseTokens(data);
-    promise.checked();
+    guarantee.checked();
     const completion = step.reply;
     if (tokens === undefined) {
-      promise.broken({
+      guarantee.broken({
         kind: "malformed-tokens",
         details: { operation: referTo(step), data },
         at: completion,
@@ -110,7 +110,7 @@ function checkTokens(history: ZookeeperHistory, guard: string): Verdict {
     }
     const falls = tokens.find((token, i) => i > 0 && token <= (tokens[i - 1] ?? 0));
     if (falls !== undefined) {
-      promise.broken({
+      guarantee.broken({
         kind: "tokens-out-of-order",
         details: { operation: referTo(step), token: falls },
         at: completion,
@@ -122,7 +122,7 @@ function checkTokens(history: ZookeeperHistory, guard: string): Verdict {
     const last = tokens.at(-1);
     if (last === undefined) continue;
     if (newest !== undefined && last < newest.token) {
-      promise.broken({
+      guarantee.broken({
         kind: "guard-goes-back",
         details: { operation: referTo(step), token: last, earlier: newest.token },
         at: completion,
@@ -133,5 +133,5 @@ function checkTokens(history: ZookeeperHistory, guard: string): Verdict {
     }
     newest = { token: last, step };
   }
-  return promise.verdict("the guarded znode accepts tokens only in increasing order", "lists of tokens");
+  return guarantee.verdict("the guarded znode accepts tokens only in increasing order", "lists of tokens");
 }

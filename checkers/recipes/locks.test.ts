@@ -4,13 +4,13 @@ import { linearizable } from "../linearizability/index.ts";
 import { checkLocks } from "./locks.ts";
 import { outcome } from "./testing/histories.ts";
 
-type Line = readonly [process: number, f: string, argument: Json, answer?: Json];
+type Line = readonly [process: number, f: string, argument: Json, response?: Json];
 
-/** Calls one after the other; the answer is the argument if none is given. */
+/** Calls one after the other; the response is the argument if none is given. */
 function history(...lines: readonly Line[]): readonly Event[] {
   const builder = new HistoryBuilder();
-  for (const [process, f, argument, answer = argument] of lines)
-    builder.invoke(process, f, argument).ok(process, answer);
+  for (const [process, f, argument, response = argument] of lines)
+    builder.invoke(process, f, argument).ok(process, response);
   return builder.events;
 }
 
@@ -104,9 +104,9 @@ describe("what people write", () => {
     ["OK", null],
     [1, 0],
   ])("%j grants a lock, %j does not", (granted, refused) => {
-    const lines = (answer: Json): readonly Line[] => [
+    const lines = (response: Json): readonly Line[] => [
       [0, "acquire", null, granted],
-      [1, "acquire", null, answer],
+      [1, "acquire", null, response],
     ];
     expect(bothOf(...lines(refused))).toEqual(["holds", "holds"]);
     expect(bothOf(...lines(granted))).toEqual(["violated", "violated"]);

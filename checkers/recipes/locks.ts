@@ -13,7 +13,7 @@ import {
 import { unknownBlame } from "../blame.ts";
 import type { Doubt } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../promise-check.ts";
+import { GuaranteeCheck } from "../guarantee-check.ts";
 import { groupBy } from "../group-by.ts";
 import { lossAfter, type Losses, lossesOf } from "./losses.ts";
 import { signsOfLife } from "./signs-of-life.ts";
@@ -24,7 +24,7 @@ export interface LockCheckOptions {
   readonly isExcerpt?: boolean;
 }
 
-/** An interval in which a client certainly held a lock: from the answer to its acquire to its release. */
+/** An interval in which a client certainly held a lock: from the response to its acquire to its release. */
 export interface Hold {
   /** Its name, as JSON. */
   readonly lock: string;
@@ -59,14 +59,14 @@ interface LockOperation extends LockCall {
  * session's last sign of life. After that, the session may have expired without its client knowing. Such holds are counted.
  *
  * Sound and complete for locks that anybody may acquire at any time. Holders can take turns if and only if their certain
- * intervals do not overlap, because each can be taken to acquire at the answer and release at the request. O(n log n).
+ * intervals do not overlap, because each can be taken to acquire at the response and release at the request. O(n log n).
  */
 export function checkLocks(
   events: readonly Event[],
   { isExcerpt = false }: LockCheckOptions = {},
 ): Verdict[] {
   const { operations, valuesName, calls } = lockOperations(events);
-  const promise = new PromiseCheck(
+  const guarantee = new GuaranteeCheck(
     "mutual-exclusion",
     "No two clients hold a lock that excludes each other.",
   );
@@ -75,12 +75,12 @@ export function checkLocks(
   const doubt = valuesName !== "lock" && mayNameLocks(calls, isExcerpt) ? "unclear-values" : undefined;
   for (const holds of groupBy(certain, ({ lock }) => lock).values()) {
     const doubted = holds.filter(isDoubted).map((hold) => ({ ...hold, until: Infinity, end: undefined }));
-    sweep(holds.map(uncontested), doubted, promise, { valuesName, doubt });
+    sweep(holds.map(uncontested), doubted, guarantee, { valuesName, doubt });
   }
   const kept = new Set(certain);
   const doubtful = believed.filter((hold) => !kept.has(hold)).length;
-  if (doubtful > 0) promise.count("held beyond the last sign of life", doubtful);
-  const verdict = promise.verdict("no two clients hold a lock that excludes each other", "acquisitions");
+  if (doubtful > 0) guarantee.count("held beyond the last sign of life", doubtful);
+  const verdict = guarantee.verdict("no two clients hold a lock that excludes each other", "acquisitions");
   return [verdict, ...checkFences(operations)];
 }
 
@@ -158,24 +158,24 @@ function checkFences(operations: readonly LockOperation[]): readonly Verdict[] {
       action === "acquire" && fence !== undefined && !isRefused && completion?.type === "ok",
   );
   if (granted.length === 0) return [];
-  const promise = new PromiseCheck(
+  const guarantee = new GuaranteeCheck(
     "fencing-tokens",
     "The guarded znode accepts the tokens of leaders in increasing order only.",
   );
   for (const own of groupBy(granted, ({ lock }) => lock).values()) {
-    const byAnswer = own.toSorted((a, b) => indexOf(a) - indexOf(b));
+    const byResponse = own.toSorted((a, b) => indexOf(a) - indexOf(b));
     let greatest: LockOperation | undefined;
     let next = 0;
     for (const operation of own) {
-      for (; indexOf(byAnswer[next] as LockOperation) < operation.invocation.index; next++) {
-        const other = byAnswer[next] as LockOperation;
+      for (; indexOf(byResponse[next] as LockOperation) < operation.invocation.index; next++) {
+        const other = byResponse[next] as LockOperation;
         if (greatest === undefined || compareFences(other, greatest) > 0) greatest = other;
       }
-      promise.checked();
+      guarantee.checked();
       const order = greatest === undefined ? 1 : compareFences(operation, greatest);
       if (order > 0 || greatest === undefined || (order === 0 && operation.owner === greatest.owner))
         continue;
-      promise.broken({
+      guarantee.broken({
         kind: "falling-token",
         details: {
           case: "falling-fence",
@@ -190,7 +190,7 @@ function checkFences(operations: readonly LockOperation[]): readonly Verdict[] {
       });
     }
   }
-  return [promise.verdict("a client that gets a lock later gets a greater token", "tokens")];
+  return [guarantee.verdict("a client that gets a lock later gets a greater token", "tokens")];
 }
 
 function compareFences(one: LockOperation, other: LockOperation): number {
@@ -258,20 +258,20 @@ class Holders {
 function sweep(
   holds: readonly Hold[],
   doubted: readonly Hold[],
-  promise: PromiseCheck,
+  guarantee: GuaranteeCheck,
   { valuesName, doubt }: { readonly valuesName: ValuesName; readonly doubt: Doubt | undefined },
 ): void {
   const [certain, possible] = [new Holders(), new Holders()];
   const waiting = doubted.toSorted((a, b) => b.from.index - a.from.index);
   for (const hold of holds.toSorted((a, b) => a.from.index - b.from.index)) {
-    promise.checked();
+    guarantee.checked();
     const holder = certain.excluding(hold);
     for (; (waiting.at(-1)?.from.index ?? Infinity) < hold.from.index; waiting.pop())
       possible.add(waiting.at(-1) as Hold);
     const other = holder ?? possible.excluding(hold);
     if (other !== undefined) {
       const evidence = [other.from, other.released, other.end];
-      promise.broken({
+      guarantee.broken({
         kind: "two-holders",
         details: {
           lock: hold.lock,

@@ -38,7 +38,7 @@ export class Member {
   readonly #joinsByZxid: Operation[] = [];
   readonly #leaves: Operation[] = [];
   #sorted: InOrder | undefined;
-  /** The first answer to a join; Infinity if there is none. */
+  /** The first response to a join; Infinity if there is none. */
   joinedAt: number = Infinity;
   /** The first call of a leave; Infinity if there is none. */
   leavesAt: number = Infinity;
@@ -122,7 +122,7 @@ export class Member {
   }
 }
 
-/** Answered leaves of a member, by their answers and by their zxids. */
+/** Answered leaves of a member, by their responses and by their zxids. */
 class Leaves {
   readonly #answered: number[];
   /** By answer: the last-called leave among those up to it. */
@@ -153,7 +153,7 @@ class Leaves {
 
 /**
  * Counts members that a list omits although they joined before it was requested and no removal had begun when it was
- * answered. Lists must be queried in the order of their answers. Uses a tree of partial sums (Fenwick, Software: Practice
+ * answered. Lists must be queried in the order of their responses. Uses a tree of partial sums (Fenwick, Software: Practice
  * and Experience 24(3), 1994): O(log n) for a list, and for each member in it.
  */
 export class MissingMembers {

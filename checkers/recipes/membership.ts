@@ -1,7 +1,7 @@
 import { type Event, EventError, type Json, type Operation, pairOperations } from "../../model/index.ts";
 import type { RuleReport } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../promise-check.ts";
+import { GuaranteeCheck } from "../guarantee-check.ts";
 import { completionOf, Member, MissingMembers } from "./member.ts";
 import { placeOfEvent } from "../event-names.ts";
 
@@ -36,7 +36,7 @@ interface Session {
   /** Its own last answered join and leave of each member. */
   readonly joins: Map<string, Operation>;
   readonly leaves: Map<string, Operation>;
-  /** When it last got an answer. */
+  /** When it last got a response. */
   answered: number;
   /** What `since` was when it saw its last list, and when that was answered. */
   listedSince: number;
@@ -44,7 +44,7 @@ interface Session {
 }
 
 class MembershipCheck {
-  readonly #promise = new PromiseCheck(
+  readonly #guarantee = new GuaranteeCheck(
     "membership",
     "A list of members has everybody who has joined, and nobody who has left.",
   );
@@ -67,7 +67,7 @@ class MembershipCheck {
     }
   }
 
-  run(): PromiseCheck {
+  run(): GuaranteeCheck {
     const missing = new MissingMembers(this.#members.values());
     const answered = this.#operations.filter(({ completion }) => completion?.type === "ok");
     answered.sort((a, b) => completionOf(a).index - completionOf(b).index);
@@ -76,12 +76,12 @@ class MembershipCheck {
       const completion = completionOf(operation);
       const session = this.#sessionOf(operation);
       if (f === "members") {
-        this.#promise.checked();
+        this.#guarantee.checked();
         const listed = listOf(completion);
         this.#list(operation, session, listed);
         const known = [...listed].flatMap((name) => this.#members.get(name) ?? []);
         const count = missing.from(operation, known);
-        if (count > 0) this.#promise.count("members missing from stale lists", count);
+        if (count > 0) this.#guarantee.count("members missing from stale lists", count);
       } else if (f === "join" || f === "leave") {
         session.since = Math.max(session.since, invocation.index);
         const own = f === "join" ? session.joins : session.leaves;
@@ -89,12 +89,12 @@ class MembershipCheck {
       }
       session.answered = completion.index;
     }
-    return this.#promise;
+    return this.#guarantee;
   }
 
   #list(operation: Operation, session: Session, listed: ReadonlySet<string>): void {
     const until = completionOf(operation).index;
-    // If requests of a session overlap, the order of their answers is unknown.
+    // If requests of a session overlap, the order of their responses is unknown.
     const isInTurn = session.answered < operation.invocation.index;
     let since = isInTurn ? session.since : -1;
     for (const name of listed) {
@@ -127,7 +127,7 @@ class MembershipCheck {
     { invocation, completion }: Operation,
     others: readonly (Event | undefined)[] = [],
   ): void {
-    this.#promise.broken({ ...report, at: completion as Event, with: [invocation, ...others] });
+    this.#guarantee.broken({ ...report, at: completion as Event, with: [invocation, ...others] });
   }
 
   #sessionOf({ process, completion }: Operation): Session {
@@ -150,13 +150,13 @@ class MembershipCheck {
   }
 }
 
-/** Throws InputError for an answer that is not a list. */
+/** Throws InputError for a response that is not a list. */
 function listOf({ value, index }: Event): ReadonlySet<string> {
   if (Array.isArray(value)) return new Set((value as readonly Json[]).map((each) => JSON.stringify(each)));
   throw new EventError(
     index,
     `members answered ${JSON.stringify(value)}; expected a list`,
-    "The answer to members is the list of those who are there.",
+    "The response to members is the list of those who are there.",
   );
 }
 

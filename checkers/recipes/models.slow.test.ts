@@ -90,7 +90,7 @@ describe("a recipe", () => {
       parameters,
     })),
   )(
-    "$name $variant keeps its promises, each of them exercised: $parameters",
+    "$name $variant keeps its guarantees, each of them exercised: $parameters",
     async ({ definition, variant, parameters }) => {
       const result = await explore(definition, {
         parameters,
@@ -99,7 +99,7 @@ describe("a recipe", () => {
       });
       expect(result.ending).toBe("complete");
       expect(result.verdicts.filter(({ verdict, vacuous }) => verdict !== "holds" || vacuous)).toEqual([]);
-      expect(result.notJudged).toEqual([]);
+      expect(result.notChecked).toEqual([]);
       const { measures = [] } = buildModel(definition, { parameters });
       const unseen = result.witnesses.filter(({ name, seen }) => !seen && !isMeasuring(measures, name));
       expect(unseen.map(({ name }) => name)).toEqual([]);

@@ -1,8 +1,8 @@
 import { bystanders, type Event, EventError, lockFunction, lockFunctions } from "../../model/index.ts";
 import { combinedFindings } from "../combined-findings.ts";
 import type { Verdict } from "../verdict.ts";
-import { checkZookeeper, judgesRequest } from "../zookeeper/index.ts";
-import { judgeByKey } from "./by-key.ts";
+import { checkZookeeper, checksRequest } from "../zookeeper/index.ts";
+import { checkByKey } from "./by-key.ts";
 import { checkBarriers } from "./barriers.ts";
 import { checkQueue, checkUniqueIds } from "./collections.ts";
 import { checkLeadership } from "./leadership.ts";
@@ -15,17 +15,17 @@ type Check = (events: readonly Event[], options?: LockCheckOptions) => readonly 
 export interface NamedCheck {
   readonly name: string;
   /** Whether it looks at operations of this name. */
-  judges(f: string): boolean;
+  checkers(f: string): boolean;
   /** Throws InputError for an operation that it does not know. */
   readonly check: Check;
 }
 
-/** The specifications of `namedSpecifications` are judged by linearizability instead. */
+/** The specifications of `namedSpecifications` are checked by linearizability instead. */
 export const namedChecks: readonly NamedCheck[] = [
-  { name: "zookeeper", judges: judgesRequest, check: (events) => checkZookeeper(events) },
+  { name: "zookeeper", checkers: checksRequest, check: (events) => checkZookeeper(events) },
   {
     name: "election",
-    judges: judgesRequest,
+    checkers: checksRequest,
     check: (events) => [...checkLeadership(events), ...checkZookeeper(events)],
   },
   recipe("lock", lockFunctions, checkLocks, (f) => lockFunction(f) !== undefined),
@@ -36,7 +36,7 @@ export const namedChecks: readonly NamedCheck[] = [
   recipe("increasing-ids", ["generate"], (events) => checkUniqueIds(events, { increasing: true })),
 ];
 
-/** A check of some operations. Other requests to ZooKeeper are counted but not judged. */
+/** A check of some operations. Other requests to ZooKeeper are counted but not checked. */
 function recipe(
   name: string,
   functions: readonly string[],
@@ -45,7 +45,7 @@ function recipe(
 ): NamedCheck {
   return {
     name,
-    judges: knows,
+    checkers: knows,
     check: (events, options) => {
       let others = 0;
       for (const { index, process, type, f, session } of events) {
@@ -60,9 +60,9 @@ function recipe(
       }
       const isAnswered = events.some(({ type, f }) => type === "ok" && knows(f));
       const isAsked = events.some(({ type, f }) => type === "invoke" && knows(f));
-      return judgeByKey(events, (own) => check(own, options)).map((verdict): Verdict => {
+      return checkByKey(events, (own) => check(own, options)).map((verdict): Verdict => {
         const counts =
-          others === 0 ? verdict.counts : { ...verdict.counts, "calls of ZooKeeper not judged": others };
+          others === 0 ? verdict.counts : { ...verdict.counts, "calls of ZooKeeper not checked": others };
         const counted = counts === undefined ? verdict : { ...verdict, counts };
         if (isAnswered || !isAsked || verdict.verdict !== "holds") return counted;
         const detail = "no operation was answered, so nothing was tested";

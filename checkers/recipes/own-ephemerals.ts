@@ -2,7 +2,7 @@ import { type Event, isFinalRead, type Json, pairOperations } from "../../model/
 import { hindranceOf } from "../../model/recipes/index.ts";
 import { hindered } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../promise-check.ts";
+import { GuaranteeCheck } from "../guarantee-check.ts";
 
 /**
  * Checks ephemeral znodes as their clients see them, without zxids. A session finds its own ephemeral znode on any server,
@@ -10,11 +10,11 @@ import { PromiseCheck } from "../promise-check.ts";
  * none, unless something hindered the servers and so may have delayed the expiry. O(n).
  */
 export function checkOwnEphemerals(events: readonly Event[], parent: string): Verdict[] {
-  const stay = new PromiseCheck(
+  const stay = new GuaranteeCheck(
     "own-ephemerals-stay",
     "A session finds the ephemeral znodes that it created.",
   );
-  const go = new PromiseCheck("ephemerals-go", "Ephemeral znodes are gone when their session has ended.");
+  const go = new GuaranteeCheck("ephemerals-go", "Ephemeral znodes are gone when their session has ended.");
   const hindrance = hindranceOf(events);
   const operations = pairOperations(events);
   const made = new Map<string, Event>();

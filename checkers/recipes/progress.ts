@@ -19,8 +19,8 @@ import {
 } from "../../model/recipes/index.ts";
 import { unknownBlame } from "../blame.ts";
 import { groupBy } from "../group-by.ts";
-import { PromiseCheck } from "../promise-check.ts";
-import { hindered, type OwedAnswer, type OwnedZnode } from "../sentences/index.ts";
+import { GuaranteeCheck } from "../guarantee-check.ts";
+import { hindered, type OwedResponse, type OwnedZnode } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
 
 /**
@@ -60,10 +60,10 @@ function checkWaits(
   what: string,
   isBreach: IsBreach = () => true,
 ): Verdict {
-  const promise = new PromiseCheck(name, meaning);
+  const guarantee = new GuaranteeCheck(name, meaning);
   const begin = events.find((event) => isSettling(event, "settling"));
   const end = events.findLast((event) => isSettling(event, "settled"));
-  if (begin === undefined || end === undefined) return promise.verdict(what, "operations");
+  if (begin === undefined || end === undefined) return guarantee.verdict(what, "operations");
   const hindrance = hindranceOf(events);
   const znodes = ephemeralsAfter(events, end);
   const allNs = end.time - begin.time;
@@ -74,14 +74,14 @@ function checkWaits(
       !(isWaiting(f) && completion.type === "ok")
     )
       continue;
-    promise.checked();
+    guarantee.checked();
     if (completion !== undefined && completion.index < end.index) continue;
     if (!isBreach(invocation, end)) continue;
     const waitedNs = end.time - Math.max(begin.time, invocation.time);
     const late = 2 * waitedNs < allNs ? "still-busy" : undefined;
     const { waitsFor } = fieldsOf(invocation.value);
     const awaited = typeof waitsFor === "string" ? waitsFor : whatProgramOwes(events, String(process), f);
-    promise.broken({
+    guarantee.broken({
       kind: "no-progress",
       details: { process: String(process), f, waitedNs, awaited, znodes },
       at: end,
@@ -90,7 +90,7 @@ function checkWaits(
       doubt: hindered(hindrance) ?? late,
     });
   }
-  return promise.verdict(what, "operations");
+  return guarantee.verdict(what, "operations");
 }
 
 /** How often a client may fail to get its turn after all faults are undone. An old session or an old request may cause that. */
@@ -123,7 +123,7 @@ function whatProgramOwes(
   events: readonly Event[],
   client: string,
   operation: string,
-): OwedAnswer | undefined {
+): OwedResponse | undefined {
   const program = programOf(events);
   if (program === undefined) return undefined;
   const open = events.findLast(({ process, f }) => f === "unanswered" && clientOfProgram(process) === client);

@@ -1,7 +1,7 @@
 import { elementOf } from "../../model/recipes/index.ts";
 import { type Event, isFinalRead, type Json, pairOperations } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../promise-check.ts";
+import { GuaranteeCheck } from "../guarantee-check.ts";
 
 /**
  * Checks that a queue ends with exactly the elements that went in and did not come out. Uses the final reads of the children
@@ -9,7 +9,7 @@ import { PromiseCheck } from "../promise-check.ts";
  * element appears that was never enqueued. An element named by a `dequeue` that ended `info` may or may not remain. O(n).
  */
 export function checkQueueRemains(events: readonly Event[], path: string): Verdict {
-  const promise = new PromiseCheck(
+  const guarantee = new GuaranteeCheck(
     "queue-remains",
     "What is left in the queue was put in and has not come out.",
   );
@@ -27,11 +27,11 @@ export function checkQueueRemains(events: readonly Event[], path: string): Verdi
     } else if (f === "dequeue" && completion?.type === "info") doubtful.add(element);
   }
   for (const { invocation, completion } of finalLists(events, path)) {
-    promise.checked();
+    guarantee.checked();
     const left = new Set(childrenIn(completion).map(elementOf));
     for (const [element, event] of acknowledged) {
       if (left.has(element) || out.has(element) || doubtful.has(element)) continue;
-      promise.broken({
+      guarantee.broken({
         kind: "lost-queue-element",
         details: { element },
         at: completion,
@@ -42,7 +42,7 @@ export function checkQueueRemains(events: readonly Event[], path: string): Verdi
     for (const element of left) {
       const event = out.get(element);
       if (event !== undefined)
-        promise.broken({
+        guarantee.broken({
           kind: "surviving-queue-element",
           details: { element },
           at: completion,
@@ -50,7 +50,7 @@ export function checkQueueRemains(events: readonly Event[], path: string): Verdi
           path,
         });
       if (!put.has(element))
-        promise.broken({
+        guarantee.broken({
           kind: "unexpected-queue-element",
           details: { element },
           at: completion,
@@ -59,7 +59,7 @@ export function checkQueueRemains(events: readonly Event[], path: string): Verdi
         });
     }
   }
-  return promise.verdict("the remaining elements were put in and did not come out", "final lists");
+  return guarantee.verdict("the remaining elements were put in and did not come out", "final lists");
 }
 
 /**

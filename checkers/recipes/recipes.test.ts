@@ -28,7 +28,7 @@ describe("leadership", () => {
     return r;
   }
 
-  test("a hand-over keeps the promises", () => {
+  test("a hand-over keeps the guarantees", () => {
     const verdicts = checkLeadership(handOver(false).builder.events);
     for (const { verdict } of verdicts) expect(verdict).toBe("holds");
   });
@@ -234,7 +234,7 @@ describe("queues, ids, barriers, membership", () => {
     expect(enter(both.info(0))).toBe("unknown");
   });
 
-  test("Jepsen's independent keys are judged separately", () => {
+  test("Jepsen's independent keys are checked separately", () => {
     const { events } = new HistoryBuilder()
       .invoke(0, "enqueue", ["x", 1])
       .ok(0)
@@ -252,14 +252,14 @@ describe("queues, ids, barriers, membership", () => {
     });
   });
 
-  test("a recipe is judged alongside the ZooKeeper calls that it consists of", () => {
+  test("a recipe is checked alongside the ZooKeeper calls that it consists of", () => {
     const builder = new HistoryBuilder().invoke(0, "acquire").ok(0);
     builder.add({ process: 1, type: "invoke", f: "create", value: null, session: "0x1" });
     const [verdict] = namedChecks.find(({ name }) => name === "lock")?.check(builder.events) ?? [];
-    expect(verdict).toMatchObject({ verdict: "holds", counts: { "calls of ZooKeeper not judged": 1 } });
+    expect(verdict).toMatchObject({ verdict: "holds", counts: { "calls of ZooKeeper not checked": 1 } });
   });
 
-  test.each(recipes)("$name says nothing about a history without answers", ({ name, check }) => {
+  test.each(recipes)("$name says nothing about a history without responses", ({ name, check }) => {
     const calls: { readonly [name: string]: string } = {
       lock: "acquire",
       "recipe-queue": "enqueue",

@@ -152,13 +152,13 @@ const rules: Record<RecipeKind, RecipeRule> = {
   ],
   "repeated-token": [
     checkClaimedTokens,
-    ["the same", "tokens-rise: repeated-token 0,1", token(1), says(0, 1, "believes", { token: 1 })],
+    ["the same", "fencing-tokens: repeated-token 0,1", token(1), says(0, 1, "believes", { token: 1 })],
     ["the same client again", "ok 2", token(1), token(1)],
     ["another", "ok 2", token(1), token(2), says(0, 0, "other", { token: 1 })],
   ],
   "falling-token": [
     checkClaimedTokens,
-    ["it asked later", "tokens-rise: falling-token 0,3", token(2), call("acquire"), token(1)],
+    ["it asked later", "fencing-tokens: falling-token 0,3", token(2), call("acquire"), token(1)],
     ["it asked before", "ok 2", call("acquire").toSpliced(1, 0, ...token(2)), call("other"), token(1)],
   ],
   "overlapping-writers": [

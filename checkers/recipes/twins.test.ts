@@ -66,7 +66,7 @@ describe("locks", () => {
   const locks = fc.constantFrom("a", "b").map((lock) => ({ lock }));
   const moves = fc
     .tuple(fc.nat(2), kinds, locks, endings)
-    .map(([process, f, value, ends]): ScriptedCall => ({ process, f, value, ends, answer: undefined }));
+    .map(([process, f, value, ends]): ScriptedCall => ({ process, f, value, ends, response: undefined }));
 
   /**
    * The history as one of owned locks. Releases that failed, or of locks that the caller does not hold, are dropped. An
@@ -116,7 +116,7 @@ describe("locks", () => {
 describe("barriers", () => {
   const moves = (f: "enter" | "leave"): fc.Arbitrary<ScriptedCall> =>
     fc.tuple(fc.nat(3), endings).map(([process, ends]) => {
-      return { process, f, value: { barrier: "b", size: 2 }, ends, answer: undefined };
+      return { process, f, value: { barrier: "b", size: 2 }, ends, response: undefined };
     });
 
   /** True if the operations can be assigned to rounds. Each round that somebody passed needs two, both on time. */
@@ -163,8 +163,8 @@ describe("queues", () => {
     .tuple(fc.nat(2), fc.constantFrom("enqueue", "dequeue"), values, endings)
     .map(([process, f, value, ends]): ScriptedCall => {
       return f === "enqueue"
-        ? { process, f, value: value ?? 1, ends, answer: undefined }
-        : { process, f, value: null, ends, answer: value };
+        ? { process, f, value: value ?? 1, ends, response: undefined }
+        : { process, f, value: null, ends, response: value };
     });
 
   /** A bag, in which nothing has an order and nothing is missed: any element may be taken out, at any time. */
@@ -216,7 +216,7 @@ describe("unique ids", () => {
   );
   const moves = fc
     .tuple(fc.nat(2), ids, endings)
-    .map(([process, answer, ends]): ScriptedCall => ({ process, f: "generate", value: null, answer, ends }));
+    .map(([process, response, ends]): ScriptedCall => ({ process, f: "generate", value: null, response, ends }));
   const numberOf = (value: Json | undefined): number =>
     typeof value === "number" ? value : Number(String(value).slice(3));
 
@@ -246,17 +246,17 @@ describe("unique ids", () => {
   });
 
   test("ids beyond the safe integers keep their order, and those without one are refused", () => {
-    const give = (...answers: Json[]): Event[] =>
-      answers.flatMap((value, at) => [
+    const give = (...responses: Json[]): Event[] =>
+      responses.flatMap((value, at) => [
         { index: 2 * at, time: 2 * at, process: 0, type: "invoke", f: "generate", value: null },
         { index: 2 * at + 1, time: 2 * at + 1, process: 0, type: "ok", f: "generate", value },
       ]);
-    const judge = (...answers: Json[]): string =>
-      outcome(checkUniqueIds(give(...answers), { increasing: true }), "increasing-ids");
-    expect(judge("n-9007199254740993", "n-9007199254740994")).toBe("holds");
-    expect(judge("n-9007199254740994", "n-9007199254740993")).toBe("violated");
-    expect(() => judge("one")).toThrow("event 1: the id");
-    expect(() => judge(1.5)).toThrow("event 1: the id");
+    const evaluate = (...responses: Json[]): string =>
+      outcome(checkUniqueIds(give(...responses), { increasing: true }), "increasing-ids");
+    expect(evaluate("n-9007199254740993", "n-9007199254740994")).toBe("holds");
+    expect(evaluate("n-9007199254740994", "n-9007199254740993")).toBe("violated");
+    expect(() => evaluate("one")).toThrow("event 1: the id");
+    expect(() => evaluate(1.5)).toThrow("event 1: the id");
   });
 });
 
@@ -267,8 +267,8 @@ describe("membership", () => {
     .tuple(fc.nat(2), fc.constantFrom("join", "leave", "members", "members"), names, lists, endings)
     .map(([process, f, name, list, ends]): ScriptedCall => {
       return f === "members"
-        ? { process, f, value: null, answer: list, ends }
-        : { process, f, value: name, answer: undefined, ends };
+        ? { process, f, value: null, response: list, ends }
+        : { process, f, value: name, response: undefined, ends };
     });
 
   /**

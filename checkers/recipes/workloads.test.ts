@@ -152,7 +152,7 @@ describe("the end of groups and configurations", () => {
 test("money that is made, lost or forged is found", () => {
   const options = { prefix: "/account-", initial: 100 };
   const [from, to] = ["/account-0", "/account-1"];
-  const judged = (end: "ok" | "info", audit: readonly number[], final: number, forged = false): string[] => {
+  const checked = (end: "ok" | "info", audit: readonly number[], final: number, forged = false): string[] => {
     const builder = new HistoryBuilder().invoke("client-0", "transfer", { from, to, amount: 5 });
     builder[end]("client-0").invoke("client-1", "audit", { accounts: 2 });
     builder.ok("client-1", { balances: audit }).invoke("client-1", "forge", { account: from });
@@ -160,19 +160,19 @@ test("money that is made, lost or forged is found", () => {
     const read = { path: to, final: true };
     builder.invoke(9, "sync+getData", read).ok(9, { ...read, data: `${final}` });
     const verdicts = checkAccounts(builder.events, options);
-    return ["audits", "forgeries", "final-balances"].map((name) => outcome(verdicts, name));
+    return ["audits", "failed-multis", "final-balances"].map((name) => outcome(verdicts, name));
   };
-  expect(judged("ok", [95, 105], 105)).toEqual(["holds", "holds", "holds"]);
-  expect(judged("info", [100, 100], 100)).toEqual(["holds", "holds", "holds"]);
-  expect(judged("info", [100, 105], 105)).toEqual(["violated", "holds", "holds"]);
-  expect(judged("ok", [205, -5], 105)).toEqual(["violated", "holds", "holds"]);
-  expect(judged("ok", [95, 105], 100)).toEqual(["holds", "holds", "violated"]);
-  expect(judged("info", [95, 105], 110, true)).toEqual(["holds", "violated", "violated"]);
+  expect(checked("ok", [95, 105], 105)).toEqual(["holds", "holds", "holds"]);
+  expect(checked("info", [100, 100], 100)).toEqual(["holds", "holds", "holds"]);
+  expect(checked("info", [100, 105], 105)).toEqual(["violated", "holds", "holds"]);
+  expect(checked("ok", [205, -5], 105)).toEqual(["violated", "holds", "holds"]);
+  expect(checked("ok", [95, 105], 100)).toEqual(["holds", "holds", "violated"]);
+  expect(checked("info", [95, 105], 110, true)).toEqual(["holds", "violated", "violated"]);
 });
 
 test("an ephemeral znode that its session does not find, or that outlives it, is found", () => {
   const one = { path: "/s/a", data: "", mode: "ephemeral" };
-  const judged = (finds: boolean, left: readonly string[], deleted = false): string[] => {
+  const checked = (finds: boolean, left: readonly string[], deleted = false): string[] => {
     const session = { session: "0x1" };
     const builder = new HistoryBuilder().invoke(0, "create", one).ok(0, one, session);
     if (deleted) builder.invoke(0, "delete", { path: "/s/a", version: -1 }).info(0);
@@ -184,8 +184,8 @@ test("an ephemeral znode that its session does not find, or that outlives it, is
     const verdicts = checkOwnEphemerals(builder.events, "/s");
     return ["own-ephemerals-stay", "ephemerals-go"].map((name) => outcome(verdicts, name));
   };
-  expect(judged(true, [])).toEqual(["holds", "holds"]);
-  expect(judged(false, [])).toEqual(["violated", "holds"]);
-  expect(judged(false, [], true)).toEqual(["vacuous", "holds"]);
-  expect(judged(true, ["a"])).toEqual(["holds", "violated"]);
+  expect(checked(true, [])).toEqual(["holds", "holds"]);
+  expect(checked(false, [])).toEqual(["violated", "holds"]);
+  expect(checked(false, [], true)).toEqual(["vacuous", "holds"]);
+  expect(checked(true, ["a"])).toEqual(["holds", "violated"]);
 });

@@ -81,7 +81,7 @@ test.each<[string, Bodies, string[]]>([
     withoutChild.with(1, nothing),
     ["lost-child", "new", "new", "lost-child"],
   ],
-])("judges a restore with %s", (_, restored, expected) => {
+])("checks a restore with %s", (_, restored, expected) => {
   expect(causes(recreated, { tree: treeOf(restored) })).toEqual(expected);
 });
 

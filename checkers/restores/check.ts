@@ -20,14 +20,14 @@ export function checkRestores(
   resultOf: (plan: PlannedRestore) => RestoreResult | undefined,
 ): Verdict {
   const plans = disks.flatMap(planRestores);
-  const judged = plans.flatMap((plan) => {
+  const checked = plans.flatMap((plan) => {
     const result = resultOf(plan);
-    return result === undefined ? [] : { snapshot: plan.snapshot, findings: judge(plan, result) };
+    return result === undefined ? [] : { snapshot: plan.snapshot, findings: evaluate(plan, result) };
   });
-  const findings = judged.flatMap((each) => each.findings);
-  const restored = judged.length;
+  const findings = checked.flatMap((each) => each.findings);
+  const restored = checked.length;
   const skipped = disks.flatMap(({ snapshots }) => snapshots).length - restored;
-  const fuzzy = judged.filter(({ snapshot }) => lastShown(snapshot) > snapshot.zxid).length;
+  const fuzzy = checked.filter(({ snapshot }) => lastShown(snapshot) > snapshot.zxid).length;
   const common = {
     name: "restores",
     meaning:
@@ -46,7 +46,7 @@ export function checkRestores(
   return { ...common, verdict: "holds", detail, ...(restored === 0 ? { vacuous: true } : {}) };
 }
 
-function judge(
+function evaluate(
   { server, snapshot, to, transactions }: PlannedRestore,
   result: RestoreResult,
 ): readonly Finding[] {

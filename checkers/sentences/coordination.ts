@@ -8,7 +8,7 @@ import { type Sentences, type Pair, type OperationReference, nameOf, seconds } f
 export type NamedOverlap = { older: number | string; newer: number | string; role: "leader" | "lock" };
 
 /** What a program has not answered. Without a request, it has not said that it leads. */
-export type OwedAnswer = { command: string; request?: string | undefined };
+export type OwedResponse = { command: string; request?: string | undefined };
 
 /** An ephemeral znode and its owner. */
 export type OwnedZnode = { name: string; session: string; client?: string | undefined };
@@ -54,7 +54,7 @@ export interface CoordinationDetails {
     process: string;
     f: string;
     waitedNs: number;
-    awaited?: string | OwedAnswer | undefined;
+    awaited?: string | OwedResponse | undefined;
     znodes: readonly OwnedZnode[];
   };
 }
@@ -109,7 +109,7 @@ function both({ older, newer, role }: NamedOverlap): string {
   return `${nameOfProcess(older)} and ${nameOfProcess(newer)} both ${role === "leader" ? "lead" : "hold the lock"}`;
 }
 
-function waitsFor(client: string, awaited: string | OwedAnswer): string {
+function waitsFor(client: string, awaited: string | OwedResponse): string {
   if (typeof awaited === "string") return `It waits for ${awaited}`;
   const { command, request } = awaited;
   const what =

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { toFinding } from "../promise-check.ts";
+import { toFinding } from "../guarantee-check.ts";
 import { describeFinding, storedFinding } from "./describe.ts";
 
 const sessions = Array.from({ length: 50 }, (_, at) => `0x${at}`);

@@ -1,6 +1,6 @@
 import type { Finding, FindingDetails, StoredFinding } from "../../model/index.ts";
 import { agreementSentences } from "./agreement.ts";
-import { answerSentences } from "./answers.ts";
+import { responseSentences } from "./responses.ts";
 import { collectionSentences } from "./collections.ts";
 import { coordinationSentences } from "./coordination.ts";
 import { diskSentences } from "./disks.ts";
@@ -22,7 +22,7 @@ const sentences: Sentences<AllDetails> = {
   ...sessionSentences,
   ...watchSentences,
   ...factSentences,
-  ...answerSentences,
+  ...responseSentences,
   ...coordinationSentences,
   ...collectionSentences,
   ...diskSentences,

@@ -1,6 +1,6 @@
 export { describeTreeDifference, type MissingEffect, type TreeDifference } from "./agreement.ts";
-export { type ValueDifference } from "./answers.ts";
-export { type NamedOverlap, type OwedAnswer, type OwnedZnode } from "./coordination.ts";
+export { type ValueDifference } from "./responses.ts";
+export { type NamedOverlap, type OwedResponse, type OwnedZnode } from "./coordination.ts";
 export { describeBriefly, describeFinding, storedFinding } from "./describe.ts";
 export { type ChangeReference } from "./facts.ts";
 export { type Divergence, type ResponsePart, type StatMisfit } from "./reads.ts";

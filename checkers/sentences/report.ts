@@ -1,6 +1,6 @@
 import type { FindingKind, Finding } from "../../model/index.ts";
 import type { AgreementDetails } from "./agreement.ts";
-import type { AnswerDetails } from "./answers.ts";
+import type { ResponseDetails } from "./responses.ts";
 import type { CollectionDetails } from "./collections.ts";
 import type { CoordinationDetails } from "./coordination.ts";
 import type { DiskDetails } from "./disks.ts";
@@ -20,7 +20,7 @@ export type AllDetails = WriteDetails &
   SessionDetails &
   WatchDetails &
   FactDetails &
-  AnswerDetails &
+  ResponseDetails &
   CoordinationDetails &
   CollectionDetails &
   DiskDetails &

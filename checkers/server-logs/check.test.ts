@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { attribute } from "../attribution/index.ts";
-import { judgeServerLogs } from "./check.ts";
+import { analyzeServerLogs } from "./check.ts";
 import { readServerLog, type ServerLogOptions } from "./read-server-log.ts";
 import type { Verdict } from "../verdict.ts";
 
@@ -16,7 +16,7 @@ async function verdictsOn(log: string, options: Partial<ServerLogOptions> = {}):
   writeFileSync(path, log);
   const read = await readServerLog(path, { server: "s3", ...options });
   const logs = read === undefined ? [] : [read];
-  return attribute([judgeServerLogs(logs)], { logs });
+  return attribute([analyzeServerLogs(logs)], { logs });
 }
 
 /** The outcome, and then the known defects. */
@@ -169,7 +169,7 @@ java.io.EOFException
   });
 
   // From an observer of 3.8.7 that had received a wrong DIFF.
-  test("an answer without a Stat is a symptom of wrong data only while that server's tree differs", async () => {
+  test("a response without a Stat is a symptom of wrong data only while that server's tree differs", async () => {
     const differs = "WARN RateLogger - Message:Digests are not matching. Value is Zxid. Value:12884901889";
     const snapshot = "INFO Learner - Getting a snapshot from leader 0x300000020";
     const crash = `ERROR ZooKeeperCriticalThread - Severe unrecoverable error, from thread : CommitProcessor:4
@@ -300,7 +300,7 @@ java.lang.NullPointerException: Cannot invoke "org.apache.zookeeper.server.ZKDat
     expect(await outcomesOn(log, since(began + 1000))).toEqual(["server-logs unknown"]);
   });
 
-  test("an exception is judged even if another thread's line separates it from its own", async () => {
+  test("an exception is checked even if another thread's line separates it from its own", async () => {
     const log = `2026-12-18 03:51:29,023 [a] ERROR X - Severe unrecoverable error, from thread : a
 2026-12-18 03:51:29,023 [b] INFO Y - Peer state changed: looking
 java.lang.IllegalStateException: torn
@@ -311,7 +311,7 @@ java.lang.IllegalStateException: torn
   });
 
   test("without a log the verdict is unknown", () => {
-    expect(judgeServerLogs([], { unread: 3 })).toMatchObject({
+    expect(analyzeServerLogs([], { unread: 3 })).toMatchObject({
       verdict: "unknown",
       coverage: { examined: 0, skipped: 3 },
     });
@@ -372,7 +372,7 @@ test("a request that outlives its server's term is routine, and another null in 
 
 /** From a server of 3.9.6 with a secure client port. */
 const brokenHandshakes = `2026-12-27 00:24:08,423 [zkNetty-EpollEventLoopGroup-7-4] ERROR org.apache.zookeeper.server.NettyServerCnxnFactory - Unsuccessful handshake with session 0x0
-2026-12-27 00:24:24,532 [zkNetty-EpollEventLoopGroup-5-4] WARN io.netty.util.concurrent.DefaultPromise - An exception was thrown by org.apache.zookeeper.server.NettyServerCnxnFactory$CertificateVerifier.operationComplete()
+2026-12-27 00:24:24,532 [zkNetty-EpollEventLoopGroup-5-4] WARN io.netty.util.concurrent.DefaultGuarantee - An exception was thrown by org.apache.zookeeper.server.NettyServerCnxnFactory$CertificateVerifier.operationComplete()
 java.lang.NullPointerException: Cannot invoke "org.apache.zookeeper.server.ZooKeeperServer.serverStats()" because "this.this$0.zkServer" is null
 	at org.apache.zookeeper.server.NettyServerCnxnFactory$CertificateVerifier.operationComplete(NettyServerCnxnFactory.java:468)
 `;

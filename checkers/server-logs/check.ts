@@ -35,8 +35,8 @@ const symptomEvents: ReadonlyMap<ServerEventKind, Symptom> = new Map([
   ["serves before it has caught up", { kind: "serves-too-early", severity: "warning" }],
 ]);
 
-/** Judges what servers have logged. It reports symptoms; `attribute` says which known defects have caused them. */
-export function judgeServerLogs(logs: readonly ReadServerLog[], context: ServerLogContext = {}): Verdict {
+/** Checks what servers have logged. It reports symptoms; `attribute` says which known defects have caused them. */
+export function analyzeServerLogs(logs: readonly ReadServerLog[], context: ServerLogContext = {}): Verdict {
   const coverage = { examined: logs.length, skipped: context.unread ?? 0 };
   if (logs.length === 0)
     return { ...named, verdict: "unknown", detail: "No server's log could be read.", coverage };

@@ -32,7 +32,7 @@ const unlisted: Kind = { kind: "unknown-error", severity: "undecided" };
 
 const severityOfVerdict = { violated: "violation", "known-defect": "anomaly", unknown: "undecided" } as const;
 
-/** Messages that announce an exception. The exception is judged, wherever the logger has put it. */
+/** Messages that announce an exception. The exception is checked, wherever the logger has put it. */
 const announcement =
   /^(Unexpected|Exception|Error|Failed|Unable|Interrupted|Couldn't|Could not|Severe unrecoverable error)\b/;
 
@@ -44,8 +44,8 @@ const endOfProcess =
 const otherDigest =
   /\bDigests are not matching\b.*\b(?:Value|Last value):(\d+)|^First digest mismatch on txn: -?\d+,-?\d+,(\d+),/;
 
-/** A committed write failed on the server's own tree, so the answer has no Stat to serialize. */
-export const answerWithoutStat: RegExp =
+/** A committed write failed on the server's own tree, so the response has no Stat to serialize. */
+export const responseWithoutStat: RegExp =
   /^java\.lang\.NullPointerException\b.* at (Create2|SetData|SetACL)Response\.serialize\b/;
 const unapplied: Kind = { kind: "commit-failed", severity: "undecided" };
 
@@ -74,7 +74,7 @@ export class Complaints {
   #hasOtherTree = false;
   /** How often it has voted, which needs its database. A refusal to load that afterwards is another incident. */
   #elections = 0;
-  /** Requests that failed with an exception that was judged. The server dumps each one's bytes in an entry of its own. */
+  /** Requests that failed with an exception that was checked. The server dumps each one's bytes in an entry of its own. */
   #dumpsExpected = 0;
 
   constructor(explains: Explains, patterns: readonly LogPattern[]) {
@@ -179,7 +179,7 @@ export class Complaints {
     if (cause === undefined || !everyday.has(cause)) this.#reasonLine = entry.line;
     if (cause !== undefined && (everyday.has(cause) || this.#explains(cause, entry.timeMs)))
       return this.#count(cause);
-    if (this.#hasOtherTree && answerWithoutStat.test(text))
+    if (this.#hasOtherTree && responseWithoutStat.test(text))
       return this.#add(unapplied.kind, unapplied, text, entry);
     const quote = shortened(text);
     this.#add(withoutNumbers(text), { kind: "unknown-error", severity: "undecided", quote }, text, entry);

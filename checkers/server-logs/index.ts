@@ -1,4 +1,4 @@
-export { judgeServerLogs } from "./check.ts";
+export { analyzeServerLogs } from "./check.ts";
 export { type Cause } from "./ordinary.ts";
 export type { LogPattern } from "./patterns.ts";
 export {

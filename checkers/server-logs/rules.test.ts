@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { LogFindingKind } from "../../model/index.ts";
 import { expectDetails, type RowFindings } from "../testing/details.ts";
 import { expectReadable } from "../testing/readable.ts";
-import { judgeServerLogs } from "./check.ts";
+import { analyzeServerLogs } from "./check.ts";
 import { type Cause, ordinaryCause } from "./ordinary.ts";
 import { readServerLines } from "./read-server-log.ts";
 import { closedAt, diskFull, hole, read, thrown } from "./testing/entries.ts";
@@ -151,7 +151,7 @@ const rules: { readonly [kind in LogFindingKind]: readonly [Row, Row, ...Row[]] 
 
 describe.each(Object.entries(rules))("%s", (_, rows) => {
   test.for(rows)("row %$ finds '%s'", async ([expected, ...entries]) => {
-    const verdict = judgeServerLogs([await read(entries)]);
+    const verdict = analyzeServerLogs([await read(entries)]);
     const { findings = [] } = verdict;
     expectReadable([verdict]);
     expect(verdict.evidence === undefined).toBe(findings.every(({ severity }) => severity === "warning"));
@@ -168,7 +168,7 @@ test("the verdict begins with the earliest of the worst findings, and counts the
     await read(["!one   two ", diskFull, "x", hole, hole]),
     await read([diskFull, "x", hole], { server: "s2" }),
   ];
-  expect(judgeServerLogs(logs, { zeroMs: 1000, unread: 1 })).toMatchObject({
+  expect(analyzeServerLogs(logs, { zeroMs: 1000, unread: 1 })).toMatchObject({
     verdict: "violated",
     findings: [{ blame: { all: ["s2"] }, timeNs: 2e9, events: [] }, { timeNs: 3e9 }, { timeNs: 0 }],
     coverage: { examined: 2, skipped: 1 },
@@ -176,8 +176,8 @@ test("the verdict begins with the earliest of the worst findings, and counts the
     counts: { disk: 2, unexplained: 4 },
     evidence: [{ server: "s1", line: 1, text: "one two", count: 1 }, { line: 6, count: 2 }, { server: "s2" }],
   });
-  expect(judgeServerLogs(logs).violation).not.toHaveProperty("time");
-  expect(judgeServerLogs([await read(["!one"])])).not.toHaveProperty("violation");
+  expect(analyzeServerLogs(logs).violation).not.toHaveProperty("time");
+  expect(analyzeServerLogs([await read(["!one"])])).not.toHaveProperty("violation");
 });
 
 test("a flood of unknown errors is bounded, and does not push out a symptom", async () => {
@@ -425,7 +425,7 @@ test("the findings of all rows have their details", async () => {
     .flat()
     .map(async ([expected, ...entries]): Promise<RowFindings> => [
       expected,
-      judgeServerLogs([await read(entries)]).findings!,
+      analyzeServerLogs([await read(entries)]).findings!,
     ]);
   await expectDetails("rules", await Promise.all(rows));
 });

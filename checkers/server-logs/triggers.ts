@@ -1,5 +1,5 @@
 import { type TriggerKind, epochOf, makeZxid } from "../../model/index.ts";
-import { answerWithoutStat } from "./complaints.ts";
+import { responseWithoutStat } from "./complaints.ts";
 import { type LogEntry, textOfException } from "./log-entries.ts";
 import { ordinaryCause } from "./ordinary.ts";
 import type { ServerEvent, ZxidRange } from "./server-events.ts";
@@ -49,7 +49,7 @@ export class TermTriggers {
       if (ordinaryCause(text) === "disk") this.#takeDiskError(text, line, timeMs);
       if (text.includes("Learner.syncWithLeader")) this.#takeInterruption(timeMs);
       if (/Leaders epoch, \d+ is less than accepted epoch/.test(text)) this.#refusedLeader(timeMs);
-      if (answerWithoutStat.test(text)) this.#all.push({ kind: "commit-failed", timeMs });
+      if (responseWithoutStat.test(text)) this.#all.push({ kind: "commit-failed", timeMs });
     }
     if (/^Using \S+\.WatchManagerOptimized as watch manager/.test(message))
       this.#all.push({ kind: "optimized-watch-manager", timeMs });

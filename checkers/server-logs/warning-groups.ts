@@ -14,8 +14,8 @@ export interface WarningGroup {
   readonly hasException: boolean;
   /** True if it comes from the code that connects the servers with each other. */
   readonly isOfQuorum: boolean;
-  /** True if a signature or a user's pattern gives it a verdict in `judgeServerLogs`. */
-  readonly isJudged: boolean;
+  /** True if a signature or a user's pattern gives it a verdict in `analyzeServerLogs`. */
+  readonly isChecked: boolean;
   readonly firstMs: number | undefined;
   lastMs: number | undefined;
   count: number;
@@ -77,11 +77,11 @@ export class WarningGroups {
     const message = isWarning(entry) ? entry.message : "";
     const trace = exception === undefined ? "" : textOfException(exception);
     const kind = warningKindOf(message, exception);
-    const isJudged =
+    const isChecked =
       this.#patterns.some(({ pattern }) => pattern.test(entry.text) || pattern.test(trace)) ||
       signatures.some(({ pattern }) => pattern.test(message) || pattern.test(trace));
     const root = exception === undefined ? "" : rootOf(exception);
-    const template = [kind, isJudged, templateOf(message), templateOf(root)].join(" ");
+    const template = [kind, isChecked, templateOf(message), templateOf(root)].join(" ");
     const known = this.#groups.get(template);
     if (known !== undefined) return known;
     if (this.#groups.size >= groupsMax) this.#forgetOne();
@@ -91,7 +91,7 @@ export class WarningGroups {
       kind,
       hasException: exception !== undefined,
       isOfQuorum: /Quorum|Learner|Leader|Follower|ListenerHandler/.test(entry.text + trace),
-      isJudged,
+      isChecked,
       firstMs: entry.timeMs,
       lastMs: entry.timeMs,
       count: 0,
@@ -114,8 +114,8 @@ export class WarningGroups {
 }
 
 /** True if no restart explains it, and no other check reports it. */
-export function isAlarming({ kind, isJudged }: WarningGroup): boolean {
-  return (kind === "unusual" || kind === "timeout") && !isJudged;
+export function isAlarming({ kind, isChecked }: WarningGroup): boolean {
+  return (kind === "unusual" || kind === "timeout") && !isChecked;
 }
 
 function isWarning({ level }: LogEntry): boolean {

@@ -5,7 +5,7 @@ import { worst } from "../verdict.ts";
 import { checkTransactionLogs } from "./check.ts";
 import { disk, zxidOf } from "./testing/server-disks.ts";
 import { slowTwin } from "./testing/slow-twin.ts";
-import { violatedChecks, outcomeOf, at, ensembles } from "./testing/judged-disks.ts";
+import { violatedChecks, outcomeOf, at, ensembles } from "./testing/checked-disks.ts";
 
 describe("checkTransactionLogs", () => {
   test("finds nothing on the disks of ensembles that follow Zab", () => {
@@ -76,7 +76,7 @@ describe("checkTransactionLogs", () => {
     expect(violatedChecks([disk("s1", [at(21)], { currentEpoch: 1 })])).toEqual(["epochs"]);
   });
 
-  test("judges a standalone server by its answers to clients", () => {
+  test("checks a standalone server by its responses to clients", () => {
     const standalone = [disk("s1", [at(1), at(2)])];
     expect(outcomeOf(standalone)).toBe("unknown");
     expect(worst(checkTransactionLogs(standalone, { history: [] }).map(({ verdict }) => verdict))).toBe(

@@ -3,7 +3,7 @@ import type { Verdict } from "../verdict.ts";
 import { agreement } from "./agreement.ts";
 import { type LoggedEnsemble, ensembleOf } from "./ensemble.ts";
 import { type DiskFinding, type LogCheck, checkOfKind, verdictOf } from "./findings.ts";
-import { judgeHistory } from "./joined.ts";
+import { analyzeHistory } from "./joined.ts";
 import { serverLog } from "./server-log.ts";
 import { epochs, order, readability } from "./single-server.ts";
 import { checkSkimmedLogs, countOfRecords } from "./skimmed.ts";
@@ -46,7 +46,7 @@ export function checkTransactionLogs(
     ...checkSkimmedLogs(disks),
     ...findings,
   ];
-  const ofHistory = history === undefined ? [] : judgeHistory(history, ensemble, trees);
+  const ofHistory = history === undefined ? [] : analyzeHistory(history, ensemble, trees);
   return [...diskVerdicts(ensemble, all, trees, options), ...ofHistory];
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { committedLog, unbrokenLog } from "./committed.ts";
-import { at } from "./testing/judged-disks.ts";
+import { at } from "./testing/checked-disks.ts";
 import { s1, s2, s3, snap, zx } from "./testing/rows.ts";
 import { disk, snapshot, zxidOf } from "./testing/server-disks.ts";
 

@@ -16,7 +16,7 @@ import {
 } from "../sentences/index.ts";
 import { type CheckCoverage, type Verdict, outcomeOfSeverity } from "../verdict.ts";
 
-/** The properties in the order in which they are reported, each with its promise. */
+/** The properties in the order in which they are reported, each with its guarantee. */
 export const logChecks = {
   "logs-readable": "Every server can read back what it wrote.",
   epochs: "The epochs that a server noted are not older than what it logged.",
@@ -28,7 +28,7 @@ export const logChecks = {
   digests: "Servers that applied the same transactions have the same znodes.",
   "acknowledged-on-disk": "Every acknowledged write is on a quorum of the servers.",
   "failed-writes": "A write that a server refused has no effect.",
-  "unanswered-writes": "Each write without an answer either happened or did not.",
+  "unanswered-writes": "Each write without a response either happened or did not.",
 } as const;
 
 export type LogCheck = keyof typeof logChecks;

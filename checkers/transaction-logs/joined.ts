@@ -49,11 +49,11 @@ type Broken = RuleReport & {
 };
 
 /**
- * Joins a client history with the logs. An acknowledged write must be logged on a quorum, as the transaction in its answer.
+ * Joins a client history with the logs. An acknowledged write must be logged on a quorum, as the transaction in its response.
  * A failed write has no effect in any log. An unanswered write happened if and only if its (session, cxid) is found. Throws
  * InputError if the history breaks a rule of histories.
  */
-export function judgeHistory(
+export function analyzeHistory(
   history: Iterable<Event>,
   ensemble: LoggedEnsemble,
   trees: readonly RebuiltTree[],
@@ -195,7 +195,7 @@ function acknowledged(
       const missingOn = gone.map(({ server }) => server);
       const details = { write, servers: names(missingOn), gone: gone[0].where };
       broken.push({ kind: "write-without-effect", zxid, operation, missingOn, details });
-    } else if (entry !== undefined && !isAnswerOf(operation, entry)) {
+    } else if (entry !== undefined && !isResponseOf(operation, entry)) {
       broken.push({
         kind: "write-replaced",
         zxid,
@@ -218,7 +218,7 @@ function acknowledged(
 }
 
 /** True if the logged transaction matches the acknowledged operation in kind, path and (if known) request. */
-function isAnswerOf(operation: Operation, entry: LoggedRecord): boolean {
+function isResponseOf(operation: Operation, entry: LoggedRecord): boolean {
   const { completion } = operation;
   const { header, body } = entry.record.transaction;
   const session = normalSession(completion?.session);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { ServerDisk } from "../../model/index.ts";
 import { disk, zxidOf } from "./testing/server-disks.ts";
-import { violatedChecks, outcomeOf, three, at } from "./testing/judged-disks.ts";
+import { violatedChecks, outcomeOf, three, at } from "./testing/checked-disks.ts";
 
 describe("what is legal", () => {
   test.each<[string, ServerDisk[]]>([

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { DiskFindingKind, Event, LogEnd, ServerDisk, SnapshotFile } from "../../model/index.ts";
 import { expectDetails, type RowFindings } from "../testing/details.ts";
-import { at } from "./testing/judged-disks.ts";
+import { at } from "./testing/checked-disks.ts";
 import {
   type ShortLog,
   creation,

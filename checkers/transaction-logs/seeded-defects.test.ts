@@ -4,7 +4,7 @@ import type { LoggedTransaction, ServerDisk } from "../../model/index.ts";
 import { checkTransactionLogs } from "./check.ts";
 import type { LogCheck } from "./findings.ts";
 import { disk, record, snapshot, zxidOf } from "./testing/server-disks.ts";
-import { violatedChecks, three, at, Ensemble, ensembles } from "./testing/judged-disks.ts";
+import { violatedChecks, three, at, Ensemble, ensembles } from "./testing/checked-disks.ts";
 import { fieldsIn, findingsOn } from "./testing/rows.ts";
 
 describe("seeded defects", () => {
@@ -137,7 +137,7 @@ describe("seeded defects", () => {
         const target = disks[index] as ServerDisk;
         const base = Math.max(...target.snapshots.map(({ zxid }) => zxid));
         const records = target.logs[0]?.records ?? [];
-        const judge = (changed: LoggedTransaction[]): string[] =>
+        const evaluate = (changed: LoggedTransaction[]): string[] =>
           violatedChecks(
             disks.map((each, at2) =>
               at2 === index
@@ -154,14 +154,14 @@ describe("seeded defects", () => {
         const at3 = zxids.indexOf(victim);
         if (victim < Math.max(...zxids) && (victim % 2 ** 32) + 1 === (zxids[at3 + 1] ?? 0) % 2 ** 32) {
           found.missing += 1;
-          expect(judge(records.filter((_, position) => position !== at3))).toContain("nothing-missing");
+          expect(evaluate(records.filter((_, position) => position !== at3))).toContain("nothing-missing");
           found.order += 1;
           const swapped = [...records];
           [swapped[at3], swapped[at3 + 1]] = [
             swapped[at3 + 1] as LoggedTransaction,
             swapped[at3] as LoggedTransaction,
           ];
-          expect(judge(swapped)).toContain("zxid-order");
+          expect(evaluate(swapped)).toContain("zxid-order");
         }
         const others = disks.filter(
           (each, at4) =>
@@ -172,7 +172,7 @@ describe("seeded defects", () => {
         if (others.length === 0) return;
         found.content += 1;
         expect(
-          judge(records.map((each, position) => (position === at3 ? { ...each, content: "other" } : each))),
+          evaluate(records.map((each, position) => (position === at3 ? { ...each, content: "other" } : each))),
         ).toContain("same-transaction");
       }),
       { numRuns: 500 },

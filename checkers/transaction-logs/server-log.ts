@@ -50,7 +50,7 @@ export function serverLog(disk: ServerDisk): ServerLog {
   }
   const inOrder = [...byZxid.values()].sort((a, b) => a.zxid - b.zxid);
   const zxids = inOrder.map(({ zxid }) => zxid);
-  // `checkSkimmedLogs` judges what came before.
+  // `checkSkimmedLogs` checks what came before.
   const begin = disk.skimmed === undefined ? 0 : (disk.logs[0]?.firstZxid ?? Infinity);
   const snapshots = disk.snapshots.filter(({ invalid, zxid }) => invalid === undefined && zxid >= begin - 1);
   // Snapshots and epochs are in one folder.

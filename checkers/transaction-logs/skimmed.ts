@@ -36,7 +36,7 @@ export function countOfRecords(disk: ServerDisk): number {
 }
 
 /**
- * Judges the logs that were only skimmed, and their seam with the others: damage, holes, and blocks of transactions whose
+ * Checks the logs that were only skimmed, and their seam with the others: damage, holes, and blocks of transactions whose
  * headers differ between servers. O(records / `runLengthMax`).
  */
 export function checkSkimmedLogs(disks: readonly ServerDisk[]): readonly DiskFinding[] {

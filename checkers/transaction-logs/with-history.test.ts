@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import type { Event, ServerDisk } from "../../model/index.ts";
 import { checkTransactionLogs } from "./check.ts";
 import { zxidOf } from "./testing/server-disks.ts";
-import { violatedChecks, three, at, ensembles } from "./testing/judged-disks.ts";
+import { violatedChecks, three, at, ensembles } from "./testing/checked-disks.ts";
 import { fieldsIn } from "./testing/rows.ts";
 
 describe("joined with a history", () => {

@@ -2,7 +2,7 @@ import { serversOf } from "../../model/fault.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import { type Event, parseFaultEvent } from "../../model/history/index.ts";
 import { unknownBlame } from "../blame.ts";
-import { PromiseCheck } from "../promise-check.ts";
+import { GuaranteeCheck } from "../guarantee-check.ts";
 import type { Verdict } from "../verdict.ts";
 
 export interface AvailabilityOptions {
@@ -15,21 +15,21 @@ export interface AvailabilityOptions {
 
 /**
  * Checks that a server without a fault keeps answering writes while a majority has no fault. The history must have steady writes
- * through every server. After each change of the faults, the time counts from the server's first answer, because a restart can
- * take any time on a busy machine; `recovery` judges that. O(n + faults²).
+ * through every server. After each change of the faults, the time counts from the server's first response, because a restart can
+ * take any time on a busy machine; `recovery` checks that. O(n + faults²).
  */
 export function checkAvailability(
   events: readonly Event[],
   { voters, boundMs, untilNs }: AvailabilityOptions,
 ): Verdict {
-  const promise = new PromiseCheck(
+  const guarantee = new GuaranteeCheck(
     "availability",
     "A server without a fault answers writes while a majority has no fault.",
   );
   const inForce = new Map<number, readonly ServerName[]>();
-  const lastAnswers = new Map<ServerName, Event>();
-  const judge = (server: ServerName, now: Event): void => {
-    const last = lastAnswers.get(server);
+  const lastResponses = new Map<ServerName, Event>();
+  const evaluate = (server: ServerName, now: Event): void => {
+    const last = lastResponses.get(server);
     const faulty = [...inForce.values()].flat();
     if (
       last === undefined ||
@@ -37,10 +37,10 @@ export function checkAvailability(
       2 * voters.filter((each) => !faulty.includes(each)).length <= voters.length
     )
       return;
-    promise.checked();
+    guarantee.checked();
     const waitedMs = Math.round((Math.min(now.time, untilNs) - last.time) / 1e6);
     if (waitedMs > boundMs)
-      promise.broken({
+      guarantee.broken({
         kind: "unavailable",
         details: { server, waitedMs, boundMs },
         at: now,
@@ -52,15 +52,15 @@ export function checkAvailability(
     const { type, f, server, time } = event;
     const change = parseFaultEvent(event);
     if (change !== undefined || time > untilNs) {
-      for (const each of lastAnswers.keys()) judge(each, event);
-      lastAnswers.clear();
+      for (const each of lastResponses.keys()) evaluate(each, event);
+      lastResponses.clear();
       if (time > untilNs) break;
       if (change?.fault !== undefined) inForce.set(change.id, serversOf(change.fault));
       if (change?.action === "undone" || change?.action === "skipped") inForce.delete(change.id);
     } else if (type === "ok" && f === "setData" && server !== undefined) {
-      judge(server, event);
-      lastAnswers.set(server, event);
+      evaluate(server, event);
+      lastResponses.set(server, event);
     }
   }
-  return promise.verdict(`servers without a fault answer within ${boundMs} ms`, "waits");
+  return guarantee.verdict(`servers without a fault answer within ${boundMs} ms`, "waits");
 }

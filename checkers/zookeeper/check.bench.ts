@@ -2,12 +2,12 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { encodeEvent, encodeHeader } from "../../model/index.ts";
-import { judgeZookeeper } from "./check.ts";
+import { analyzeZookeeper } from "./check.ts";
 import { readZookeeperFile } from "./history/read-file.ts";
 import { simulatedHistory, type SimulationOptions } from "./testing/simulated-history.ts";
 
 /*
- * Prints the time and memory that it takes to read a history from a file and to judge it, for a given number of
+ * Prints the time and memory that it takes to read a history from a file and to check it, for a given number of
  * operations. The first history has only reads and writes of registers. The second has creates, deletes, lists of
  * children, multis and sessions that end.
  */
@@ -40,12 +40,12 @@ function timed<T>(run: () => T): { readonly result: T; readonly wall: number; re
 function measure(name: string, path: string): void {
   for (let run = 0; run < runs; run++) {
     const read = timed(() => readZookeeperFile(path));
-    const judged = timed(() => judgeZookeeper(read.result.history));
-    const outcomes = [...new Set(judged.result.map(({ verdict }) => verdict))].join(" ");
+    const checked = timed(() => analyzeZookeeper(read.result.history));
+    const outcomes = [...new Set(checked.result.map(({ verdict }) => verdict))].join(" ");
     const resident = Math.round(process.memoryUsage().rss / 2 ** 20);
     process.stdout.write(
       `${name}: ${read.result.operations} operations read in ${read.wall.toFixed(2)} s (${read.processor.toFixed(2)} of processor), ` +
-        `judged in ${judged.wall.toFixed(2)} s (${judged.processor.toFixed(2)} of processor): ${outcomes}; ${resident} MiB resident\n`,
+        `checked in ${checked.wall.toFixed(2)} s (${checked.processor.toFixed(2)} of processor): ${outcomes}; ${resident} MiB resident\n`,
     );
   }
 }

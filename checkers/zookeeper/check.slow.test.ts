@@ -18,7 +18,7 @@ function violatedIn(verdicts: readonly Verdict[]): string[] {
 const regressions = join(import.meta.dirname, "testing", "regressions");
 
 describe("checkZookeeper", () => {
-  test("never blames an ensemble that keeps its promises", () => {
+  test("never blames an ensemble that keeps its guarantees", () => {
     fc.assert(
       fc.property(stepChoices(800), (steps) => {
         const verdicts = checkZookeeper(simulatedHistory({ steps, losses: 40, expiries: 10 }));
@@ -136,8 +136,8 @@ describe("checkZookeeper", () => {
     expect(violatedIn(checkZookeeper(history.events))).toContain("acknowledged-writes");
   });
 
-  /** For each defect of an ensemble: the promise that it breaks, and in how many of 10 runs the check must find it. */
-  const defects: { readonly [defect in SimulatedDefect]: readonly [promise: string, times: number] } = {
+  /** For each defect of an ensemble: the guarantee that it breaks, and in how many of 10 runs the check must find it. */
+  const defects: { readonly [defect in SimulatedDefect]: readonly [guarantee: string, times: number] } = {
     "lost-write": ["reads-from-snapshot", 8],
     "applied-twice": ["writes-linearizable", 6],
     "torn-multi": ["multi", 8],
@@ -155,7 +155,7 @@ describe("checkZookeeper", () => {
     "diverged-server": ["final-agreement", 10],
   };
 
-  test.each(Object.entries(defects))("finds %s", (defect, [promise, times]) => {
+  test.each(Object.entries(defects))("finds %s", (defect, [guarantee, times]) => {
     const wanted = sized(1, times);
     let found = 0;
     for (let seed = 1; seed <= 10 && found < wanted; seed++) {
@@ -166,7 +166,7 @@ describe("checkZookeeper", () => {
         expiries: 10,
         defect: defect as SimulatedDefect,
       };
-      if (violatedIn(checkZookeeper(simulatedHistory(options))).includes(promise)) found++;
+      if (violatedIn(checkZookeeper(simulatedHistory(options))).includes(guarantee)) found++;
     }
     expect(found).toBeGreaterThanOrEqual(wanted);
   });
@@ -176,7 +176,7 @@ describe("checkZookeeper", () => {
       expect([verdict.name, verdict.vacuous]).toEqual([verdict.name, true]);
   });
 
-  test("the simulated histories exercise every promise", () => {
+  test("the simulated histories exercise every guarantee", () => {
     const options = { seed: 5, steps: 3000, losses: 30, expiries: 10 };
     for (const verdict of checkZookeeper(simulatedHistory(options))) {
       expect([verdict.name, verdict.vacuous ?? false]).toEqual([verdict.name, false]);

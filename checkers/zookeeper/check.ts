@@ -1,24 +1,24 @@
 import type { Event } from "../../model/index.ts";
-import { PromiseCheck } from "../promise-check.ts";
+import { GuaranteeCheck } from "../guarantee-check.ts";
 import type { Verdict } from "../verdict.ts";
 import { unknownOperation } from "./history/operation-kinds.ts";
 import { readEvents } from "./history/read-events.ts";
 import { showSteps } from "./history/show-steps.ts";
 import type { Step } from "./history/steps.ts";
 import type { ZookeeperHistory } from "./history/zookeeper-history.ts";
-import { acknowledgedWrites } from "./promises/acknowledged-writes.ts";
-import { ClientOrderCheck } from "./promises/client-order.ts";
-import { checkFinalReads } from "./promises/final-agreement.ts";
-import { findLostWrites } from "./promises/lost-writes.ts";
-import { FutureCheck } from "./promises/never-from-the-future.ts";
-import { countCases, reportReplay, type TreePromises } from "./promises/replayed-tree.ts";
-import { checkSequentialNodes } from "./promises/sequential-nodes.ts";
-import { SessionEndCheck, type Expiry } from "./promises/session-end.ts";
-import { SessionOrderCheck, VersionOrderCheck } from "./promises/session-order.ts";
-import { StalenessCheck } from "./promises/staleness.ts";
-import { StatFieldsCheck } from "./promises/stat-fields.ts";
-import { checkSyncedReads } from "./promises/synced-reads.ts";
-import { writeOrder } from "./promises/write-order.ts";
+import { acknowledgedWrites } from "./guarantees/acknowledged-writes.ts";
+import { ClientOrderCheck } from "./guarantees/client-order.ts";
+import { checkFinalReads } from "./guarantees/final-agreement.ts";
+import { findLostWrites } from "./guarantees/lost-writes.ts";
+import { FutureCheck } from "./guarantees/never-from-the-future.ts";
+import { countCases, reportReplay, type TreeGuarantees } from "./guarantees/replayed-tree.ts";
+import { checkSequentialNodes } from "./guarantees/sequential-nodes.ts";
+import { SessionEndCheck, type Expiry } from "./guarantees/session-end.ts";
+import { SessionOrderCheck, VersionOrderCheck } from "./guarantees/session-order.ts";
+import { StalenessCheck } from "./guarantees/staleness.ts";
+import { StatFieldsCheck } from "./guarantees/stat-fields.ts";
+import { checkSyncedReads } from "./guarantees/synced-reads.ts";
+import { writeOrder } from "./guarantees/write-order.ts";
 import { KnownWrites } from "./replay/known-writes.ts";
 import { replayHistory, type ReplayResult } from "./replay/replay.ts";
 import { WritesByZxid } from "./replay/writes-by-zxid.ts";
@@ -34,19 +34,19 @@ export interface ZookeeperOptions {
 }
 
 /**
- * Judges what ZooKeeper promises its clients and gives a verdict for each promise. Takes O(n log n) time. See
+ * Checks what ZooKeeper guarantees its clients and gives a verdict for each guarantee. Takes O(n log n) time. See
  * model/sequential/znodes/history-form.ts for the form of the history.
  *
- * The check relies on the zxids of replies: a history that fits its zxids keeps the promises. `checkWritesBySearch`
- * does not need zxids. Promises that need them are `unknown` for a history without them. Throws InputError if the
+ * The check relies on the zxids of replies: a history that fits its zxids keeps the guarantees. `checkWritesBySearch`
+ * does not need zxids. Guarantees that need them are `unknown` for a history without them. Throws InputError if the
  * history does not have the expected form.
  */
 export function checkZookeeper(events: readonly Event[], options: ZookeeperOptions = {}): Verdict[] {
-  return judgeZookeeper(readEvents(events), options);
+  return analyzeZookeeper(readEvents(events), options);
 }
 
 /** Like `checkZookeeper`, for a history that was read before. */
-export function judgeZookeeper(history: ZookeeperHistory, options: ZookeeperOptions = {}): Verdict[] {
+export function analyzeZookeeper(history: ZookeeperHistory, options: ZookeeperOptions = {}): Verdict[] {
   if (history.unknown !== undefined) throw unknownOperation(history.unknown);
   if (history.steps.some((step) => step.isAnswered) && history.steps.every((step) => step.zxid <= 0)) {
     return withoutZxids(history);
@@ -58,7 +58,7 @@ export function judgeZookeeper(history: ZookeeperHistory, options: ZookeeperOpti
     },
     wants: watchedChanges(history),
   });
-  const { acknowledged, writes, reads, multi, ephemerals } = judgeTree(history, replay);
+  const { acknowledged, writes, reads, multi, ephemerals } = checkTree(history, replay);
   const sessionOrder = new SessionOrderCheck();
   const versionOrder = new VersionOrderCheck(history);
   const future = new FutureCheck(history);
@@ -71,7 +71,7 @@ export function judgeZookeeper(history: ZookeeperHistory, options: ZookeeperOpti
     writes,
     reads,
     ...verdictsOfOrder(sessionOrder),
-    judgeClientOrder(history, replay),
+    checkClientOrder(history, replay),
     versionOrder.verdict(),
     future.verdict(),
     checkSyncedReads(history),
@@ -89,28 +89,28 @@ export function judgeZookeeper(history: ZookeeperHistory, options: ZookeeperOpti
 }
 
 /** The verdicts on what responses show of the tree. */
-function judgeTree(
+function checkTree(
   history: ZookeeperHistory,
   replay: ReplayResult,
-): Readonly<Record<"acknowledged" | keyof TreePromises, Verdict>> {
-  const { writes, reads } = promisesOfReplay();
-  const multi = new PromiseCheck("multi", "The operations of a multi take effect together or not at all.");
-  const ephemerals = new PromiseCheck("ephemerals", "An ephemeral znode lives as long as its session.");
-  const promises = { writes, reads, multi, ephemerals };
+): Readonly<Record<"acknowledged" | keyof TreeGuarantees, Verdict>> {
+  const { writes, reads } = guaranteesOfReplay();
+  const multi = new GuaranteeCheck("multi", "The operations of a multi take effect together or not at all.");
+  const ephemerals = new GuaranteeCheck("ephemerals", "An ephemeral znode lives as long as its session.");
+  const guarantees = { writes, reads, multi, ephemerals };
   const { contradictions, happened } = replay;
   const isExplained = contradictions.length === 0;
   const known = new KnownWrites(isExplained ? [] : history.positioned, happened);
-  reportReplay(history, replay, known, promises);
+  reportReplay(history, replay, known, guarantees);
   if (happened.length > 0) writes.count("unanswered writes found to have happened", happened.length);
   showSteps(history.positioned, [writeOrder(history, replay.acknowledged, writes)]);
   showSteps(history.steps, [
-    (step) => countCases(step, history.floor, promises),
+    (step) => countCases(step, history.floor, guarantees),
     new StatFieldsCheck(reads, writes).see,
   ]);
   return {
     acknowledged: acknowledgedWrites(history, isExplained ? [] : findLostWrites(history, replay, known)),
     writes: writes.verdict(
-      "acknowledged writes have one order that fits real time and explains every answer",
+      "acknowledged writes have one order that fits real time and explains every response",
       "writes",
     ),
     reads: reads.verdict("reads show the tree at their zxid", "reads"),
@@ -122,12 +122,12 @@ function judgeTree(
   };
 }
 
-function judgeClientOrder({ positioned }: ZookeeperHistory, { happened }: ReplayResult): Verdict {
+function checkClientOrder({ positioned }: ZookeeperHistory, { happened }: ReplayResult): Verdict {
   const placed = happened.filter(({ place }) => place.exact && place.guessed !== true);
   const check = new ClientOrderCheck(placed.map(({ candidate, place }) => ({ candidate, zxid: place.zxid })));
   showSteps(positioned, [check.see]);
   check.checkUnanswered();
-  return check.promise.verdict(
+  return check.guarantee.verdict(
     "a client's writes apply in the order in which it sent them",
     "pairs of writes",
   );
@@ -140,14 +140,14 @@ function certainExpiries({ choices, expired }: ReplayResult): readonly Expiry[] 
     : expired.map(({ session, place }) => ({ session, zxid: place.zxid, seenAt: place.seenAt }));
 }
 
-/** The promises that need no tree, so that it does not matter what unanswered writes did. */
+/** The guarantees that need no tree, so that it does not matter what unanswered writes did. */
 export function checkOrderOfReplies(events: readonly Event[]): Verdict[] {
-  return judgeOrderOfReplies(readEvents(events));
+  return analyzeOrderOfReplies(readEvents(events));
 }
 
 /** Like `checkOrderOfReplies`, for a history that was read before. */
-export function judgeOrderOfReplies(history: ZookeeperHistory): Verdict[] {
-  const { writes } = promisesOfReplay();
+export function analyzeOrderOfReplies(history: ZookeeperHistory): Verdict[] {
+  const { writes } = guaranteesOfReplay();
   showSteps(history.positioned, [writeOrder(history, new WritesByZxid(history.positioned), writes)]);
   const [sessionOrder, future, staleness] = [
     new SessionOrderCheck(),
@@ -180,13 +180,13 @@ function withoutZxids(history: ZookeeperHistory): Verdict[] {
   const sessionEnds = new SessionEndCheck(history);
   showSteps(history.steps, [versionOrder.see, sessionEnds.see]);
   sessionEnds.checkExpiries([], {});
-  const { writes, reads } = promisesOfReplay();
+  const { writes, reads } = guaranteesOfReplay();
   const { sameServer, acrossServers } = new SessionOrderCheck();
-  const unknown = ({ name, meaning }: PromiseCheck): Verdict => ({
+  const unknown = ({ name, meaning }: GuaranteeCheck): Verdict => ({
     name,
     meaning,
     verdict: "unknown",
-    detail: "no reply carries a zxid; the search without zxids can judge it",
+    detail: "no reply carries a zxid; the search without zxids can check it",
     findings: [],
     coverage: { examined: 0, skipped: history.answered.length },
   });
@@ -199,15 +199,15 @@ function withoutZxids(history: ZookeeperHistory): Verdict[] {
   ];
 }
 
-function promisesOfReplay(): { readonly writes: PromiseCheck; readonly reads: PromiseCheck } {
+function guaranteesOfReplay(): { readonly writes: GuaranteeCheck; readonly reads: GuaranteeCheck } {
   return {
-    writes: new PromiseCheck(
+    writes: new GuaranteeCheck(
       "writes-linearizable",
-      "All writes take effect one after the other, each between its request and its answer.",
+      "All writes take effect one after the other, each between its request and its response.",
     ),
-    reads: new PromiseCheck(
+    reads: new GuaranteeCheck(
       "reads-from-snapshot",
-      "An answer shows all znodes as they were after the last transaction that its server had applied.",
+      "A response shows all znodes as they were after the last transaction that its server had applied.",
     ),
   };
 }

@@ -1,24 +1,24 @@
 /*
- * Does an ensemble keep what ZooKeeper promises its clients? Each folder uses only the ones above it in this list.
+ * Does an ensemble keep what ZooKeeper guarantees its clients? Each folder uses only the ones above it in this list.
  *
  *   history/    reads a recording into steps: one operation with its outcome
- *   replay/     applies the writes to a tree in the order of their zxids, and compares every answer with it.
- *               Unanswered writes are inserted where an answer shows their effect
- *   promises/   one file for each promise: staleness, the order within a session, lost writes, and so on
+ *   replay/     applies the writes to a tree in the order of their zxids, and compares every response with it.
+ *               Unanswered writes are inserted where a response shows their effect
+ *   promises/   one file for each guarantee: staleness, the order within a session, lost writes, and so on
  *   watches/    computes the events that each watch has to send; `missed-events.ts` finds those that were not sent
  *   check.ts    runs all checks and makes the verdicts
- *   partial/    judges a history that lacks writes, by facts that must not contradict each other
+ *   partial/    checks a history that lacks writes, by facts that must not contradict each other
  *   testing/    simulated ensembles, with defects that the checks have to find
  */
-export { checkOrderOfReplies, checkZookeeper, judgeZookeeper, type ZookeeperOptions } from "./check.ts";
+export { checkOrderOfReplies, checkZookeeper, analyzeZookeeper, type ZookeeperOptions } from "./check.ts";
 export { readZookeeperFile } from "./history/read-file.ts";
-export { judgesRequest } from "./history/operation-kinds.ts";
+export { checksRequest } from "./history/operation-kinds.ts";
 
-export { checkPartial, judgePartial } from "./partial/check.ts";
+export { checkPartial, analyzePartial } from "./partial/check.ts";
 export { ServerGroups } from "./partial/server-groups.ts";
 export { HistoryWindow } from "./partial/window.ts";
-export { findUnwrittenData } from "./promises/unwritten-data.ts";
+export { findUnwrittenData } from "./guarantees/unwritten-data.ts";
 export { readEvents } from "./history/read-events.ts";
 export type { ZookeeperHistory } from "./history/zookeeper-history.ts";
 
-export { checkWrittenData } from "./promises/unwritten-data.ts";
+export { checkWrittenData } from "./guarantees/unwritten-data.ts";

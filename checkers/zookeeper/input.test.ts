@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { HistoryBuilder, InputError, missingPackets, sessionEventDraft } from "../../model/index.ts";
-import { checkPartial, checkZookeeper, judgesRequest, readEvents } from "./index.ts";
+import { checkPartial, checkZookeeper, checksRequest, readEvents } from "./index.ts";
 
 const invoking = (process: number | string, f: string) => new HistoryBuilder().invoke(process, f, {}).events;
 
@@ -12,14 +12,14 @@ test("an unknown request is bad input, because it may have written something", (
 });
 
 test.each(["getEphemerals", "getAllChildrenNumber", "getConfig", "multiRead", "checkWatches", "whoAmI"])(
-  "%s is counted, but not judged",
+  "%s is counted, but not checked",
   (f) => {
     expect(readEvents(invoking(0, f))).toMatchObject({
       steps: [],
       others: new Map([[f, 1]]),
       unknown: undefined,
     });
-    expect([judgesRequest(f), judgesRequest("getData")]).toEqual([false, true]);
+    expect([checksRequest(f), checksRequest("getData")]).toEqual([false, true]);
   },
 );
 

@@ -1,14 +1,14 @@
 import {
   epochOf,
   faultEvents,
-  isAnswer,
+  isResponse,
   pairOperations,
   parseSessionEvent,
   type Event,
   type Operation,
 } from "../../model/index.ts";
 import { unknownBlame } from "../blame.ts";
-import { PromiseCheck } from "../promise-check.ts";
+import { GuaranteeCheck } from "../guarantee-check.ts";
 import type { Verdict } from "../verdict.ts";
 
 const nsPerMs = 1e6;
@@ -24,17 +24,17 @@ type Answered = Operation & { readonly completion: Event };
  * 2. A quarter of the timeout later or more, a write went through that server and was committed in the same epoch. A leader asks
  *    each follower for its active sessions twice in a tick, and a timeout is at least two ticks.
  * 3. After that write, the server still answered the session.
- * 4. No fault was in force, from one timeout before that first answer on.
+ * 4. No fault was in force, from one timeout before that first response on.
  *
  * Takes O(n) time for each expired session, in the operations of its last timeout.
  */
 export function checkLiveSessions(events: readonly Event[]): Verdict {
-  const promise = new PromiseCheck(
+  const guarantee = new GuaranteeCheck(
     "live-sessions",
     "A session expires only if it was silent, or out of reach, for its timeout.",
   );
   const answered = pairOperations(events).filter(
-    (each): each is Answered => each.completion !== undefined && isAnswer(each.completion),
+    (each): each is Answered => each.completion !== undefined && isResponse(each.completion),
   );
   const closed = new Set(
     events.flatMap(({ f, type, session }) => (f === "closeSession" && type !== "invoke" ? [session] : [])),
@@ -55,14 +55,14 @@ export function checkLiveSessions(events: readonly Event[]): Verdict {
       faults.some(([begin, end]) => begin <= event.time && end >= event.time - 2 * timeoutNs)
     )
       continue;
-    promise.checked();
+    guarantee.checked();
     while (from < answered.length && answered[from]!.invocation.time <= event.time - timeoutNs) from++;
     let to = from;
     while (to < answered.length && answered[to]!.invocation.index < event.index) to++;
     const heard = heardOf(said.session, answered.slice(from, to), timeoutNs);
     if (heard === undefined) continue;
     const { invocation, completion } = heard[0];
-    promise.broken({
+    guarantee.broken({
       kind: "live-session-expired",
       details: {
         session: said.session,
@@ -75,10 +75,10 @@ export function checkLiveSessions(events: readonly Event[]): Verdict {
       blame: unknownBlame,
     });
   }
-  return promise.verdict("sessions that expire without a fault were silent", "expired sessions");
+  return guarantee.verdict("sessions that expire without a fault were silent", "expired sessions");
 }
 
-/** The first answer, the write and the last answer of the conditions above; undefined if there are none. */
+/** The first response, the write and the last response of the conditions above; undefined if there are none. */
 function heardOf(
   session: string,
   recent: readonly Answered[],

@@ -1,5 +1,5 @@
 import { type Event, parseSessionEvent, plural } from "../../model/index.ts";
-import { PromiseCheck } from "../promise-check.ts";
+import { GuaranteeCheck } from "../guarantee-check.ts";
 import type { Verdict } from "../verdict.ts";
 
 /**
@@ -10,7 +10,7 @@ import type { Verdict } from "../verdict.ts";
  * had seen a zxid, and a server with a leader resumed it later, which shows that it had not ended.
  */
 export function checkReadOnlyMode(events: readonly Event[]): readonly Verdict[] {
-  const promise = new PromiseCheck("read-only-mode", "A server without a leader accepts no global session.");
+  const guarantee = new GuaranteeCheck("read-only-mode", "A server without a leader accepts no global session.");
   const suspects = new Map<string, readonly { readonly server: string; readonly event: Event }[]>();
   let accepted = 0;
   for (const event of events) {
@@ -21,7 +21,7 @@ export function checkReadOnlyMode(events: readonly Event[]): readonly Verdict[] 
     if (withoutLeader === true) accepted++;
     if (withoutLeader !== true) {
       for (const each of earlier)
-        promise.broken({
+        guarantee.broken({
           kind: "leaderless-session",
           details: { server: each.server, session },
           at: each.event,
@@ -30,11 +30,11 @@ export function checkReadOnlyMode(events: readonly Event[]): readonly Verdict[] 
     } else if (lastZxidSeen > 0) suspects.set(session, [...earlier, { server, event }]);
   }
   if (accepted === 0) return [];
-  promise.count("accepted without a leader", accepted);
-  const found = promise.verdict("", "sessions");
+  guarantee.count("accepted without a leader", accepted);
+  const found = guarantee.verdict("", "sessions");
   const examined = found.findings!.length;
   const verdict = { ...found, coverage: { examined, skipped: accepted - examined } };
   if (verdict.verdict === "violated") return [verdict];
-  const detail = `Not judged: ${plural(accepted, "connection")} to a server without a leader. Such a server accepts a session that has expired.`;
+  const detail = `Not checked: ${plural(accepted, "connection")} to a server without a leader. Such a server accepts a session that has expired.`;
   return [{ ...verdict, detail }];
 }

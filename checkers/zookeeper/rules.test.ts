@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { judgeByOption } from "./testing/scripts/judges.ts";
+import { checkByOption } from "./testing/scripts/checkers.ts";
 import { testRules } from "./testing/scripts/test-rules.ts";
 
-testRules(join(import.meta.dirname, "testing/rules"), judgeByOption);
+testRules(join(import.meta.dirname, "testing/rules"), checkByOption);

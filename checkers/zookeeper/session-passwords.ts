@@ -1,10 +1,10 @@
 import { type Event, parseSessionEvent } from "../../model/index.ts";
-import { PromiseCheck } from "../promise-check.ts";
+import { GuaranteeCheck } from "../guarantee-check.ts";
 import type { Verdict } from "../verdict.ts";
 
 /** Finds handshakes with a wrong password that a server has accepted. There is a verdict only if a client has tried one. */
 export function checkSessionPasswords(events: readonly Event[]): readonly Verdict[] {
-  const promise = new PromiseCheck(
+  const guarantee = new GuaranteeCheck(
     "session-passwords",
     "A client can resume a session only with its password.",
   );
@@ -13,9 +13,9 @@ export function checkSessionPasswords(events: readonly Event[]): readonly Verdic
     return said?.f === "wrong-password" ? { ...said, event } : [];
   });
   for (const { accepted, server, session, event } of attempts) {
-    promise.checked();
+    guarantee.checked();
     if (accepted)
-      promise.broken({ kind: "wrong-password-accepted", details: { server, session }, at: event });
+      guarantee.broken({ kind: "wrong-password-accepted", details: { server, session }, at: event });
   }
-  return attempts.length === 0 ? [] : [promise.verdict("servers refuse wrong passwords", "handshakes")];
+  return attempts.length === 0 ? [] : [guarantee.verdict("servers refuse wrong passwords", "handshakes")];
 }

@@ -36,7 +36,7 @@ test("counts the servers that it skipped, and is vacuous without any", () => {
   expect(checkWatchLeaks([{ server: "s3", cons: asking, wchc: "" }], ["s1", "s2"])).toMatchObject({
     verdict: "holds",
     coverage: { examined: 1, skipped: 2 },
-    counts: { "not judged": 2 },
+    counts: { "not checked": 2 },
   });
   expect(checkWatchLeaks([], ["s1"])).toMatchObject({ verdict: "holds", vacuous: true });
 });

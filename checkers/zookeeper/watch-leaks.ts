@@ -1,5 +1,5 @@
 import type { ServerName } from "../../model/index.ts";
-import { toFinding } from "../promise-check.ts";
+import { toFinding } from "../guarantee-check.ts";
 import { describeFinding } from "../sentences/index.ts";
 import { type Verdict, violatedWith } from "../verdict.ts";
 
@@ -46,7 +46,7 @@ export function checkWatchLeaks(lists: readonly WatchLists[], skipped: readonly 
     : {
         ...named,
         verdict: "holds",
-        detail: `${detail} Not judged: ${skipped.join(", ")}. ${reason}`,
-        counts: { "not judged": skipped.length },
+        detail: `${detail} Not checked: ${skipped.join(", ")}. ${reason}`,
+        counts: { "not checked": skipped.length },
       };
 }

@@ -1,18 +1,18 @@
 import type { Event } from "../../model/history/index.ts";
 import { parseSessionEvent } from "../../model/sequential/znodes/index.ts";
-import { PromiseCheck } from "../promise-check.ts";
+import { GuaranteeCheck } from "../guarantee-check.ts";
 import type { Verdict } from "../verdict.ts";
 
 /** Finds connections that our client ended because the server answered out of order, or sent what cannot be decoded. */
 export function checkWireProtocol(events: readonly Event[]): Verdict {
-  const promise = new PromiseCheck(
+  const guarantee = new GuaranteeCheck(
     "wire-protocol",
     "A server answers the requests of a connection in order, and in ZooKeeper's format.",
   );
   const unanswered = events.filter(({ type, xid }) => type === "info" && xid !== undefined);
   for (const event of events) {
     const said = parseSessionEvent(event);
-    if (said?.f === "connect") promise.checked();
+    if (said?.f === "connect") guarantee.checked();
     if (said?.f !== "disconnect") continue;
     const { breach, reason, server, session } = said;
     if (breach?.kind === "skipped") {
@@ -20,14 +20,14 @@ export function checkWireProtocol(events: readonly Event[]): Verdict {
       const [skipped, answered] = [skippedXid, answeredXid].map((xid) =>
         unanswered.find((each) => each.index > event.index && each.session === session && each.xid === xid),
       );
-      promise.broken({
+      guarantee.broken({
         kind: "skipped-response",
         details: { server, answered: answered?.f, answeredXid, skipped: skipped?.f, skippedXid },
         at: event,
         with: [skipped, answered],
       });
     } else if (breach !== undefined)
-      promise.broken({ kind: "malformed-response", details: { reason }, at: event });
+      guarantee.broken({ kind: "malformed-response", details: { reason }, at: event });
   }
-  return promise.verdict("replies come in order and can be decoded", "connections");
+  return guarantee.verdict("replies come in order and can be decoded", "connections");
 }

@@ -23,7 +23,7 @@ test("Kafka's capture has the operations and events that a proxy counted beside 
 });
 
 test.each<Framing>(["ethernet", "vlan", "cooked", "cooked2", "raw"])(
-  "%s gives the same answers, with IPv4 in pcap and IPv6 in pcapng",
+  "%s gives the same responses, with IPv4 in pcap and IPv6 in pcapng",
   (framing) => {
     const framed = (isIpv6: boolean) =>
       packets.map(({ segment, timeUs }) => packetOf(segment, timeUs, framing, isIpv6));

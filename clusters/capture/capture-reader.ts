@@ -1,6 +1,6 @@
 import { type EventDraft, missingPackets } from "../../model/sequential/znodes/index.ts";
 import { ProtocolError } from "../protocol/index.ts";
-import { Dialogue, Recording, type RecordingOptions, captureEnded } from "./dialogue.ts";
+import { ConnectionDecoder, Recording, type RecordingOptions, captureEnded } from "./connection-decoder.ts";
 import { Flow, openingOf } from "./flow.ts";
 import { type Packet, PacketReader } from "./packets.ts";
 import { type Segment, isKnownLinkType, segmentOf } from "./segments.ts";
@@ -49,8 +49,8 @@ export class CaptureReader {
   readonly #recording: Recording;
   readonly #flows = new Map<string, Flow>();
   readonly #recent: Segment[] = [];
-  readonly #events: (CapturedEvent & { readonly source: Dialogue })[] = [];
-  readonly #inHistory = new WeakSet<Dialogue>();
+  readonly #events: (CapturedEvent & { readonly source: ConnectionDecoder })[] = [];
+  readonly #inHistory = new WeakSet<ConnectionDecoder>();
   readonly #wrongChecksums = new RecentMap<string, number>();
   #counts = { packets: 0, shortened: 0, damaged: 0, foreign: 0 };
   #segments = 0;
@@ -59,7 +59,7 @@ export class CaptureReader {
 
   constructor(options: CaptureOptions) {
     this.#options = options;
-    const record = (event: EventDraft, source?: Dialogue): void =>
+    const record = (event: EventDraft, source?: ConnectionDecoder): void =>
       void this.#events.push({ timeUs: this.#timeUs, event, source: source! });
     this.#recording = new Recording({ ...options, record });
     for (const server of options.servers ?? []) options.account.addServer(server);
@@ -162,7 +162,7 @@ export class CaptureReader {
     else if (this.#flows.size >= flowsMax) this.#forgetFlows();
     const flow = new Flow(
       segment,
-      (client, server) => new Dialogue(this.#recording, client, this.#nameOf(server)),
+      (client, server) => new ConnectionDecoder(this.#recording, client, this.#nameOf(server)),
     );
     // On the host of a container, `tcpdump -i any` sees each packet again with translated addresses.
     const isOriginal = (other: Segment): boolean =>

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { digestIdentity, maskedAcl, sequenceSuffix } from "../../model/sequential/znodes/index.ts";
 import { JuteWriter } from "../protocol/jute-writer.ts";
 import { writeRequest } from "../protocol/requests.ts";
-import { Dialogue, Recording } from "./dialogue.ts";
+import { ConnectionDecoder, Recording } from "./connection-decoder.ts";
 import { disguisedAuth, disguisedEntry, disguisedPath, newDisguise } from "./disguise.ts";
 
 const disguise = newDisguise();
@@ -26,7 +26,7 @@ test.each(["/a/", "/a/n-", "/a/n7", "/a/0000000001", "/a/config"])(
 test.each([true, false])("a history has no credentials of any scheme (embedded: %s)", (isEmbedded) => {
   const events: object[] = [];
   const recording = new Recording({ record: (event) => events.push(event), isEmbedded });
-  const dialogue = new Dialogue(recording, "c1", "s1", true);
+  const decoder = new ConnectionDecoder(recording, "c1", "s1", true);
   const acl = ["auth", "digest", "own", "world"].flatMap((scheme) =>
     ["me:planted", "planted"].map((id) => ({ permissions: 31, scheme, id })),
   );
@@ -36,7 +36,7 @@ test.each([true, false])("a history has no credentials of any scheme (embedded: 
   ] as const) {
     const writer = new JuteWriter();
     writer.frame(() => writeRequest(writer, request, 1, "3.6"));
-    dialogue.fromClient(writer.take());
+    decoder.fromClient(writer.take());
   }
   expect(events).toHaveLength(2);
   expect(JSON.stringify(events)).not.toContain("planted");

@@ -1,6 +1,6 @@
 import { missingPackets } from "../../model/sequential/znodes/index.ts";
 import { ByteStream } from "./byte-stream.ts";
-import type { Dialogue } from "./dialogue.ts";
+import type { ConnectionDecoder } from "./connection-decoder.ts";
 import type { Segment } from "./segments.ts";
 import { type ByteFate, ByteTally, type TrafficAccount } from "./traffic-account.ts";
 
@@ -11,7 +11,7 @@ interface End {
   /** The first bytes that it has sent. */
   head: string;
   /** Decodes the connection with this end as the client, until the other end turns out to be that. */
-  dialogue: Dialogue | undefined;
+  decoder: ConnectionDecoder | undefined;
 }
 
 const headBytes = 8;
@@ -31,20 +31,20 @@ export class Flow {
   readonly #tally = new ByteTally();
   #newBytes = 0;
 
-  constructor(first: Segment, dialogueOf: (client: string, server: string) => Dialogue) {
+  constructor(first: Segment, decoderOf: (client: string, server: string) => ConnectionDecoder) {
     this.opening = openingOf(first);
-    const endAt = (address: string, dialogue: Dialogue | undefined): End => {
+    const endAt = (address: string, decoder: ConnectionDecoder | undefined): End => {
       const data = (bytes: Buffer): void => this.#decode(address, bytes);
       return {
         address,
-        dialogue,
+        decoder,
         head: "",
         stream: new ByteStream({ data, gap: () => this.#end(missingPackets) }),
       };
     };
     const { from, to } = first;
-    const reverse = this.opening === undefined ? dialogueOf(to, from) : undefined;
-    this.#ends = [endAt(from, dialogueOf(from, to)), endAt(to, reverse)];
+    const reverse = this.opening === undefined ? decoderOf(to, from) : undefined;
+    this.#ends = [endAt(from, decoderOf(from, to)), endAt(to, reverse)];
   }
 
   /** Counts a segment without decoding it. */
@@ -59,16 +59,16 @@ export class Flow {
     else this.#newBytes += segment.length;
     own.stream.take(segment);
     // The other end may still answer, so only the server's end counts.
-    if (segment.isEnd && (own.dialogue?.decodedBytes ?? 0) === 0) this.#close("the connection was closed");
+    if (segment.isEnd && (own.decoder?.decodedBytes ?? 0) === 0) this.#close("the connection was closed");
   }
 
   /** Ends the connection, and accounts for its bytes. */
   settle(reason: string, account: TrafficAccount): void {
     this.#close(reason);
     const [tally, [a, b]] = [this.#tally, this.#ends];
-    const isReverse = (b.dialogue?.decodedBytes ?? -1) > (a.dialogue?.decodedBytes ?? -1);
+    const isReverse = (b.decoder?.decodedBytes ?? -1) > (a.decoder?.decodedBytes ?? -1);
     const [client, server] = isReverse ? [b, a] : [a, b];
-    const { decodedBytes, hasHandshake, hasReplies, hasMalformed, isSecondLeg } = client.dialogue!;
+    const { decodedBytes, hasHandshake, hasReplies, hasMalformed, isSecondLeg } = client.decoder!;
     const repeated = isSecondLeg ? this.#newBytes : a.stream.repeatedBytes + b.stream.repeatedBytes;
     const decoded = isSecondLeg ? 0 : decodedBytes;
     const rest = this.#newBytes - repeated - decoded;
@@ -94,10 +94,10 @@ export class Flow {
   #decode(sender: string, bytes: Buffer): void {
     const [own, other] = this.#endsFrom(sender);
     if (own.head.length < headBytes) own.head += bytes.toString("latin1", 0, headBytes - own.head.length);
-    other.dialogue?.fromServer(bytes);
-    if (other.dialogue?.hasReplies !== true) return own.dialogue?.fromClient(bytes);
-    own.dialogue?.end(missingPackets);
-    own.dialogue = undefined;
+    other.decoder?.fromServer(bytes);
+    if (other.decoder?.hasReplies !== true) return own.decoder?.fromClient(bytes);
+    own.decoder?.end(missingPackets);
+    own.decoder = undefined;
   }
 
   #close(reason: string): void {
@@ -107,7 +107,7 @@ export class Flow {
   }
 
   #end(reason: string): void {
-    for (const { dialogue } of this.#ends) dialogue?.end(reason);
+    for (const { decoder } of this.#ends) decoder?.end(reason);
   }
 }
 

@@ -1,5 +1,5 @@
 export { CaptureReader, type CapturedEvent, type SeenBytes } from "./capture-reader.ts";
-export { Dialogue, Recording } from "./dialogue.ts";
+export { ConnectionDecoder, Recording } from "./connection-decoder.ts";
 export { type Disguise, disguisedPath, newDisguise } from "./disguise.ts";
 export { ProxyLegs } from "./proxy-legs.ts";
 export { type CaptureSpan, joinRotated, spanOf } from "./rotation.ts";

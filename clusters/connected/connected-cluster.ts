@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import type { ConnectionOptions as TlsOptions } from "node:tls";
 import {
   OperationError,
-  type ZnodeAnswer,
+  type ZnodeResponse,
   type ZnodeRequest,
   type Fault,
   type FaultKind,
@@ -217,7 +217,7 @@ export class ConnectedCluster implements Cluster {
     });
     if (!result.connected || digest === undefined) return result;
     const outcome = await result.client.request({ op: "addAuth", scheme: "digest", auth: digest });
-    if (outcome.outcome === "answered" && outcome.answer.error === null) return result;
+    if (outcome.outcome === "answered" && outcome.response.error === null) return result;
     return { connected: false, failure: "closed", reason: "the server did not take the name and password" };
   }
 
@@ -237,7 +237,7 @@ export class ConnectedCluster implements Cluster {
       if (!result.connected) return dialect;
       const outcome = await result.client.request(request);
       await result.client.close();
-      if (outcome.outcome === "answered" && outcome.answer.error !== "Unimplemented") return dialect;
+      if (outcome.outcome === "answered" && outcome.response.error !== "Unimplemented") return dialect;
     }
     return "3.4";
   }
@@ -263,15 +263,15 @@ async function sweep(client: ClusterClient, own: string, killedAfterMs: number):
 /** By the servers' clock. */
 async function createdAt(client: ClusterClient, path: string): Promise<number> {
   const outcome = await client.request({ op: "exists", path });
-  return outcome.outcome === "answered" && outcome.answer.error === null
-    ? (outcome.answer.result.stat?.ctime ?? Infinity)
+  return outcome.outcome === "answered" && outcome.response.error === null
+    ? (outcome.response.result.stat?.ctime ?? Infinity)
     : Infinity;
 }
 
 async function childrenOf(client: ClusterClient, path: string): Promise<readonly string[]> {
   const outcome = await client.request({ op: "getChildren", path });
-  return outcome.outcome === "answered" && outcome.answer.error === null
-    ? (outcome.answer.result.children ?? [])
+  return outcome.outcome === "answered" && outcome.response.error === null
+    ? (outcome.response.result.children ?? [])
     : [];
 }
 
@@ -284,10 +284,10 @@ async function remove(client: ClusterClient, path: string): Promise<void> {
 async function expectDone(
   client: ClusterClient,
   request: ZnodeRequest,
-  orElse?: ZnodeAnswer["error"],
+  orElse?: ZnodeResponse["error"],
 ): Promise<void> {
   const outcome = await client.request(request);
-  const error = outcome.outcome === "answered" ? outcome.answer.error : outcome.reason;
+  const error = outcome.outcome === "answered" ? outcome.response.error : outcome.reason;
   if (error === null || error === orElse) return;
   const where = "path" in request ? request.path : home;
   throw new OperationError(

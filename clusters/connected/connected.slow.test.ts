@@ -43,10 +43,10 @@ async function outside(served: ServedCluster, server: string = "s1"): Promise<Cl
   return result.client;
 }
 
-async function answer(client: ClusterClient, request: ZnodeRequest): Promise<unknown> {
+async function respond(client: ClusterClient, request: ZnodeRequest): Promise<unknown> {
   const outcome = await client.request(request);
   if (outcome.outcome !== "answered") throw new Error(outcome.reason);
-  return outcome.answer.error ?? outcome.answer.result;
+  return outcome.response.error ?? outcome.response.result;
 }
 
 test("a client lives in its folder, and nothing is left when the run ends", async () => {
@@ -60,19 +60,19 @@ test("a client lives in its folder, and nothing is left when the run ends", asyn
   });
   if (!result.connected) throw new Error(result.reason);
   const { client } = result;
-  await answer(client, { op: "exists", path: "/a", watch: true });
+  await respond(client, { op: "exists", path: "/a", watch: true });
   const create = { op: "create", data: "", mode: "persistent" } as const;
-  expect(await answer(client, { ...create, path: "/a" })).toMatchObject({ path: "/a" });
+  expect(await respond(client, { ...create, path: "/a" })).toMatchObject({ path: "/a" });
   const multi = { op: "multi", operations: [{ ...create, path: "/a/b" }] } as const;
-  expect(await answer(client, multi)).toMatchObject({ results: [{ op: "create", path: "/a/b" }] });
+  expect(await respond(client, multi)).toMatchObject({ results: [{ op: "create", path: "/a/b" }] });
   expect(events).toEqual(["/a"]);
 
   const watcher = await outside(served);
-  expect(await answer(watcher, { op: "exists", path: `${cluster.folder}/a/b` })).toHaveProperty("stat");
-  expect(await answer(watcher, { op: "exists", path: "/a" })).toBe("NoNode");
+  expect(await respond(watcher, { op: "exists", path: `${cluster.folder}/a/b` })).toHaveProperty("stat");
+  expect(await respond(watcher, { op: "exists", path: "/a" })).toBe("NoNode");
   await client.close();
   await cluster.stop();
-  expect(await answer(watcher, { op: "exists", path: "/zabcheck-runs" })).toBe("NoNode");
+  expect(await respond(watcher, { op: "exists", path: "/zabcheck-runs" })).toBe("NoNode");
   await watcher.close();
 });
 
@@ -81,16 +81,16 @@ test("a run removes what a killed run has left, but nothing of a run that has no
   const watcher = await outside(served);
   const other = await connected(served);
   const create = { op: "create", data: "", mode: "persistent" } as const;
-  await answer(watcher, { ...create, path: "/zabcheck-runs/dead" });
-  await answer(watcher, { ...create, path: "/zabcheck-runs/dead/zabcheck" });
+  await respond(watcher, { ...create, path: "/zabcheck-runs/dead" });
+  await respond(watcher, { ...create, path: "/zabcheck-runs/dead/zabcheck" });
   const careful = await connected(served);
-  expect(await answer(watcher, { op: "exists", path: "/zabcheck-runs/dead" })).toHaveProperty("stat");
+  expect(await respond(watcher, { op: "exists", path: "/zabcheck-runs/dead" })).toHaveProperty("stat");
   await careful.stop();
   await served.clock.sleep(20);
   const next = await connected(served, { killedAfterMs: 10 });
-  expect(await answer(watcher, { op: "exists", path: "/zabcheck-runs/dead" })).toBe("NoNode");
-  expect(await answer(watcher, { op: "exists", path: other.folder })).toHaveProperty("stat");
-  expect(await answer(watcher, { op: "exists", path: next.folder })).toHaveProperty("stat");
+  expect(await respond(watcher, { op: "exists", path: "/zabcheck-runs/dead" })).toBe("NoNode");
+  expect(await respond(watcher, { op: "exists", path: other.folder })).toHaveProperty("stat");
+  expect(await respond(watcher, { op: "exists", path: next.folder })).toHaveProperty("stat");
   await watcher.close();
 });
 
@@ -101,11 +101,11 @@ test("a name and password are sent to the servers", async () => {
   if (!result.connected) throw new Error(result.reason);
   const acl = [{ permissions: 31, scheme: "auth", id: "" }];
   const create = { op: "create", path: "/a", data: "", mode: "persistent", acl } as const;
-  expect(await answer(result.client, create)).toMatchObject({ path: "/a" });
-  expect(await answer(result.client, { op: "getACL", path: "/a" })).toMatchObject({
+  expect(await respond(result.client, create)).toMatchObject({ path: "/a" });
+  expect(await respond(result.client, { op: "getACL", path: "/a" })).toMatchObject({
     acl: [{ scheme: "digest", id: expect.stringMatching(/^me:/) as string }],
   });
-  await answer(result.client, { op: "delete", path: "/a", version: -1 });
+  await respond(result.client, { op: "delete", path: "/a", version: -1 });
   await result.client.close();
 });
 
@@ -117,7 +117,7 @@ largeTest("the liveness marker moves to another server when its own dies", async
   // Longer than the session would last without a connection.
   await served.clock.sleep(11_000);
   const sign = { op: "exists", path: `${cluster.folder}/running` } as const;
-  expect(await answer(watcher, sign)).toHaveProperty("stat");
+  expect(await respond(watcher, sign)).toHaveProperty("stat");
   await fault.undo();
   await watcher.close();
 });
@@ -150,7 +150,7 @@ test("a failing command is named, and still nothing is left in the ensemble", as
   await expect(cluster.apply({ kind: "command" })).rejects.toThrow("'exit 3; apply' ended with 3");
   await expect(cluster.stop()).rejects.toThrow("'exit 3; undo' ended with 3");
   const watcher = await outside(served);
-  expect(await answer(watcher, { op: "exists", path: "/zabcheck-runs" })).toBe("NoNode");
+  expect(await respond(watcher, { op: "exists", path: "/zabcheck-runs" })).toBe("NoNode");
   await watcher.close();
 });
 
@@ -176,7 +176,7 @@ test("servers behind TLS are reached with the right certificate, and not without
   const cluster = new ConnectedCluster({ endpoints, tls: { ca: options.cert } });
   await cluster.start();
   const watcher = await outside(served);
-  expect(await answer(watcher, { op: "exists", path: cluster.folder })).toHaveProperty("stat");
+  expect(await respond(watcher, { op: "exists", path: cluster.folder })).toHaveProperty("stat");
   await watcher.close();
   await cluster.stop();
   const strict = new ConnectedCluster({ endpoints, tls: {} });

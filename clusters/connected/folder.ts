@@ -1,4 +1,4 @@
-import type { SubRequest, SubResult, WatchEvent, ZnodeAnswer, ClientRequest } from "../../model/index.ts";
+import type { SubRequest, SubResult, WatchEvent, ZnodeResponse, ClientRequest } from "../../model/index.ts";
 import type { ClusterClient, RequestOutcome } from "../cluster.ts";
 
 /**
@@ -17,7 +17,7 @@ export function inFolder(client: ClusterClient, folder: string): ClusterClient {
     async request(request: ClientRequest): Promise<RequestOutcome> {
       const outcome = await client.request(requestInside(request, folder));
       if (outcome.outcome !== "answered") return outcome;
-      return { ...outcome, answer: answerFromInside(outcome.answer, folder) };
+      return { ...outcome, response: answerFromInside(outcome.response, folder) };
     },
     close: () => client.close(),
     disconnect: () => client.disconnect(),
@@ -69,15 +69,15 @@ function requestInside(request: ClientRequest, folder: string): ClientRequest {
   }
 }
 
-function answerFromInside(answer: ZnodeAnswer, folder: string): ZnodeAnswer {
+function answerFromInside(response: ZnodeResponse, folder: string): ZnodeResponse {
   const result = (each: SubResult): SubResult =>
     each.op === "create" ? { ...each, path: fromInside(each.path, folder) } : each;
-  if (answer.error !== null) return answer;
-  const { path, results, ephemerals } = answer.result;
+  if (response.error !== null) return response;
+  const { path, results, ephemerals } = response.result;
   return {
-    ...answer,
+    ...response,
     result: {
-      ...answer.result,
+      ...response.result,
       ...(path === undefined ? {} : { path: fromInside(path, folder) }),
       ...(results === undefined ? {} : { results: results.map(result) }),
       ...(ephemerals === undefined ? {} : { ephemerals: ephemerals.map((each) => fromInside(each, folder)) }),

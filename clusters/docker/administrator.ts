@@ -1,5 +1,5 @@
 import type { ServerName } from "../../model/server-names.ts";
-import type { ZnodeAnswer, ZnodeRequest } from "../../model/index.ts";
+import type { ZnodeResponse, ZnodeRequest } from "../../model/index.ts";
 import type { Cluster } from "../cluster.ts";
 import { superuser } from "./configuration.ts";
 
@@ -9,7 +9,7 @@ export async function askAnother(
   request: ZnodeRequest,
   except: readonly ServerName[],
   timeoutMs: number,
-): Promise<ZnodeAnswer | undefined> {
+): Promise<ZnodeResponse | undefined> {
   const deadline = performance.now() + timeoutMs;
   const roles = [...(await cluster.roles())].filter(
     ([server, role]) => role !== "none" && !except.includes(server),
@@ -24,7 +24,7 @@ export async function askAnother(
     const outcome = await result.client.request(request);
     if (outcome.outcome === "answered") await result.client.close();
     else result.client.disconnect();
-    if (outcome.outcome === "answered") return outcome.answer;
+    if (outcome.outcome === "answered") return outcome.response;
   }
   return undefined;
 }

@@ -9,7 +9,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("Docker cluster"), () 
   clusterContract("ZooKeeper 3.9.5", {
     make: () => createDockerCluster({ release: "3.9.5", servers: 3 }),
     // Faults that need no preparation and little time. faults.docker.test.ts tests all of them.
-    faults: ["loss", "starve"],
+    faults: ["loss", "cpu-throttle"],
     sessionTimeoutMs: 2_000,
     requestTimeoutMs: 3_000,
     electionMs: 5_000,

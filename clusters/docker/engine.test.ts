@@ -37,10 +37,10 @@ test("without an Engine, tests are skipped with the reason, or fail if one is re
 });
 
 test("the Engine's errors say what was tried and what helps", () => {
-  const answer = (text: string): OperationError =>
+  const respond = (text: string): OperationError =>
     engineFailure("make s1", new Error(`(HTTP code 500) server error - ${text} `));
-  expect(answer("write /x: no space left on device").hint).toContain("disk");
-  expect(answer("something\nodd")).toMatchObject({
+  expect(respond("write /x: no space left on device").hint).toContain("disk");
+  expect(respond("something\nodd")).toMatchObject({
     message: "Docker could not make s1: something odd",
   });
 });
@@ -48,8 +48,8 @@ test("the Engine's errors say what was tried and what helps", () => {
 test("an ssh:// address goes to the user's ssh, and DOCKER_CERT_PATH need not have certificates", async () => {
   const folder = mkdtempSync(join(tmpdir(), "zabcheck-ssh-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const answer = String.raw`HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nOK`;
-  const script = `#!/bin/sh\necho "$@" >"$0.words"; read request; printf '${answer}'; cat >/dev/null`;
+  const response = String.raw`HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nOK`;
+  const script = `#!/bin/sh\necho "$@" >"$0.words"; read request; printf '${response}'; cat >/dev/null`;
   writeFileSync(join(folder, "ssh"), script, { mode: 0o755 });
   vi.stubEnv("PATH", `${folder}:${process.env["PATH"]}`);
   vi.stubEnv("DOCKER_HOST", "ssh://me@far:2222");

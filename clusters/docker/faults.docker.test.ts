@@ -62,7 +62,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
       delayMs: [300, 400],
     });
     expect(await dial(cluster, "s1", "s2")).toBeGreaterThanOrEqual(290);
-    // The connection in the other direction is late because of its answer.
+    // The connection in the other direction is late because of its response.
     expect(await dial(cluster, "s2", "s1")).toBeGreaterThanOrEqual(290);
     expect(await dial(cluster, "s1", "s3")).toBeLessThan(100);
     await fault.undo();
@@ -111,7 +111,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     expect(await dial(cluster, leader, others(leader)[0]!)).toBeTypeOf("number");
   });
 
-  test("starve: the server's container gets that share of a processor", async () => {
+  test("cpu-throttle: the server's container gets that share of a processor", async () => {
     // Other load also slows a program down, so the test asks the kernel how often it has enforced the quota.
     const run = (command: string): Promise<string> => inside(cluster, "s1", "server", command);
     const throttledPeriods = async (): Promise<number> => {
@@ -126,7 +126,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
       );
       return { share: Number(share), throttled: (await throttledPeriods()) - before };
     };
-    const fault = await cluster.apply({ kind: "starve", servers: ["s1"], share: 0.05 });
+    const fault = await cluster.apply({ kind: "cpu-throttle", servers: ["s1"], share: 0.05 });
     const starved = await spin();
     expect(starved.throttled).toBeGreaterThan(0);
     expect(starved.share).toBeGreaterThan(0);
@@ -138,8 +138,8 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
   test("clock: a leader's clock jumps, and what it writes says so", async () => {
     const offsetS = async (): Promise<number> => {
       await write(cluster, "/clock", String(performance.now()));
-      const answer = await ask(await connect(cluster), { op: "exists", path: "/clock" });
-      const mtime = answer.error === null ? (answer.result.stat?.mtime ?? 0) : 0;
+      const response = await ask(await connect(cluster), { op: "exists", path: "/clock" });
+      const mtime = response.error === null ? (response.result.stat?.mtime ?? 0) : 0;
       return Math.round((mtime - Date.now()) / 1000);
     };
     expect(Math.abs(await offsetS())).toBeLessThan(5);
@@ -173,12 +173,12 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
       const data = randomUUID();
       const fault = await cluster.apply({ kind: "hold-thread", servers: [server], thread: "SyncThread" });
       const served = write(cluster, "/held", data).then(() => read(cluster, "/held", server));
-      const answer = await Promise.race([
+      const response = await Promise.race([
         served.catch(() => undefined),
         sleep(10_000, undefined, { ref: false }),
       ]);
-      if (answer !== undefined) {
-        expect(answer).toBe(data);
+      if (response !== undefined) {
+        expect(response).toBe(data);
         return { fault, data };
       }
       await fault.undo();
@@ -238,7 +238,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
 
   test("damage: a server with a flipped bit does not start until its log is restored", async () => {
     const follower = await followerOf(cluster);
-    const fault = await cluster.apply({ kind: "damage", servers: [follower], damage: "flipped" });
+    const fault = await cluster.apply({ kind: "corrupt-log", servers: [follower], damage: "flipped" });
     expect((await cluster.roles()).get(follower)).toBe("none");
     expect(await logOf(cluster, follower)).toContain("CRC check failed");
     await fault.undo();

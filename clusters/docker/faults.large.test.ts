@@ -50,7 +50,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     async () => {
       await write(cluster, "/torn", "the last record");
       const follower = await followerOf(cluster);
-      const fault = await cluster.apply({ kind: "damage", servers: [follower], damage: "torn" });
+      const fault = await cluster.apply({ kind: "corrupt-log", servers: [follower], damage: "torn" });
       const logs = await inside(cluster, follower, "server", "cd /data/version-2 && ls -l log.*");
       // A header of 16 bytes and the preallocated space. Only the torn log has another size.
       const bytes = logs.split("\n").map((line) => Number(line.split(/\s+/)[4]));
@@ -123,7 +123,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     const fresh = await createDockerCluster({ release: "3.9.5", servers: 3 });
     try {
       await fresh.start();
-      const torn = { kind: "damage", servers: ["s1"], damage: "torn" } as const;
+      const torn = { kind: "corrupt-log", servers: ["s1"], damage: "torn" } as const;
       await expect(fresh.apply(torn)).rejects.toMatchObject({
         code: "fault",
         message: /has logged nothing yet/,

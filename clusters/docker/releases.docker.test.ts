@@ -37,7 +37,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("older releases"), () 
           const reader = await connect(cluster, server);
           await reader.request({ op: "sync", path: "/kept" });
           const read = await reader.request({ op: "getData", path: "/kept" });
-          expect(read).toMatchObject({ answer: { error: null, result: { data: "before" } } });
+          expect(read).toMatchObject({ response: { error: null, result: { data: "before" } } });
           await reader.close();
         }
       } finally {
@@ -82,7 +82,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("older releases"), () 
       /3\.4\.14/,
     );
     expect(await reasonOf({ release: "3.9.5", servers: 3 }, "upgrade")).toMatch(/no release to upgrade to/);
-    expect(await reasonOf({ release: "3.9.5", servers: 1 }, "damage")).toMatch(/no minority/);
+    expect(await reasonOf({ release: "3.9.5", servers: 1 }, "corrupt-log")).toMatch(/no minority/);
     expect(await reasonOf({ release: "3.9.5", servers: 2 }, "reconfig")).toMatch(
       /too small to lose a server/,
     );
@@ -114,7 +114,7 @@ async function connect(cluster: Cluster, server: ServerName): Promise<ClusterCli
 
 async function write(client: ClusterClient, data: string, path = "/kept"): Promise<void> {
   const outcome = await client.request({ op: "create", path, data, mode: "persistent" });
-  expect(outcome).toMatchObject({ outcome: "answered", answer: { error: null } });
+  expect(outcome).toMatchObject({ outcome: "answered", response: { error: null } });
 }
 
 async function followerOf(cluster: Cluster): Promise<ServerName> {

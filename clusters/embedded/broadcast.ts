@@ -24,7 +24,7 @@ export interface Learners {
 }
 
 /**
- * The maximum number of transactions that wait for the disk. Requests beyond it are lost, and their clients get no answer.
+ * The maximum number of transactions that wait for the disk. Requests beyond it are lost, and their clients get no response.
  */
 const waitingMax = 100_000;
 

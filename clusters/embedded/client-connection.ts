@@ -1,4 +1,4 @@
-import type { AuthId, WatchEvent, ZnodeAnswer, ClientRequest, Zxid } from "../../model/index.ts";
+import type { AuthId, WatchEvent, ZnodeResponse, ClientRequest, Zxid } from "../../model/index.ts";
 import type { ConnectFailure, SessionCredentials } from "../cluster.ts";
 import type { Pipe } from "./network.ts";
 
@@ -19,7 +19,7 @@ export type ToClient =
       readonly timeoutMs: number;
     }
   | { readonly type: "refused"; readonly failure: ConnectFailure; readonly reason: string }
-  | { readonly type: "reply"; readonly xid: number; readonly answer: ZnodeAnswer }
+  | { readonly type: "reply"; readonly xid: number; readonly response: ZnodeResponse }
   | { readonly type: "event"; readonly event: WatchEvent }
   /** All events up to this zxid were sent before it. */
   | { readonly type: "pong"; readonly zxid: Zxid }

@@ -4,7 +4,7 @@ import {
   ZnodeServer,
   type LocalRequest,
   type WatchEvent,
-  type ZnodeAnswer,
+  type ZnodeResponse,
   formatZxid,
   type ServerName,
 } from "../../model/index.ts";
@@ -26,7 +26,7 @@ export interface ServingProcess {
   passwordOf(session: string): string;
   /** Sends a request to the leader, which has to answer it. */
   submit(request: LeaderRequest): void;
-  /** Asks the leader whether a session is alive. The answer arrives in `revalidated`. */
+  /** Asks the leader whether a session is alive. The response arrives in `revalidated`. */
   revalidate(session: string, token: object): void;
 }
 
@@ -94,18 +94,18 @@ export class ClientService implements Clients {
     }
   }
 
-  /** Commits travel in batches, so a write can overtake the answer to an earlier sync. Its own commit proves as much. */
+  /** Commits travel in batches, so a write can overtake the response to an earlier sync. Its own commit proves as much. */
   applying(write: PendingRequest): void {
     const { pending } = write.connection;
     while (pending[0]?.request.op === "sync" && pending.includes(write)) this.synced(pending[0], undefined);
   }
 
   /** A transaction of a client of this server was applied. */
-  applied(pending: PendingRequest, answer: ZnodeAnswer): void {
+  applied(pending: PendingRequest, response: ZnodeResponse): void {
     const { connection, request } = pending;
     if (!connection.open) return;
     if (request.op === "createSession") return this.#established(connection);
-    this.#complete(pending, answer);
+    this.#complete(pending, response);
   }
 
   /** The leader has returned a sync and everything before it is applied, or it has refused the sync. */
@@ -213,11 +213,11 @@ export class ClientService implements Clients {
       });
     }
     if (connection.pending.length > 0) connection.pending.push(pending);
-    else this.#answer(connection, xid, request);
+    else this.#respond(connection, xid, request);
   }
 
-  #answer(connection: ClientConnection, xid: number, request: LocalRequest): void {
-    connection.toClient.send({ type: "reply", xid, answer: this.#server.tree.answer(request, connection) });
+  #respond(connection: ClientConnection, xid: number, request: LocalRequest): void {
+    connection.toClient.send({ type: "reply", xid, response: this.#server.tree.respond(request, connection) });
   }
 
   #authenticate(
@@ -226,23 +226,23 @@ export class ClientService implements Clients {
     request: Extract<LocalRequest, { op: "addAuth" }>,
   ): void {
     const identity = authenticate(request.scheme, request.auth);
-    this.#answer(connection, xid, request);
+    this.#respond(connection, xid, request);
     if (identity === undefined) this.#end(connection, `unknown authentication scheme ${request.scheme}`);
     else connection.identities = [...connection.identities, identity];
   }
 
   /** Answers the oldest request of its connection, and the reads that waited for it. */
-  #complete(done: PendingRequest, answer: ZnodeAnswer): void {
+  #complete(done: PendingRequest, response: ZnodeResponse): void {
     const { connection } = done;
     const { pending } = connection;
     if (pending[0] !== done) throw new Error(`${this.#server.name} answers a request out of order`);
     pending.shift();
-    connection.toClient.send({ type: "reply", xid: done.xid, answer });
+    connection.toClient.send({ type: "reply", xid: done.xid, response });
     for (let next = pending[0]; next !== undefined; next = pending[0]) {
       const { request, xid } = next;
       if (request.op === "createSession" || request.op === "sync" || isWrite(request)) return;
       pending.shift();
-      this.#answer(connection, xid, request);
+      this.#respond(connection, xid, request);
     }
   }
 

@@ -182,11 +182,11 @@ class EmbeddedClient implements ClusterClient {
     settle({ connected: true, client: this });
   }
 
-  #reply({ xid, answer }: Extract<ToClient, { type: "reply" }>): void {
+  #reply({ xid, response }: Extract<ToClient, { type: "reply" }>): void {
     const open = (xid === authXid ? this.#openAuth : this.#open).shift();
     if (open === undefined || open.xid !== xid) throw new Error(`${this.server} answered out of order`);
-    if (answer.zxid > this.#lastZxidSeen) this.#lastZxidSeen = answer.zxid;
-    open.settle({ outcome: "answered", answer, xid });
+    if (response.zxid > this.#lastZxidSeen) this.#lastZxidSeen = response.zxid;
+    open.settle({ outcome: "answered", response, xid });
     if (open.request.op === "closeSession") this.#leave("the session was closed");
   }
 

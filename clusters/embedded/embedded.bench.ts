@@ -35,7 +35,7 @@ async function run(
             ? { op: "getData", path }
             : { op: "setData", path, data: `${number} ${i}`, version: -1 },
         );
-        if (outcome.outcome !== "answered" || outcome.answer.error !== null) throw new Error("failed");
+        if (outcome.outcome !== "answered" || outcome.response.error !== null) throw new Error("failed");
       }
     }),
   );

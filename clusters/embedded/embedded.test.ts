@@ -110,7 +110,7 @@ describe("the embedded ensemble", () => {
     await cluster.awaitQuorum(10_000);
     const again = await connect(cluster, "s1");
     const read = await again.request({ op: "getData", path: "/a" });
-    expect(read).toMatchObject({ answer: { result: { data: "kept" } } });
+    expect(read).toMatchObject({ response: { result: { data: "kept" } } });
   });
 
   it("has observers, which serve clients and do not count for quorums", async () => {
@@ -123,14 +123,14 @@ describe("the embedded ensemble", () => {
     await cluster.apply({ kind: "kill", servers: ["s5"] });
     for (let i = 0; i < 20; i++) {
       const written = await client.request({ op: "setData", path: "/a", data: `${i}`, version: -1 });
-      expect(written).toMatchObject({ outcome: "answered", answer: { error: null } });
+      expect(written).toMatchObject({ outcome: "answered", response: { error: null } });
     }
     await cluster.heal();
     await cluster.awaitQuorum(20_000);
     const other = await connect(cluster, "s5");
     await other.request({ op: "sync", path: "/a" });
     expect(await other.request({ op: "getData", path: "/a" })).toMatchObject({
-      answer: { result: { data: "19" } },
+      response: { result: { data: "19" } },
     });
     await cluster.apply({ kind: "kill", servers: ["s1", "s2"] });
     await cluster.clock.sleep(10_000);
@@ -212,7 +212,7 @@ describe("the embedded ensemble", () => {
 });
 
 describe("whatever happens to its servers, in whichever order", () => {
-  /** The values that a read may return: the last acknowledged one, and later ones that got no answer. */
+  /** The values that a read may return: the last acknowledged one, and later ones that got no response. */
   type Allowed = { values: string[]; written: number };
   const command = (
     name: string,
@@ -302,7 +302,7 @@ describe("seeded defects", () => {
       await client.request(create("/a", "before"));
       await cluster.clock.sleep(3_000);
       const outcome = await client.request({ op: "setData", path: "/a", data: "after", version: -1 });
-      expect(outcome).toMatchObject({ outcome: "answered", answer: { error: null } });
+      expect(outcome).toMatchObject({ outcome: "answered", response: { error: null } });
       const kill = await cluster.apply({ kind: "kill", servers: cluster.servers });
       await kill.undo();
       await cluster.awaitQuorum(20_000);
@@ -329,7 +329,7 @@ describe("seeded defects", () => {
       }
       if (!moved.connected) throw new Error(moved.reason);
       const seen = await moved.client.request({ op: "getData", path: "/a" });
-      expect(seen).toMatchObject({ answer: { result: { data: "before" } } });
+      expect(seen).toMatchObject({ response: { result: { data: "before" } } });
     });
   }
 });
@@ -353,8 +353,8 @@ async function read(cluster: EmbeddedCluster, server: ServerName, path: string):
   const client = await connect(cluster, server);
   await client.request({ op: "sync", path });
   const outcome = await client.request({ op: "getData", path });
-  return outcome.outcome === "answered" && outcome.answer.error === null
-    ? outcome.answer.result.data
+  return outcome.outcome === "answered" && outcome.response.error === null
+    ? outcome.response.result.data
     : outcome;
 }
 

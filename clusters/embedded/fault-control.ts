@@ -25,7 +25,7 @@ export function refusal(kind: FaultKind, voters: number): string | undefined {
       return "the embedded ensemble's servers have no threads";
     case "command":
       return "your command is for an ensemble of your own (--connect)";
-    case "damage":
+    case "corrupt-log":
       return refuseDamageOf(voters);
     default:
       return undefined;
@@ -50,9 +50,9 @@ export class EmbeddedFaults {
   async apply(wanted: Fault): Promise<AppliedFault> {
     // A copy, so that two equal faults are undone separately.
     const fault: Fault = { ...wanted };
-    if (fault.kind === "damage") this.#refuseDamage(fault);
+    if (fault.kind === "corrupt-log") this.#refuseDamage(fault);
     this.#inForce.add(fault);
-    if (fault.kind === "damage") this.#damage(fault);
+    if (fault.kind === "corrupt-log") this.#damage(fault);
     this.#enforce();
     if (fault.kind === "rolling-restart") await this.#roll(fault);
     return {
@@ -75,11 +75,11 @@ export class EmbeddedFaults {
   }
 
   #undone(fault: Fault): void {
-    if (fault.kind === "damage") for (const name of fault.servers) this.#server(name).mendLog();
+    if (fault.kind === "corrupt-log") for (const name of fault.servers) this.#server(name).mendLog();
     this.#enforce();
   }
 
-  #refuseDamage(fault: Extract<Fault, { kind: "damage" }>): void {
+  #refuseDamage(fault: Extract<Fault, { kind: "corrupt-log" }>): void {
     const { servers, settings } = this.#ensemble;
     const voters = servers.slice(0, settings.voters).map(({ name }) => name);
     const roles = new Map(servers.map(({ name, role }) => [name, role]));
@@ -88,7 +88,7 @@ export class EmbeddedFaults {
     throw new OperationError("fault", `no damage now: ${reason}`, "heal the faults first");
   }
 
-  #damage(fault: Extract<Fault, { kind: "damage" }>): void {
+  #damage(fault: Extract<Fault, { kind: "corrupt-log" }>): void {
     for (const name of fault.servers) {
       const server = this.#server(name);
       server.crash();
@@ -180,6 +180,6 @@ function conditions(server: ServerName, inForce: readonly Fault[]): ServerCondit
 }
 
 function starvedNs(server: ServerName, inForce: readonly Fault[]): number {
-  const shares = hitting(server, inForce, "starve").map(({ share }) => share);
+  const shares = hitting(server, inForce, "cpu-throttle").map(({ share }) => share);
   return shares.length === 0 ? 0 : Math.round(eventNs / Math.max(0.001, Math.min(...shares)));
 }

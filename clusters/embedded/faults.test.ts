@@ -95,11 +95,11 @@ describe("faults of the embedded ensemble", () => {
     ).toHaveLength(1);
   });
 
-  it("starve: a server handles its events late and one after the other, and loses none", async () => {
+  it("cpu-throttle: a server handles its events late and one after the other, and loses none", async () => {
     const cluster = await started();
     const follower = await followerOf(cluster);
     const client = await connect(cluster, follower);
-    const fault = await cluster.apply({ kind: "starve", servers: [follower], share: 0.0025 });
+    const fault = await cluster.apply({ kind: "cpu-throttle", servers: [follower], share: 0.0025 });
     const all = Promise.all(Array.from({ length: 10 }, () => writeMs(cluster, client)));
     expect(Math.max(...(await all))).toBeGreaterThan(100);
     await fault.undo();
@@ -185,7 +185,7 @@ describe("faults of the embedded ensemble", () => {
     await cluster.clock.sleep(100);
     const follower = server(cluster, await followerOf(cluster));
     const logged = follower.zab.history.length;
-    const fault = await cluster.apply({ kind: "damage", servers: [follower.name], damage: "torn" });
+    const fault = await cluster.apply({ kind: "corrupt-log", servers: [follower.name], damage: "torn" });
     expect(follower.zab.history).toHaveLength(logged - 1);
     await cluster.awaitQuorum(20_000);
     await cluster.clock.sleep(5_000);
@@ -197,7 +197,7 @@ describe("faults of the embedded ensemble", () => {
   it("damage: a server with a flipped bit does not start until its log is restored", async () => {
     const cluster = await started();
     const follower = server(cluster, await followerOf(cluster));
-    const fault = await cluster.apply({ kind: "damage", servers: [follower.name], damage: "flipped" });
+    const fault = await cluster.apply({ kind: "corrupt-log", servers: [follower.name], damage: "flipped" });
     await cluster.clock.sleep(10_000);
     expect(follower.isUp).toBe(false);
     await fault.undo();
@@ -207,7 +207,7 @@ describe("faults of the embedded ensemble", () => {
   it("refuses damage if there is another fault, or if half of the voters would lose data", async () => {
     const cluster = await started();
     const follower = await followerOf(cluster);
-    const torn = (servers: readonly ServerName[]): Fault => ({ kind: "damage", servers, damage: "torn" });
+    const torn = (servers: readonly ServerName[]): Fault => ({ kind: "corrupt-log", servers, damage: "torn" });
     await expect(cluster.apply(torn(cluster.servers.slice(0, 2)))).rejects.toThrow(/less than half/);
     const pause = await cluster.apply({ kind: "pause", servers: [follower] });
     await expect(cluster.apply(torn([follower]))).rejects.toThrow(/another fault/);
@@ -215,7 +215,7 @@ describe("faults of the embedded ensemble", () => {
     await cluster.awaitQuorum(20_000);
     await (await cluster.apply(torn([follower]))).undo();
     const alone = new EmbeddedCluster({ seed: 1, servers: 1 });
-    expect(await alone.supports("damage")).toMatchObject({ supported: false });
+    expect(await alone.supports("corrupt-log")).toMatchObject({ supported: false });
   });
 
   it("clock: a leader's transactions have its false time, and no session ends", async () => {
@@ -224,8 +224,8 @@ describe("faults of the embedded ensemble", () => {
     const mtime = async (): Promise<number> => {
       await write(cluster, "/clock", "");
       const outcome = await client.request({ op: "exists", path: "/clock" });
-      return outcome.outcome === "answered" && outcome.answer.error === null
-        ? (outcome.answer.result.stat?.mtime ?? 0)
+      return outcome.outcome === "answered" && outcome.response.error === null
+        ? (outcome.response.result.stat?.mtime ?? 0)
         : 0;
     };
     const before = await mtime();
@@ -319,7 +319,7 @@ async function connect(cluster: EmbeddedCluster, name: ServerName): Promise<Clus
 async function write(cluster: EmbeddedCluster, path: string, data: string): Promise<void> {
   const client = await connect(cluster, await leaderOf(cluster));
   const created = await client.request({ op: "create", path, data, mode: "persistent" });
-  if (created.outcome === "answered" && created.answer.error === "NodeExists") {
+  if (created.outcome === "answered" && created.response.error === "NodeExists") {
     await client.request({ op: "setData", path, data, version: -1 });
   }
   await client.close();
@@ -329,7 +329,7 @@ async function write(cluster: EmbeddedCluster, path: string, data: string): Prom
 async function writeMs(cluster: EmbeddedCluster, client: ClusterClient): Promise<number> {
   const from = cluster.clock.now();
   const outcome = await client.request({ op: "create", path: "/w", data: "", mode: "persistent-sequential" });
-  expect(outcome).toMatchObject({ outcome: "answered", answer: { error: null } });
+  expect(outcome).toMatchObject({ outcome: "answered", response: { error: null } });
   return (cluster.clock.now() - from) / 1e6;
 }
 
@@ -339,7 +339,7 @@ async function read(cluster: EmbeddedCluster, path: string, at: ServerName): Pro
   await client.request({ op: "sync", path });
   const outcome = await client.request({ op: "getData", path });
   client.disconnect();
-  return outcome.outcome === "answered" && outcome.answer.error === null
-    ? (outcome.answer.result.data ?? null)
+  return outcome.outcome === "answered" && outcome.response.error === null
+    ? (outcome.response.result.data ?? null)
     : null;
 }

@@ -32,7 +32,7 @@ export type ZabMessage =
 /** All other messages between a leader and its learners. The model does not have them. */
 export type ServiceMessage =
   | { readonly type: "PING" }
-  /** A learner's answer, with the sessions that its clients kept alive. */
+  /** A learner's response, with the sessions that its clients kept alive. */
   | { readonly type: "PONG"; readonly sessions: readonly string[] }
   | { readonly type: "REQUEST"; readonly request: LeaderRequest }
   | {

@@ -66,7 +66,7 @@ export interface Timing {
   readonly retransmitMs: readonly [number, number];
   /** With `ack-before-log` and `unsynced-log`: the delay of the disk. */
   readonly writeBackMs: number;
-  /** With `commit-without-quorum`: the time between the leader's answer and its proposal. */
+  /** With `commit-without-quorum`: the time between the leader's response and its proposal. */
   readonly lateProposalMs: number;
 }
 

@@ -21,24 +21,24 @@ interface WalkOptions {
   /** Replaces the faults that the seed would draw. */
   readonly faults?: (servers: readonly ServerName[]) => DrivenFault[];
   /** Replaces the random workload and faults. */
-  readonly story?: (cluster: EmbeddedCluster) => Promise<void>;
+  readonly summary?: (cluster: EmbeddedCluster) => Promise<void>;
 }
 
 /** Runs the ensemble beside the model. */
 async function walk(seed: number, options: WalkOptions = {}): Promise<Walked> {
-  const { variant, servers = 3, durationMs = 15_000, story } = options;
+  const { variant, servers = 3, durationMs = 15_000, summary } = options;
   const seeded = variant === undefined ? {} : { variant };
   const cluster = new EmbeddedCluster({ seed, servers, snapshotBeyond: 8, ...seeded });
   const refinement = new Refinement(cluster.ensemble);
   cluster.ensemble.trace((steps) => refinement.walk(steps));
   await cluster.start();
-  if (story === undefined) {
+  if (summary === undefined) {
     const faults =
       options.faults?.(cluster.servers) ?? drawFaults(new Random(seed), cluster.servers, durationMs);
     const driven = drive(cluster, { seed, clients: 3, durationMs, pauseMs: [100, 500], keys: 2, faults });
     // An ensemble with a defect need not recover.
     await (variant === undefined ? driven : driven.catch(() => undefined));
-  } else await story(cluster);
+  } else await summary(cluster);
   refinement.walk([]);
   await cluster.stop();
   const { failure, taken } = refinement;
@@ -107,7 +107,7 @@ describe("the embedded ensemble refines the model of Zab", () => {
   });
 
   it("removes what only a deposed leader had logged, with TRUNC", async () => {
-    const walked = await walk(1, { story: deposeWithUncommitted });
+    const walked = await walk(1, { summary: deposeWithUncommitted });
     expect(walked.failure).toBeUndefined();
     expect(walked.counts["TRUNC"]).toBe(1);
   });

@@ -396,9 +396,9 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
       const transaction = history[this.#applied++] as Logged;
       const { header, body, origin } = transaction;
       if (origin?.server === this.id) this.service.applying(origin.request);
-      const answer = this.#tree.apply(header, body);
+      const response = this.#tree.apply(header, body);
       this.#leader?.applied(transaction);
-      if (origin !== undefined && origin.server === this.id) this.service.applied(origin.request, answer);
+      if (origin !== undefined && origin.server === this.id) this.service.applied(origin.request, response);
       if (body.type === "closeSession") this.service.sessionClosed(header.session);
     }
     if (this.#applied - (this.#snapshot?.applied ?? 0) >= snapshotEvery) this.#takeSnapshot();

@@ -23,7 +23,7 @@ export const relayPath = "/zabcheck/relay.mjs";
 /** The servers share the processors with their relays, so each relay keeps to one thread. */
 const relayFlags = ["--single-threaded"];
 
-const answerTimeoutMs = 10_000;
+const responseTimeoutMs = 10_000;
 
 /**
  * Shows every message between the servers of an ensemble, and holds, steps, drops or cuts individual ones.
@@ -82,7 +82,7 @@ export class Interposer {
             "is the machine overloaded?",
           ),
         );
-      }, answerTimeoutMs);
+      }, responseTimeoutMs);
       this.#tables.set(id, {
         missing: taps.length,
         resolve: () => {

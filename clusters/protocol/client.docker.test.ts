@@ -5,7 +5,7 @@ import { sampled } from "../../model/testing/index.ts";
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
-import type { ServerDisk, WatchEvent, ZnodeAnswer, ZnodeRequest } from "../../model/index.ts";
+import type { ServerDisk, WatchEvent, ZnodeResponse, ZnodeRequest } from "../../model/index.ts";
 import type { ClusterClient, ConnectOptions, ConnectResult } from "../cluster.ts";
 import { createDockerCluster, type DockerCluster } from "../docker/index.ts";
 import { handshakeForms, replyToHandshake } from "../testing/handshakes.ts";
@@ -36,11 +36,11 @@ describe.skipIf(docker.reason !== undefined).each(sampled(releases, (_, at) => a
       if (!result.connected) throw new Error(result.reason);
       return result.client;
     }
-    async function ask(request: ZnodeRequest, from: ClusterClient = client): Promise<ZnodeAnswer> {
+    async function ask(request: ZnodeRequest, from: ClusterClient = client): Promise<ZnodeResponse> {
       const outcome = await from.request(request);
       if (outcome.outcome !== "answered")
         throw new Error(`${request.op}: ${outcome.outcome}, ${outcome.reason}`);
-      return outcome.answer;
+      return outcome.response;
     }
     const told = (event: WatchEvent): void =>
       void log.push(`${event.type} ${event.path} ${event.zxid === -1 ? "-" : "zxid"}`);
@@ -116,7 +116,7 @@ describe.skipIf(docker.reason !== undefined).each(sampled(releases, (_, at) => a
     });
 
     test("a multi is applied as a whole, or not at all with the part that failed", async () => {
-      const answer = await ask({
+      const response = await ask({
         op: "multi",
         operations: [
           { op: "create", path: "/m", data: "1", mode: "persistent" },
@@ -125,7 +125,7 @@ describe.skipIf(docker.reason !== undefined).each(sampled(releases, (_, at) => a
           { op: "delete", path: "/m", version: 1 },
         ],
       });
-      expect(answer).toMatchObject({
+      expect(response).toMatchObject({
         error: null,
         result: {
           results: [
@@ -232,7 +232,7 @@ describe.skipIf(docker.reason !== undefined).each(sampled(releases, (_, at) => a
         version: -1,
       });
       const { result } = (await ask({ op: "getACL", path: "/secret" })) as Extract<
-        ZnodeAnswer,
+        ZnodeResponse,
         { error: null }
       >;
       expect(result.acl).toEqual([
@@ -282,7 +282,7 @@ describe.skipIf(docker.reason !== undefined).each(sampled(releases, (_, at) => a
         await cluster.collect(folder);
         const [disk] = readServerDisks([folder]) as [ServerDisk];
         const records = disk.logs.flatMap((file) => file.records);
-        const last = records.find(({ transaction }) => transaction.header.zxid === outcome.answer.zxid);
+        const last = records.find(({ transaction }) => transaction.header.zxid === outcome.response.zxid);
         expect(last?.transaction).toMatchObject({
           header: { session, cxid: outcome.xid },
           body: { type: "setData", path: "/a", data: "last" },

@@ -1,7 +1,7 @@
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { afterEach, describe, expect, test } from "vitest";
-import type { ZnodeAnswer } from "../../model/index.ts";
+import type { ZnodeResponse } from "../../model/index.ts";
 import type { ClusterClient, ConnectResult } from "../cluster.ts";
 import { exampleStat as stat, FakeServer, type FakeServerOptions } from "../testing/fake-server.ts";
 import { type ConnectionOptions, ServerConnection } from "./connection.ts";
@@ -9,7 +9,7 @@ import { FrameReader } from "./frames.ts";
 import { connectToServer } from "./handshake.ts";
 import { JuteWriter } from "./jute-writer.ts";
 
-const answered = (data: string, zxid = 2): ZnodeAnswer => ({ error: null, zxid, result: { data, stat } });
+const answered = (data: string, zxid = 2): ZnodeResponse => ({ error: null, zxid, result: { data, stat } });
 
 const cleanups: (() => Promise<void> | void)[] = [];
 afterEach(async () => {
@@ -48,8 +48,8 @@ describe("a connection", () => {
     const client = await connected(server.port);
     const outcomes = await Promise.all([client.request(getData), client.request(getData)]);
     expect(outcomes).toEqual([
-      { outcome: "answered", answer: answered("value", 10), xid: 1 },
-      { outcome: "answered", answer: answered("value", 9), xid: 2 },
+      { outcome: "answered", response: answered("value", 10), xid: 1 },
+      { outcome: "answered", response: answered("value", 9), xid: 2 },
     ]);
     expect(client.credentials.lastZxidSeen).toBe(10);
   });

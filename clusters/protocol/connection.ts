@@ -3,7 +3,7 @@ import type { ConnectionOptions as TlsOptions } from "node:tls";
 import {
   InputError,
   type WatchEvent,
-  type ZnodeAnswer,
+  type ZnodeResponse,
   type ClientRequest,
   type ServerName,
   brokeProtocol,
@@ -16,7 +16,7 @@ import type { FrameReader } from "./frames.ts";
 import { JuteReader } from "./jute-reader.ts";
 import { JuteWriter } from "./jute-writer.ts";
 import { type ConnectResponse, type ReplyHeader, readReplyHeader, readWatchEvent } from "./records.ts";
-import { readAnswer } from "./replies.ts";
+import { readResponse } from "./replies.ts";
 import { RequestQueue } from "./request-queue.ts";
 import { fixedXid, requestType, unsupported, writeRequest } from "./requests.ts";
 
@@ -243,16 +243,16 @@ export class ServerConnection implements ClusterClient {
     if (header.xid === specialXid.ping) return;
     const queue = header.xid === specialXid.auth ? this.#openAuth : this.#open;
     const open = matching(queue, header);
-    // The request stays in the queue until its answer has been read. If that fails, it still needs an outcome.
-    const answer = readAnswer(reader, open.request, open.type, header);
+    // The request stays in the queue until its response has been read. If that fails, it still needs an outcome.
+    const response = readResponse(reader, open.request, open.type, header);
     queue.shift();
     if (header.zxid > this.#lastZxidSeen) this.#lastZxidSeen = header.zxid;
-    this.#settle(open, answer);
+    this.#settle(open, response);
   }
 
-  #settle(open: OpenRequest, answer: ZnodeAnswer): void {
+  #settle(open: OpenRequest, response: ZnodeResponse): void {
     this.#repliesPending = true;
-    open.resolve({ outcome: "answered", answer, xid: open.xid });
+    open.resolve({ outcome: "answered", response, xid: open.xid });
     if (open.request.op === "closeSession") this.#end("the session was closed");
   }
 

@@ -22,8 +22,8 @@ async function listening(reply: (word: string) => Buffer | string | undefined): 
   const listener = createServer((socket) => {
     socket.on("error", () => {});
     socket.on("data", (word: Buffer) => {
-      const answer = reply(word.toString());
-      if (answer !== undefined) socket.end(answer);
+      const response = reply(word.toString());
+      if (response !== undefined) socket.end(response);
     });
   });
   server = listener;
@@ -55,24 +55,24 @@ describe("four-letter words", () => {
     );
   });
 
-  test("silence, an endless answer, an empty one and a closed port give a reason instead of an error", async () => {
+  test("silence, an endless response, an empty one and a closed port give a reason instead of an error", async () => {
     const silent = await listening(() => undefined);
     expect(await askServer("ruok", { host: "127.0.0.1", port: silent, timeoutMs: 30 })).toEqual({
       answered: false,
-      reason: "no full answer to ruok within 30 ms",
+      reason: "no full response to ruok within 30 ms",
     });
     server?.close();
     expect(await askServer("ruok", { host: "127.0.0.1", port: silent })).toMatchObject({ answered: false });
     const endless = await listening(() => Buffer.alloc(5000, "x"));
     expect(await askServer("mntr", { host: "127.0.0.1", port: endless, replyBytesMax: 4096 })).toEqual({
       answered: false,
-      reason: "the answer to mntr is longer than 4096 bytes",
+      reason: "the response to mntr is longer than 4096 bytes",
     });
     server?.close();
     const empty = await listening(() => "");
     expect(await askServer("stat", { host: "127.0.0.1", port: empty })).toEqual({
       answered: false,
-      reason: "an empty answer to stat",
+      reason: "an empty response to stat",
     });
   });
 });

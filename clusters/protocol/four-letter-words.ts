@@ -52,7 +52,7 @@ export function askServer(
       resolve(reply);
     };
     const timer = setTimeout(
-      () => finish({ answered: false, reason: `no full answer to ${asked} within ${timeoutMs} ms` }),
+      () => finish({ answered: false, reason: `no full response to ${asked} within ${timeoutMs} ms` }),
       timeoutMs,
     );
     socket.on("connect", () => socket.write(word));
@@ -60,18 +60,18 @@ export function askServer(
       received += chunk.length;
       chunks.push(chunk);
       if (received > replyBytesMax) {
-        finish({ answered: false, reason: `the answer to ${asked} is longer than ${replyBytesMax} bytes` });
+        finish({ answered: false, reason: `the response to ${asked} is longer than ${replyBytesMax} bytes` });
       }
     });
     socket.on("error", (error) => finish({ answered: false, reason: error.message }));
     socket.on("close", () => {
-      if (received === 0) finish({ answered: false, reason: `an empty answer to ${asked}` });
+      if (received === 0) finish({ answered: false, reason: `an empty response to ${asked}` });
       else finish({ answered: true, text: Buffer.concat(chunks).toString("utf8") });
     });
   });
 }
 
-/** The content of the answers to `srvr` and `stat`. */
+/** The content of the responses to `srvr` and `stat`. */
 export interface ServerStatus {
   readonly role: ServerRole;
   /** Undefined if the server is not serving. */
@@ -80,7 +80,7 @@ export interface ServerStatus {
   readonly release: string | undefined;
 }
 
-/** Reads the answer to `srvr` or `stat`. If the answer says that the server has no quorum, the role is "none". */
+/** Reads the response to `srvr` or `stat`. If the response says that the server has no quorum, the role is "none". */
 export function parseServerStatus(text: string): ServerStatus {
   const line = (label: string): string | undefined => new RegExp(`^${label}: *(\\S+)`, "m").exec(text)?.[1];
   const mode = line("Mode");

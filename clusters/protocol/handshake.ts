@@ -36,7 +36,7 @@ export async function connectToServer(options: ConnectionOptions): Promise<Conne
   });
 }
 
-/** Lasts from the connection attempt to the server's answer. Then a ServerConnection takes over the socket. */
+/** Lasts from the connection attempt to the server's response. Then a ServerConnection takes over the socket. */
 class Handshake {
   readonly #options: ConnectionOptions;
   readonly #socket: Duplex;
@@ -66,7 +66,7 @@ class Handshake {
     this.#socket.on("data", (chunk: Buffer) => this.#receive(chunk));
     this.#socket.on("error", (error) => this.#fail(this.#dialled ? "closed" : "refused", error.message));
     this.#socket.on("close", () =>
-      this.#fail("closed", "the server closed the connection without an answer"),
+      this.#fail("closed", "the server closed the connection without a response"),
     );
   }
 

@@ -98,7 +98,7 @@ describe("a connection to a hostile server", () => {
       const outcome = await outcomeOf(
         [good.subarray(0, at), good.subarray(at)].filter((part) => part.length > 0),
       );
-      expect(outcome).toMatchObject({ outcome: "answered", answer: { result: { data: "value", stat } } });
+      expect(outcome).toMatchObject({ outcome: "answered", response: { result: { data: "value", stat } } });
     }
   });
 
@@ -126,7 +126,7 @@ describe("a connection to a hostile server", () => {
     ["a reply to nothing", reply(99, () => {}), /xid: expected 1, the oldest open request's, found 99/],
     ["an unknown special xid", reply(-7, () => {}), /xid: expected 1, the oldest open request's, found -7/],
     [
-      "an answer to an authentication never asked for",
+      "a response to an authentication never asked for",
       reply(-4, () => {}),
       /xid: expected an event or a ping/,
     ],

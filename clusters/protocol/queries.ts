@@ -35,7 +35,7 @@ export function writeQuery(writer: JuteWriter, request: QueryRequest): void {
   }
 }
 
-/** Reads the answer to a query; undefined if the type belongs to another request. Throws ProtocolError. */
+/** Reads the response to a query; undefined if the type belongs to another request. Throws ProtocolError. */
 export function readQueryResult(reader: JuteReader, type: number): ZnodeResult | undefined {
   switch (type) {
     case opCode.multiRead:
@@ -96,7 +96,7 @@ function readSubRead(reader: JuteReader, type: number): SubRead {
   return { op: type === opCode.getData ? "getData" : "getChildren", path };
 }
 
-/** Writes the answer to a query. Returns false if the answer belongs to another request. */
+/** Writes the response to a query. Returns false if the response belongs to another request. */
 export function writeQueryResult(writer: JuteWriter, result: ZnodeResult): boolean {
   const { reads, ephemerals, count, identities } = result;
   if (reads !== undefined) writeReads(writer, reads);

@@ -1,13 +1,13 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
-import { answersTo, requests } from "../testing/arbitraries.ts";
+import { responsesTo, requests } from "../testing/arbitraries.ts";
 import { opCode } from "./codes.ts";
 import { ProtocolError } from "./errors.ts";
 import { JuteReader } from "./jute-reader.ts";
 import { JuteWriter } from "./jute-writer.ts";
 import { readReplyHeader } from "./records.ts";
-import { readAnswer, writeAnswer } from "./replies.ts";
+import { readResponse, writeResponse } from "./replies.ts";
 import { readRequest, requestType, unsupported, writeRequest } from "./requests.ts";
 
 function bytesOf(write: (writer: JuteWriter) => void): Buffer {
@@ -16,8 +16,8 @@ function bytesOf(write: (writer: JuteWriter) => void): Buffer {
   return writer.take();
 }
 
-const requestsWithAnswers = requests.chain((request) =>
-  answersTo(request).map((answer) => ({ request, answer })),
+const requestsWithResponses = requests.chain((request) =>
+  responsesTo(request).map((response) => ({ request, response })),
 );
 
 describe("jute records", () => {
@@ -34,31 +34,31 @@ describe("jute records", () => {
     );
   });
 
-  test("reads back every answer as written", () => {
+  test("reads back every response as written", () => {
     fc.assert(
-      fc.property(requestsWithAnswers, ({ request, answer }) => {
+      fc.property(requestsWithResponses, ({ request, response }) => {
         fc.pre(request.op !== "check");
         const type = requestType(request, "3.6");
-        const bytes = bytesOf((writer) => writeAnswer(writer, 7, type, answer));
+        const bytes = bytesOf((writer) => writeResponse(writer, 7, type, response));
         const reader = new JuteReader(bytes);
         const header = readReplyHeader(reader);
-        expect(header).toMatchObject({ xid: 7, zxid: answer.zxid });
-        expect(readAnswer(reader, request, type, header)).toEqual(answer);
+        expect(header).toMatchObject({ xid: 7, zxid: response.zxid });
+        expect(readResponse(reader, request, type, header)).toEqual(response);
       }),
       { numRuns: 500 },
     );
   });
 
-  test("an answer that is cut or changed at any byte gives an answer or a ProtocolError", () => {
+  test("a response that is cut or changed at any byte gives a response or a ProtocolError", () => {
     fc.assert(
-      fc.property(requestsWithAnswers, fc.nat(), fc.nat({ max: 255 }), ({ request, answer }, at, byte) => {
+      fc.property(requestsWithResponses, fc.nat(), fc.nat({ max: 255 }), ({ request, response }, at, byte) => {
         const type = requestType(request, "3.6");
         const bytes = bytesOf((writer) =>
-          writeAnswer(
+          writeResponse(
             writer,
             7,
             type === opCode.multi && request.op === "check" ? opCode.delete : type,
-            answer,
+            response,
           ),
         );
         const changed = Buffer.from(bytes);
@@ -70,7 +70,7 @@ describe("jute records", () => {
         ]) {
           try {
             const reader = new JuteReader(candidate);
-            readAnswer(reader, request, type, readReplyHeader(reader));
+            readResponse(reader, request, type, readReplyHeader(reader));
           } catch (error) {
             expect(error).toBeInstanceOf(ProtocolError);
           }

@@ -1,4 +1,4 @@
-import type { ErrorCode, SubResult, ZnodeAnswer, ClientRequest, ZnodeResult } from "../../model/index.ts";
+import type { ErrorCode, SubResult, ZnodeResponse, ClientRequest, ZnodeResult } from "../../model/index.ts";
 import { errorNames, errorNumbers, opCode } from "./codes.ts";
 import { ProtocolError } from "./errors.ts";
 import type { JuteReader } from "./jute-reader.ts";
@@ -23,12 +23,12 @@ import {
  *
  * A body after an error is skipped, as in ZooKeeper's client. Servers send one in rare cases. Throws ProtocolError.
  */
-export function readAnswer(
+export function readResponse(
   reader: JuteReader,
   request: ClientRequest,
   type: number,
   header: ReplyHeader,
-): ZnodeAnswer {
+): ZnodeResponse {
   if (header.error !== 0) {
     const error = errorNames.get(header.error);
     if (error === undefined) {
@@ -36,12 +36,12 @@ export function readAnswer(
     }
     return { error, zxid: header.zxid };
   }
-  const answer =
+  const response =
     type === opCode.multi
-      ? readMultiAnswer(reader, request, header)
+      ? readMultiResponse(reader, request, header)
       : { error: null, zxid: header.zxid, result: readResult(reader, type) };
   reader.expectEnd(`the reply to ${request.op}`);
-  return answer;
+  return response;
 }
 
 function readResult(reader: JuteReader, type: number): ZnodeResult {
@@ -68,7 +68,7 @@ function readResult(reader: JuteReader, type: number): ZnodeResult {
       return { acl: readAcl(reader), stat: readStat(reader) };
     case opCode.addWatch: {
       const error = reader.i32("err");
-      if (error !== 0) throw new ProtocolError(`err: expected 0 in the answer to addWatch, found ${error}`);
+      if (error !== 0) throw new ProtocolError(`err: expected 0 in the response to addWatch, found ${error}`);
       return {};
     }
     default:
@@ -78,7 +78,7 @@ function readResult(reader: JuteReader, type: number): ZnodeResult {
 }
 
 /** The header of a multi contains 0 even if it failed. The results show which request failed. */
-function readMultiAnswer(reader: JuteReader, request: ClientRequest, header: ReplyHeader): ZnodeAnswer {
+function readMultiResponse(reader: JuteReader, request: ClientRequest, header: ReplyHeader): ZnodeResponse {
   const results = readMultiParts(reader, (type) => readSubResult(reader, type));
   const expected = request.op === "multi" ? request.operations.length : 1;
   if (results.length !== expected) {
@@ -122,29 +122,29 @@ function readSubResult(reader: JuteReader, type: number): SubResult {
 }
 
 /**
- * Writes a reply with its header, as a server does. `partTypes` are the types of a multi's parts. Throws if the answer lacks
+ * Writes a reply with its header, as a server does. `partTypes` are the types of a multi's parts. Throws if the response lacks
  * a field of this reply.
  */
-export function writeAnswer(
+export function writeResponse(
   writer: JuteWriter,
   xid: number,
   type: number,
-  answer: ZnodeAnswer,
+  response: ZnodeResponse,
   partTypes: readonly number[] = [],
 ): void {
   const isMulti = type === opCode.multi;
-  const results = answer.error === null ? answer.result.results : answer.results;
-  const error = answer.error === null || (isMulti && results !== undefined) ? 0 : errorNumbers[answer.error];
-  writeReplyHeader(writer, { xid, zxid: answer.zxid, error });
+  const results = response.error === null ? response.result.results : response.results;
+  const error = response.error === null || (isMulti && results !== undefined) ? 0 : errorNumbers[response.error];
+  writeReplyHeader(writer, { xid, zxid: response.zxid, error });
   if (isMulti && results !== undefined) writeSubResults(writer, results, partTypes);
-  else if (answer.error === null) writeResult(writer, type, answer.result);
+  else if (response.error === null) writeResult(writer, type, response.result);
 }
 
 function writeResult(writer: JuteWriter, type: number, result: ZnodeResult): void {
   const part = <Name extends keyof ZnodeResult>(name: Name): NonNullable<ZnodeResult[Name]> => {
     const value = result[name];
     if (value === undefined || value === null)
-      throw new TypeError(`an answer of type ${type} needs "${name}"`);
+      throw new TypeError(`a response of type ${type} needs "${name}"`);
     return value;
   };
   switch (type) {
@@ -175,9 +175,9 @@ function writeResult(writer: JuteWriter, type: number, result: ZnodeResult): voi
     case opCode.addWatch:
       return writer.i32(0);
     case opCode.multi:
-      throw new TypeError("the answer to a multi needs its results");
+      throw new TypeError("the response to a multi needs its results");
     default:
-      // Only a header, unless it is the answer to a query.
+      // Only a header, unless it is the response to a query.
       writeQueryResult(writer, result);
   }
 }

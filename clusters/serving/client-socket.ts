@@ -15,9 +15,9 @@ import {
   writeReplyHeader,
   writeWatchEvent,
 } from "../protocol/records.ts";
-import { writeAnswer } from "../protocol/replies.ts";
+import { writeResponse } from "../protocol/replies.ts";
 import { type ReceivedRequest, readRequest } from "../protocol/requests.ts";
-import type { Dialogue } from "../capture/index.ts";
+import type { ConnectionDecoder } from "../capture/index.ts";
 
 /** ZooKeeper's default for jute.maxbuffer. A server hangs up on a longer request. */
 const requestBytesMax = 0xfffff;
@@ -43,7 +43,7 @@ export class ClientSocket {
   readonly #open = new Map<number, ReceivedRequest>();
   /** Requests that wait until the session is established. */
   #early: Buffer[] = [];
-  readonly #dialogue: Dialogue | undefined;
+  readonly #decoder: ConnectionDecoder | undefined;
   #state: "new" | "connecting" | "connected" | "ended" = "new";
   #count = 0;
   #losesReply = false;
@@ -53,8 +53,8 @@ export class ClientSocket {
   sent = 0;
 
   /** `dialogue` records the connection. */
-  constructor(socket: Socket, server: EmbeddedServer, clock: VirtualClock, dialogue?: Dialogue) {
-    this.#dialogue = dialogue;
+  constructor(socket: Socket, server: EmbeddedServer, clock: VirtualClock, decoder?: ConnectionDecoder) {
+    this.#decoder = decoder;
     this.#socket = socket;
     this.#server = server;
     // The network between a client and its server is the real one.
@@ -92,7 +92,7 @@ export class ClientSocket {
 
   receive(chunk: Buffer): void {
     if (this.#state === "ended") return;
-    this.#dialogue?.fromClient(chunk);
+    this.#decoder?.fromClient(chunk);
     try {
       this.#frames.push(chunk);
       for (let frame = this.#frames.next(); frame !== undefined; frame = this.#frames.next()) {
@@ -116,7 +116,7 @@ export class ClientSocket {
     this.#state = "ended";
     this.#early = [];
     this.#open.clear();
-    this.#dialogue?.end("the connection was closed");
+    this.#decoder?.end("the connection was closed");
     this.#toServer.send({ type: "bye" });
     this.#socket.end();
     this.#socket.destroySoon();
@@ -153,7 +153,7 @@ export class ClientSocket {
 
   #send(message: ToClient): void {
     if (this.#state === "ended") return;
-    if (this.#losesReply && message.type === "reply" && message.answer.error === null) {
+    if (this.#losesReply && message.type === "reply" && message.response.error === null) {
       const { request } = this.#open.get(message.xid) ?? {};
       if (request !== undefined && isWrite(request) && request.op !== "closeSession") return this.end();
     }
@@ -175,7 +175,7 @@ export class ClientSocket {
         if (received === undefined)
           throw new Error(`${this.#server.name} answers request ${message.xid} twice`);
         this.#writer.frame((writer) =>
-          writeAnswer(writer, received.xid, received.type, message.answer, received.partTypes),
+          writeResponse(writer, received.xid, received.type, message.response, received.partTypes),
         );
         if (this.#socket.isPaused() && this.#open.size + this.#early.length < openMax / 2)
           this.#socket.resume();
@@ -221,7 +221,7 @@ export class ClientSocket {
   #flush(): void {
     if (this.#writer.length === 0) return;
     const bytes = this.#writer.take();
-    this.#dialogue?.fromServer(bytes);
+    this.#decoder?.fromServer(bytes);
     this.#socket.write(bytes);
     if (this.#socket.writableLength > unreadBytesMax) this.#socket.destroy();
   }

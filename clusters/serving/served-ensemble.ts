@@ -1,13 +1,13 @@
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import type { ServerName } from "../../model/server-names.ts";
 import { znodeCompletion, znodeInvocation, type EventDraft } from "../../model/sequential/znodes/index.ts";
-import { Dialogue, Recording } from "../capture/index.ts";
+import { ConnectionDecoder, Recording } from "../capture/index.ts";
 import type { Endpoint } from "../cluster.ts";
 import { EmbeddedCluster, type ServerVariant, type Timing } from "../embedded/index.ts";
 import type { EmbeddedServer } from "../embedded/server.ts";
 import type { VirtualClock } from "../embedded/virtual-clock.ts";
 import { ClientSocket } from "./client-socket.ts";
-import { answerWord, isWord, wordBytes } from "./four-letter-answers.ts";
+import { responseWord, isWord, wordBytes } from "./four-letter-responses.ts";
 
 export interface ServingOptions {
   readonly seed: number;
@@ -62,13 +62,13 @@ export class ServedCluster extends EmbeddedCluster {
     this.#port = port;
     const { servers, clock } = this.ensemble;
     const recording = (this.#recording = record && new Recording({ record, isEmbedded: true }));
-    const dialogueWith = ({ name }: EmbeddedServer): Dialogue | undefined =>
-      recording && new Dialogue(recording, "a client", name, true);
+    const decoderWith = ({ name }: EmbeddedServer): ConnectionDecoder | undefined =>
+      recording && new ConnectionDecoder(recording, "a client", name, true);
     this.#receptions = servers.map(
       (server) =>
         new Reception(
           server,
-          (socket) => new ClientSocket(socket, server, clock, dialogueWith(server)),
+          (socket) => new ClientSocket(socket, server, clock, decoderWith(server)),
           clock,
         ),
     );
@@ -194,16 +194,16 @@ class Reception {
       if (first.length < wordBytes) return;
       const start = first;
       first = undefined;
-      if (!this.#answerWord(start.toString("latin1", 0, wordBytes), socket)) client.receive(start);
+      if (!this.#responseWord(start.toString("latin1", 0, wordBytes), socket)) client.receive(start);
     });
   }
 
-  /** The first four bytes show whether a client wants a session or the answer to a four-letter word. */
-  #answerWord(word: string, socket: Socket): boolean {
+  /** The first four bytes show whether a client wants a session or the response to a four-letter word. */
+  #responseWord(word: string, socket: Socket): boolean {
     if (!isWord(word)) return false;
     const context = { server: this.#server, port: socket.localPort ?? 0, clients: this.#clients };
     // A paused server answers nobody.
-    this.#clock.schedule(0, this.#server.host, { fire: () => socket.end(answerWord(word, context)) });
+    this.#clock.schedule(0, this.#server.host, { fire: () => socket.end(responseWord(word, context)) });
     return true;
   }
 }

@@ -46,7 +46,7 @@ async function open(server = 1, options: Partial<ConnectOptions> = {}): Promise<
 
 async function ask(client: ClusterClient, request: ZnodeRequest): Promise<object> {
   const outcome = await client.request(request);
-  return outcome.outcome === "answered" ? outcome.answer : outcome;
+  return outcome.outcome === "answered" ? outcome.response : outcome;
 }
 
 describe("sessions", () => {

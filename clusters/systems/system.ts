@@ -4,7 +4,7 @@ import type { ServerName } from "../../model/server-names.ts";
 
 /** The faults that work without knowing which system they hit. */
 export const faultsOfSystems: ReadonlySet<FaultKind> = new Set([
-  ...(["partition", "loss", "delay", "reset", "kill", "pause", "starve"] as const),
+  ...(["partition", "loss", "delay", "reset", "kill", "pause", "cpu-throttle"] as const),
 ]);
 
 /** A server of a system, as the others reach it. */

@@ -7,7 +7,7 @@ import type {
   Stat,
   SubRequest,
   SubResult,
-  ZnodeAnswer,
+  ZnodeResponse,
   ZnodeRequest,
 } from "../../model/index.ts";
 import { createFlags, errorNumbers } from "../protocol/codes.ts";
@@ -112,7 +112,7 @@ function subResult(request: SubRequest): fc.Arbitrary<SubResult> {
   }
 }
 
-function multiAnswers(operations: readonly SubRequest[]): fc.Arbitrary<ZnodeAnswer> {
+function multiResponses(operations: readonly SubRequest[]): fc.Arbitrary<ZnodeResponse> {
   const results = fc.tuple(...operations.map(subResult));
   const succeeded = fc.record({
     error: fc.constant(null),
@@ -134,9 +134,9 @@ function multiAnswers(operations: readonly SubRequest[]): fc.Arbitrary<ZnodeAnsw
   return fc.oneof(succeeded, failed);
 }
 
-/** The answers that a server of the newest dialect may give to a request. */
-export function answersTo(request: ZnodeRequest): fc.Arbitrary<ZnodeAnswer> {
-  if (request.op === "multi") return multiAnswers(request.operations);
+/** The responses that a server of the newest dialect may give to a request. */
+export function responsesTo(request: ZnodeRequest): fc.Arbitrary<ZnodeResponse> {
+  if (request.op === "multi") return multiResponses(request.operations);
   const result = (() => {
     switch (request.op) {
       case "create":
@@ -161,5 +161,5 @@ export function answersTo(request: ZnodeRequest): fc.Arbitrary<ZnodeAnswer> {
   return fc.oneof(
     fc.record({ error: fc.constant(null), zxid, result }),
     fc.record({ error: errors, zxid }),
-  ) as fc.Arbitrary<ZnodeAnswer>;
+  ) as fc.Arbitrary<ZnodeResponse>;
 }

@@ -1,4 +1,4 @@
-import type { ZnodeAnswer, ZnodeRequest } from "../../model/index.ts";
+import type { ZnodeResponse, ZnodeRequest } from "../../model/index.ts";
 import type { AppliedFault, ClusterClient, Cluster, ConnectOptions, RequestOutcome } from "../cluster.ts";
 import type { Fault, FaultKind } from "../../model/fault.ts";
 import type { ServerName } from "../../model/server-names.ts";
@@ -171,7 +171,7 @@ export function setData(path: string, data: string, version: number = -1): Znode
   return { op: "setData", path, data, version };
 }
 
-export async function answer(client: ClusterClient, request: ZnodeRequest): Promise<ZnodeAnswer> {
+export async function answer(client: ClusterClient, request: ZnodeRequest): Promise<ZnodeResponse> {
   const outcome: RequestOutcome = await client.request(request);
   if (outcome.outcome !== "answered") {
     throw new Error(`${request.op} at ${client.server}: ${outcome.outcome}: ${outcome.reason}`);
@@ -182,7 +182,7 @@ export async function answer(client: ClusterClient, request: ZnodeRequest): Prom
 export async function ok(
   client: ClusterClient,
   request: ZnodeRequest,
-): Promise<Extract<ZnodeAnswer, { error: null }>> {
+): Promise<Extract<ZnodeResponse, { error: null }>> {
   const reply = await answer(client, request);
   if (reply.error !== null) throw new Error(`${request.op} at ${client.server}: ${reply.error}`);
   return reply;

@@ -128,13 +128,13 @@ function sampleOf(kind: FaultKind, cluster: Cluster, server: ServerName): Fault 
       return { kind, servers, thread: "SyncThread" };
     case "breakpoint":
       return { kind, servers, method: "FileTxnLog.commit" };
-    case "starve":
+    case "cpu-throttle":
       return { kind, servers, share: 0.05 };
     case "disk-error":
       return { kind, servers, operation: "fsync" };
     case "slow-disk":
       return { kind, servers, delayMs: 50 };
-    case "damage":
+    case "corrupt-log":
       return { kind, servers, damage: "torn" };
     case "clock":
       return { kind, servers, offsetMs: -3_600_000 };

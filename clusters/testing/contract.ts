@@ -68,10 +68,10 @@ function declareService(test: Declare): void {
     const requests = Array.from({ length: 40 }, (_, i) =>
       i % 3 === 0 ? setData(path, `${i}`) : getData(path),
     );
-    const answers = await Promise.all(requests.map((request) => ok(client, request)));
-    const zxids = answers.map(({ zxid }) => zxid);
+    const responses = await Promise.all(requests.map((request) => ok(client, request)));
+    const zxids = responses.map(({ zxid }) => zxid);
     expect(zxids).toEqual([...zxids].sort((a, b) => a - b));
-    expect(new Set(answers.filter((_, i) => i % 3 === 0).map(({ zxid }) => zxid)).size).toBe(14);
+    expect(new Set(responses.filter((_, i) => i % 3 === 0).map(({ zxid }) => zxid)).size).toBe(14);
     expect(client.credentials.lastZxidSeen).toBe(zxids.at(-1));
   });
 

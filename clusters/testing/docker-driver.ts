@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type ZnodeAnswer, type ZnodeRequest, positionOf } from "../../model/index.ts";
+import { type ZnodeResponse, type ZnodeRequest, positionOf } from "../../model/index.ts";
 import type { ClusterClient } from "../cluster.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import type { DockerCluster } from "../docker/docker-cluster.ts";
@@ -40,10 +40,10 @@ export async function connect(cluster: DockerCluster, server?: ServerName): Prom
   throw new Error(`no session: ${reason}`);
 }
 
-export async function ask(client: ClusterClient, request: ZnodeRequest): Promise<ZnodeAnswer> {
+export async function ask(client: ClusterClient, request: ZnodeRequest): Promise<ZnodeResponse> {
   const outcome = await client.request(request);
   if (outcome.outcome !== "answered") throw new Error(`${request.op}: ${outcome.outcome}: ${outcome.reason}`);
-  return outcome.answer;
+  return outcome.response;
 }
 
 /**
@@ -55,12 +55,12 @@ export async function write(cluster: DockerCluster, path: string, data: string):
     const client = await connect(cluster);
     const from = performance.now();
     let outcome = await client.request({ op: "create", path, data, mode: "persistent" });
-    if (outcome.outcome === "answered" && outcome.answer.error === "NodeExists") {
+    if (outcome.outcome === "answered" && outcome.response.error === "NodeExists") {
       outcome = await client.request({ op: "setData", path, data, version: -1 });
     }
     const tookMs = performance.now() - from;
     client.disconnect();
-    if (outcome.outcome === "answered" && outcome.answer.error === null) return tookMs;
+    if (outcome.outcome === "answered" && outcome.response.error === null) return tookMs;
     await sleep(100);
   }
   throw new Error(`no write to ${path} was acknowledged`);
@@ -70,17 +70,17 @@ export async function write(cluster: DockerCluster, path: string, data: string):
 export async function read(cluster: DockerCluster, path: string, at: ServerName): Promise<string | null> {
   const client = await connect(cluster, at);
   await ask(client, { op: "sync", path });
-  const answer = await ask(client, { op: "getData", path });
+  const response = await ask(client, { op: "getData", path });
   client.disconnect();
-  return answer.error === null ? (answer.result.data ?? null) : null;
+  return response.error === null ? (response.result.data ?? null) : null;
 }
 
 /** The numbers of the servers in the ensemble's configuration. */
 export async function membersOf(cluster: DockerCluster): Promise<string> {
   const client = await connect(cluster);
-  const answer = await ask(client, { op: "getData", path: "/zookeeper/config" });
+  const response = await ask(client, { op: "getData", path: "/zookeeper/config" });
   client.disconnect();
-  const text = answer.error === null ? (answer.result.data ?? "") : "";
+  const text = response.error === null ? (response.result.data ?? "") : "";
   return [...text.matchAll(/^server\.(\d+)=/gm)].map(([, number]) => number).join(" ");
 }
 

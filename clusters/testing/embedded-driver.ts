@@ -89,7 +89,7 @@ async function runSession(
     const request = draw(random, options.keys, `${process} ${cluster.clock.now()}`);
     record(process, "invoke", request);
     const outcome = await client.request(request);
-    record(process, outcome.outcome, outcome.outcome === "answered" ? outcome.answer : outcome.reason);
+    record(process, outcome.outcome, outcome.outcome === "answered" ? outcome.response : outcome.reason);
     // Sometimes a client changes its server.
     if (random.chance(0.02)) return;
     await cluster.clock.sleep(random.between(min * 1000, max * 1000) / 1000);
@@ -151,7 +151,7 @@ export function drawFault(random: Random, servers: readonly ServerName[]): Fault
     case 7:
       return { kind: "reset", links };
     case 8:
-      return { kind: "starve", servers: chosen, share: random.between(1, 20) / 100 };
+      return { kind: "cpu-throttle", servers: chosen, share: random.between(1, 20) / 100 };
     case 9:
       return { kind: "disk-full", servers: chosen };
     case 10:

@@ -1,6 +1,6 @@
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
 
-import type { Stat, WatchEvent, ZnodeAnswer, ZnodeRequest, Zxid } from "../../model/index.ts";
+import type { Stat, WatchEvent, ZnodeResponse, ZnodeRequest, Zxid } from "../../model/index.ts";
 import { specialXid } from "../protocol/codes.ts";
 import { ProtocolError } from "../protocol/errors.ts";
 import { FrameReader } from "../protocol/frames.ts";
@@ -13,7 +13,7 @@ import {
   writeReplyHeader,
   writeWatchEvent,
 } from "../protocol/records.ts";
-import { writeAnswer } from "../protocol/replies.ts";
+import { writeResponse } from "../protocol/replies.ts";
 import { readRequest, type ReceivedRequest } from "../protocol/requests.ts";
 
 /** What a server may answer about a znode with five bytes. */
@@ -31,8 +31,8 @@ export const exampleStat: Stat = {
   numChildren: 0,
 };
 
-/** The reaction of a fake server to a request: an answer, silence, or the end of the connection. */
-export type FakeReaction = ZnodeAnswer | "silence" | "hang up";
+/** The reaction of a fake server to a request: a response, silence, or the end of the connection. */
+export type FakeReaction = ZnodeResponse | "silence" | "hang up";
 
 export interface FakeServerOptions {
   /** Called for each request except pings. */
@@ -122,8 +122,8 @@ export class FakeConnection {
     });
   }
 
-  sendAnswer(received: ReceivedRequest, answer: ZnodeAnswer): void {
-    this.#writer.frame((writer) => writeAnswer(writer, received.xid, received.type, answer));
+  sendResponse(received: ReceivedRequest, response: ZnodeResponse): void {
+    this.#writer.frame((writer) => writeResponse(writer, received.xid, received.type, response));
   }
 
   flush(): void {
@@ -175,11 +175,11 @@ export class FakeConnection {
     const reaction = this.#fake.options.onRequest(received.request as ZnodeRequest, this);
     if (reaction === "silence") return;
     if (reaction === "hang up") return this.hangUp();
-    this.sendAnswer(received, reaction);
+    this.sendResponse(received, reaction);
   }
 }
 
-/** Reads the answer to `mntr`, which has one `name<tab>value` per line. */
+/** Reads the response to `mntr`, which has one `name<tab>value` per line. */
 export function parseMonitor(text: string): ReadonlyMap<string, string> {
   const values = new Map<string, string>();
   for (const line of text.split("\n")) {

@@ -5,7 +5,7 @@
 import { clockPort, readClocks } from "./clocks.ts";
 import { Multiplexer, deliver, loopback } from "./multiplexer.ts";
 
-// The near end takes its first answer to mean that the ports are open.
+// The near end takes its first response to mean that the ports are open.
 process.stdin.pause().on("end", () => process.exit());
 const multiplexer = new Multiplexer("far", process.stdin, process.stdout, (channel, target) => {
   if (target.port === clockPort)

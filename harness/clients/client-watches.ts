@@ -1,4 +1,4 @@
-import type { ClientRequest, WatchEvent, ZnodeAnswer, ZnodeRequest, Zxid } from "../../model/index.ts";
+import type { ClientRequest, WatchEvent, ZnodeResponse, ZnodeRequest, Zxid } from "../../model/index.ts";
 
 /** The watches of a session, which its client sets again on each new connection: ZooKeeper's ZKWatchManager. */
 export class ClientWatches {
@@ -10,7 +10,7 @@ export class ClientWatches {
     persistentRecursive: new Set<string>(),
   };
 
-  answered(request: ClientRequest, { error }: ZnodeAnswer): void {
+  answered(request: ClientRequest, { error }: ZnodeResponse): void {
     const { data, exists, children, persistent, persistentRecursive } = this.#paths;
     if (request.op === "addWatch" && error === null) {
       (request.mode === "persistent" ? persistent : persistentRecursive).add(request.path);

@@ -3,7 +3,7 @@ import type { Session } from "./session.ts";
 
 const attemptsMax = 20;
 
-/** Creates a znode, and tries again until the answer is known. Throws OperationError if it never is. */
+/** Creates a znode, and tries again until the response is known. Throws OperationError if it never is. */
 export async function createIfAbsent(session: Session, path: string, data: string): Promise<void> {
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
     const performed = await session.perform({ op: "create", path, data, mode: "persistent" });

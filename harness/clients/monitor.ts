@@ -27,7 +27,7 @@ const words = [
 const restMs = 200;
 
 /**
- * Asks the servers four-letter words until the run stops, as the monitoring of a real ensemble does. Nothing judges the answers.
+ * Asks the servers four-letter words until the run stops, as the monitoring of a real ensemble does. Nothing checks the responses.
  * A command that throws shows in its server's log, and one that blocks the server shows in the history.
  */
 export async function monitor(context: RunContext): Promise<void> {

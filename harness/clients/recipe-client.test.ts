@@ -65,11 +65,11 @@ const event = { type: "NodeDeleted", path: "/a/b", zxid: 7 } as const;
 
 const answered: Script = () => ({
   type: "ok",
-  answer: { error: null, zxid: 1, result: { children: ["b"] } },
+  response: { error: null, zxid: 1, result: { children: ["b"] } },
 });
 
 describe("a recipe's client", () => {
-  test("delivers events that arrive during a request after its answer", async () => {
+  test("delivers events that arrive during a request after its response", async () => {
     const { told, decisions } = scripted(read);
     const { worker } = scriptedWorker((hooks) => {
       hooks.onWatch?.(event);
@@ -82,9 +82,9 @@ describe("a recipe's client", () => {
     expect(told).toEqual([
       { type: "command", command: "go", tag: "tag" },
       {
-        type: "answer",
+        type: "response",
         request: read,
-        answer: { error: null, path: "", data: "", version: -1, czxid: 0, children: ["b"] },
+        response: { error: null, path: "", data: "", version: -1, czxid: 0, children: ["b"] },
       },
       { type: "event", event: { type: "NodeDeleted", path: "/a/b" } },
     ]);
@@ -119,7 +119,7 @@ describe("a recipe's client", () => {
     expect(told.map(({ type }) => type)).toEqual(["command", "expired", "expired"]);
   });
 
-  test("treats an unsent request as a lost connection, and an error as an answer", async () => {
+  test("treats an unsent request as a lost connection, and an error as a response", async () => {
     const { told, decisions } = scripted(read, read);
     const { worker } = scriptedWorker(
       () => ({ type: "fail", error: "NoNode" }),
@@ -128,7 +128,7 @@ describe("a recipe's client", () => {
     const client = new RecipeClient(worker, { decisions });
     client.command("go", "");
     await client.run((state) => state === 2, soonMs);
-    expect(told.at(-1)).toEqual({ type: "answer", request: read, answer: { error: "NoNode" } });
+    expect(told.at(-1)).toEqual({ type: "response", request: read, response: { error: "NoNode" } });
     Object.assign(client.session, { connectedTo: undefined });
     await client.run((state) => state === 3, soonMs);
     expect(told.at(-1)).toEqual({ type: "disconnected" });

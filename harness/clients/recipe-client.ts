@@ -12,7 +12,7 @@ import {
   claimDraft,
   clientSessionDraft,
   type Decisions,
-  type RecipeAnswer,
+  type RecipeResponse,
   type RecipeError,
   type RecipeEvent,
   type RecipeRequest,
@@ -185,8 +185,8 @@ export class RecipeClient<State extends Value, Command extends string> {
     }
     if (this.#isExpired) return this.#learn({ type: "expired" });
     if (performed.type === "none") return;
-    const answer = answerOf(performed);
-    if (answer !== undefined) return this.#learn({ type: "answer", request, answer });
+    const response = responseOf(performed);
+    if (response !== undefined) return this.#learn({ type: "response", request, response });
     if (performed.type === "fail" && this.session.connectedTo !== undefined)
       throw refused(request, performed.error);
     this.#learn({ type: "disconnected" });
@@ -248,9 +248,9 @@ function subRequest(request: SubRecipeRequest): SubRequest {
 
 const errors: ReadonlySet<string> = new Set<RecipeError>(["NoNode", "NodeExists", "BadVersion", "NotEmpty"]);
 
-/** The answer in the form that recipes use; undefined if there was none, or one that recipes do not expect. */
-function answerOf(performed: Performed): RecipeAnswer | undefined {
-  if (performed.type === "ok") return resultOf(performed.answer.result);
+/** The response in the form that recipes use; undefined if there was none, or one that recipes do not expect. */
+function responseOf(performed: Performed): RecipeResponse | undefined {
+  if (performed.type === "ok") return resultOf(performed.response.result);
   if (performed.type !== "fail" || !errors.has(performed.error)) return undefined;
   return { error: performed.error as RecipeError };
 }

@@ -3,7 +3,7 @@ import { Session } from "./session.ts";
 import type { Worker } from "./worker.ts";
 
 const pollMs = 2;
-/** Steps may hold the answer to a handshake. */
+/** Steps may hold the response to a handshake. */
 const handshakeMs = 4000;
 
 /**
@@ -28,7 +28,7 @@ export async function performScripted(
     const isDone = await (operation.do === "read" ? read(session, paths) : write(session, paths));
     if (isDone) scripted.done(operation);
   };
-  /** The moving client waits for no earlier answer. */
+  /** The moving client waits for no earlier response. */
   const performAtOnce = async (operation: ScriptedOperation, count: number): Promise<void> => {
     const request = { op: "setData", path: pathOf(number), data: `sent as ${count}`, version: -1 } as const;
     const isDone =
@@ -47,7 +47,7 @@ export async function performScripted(
         doing = Promise.all([doing, performAtOnce(operation, taken)]);
         continue;
       }
-      // This also ends operations that get no answer.
+      // This also ends operations that get no response.
       session.moveTo(operation.server);
       doing = doing.then(() => perform(operation));
     }

@@ -6,7 +6,7 @@ import {
   znodeInvocation,
   type InvocationOptions,
   type WatchEvent,
-  type ZnodeAnswer,
+  type ZnodeResponse,
   type ClientRequest,
   type ServerName,
   OperationError,
@@ -23,7 +23,7 @@ import type { RunContext } from "./run-context.ts";
  * time.
  */
 export type Performed =
-  | { readonly type: "ok"; readonly answer: Extract<ZnodeAnswer, { error: null }> }
+  | { readonly type: "ok"; readonly response: Extract<ZnodeResponse, { error: null }> }
   | { readonly type: "fail"; readonly error: string }
   | { readonly type: "info"; readonly reason: string }
   | { readonly type: "none" };
@@ -224,7 +224,7 @@ export class Session {
 
   /** Closes the session if there is a connection, then the connection. */
   async close(): Promise<void> {
-    // The end of a local session is no transaction, so its answer would have the zxid of another write.
+    // The end of a local session is no transaction, so its response would have the zxid of another write.
     if (!this.#isLocal) await this.performConnected({ op: "closeSession" });
     this.#disconnect(departures.close);
     this.#forget();
@@ -256,13 +256,13 @@ export class Session {
       this.#ended(connection, outcome.reason);
       return { type: "fail", error: outcome.reason };
     }
-    const { answer } = outcome;
-    this.#watches.answered(request, answer);
-    if (answer.error === null && createsEphemeral(request)) this.#isLocal = false;
-    if (answer.error === null) return { type: "ok", answer };
-    if (answer.error === "SessionExpired") this.#expired();
-    else if (answer.error === "SessionMoved") this.#ended(connection, "the session moved");
-    return { type: "fail", error: answer.error };
+    const { response } = outcome;
+    this.#watches.answered(request, response);
+    if (response.error === null && createsEphemeral(request)) this.#isLocal = false;
+    if (response.error === null) return { type: "ok", response };
+    if (response.error === "SessionExpired") this.#expired();
+    else if (response.error === "SessionMoved") this.#ended(connection, "the session moved");
+    return { type: "fail", error: response.error };
   }
 
   #renew(lane: number): void {
@@ -458,13 +458,13 @@ async function send(
 ): Promise<RequestOutcome> {
   if (options.synced === true && "path" in request) {
     const synced = await client.request({ op: "sync", path: request.path });
-    if (synced.outcome !== "answered" || synced.answer.error !== null) return synced;
+    if (synced.outcome !== "answered" || synced.response.error !== null) return synced;
   }
   return client.request(request);
 }
 
 function settled(outcome: RequestOutcome): RequestOutcome {
-  if (outcome.outcome !== "answered" || outcome.answer.error === null) return outcome;
-  const { error } = outcome.answer;
+  if (outcome.outcome !== "answered" || outcome.response.error === null) return outcome;
+  const { error } = outcome.response;
   return uncertainErrors.has(error) ? { outcome: "unknown", reason: error, xid: outcome.xid } : outcome;
 }

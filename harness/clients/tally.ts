@@ -1,10 +1,10 @@
 import { faultsProcess, workerOf } from "../../model/history/index.ts";
-import { type Event, isAnswer, parseFaultEvent, watchesProcess } from "../../model/index.ts";
+import { type Event, isResponse, parseFaultEvent, watchesProcess } from "../../model/index.ts";
 import { clientProcess } from "../../model/recipes/index.ts";
 import { WriteGaps } from "./write-gap.ts";
 
 /** How many operations of one kind were begun, and how many were answered. */
-export interface Answers {
+export interface Responses {
   invoked: number;
   answered: number;
 }
@@ -12,10 +12,10 @@ export interface Answers {
 /** What a run must know about its history while it records it. The memory for this does not grow with the history. */
 export class HistoryTally {
   /** By operation, for workers only. The setup and the final reads test nothing. */
-  readonly operations: Map<string, Answers> = new Map();
+  readonly operations: Map<string, Responses> = new Map();
   readonly writeGaps: WriteGaps = new WriteGaps();
-  /** The answers to all processes. */
-  answers = 0;
+  /** The responses to all processes. */
+  responses = 0;
   hasWatchEvents = false;
   hasClockFaults = false;
   readonly #clients: number;
@@ -30,7 +30,7 @@ export class HistoryTally {
   add(event: Event): void {
     const { process, f, type } = event;
     this.writeGaps.add(event);
-    if (isAnswer(event)) this.answers++;
+    if (isResponse(event)) this.responses++;
     this.hasWatchEvents ||= process === watchesProcess;
     this.hasClockFaults ||= process === faultsProcess && parseFaultEvent(event)?.fault?.kind === "clock";
     if (!this.#isWorker(process)) return;
@@ -38,7 +38,7 @@ export class HistoryTally {
     if (type === "invoke") {
       this.operations.set(f, count);
       count.invoked++;
-    } else if (isAnswer(event)) count.answered++;
+    } else if (isResponse(event)) count.answered++;
   }
 
   #isWorker(process: Event["process"]): boolean {

@@ -22,7 +22,7 @@ import { exitWith, print, printJson, parseSeed, resultsOption } from "../termina
 import { withInterruption } from "../terminal/interruption.ts";
 import { counted, type KnownDefects, knownDefectsOption } from "../terminal/known-defects.ts";
 import { makeProgress, type Progress } from "../terminal/progress.ts";
-import { addVerbosity, fileLine, type Verbosity, wrap } from "../terminal/story.ts";
+import { addVerbosity, fileLine, type Verbosity, wrap } from "../terminal/summary.ts";
 import { allVerdictLines } from "../terminal/verdicts.ts";
 import { sameHistory } from "../traces/same-history.ts";
 import { addRunFlags, serverOptions } from "./run/flags.ts";

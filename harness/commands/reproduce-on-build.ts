@@ -12,7 +12,7 @@ import {
 import { exitWith, print, printJson, printNote } from "../terminal/command-line.ts";
 import { withInterruption } from "../terminal/interruption.ts";
 import { makeProgress } from "../terminal/progress.ts";
-import { commandLines, fileLine, wrap } from "../terminal/story.ts";
+import { commandLines, fileLine, wrap } from "../terminal/summary.ts";
 
 /** The options of `zabcheck reproduce` that apply to a user's build. */
 export interface BuildFlags {
@@ -36,7 +36,7 @@ export async function buildCommand(name: string, build: OwnBuild, flags: BuildFl
     return;
   }
   if (name === "all") throw new InputError("--bisect does not apply to all defects", "name one");
-  // Git would take the exit code of a build that is missing, or does not start, for an answer.
+  // Git would take the exit code of a build that is missing, or does not start, for a response.
   const [result] = await measure(chosen, build, flags).catch((error: unknown) => {
     printNote(`this build cannot be tested: ${messageOf(error)}`);
     return [];

@@ -16,7 +16,7 @@ import { exitWith, integerBetween, printJson, resultsOption, print } from "../te
 import { GivenOptions } from "../terminal/given-options.ts";
 import { withInterruption } from "../terminal/interruption.ts";
 import { makeProgress } from "../terminal/progress.ts";
-import { fileLine, wrap } from "../terminal/story.ts";
+import { fileLine, wrap } from "../terminal/summary.ts";
 import { type BuildFlags, buildCommand } from "./reproduce-on-build.ts";
 import { addRunFlags } from "./run/flags.ts";
 

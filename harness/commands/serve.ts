@@ -27,7 +27,7 @@ interface ServeFlags {
   readonly open?: boolean;
 }
 
-/** `zabcheck serve`: shows every run, exploration and night in the browser. */
+/** `zabcheck serve`: shows every run, exploration and nightly run in the browser. */
 export function defineServe(command: Command): void {
   command
     .argument("[run]", "latest, or the directory of a run or an exploration: the page to begin with")

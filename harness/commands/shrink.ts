@@ -21,7 +21,7 @@ import { consentHelp } from "../terminal/consent.ts";
 import { withInterruption } from "../terminal/interruption.ts";
 import { hintOfNames } from "../terminal/names.ts";
 import { type Progress, makeProgress } from "../terminal/progress.ts";
-import { commandOf, fileLine, shortPath } from "../terminal/story.ts";
+import { commandOf, fileLine, shortPath } from "../terminal/summary.ts";
 import { briefVerdictLines } from "../terminal/brief-verdicts.ts";
 import { addRunFlags } from "./run/flags.ts";
 

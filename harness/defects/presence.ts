@@ -8,7 +8,7 @@ import {
   plural,
 } from "../../model/index.ts";
 import type { ServerReproduction } from "./reproductions.ts";
-import { type JudgedRun, symptomIn } from "./symptom.ts";
+import { type AnalyzedRun, symptomIn } from "./symptom.ts";
 
 export type DefectPresence = "present" | "absent" | "undecided";
 
@@ -29,7 +29,7 @@ export interface MeasuredPresence {
  */
 export function presenceIn(
   chosen: ServerReproduction,
-  runs: readonly JudgedRun[],
+  runs: readonly AnalyzedRun[],
   cleanMin: number,
 ): MeasuredPresence {
   const symptoms = runs.map((run) =>
@@ -67,7 +67,7 @@ export function presenceIn(
 }
 
 /** True if the run took every step, and passed every check. */
-export function isClean({ verdicts }: JudgedRun): boolean {
+export function isClean({ verdicts }: AnalyzedRun): boolean {
   return verdicts.some(({ name }) => name === "tested") && verdicts.every(hasPassed);
 }
 
@@ -77,13 +77,13 @@ function hasPassed({ verdict, findings }: Verdict): boolean {
   return verdict === "holds" || (verdict === "known-defect" && isLegal);
 }
 
-function violationsIn(runs: readonly JudgedRun[]): readonly Verdict[] {
+function violationsIn(runs: readonly AnalyzedRun[]): readonly Verdict[] {
   const violated = runs.flatMap(({ verdicts }) => verdicts).filter(({ verdict }) => verdict === "violated");
   return [...new Map(violated.map((each) => [each.name, each])).values()];
 }
 
 /** `attribute` needs a build's version number, and its wording of a trigger. Here the steps are the trigger, so a symptom is enough. */
-function blamedOn(defect: ServerDefect, { directory, verdicts }: JudgedRun): JudgedRun {
+function blamedOn(defect: ServerDefect, { directory, verdicts }: AnalyzedRun): AnalyzedRun {
   const kinds = symptomsOf(defect);
   const blamed = (finding: Finding): Finding =>
     kinds.includes(finding.kind) ? { causes: [defect.id], ...finding } : finding;

@@ -24,9 +24,9 @@ test("docs/findings has no file about a suspicion", () => {
 
 test.each(findings)(
   "the finding $id is short, and explains its places without quoting Java",
-  ({ id, story, places }) => {
+  ({ id, narrative, places }) => {
     expect(serverDefect(id)?.id).toBe(id);
-    expect(story.length).toBeLessThanOrEqual(10);
+    expect(narrative.length).toBeLessThanOrEqual(10);
     expect(places.length).toBeGreaterThan(0);
     for (const { says } of places) expect(says).toMatch(/^[^\n;{}]+\.$/);
   },

@@ -15,7 +15,7 @@ import {
   stepsOf,
   variantOf,
 } from "./reproductions.ts";
-import type { JudgedRun } from "./symptom.ts";
+import type { AnalyzedRun } from "./symptom.ts";
 
 /** Whether a build has one defect. */
 export interface BuildResult extends MeasuredPresence {
@@ -49,7 +49,7 @@ export async function reproduceOnBuild(
     progress.note,
   );
   const origin = { kind: "reproduction", of: defect.id } as const;
-  const runs: JudgedRun[] = [];
+  const runs: AnalyzedRun[] = [];
   let release: string | undefined;
   while (!signal.aborted && !saysEnough(chosen, runs, cleanMin)) {
     const spec = parseRunSpec(workload, { ...options, release: undefined, ...build, seed: runs.length + 1 });
@@ -76,7 +76,7 @@ export async function reproduceOnBuild(
   return { defect: defect.id, ...measured, verdicts, directory: path };
 }
 
-function saysEnough(chosen: ServerReproduction, runs: readonly JudgedRun[], cleanMin: number): boolean {
+function saysEnough(chosen: ServerReproduction, runs: readonly AnalyzedRun[], cleanMin: number): boolean {
   const clean = runs.filter(isClean).length;
   return (
     Math.max(clean, runs.length - clean) >= cleanMin ||

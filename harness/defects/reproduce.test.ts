@@ -3,7 +3,7 @@ import { type Reproduction, hasDefect, isServerDefect } from "../../model/index.
 import { parseRunSpec } from "../run/parse-spec.ts";
 import { prepareClients } from "../run/prepare.ts";
 import { loadWorkload } from "../workloads/index.ts";
-import { judgeResult } from "./reproduce.ts";
+import { checkResult } from "./reproduce.ts";
 import { findReproduction, reproductions, specOfReproduction, variantOf } from "./reproductions.ts";
 
 test.each(reproductions.filter(({ reproduction }) => reproduction.compares === undefined))(
@@ -56,9 +56,9 @@ test.each([
   [{ isAffected: false, runs: 1, shown: 0 }, undefined, "holds"],
   [{ isAffected: false, runs: 1, shown: 1 }, undefined, "violated"],
   [{ isAffected: false, runs: 1, shown: 0, unfinished: ["a step was not taken"] }, undefined, "unknown"],
-] as const)("judges %j of %s requested runs as %s", (result, runs, verdict) => {
+] as const)("checks %j of %s requested runs as %s", (result, runs, verdict) => {
   expect(
-    judgeResult(
+    checkResult(
       findReproduction("4925"),
       { on: "3.9.3", isControl: false, unfinished: [], directories: [], ...result },
       runs,

@@ -42,7 +42,7 @@ interface Side {
 /** The results of a reproduction's runs with one release or setting. */
 export interface ReproductionResult extends Side {
   readonly runs: number;
-  /** Runs with the defect's own symptom. Where the defect should be absent, also those that broke any promise. */
+  /** Runs with the defect's own symptom. Where the defect should be absent, also those that broke any guarantee. */
   readonly shown: number;
   /** Why steps were not taken, for each run in which that happened. Such a run proves nothing. */
   readonly unfinished: readonly string[];
@@ -94,7 +94,7 @@ export async function reproduce(
     results.push(result);
     options.onResult(describeResult(chosen, result), result.excerpt?.symptom ?? []);
   }
-  const verdicts = results.map((result) => judgeResult(chosen, result, options.runs));
+  const verdicts = results.map((result) => checkResult(chosen, result, options.runs));
   const command = [
     "zabcheck reproduce",
     chosen.name,
@@ -244,7 +244,7 @@ async function tryOn(
 }
 
 /** Whether zabcheck can still tell a release with the defect from one without it. Exported for tests. */
-export function judgeResult(
+export function checkResult(
   chosen: NamedReproduction,
   result: ReproductionResult,
   runsAsked?: number,

@@ -13,14 +13,14 @@ import {
 import { runFiles } from "../../results/index.ts";
 
 /** What a run offers as evidence. */
-export interface JudgedRun {
+export interface AnalyzedRun {
   readonly directory: string;
   readonly verdicts: readonly Verdict[];
 }
 
 /** The sentences in which a run shows the symptom of the defect with this id; undefined if any sign is missing. */
 export function symptomIn(
-  run: JudgedRun,
+  run: AnalyzedRun,
   id: string,
   { shows, quotes }: Pick<Reproduction, "shows" | "quotes">,
 ): readonly string[] | undefined {
@@ -30,7 +30,7 @@ export function symptomIn(
   return [...new Set(quoted === undefined ? found : [...found, quoted])];
 }
 
-function signIn({ directory, verdicts }: JudgedRun, id: string, sign: Sign): string | undefined {
+function signIn({ directory, verdicts }: AnalyzedRun, id: string, sign: Sign): string | undefined {
   if ("logs" in sign) return lineIn(join(directory, runFiles.servers), sign.logs);
   if ("violates" in sign)
     return verdicts.find(({ name, verdict }) => verdict === "violated" && name === sign.violates)?.detail;

@@ -55,7 +55,7 @@ test("the tables fit in 100 columns, and no suspicion stands beside a measured r
   }
 });
 
-/** A run has not lost this unless it violated one of these checks. Milder losses break no promise that a check could name. */
+/** A run has not lost this unless it violated one of these checks. Milder losses break no guarantee that a check could name. */
 const checksOf: { readonly [loss in Loss]?: readonly string[] } = {
   "acknowledged writes": ["acknowledged-on-disk", "acknowledged-writes"],
   "writes that clients have read": ["acknowledged-writes"],

@@ -29,7 +29,7 @@ export interface Series {
   /** The recipe at the time of the measurement, if its symptom was still described by our sentences. */
   readonly formerRecipe?: string;
   readonly runs: number;
-  /** Runs with the defect's own symptom. Where the defect should be absent, also those that broke any promise. */
+  /** Runs with the defect's own symptom. Where the defect should be absent, also those that broke any guarantee. */
   readonly shown: number;
   /** Runs that showed nothing and did not get to their end. They prove nothing. */
   readonly unfinished?: number;

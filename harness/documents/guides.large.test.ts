@@ -6,7 +6,7 @@ const docker = await dockerForTests();
 
 test("the guide to locks finds the mistake that it describes", () => follow("docs/guides/lock.md", "large"));
 
-test.skipIf(docker.reason !== undefined)(docker.title("the guide to nights runs on real servers"), () =>
+test.skipIf(docker.reason !== undefined)(docker.title("the guide to nightly runs runs on real servers"), () =>
   follow("docs/guides/nightly.md", "large"),
 );
 

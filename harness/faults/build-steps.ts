@@ -59,7 +59,7 @@ export function awaitRole(server: string, role: AwaitedRole, orMs?: number): Sch
   return { do: "await role", server, role, ...patience(orMs) };
 }
 
-export function awaitAnswer(number: number, orMs?: number): ScheduleStep {
+export function awaitResponse(number: number, orMs?: number): ScheduleStep {
   return { do: "await answer", number, ...patience(orMs) };
 }
 

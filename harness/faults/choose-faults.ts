@@ -3,7 +3,7 @@ import { InputError } from "../../model/index.ts";
 import { named } from "../terminal/named.ts";
 import { type ClientFault, clientFaults } from "./client-faults.ts";
 import { failpointFamily } from "./families/failpoints.ts";
-import { aimedFamilies } from "./families/aimed.ts";
+import { targetedFamilies } from "./families/targeted.ts";
 import { type Family, kindsOf } from "./families/fault-family.ts";
 import { allFamilies, families } from "./families/index.ts";
 
@@ -17,14 +17,14 @@ export interface ChosenFaults {
 }
 
 /** Every release has open defects that these faults provoke. In runs of their own, they hide nothing else. */
-const breaksDisks = ({ name }: Family): boolean => ["disk-full", "disk-error", "damage"].includes(name);
+const breaksDisks = ({ name }: Family): boolean => ["disk-full", "disk-error", "corrupt-log"].includes(name);
 
 /** Words that stand for several families. */
 const groups: ReadonlyMap<string, readonly Family[]> = new Map<string, readonly Family[]>([
   ["all", families],
   ["disks", families.filter(breaksDisks)],
-  ["no-disks", families.filter((family) => !breaksDisks(family))],
-  ["aimed", aimedFamilies],
+  ["all-but-disk", families.filter((family) => !breaksDisks(family))],
+  ["targeted", targetedFamilies],
   ["systematic", []],
   ["none", []],
 ]);

@@ -1,6 +1,6 @@
 import fc, { type Arbitrary } from "fast-check";
 import type { Family } from "./families/fault-family.ts";
-import { type Schedule, type TimedFault, aimedFamily, faultsMax } from "./schedule.ts";
+import { type Schedule, type TimedFault, targetedFamily, faultsMax } from "./schedule.ts";
 
 export interface ScheduleBounds {
   readonly durationMs: number;
@@ -64,7 +64,7 @@ export function schedules(
       const startMs = Math.max(0, end + (i === 0 ? Math.abs(gapMs) : gapMs));
       const turn = turns[i];
       if (turn === undefined || startMs + drawnMs > bounds.durationMs) break;
-      const holdMs = drawnMs + (aimedFamily(turn.family)?.lastsMs ?? 0);
+      const holdMs = drawnMs + (targetedFamily(turn.family)?.lastsMs ?? 0);
       // A shorter one may still fit.
       if (startMs + holdMs > bounds.durationMs) continue;
       schedule.push({ startMs, holdMs, ...turn });

@@ -8,7 +8,7 @@ import { performIn } from "../testing/trial.ts";
 import { FaultRunner } from "./fault-runner.ts";
 
 const slow = { family: "slow-disk", plan: { target: "one", first: 1, delayMs: 50 } };
-const damage = { family: "damage", plan: { target: "minority", first: 0, damage: "torn" } };
+const damage = { family: "corrupt-log", plan: { target: "minority", first: 0, damage: "torn" } };
 const killAll = { family: "kill", plan: { target: "all", first: 0 } };
 const pauseLeader = { family: "pause", plan: { target: "leader", first: 0 } };
 

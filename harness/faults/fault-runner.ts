@@ -14,9 +14,9 @@ import { type StrikeClients, isClientFault } from "./client-faults.ts";
 import { isAwaited, parseStrike } from "./failpoints/strike.ts";
 import { failpointFamily } from "./families/failpoints.ts";
 import { type Arrival, type Inject, Striker } from "./failpoints/striker.ts";
-import type { AimedFamily } from "./families/fault-family.ts";
+import type { TargetedFamily } from "./families/fault-family.ts";
 import { plainFamilies } from "./families/index.ts";
-import { aimedFamily, faultsMax, type Schedule, type TimedFault, stepFamily } from "./schedule.ts";
+import { targetedFamily, faultsMax, type Schedule, type TimedFault, stepFamily } from "./schedule.ts";
 import type { TakeProgramStep } from "./program-steps.ts";
 import { Script } from "./script.ts";
 import type { SeenMessages } from "./seen-messages.ts";
@@ -33,7 +33,7 @@ const sliceMs = 200;
  */
 const refusedMsMax = 20_000;
 
-/** The least time between two aimed faults. */
+/** The least time between two targeted faults. */
 const workMs = 3000;
 
 /** On a busy machine, servers take this many times as long to start and to join. */
@@ -45,7 +45,7 @@ const leaderAttempts = refusedMsMax / sliceMs;
 /** What the history says about a fault. */
 type Entry = Pick<TimedFault, "family" | "plan">;
 
-/** One of the faults that an aimed fault consists of. */
+/** One of the faults that a targeted fault consists of. */
 interface Part {
   readonly entry: Entry;
   readonly id: number;
@@ -82,16 +82,16 @@ export class FaultRunner {
 
   readonly #seen: SeenMessages | undefined;
   readonly #clients: FaultClients;
-  /** Resolves when the last of the queued aimed faults has ended. */
+  /** Resolves when the last of the queued targeted faults has ended. */
   #aiming: Promise<void> = Promise.resolve();
-  /** The next number for a part of an aimed fault. */
+  /** The next number for a part of a targeted fault. */
   #nextPart = faultsMax;
   /** The position of the first step that was not taken. */
   #missed = Infinity;
   /** The triggers of the steps that are in force, by id. */
   readonly #triggers = new Map<number, Trigger>();
 
-  /** `seen` is needed for schedules with steps, or with aimed faults. */
+  /** `seen` is needed for schedules with steps, or with targeted faults. */
   constructor(context: FaultContext, schedule: Schedule, seen?: SeenMessages, clients: FaultClients = {}) {
     this.#context = context;
     this.#seen = seen;
@@ -197,13 +197,13 @@ export class FaultRunner {
     if (!(await this.#sleepUntil(startNs + entry.startMs * 1e6))) return;
     if (isClientFault(entry.family)) return this.#strike({ ...entry, family: entry.family }, id);
     if (entry.family === failpointFamily.name) return this.#awaitFailpoint(entry, id);
-    const aimed = aimedFamily(entry.family);
-    if (aimed !== undefined) {
-      // Each aimed fault needs the servers in the state in which the previous one left them.
+    const targeted = targetedFamily(entry.family);
+    if (targeted !== undefined) {
+      // Each targeted fault needs the servers in the state in which the previous one left them.
       const dueNs = this.#context.cluster.clock.now();
       this.#aiming = this.#aiming.then(async () => {
         if (this.#context.cluster.clock.now() > dueNs + sliceMs * 1e6) await this.#letClientsWork();
-        return this.#aim(aimed, entry, id);
+        return this.#aim(targeted, entry, id);
       });
       return this.#aiming;
     }
@@ -243,7 +243,7 @@ export class FaultRunner {
     return () => this.#undo(entry, id, handle);
   };
 
-  /** On a busy machine, aimed faults fall behind their schedule. Without a gap, clients would hardly get an answer. */
+  /** On a busy machine, targeted faults fall behind their schedule. Without a gap, clients would hardly get a response. */
   async #letClientsWork(): Promise<void> {
     const { cluster } = this.#context;
     for (let attempt = 0; attempt < leaderAttempts && !this.#context.stopping; attempt++) {
@@ -269,8 +269,8 @@ export class FaultRunner {
     );
   }
 
-  /** Takes the steps of an aimed fault, and undoes what they leave. */
-  async #aim(family: AimedFamily, entry: TimedFault, id: number): Promise<void> {
+  /** Takes the steps of a targeted fault, and undoes what they leave. */
+  async #aim(family: TargetedFamily, entry: TimedFault, id: number): Promise<void> {
     if (this.#seen === undefined || this.#context.stopping) return;
     const { clock } = this.#context.cluster;
     const untilNs = clock.now() + busyFactor * entry.holdMs * 1e6;
@@ -281,7 +281,7 @@ export class FaultRunner {
       run: this.#context,
       seen: this.#seen,
       apply: async (step, fault) => {
-        // Each aimed fault gives the letters a new meaning, so a reader could not resolve them.
+        // Each targeted fault gives the letters a new meaning, so a reader could not resolve them.
         const text = withServerNames(formatStep(steps[step]!), script.letters);
         const part = {
           entry: { family: fault.kind, plan: { step: text } },

@@ -78,7 +78,7 @@ test("has many faults of every kind and shape in a minute", () => {
     kill: [...parts, "minority"],
     pause: ["leader", "one", "majority"],
     "power-cut": ["leader", "one", "all", "minority"],
-    starve: parts,
+    "cpu-throttle": parts,
     "disk-full": small,
     "disk-error": small,
     "slow-disk": parts,
@@ -230,7 +230,7 @@ test("every plan of a family gives a fault of its own kind, on existing servers"
 });
 
 test("destructive faults spare a majority of the voters", () => {
-  const destroying = families.filter(({ name }) => ["disk-full", "disk-error", "damage"].includes(name));
+  const destroying = families.filter(({ name }) => ["disk-full", "disk-error", "corrupt-log"].includes(name));
   expect(destroying).toHaveLength(3);
   const drawn = fc
     .tuple(fc.constantFrom(...destroying), fc.constantFrom(3, 4, 5, 7), fc.nat(2))
@@ -255,7 +255,7 @@ test("limits the numbers of a plan from a file to valid values", () => {
   const plan = { target: "leader", around: "leader", direction: "both", percent: 1e9, first: "x", minMs: -5 };
   expect(named("loss").resolve(plan, view(3))).toMatchObject({ share: 1 });
   expect(named("delay").resolve(plan, view(3))).toMatchObject({ delayMs: [0, 50] });
-  expect(named("starve").resolve({ ...plan, percent: null }, view(3))).toMatchObject({ share: 0.05 });
+  expect(named("cpu-throttle").resolve({ ...plan, percent: null }, view(3))).toMatchObject({ share: 0.05 });
 });
 
 test("rolling restarts and upgrades need a leader and end with it", () => {

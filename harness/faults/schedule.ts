@@ -7,8 +7,8 @@ import { named } from "../terminal/named.ts";
 import { isClientFault } from "./client-faults.ts";
 import { parseStrike } from "./failpoints/strike.ts";
 import { failpointFamily } from "./families/failpoints.ts";
-import { aimedFamilies } from "./families/aimed.ts";
-import { type AimedFamily, type FaultPlan, kindsOf } from "./families/fault-family.ts";
+import { targetedFamilies } from "./families/targeted.ts";
+import { type TargetedFamily, type FaultPlan, kindsOf } from "./families/fault-family.ts";
 import { allFamilies } from "./families/index.ts";
 import { formatStep, parseStep } from "./step-text.ts";
 import { type ScheduleStep, isFaultStep, kindOfStep } from "./step.ts";
@@ -62,7 +62,7 @@ export function faultsIn({
 
 /** True if it can be carried out only when the messages between the servers are visible. */
 export function needsMessages({ faults, steps }: Schedule): boolean {
-  return steps.length > 0 || faults.some(({ family }) => aimedFamily(family) !== undefined);
+  return steps.length > 0 || faults.some(({ family }) => targetedFamily(family) !== undefined);
 }
 
 /** The clients that the steps `write at` and `read at` need: one for each write, one for all reads, and one that moves. 0 without such steps. */
@@ -73,8 +73,8 @@ export function scriptedClientsIn({ steps }: Schedule): number {
 }
 
 /** The family with this name, if its plans are scripts. */
-export function aimedFamily(name: string): AimedFamily | undefined {
-  return aimedFamilies.find((family) => family.name === name);
+export function targetedFamily(name: string): TargetedFamily | undefined {
+  return targetedFamilies.find((family) => family.name === name);
 }
 
 const scheduleSchema = z
@@ -129,7 +129,7 @@ function following(earlier: readonly ScheduleStep[], step: ScheduleStep): Schedu
 
 function checked(fault: TimedFault): TimedFault {
   if (!isClientFault(fault.family)) named("fault", fault.family, allFamilies);
-  aimedFamily(fault.family)?.steps(fault.plan);
+  targetedFamily(fault.family)?.steps(fault.plan);
   if (fault.family === failpointFamily.name) parseStrike(fault.plan);
   return fault;
 }

@@ -37,7 +37,7 @@ test.each([
   ["continue A", { do: "continue", server: "A" }],
   ["clock s1 by -1h", { do: "fault", kind: "clock", server: "s1", amount: -3_600_000 }],
   ["loss L by 20%", { do: "fault", kind: "loss", server: "L", amount: 20 }],
-  ["damage B flipped", { do: "fault", kind: "damage", server: "B", mode: "flipped" }],
+  ["corrupt-log B flipped", { do: "fault", kind: "corrupt-log", server: "B", mode: "flipped" }],
   ["expire all", { do: "expire", session: "all" }],
   ["end", { do: "end" }],
   ["wait until A serves or 8s", { do: "await role", server: "A", role: "serves", orMs: 8000 }],

@@ -29,12 +29,12 @@ const argumentsOfFaults: {
 } = {
   loss: { word: "by", percent: [0, 100], example: "by 20%" },
   delay: { word: "by", example: "by 200ms" },
-  starve: { word: "to", percent: [1, 100], example: "to 5%" },
+  "cpu-throttle": { word: "to", percent: [1, 100], example: "to 5%" },
   "slow-disk": { word: "by", example: "by 5s" },
   clock: { word: "by", example: "by -1h" },
   "clock-rate": { word: "to", percent: [10, 1000], example: "to 150%" },
   "disk-error": { modes: ["write", "fsync"], example: "fsync" },
-  damage: { modes: ["torn", "flipped"], example: "flipped" },
+  "corrupt-log": { modes: ["torn", "flipped"], example: "flipped" },
 };
 
 const faults = `(${faultKinds.filter((kind) => !["hold", "hold-thread", "breakpoint"].includes(kind)).join("|")})`;
@@ -121,7 +121,7 @@ const forms: readonly (readonly [example: string, pattern: string, parse: (parts
     [
       "wait for answer 1",
       String.raw`wait for answer (\d+)${orTime}`,
-      ([number, time]) => step.awaitAnswer(Number(number), optionalTime(time)),
+      ([number, time]) => step.awaitResponse(Number(number), optionalTime(time)),
     ],
     [
       "wait until quiet",

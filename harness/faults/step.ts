@@ -113,7 +113,7 @@ export function faultOfStep(
       return { kind, links, share: (amount ?? 20) / 100 };
     case "delay":
       return { kind, links, delayMs: [amount ?? 200, amount ?? 200] };
-    case "starve":
+    case "cpu-throttle":
       return { kind, servers, share: (amount ?? 5) / 100 };
     case "slow-disk":
       return { kind, servers, delayMs: amount ?? 5000 };
@@ -123,7 +123,7 @@ export function faultOfStep(
       return { kind, servers, rate: (amount ?? 150) / 100 };
     case "disk-error":
       return { kind, servers, operation: mode === "fsync" ? mode : "write" };
-    case "damage":
+    case "corrupt-log":
       return { kind, servers, damage: mode === "flipped" ? mode : "torn" };
     case "reconfig":
       return {

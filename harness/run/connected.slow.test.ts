@@ -69,7 +69,7 @@ test("a run against an ensemble that is already running, with a fault by a comma
   const result = await connectToServer({ server: "s1", ...endpoints[0]!, sessionTimeoutMs: 5000 });
   if (!result.connected) throw new Error(result.reason);
   const left = await result.client.request({ op: "exists", path: "/zabcheck-runs" });
-  expect(left).toMatchObject({ answer: { error: "NoNode" } });
+  expect(left).toMatchObject({ response: { error: "NoNode" } });
   await result.client.close();
   await served.stop();
 });

@@ -68,7 +68,7 @@ export function readCredentials(path: string): Pick<ConnectedOptions, "digest" |
   };
 }
 
-/** Asks before anything is written to an ensemble on other machines. Throws InputError if the answer is not yes. */
+/** Asks before anything is written to an ensemble on other machines. Throws InputError if the response is not yes. */
 export async function askBefore(endpoints: readonly Endpoint[]): Promise<void> {
   const far = endpoints.find(({ host }) => !isLoopback(host));
   if (far === undefined) return;

@@ -16,7 +16,7 @@ import {
   faultsMax,
   formatSchedule,
 } from "../faults/schedule.ts";
-import { wholeRun } from "../judge/tested.ts";
+import { wholeRun } from "../analysis/tested.ts";
 import type { RunSpec } from "./spec.ts";
 
 /** The share of the locks and hand-overs that a search with restarts has. */

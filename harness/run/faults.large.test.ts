@@ -16,7 +16,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(results, { recursive: true, force: true }));
 
-/** Runs the command and expects every promise to hold. Returns the counts of its recovery. */
+/** Runs the command and expects every guarantee to hold. Returns the counts of its recovery. */
 async function run(...words: readonly string[]): Promise<{ readonly [name: string]: number }> {
   const { code, stdout, stderr } = await startProcess(zabcheckPath, [
     "run",
@@ -33,7 +33,7 @@ async function run(...words: readonly string[]): Promise<{ readonly [name: strin
 
 describe.skipIf(docker.reason !== undefined)(docker.title("every fault against real servers"), () => {
   for (const { name } of families.filter(({ needs }) => needs !== "clock-rate")) {
-    test(`${name}: takes effect, the ensemble recovers, and every promise holds`, async () => {
+    test(`${name}: takes effect, the ensemble recovers, and every guarantee holds`, async () => {
       const counts = await run(
         "register",
         "--cluster",
@@ -101,7 +101,7 @@ describe("every fault of the embedded ensemble", () => {
       ["--servers", "3"],
       ["--servers", "5", "--observers", "2"],
     ]) {
-      test(`${workload} on ${shape.join(" ")}, 30 seeds: every promise holds`, async () => {
+      test(`${workload} on ${shape.join(" ")}, 30 seeds: every guarantee holds`, async () => {
         for (let seed = 1; seed <= 30; seed++) {
           await run(workload, ...shape, "--faults", "all", "--time", "60s", "--seed", String(seed));
         }

@@ -22,7 +22,7 @@ const reading = (...checks: readonly Check[]): Workload => ({
 const short = { time: "1s", rate: 50, seed: 1, results };
 
 describe("run", () => {
-  test("judges a workload that a program passes by its own checks and by ZooKeeper's promises", async () => {
+  test("checks a workload that a program passes by its own checks and by ZooKeeper's guarantees", async () => {
     const own: Check = {
       name: "own",
       run: () => ({ name: "own", verdict: "violated", detail: "It never holds." }),
@@ -36,8 +36,8 @@ describe("run", () => {
     ["throws", () => Promise.reject(new Error("a bug"))],
     ["returns nothing", () => []],
     ["returns true", () => true as never],
-  ])("does not pass if a check %s", async (_, judge) => {
-    expect((await run({ ...short, workload: reading({ name: "own", run: judge }) })).verdict).toBe("unknown");
+  ])("does not pass if a check %s", async (_, checker) => {
+    expect((await run({ ...short, workload: reading({ name: "own", run: checker }) })).verdict).toBe("unknown");
   });
 
   test("names an option that is wrong as the program wrote it", async () => {
@@ -51,7 +51,7 @@ describe("startEnsemble", () => {
   test.each([
     [undefined, "holds"],
     ["ack-before-log", "violated"],
-  ] as const)("judges what a client over TCP has seen, with the variant %s", async (variant, expected) => {
+  ] as const)("checks what a client over TCP has seen, with the variant %s", async (variant, expected) => {
     await using zk = await startEnsemble({ seed: 1, variant });
     const ask = async (request: ZnodeRequest): Promise<void> => {
       const connection = await connectToServer({

@@ -17,7 +17,7 @@ export interface RunRequest extends RunOptions {
   readonly workload: string | Workload;
   /** The parent folder of all runs; "zabcheck-results" by default. */
   readonly results?: string;
-  /** Ends the run early. It is still judged. */
+  /** Ends the run early. It is still checked. */
   readonly signal?: AbortSignal;
 }
 
@@ -34,7 +34,7 @@ export interface RunReport {
 }
 
 /**
- * Runs a workload against an ensemble under faults, judges it and stores it, as `zabcheck run` does. It prints nothing. A
+ * Runs a workload against an ensemble under faults, checks it and stores it, as `zabcheck run` does. It prints nothing. A
  * violation is a verdict, not an error. Throws InputError for wrong options, and OperationError if the ensemble cannot run.
  *
  * @example

@@ -34,7 +34,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("on an Engine that wit
 
   test("a nightly run that cannot partition does not start", async () => {
     await useEngineWithout("NET_ADMIN");
-    expect(await nightly("no-disks")).toBe(70);
+    expect(await nightly("all-but-disk")).toBe(70);
     expect(stderr).toMatch(/cannot partition servers: iptables/);
     expect(readdirSync(folder)).toEqual(["plan.json"]);
   });
@@ -50,8 +50,8 @@ describe.skipIf(docker.reason !== undefined)(docker.title("on an Engine that wit
   test("a fault that is left out is in the manifest and in every summary, with the reason", async () => {
     await useEngineWithout("SYS_ADMIN");
     await nightly("disks");
-    const night = join(folder, "nightly-plan/latest");
-    const read = (name: string): string => readFileSync(join(night, name), "utf8");
+    const nightlyRun = join(folder, "nightly-plan/latest");
+    const read = (name: string): string => readFileSync(join(nightlyRun, name), "utf8");
     const [job] = JSON.parse(read("summary.json")).jobs;
     const machineLimits = [{ name: "disk-full", reason: expect.stringContaining("loop device") }];
     expect(job).toMatchObject({ machineLimits });

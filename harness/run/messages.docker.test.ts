@@ -22,8 +22,8 @@ async function clientOf(cluster: DockerCluster, server: string): Promise<Cluster
 
 async function dataAt(client: ClusterClient): Promise<unknown> {
   const outcome = await client.request({ op: "getData", path: "/x" });
-  return outcome.outcome === "answered" && outcome.answer.error === null
-    ? (outcome.answer.result as { readonly data?: unknown }).data
+  return outcome.outcome === "answered" && outcome.response.error === null
+    ? (outcome.response.result as { readonly data?: unknown }).data
     : outcome;
 }
 

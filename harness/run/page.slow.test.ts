@@ -30,8 +30,8 @@ test("the page of a run shows what its servers did, and a lost write in the tree
     await page.getByRole("button", { name: "show operation 1 in the timeline" }).first().click();
     await page.getByText("The tree then").click();
     await text("This source has no transaction");
-    await page.getByLabel("Read from").selectOption("answers");
-    await text("What clients' answers showed");
+    await page.getByLabel("Read from").selectOption("responses");
+    await text("What clients' responses showed");
     const tree = page.locator("#tree");
     await tree.getByRole("button", { name: "Compare" }).click();
     await text("Show all znodes");

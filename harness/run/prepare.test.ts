@@ -8,7 +8,7 @@ import { prepareRun } from "./prepare.ts";
 test.each([
   ["all", 1],
   ["partition,kill,pause", 7],
-  ["aimed", 3],
+  ["targeted", 3],
 ])("--faults %s --seed %d keeps its schedule", async (faults, seed) => {
   const { schedule, cluster } = await prepareRun(
     parseRunSpec("register", { faults, seed, time: "40s" }),

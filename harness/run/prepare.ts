@@ -2,7 +2,7 @@ import type { Cluster, Support } from "../../clusters/cluster.ts";
 import { ServedCluster, prepareProgramImage, serverVariants, systems } from "../../clusters/index.ts";
 import { InputError, Random } from "../../model/index.ts";
 import type { MachineLimit, RunManifest } from "../../results/index.ts";
-import { drawAimedPace, drawAimedSchedule } from "../faults/aimed-schedule.ts";
+import { drawTargetedPace, drawTargetedSchedule } from "../faults/targeted-schedule.ts";
 import { chooseFaults, tryFamilies } from "../faults/choose-faults.ts";
 import { drawClientFaults } from "../faults/client-faults.ts";
 import { drawSchedule } from "../faults/draw-schedule.ts";
@@ -39,7 +39,7 @@ export interface PreparedRun {
   readonly searchActions: readonly StrikeAction[];
   readonly requestedFaults: RunManifest["requestedFaults"];
   readonly machineLimits: readonly MachineLimit[];
-  /** False if the messages between real servers are neither recorded nor judged. */
+  /** False if the messages between real servers are neither recorded nor checked. */
   readonly recordsMessages: boolean;
 }
 
@@ -78,10 +78,10 @@ export async function prepareRun(
   const workload = overrides.workload ?? (await loadWorkload(asked.workload));
   const given = overrides.schedule ?? asked.schedule;
   const { families, clientFaults, isOpen } = chooseFaults(asked.faults);
-  const fitted = given === undefined ? withAimedKeys(asked, workload) : withScriptedClients(asked, given);
+  const fitted = given === undefined ? withTargetedKeys(asked, workload) : withScriptedClients(asked, given);
   const drawsUpgrade =
     given === undefined &&
-    ["all", "no-disks"].includes(asked.faults) &&
+    ["all", "all-but-disk"].includes(asked.faults) &&
     new Random(asked.seed).fork("upgrade").chance(upgradeShare);
   const copies = copiesIn(given?.steps.filter((step) => step.do === "program") ?? []);
   const spec = {
@@ -130,7 +130,7 @@ export async function prepareRun(
     };
     const ofServers =
       given ??
-      (spec.faults === "aimed" ? drawAimedSchedule : drawSchedule)(spec.seed, isSearch ? [] : usable, bounds);
+      (spec.faults === "targeted" ? drawTargetedSchedule : drawSchedule)(spec.seed, isSearch ? [] : usable, bounds);
     const kept = withKeptSessions(spec, cluster, progress);
     // A run that is repeated has them in its schedule.
     const drawsForClients = hasPrograms(spec) && overrides.schedule === undefined;
@@ -200,7 +200,7 @@ export function prepareClients(
   }
   if (workload.needsLogs === true && spec.connect !== undefined)
     throw new InputError(
-      `the workload ${workload.name} is judged by the servers' transaction logs, which --connect cannot read`,
+      `the workload ${workload.name} is checked by the servers' transaction logs, which --connect cannot read`,
       "choose another workload",
     );
   if (spec.app !== undefined)
@@ -247,9 +247,9 @@ function withKeptSessions(spec: RunSpec, { timing }: Cluster, progress: Progress
   return { ...spec, sessionTimeout };
 }
 
-function withAimedKeys(spec: RunSpec, { hasManyKeys }: Workload): RunSpec {
-  if (spec.faults !== "aimed" || hasManyKeys !== true || hasPrograms(spec)) return spec;
-  return { ...spec, options: { keys: String(drawAimedPace(spec.seed).keys), ...spec.options } };
+function withTargetedKeys(spec: RunSpec, { hasManyKeys }: Workload): RunSpec {
+  if (spec.faults !== "targeted" || hasManyKeys !== true || hasPrograms(spec)) return spec;
+  return { ...spec, options: { keys: String(drawTargetedPace(spec.seed).keys), ...spec.options } };
 }
 
 /** Steps that request single writes and reads decide the number of clients. */

@@ -23,7 +23,7 @@ const settleMs = 30_000;
 /** The same after a scenario, whose last step has already waited for them. */
 const settleDirectedMs = 10_000;
 /**
- * Additional time in session timeouts, because clients that wait for a dead client or for a lost answer wait that
+ * Additional time in session timeouts, because clients that wait for a dead client or for a lost response wait that
  * long.
  */
 const settleTimeouts = 3;
@@ -92,9 +92,9 @@ export async function recover(
     // A server can report its role for a while after it has lost its leader.
     let isAnswered = false;
     for (let attempt = 0; attempt < readsMax && !isAnswered && cluster.clock.now() < untilNs; attempt++) {
-      const before = context.tally.answers;
+      const before = context.tally.responses;
       await workload.read(session, server);
-      isAnswered = context.tally.answers > before;
+      isAnswered = context.tally.responses > before;
     }
     if (!isAnswered) silent.push(server);
     await session.close();

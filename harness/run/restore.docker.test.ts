@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { dockerForTests } from "../../clusters/testing/index.ts";
-import { judgeRun } from "../judge/judge-run.ts";
+import { analyzeRun } from "../analysis/analyze-run.ts";
 import { main } from "../main.ts";
 import { catchPrinted, stderr, stdout } from "../testing/printed.ts";
 
@@ -32,7 +32,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("restoring the snapsho
     const words =
       "run register --cluster docker --servers 1 --faults none --time 2s --rate 200 --set snapCount=10 --no-messages";
     expect(await main([...words.split(" "), "--mutant", rules, "--results", results]), stderr).toBe(1);
-    const { verdicts } = await judgeRun(run);
+    const { verdicts } = await analyzeRun(run);
     const kinds = verdicts.find(({ name }) => name === "restores")?.findings?.map(({ kind }) => kind);
     expect([...new Set(kinds)]).toEqual(["restore-failed", "restore-differs"]);
 

@@ -48,7 +48,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
     await expect.poll(size, { timeout: 120_000 }).toBeGreaterThan(bytes);
   }
 
-  test("ZooKeeper keeps its promises under a fault", async () => {
+  test("ZooKeeper keeps its guarantees under a fault", async () => {
     const { code, stdout, stderr } = await zabcheck(
       "--faults",
       "kill",
@@ -113,7 +113,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
   });
 
   largeTest(
-    "a killed run leaves a history that can be judged, and nothing on the machine after a sweep",
+    "a killed run leaves a history that can be checked, and nothing on the machine after a sweep",
     async () => {
       const child = startProcess(zabcheckPath, words("--faults", "pause", "--time", "120s", "--seed", "1"));
       const directory = await begun();
@@ -135,7 +135,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
     },
   );
 
-  largeTest("an interrupted run is judged and kept, and its containers are removed", async () => {
+  largeTest("an interrupted run is checked and kept, and its containers are removed", async () => {
     const child = startProcess(
       zabcheckPath,
       words("--faults", "pause", "--time", "600s", "--rate", "200", "--seed", "2", "--json"),

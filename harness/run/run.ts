@@ -22,10 +22,10 @@ import { FaultRunner } from "../faults/fault-runner.ts";
 import { needsMessages, formatSchedule, scriptedClientsIn } from "../faults/schedule.ts";
 import { SeenMessages } from "../faults/seen-messages.ts";
 import { formatStep } from "../faults/step-text.ts";
-import { type JudgingOptions, judgeRun, saveJudgement } from "../judge/judge-run.ts";
-import { pictureOfLogs, withRealNames } from "../judge/log-picture.ts";
-import { writeReadableLogs } from "../judge/readable-log.ts";
-import { lacksAnswers, outage, wholeRun } from "../judge/tested.ts";
+import { type CheckingOptions, analyzeRun, saveAnalysis } from "../analysis/analyze-run.ts";
+import { pictureOfLogs, withRealNames } from "../analysis/log-picture.ts";
+import { writeReadableLogs } from "../analysis/readable-log.ts";
+import { lacksResponses, outage, wholeRun } from "../analysis/tested.ts";
 import { quoted } from "../terminal/command-line.ts";
 import { hostOf } from "../terminal/host.ts";
 import { isModule } from "../terminal/names.ts";
@@ -57,7 +57,7 @@ export interface RunEnvironment {
   readonly origin?: RunManifest["origin"];
   /** The end of the counterexample that the run's steps follow. The page shows it beside the servers' logs. */
   readonly model?: ModelPicture | undefined;
-  /** The trace that the workload performs. It is stored, so that the run can be judged and repeated later. */
+  /** The trace that the workload performs. It is stored, so that the run can be checked and repeated later. */
   readonly trace?: object;
   /** The search that has chosen this run. It links the run if it keeps it. */
   readonly search?: RunManifest["search"];
@@ -66,7 +66,7 @@ export interface RunEnvironment {
 }
 
 /**
- * Runs a workload against an ensemble under faults, and judges it. Throws OperationError if the cluster could not start (then
+ * Runs a workload against an ensemble under faults, and checks it. Throws OperationError if the cluster could not start (then
  * nothing is left behind), or if the results could not be written. The cluster is always stopped.
  */
 export async function performRun(
@@ -88,14 +88,14 @@ export async function performRun(
     if (!signal.aborted) await restoreCollected(cluster, directory, progress);
     const { events } = await readHistory(directory.file("history"), "zabcheck");
     // Embedded servers write a readable log themselves.
-    const onDisks: JudgingOptions["onDisks"] = (disks, verdicts) => {
+    const onDisks: CheckingOptions["onDisks"] = (disks, verdicts) => {
       if (cluster.kind === "docker") writeReadableLogs(directory.file("servers"), disks);
       const servers = pictureOfLogs(disks, events, verdicts);
       const logs: LogPictures =
         model === undefined ? { servers } : { servers, model: withRealNames(model, cluster.servers, events) };
       writeAtomically(directory.file("logs"), JSON.stringify(redactData(logs)));
     };
-    saveJudgement(directory, await judgeRun(directory.path, { events, workload, progress, onDisks }));
+    saveAnalysis(directory, await analyzeRun(directory.path, { events, workload, progress, onDisks }));
     if (report) {
       progress.stage("writing the report");
       await renderRun(directory.path);
@@ -150,7 +150,7 @@ async function begin(request: PreparedRun, directory: RunDirectory, progress: Pr
       hasPrograms: request.clients.hasPrograms === true,
       ...(scriptedClients === 0 ? {} : { scripted: new ScriptedOperations(scriptedClients) }),
     });
-    // Written now, so that a killed run can also be judged.
+    // Written now, so that a killed run can also be checked.
     directory.update({
       logsZeroMs: cluster.kind === "embedded" ? context.startNs / 1e6 : Math.floor(context.startedAt.wallMs),
       ...(existsSync(directory.file("messages")) ? { messagesZeroMs: context.startedAt.monotonicMs } : {}),
@@ -277,7 +277,7 @@ async function workOvertime(context: RunContext, durationMs: number): Promise<vo
   if (durationMs >= outage.fromRunMs && gapMs > 0.7 * durationMs)
     await timeUp(context, cluster.clock.now() + 0.6e6 * gapMs);
   const untilNs = cluster.clock.now() + 1e6 * slowStartMs;
-  while (!context.stopping && cluster.clock.now() < untilNs && lacksAnswers(tally)) await context.sleep(1000);
+  while (!context.stopping && cluster.clock.now() < untilNs && lacksResponses(tally)) await context.sleep(1000);
 }
 
 /** The run as its faults see it. It can end for them before it ends for the clients. */

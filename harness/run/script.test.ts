@@ -43,7 +43,7 @@ test("the workload ends with the step 'end', long before its time", async () => 
   expect((await stepsOf(result)).at(-1)!.time).toBeLessThan(20e9);
 });
 
-test("an aimed fault is one entry of the schedule, and its kills have their own events", async () => {
+test("a targeted fault is one entry of the schedule, and its kills have their own events", async () => {
   const plan = { aloneMs: 300, deathMs: 200, restMs: 500, swapped: true };
   const result = await runSteps([{ startMs: 1000, holdMs: 15_000, family: "left-behind", plan }]);
   expect(result.manifest.outcome).toBe("holds");

@@ -7,7 +7,7 @@ import { makeWorker } from "../clients/worker.ts";
 import type { ProgramStep } from "../faults/program-steps.ts";
 import { Stage } from "../scenarios/stage.ts";
 import type { FaultPlace, FaultTrial } from "../scenarios/trials.ts";
-import { SubjectClient } from "../subjects/client.ts";
+import { ProgramClient } from "../programs/client.ts";
 import { runCheck } from "../workloads/checks.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { Session } from "../clients/session.ts";
@@ -55,7 +55,7 @@ export class Lane {
   readonly #path: string;
   readonly #recorder: TrialRecorder;
   readonly #context: RunContext;
-  readonly #clients: SubjectClient[] = [];
+  readonly #clients: ProgramClient[] = [];
   #stage!: Stage;
 
   constructor(run: PreparedRun, parent: string, number: number) {
@@ -87,7 +87,7 @@ export class Lane {
       keepMs: Number(spec.options["keepMs"] ?? 0),
     };
     for (let i = 0; i < spec.clients; i++)
-      this.#clients.push(await SubjectClient.open(makeWorker(context, i), options));
+      this.#clients.push(await ProgramClient.open(makeWorker(context, i), options));
     this.#stage = new Stage(this.#clients, workload.programs!.task.turns!, context);
     await Promise.all(this.#clients.map((client) => client.start()));
   }

@@ -29,7 +29,7 @@ test("a search that has no time for its scenarios does not hold", async () => {
 });
 
 test("a search stores its first failure as a schedule", async () => {
-  const wrong = `${process.execPath} ${packagePath("harness/subjects/testing/recipes.mjs")} wrong`;
+  const wrong = `${process.execPath} ${packagePath("harness/programs/testing/recipes.mjs")} wrong`;
   const { verdict, directory } = await run({ ...lock, program: wrong, sessionTimeout: "1s" });
   expect(verdict).toBe("violated");
   expect(readRunManifest(directory).schedule).toContain("all take turns");

@@ -13,7 +13,7 @@ import {
   InputError,
 } from "../../model/index.ts";
 import { runFiles } from "../../results/index.ts";
-import { drawAimedPace } from "../faults/aimed-schedule.ts";
+import { drawTargetedPace } from "../faults/targeted-schedule.ts";
 import { chooseFaults } from "../faults/choose-faults.ts";
 import {
   type Schedule,
@@ -24,7 +24,7 @@ import {
   scheduleForm,
 } from "../faults/schedule.ts";
 import { readList, readTextFile } from "../input/json-file.ts";
-import { type WrittenLogPattern, readLogPatterns } from "../judge/log-patterns.ts";
+import { type WrittenLogPattern, readLogPatterns } from "../analysis/log-patterns.ts";
 import { drawEnsemble } from "./drawn-settings.ts";
 import {
   type Assignments,
@@ -55,7 +55,7 @@ export class RunOptionTable {
   readonly faults: RunOption<string> = {
     ...text("list"),
     group: "Faults",
-    help: "comma-separated faults (see zabcheck docker faults), all, disks, no-disks, aimed (at moments of the protocol), failpoints (at calls in the servers' code), systematic (at each request of a program), or none",
+    help: "comma-separated faults (see zabcheck docker faults), all, disks, all-but-disk, targeted (at moments of the protocol), failpoints (at calls in the servers' code), systematic (at each request of a program), or none",
     isHarmless: true,
     default: {
       described:
@@ -118,10 +118,10 @@ export class RunOptionTable {
     isHarmless: true,
     // In virtual time, each operation costs real time. Real servers should be kept busy, unless others use them too.
     default: {
-      described: "1000 embedded, 2000 in Docker, 100 with --connect; less with --faults aimed",
+      described: "1000 embedded, 2000 in Docker, 100 with --connect; less with --faults targeted",
       derive: ({ faults, seed }, kind) =>
-        faults === "aimed"
-          ? drawAimedPace(seed).rate
+        faults === "targeted"
+          ? drawTargetedPace(seed).rate
           : { embedded: 1000, docker: 2000, system: 2000, connected: 100 }[kind],
     },
   };
@@ -156,7 +156,7 @@ export class RunOptionTable {
   readonly election: RunOption<string | undefined> = {
     ...text("path", znodePath),
     group: "Clients",
-    help: "with --app: judge the election or lock at this znode",
+    help: "with --app: check the election or lock at this znode",
     isHarmless: true,
   };
   readonly guards: RunOption<readonly string[] | undefined> = {
@@ -353,7 +353,7 @@ export class RunOptionTable {
   readonly messages: RunOption<boolean> = {
     ...onOrOff,
     group: "Evidence",
-    help: "do not record and judge the messages between real servers",
+    help: "do not record and check the messages between real servers",
     isHarmless: true,
     default: true,
   };

@@ -1,6 +1,6 @@
 import { attribute, checkZookeeper, worst } from "../../checkers/index.ts";
 import { ServedCluster, serverVariants } from "../../clusters/index.ts";
-import { InputError, isAnswer, type Event } from "../../model/index.ts";
+import { InputError, isResponse, type Event } from "../../model/index.ts";
 import { RequestedFaults, type ServedState } from "../faults/requested-faults.ts";
 import { SeenMessages } from "../faults/seen-messages.ts";
 import { hintOfNames } from "../terminal/names.ts";
@@ -30,7 +30,7 @@ export interface TestEnsemble extends AsyncDisposable {
   heal(): Promise<void>;
   /** The role of each server, the connected clients, and the faults in force. */
   state(): Promise<ServedState>;
-  /** Judges the history so far by ZooKeeper's promises, and by these checks. The verdict is `unknown` if nothing was answered. */
+  /** Checks the history so far by ZooKeeper's guarantees, and by these checks. The verdict is `unknown` if nothing was answered. */
   check(...checks: readonly Check[]): Promise<Pick<RunReport, "verdict" | "checks">>;
   /** Closes every port. `await using` calls it. Idempotent. */
   stop(): Promise<void>;
@@ -73,7 +73,7 @@ export async function startEnsemble(options: EnsembleOptions = {}): Promise<Test
       const events = [...history];
       const ofOwn = await Promise.all(own.map((check) => runCheck(check, events)));
       const checks = [...attribute([...checkZookeeper(events), ...ofOwn.flat()], { events })];
-      if (!events.some(isAnswer))
+      if (!events.some(isResponse))
         checks.push({ name: "tested", verdict: "unknown", detail: "No operation was answered." });
       return { verdict: worst(checks.map(({ verdict }) => verdict)), checks };
     },

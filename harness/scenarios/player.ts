@@ -1,7 +1,7 @@
 import type { ClientPacket } from "../../clusters/index.ts";
 import type { RunContext } from "../clients/run-context.ts";
-import type { SubjectClient } from "../subjects/client.ts";
-import type { Turns } from "../subjects/task.ts";
+import type { ProgramClient } from "../programs/client.ts";
+import type { Turns } from "../programs/task.ts";
 
 /** After this much silence, a copy is taken to have finished its reaction: if there is a sign of that, and if there is none. */
 const silenceMs = { withSign: 15, withoutSign: 300 };
@@ -11,7 +11,7 @@ const refusalsMax = 3;
 
 /** One copy in a scenario. It is asked to join or to leave until it has done so, also after it has died. */
 export class Player {
-  readonly client: SubjectClient;
+  readonly client: ProgramClient;
   readonly #turns: Turns;
   readonly #context: RunContext;
   #wants = false;
@@ -21,7 +21,7 @@ export class Player {
   #refusals = 0;
   #failure: { readonly error: unknown } | undefined;
 
-  constructor(client: SubjectClient, turns: Turns, context: RunContext) {
+  constructor(client: ProgramClient, turns: Turns, context: RunContext) {
     this.client = client;
     this.#turns = turns;
     this.#context = context;
@@ -54,7 +54,7 @@ export class Player {
     return !this.#wants && !this.#isBusy && this.#next() === undefined;
   }
 
-  /** A guess. A wrong one changes the order of events in a trial, but not how they are judged. */
+  /** A guess. A wrong one changes the order of events in a trial, but not how they are checked. */
   get isAtRest(): boolean {
     const { network } = this.client;
     if (network.isHindered) return true;

@@ -1,7 +1,7 @@
 import type { ClusterClient } from "../../clusters/cluster.ts";
 import { OperationError } from "../../model/index.ts";
 import type { RunContext } from "../clients/run-context.ts";
-import type { SubjectClient } from "../subjects/client.ts";
+import type { ProgramClient } from "../programs/client.ts";
 
 /* Whoever knows a session's password can take it over, on any kind of ensemble. The relay has seen the password. */
 
@@ -9,7 +9,7 @@ const attemptsMax = 50;
 const pauseMs = 200;
 
 /** Ends the session of a copy, which learns that when it connects again. Throws OperationError if no server serves. */
-export async function expireSession(client: SubjectClient, context: RunContext): Promise<void> {
+export async function expireSession(client: ProgramClient, context: RunContext): Promise<void> {
   const { network } = client;
   const wasDisconnected = network.isRefusing;
   network.disconnect();
@@ -22,7 +22,7 @@ export async function expireSession(client: SubjectClient, context: RunContext):
 }
 
 /** Keeps the session of a disconnected copy alive for this time. Throws OperationError if no server serves. */
-export async function keepSession(client: SubjectClient, context: RunContext, forMs: number): Promise<void> {
+export async function keepSession(client: ProgramClient, context: RunContext, forMs: number): Promise<void> {
   const untilNs = context.now() + forMs * 1e6;
   await withSession(client, context, async (connection) => {
     while (context.now() < untilNs && !context.stopping && connection.connected) {
@@ -35,7 +35,7 @@ export async function keepSession(client: SubjectClient, context: RunContext, fo
 
 /** Tries until `use` returns true, or the session has expired. */
 async function withSession(
-  { network: { credentials: resume } }: SubjectClient,
+  { network: { credentials: resume } }: ProgramClient,
   context: RunContext,
   use: (connection: ClusterClient) => Promise<boolean>,
 ): Promise<void> {

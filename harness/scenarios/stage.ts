@@ -1,9 +1,9 @@
 import type { ClientPacket } from "../../clusters/index.ts";
 import type { RunContext } from "../clients/run-context.ts";
 import { type PacketFault, type ProgramStep, isProgramFault } from "../faults/program-steps.ts";
-import type { Fate } from "../subjects/client-network.ts";
-import type { SubjectClient } from "../subjects/client.ts";
-import type { Turns } from "../subjects/task.ts";
+import type { Fate } from "../programs/client-network.ts";
+import type { ProgramClient } from "../programs/client.ts";
+import type { Turns } from "../programs/task.ts";
 import { Player } from "./player.ts";
 import { expireSession, keepSession } from "./sessions.ts";
 
@@ -31,14 +31,14 @@ export class Stage {
   /** The last `drain` gave up. Further steps could only hide why. */
   #isStuck = false;
 
-  constructor(clients: readonly SubjectClient[], turns: Turns, context: RunContext) {
+  constructor(clients: readonly ProgramClient[], turns: Turns, context: RunContext) {
     this.#context = context;
     this.#players = clients.map((client) => new Player(client, turns, context));
     for (const [i, { network }] of clients.entries())
       network.interceptors.add((packet) => this.#fateOf(i, packet));
   }
 
-  /** True if no copy holds the role, waits for it, or owes an answer. */
+  /** True if no copy holds the role, waits for it, or owes a response. */
   get isEmpty(): boolean {
     return this.#players.every(({ isOut }) => isOut);
   }
@@ -122,7 +122,7 @@ export class Stage {
   }
 
   async #rest(): Promise<void> {
-    const all = (test: (client: SubjectClient) => boolean) => (): boolean =>
+    const all = (test: (client: ProgramClient) => boolean) => (): boolean =>
       this.#players.every(({ client }) => client.network.isHindered || test(client));
     const isQuiet = (): boolean => this.#players.filter(({ isAtRest }) => !isAtRest).length === 0;
     await this.#context.sleep(pollMs);

@@ -1,5 +1,5 @@
 import { type PacketFault, type ProgramStep, copiesIn, parseProgramStep } from "../faults/program-steps.ts";
-import type { Turns } from "../subjects/task.ts";
+import type { Turns } from "../programs/task.ts";
 
 /*
  * Which faults to try where. As in CHESS (Musuvathi and Qadeer, PLDI 2007), all executions with fewer disturbances come first.

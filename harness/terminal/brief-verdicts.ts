@@ -2,7 +2,7 @@ import type { Observation, Outcome, Verdict } from "../../checkers/index.ts";
 import { describeIssue } from "../../checkers/known-issues.ts";
 import { groupByCause } from "../../checkers/same-cause.ts";
 import { gravest } from "../../results/text/index.ts";
-import { columnsMax, wrap } from "./story.ts";
+import { columnsMax, wrap } from "./summary.ts";
 import { verdictMarks } from "./verdicts.ts";
 
 /** The number of reasons that are spelled out for each outcome. Further properties are only named. */
@@ -49,7 +49,7 @@ export function briefVerdictLines(
 
 /** A property that holds for a part of the input says so in its detail, which a pass must not hide. */
 function isPartial({ name, counts = {} }: Verdict): boolean {
-  const { "not judged": left = 0, messages = 0, recorded = messages } = counts;
+  const { "not checked": left = 0, messages = 0, recorded = messages } = counts;
   return name === "coverage" || left > 0 || recorded > messages;
 }
 
@@ -82,7 +82,7 @@ export function briefObservationLines(observations: readonly Observation[] = [])
   return observations.flatMap(({ name, summary }) => marked("observed", `${name}  ${summary}`));
 }
 
-/** The options of `check` that judge the likeliest election that was not judged, if there is one. */
+/** The options of `check` that check the likeliest election that was not checked, if there is one. */
 export function suggestedElection(observations: readonly Observation[] = []): readonly string[] | undefined {
   const election = observations.find(({ name }) => name === "elections")?.rows[0]?.[0];
   return election === undefined ? undefined : ["--election", String(election)];

@@ -6,7 +6,7 @@ import { printNote } from "./command-line.ts";
 /** The help of `--yes`, for the commands that repeat what a file describes. */
 export const consentHelp = "do not ask before executing, reading or connecting to what the file names";
 
-/** Shows the `items`, and asks on a terminal. Throws InputError unless `yes` or the answer allows it. */
+/** Shows the `items`, and asks on a terminal. Throws InputError unless `yes` or the response allows it. */
 export async function requireConsent(what: string, items: readonly string[], yes = false): Promise<void> {
   // A control character could hide a part of a command.
   const lines = items.map((item) => `  ${item.replaceAll(/\p{C}/gu, "\uFFFD")}`);
@@ -17,10 +17,10 @@ export async function requireConsent(what: string, items: readonly string[], yes
   for (const line of [what, ...lines]) printNote(line);
   if (yes) return;
   const terminal = createInterface(process.stdin, process.stderr);
-  const answer = await new Promise<string>((resolve) => {
-    // Ctrl-C and Ctrl-D close the terminal without an answer.
+  const response = await new Promise<string>((resolve) => {
+    // Ctrl-C and Ctrl-D close the terminal without a response.
     terminal.on("close", () => resolve("no")).question("Allow that? (yes/no) ", resolve);
   });
   terminal.close();
-  if (!/^y(?:es)?$/i.test(answer.trim())) throw new InputError("nothing was done", hint);
+  if (!/^y(?:es)?$/i.test(response.trim())) throw new InputError("nothing was done", hint);
 }

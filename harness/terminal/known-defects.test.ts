@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { Verdict } from "../../checkers/index.ts";
 import { exitOutcome } from "./known-defects.ts";
 
-const news: Verdict = { name: "answers", verdict: "violated", detail: "" };
+const news: Verdict = { name: "responses", verdict: "violated", detail: "" };
 const explained: Verdict = {
   ...news,
   causedBy: "lost-child",

@@ -6,7 +6,7 @@ import { exitCodes } from "./exit-codes.ts";
 import { codeOfSignal, endingSignals } from "./interruption.ts";
 import { OperationError } from "../../model/errors.ts";
 
-/** The heap in bytes that reading and judging a history needs for each byte of its file. */
+/** The heap in bytes that reading and checking a history needs for each byte of its file. */
 const heapPerByte = 12;
 /** Every heap has this much room. Asking V8 for its limit would add several ms to each small check. */
 const smallestHeapBytes = 2 ** 24;

@@ -43,7 +43,7 @@ export interface Installed {
  * repository's packages. A package that is not declared cannot be imported.
  */
 export async function installed(): Promise<Installed> {
-  const sources = ["package.json", "tsconfig.json", "tsconfig.build.json", ...rooms, ...assets()];
+  const sources = ["package.json", "tsconfig.json", "tsconfig.build.json", ...moduleNames, ...assets()];
   const newest = Math.round(Math.max(...sources.map((path) => newestMs(join(repository, path)))));
   const prefix = `zabcheck-installed-${repository.replaceAll(/\W+/g, "-")}-`;
   const folder = join(tmpdir(), `${prefix}${newest}`);
@@ -56,7 +56,7 @@ export async function installed(): Promise<Installed> {
   return { folder: join(folder, "plain"), zabcheck: command("plain"), withOptional: command("optional") };
 }
 
-const rooms = ["model", "checkers", "clusters", "results", "harness"];
+const moduleNames = ["model", "checkers", "clusters", "results", "harness"];
 
 /** The files in the package besides `dist`. */
 function assets(): readonly string[] {

@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Value, ZnodeAnswer, ZnodeRequest } from "../../model/index.ts";
+import type { Value, ZnodeResponse, ZnodeRequest } from "../../model/index.ts";
 import {
   claimDraft,
   clientProcess,
   clientSessionDraft,
   type Decisions,
   type Recipe,
-  type RecipeAnswer,
+  type RecipeResponse,
   type RecipeEvent,
   type RecipeRequest,
 } from "../../model/recipes/index.ts";
@@ -67,8 +67,8 @@ export class TracePlayer {
     switch (event.type) {
       case "command":
         return this.#decide(event);
-      case "answer":
-        return this.#decide({ ...event, answer: this.#checked(this.session.takeReply(), event.answer) });
+      case "response":
+        return this.#decide({ ...event, response: this.#checked(this.session.takeReply(), event.response) });
       case "event":
         await this.session.takeEvent(event.event.type, this.#setting.realPath(event.event.path));
         return this.#decide(event);
@@ -94,7 +94,7 @@ export class TracePlayer {
   }
 
   /** The real reply in the recipe's form, if it says what the model's says. */
-  #checked(reply: ZnodeAnswer, expected: RecipeAnswer): RecipeAnswer {
+  #checked(reply: ZnodeResponse, expected: RecipeResponse): RecipeResponse {
     if (reply.error !== null && reply.error === expected.error) return expected;
     if (reply.error === null && expected.error === null) {
       const real = resultOf(reply.result);

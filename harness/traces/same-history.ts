@@ -58,7 +58,7 @@ function normalForm(events: readonly Event[]): readonly string[] {
       .filter((word) => word !== undefined)
       .join(" ");
   });
-  // The end of a session deletes its znodes in no defined order. The checks of watches judge the order of other events.
+  // The end of a session deletes its znodes in no defined order. The checks of watches check the order of other events.
   for (let from = 0, to = 0; from < lines.length; from = ++to) {
     while (events[to]?.process === watchesProcess) to++;
     lines.splice(from, to - from, ...lines.slice(from, to).toSorted());

@@ -8,7 +8,7 @@ import {
   type EventDraft,
   type ServerName,
   type TransactionHeader,
-  type ZnodeAnswer,
+  type ZnodeResponse,
   makeZxid,
 } from "../../model/index.ts";
 
@@ -45,9 +45,9 @@ export class ModelStage implements TraceStage {
       connected: true,
       request: async (request) => {
         const xid = ++credentials.lastXid;
-        const answer = this.#answer(request, options, session, xid);
-        credentials.lastZxidSeen = answer.zxid;
-        return { outcome: "answered", answer, xid };
+        const response = this.#respond(request, options, session, xid);
+        credentials.lastZxidSeen = response.zxid;
+        return { outcome: "answered", response, xid };
       },
       close: async () => void (await client.request({ op: "closeSession" })),
       disconnect: () => this.#server.disconnect(options),
@@ -69,8 +69,8 @@ export class ModelStage implements TraceStage {
     return header.session;
   }
 
-  #answer(request: ClientRequest, watcher: ConnectOptions, session: string, xid: number): ZnodeAnswer {
-    if (!isWrite(request)) return this.#server.answer(request, watcher);
+  #respond(request: ClientRequest, watcher: ConnectOptions, session: string, xid: number): ZnodeResponse {
+    if (!isWrite(request)) return this.#server.respond(request, watcher);
     const header = this.#nextHeader(session, xid);
     return this.#server.apply(header, this.#preparation.prepare(header, request));
   }

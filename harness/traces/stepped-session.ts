@@ -6,7 +6,7 @@ import {
   znodeInvocation,
   type ServerName,
   type WatchEvent,
-  type ZnodeAnswer,
+  type ZnodeResponse,
   type ZnodeRequest,
   type Zxid,
 } from "../../model/index.ts";
@@ -112,18 +112,18 @@ export class SteppedSession {
   }
 
   /** Delivers the reply to the request that was served. */
-  takeReply(): ZnodeAnswer {
+  takeReply(): ZnodeResponse {
     const { request, synced, reply } = this.#open!;
     this.#open = undefined;
     this.#stage.record(znodeCompletion(this.#process, request, reply!, this.#where, { synced }));
-    const answer = answerIn(reply!);
-    const watch = watchOf(request, answer);
+    const response = responseIn(reply!);
+    const watch = watchOf(request, response);
     if (watch && !this.#watches.some(({ kind, path }) => kind === watch.kind && path === watch.path))
       this.#watches.push(watch);
-    return answer;
+    return response;
   }
 
-  async perform(request: ZnodeRequest): Promise<ZnodeAnswer> {
+  async perform(request: ZnodeRequest): Promise<ZnodeResponse> {
     await this.serve(request);
     return this.takeReply();
   }
@@ -131,7 +131,7 @@ export class SteppedSession {
   /** Waits until the server has applied every commit, and its watch events have arrived. This sync is not recorded. */
   async catchUp(): Promise<void> {
     if (this.#connection === undefined) return;
-    answerIn(await this.#connection.request({ op: "sync", path: "/" }));
+    responseIn(await this.#connection.request({ op: "sync", path: "/" }));
     this.#recordEvents();
   }
 
@@ -200,12 +200,12 @@ export class SteppedSession {
   }
 }
 
-function answerIn(reply: RequestOutcome): ZnodeAnswer {
+function responseIn(reply: RequestOutcome): ZnodeResponse {
   if (reply.outcome !== "answered") throw new OffScript(`a request got no reply: ${reply.reason}`);
-  return reply.answer;
+  return reply.response;
 }
 
-function watchOf(request: ZnodeRequest, { error, zxid }: ZnodeAnswer): Watch | undefined {
+function watchOf(request: ZnodeRequest, { error, zxid }: ZnodeResponse): Watch | undefined {
   if (!("watch" in request) || request.watch !== true) return undefined;
   const { op, path } = request;
   if (error === null) return { kind: op === "getChildren" ? "children" : "data", path, zxid };

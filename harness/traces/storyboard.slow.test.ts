@@ -6,7 +6,7 @@ import { modelHistory } from "./perform.ts";
 import { counterexampleOf } from "./testing/index.ts";
 
 /** The steps, and then the znodes at the end. */
-async function storyOf(variant: string): Promise<string> {
+async function toTerminalSummary(variant: string): Promise<string> {
   const events = await modelHistory((await counterexampleOf("leader-election", variant)).script);
   const verdicts = await Promise.all(leaderElection.checks!.map((check) => runCheck(check, events)));
   const finding = verdicts
@@ -22,7 +22,7 @@ async function storyOf(variant: string): Promise<string> {
 }
 
 test("a history with two leaders shows the list that was not read again", async () => {
-  expect(await storyOf("lead-when-notified")).toMatchInlineSnapshot(`
+  expect(await toTerminalSummary("lead-when-notified")).toMatchInlineSnapshot(`
     "The state at 0.015 s
     c1 is asked to join.
     c1 creates c1.1-candidate-0.
@@ -45,7 +45,7 @@ test("a history with two leaders shows the list that was not read again", async 
 });
 
 test("a history without a leader shows the znode that blocks the queue", async () => {
-  expect(await storyOf("no-protection")).toMatchInlineSnapshot(`
+  expect(await toTerminalSummary("no-protection")).toMatchInlineSnapshot(`
     "The state at 0.013 s
     c1 is asked to join.
     c1 sends create c1.1-candidate-, and gets no reply. c1 is disconnected.

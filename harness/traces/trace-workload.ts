@@ -39,22 +39,22 @@ export function scriptOfPath(model: Model<unknown>, path: Counterexample): Trace
  */
 export async function traceWorkload(trace: Trace): Promise<Workload & { readonly workers: number }> {
   const { script, isBroken } = validated(trace);
-  const judge = script.recipe.role && (await loadWorkload(trace.model));
+  const checker = script.recipe.role && (await loadWorkload(trace.model));
   const comparison: Check = {
     name: sameHistory,
     async run(history) {
       const same = compareWithModel(await modelHistory(script), history);
       if (!isBroken || same.verdict !== "holds") return same;
       const { counterexample } = trace;
-      return [same, judge ? await sameVerdict(counterexample, judge, history) : modelVerdict(counterexample)];
+      return [same, checker ? await sameVerdict(counterexample, checker, history) : modelVerdict(counterexample)];
     },
   };
   return {
     name: trace.model,
     workers: workersOf(script),
     isScripted: true,
-    functions: judge?.functions ?? [],
-    checks: [comparison, ...(judge?.checks ?? [])],
+    functions: checker?.functions ?? [],
+    checks: [comparison, ...(checker?.checks ?? [])],
     async work({ number, context }) {
       if (number !== 0) return;
       await performScript(script, {

@@ -93,7 +93,7 @@ export class ApiRequests {
     this.#largeBytes = largeBytes;
   }
 
-  /** Takes note of a successful answer, so that later requests can name its version or its znode. */
+  /** Takes note of a successful response, so that later requests can name its version or its znode. */
   learn(request: ClientRequest, { path: created, stat }: ZnodeResult): void {
     if ("path" in request && request.path.startsWith(places.tree) && stat !== undefined)
       this.#versions.set(request.path, stat.version);

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { checkAnswers, readHistory, type AnswersInput, type Verdict } from "../../checkers/index.ts";
+import { checkResponses, readHistory, type ResponsesInput, type Verdict } from "../../checkers/index.ts";
 import { readServerDisks } from "../../clusters/index.ts";
 import {
   defaultRelease,
@@ -30,8 +30,8 @@ const servers = join(run.directory, "servers");
 const disks = readServerDisks(readdirSync(servers).map((name) => join(servers, name)));
 const traits = serverTraits(defaultRelease);
 
-function violations(change: Partial<AnswersInput>): readonly Verdict[] {
-  return checkAnswers({ events, disks, traits: [traits], ...change }).filter(
+function violations(change: Partial<ResponsesInput>): readonly Verdict[] {
+  return checkResponses({ events, disks, traits: [traits], ...change }).filter(
     ({ verdict }) => verdict !== "holds",
   );
 }
@@ -40,14 +40,14 @@ function violations(change: Partial<AnswersInput>): readonly Verdict[] {
 function planted(
   matches: (event: Event) => boolean,
   change: (event: Event, value: JsonObject) => readonly Event[],
-): Partial<AnswersInput> {
+): Partial<ResponsesInput> {
   const at = events.findIndex(matches);
   expect(at).not.toBe(-1);
   const changed = events.toSpliced(at, 1, ...change(events[at]!, fieldsOf(events[at]!.value)));
   return { events: changed.map((event, index) => ({ ...event, index })) };
 }
 
-const answer =
+const respond =
   (f: string, error?: string) =>
   (event: Event): boolean =>
     event.f === f &&
@@ -64,7 +64,7 @@ function withRecords(change: (record: LoggedTransaction) => LoggedTransaction): 
 
 test("pipelined requests of every kind hold on the embedded ensemble, under faults", () => {
   expect(run.manifest.outcome).toBe("holds");
-  for (const name of ["transactions", "answers", "watch-events", "request-order"])
+  for (const name of ["transactions", "responses", "watch-events", "request-order"])
     expect(
       run.manifest.verdicts.find((each) => each.name === name)?.counts?.["checked"],
       name,
@@ -94,24 +94,24 @@ describe("the log shows", () => {
     ["multiRead", { reads: [] }, /with 0 reads/],
     ["getAllChildrenNumber", { count: 99 }, /count 99/],
     ["getEphemerals", { ephemerals: ["/x"] }, /ephemerals with/],
-  ] as const)("a wrong answer to %s", ([f, wrong, text]) => {
-    const change = planted(answer(f), (event, value) => [
+  ] as const)("a wrong response to %s", ([f, wrong, text]) => {
+    const change = planted(respond(f), (event, value) => [
       { ...event, value: { ...value, ...wrong } as JsonObject },
     ]);
-    expect(violations(change)).toMatchObject([{ name: "answers", detail: expect.stringMatching(text) }]);
+    expect(violations(change)).toMatchObject([{ name: "responses", detail: expect.stringMatching(text) }]);
   });
 
   test("a read that an ACL forbids", () => {
-    const change = planted(answer("getData", "NoAuth"), (refused) => {
+    const change = planted(respond("getData", "NoAuth"), (refused) => {
       const { error: _, ...event } = refused;
       return [{ ...event, type: "ok" }];
     });
     expect(violations(change)[0]?.detail).toContain('outcome "ok"; expected "NoAuth"');
   });
 
-  test("an answer at a zxid that was never committed", () => {
-    const change = planted(answer("exists"), (event) => [{ ...event, zxid: event.zxid! + 1_000_000 }]);
-    expect(violations(change).find(({ name }) => name === "answers")?.detail).toContain("has not committed");
+  test("a response at a zxid that was never committed", () => {
+    const change = planted(respond("exists"), (event) => [{ ...event, zxid: event.zxid! + 1_000_000 }]);
+    expect(violations(change).find(({ name }) => name === "responses")?.detail).toContain("has not committed");
   });
 
   test("a missing and a repeated event", () => {
@@ -122,8 +122,8 @@ describe("the log shows", () => {
     expect(violations(planted(isEvent, (event) => [event, event]))).toMatchObject([{ name: "watch-events" }]);
   });
 
-  test("a write that was accepted against its version, also if nobody heard the answer", () => {
-    const { process, index } = events.find(answer("setData"))!;
+  test("a write that was accepted against its version, also if nobody heard the response", () => {
+    const { process, index } = events.find(respond("setData"))!;
     const changed = events.map((event): Event => {
       if (event.index === index) {
         const { zxid: _, ...rest } = event;
@@ -187,7 +187,7 @@ describe("the symptom of a known defect", () => {
   });
 });
 
-test("in a mixed ensemble, an answer is wrong only if no release gives it", () => {
+test("in a mixed ensemble, a response is wrong only if no release gives it", () => {
   const old = serverTraits("3.8.0");
   expect(violations({ traits: [old] })).not.toEqual([]);
   expect(violations({ traits: [old, traits] })).toEqual([]);

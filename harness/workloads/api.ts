@@ -35,7 +35,7 @@ const lastTtlMs = 200;
 
 /**
  * Pipelined requests from the whole API, on few paths, so that they collide. The workload expects nothing. The znode model
- * judges every answer by the servers' logs (checkers/answers).
+ * checks every response by the servers' logs (checkers/responses).
  */
 export const api: Workload<ApiOptions> = {
   name: "api",
@@ -90,7 +90,7 @@ export const api: Workload<ApiOptions> = {
     await session.perform({ op: "getChildren", path: places.tree }, { synced: true });
     const queue = await session.perform({ op: "getChildren", path: places.queue }, { synced: true });
     // No digest covers ACLs, and each item has its own.
-    const items = queue.type === "ok" ? (queue.answer.result.children ?? []) : [];
+    const items = queue.type === "ok" ? (queue.response.result.children ?? []) : [];
     await session.pipeline(
       items.slice(0, itemsReadMax).map((name) => ({ op: "getACL", path: `${places.queue}/${name}` })),
     );
@@ -127,18 +127,18 @@ async function sendBurst(
     burst.push(...behind.filter((request) => mayCreateBehindClose || !createsEphemeral(request)));
   }
   if (!(await session.connect())) return;
-  const answers = session.pipeline(burst);
-  if (manner === "impatient") await leaveIfSlow(worker, session, answers);
+  const responses = session.pipeline(burst);
+  if (manner === "impatient") await leaveIfSlow(worker, session, responses);
   if (manner === "moves") await context.sleep(1).then(() => session.move());
-  for (const [i, performed] of (await answers).entries())
-    if (performed.type === "ok") requests.learn(burst[i]!, performed.answer.result);
+  for (const [i, performed] of (await responses).entries())
+    if (performed.type === "ok") requests.learn(burst[i]!, performed.response.result);
   if (manner === "closes") await session.close();
 }
 
 /** A client that gives up early leaves writes behind, which may still reach the leader after its session has moved. */
-async function leaveIfSlow({ context }: Worker, session: Session, answers: Promise<unknown>): Promise<void> {
+async function leaveIfSlow({ context }: Worker, session: Session, responses: Promise<unknown>): Promise<void> {
   const server = session.connectedTo;
-  const isSlow = await Promise.race([answers.then(() => false), context.sleep(patienceMs).then(() => true)]);
+  const isSlow = await Promise.race([responses.then(() => false), context.sleep(patienceMs).then(() => true)]);
   if (isSlow && server !== undefined && session.connectedTo === server) session.move();
 }
 
@@ -157,7 +157,7 @@ async function awaitCollection(worker: Worker, session: Session): Promise<void> 
     const isLeft = lists.some(
       (list, i) =>
         list.type !== "ok" ||
-        list.answer.result.children?.some((name) =>
+        list.response.result.children?.some((name) =>
           doomed.some((path) => `${parents[i]}/${name}`.startsWith(path)),
         ),
     );

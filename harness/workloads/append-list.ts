@@ -127,7 +127,7 @@ class Appender {
   async #load(path: string): Promise<List | undefined> {
     const read = await this.session.perform({ op: "getData", path });
     if (read.type !== "ok") return undefined;
-    const { data, stat } = read.answer.result;
+    const { data, stat } = read.response.result;
     const elements = (data ?? "").split(" ").filter((element) => element !== "");
     return { elements, version: stat?.version ?? -1 };
   }

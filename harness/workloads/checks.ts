@@ -23,7 +23,7 @@ export function turns(guarantees: TurnGuarantees): Check {
   return { name: guarantees.everybody.name, run: (history) => checkTurns(history, guarantees) };
 }
 
-/** Some order of the writes explains their answers, for each znode that `isRegister` accepts. It needs no zxids. */
+/** Some order of the writes explains their responses, for each znode that `isRegister` accepts. It needs no zxids. */
 export function writesLinearizable(isRegister: (path: string) => boolean): Check {
   return {
     name: "writes-by-search",
@@ -32,17 +32,17 @@ export function writesLinearizable(isRegister: (path: string) => boolean): Check
   };
 }
 
-/** The checks of a workload, and the operations above znodes that they judge. */
-export interface Judges {
+/** The checks of a workload, and the operations above znodes that they check. */
+export interface Checkers {
   readonly functions: readonly string[];
   readonly checks: readonly Check[];
 }
 
 /** The own checks of a workload. They depend on its clients: ours, or copies of a program. */
-export function judgesOf(
+export function findCheckers(
   { functions = [], checks = [], programs }: Workload,
   history: readonly Event[],
-): Judges {
+): Checkers {
   if (programs !== undefined && programOf(history) !== undefined)
     return {
       functions: ["start", ...programs.functions],

@@ -29,7 +29,7 @@ describe("queue", () => {
     }
   });
 
-  test("returns elements twice and out of order if clients ignore the answers to deletions", async () => {
+  test("returns elements twice and out of order if clients ignore the responses to deletions", async () => {
     const { violated } = await trial("queue", { variant: "careless", time: "1s" });
     expect(violated).toEqual(["queue-elements", "queue-order"]);
   });
@@ -79,10 +79,10 @@ describe("set", () => {
     expect(violated).toContain("set-by-search");
   });
 
-  test("is judged by the answers to changes, and by each element of the final lists", () => {
+  test("is checked by the responses to changes, and by each element of the final lists", () => {
     const element = { path: "/s/1", data: "", mode: "persistent" };
     const read = { path: "/s", final: true };
-    const judged = (again: "ok" | "fail", children: readonly string[]): string => {
+    const checked = (again: "ok" | "fail", children: readonly string[]): string => {
       const builder = new HistoryBuilder()
         .invoke(0, "create", element)
         .ok(0, element, { zxid: 1 })
@@ -92,9 +92,9 @@ describe("set", () => {
       builder.invoke(2, "sync+getChildren", read).ok(2, { ...read, children });
       return checkSetBySearch(builder.events, "/s").verdict;
     };
-    expect(judged("fail", ["1"])).toBe("holds");
-    expect(judged("ok", ["1"])).toBe("violated");
-    expect(judged("fail", [])).toBe("violated");
+    expect(checked("fail", ["1"])).toBe("holds");
+    expect(checked("ok", ["1"])).toBe("violated");
+    expect(checked("fail", [])).toBe("violated");
   });
 });
 

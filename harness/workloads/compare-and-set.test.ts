@@ -5,7 +5,7 @@ import { trial, trouble } from "../testing/trial.ts";
 
 const exchanged = { path: "/a", old: "initial", new: "1" };
 
-const judged = ({ events }: HistoryBuilder): string => checkExchangesBySearch(events, "initial").verdict;
+const checked = ({ events }: HistoryBuilder): string => checkExchangesBySearch(events, "initial").verdict;
 
 test("exchanges values under faults, each for the one before", async () => {
   const { verdicts, violated, outcome, events } = await trial("compare-and-set", { faults: trouble });
@@ -27,10 +27,10 @@ test("every check finds a leader that answers before a majority has logged", asy
 
 test("finds two exchanges of one value, and a refusal of the correct one", () => {
   const once = (): HistoryBuilder => new HistoryBuilder().invoke("client-0", "cas", exchanged).ok("client-0");
-  expect(judged(once())).toBe("holds");
-  expect(judged(once().invoke("client-1", "cas", exchanged).ok("client-1"))).toBe("violated");
-  expect(judged(once().invoke("client-1", "cas", exchanged).fail("client-1"))).toBe("holds");
-  expect(judged(new HistoryBuilder().invoke("client-0", "cas", exchanged).fail("client-0"))).toBe("violated");
+  expect(checked(once())).toBe("holds");
+  expect(checked(once().invoke("client-1", "cas", exchanged).ok("client-1"))).toBe("violated");
+  expect(checked(once().invoke("client-1", "cas", exchanged).fail("client-1"))).toBe("holds");
+  expect(checked(new HistoryBuilder().invoke("client-0", "cas", exchanged).fail("client-0"))).toBe("violated");
 });
 
 test("an unanswered exchange may have happened, and a final read shows it", () => {
@@ -41,7 +41,7 @@ test("an unanswered exchange may have happened, and a final read shows it", () =
       .info("client-0")
       .invoke(7, "sync+getData", read)
       .ok(7, { ...read, data });
-  expect(judged(history("1"))).toBe("holds");
-  expect(judged(history("initial"))).toBe("holds");
-  expect(judged(history("2"))).toBe("violated");
+  expect(checked(history("1"))).toBe("holds");
+  expect(checked(history("initial"))).toBe("holds");
+  expect(checked(history("2"))).toBe("violated");
 });

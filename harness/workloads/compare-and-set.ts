@@ -2,8 +2,8 @@ import { checkExchangesBySearch } from "../../checkers/index.ts";
 import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import type { Session } from "../clients/session.ts";
-import type { AnswerShape } from "../subjects/lines.ts";
-import type { SubjectTask } from "../subjects/task.ts";
+import type { ResponseShape } from "../programs/lines.ts";
+import type { ProgramTask } from "../programs/task.ts";
 import { writesLinearizable } from "./checks.ts";
 import { count, dataBytes, weight } from "./options.ts";
 import { checkRegister, registerTask, writtenValue } from "./register.ts";
@@ -35,7 +35,7 @@ const exchangesLinearizable: Check = {
   run: (history) => checkExchangesBySearch(history, initialValue),
 };
 
-const isExchanged: AnswerShape = {
+const isExchanged: ResponseShape = {
   expected: '{"value": true}, or {"value": false} if it had another value',
   accepts: (given) => typeof given === "boolean",
 };
@@ -44,7 +44,7 @@ const isExchanged: AnswerShape = {
 const restMs = 20;
 
 /** All clients replace what they have read, unless somebody else was faster. */
-const task: SubjectTask = {
+const task: ProgramTask = {
   async turn(client, { random, context }) {
     await context.sleep(random.between(0, restMs));
     const read = await client.perform("read", null, writtenValue);
@@ -92,7 +92,7 @@ export const compareAndSet: Workload<CompareAndSetOptions> = {
         const synced = kind === "syncGetData";
         const performed = await session.perform({ op: "getData", path }, { synced });
         if (performed.type !== "ok") continue;
-        const { data, stat } = performed.answer.result;
+        const { data, stat } = performed.response.result;
         known.set(path, { value: data ?? "", version: stat?.version ?? 0 });
       }
     }
@@ -126,7 +126,7 @@ async function exchange(
   switch (performed.type) {
     case "ok":
       operations.ok(session.id);
-      return { value, version: performed.answer.result.stat?.version ?? old.version + 1 };
+      return { value, version: performed.response.result.stat?.version ?? old.version + 1 };
     case "fail":
       if (performed.error === "BadVersion") operations.fail(performed.error);
       else operations.info(performed.error);

@@ -11,8 +11,8 @@ import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { RecipeClient } from "../clients/recipe-client.ts";
 import type { Worker } from "../clients/worker.ts";
-import type { AnswerShape } from "../subjects/lines.ts";
-import { type SubjectTask, turnRestMs } from "../subjects/task.ts";
+import type { ResponseShape } from "../programs/lines.ts";
+import { type ProgramTask, turnRestMs } from "../programs/task.ts";
 import { progress } from "./checks.ts";
 import { dataBytes, milliseconds } from "./options.ts";
 import { type Settle, type Workload, filled, root, type Check } from "./workload.ts";
@@ -36,14 +36,14 @@ const configurationSeen: Check = {
 const pollMs = 50;
 
 /** The value that was written, in the form that `checkConfiguration` expects. Programs need not show the znode's version. */
-const written: AnswerShape = {
+const written: ResponseShape = {
   expected: 'the number that was written last, such as {"value": 7}, or null if there is none',
   accepts: (value) => value === null || typeof value === "number",
   read: (value) => ({ version: Number(value ?? -1), number: Number(value ?? -1) }),
 };
 
 /** The first client writes increasing numbers, and all others follow. */
-const task: SubjectTask = {
+const task: ProgramTask = {
   async turn(client, { number, random, context }) {
     await context.sleep(random.between(0, turnRestMs));
     if (number === 0) await client.perform("write", client.count());
@@ -180,5 +180,5 @@ async function isLast(client: RecipeClient<ReaderState, "read">): Promise<boolea
   const { state } = client;
   if (state.phase !== "settled") return false;
   if (read.type === "fail") return read.error === "NoNode" && state.version === -1;
-  return read.type === "ok" && read.answer.result.stat?.version === state.version;
+  return read.type === "ok" && read.response.result.stat?.version === state.version;
 }

@@ -13,8 +13,8 @@ import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { RecipeClient } from "../clients/recipe-client.ts";
 import { RunContext } from "../clients/run-context.ts";
 import type { Worker } from "../clients/worker.ts";
-import { SubjectClient } from "../subjects/client.ts";
-import { type SubjectTask, turnRestMs } from "../subjects/task.ts";
+import { ProgramClient } from "../programs/client.ts";
+import { type ProgramTask, turnRestMs } from "../programs/task.ts";
 import { progress } from "./checks.ts";
 import { count, milliseconds, probability } from "./options.ts";
 import { type Workload, root, type Check } from "./workload.ts";
@@ -44,7 +44,7 @@ const pollMs = 50;
 
 interface Rounds {
   /** The round that each client is in. */
-  readonly current: Map<SubjectClient, number>;
+  readonly current: Map<ProgramClient, number>;
   /** The rounds that a client left early. Nobody can count on getting through them. */
   readonly spoilt: Set<number>;
   /** The last round that all clients go through once the run ends. */
@@ -59,7 +59,7 @@ function roundsOf(context: RunContext): Rounds {
 const patienceTimeouts = 2;
 
 /** Goes through the barrier of its current round, and moves to the next round. */
-async function meet(client: SubjectClient, context: RunContext, workMs: number): Promise<void> {
+async function meet(client: ProgramClient, context: RunContext, workMs: number): Promise<void> {
   const { current, spoilt } = roundsOf(context);
   const round = current.get(client) ?? 0;
   current.set(client, round);
@@ -81,7 +81,7 @@ async function meet(client: SubjectClient, context: RunContext, workMs: number):
 }
 
 async function endIfSpoilt(
-  client: SubjectClient,
+  client: ProgramClient,
   context: RunContext,
   round: number,
   waiting: { isOver: boolean },
@@ -95,7 +95,7 @@ async function endIfSpoilt(
 }
 
 /** All clients meet at one barrier after the other. */
-const task: SubjectTask = {
+const task: ProgramTask = {
   turn: (client, { random, context }) => meet(client, context, random.between(0, turnRestMs)),
   async settle(client, { context }) {
     const rounds = roundsOf(context);

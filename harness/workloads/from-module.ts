@@ -55,7 +55,7 @@ export async function importWorkload(name: string): Promise<Workload> {
   throw new InputError(`${path}: exports several workloads`, `choose one: ${names.join(", ")}`);
 }
 
-/** Throws InputError for a field that is missing, unknown or of the wrong type. A misspelt `checks` would judge nothing. */
+/** Throws InputError for a field that is missing, unknown or of the wrong type. A misspelt `checks` would check nothing. */
 export function validWorkload(value: unknown, where: string): Workload {
   const parsed = workloadSchema.safeParse(value);
   if (parsed.success) return value as Workload;

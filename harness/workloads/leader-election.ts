@@ -20,7 +20,7 @@ import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { RecipeClient } from "../clients/recipe-client.ts";
 import type { Worker } from "../clients/worker.ts";
-import { oneAtATime } from "../subjects/one-at-a-time.ts";
+import { oneAtATime } from "../programs/one-at-a-time.ts";
 import { turns, writesLinearizable } from "./checks.ts";
 import { count, milliseconds, probability } from "./options.ts";
 import { type Workload, type Check, root } from "./workload.ts";
@@ -171,7 +171,7 @@ class Candidate {
     for (let attempt = 0; attempt < appendAttemptsMax && this.#client.state === leading; attempt++) {
       const read = await this.#client.session.perform({ op: "getData", path: guardPath });
       if (read.type !== "ok") continue;
-      const { data, stat } = read.answer.result;
+      const { data, stat } = read.response.result;
       const accepted = acceptToken(parseTokens(data ?? null) ?? [], leading.token);
       if (typeof accepted === "string") return undefined;
       const write = { data: formatTokens(accepted), version: stat?.version ?? -1 };

@@ -22,7 +22,7 @@ import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { RecipeClient } from "../clients/recipe-client.ts";
 import type { Worker } from "../clients/worker.ts";
-import { oneAtATime } from "../subjects/one-at-a-time.ts";
+import { oneAtATime } from "../programs/one-at-a-time.ts";
 import { turns } from "./checks.ts";
 import { count, milliseconds, probability } from "./options.ts";
 import { type Workload, root, type Check } from "./workload.ts";
@@ -232,7 +232,7 @@ class Locker {
     const { session } = this.#client;
     const path = guardOfLock(this.#name);
     const own = await session.perform({ op: "exists", path: `${lockPath(this.#name)}/${holding.node}` });
-    const token = own.type === "ok" ? own.answer.result.stat?.czxid : undefined;
+    const token = own.type === "ok" ? own.response.result.stat?.czxid : undefined;
     for (let use = 0; use < usesPerHold && this.#client.state === holding; use++) {
       if (holding.mode === "read") await session.perform({ op: "getData", path });
       else if (token !== undefined)
@@ -254,7 +254,7 @@ class Locker {
         return;
       case "free":
         if (operations.open === undefined) return;
-        if (event.type === "answer" && operations.open.startsWith("release")) operations.ok(session);
+        if (event.type === "response" && operations.open.startsWith("release")) operations.ok(session);
         else operations.info("the session expired");
         return;
       case "releasing":

@@ -21,9 +21,9 @@ import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { RecipeClient } from "../clients/recipe-client.ts";
 import { RunContext } from "../clients/run-context.ts";
 import type { Worker } from "../clients/worker.ts";
-import { SubjectClient } from "../subjects/client.ts";
-import type { AnswerShape } from "../subjects/lines.ts";
-import { type SubjectTask, turnRestMs } from "../subjects/task.ts";
+import { ProgramClient } from "../programs/client.ts";
+import type { ResponseShape } from "../programs/lines.ts";
+import { type ProgramTask, turnRestMs } from "../programs/task.ts";
 import { progress } from "./checks.ts";
 import { count, milliseconds, probability } from "./options.ts";
 import { type Settle, type Workload, root, type Check } from "./workload.ts";
@@ -50,24 +50,24 @@ const members: Check = {
 const stayMs = 500;
 const pollMs = 50;
 
-const names: AnswerShape = {
+const names: ResponseShape = {
   expected: 'a list of names, such as {"value": ["1.0", "2.0"]}',
   accepts: (value) => Array.isArray(value) && value.every((each) => typeof each === "string"),
 };
 
 interface ProgramMember {
   readonly name: string;
-  readonly client: SubjectClient;
+  readonly client: ProgramClient;
   /** It belongs to the group for as long as this copy of its program lives. */
   readonly copy: number;
 }
 
 /** The member that each client is, if any. */
-function groupOf(context: RunContext): Map<SubjectClient, ProgramMember> {
+function groupOf(context: RunContext): Map<ProgramClient, ProgramMember> {
   return context.shared("group", () => new Map());
 }
 
-function isRight(listed: Json, group: ReadonlyMap<SubjectClient, ProgramMember>): boolean {
+function isRight(listed: Json, group: ReadonlyMap<ProgramClient, ProgramMember>): boolean {
   const members = [...group.values()]
     .filter(({ client, copy }) => client.copy === copy)
     .map(({ name }) => name);
@@ -75,7 +75,7 @@ function isRight(listed: Json, group: ReadonlyMap<SubjectClient, ProgramMember>)
 }
 
 /** Members come and go, and ask for the member list. A member that cannot be sure that it has left is terminated. */
-const task: SubjectTask = {
+const task: ProgramTask = {
   async turn(client, { random, context }) {
     const group = groupOf(context);
     await context.sleep(random.between(0, turnRestMs));
@@ -102,7 +102,7 @@ const task: SubjectTask = {
   },
   async settle(client, { context }) {
     await client.finish();
-    const settled = context.shared("settled members", () => new Set<SubjectClient>());
+    const settled = context.shared("settled members", () => new Set<ProgramClient>());
     settled.add(client);
     while (settled.size < context.options.workers && !context.stopping) await context.sleep(pollMs);
     await client.catchUp("members", names, (listed) => isRight(listed, groupOf(context)));
@@ -238,7 +238,7 @@ class Member {
     const operations = this.#operations;
     if (state.phase === "joining") operations.invoke("join", this.#name);
     else if (state.phase === "leaving") operations.invoke("leave", this.#name);
-    else if (event.type === "answer") operations.ok(session);
+    else if (event.type === "response") operations.ok(session);
     else {
       if (operations.open !== undefined) operations.info("the session expired");
       operations.tell("gone", this.#name);
@@ -289,6 +289,6 @@ async function rightList(client: RecipeClient<MembersState, "read">): Promise<re
   const read = await client.session.perform({ op: "getChildren", path: groupPath }, { synced: true });
   const { state } = client;
   if (read.type !== "ok" || state.phase !== "settled") return undefined;
-  const children = read.answer.result.children ?? [];
+  const children = read.response.result.children ?? [];
   return children.toSorted().join(" ") === state.members.toSorted().join(" ") ? state.members : undefined;
 }

@@ -153,7 +153,7 @@ class Teller {
       const path = pathOf(key);
       const read = await this.session.perform({ op: "getData", path });
       if (read.type !== "ok") break;
-      const { data, stat } = read.answer.result;
+      const { data, stat } = read.response.result;
       accounts.push({ path, balance: Number(data), version: stat?.version ?? -1 });
     }
     return accounts;

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { checkProgress } from "../../checkers/index.ts";
 import { HistoryBuilder } from "../../model/index.ts";
 import { settlingDraft } from "../../model/recipes/index.ts";
-import { judgesOf } from "./checks.ts";
+import { findCheckers } from "./checks.ts";
 import { loadWorkload } from "./index.ts";
 
 const start = {
@@ -15,7 +15,7 @@ const killed = { process: "program-0", type: "info", f: "killed", value: null } 
 
 async function violated(workload: string, history: HistoryBuilder): Promise<readonly string[]> {
   const verdicts = await Promise.all(
-    judgesOf(await loadWorkload(workload), history.events).checks.map((check) =>
+    findCheckers(await loadWorkload(workload), history.events).checks.map((check) =>
       Promise.resolve(check.run(history.events)),
     ),
   );

@@ -18,8 +18,8 @@ import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { RecipeClient } from "../clients/recipe-client.ts";
 import type { Worker } from "../clients/worker.ts";
-import type { AnswerShape } from "../subjects/lines.ts";
-import { type SubjectTask, turnRestMs } from "../subjects/task.ts";
+import type { ResponseShape } from "../programs/lines.ts";
+import { type ProgramTask, turnRestMs } from "../programs/task.ts";
 import { progress } from "./checks.ts";
 import { count, weight, choice } from "./options.ts";
 import { type Workload, root, type Check } from "./workload.ts";
@@ -55,12 +55,12 @@ const queueRemains: Check = {
 /** The most elements that a client removes in its final phase, so that the run ends even if the queue is broken. */
 const remainsMax = 10_000;
 
-const element: AnswerShape = {
+const element: ResponseShape = {
   expected: 'an element, such as {"value": "1.7"}, or null if the queue is empty',
   accepts: (value) => value === null || typeof value === "string",
 };
 
-const task: SubjectTask = {
+const task: ProgramTask = {
   async turn(client, { random, context }) {
     await context.sleep(random.between(0, turnRestMs));
     if (random.chance(0.5)) await client.perform("enqueue", client.uniqueName());
@@ -166,10 +166,10 @@ class Consumer {
   #note(state: ConsumerState, before: ConsumerState, event: RecipeEvent): void {
     const operations = this.#operations;
     const session = this.#client.session.id;
-    const isAnswered = event.type === "answer";
-    const isDone = event.type === "answer" && event.answer.error === null;
-    if (before.phase === "listing" && event.type === "answer" && event.answer.error === null)
-      this.seen = event.answer.children.length;
+    const isAnswered = event.type === "response";
+    const isDone = event.type === "response" && event.response.error === null;
+    if (before.phase === "listing" && event.type === "response" && event.response.error === null)
+      this.seen = event.response.children.length;
     switch (before.phase) {
       case "putting":
         if (isDone) operations.ok(session);

@@ -109,7 +109,7 @@ function watched<State extends Value, Command extends string>(
   return {
     ...decisions,
     decide(state, event) {
-      if (event.type === "answer") expect(event.request).toBe(inFlight);
+      if (event.type === "response") expect(event.request).toBe(inFlight);
       else if (inFlight !== null) expect(["disconnected", "expired"]).toContain(event.type);
       if (event.type === "command") expect(decisions.commands(state)).toContain(event.command);
       const decision = decisions.decide(state, event);
@@ -240,7 +240,7 @@ describe("a recipe's client on an ensemble", () => {
       expect(await client.run(({ phase }) => phase === "out", 10_000)).toBe(true);
       expect(told.at(-1)).toBe("expired");
       const list = await client.session.perform({ op: "getChildren", path: "/election" }, { synced: true });
-      expect(list).toMatchObject({ type: "ok", answer: { result: { children: [] } } });
+      expect(list).toMatchObject({ type: "ok", response: { result: { children: [] } } });
       await client.close();
     });
   });
@@ -280,9 +280,9 @@ describe("a recipe's client on an ensemble", () => {
         let isPut = 0;
         const produce = async (number: number): Promise<void> => {
           const onEvent = (event: RecipeEvent): void => {
-            if (event.type !== "answer" || event.request.op !== "create" || event.answer.error !== null)
+            if (event.type !== "response" || event.request.op !== "create" || event.response.error !== null)
               return;
-            acknowledged.add(event.answer.path.slice("/queue/".length));
+            acknowledged.add(event.response.path.slice("/queue/".length));
           };
           const decisions = consumerDecisions({ queue: "/queue", done: "/done" }, delivery);
           const client = place.client(number, decisions, { onEvent });
@@ -316,7 +316,7 @@ describe("a recipe's client on an ensemble", () => {
         const session = new Session(place.context, { process: 3, random: place.context.random("end") });
         const childrenOf = async (path: string): Promise<readonly string[]> => {
           const read = await session.perform({ op: "getChildren", path }, { synced: true });
-          return read.type === "ok" ? (read.answer.result.children ?? []) : [];
+          return read.type === "ok" ? (read.response.result.children ?? []) : [];
         };
         expect(await childrenOf("/queue")).toEqual([]);
         const dealtWith = delivery === "multi" ? new Set(await childrenOf("/done")) : processed;

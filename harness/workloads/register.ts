@@ -3,8 +3,8 @@ import { casRegister, type Event } from "../../model/index.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { performScripted } from "../clients/scripted-client.ts";
 import type { Session } from "../clients/session.ts";
-import type { AnswerShape } from "../subjects/lines.ts";
-import type { SubjectTask } from "../subjects/task.ts";
+import type { ResponseShape } from "../programs/lines.ts";
+import type { ProgramTask } from "../programs/task.ts";
 import { writesLinearizable } from "./checks.ts";
 import { count, dataBytes, weight } from "./options.ts";
 import { type Workload, filled, initialValue, root } from "./workload.ts";
@@ -32,13 +32,13 @@ const pathOf = (key: number): string => `${registerPrefix}${key}`;
 /** The longest pause between two operations, in ms. */
 const restMs = 20;
 
-export const writtenValue: AnswerShape = {
+export const writtenValue: ResponseShape = {
   expected: 'what was written last, such as {"value": "1.7"}, or {"value": null} if nothing was',
   accepts: (given) => given !== undefined,
 };
 
 /** All clients read and write one register. Each value is written once, so that a read identifies its write. */
-export const registerTask: SubjectTask = {
+export const registerTask: ProgramTask = {
   async turn(client, { random, context }) {
     await context.sleep(random.between(0, restMs));
     if (random.chance(0.5)) await client.perform("read", null, writtenValue);
@@ -55,7 +55,7 @@ const searchMs = 60_000;
 
 const registerFunctions: ReadonlySet<string> = new Set(["read", "write", "cas"]);
 
-/** Judges the reads, writes and exchanges of programs. */
+/** Checks the reads, writes and exchanges of programs. */
 export function checkRegister(events: readonly Event[]): readonly Verdict[] {
   const own = events.filter(({ f }) => registerFunctions.has(f));
   return [linearizable(own, casRegister(), { timeMs: searchMs }), checkCurrentReads(own)];
@@ -147,7 +147,7 @@ async function read(
   synced = false,
 ): Promise<void> {
   const performed = await session.perform({ op: "getData", path, ...(watch ? { watch } : {}) }, { synced });
-  if (performed.type === "ok") versions.set(path, performed.answer.result.stat?.version ?? 0);
+  if (performed.type === "ok") versions.set(path, performed.response.result.stat?.version ?? 0);
 }
 
 async function write(
@@ -158,5 +158,5 @@ async function write(
   versions: Map<string, number>,
 ): Promise<void> {
   const performed = await session.perform({ op: "setData", path, data, version });
-  if (performed.type === "ok") versions.set(path, performed.answer.result.stat?.version ?? 0);
+  if (performed.type === "ok") versions.set(path, performed.response.result.stat?.version ?? 0);
 }

@@ -30,7 +30,7 @@ export interface SequentialIdsOptions {
 
 type IdSource = "names" | "versions";
 
-/** Judges each source of ids separately. The invocation names it. */
+/** Checks each source of ids separately. The invocation names it. */
 const uniqueIds: Check = {
   name: "unique-ids",
   run(history) {
@@ -47,7 +47,7 @@ const uniqueIds: Check = {
 };
 
 /**
- * Ids from the numbers of sequential znodes, and from the versions of a znode. An id without an answer belongs to
+ * Ids from the numbers of sequential znodes, and from the versions of a znode. An id without a response belongs to
  * nobody.
  */
 export const sequentialIdsWorkload: Workload<SequentialIdsOptions> = {
@@ -114,6 +114,6 @@ function note(
 ): void {
   if (before.phase !== "taking" || state.phase === "taking") return;
   if (state.phase === "given") operations.ok(session, state.id);
-  else if (event.type === "answer") operations.fail("refused");
+  else if (event.type === "response") operations.fail("refused");
   else operations.info("not answered");
 }

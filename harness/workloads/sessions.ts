@@ -123,7 +123,7 @@ class Owner {
     operations.invoke("catch-up");
     while (!context.stopping) {
       const list = await this.#session.perform({ op: "getChildren", path: sessionsPath }, { synced: true });
-      if (list.type === "ok" && list.answer.result.children?.length === 0) {
+      if (list.type === "ok" && list.response.result.children?.length === 0) {
         operations.ok(this.#session.id);
         break;
       }
@@ -144,7 +144,7 @@ class Owner {
   /** Watches the list and one of its znodes. */
   async #watch(): Promise<void> {
     const list = await this.#session.perform({ op: "getChildren", path: sessionsPath, watch: true });
-    const children = list.type === "ok" ? (list.answer.result.children ?? []) : [];
+    const children = list.type === "ok" ? (list.response.result.children ?? []) : [];
     if (children.length === 0) return;
     const path = `${sessionsPath}/${this.#worker.random.pick(children)}`;
     await this.#session.perform({ op: "exists", path, watch: true });

@@ -27,7 +27,7 @@ describe("multi", () => {
   test("keeps the sum and every transfer under faults, and refuses forgeries", async () => {
     const { violated, outcome } = await trial("multi", { faults: trouble });
     expect(violated).toEqual([]);
-    for (const name of ["audits", "forgeries", "final-balances", "multi"])
+    for (const name of ["audits", "failed-multis", "final-balances", "multi"])
       expect([name, outcome(name)]).toEqual([name, "holds"]);
   });
 

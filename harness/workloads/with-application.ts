@@ -1,4 +1,4 @@
-import { Application, type ApplicationCommand } from "../subjects/application.ts";
+import { Application, type ApplicationCommand } from "../programs/application.ts";
 import { application } from "./application.ts";
 import { type PreparedWorkload, prepareWorkload } from "./prepare.ts";
 

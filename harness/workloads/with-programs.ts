@@ -3,8 +3,8 @@ import { clientCommand, type System } from "../../clusters/index.ts";
 import { InputError } from "../../model/index.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { Stage } from "../scenarios/stage.ts";
-import { SubjectClient } from "../subjects/client.ts";
-import { strike } from "../subjects/strike.ts";
+import { ProgramClient } from "../programs/client.ts";
+import { strike } from "../programs/strike.ts";
 import { milliseconds, choice } from "./options.ts";
 import { type PreparedWorkload, prepareWorkload } from "./prepare.ts";
 import { root, type Workload } from "./workload.ts";
@@ -53,7 +53,7 @@ export function withPrograms({ name, programs }: Workload, given: ProgramClients
     );
   const { task } = programs;
   const path = `${root}/programs`;
-  const clients: SubjectClient[] = [];
+  const clients: ProgramClient[] = [];
   const turns = given.isDirected === true ? task.turns : undefined;
   let stage: Stage | undefined;
   let draining: Promise<void> | undefined;
@@ -66,7 +66,7 @@ export function withPrograms({ name, programs }: Workload, given: ProgramClients
       await createIfAbsent(session, path, "");
     },
     async work(worker, { keepMs, ...settings }) {
-      const client = await SubjectClient.open(worker, {
+      const client = await ProgramClient.open(worker, {
         command,
         path: `${worker.context.cluster.folder ?? ""}${path}`,
         keepMs,
@@ -87,7 +87,7 @@ export function withPrograms({ name, programs }: Workload, given: ProgramClients
       const paths = [path];
       for (const each of paths) {
         const list = await session.perform({ op: "getChildren", path: each }, { synced: each === path });
-        const children = list.type === "ok" ? (list.answer.result.children ?? []) : [];
+        const children = list.type === "ok" ? (list.response.result.children ?? []) : [];
         paths.push(...children.slice(0, listedMax - paths.length).map((child) => `${each}/${child}`));
       }
     },

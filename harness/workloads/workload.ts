@@ -3,7 +3,7 @@ import type { Verdict } from "../../checkers/index.ts";
 import type { ServerName, Event } from "../../model/index.ts";
 import { Session } from "../clients/session.ts";
 import type { Worker } from "../clients/worker.ts";
-import type { SubjectTask } from "../subjects/task.ts";
+import type { ProgramTask } from "../programs/task.ts";
 
 /** The parent of all znodes of workloads. Their checks look there. */
 export const root = "/zabcheck";
@@ -11,7 +11,7 @@ export const root = "/zabcheck";
 /** The first value of registers. */
 export const initialValue = "initial";
 
-/** Judges a history. */
+/** Checks a history. */
 export interface Check {
   /** The verdict's name if the check fails with an error. */
   readonly name: string;
@@ -31,7 +31,7 @@ type Verdicts = Verdict | readonly Verdict[];
 export type Settle = () => Promise<void>;
 
 /**
- * What clients do with an ensemble, and how the history is judged. A workload runs on every kind of cluster.
+ * What clients do with an ensemble, and how the history is checked. A workload runs on every kind of cluster.
  *
  * The embedded ensemble runs in virtual time. A run repeats exactly only if the workload awaits nothing but its sessions,
  * `worker.pace` and `worker.context.sleep`, and draws only from `worker.random`.
@@ -53,19 +53,19 @@ export interface Workload<Options extends object = object> {
   read?(session: Session, server: ServerName, options: Options): Promise<void>;
   /** The operations that it records with `ClientOperations`. `zabcheck check` warns about any others. */
   readonly functions?: readonly string[];
-  /** Its own checks. ZooKeeper's promises are always checked as well. */
+  /** Its own checks. ZooKeeper's guarantees are always checked as well. */
   readonly checks?: readonly Check[];
   /** How copies of a third-party program take part (docs/programs.md). */
   readonly programs?: {
-    readonly task: SubjectTask;
+    readonly task: ProgramTask;
     readonly functions: readonly string[];
     readonly check: Check;
     /** Replaces the check `progress`. */
     readonly progress?: Check;
   };
   /**
-   * True if only the servers' transaction logs can tell what its unanswered writes did. Then the znode model judges its
-   * answers by these logs, and it cannot run with `--connect`.
+   * True if only the servers' transaction logs can tell what its unanswered writes did. Then the znode model checks its
+   * responses by these logs, and it cannot run with `--connect`.
    */
   readonly needsLogs?: true;
   /** True if its history is the traffic of an application. It may then lack writes. */

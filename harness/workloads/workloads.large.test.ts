@@ -16,7 +16,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(results, { recursive: true, force: true }));
 
-/** Runs the command and expects every promise to hold. Returns the verdicts that nothing exercised. */
+/** Runs the command and expects every guarantee to hold. Returns the verdicts that nothing exercised. */
 async function run(...words: readonly string[]): Promise<readonly string[]> {
   const flags = ["--results", results, "--json"];
   const { code, stdout, stderr } = await startProcess(zabcheckPath, ["run", ...words, ...flags]).ended;
@@ -43,7 +43,7 @@ const common = [
 
 describe("every workload under every fault of the embedded ensemble", () => {
   for (const name of workloadNames) {
-    test(`${name}, 10 seeds: every promise holds, and every check of its own has something to judge`, async () => {
+    test(`${name}, 10 seeds: every guarantee holds, and every check of its own has something to check`, async () => {
       for (let seed = 1; seed <= 10; seed++) {
         const vacuous = await run(name, "--faults", "all", "--time", "20s", "--seed", String(seed));
         expect(vacuous.filter((verdict) => !common.includes(verdict))).toEqual([]);
@@ -55,7 +55,7 @@ describe("every workload under every fault of the embedded ensemble", () => {
 describe.skipIf(docker.reason !== undefined)(docker.title("every workload against real servers"), () => {
   for (const release of ["3.9.5", "3.4.14"]) {
     for (const name of workloadNames) {
-      test(`${name} on ${release}: every promise holds while links are cut and servers killed and paused`, async () => {
+      test(`${name} on ${release}: every guarantee holds while links are cut and servers killed and paused`, async () => {
         const cluster = ["--cluster", "docker", "--release", release];
         const faults = ["--faults", "partition,kill,pause", "--time", "30s", "--seed", "1"];
         const vacuous = await run(name, ...cluster, ...faults);

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { checksFor } from "../judge/check-table.ts";
-import { evidenceInHistory } from "../judge/evidence.ts";
-import { judgesOf } from "./checks.ts";
+import { checksFor } from "../analysis/check-table.ts";
+import { evidenceInHistory } from "../analysis/evidence.ts";
+import { findCheckers } from "./checks.ts";
 import { allWorkloads, loadWorkload, workloadNames } from "./index.ts";
 import { prepareWorkload } from "./prepare.ts";
 
@@ -12,11 +12,11 @@ test.each(workloadNames)(
     expect(workload).toMatchObject({ name, summary: expect.any(String) });
     prepareWorkload(workload, {});
     expect(() => prepareWorkload(workload, { nonsense: "1" })).toThrow("nonsense");
-    expect(judgesOf(workload, []).checks.length).toBeGreaterThan(0);
+    expect(findCheckers(workload, []).checks.length).toBeGreaterThan(0);
   },
 );
 
-test("every verdict of every workload says what its property promises", async () => {
+test("every verdict of every workload says what its property guarantees", async () => {
   const checks = (await allWorkloads()).flatMap((workload) => [
     ...checksFor(evidenceInHistory([], workload)),
     ...(workload.programs ? [workload.programs.check] : []),

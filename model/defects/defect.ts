@@ -64,7 +64,7 @@ export const losses = [
   "the end of a session",
   "a server",
   "time",
-  "nothing that was promised",
+  "nothing that was guaranteed",
 ] as const;
 
 export type Loss = (typeof losses)[number];
@@ -131,7 +131,7 @@ export interface DecisiveSteps {
   readonly otherwise?: readonly string[];
 }
 
-/** Something that a judged run can have. */
+/** Something that a checked run can have. */
 export type Sign =
   /** The run blames a finding of at least this severity on the defect. */
   | { readonly causes: Severity }

@@ -67,7 +67,7 @@ export const cutLeader: readonly string[] = ["wait 1s", "partition leader", "wai
 /** Two programs that never resign. */
 export const twoCandidates: JsonObject = { clients: 2, sessionTimeout: "4s", options: { keepMs: 60_000 } };
 
-/** Replication always takes a moment. Only a cut explains an answer that is this old. */
+/** Replication always takes a moment. Only a cut explains a response that is this old. */
 export const staleForSeconds: Reproduction["shows"] = { counts: ["ms out of date"], atLeast: 3000 };
 
 /** One server that takes snapshots often, while clients change the same few znodes. */

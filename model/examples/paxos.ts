@@ -44,7 +44,7 @@ interface Paxos {
   /** What the ballots' leaders have sent. */
   requests: FiniteSet<Request>;
   /** What each acceptor has answered. */
-  answers: PerServer<FiniteSet<Promise1b | Vote>>;
+  responses: PerServer<FiniteSet<Promise1b | Vote>>;
 }
 
 const { action, invariant, witness } = vocabulary<Paxos>();
@@ -86,7 +86,7 @@ function build(
     (now, next, a, b) => {
       if (b <= now.maxBal[a] || !now.requests.has({ type: "1a", bal: b })) return disabled;
       next.maxBal[a] = b;
-      next.answers[a] = now.answers[a].with({
+      next.responses[a] = now.responses[a].with({
         type: "1b",
         bal: b,
         mbal: now.maxVBal[a],
@@ -108,7 +108,7 @@ function build(
     if (now.requests.some((m) => m.type === "2a" && m.bal === b)) return disabled;
     const promises = new Map<Server, Promise1b>();
     for (const a of Q) {
-      const promise = now.answers[a].find((m) => m.type === "1b" && m.bal === b) as Promise1b | undefined;
+      const promise = now.responses[a].find((m) => m.type === "1b" && m.bal === b) as Promise1b | undefined;
       if (promise === undefined) return disabled;
       promises.set(a, promise);
     }
@@ -133,13 +133,13 @@ function build(
       next.maxBal[a] = b;
       next.maxVBal[a] = b;
       next.maxVal[a] = v;
-      next.answers[a] = now.answers[a].with({ type: "2b", bal: b, val: v });
+      next.responses[a] = now.responses[a].with({ type: "2b", bal: b, val: v });
     },
   );
 
-  const chosen = ({ answers }: Now<Paxos>): readonly Client[] =>
+  const chosen = ({ responses }: Now<Paxos>): readonly Client[] =>
     Value.members.filter((v) =>
-      Ballot.some((b) => Quorum.some((Q) => Q.every((a) => answers[a].has({ type: "2b", bal: b, val: v })))),
+      Ballot.some((b) => Quorum.some((Q) => Q.every((a) => responses[a].has({ type: "2b", bal: b, val: v })))),
     );
 
   return {
@@ -153,7 +153,7 @@ function build(
         maxVBal: table(Acceptor, () => -1),
         maxVal: table(Acceptor, () => null),
         requests: setOf(),
-        answers: table(Acceptor, () => setOf()),
+        responses: table(Acceptor, () => setOf()),
       },
     ],
     actions: [Phase1a, Phase2a, Phase1b, Phase2b],

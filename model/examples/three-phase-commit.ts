@@ -134,7 +134,7 @@ function build(managers: number, partitions: boolean): Model<ThreePhase> {
 
   const atRM = (now: Now<ThreePhase>, rm: (typeof all)[number]): boolean =>
     now.rmPc[rm] === "RM" && !terminal(now.rmStates[rm]);
-  const answer = (label: "RM_CAN" | "RM_PRE", yes: ResourceManagerState): typeof transactionManager =>
+  const respond = (label: "RM_CAN" | "RM_PRE", yes: ResourceManagerState): typeof transactionManager =>
     [yes, "AbortedTransaction" as const].map((state) =>
       action(`${label}.${state}`, each(RM), (now, next, rm) => {
         if (now.rmPc[rm] !== label) return disabled;
@@ -177,8 +177,8 @@ function build(managers: number, partitions: boolean): Model<ThreePhase> {
       if (now.rmPc[rm] !== "RM" || !terminal(now.rmStates[rm])) return disabled;
       next.rmPc[rm] = "Done";
     }),
-    ...answer("RM_CAN", "AcceptedCanCommit"),
-    ...answer("RM_PRE", "PreCommitted"),
+    ...respond("RM_CAN", "AcceptedCanCommit"),
+    ...respond("RM_PRE", "PreCommitted"),
     ...(
       [
         ["RM_COM", "Committed"],

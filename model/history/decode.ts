@@ -196,7 +196,7 @@ export class HistoryLines {
     }
     if (parsed === undefined) throw this.#broken(this.#line, `this is not valid JSON; expected ${anEvent}`);
     const event = this.#withTimeOfRun(parsed);
-    const fault = faultOf(event);
+    const fault = validateEvent(event);
     if (fault !== undefined) throw this.#broken(this.#line, fault);
     this.#sink.take(event as Event);
   }
@@ -291,7 +291,7 @@ function parseOrUndefined(text: string): unknown {
 }
 
 /** Says why a value is not an event, and what was expected; undefined if it is one. */
-function faultOf(value: unknown): string | undefined {
+function validateEvent(value: unknown): string | undefined {
   if (!isRecord(value)) return `this is not an object; expected ${anEvent}`;
   const { index, time, process, type, f } = value;
   if (!isCount(index)) return `index is ${show(index)}; expected an integer from 0 on`;

@@ -92,7 +92,7 @@ export interface Operation {
   readonly completion: Event | undefined;
 }
 
-/** True if a server answered. An error can be an answer: a `fail` with a zxid comes from the server. Without one, nothing was sent. */
-export function isAnswer({ type, zxid }: Event): boolean {
+/** True if a server answered. An error can be a response: a `fail` with a zxid comes from the server. Without one, nothing was sent. */
+export function isResponse({ type, zxid }: Event): boolean {
   return type === "ok" || (type === "fail" && zxid !== undefined);
 }

@@ -1,13 +1,13 @@
 import { countFrom, sequenceNumber } from "../sequential/index.ts";
 import type { Value } from "../specification/index.ts";
-import type { RecipeAnswer, RecipeRequest, RecipeWatchEvent } from "./service/requests.ts";
+import type { RecipeResponse, RecipeRequest, RecipeWatchEvent } from "./service/requests.ts";
 
 /*
  * THE COMMON FORM OF A RECIPE'S DECISIONS: how one client reacts to each event, as a pure function of what it knows. The
  * models explore it on top of the service (service/), and a workload runs it against an ensemble
  * (harness/run/recipe-client.ts). So the code that runs is the code that was proved.
  *
- * - A client has at most one request in flight. Meanwhile watch events wait; only the answer, the loss of
+ * - A client has at most one request in flight. Meanwhile watch events wait; only the response, the loss of
  *   the connection or the end of the session is delivered before them.
  * - A decision without a request leaves the client idle until its user gives a command or an event arrives.
  * - The state determines the allowed commands (`commands`). It is also what the user sees: that the client
@@ -19,7 +19,7 @@ import type { RecipeAnswer, RecipeRequest, RecipeWatchEvent } from "./service/re
 export type RecipeEvent<Command extends string = string> =
   /** A command from its user. Each command has a new, unique tag, from which GUIDs and data are made. */
   | { readonly type: "command"; readonly command: Command; readonly tag: string }
-  | { readonly type: "answer"; readonly request: RecipeRequest; readonly answer: RecipeAnswer }
+  | { readonly type: "response"; readonly request: RecipeRequest; readonly response: RecipeResponse }
   /** A watch has fired. The client library sets watches again on the next connection. */
   | { readonly type: "event"; readonly event: RecipeWatchEvent }
   /** The connection is gone; a request in flight may or may not have taken effect, but cannot do so later. */

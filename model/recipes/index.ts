@@ -10,5 +10,5 @@ export * from "./membership/index.ts";
 export * from "./program-events.ts";
 export * from "./queue/index.ts";
 export * from "./script.ts";
-export type { RecipeAnswer, RecipeError, RecipeRequest, RecipeResult } from "./service/index.ts";
+export type { RecipeResponse, RecipeError, RecipeRequest, RecipeResult } from "./service/index.ts";
 export * from "./unique-ids/index.ts";

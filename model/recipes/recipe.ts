@@ -7,7 +7,7 @@ import {
   type Client,
   type FiniteSet,
   type IdentitySet,
-  type Judgement,
+  type Analysis,
   type Measure,
   type Model,
   type Now,
@@ -75,7 +75,7 @@ export function serviceBounds(parameters: Parameters): ServiceBounds {
 export const allowHerd: { readonly [name: string]: ParameterDeclaration } = {
   "allow-herd": {
     kind: "flag",
-    summary: "a departure may wake any number of clients: they are counted, and NoHerd is not judged",
+    summary: "a departure may wake any number of clients: they are counted, and NoHerd is not checked",
     default: false,
   },
 };
@@ -102,7 +102,7 @@ export function declared(variants: Variants<unknown>): { readonly [name: string]
 }
 
 /** A model with the properties that its variant and its parameters ask for. */
-export function judged<State>(
+export function checked<State>(
   model: Model<State>,
   variants: Variants<unknown>,
   { "allow-herd": allowsHerd }: Parameters,
@@ -177,7 +177,7 @@ export function wakesOne(
   before: Now<ServiceState>,
   after: Now<ServiceState>,
   counts: (path: string) => boolean = () => true,
-): Judgement {
+): Analysis {
   const gone = departed(before, after).filter(counts);
   if (gone.length === 0) return vacuous;
   return forAll(gone, (path) => wokenBy(before, path).length <= 1);

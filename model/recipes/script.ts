@@ -3,7 +3,7 @@ import type { Claim } from "./claims.ts";
 import type { RecipeEvent } from "./decisions.ts";
 import { isQuiet } from "./recipe.ts";
 import {
-  answerTo,
+  responseTo,
   eventTold,
   isRead,
   tagOf,
@@ -15,7 +15,7 @@ import {
 /** What is needed to perform a model's paths on an ensemble: its `Model.recipe`. */
 export interface Recipe<S extends Value = Value, State extends ServiceState = ServiceState> {
   readonly players: Players<S>;
-  /** Present for elections and locks. Their histories have claims, and are judged by the workload of the model's name. */
+  /** Present for elections and locks. Their histories have claims, and are checked by the workload of the model's name. */
   readonly role?: {
     /** The parent of the clients' znodes in the model, and in the workload. */
     readonly paths: readonly [model: string, workload: string];
@@ -94,9 +94,9 @@ function movesOf(
       ];
     case "Answer": {
       const request = before.request[client] as RecipeRequest;
-      const { answer, behind } = answerTo(before, client, request, Number(argument ?? 0));
+      const { response, behind } = responseTo(before, client, request, Number(argument ?? 0));
       const read = isRead(request) && { sees: earlier.filter(isCommit).length - behind };
-      return [{ client, do: "serve", commits, ...read }, learn({ type: "answer", request, answer })];
+      return [{ client, do: "serve", commits, ...read }, learn({ type: "response", request, response })];
     }
     case "Notify":
       return [learn({ type: "event", event: eventTold(before, after, client)! })];

@@ -2,7 +2,7 @@ import type { KnownIssue } from "../defects/index.ts";
 import type { Identity, IdentitySet } from "./identity.ts";
 import type { Breach, BreachDescription, Picture } from "./picture.ts";
 import type { HistoryDeclaration, RecordedHistory } from "./recorded-history.ts";
-import { judgementOf, listsOf, vacuous, type disabled, type Judgement } from "./returned.ts";
+import { analysisOf, listsOf, vacuous, type disabled, type Analysis } from "./returned.ts";
 import type { FiniteSet, Value } from "./value.ts";
 
 /** A state as actions and properties read it. */
@@ -63,7 +63,7 @@ export interface Action<State> {
 /** What every property has. */
 export interface Property {
   readonly name: string;
-  /** What the property promises, in one sentence, for people who do not know the model. */
+  /** What the property guarantees, in one sentence, for people who do not know the model. */
   readonly meaning?: string;
 }
 
@@ -74,7 +74,7 @@ export interface Invariant<State> extends Property {
    * parameters.
    */
   readonly parameters: readonly (readonly Value[])[];
-  readonly holds: (now: Now<State>, ...parameters: readonly Value[]) => Judgement;
+  readonly holds: (now: Now<State>, ...parameters: readonly Value[]) => Analysis;
 }
 
 /** The action of a step. */
@@ -95,7 +95,7 @@ export interface StepProperty<State> extends Property {
     before: Now<State>,
     after: Now<State>,
     ...parameters: readonly [...Value[], Taken]
-  ) => Judgement;
+  ) => Analysis;
 }
 
 /**
@@ -116,17 +116,17 @@ export interface Recoverable<State> extends Property {
 }
 
 /**
- * A promise about whole behaviours: infinite sequences of states. It must hold for each behaviour that the model's
+ * A temporal property about whole behaviours: infinite sequences of states. It must hold for each behaviour that the model's
  * `fairness` allows.
  */
 export interface TemporalProperty<State> extends Property {
   /** In TLA+: `<>P`, `[]<>P`, `<>[]P` and `P ~> Q`. */
-  readonly promise: "eventually" | "always eventually" | "eventually always" | "leads to";
+  readonly operator: "eventually" | "always eventually" | "eventually always" | "leads to";
   /** As for an invariant. */
   readonly parameters: readonly (readonly Value[])[];
-  /** For "leads to": the states in which the promise is given. */
+  /** For "leads to": the states in which the temporal property is given. */
   readonly from?: (now: Now<State>, ...parameters: readonly Value[]) => boolean;
-  /** The states that are promised. */
+  /** The states that are guaranteed. */
   readonly to: (now: Now<State>, ...parameters: readonly Value[]) => boolean;
 }
 
@@ -215,7 +215,7 @@ export interface Model<State> {
   readonly stepProperties?: readonly StepProperty<State>[];
   readonly witnesses?: readonly Witness<State>[];
   readonly recoverable?: readonly Recoverable<State>[];
-  /** They are judged on all states, without symmetry. */
+  /** They are checked on all states, without symmetry. */
   readonly temporalProperties?: readonly TemporalProperty<State>[];
   /** What the temporal properties may rely on. Without it, any behaviour can stop at any time. */
   readonly fairness?: readonly Fairness[];
@@ -351,27 +351,27 @@ export function withProperties<State>(model: Model<State>, keep: (name: string) 
 }
 
 /** Evaluates an invariant on a state, for all its parameter lists. */
-export function judgeState<State>({ parameters, holds }: Invariant<State>, now: Now<State>): Judgement {
+export function checkundefinedtate<State>({ parameters, holds }: Invariant<State>, now: Now<State>): Analysis {
   return forAll(parameters, (list) => holds(now, ...list));
 }
 
 /** Evaluates a step property on a step, for all its parameter lists. */
-export function judgeStep<State>(
+export function checkundefinedtep<State>(
   { parameters, holds }: StepProperty<State>,
   before: Now<State>,
   after: Now<State>,
   taken: Taken,
-): Judgement {
+): Analysis {
   return forAll(parameters, (list) => holds(before, after, ...list, taken));
 }
 
 /** False if `holds` is false for any case, `vacuous` if it is vacuous for all of them, else true. */
-export function forAll<T>(cases: Iterable<T>, holds: (each: T) => Judgement): Judgement {
+export function forAll<T>(cases: Iterable<T>, holds: (each: T) => Analysis): Analysis {
   let exercised = false;
   for (const one of cases) {
-    const judgement = judgementOf(holds(one));
-    if (judgement === false) return false;
-    if (judgement === true) exercised = true;
+    const analysis = analysisOf(holds(one));
+    if (analysis === false) return false;
+    if (analysis === true) exercised = true;
   }
   return exercised ? true : vacuous;
 }

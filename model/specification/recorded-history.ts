@@ -6,13 +6,13 @@ import { canonical, FiniteSet, type Value } from "./value.ts";
 
 /*
  * HISTORIES OF MODELS. A model can record what its clients call, and what they are answered, in a variable of its own. The
- * history checkers then judge it like the history of a real run (checkers/model-histories).
+ * history checkers then check it like the history of a real run (checkers/model-histories).
  *
  *   update(next, "history", invoke, client, "getData", { path });
  *   update(next, "history", complete, client, "ok", { path, data }, { zxid, server, session: client });
  *
  * The variable is a ghost (`Model.ghosts`): no action may read it. By default it is part of a state's identity. So a state
- * is found once for each history that leads to it, and every history that is possible within the bounds is judged. A view
+ * is found once for each history that leads to it, and every history that is possible within the bounds is checked. A view
  * leaves the variable out. Then there are fewer states, and each keeps one history: that of the path that found it first.
  */
 
@@ -43,13 +43,13 @@ export type RecordedEvidence = Pick<RecordedEvent, "zxid" | "server" | "session"
 /** The variable that records the history, and what every history must satisfy. */
 export interface HistoryDeclaration<State> {
   readonly variable: keyof State & string;
-  readonly promises: readonly HistoryPromise[];
+  readonly guarantees: readonly HistoryGuarantee[];
 }
 
-/** A property of histories, and the checker that judges it. */
-export interface HistoryPromise {
+/** A property of histories, and the checker that checks it. */
+export interface HistoryGuarantee {
   readonly name: string;
-  /** What it promises, in one sentence. */
+  /** What it guarantees, in one sentence. */
   readonly meaning?: string;
   /** The checker's name in `zabcheck check --as`. */
   readonly as: string;
@@ -57,7 +57,7 @@ export interface HistoryPromise {
   readonly verdict?: string;
   /** As in `zabcheck check --initial`. */
   readonly initial?: Json;
-  /** Judge only these operations; by default all. */
+  /** Check only these operations; by default all. */
   readonly only?: readonly string[];
   /** The name of a count in the verdict: behaviour that is known and allowed, but worth an example. */
   readonly anomaly?: string;

@@ -3,7 +3,7 @@ import type { Value } from "./value.ts";
 
 /*
  * What the functions of a model may return. Modules in JavaScript were not checked by a compiler. A value that only looks
- * like an answer, such as `false` for an action that is not enabled, would lead to wrong verdicts.
+ * like a response, such as `false` for an action that is not enabled, would lead to wrong verdicts.
  */
 
 /** Returned by an action that is not enabled in this state with these parameters. */
@@ -13,7 +13,7 @@ export const disabled: unique symbol = Symbol.for("zabcheck.disabled");
 export const vacuous: unique symbol = Symbol.for("zabcheck.vacuous");
 
 /** The result of a property on one state or step. */
-export type Judgement = boolean | typeof vacuous;
+export type Analysis = boolean | typeof vacuous;
 
 /** Whether an action was taken. Throws ModelError if its effect returned anything but `disabled` or nothing. */
 export function isTaken(returned: unknown): boolean {
@@ -31,7 +31,7 @@ export function isTaken(returned: unknown): boolean {
 }
 
 /** The result of a property. Throws ModelError for anything else. */
-export function judgementOf(returned: unknown): Judgement {
+export function analysisOf(returned: unknown): Analysis {
   if (returned === true || returned === false || returned === vacuous) return returned;
   throw new ModelError(`returned ${described(returned)}; expected true, false or \`vacuous\``);
 }

@@ -13,7 +13,7 @@ import type {
   Witness,
 } from "./model.ts";
 import { ModelError } from "./model-error.ts";
-import type { Judgement } from "./returned.ts";
+import type { Analysis } from "./returned.ts";
 import type { Value } from "./value.ts";
 
 /**
@@ -25,8 +25,8 @@ type Given<P extends readonly Value[]> = [P] extends [infer Q extends readonly V
 /** A property's name, or its name and its meaning in one sentence. */
 export type Named = string | { readonly name: string; readonly meaning: string };
 
-/** A promise about states, for each of the parameter lists if there are any. */
-interface Promises<State> {
+/** A temporal property about states, for each of the parameter lists if there are any. */
+interface TemporalOperator<State> {
   (name: Named, holds: (now: Now<State>) => boolean): TemporalProperty<State>;
   <P extends readonly Value[]>(
     name: Named,
@@ -51,29 +51,29 @@ export interface Vocabulary<State> {
       readonly actor?: (...parameters: Given<P>) => Identity | undefined;
     },
   ): Action<State>;
-  invariant(name: Named, holds: (now: Now<State>) => Judgement): Invariant<State>;
+  invariant(name: Named, holds: (now: Now<State>) => Analysis): Invariant<State>;
   /** An invariant that must hold for each of these parameter lists: `\A i \in Server`. */
   invariant<P extends readonly Value[]>(
     name: Named,
     parameters: readonly P[],
-    holds: (now: Now<State>, ...parameters: Given<P>) => Judgement,
+    holds: (now: Now<State>, ...parameters: Given<P>) => Analysis,
   ): Invariant<State>;
   stepProperty(
     name: Named,
-    holds: (before: Now<State>, after: Now<State>, taken: Taken) => Judgement,
+    holds: (before: Now<State>, after: Now<State>, taken: Taken) => Analysis,
   ): StepProperty<State>;
   stepProperty<P extends readonly Value[]>(
     name: Named,
     parameters: readonly P[],
-    holds: (before: Now<State>, after: Now<State>, ...parameters: [...Given<P>, taken: Taken]) => Judgement,
+    holds: (before: Now<State>, after: Now<State>, ...parameters: [...Given<P>, taken: Taken]) => Analysis,
   ): StepProperty<State>;
   witness(name: Named, seen: Witness<State>["seen"]): Witness<State>;
   /** Every behaviour reaches such a state: `<>P`. */
-  eventually: Promises<State>;
+  eventually: TemporalOperator<State>;
   /** Every behaviour reaches such states again and again: `[]<>P`. */
-  alwaysEventually: Promises<State>;
+  alwaysEventually: TemporalOperator<State>;
   /** Every behaviour reaches such a state and has only such states from then on: `<>[]P`. */
-  eventuallyAlways: Promises<State>;
+  eventuallyAlways: TemporalOperator<State>;
   /** Whenever `from` is true, `to` is true then or later: `P ~> Q`. */
   leadsTo(
     name: Named,
@@ -132,15 +132,15 @@ function quantify(name: Named, quantified: readonly unknown[]): object {
 
 /** Builds a temporal property from its conditions, with parameter lists before them or not. */
 function promising(
-  promise: TemporalProperty<unknown>["promise"],
+  operator: TemporalProperty<unknown>["operator"],
 ): <State>(name: Named, ...quantified: readonly unknown[]) => TemporalProperty<State> {
   return <State>(name: Named, ...quantified: readonly unknown[]) => {
-    const conditions = promise === "leads to" ? 2 : 1;
+    const conditions = operator === "leads to" ? 2 : 1;
     refuseMoreThan(conditions + 1, name, quantified);
     const [parameters, ...given] = quantified.length > conditions ? quantified : [[[]], ...quantified];
     const [to, from] = given.toReversed();
-    const start = promise === "leads to" ? { from } : {};
-    return { ...named(name), promise, parameters, ...start, to } as unknown as TemporalProperty<State>;
+    const start = operator === "leads to" ? { from } : {};
+    return { ...named(name), operator, parameters, ...start, to } as unknown as TemporalProperty<State>;
   };
 }
 

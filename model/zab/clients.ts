@@ -1,5 +1,5 @@
 /*
- * The clients share one znode. Each write comes from a client of its own, which is connected to the leader. It gets its answer
+ * The clients share one znode. Each write comes from a client of its own, which is connected to the leader. It gets its response
  * when the leader delivers the write, or loses its connection when the leader stops. A server answers reads from what it has
  * delivered, without asking anybody (Hunt et al., USENIX ATC 2010, section 4.4).
  */
@@ -11,7 +11,7 @@ import {
   update,
   vocabulary,
   type Action,
-  type HistoryPromise,
+  type HistoryGuarantee,
   type RecordedEvidence,
   type RecordedHistory,
   type Server,
@@ -130,12 +130,12 @@ function recordWrites(before: RecordedHistory, zab: Zab, { action, parameters }:
   }
   const lastEvents = new Map(history.flatMap((events) => [...events]).map((event) => [event.process, event]));
   for (const { type, process, server } of lastEvents.values()) {
-    if (type === "invoke") history = recordAnswer(history, zab, process as number, server as Server);
+    if (type === "invoke") history = recordResponse(history, zab, process as number, server as Server);
   }
   return history;
 }
 
-function recordAnswer(history: RecordedHistory, zab: Zab, value: number, server: Server): RecordedHistory {
+function recordResponse(history: RecordedHistory, zab: Zab, value: number, server: Server): RecordedHistory {
   const request = writeRequest(value);
   const evidence: RecordedEvidence = { server, session: sessionOf(value) };
   if (zab.delivered[server] === null)
@@ -183,12 +183,12 @@ export function linearizable(
   name: string,
   meaning: string,
   ...reads: readonly ReadOperation[]
-): HistoryPromise {
+): HistoryGuarantee {
   return { name, meaning, as: "versioned-register", initial: null, only: ["create", "setData", ...reads] };
 }
 
-/** What ZooKeeper guarantees its clients. The checkers of real runs judge it. */
-export const clientGuarantees: readonly HistoryPromise[] = [
+/** What ZooKeeper guarantees its clients. The checkers of real runs check it. */
+export const clientGuarantees: readonly HistoryGuarantee[] = [
   linearizable(
     "WritesLinearizable",
     "Writes take effect one at a time, in an order that agrees with real time.",

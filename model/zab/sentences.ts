@@ -41,7 +41,7 @@ function ownPart(before: Zab, after: Zab, { action, parameters }: Taken): string
     case "Follow":
       return `${name} follows ${nameOf(other)}`;
     case "AcceptEpoch":
-      return `${name} ${answerToEpoch(before, after, actor)}`;
+      return `${name} ${responseToEpoch(before, after, actor)}`;
     case "AcceptHistory":
       return `${name} ${written || "changes nothing"}; its log is ${showLog(after.log[actor])}`;
     case "AcceptProposal":
@@ -75,7 +75,7 @@ function ownPart(before: Zab, after: Zab, { action, parameters }: Taken): string
   }
 }
 
-function answerToEpoch(before: Zab, after: Zab, follower: Server): string {
+function responseToEpoch(before: Zab, after: Zab, follower: Server): string {
   const [old, epoch] = [before.acceptedEpoch[follower], after.acceptedEpoch[follower]];
   if (after.leader[follower] === null) return `refuses, because it has accepted epoch ${old}`;
   if (epoch < old) return `goes back from epoch ${old} to epoch ${epoch}`;

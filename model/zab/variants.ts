@@ -1,6 +1,6 @@
 import {
   disabled,
-  type HistoryPromise,
+  type HistoryGuarantee,
   type Server,
   type VariantDeclaration,
 } from "../specification/index.ts";
@@ -21,7 +21,7 @@ export interface Variant {
   readonly steps?: Partial<Steps>;
   readonly read?: ReadRule;
   /** What clients may hope for, although ZooKeeper does not guarantee it. */
-  readonly expects?: readonly HistoryPromise[];
+  readonly expects?: readonly HistoryGuarantee[];
 }
 
 const readsLinearizable = linearizable(

@@ -107,7 +107,7 @@ function build(parameters: Parameters, variant: Variant | undefined): Model<unkn
     initial: [{ ...initialState(servers), reads: 0, seen: 0, history: setupHistory() }],
     actions: withReader(actions, setting.rules, reads, variant?.read ?? localRead),
     ghosts: ["history"],
-    history: { variable: "history", promises: [...clientGuarantees, ...(variant?.expects ?? [])] },
+    history: { variable: "history", guarantees: [...clientGuarantees, ...(variant?.expects ?? [])] },
     pathHistory: { as: workload, of: (states) => states.at(-1)!.history },
   });
 }

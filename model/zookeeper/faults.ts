@@ -19,7 +19,7 @@ export function faults(constants: Constants): Action<ZooKeeper>[] {
     { fault: true },
   );
 
-  /** Server i loses its connections, or is too late with an answer, and looks for a leader in the same process. */
+  /** Server i loses its connections, or is too late with a response, and looks for a leader in the same process. */
   const Depart = zookeeper.action(
     "Depart",
     eachServer,

@@ -9,7 +9,7 @@ import type { Constants } from "./constants.ts";
 import { zookeeper, type Read, type ZooKeeper } from "./state.ts";
 import { epochOf } from "./zxid.ts";
 
-/** ZooKeeper's promises. */
+/** ZooKeeper's guarantees. */
 export function invariants({ eachServer, eachPair, bounds, code }: Constants): Invariant<ZooKeeper>[] {
   const AcknowledgedIsKept = zookeeper.invariant(
     {
@@ -193,7 +193,7 @@ export function recoverables({ eachPair, eachServer, bounds }: Constants): Recov
   return [QuorumServesAgain];
 }
 
-/** States that must be reached, so that the promises do not hold merely because nothing happens. */
+/** States that must be reached, so that the guarantees do not hold merely because nothing happens. */
 export function witnesses({ eachServer }: Constants): Witness<ZooKeeper>[] {
   const TwoEpochsCommit = zookeeper.witness(
     { name: "TwoEpochsCommit", meaning: "A leader commits a write in a second epoch." },

@@ -70,7 +70,7 @@ export function words(before: Read, after: Read, { action, parameters }: Taken):
     case "RevalidateSession":
       return `${one} receives REVALIDATE, and makes ${nameOf(second)} the session's owner`;
     case "Revalidate":
-      return `${one} receives the answer to REVALIDATE`;
+      return `${one} receives the response to REVALIDATE`;
     case "SubmitRequest":
       return `the client sends its write ${after.client.writes} to ${one}`;
     case "FollowerRequestProcessor":

@@ -25,10 +25,10 @@ export function defectMarkdown(report: DefectReport): string {
     .concat("\n");
 }
 
-function explanation({ story, places, fix, likelihood }: DefectFinding): readonly string[] {
+function explanation({ narrative, places, fix, likelihood }: DefectFinding): readonly string[] {
   return [
     "## What happens",
-    story.map((line, i) => `${i + 1}. ${line}`).join("\n"),
+    narrative.map((line, i) => `${i + 1}. ${line}`).join("\n"),
     "## The code",
     ...places.map((place) => {
       const { title, url } = placeOf(place);

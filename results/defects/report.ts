@@ -8,11 +8,11 @@ export interface DefectFinding {
   /** As the title of an issue. */
   readonly title: string;
   /** At most ten lines. */
-  readonly story: readonly string[];
+  readonly narrative: readonly string[];
   readonly places: readonly SourcePlace[];
   /** What a fix must do. */
   readonly fix: string;
-  /** How likely the trigger is in production. This is a judgement. */
+  /** How likely the trigger is in production. This is an analysis. */
   readonly likelihood: string;
   /** Issues that are close to it. */
   readonly related?: string;
@@ -54,7 +54,7 @@ export const defectReportSchema: z.ZodType<DefectReport> = z.object({
   ...{ facts: z.array(z.tuple([z.string(), z.string()])), measured: texts, steps: texts },
   finding: z
     .object({
-      ...{ id: z.string(), title: z.string(), story: texts, fix: z.string(), likelihood: z.string() },
+      ...{ id: z.string(), title: z.string(), narrative: texts, fix: z.string(), likelihood: z.string() },
       places: z.array(
         z.object({
           file: z.string(),

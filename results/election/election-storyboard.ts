@@ -168,7 +168,7 @@ function eventsThatMatter(
   );
 }
 
-/** A client that polls is shown with its first two equal answers. */
+/** A client that polls is shown with its first two equal responses. */
 function withoutRepeats(events: readonly Event[], scene: ElectionScene): readonly Event[] {
   const said = new Map<string | undefined, readonly string[]>();
   return events.filter((event, at) => {

@@ -28,7 +28,7 @@ export interface KeptExploration {
   };
   /** The greatest values of the model's measures. */
   readonly measures?: readonly { readonly name: string; readonly most: number; readonly greatest: number }[];
-  /** Histories that break a promise of the model or show a known anomaly. */
+  /** Histories that break a guarantee of the model or show a known anomaly. */
   readonly histories?: readonly KeptHistory[];
   /** The command that repeats the exploration. */
   readonly command: string;

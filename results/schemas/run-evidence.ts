@@ -83,7 +83,7 @@ export const effectNames = [
   "synchronizations",
   "disconnections",
   "unanswered",
-  "slow answers",
+  "slow responses",
 ] as const;
 
 export type EffectName = (typeof effectNames)[number];

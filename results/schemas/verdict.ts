@@ -59,7 +59,7 @@ const issuesSchema = z
 export const verdictSchema: z.ZodType<Verdict> = z.object({
   name: z.string(),
   verdict: outcomeSchema,
-  meaning: z.string().exactOptional().describe("what the property promises"),
+  meaning: z.string().exactOptional().describe("what the property guarantees"),
   detail: z.string(),
   brief: z.string().exactOptional().describe("for an exploration: the verdict without its bounds"),
   vacuous: z.boolean().exactOptional().describe("true if nothing in the input tested the property"),

@@ -3,15 +3,15 @@ import { basename, join } from "node:path";
 import { messageOf } from "../../model/errors.ts";
 import { fieldsOf } from "../../model/json.ts";
 import { progressFile } from "../exploration/exploration-log.ts";
-import { nightFiles } from "../nights/night-directory.ts";
+import { nightlyFiles } from "../nightly/nightly-directory.ts";
 import type { Entry, EntryState } from "../page/common/data.ts";
 import { type Manifest, titleOf } from "../store/manifest.ts";
 import { readManifest, runFiles, refuseSpecialFiles } from "../store/run-directory.ts";
 import { explorationHeadline, headlineOf } from "../text/headline.ts";
-import { describeNight, type IsAlive } from "./night-entry.ts";
+import { describeNightlyRun, type IsAlive } from "./nightly-entry.ts";
 
 /** The files that identify an entry. The first one exists from the start. */
-const headFiles = [[runFiles.manifest], [nightFiles.night, nightFiles.journal, nightFiles.summary]] as const;
+const headFiles = [[runFiles.manifest], [nightlyFiles.nightlyRun, nightlyFiles.journal, nightlyFiles.summary]] as const;
 
 /** A text that changes with an entry's description; undefined if the directory holds no entry. */
 export function stampOfEntry(directory: string): string | undefined {
@@ -26,8 +26,8 @@ export function stampOfEntry(directory: string): string | undefined {
 
 /** Describes what a directory holds. It never throws: anything that cannot be read is described as unreadable. */
 export function describeEntry(directory: string, id: string, isAlive: IsAlive): Entry {
-  const [kind, head, describe] = existsSync(join(directory, nightFiles.night))
-    ? (["night", nightFiles.night, describeNight] as const)
+  const [kind, head, describe] = existsSync(join(directory, nightlyFiles.nightlyRun))
+    ? (["night", nightlyFiles.nightlyRun, describeNightlyRun] as const)
     : (["run", runFiles.manifest, describeRun] as const);
   try {
     for (const name of headFiles.flat()) refuseSpecialFiles(join(directory, name));
@@ -48,7 +48,7 @@ function describeRun(directory: string, id: string, isAlive: IsAlive): Entry {
     title: titleOf(manifest),
     setup: setupOf(manifest),
     headline: sentence(manifest, state),
-    // The search for a witness judges no property.
+    // The search for a witness checks no property.
     outcome: showsWitness(manifest) ? null : showsDefect(manifest) ? "known-defect" : outcome,
     startedAt,
     endedAt,
@@ -107,10 +107,10 @@ function sentence(manifest: Manifest, state: EntryState): string {
   switch (state) {
     case "going on":
       return status === "checking"
-        ? `The ${what} has ended and is being judged.`
+        ? `The ${what} has ended and is being checked.`
         : `The ${what} is still running.`;
     case "killed":
-      return `The ${what} was killed before it was judged.`;
+      return `The ${what} was killed before it was checked.`;
     case "failed":
       return `The ${what} failed: ${error ?? "unknown reason"}`;
     default:

@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 import { InputError } from "../../model/index.ts";
 import { inlinedDocument, readPageFiles, type PageFiles } from "./page-files.ts";
-import { nightFiles } from "../nights/night-directory.ts";
-import { nightsBefore, type Listing } from "../page/common/data.ts";
+import { nightlyFiles } from "../nightly/nightly-directory.ts";
+import { nightlyRunsBefore, type Listing } from "../page/common/data.ts";
 import type { StoreReader } from "./store-reader.ts";
 
 /** Files that no view shows: a report cannot contain itself, and servers' disks are not for browsers. */
@@ -27,8 +27,8 @@ export function inlineEntry(
   const index = reader.index();
   const { entry } = listing;
   const files = listing.files.filter(({ path }) => !leftOut.test(path));
-  const before = entry.kind === "night" ? nightsBefore(index, entry) : [];
-  const paths = [...partsOf({ ...listing, files }), ...before.map(({ id }) => `${id}/${nightFiles.summary}`)];
+  const before = entry.kind === "night" ? nightlyRunsBefore(index, entry) : [];
+  const paths = [...partsOf({ ...listing, files }), ...before.map(({ id }) => `${id}/${nightlyFiles.summary}`)];
   const packed = paths.flatMap((path) => {
     const file = reader.file(path);
     if (file === undefined) return [];
@@ -47,8 +47,8 @@ export function inlineEntry(
 /** The files that the view of an entry reads. The page links to the others, which are next to it. */
 function partsOf({ entry, files }: Listing): readonly string[] {
   const paths = files.map(({ path }) => path);
-  const ofNight = paths.includes(nightFiles.summary)
-    ? [nightFiles.summary]
-    : [nightFiles.night, nightFiles.journal];
-  return (entry.kind === "night" ? ofNight : paths).map((path) => `${entry.id}/${path}`);
+  const ofNightlyRun = paths.includes(nightlyFiles.summary)
+    ? [nightlyFiles.summary]
+    : [nightlyFiles.nightlyRun, nightlyFiles.journal];
+  return (entry.kind === "night" ? ofNightlyRun : paths).map((path) => `${entry.id}/${path}`);
 }

@@ -46,9 +46,9 @@ async function writeHistory(path: string): Promise<void> {
       const head = { index: 2 * first + at, time: (2 * first + at) * 10_000, process };
       const where = { server: serverName((process % 3) + 1), session: "0x29b76daaa630000" };
       if (at < clients) return { ...head, type: "invoke", f, value, ...where };
-      const answer = { ...value, data: `${process}.${first}`, stat };
+      const response = { ...value, data: `${process}.${first}`, stat };
       return {
-        ...{ ...head, type: "ok", f, value: answer, zxid: 4294967296 + first },
+        ...{ ...head, type: "ok", f, value: response, zxid: 4294967296 + first },
         ...{ ...where, xid: first / clients },
       };
     });

@@ -84,7 +84,7 @@ export interface CheckedHistory {
   readonly files?: { readonly [path: string]: string };
 }
 
-/** The page about a history that was judged without a run, as one self-contained file. */
+/** The page about a history that was checked without a run, as one self-contained file. */
 export function renderHistory(checked: CheckedHistory): string {
   const { events, files = {}, ...told } = checked;
   const { title, notes, verdicts, observations, tables, headline = headlineOf(verdicts) } = redactData(told);

@@ -28,14 +28,14 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-interface Answer {
+interface Reply {
   readonly status: number;
   readonly headers: { readonly [name: string]: unknown };
   readonly body: Buffer;
 }
 
 /** Sends the path as it is. `fetch` would remove "..". */
-function ask(path: string, headers: { [name: string]: string } = {}, method = "GET"): Promise<Answer> {
+function ask(path: string, headers: { [name: string]: string } = {}, method = "GET"): Promise<Reply> {
   const { hostname: host, port } = new URL(server.url);
   return new Promise((resolve, reject) => {
     const asked = request({ host, port, path, headers, method }, (response) => {

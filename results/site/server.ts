@@ -27,7 +27,7 @@ export async function servePage(
 ): Promise<PageServer> {
   const server = createServer((request, response) => {
     try {
-      answer({ reader, page, server }, request, response);
+      respond({ reader, page, server }, request, response);
     } catch (error) {
       if (!response.headersSent) say(response, 500, messageOf(error));
       else response.destroy();
@@ -58,7 +58,7 @@ function portOf(server: Server): number {
   return (server.address() as AddressInfo).port;
 }
 
-function answer({ reader, page, server }: Served, request: IncomingMessage, response: ServerResponse): void {
+function respond({ reader, page, server }: Served, request: IncomingMessage, response: ServerResponse): void {
   response.setHeader("x-content-type-options", "nosniff");
   response.setHeader("cross-origin-resource-policy", "same-origin");
   response.setHeader("referrer-policy", "no-referrer");
@@ -144,7 +144,7 @@ function sendFile(path: string, request: IncomingMessage, response: ServerRespon
     response.end();
     return;
   }
-  // The file may grow meanwhile. Send only the promised length.
+  // The file may grow meanwhile. Send only the guaranteed length.
   const stream = createReadStream("", { fd: descriptor, start, end: size - 1, highWaterMark: 1 << 20 });
   stream.on("error", () => response.destroy());
   response.on("close", () => stream.destroy());

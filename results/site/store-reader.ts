@@ -2,7 +2,7 @@ import { lstatSync, readdirSync, realpathSync, statSync, type Dirent } from "nod
 import { basename, join, resolve, sep } from "node:path";
 import type { Entry, Listing, StoredFile, StoreIndex } from "../page/common/data.ts";
 import { describeEntry, stampOfEntry } from "./entry.ts";
-import type { IsAlive } from "./night-entry.ts";
+import type { IsAlive } from "./nightly-entry.ts";
 
 /** The greatest number of files in a listing. */
 const filesMax = 20_000;

@@ -42,7 +42,7 @@ export interface ManifestBase {
   readonly verdicts: readonly Verdict[];
 }
 
-/** A workload on an ensemble. Together with the other files of its directory, it holds all that judging it needs. */
+/** A workload on an ensemble. Together with the other files of its directory, it holds all that checking it needs. */
 export interface RunManifest extends ManifestBase {
   readonly kind: "run";
   readonly seed: number;
@@ -101,7 +101,7 @@ export interface RunManifest extends ManifestBase {
   /** The servers that needed a repair after a fault. */
   readonly repairs?: readonly Repair[];
 
-  /** What the run has exercised; absent before it is judged. */
+  /** What the run has exercised; absent before it is checked. */
   readonly evidence?: RunEvidence;
   /** What the application of `--app` did. */
   readonly observations?: readonly Observation[];
@@ -113,7 +113,7 @@ export interface ExplorationManifest extends ManifestBase {
   readonly seed: number;
   readonly model: string;
   readonly variant: string | null;
-  /** True if it looked for a witness, and so judged no property. */
+  /** True if it looked for a witness, and so checked no property. */
   readonly showsWitness: boolean;
   /** What happened in its counterexample: "s1 and s4 both lead epoch 1". */
   readonly finding?: string;

@@ -50,8 +50,8 @@ export function faultLabel({
   const what = plan["shape"] ?? plan["around"] ?? plan["change"] ?? plan["target"];
   const names = fault === undefined || linksOf(fault).length > 0 ? [] : serversOf(fault);
   const servers = names.length > 0 ? `: ${names.join(", ")}` : "";
-  const aimed = what === "leader-alone" || plan["around"] === "leader";
-  const leader = aimed && typeof leading === "string" ? `: ${leading}` : "";
+  const targeted = what === "leader-alone" || plan["around"] === "leader";
+  const leader = targeted && typeof leading === "string" ? `: ${leading}` : "";
   const words = typeof what === "string" && what !== "one" ? ` ${nameOfProcess(what)}` : "";
   return `${family}${words}${servers}${leader}`.replace(/^([\w-]+): /, "$1 ");
 }

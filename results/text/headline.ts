@@ -16,12 +16,12 @@ export function gravest(verdicts: readonly Verdict[]): Verdict | undefined {
 /** One sentence that says what happened, for the head of a page or a ticket. */
 export function headlineOf(verdicts: readonly Verdict[]): string {
   const worst = gravest(verdicts);
-  if (worst === undefined) return "Nothing has been judged yet.";
+  if (worst === undefined) return "Nothing has been checked yet.";
   switch (worst.verdict) {
     case "violated":
       return worst.violation?.summary ?? worst.detail;
     case "known-defect":
-      return `No promise was broken, but the servers showed a known defect: ${worst.detail}`;
+      return `No guarantee was broken, but the servers showed a known defect: ${worst.detail}`;
     case "unknown":
       return `Nothing was found broken, but ${worst.name} is undecided: ${worst.detail}`;
     case "holds": {

@@ -20,7 +20,7 @@ import { publishedZab } from "../../../model/zab-published/index.ts";
 import { buildModel } from "../explore.ts";
 import { exploreSampled as explore } from "../testing/sampled-audit.ts";
 import { outcome, Outcomes } from "../properties/outcomes.ts";
-import { Projections } from "../properties/judged-projections.ts";
+import { Projections } from "../properties/checked-projections.ts";
 import { Fingerprints } from "../states/fingerprints.ts";
 import { layoutOf } from "../states/layout.ts";
 import { Effects } from "../steps/effects.ts";
@@ -97,7 +97,7 @@ describe("the audit reports an engine that", () => {
           return leaf === outcome.vacuous ? outcome.true : leaf;
         }),
     ],
-    ["skips states that it must judge", () => vi.spyOn(Projections.prototype, "addAll").mockReturnValue(0)],
+    ["skips states that it must check", () => vi.spyOn(Projections.prototype, "addAll").mockReturnValue(0)],
     [
       "computes wrong fingerprints",
       () =>

@@ -108,7 +108,7 @@ export class Audit {
     const run = this.#run(state, { isShared: false, order: 0 });
     const orders = run.kinds.map((kind) => factorial((JSON.parse(kind) as string[]).length));
     const permutations = this.#symmetric.reduce((product, { length }) => product * factorial(length), 1);
-    for (const question of questions) answerOf(question, run);
+    for (const question of questions) responseOf(question, run);
     this.work += run.work;
     const width = Math.min(Math.floor(wideWorkMax / run.work), widthMax, Math.max(permutations, ...orders));
     if (width > 2)
@@ -125,7 +125,7 @@ export class Audit {
     trials: readonly Trial[],
   ): Generator<AuditFinding, Check> {
     const own = this.#run(state);
-    const expected = questions.map((question) => answerOf(question, own, question.claim));
+    const expected = questions.map((question) => responseOf(question, own, question.claim));
     const check = { state, questions, expected };
     let last: PlainRun | undefined;
     for (const trial of trials) {
@@ -133,7 +133,7 @@ export class Audit {
         const run = this.#run(state, trial);
         const odd = questions.find(
           (question, i) =>
-            answerOf(question, run) !== expected[i] ||
+            responseOf(question, run) !== expected[i] ||
             (expected[i] === fails && question.claim !== undefined),
         );
         this.work += run.work + questions.length;
@@ -164,7 +164,7 @@ export class Audit {
     const run = this.#run(other);
     // One constant may now stand in several places.
     run.isShared = true;
-    const question = questions.find((each, i) => answerOf(each, run) !== expected[i]);
+    const question = questions.find((each, i) => responseOf(each, run) !== expected[i]);
     if (question !== undefined) yield { question, cause: { kind: "identity" } };
   }
 
@@ -200,7 +200,7 @@ export class Audit {
     for (const question of questions) {
       let error: Error | undefined;
       const run = this.#run(state, { isShared: false, onChange: () => void (error ??= new Error()) });
-      answerOf(question, run);
+      responseOf(question, run);
       if (error !== undefined) return { question, cause: { kind: "changes", error } };
     }
     return { question: questions[0]!, cause: { kind: "changes", error: new Error() } };
@@ -208,7 +208,7 @@ export class Audit {
 
   /** Undefined if the difference does not matter. */
   #causeOf(state: unknown, question: AuditQuestion, trial: Trial): AuditBlame | undefined {
-    const ask = (variation?: Variation): string => answerOf(question, this.#run(state, variation));
+    const ask = (variation?: Variation): string => responseOf(question, this.#run(state, variation));
     const own = this.#run(state);
     let plain: string;
     try {
@@ -216,7 +216,7 @@ export class Audit {
     } catch (error) {
       return { kind: "throws", error };
     }
-    const claimed = question.claim && answerOf(question, own, question.claim);
+    const claimed = question.claim && responseOf(question, own, question.claim);
     for (let i = 0; i < repetitions; i++) if (ask() !== plain) return { kind: "chance" };
     if (ask({ isShared: true }) !== plain || ask({ isShared: false }) !== plain) return { kind: "identity" };
     const { permutation, renames, ...unrenamed } = trial;
@@ -235,13 +235,13 @@ export class Audit {
 
   #orderCause(state: unknown, question: AuditQuestion, variation: Variation, plain: string): AuditBlame {
     const run = this.#run(state, variation);
-    answerOf(question, run);
+    responseOf(question, run);
     const open = run.kinds.filter((kind) => !this.#ordered.has(kind));
     // With nothing left to vary, the cause must be the objects that the copies share.
     if (open.length === 0) return { kind: "identity" };
     const alone = open.filter(
       (kind) =>
-        answerOf(question, this.#run(state, { ...variation, reorders: (each) => each === kind })) !== plain,
+        responseOf(question, this.#run(state, { ...variation, reorders: (each) => each === kind })) !== plain,
     );
     return {
       kind: "order",
@@ -250,10 +250,10 @@ export class Audit {
   }
 }
 
-function answerOf(
+function responseOf(
   question: AuditQuestion,
   run: PlainRun,
-  answer: AuditQuestion["answer"] = question.answer,
+  answer: AuditQuestion["response"] = question.answer,
 ): string {
   try {
     return run.call(() => answer(run));

@@ -1,9 +1,9 @@
 import {
   forAll,
-  judgeStep,
+  checkundefinedtep,
   vacuous,
   type Action,
-  type Judgement,
+  type Analysis,
   type Model,
   type Now,
   type Value,
@@ -28,10 +28,10 @@ export interface Condition {
   readonly name: string;
   readonly author: unknown;
   readonly parameters: readonly (readonly Value[])[];
-  readonly test: (now: Now<unknown>, ...parameters: readonly Value[]) => Judgement;
+  readonly test: (now: Now<unknown>, ...parameters: readonly Value[]) => Analysis;
 }
 
-/** A step as the engine has found and judged it. */
+/** A step as the engine has found and checked it. */
 export interface ClaimedStep extends PlainStep {
   readonly action: Action<unknown>;
   /** The first step property that it breaks. */
@@ -42,14 +42,14 @@ export interface ClaimedStep extends PlainStep {
 /** What a condition says. `claimed` is the engine's result. */
 export function aboutCondition(
   { name, author, parameters, test }: Condition,
-  claimed?: Judgement,
+  claimed?: Analysis,
 ): AuditQuestion {
   const answer = ({ now }: PlainRun): string => wordFor(forAll(parameters, (list) => test(now, ...list)));
   return { name, author, answer, ...(claimed === undefined ? {} : { claim: () => wordFor(claimed) }) };
 }
 
-function wordFor(judgement: Judgement): string {
-  return judgement === vacuous ? "vacuous" : String(judgement);
+function wordFor(analysis: Analysis): string {
+  return analysis === vacuous ? "vacuous" : String(analysis);
 }
 
 /** Which steps some actions take, which of them leave the constraint, and which break each step property. */
@@ -77,7 +77,7 @@ export function aboutSteps(
         ),
       )
       .join("");
-  const judging = (
+  const checking = (
     name: string,
     author: unknown,
     test: Test<PlainStep>,
@@ -98,7 +98,7 @@ export function aboutSteps(
   }));
   if (constraint !== undefined)
     questions.push(
-      judging(
+      checking(
         "the constraint",
         constraint,
         ({ after }) => !constraint(after),
@@ -108,11 +108,11 @@ export function aboutSteps(
   for (const [index, property] of stepProperties.entries()) {
     const breaksFirst: Test<PlainStep> = ({ after, parameters }, { name }, { now }) => {
       const breaks = (each: typeof property): boolean =>
-        judgeStep(each, now, after, { action: name, parameters }) === false;
+        checkundefinedtep(each, now, after, { action: name, parameters }) === false;
       return breaks(property) && !stepProperties.slice(0, index).some(breaks);
     };
     questions.push(
-      judging(property.name, property.holds, breaksFirst, (step) => step.breaks === property.name),
+      checking(property.name, property.holds, breaksFirst, (step) => step.breaks === property.name),
     );
   }
   return questions;

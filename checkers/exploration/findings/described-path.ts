@@ -14,7 +14,7 @@ export interface DescribedPath {
   readonly details: PathDetails;
 }
 
-/** Promises about recorded histories are judged only if `model` has them as properties (see `withPromises`). */
+/** Temporal properties about recorded histories are checked only if `model` has them as properties (see `withGuarantees`). */
 export function describePath(model: Model<unknown>, path: Counterexample): DescribedPath {
   return {
     path,

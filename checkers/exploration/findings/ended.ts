@@ -1,4 +1,4 @@
-import type { Kept } from "../graph/promises.ts";
+import type { Kept } from "../graph/temporal-properties.ts";
 import type { Recovery } from "../graph/recoverability.ts";
 import type { Path } from "../search/paths.ts";
 import type { Program } from "../search/program.ts";
@@ -32,18 +32,18 @@ export interface ViolatingPath {
 
 /** One result for each `recoverable` and each temporal property, in the order of the model. */
 export interface GraphResults {
-  readonly recoveries: readonly (Recovery | Unjudged)[];
-  readonly promises: readonly (Promised | Unjudged)[];
+  readonly recoveries: readonly (Recovery | Unchecked)[];
+  readonly temporalResults: readonly (TemporalResult | Unchecked)[];
 }
 
 /** The result for a temporal property. */
-export interface Promised extends Kept {
-  /** The number of states on which it was judged, if they were explored once more, without symmetry or a view. */
+export interface TemporalResult extends Kept {
+  /** The number of states on which it was checked, if they were explored once more, without symmetry or a view. */
   readonly statesUnmerged: number | undefined;
 }
 
-/** Why a property of the whole graph was not judged. */
-export type Unjudged =
+/** Why a property of the whole graph was not checked. */
+export type Unchecked =
   | { readonly why: "switched off"; readonly option: string }
   | { readonly why: "incomplete" }
   | { readonly why: "impossible"; readonly reason: string };

@@ -50,9 +50,9 @@ export function findingOf(
  * What a property says on a path; `vacuous` if it throws. The search stops at the first false property, so the others may make
  * no sense in that state. The counterexample must not be lost.
  */
-export function unlessFailing<T>(judge: () => T): T | typeof vacuous {
+export function unlessFailing<T>(evaluate: () => T): T | typeof vacuous {
   try {
-    return judge();
+    return evaluate();
   } catch {
     return vacuous;
   }

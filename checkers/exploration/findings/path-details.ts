@@ -1,8 +1,8 @@
 import {
-  judgementOf,
+  analysisOf,
   vacuous,
   type BreachDescription,
-  type Judgement,
+  type Analysis,
   type Model,
   type Picture,
   type Source,
@@ -23,10 +23,10 @@ export interface BrokenFor extends Partial<FalsePart> {
 }
 
 /** A property, and what it says of each state of a path. */
-export interface JudgedProperty {
+export interface CheckedProperty {
   readonly name: string;
   readonly meaning?: string;
-  /** `goal`: a state in which a promise of the kind "one day" is kept. */
+  /** `goal`: a state in which a temporal property of the kind "one day" is kept. */
   readonly kind: "invariant" | "step" | "witness" | "goal";
   /** For the initial state and the state after each step. Null: it says nothing of it. */
   readonly values: readonly (boolean | null)[];
@@ -46,7 +46,7 @@ export interface StepDetail {
 /** What a reader of a path wants to know besides its states. */
 export interface PathDetails {
   readonly steps: readonly StepDetail[];
-  readonly properties: readonly JudgedProperty[];
+  readonly properties: readonly CheckedProperty[];
   /** The model's own picture of the initial state and of the state after each step. */
   readonly pictures?: readonly Picture[];
   /** What happened; absent for a walk that breaks nothing. */
@@ -57,7 +57,7 @@ export interface PathDetails {
 type Condition = (...given: readonly unknown[]) => unknown;
 type Lists = readonly (readonly Value[])[];
 
-/** Judges every state of a path, and says why each step was possible. */
+/** Checks every state of a path, and says why each step was possible. */
 export function detailsOf(model: Model<unknown>, path: Counterexample): PathDetails {
   const { states, taken } = decodePath(path);
   const departure = departureOf(model, path);
@@ -72,14 +72,14 @@ export function detailsOf(model: Model<unknown>, path: Counterexample): PathDeta
   });
   const ofStates = (
     { name, meaning }: { readonly name: string; readonly meaning?: string },
-    kind: JudgedProperty["kind"],
-    judge: (step: number) => Judgement | BrokenFor,
-  ): JudgedProperty => {
+    kind: CheckedProperty["kind"],
+    evaluate: (step: number) => Analysis | BrokenFor,
+  ): CheckedProperty => {
     const broken: { [step: number]: BrokenFor } = {};
     const values = states.map((_, step) => {
-      const judgement = unlessFailing(() => judge(step));
-      if (typeof judgement !== "object") return typeof judgement === "boolean" ? judgement : null;
-      broken[step] = judgement;
+      const analysis = unlessFailing(() => evaluate(step));
+      if (typeof analysis !== "object") return typeof analysis === "boolean" ? analysis : null;
+      broken[step] = analysis;
       return false;
     });
     return { name, ...(meaning === undefined ? {} : { meaning }), kind, values, broken };
@@ -102,14 +102,14 @@ export function detailsOf(model: Model<unknown>, path: Counterexample): PathDeta
     properties: [
       ...invariants.map((each) =>
         ofStates(each, "invariant", (step) =>
-          judged(each.holds as Condition, each.parameters, [states[step]], []),
+          checked(each.holds as Condition, each.parameters, [states[step]], []),
         ),
       ),
       ...stepProperties.map((each) =>
         ofStates(each, "step", (step) =>
           step === 0
             ? vacuous
-            : judged(
+            : checked(
                 each.holds as Condition,
                 each.parameters,
                 [states[step - 1], states[step]],
@@ -127,21 +127,21 @@ export function detailsOf(model: Model<unknown>, path: Counterexample): PathDeta
 }
 
 /** The result for all parameter lists; or why it is false for the first such list. */
-function judged(
+function checked(
   holds: Condition,
   lists: Lists,
   states: readonly unknown[],
   taken: readonly unknown[],
-): Judgement | BrokenFor {
+): Analysis | BrokenFor {
   let isTested = false;
   for (const list of lists) {
     const given = [...states, ...list, ...taken];
-    const judgement = judgementOf(holds(...given));
-    if (judgement === false) {
+    const analysis = analysisOf(holds(...given));
+    if (analysis === false) {
       const of = list.map((value) => showValue(encodeValue(value))).join(", ");
       return { of, ...whyFalse(holds, given, states.length) };
     }
-    isTested ||= judgement === true;
+    isTested ||= analysis === true;
   }
   return isTested ? true : vacuous;
 }

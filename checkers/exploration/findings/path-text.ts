@@ -1,6 +1,6 @@
 import { showCall, showValue } from "../states/show-value.ts";
 import type { EncodedValue } from "../states/value-codec.ts";
-import { describeReturn } from "./broken-promise.ts";
+import { describeReturn } from "./liveness-violation.ts";
 import { changeLines } from "./changes.ts";
 import type { Counterexample, CounterexampleStep } from "./counterexample.ts";
 import type { Departure } from "./departures.ts";

@@ -51,7 +51,7 @@ export interface ExplorationResult {
   /** The number of states that were executed again, as a whole, on plain objects. */
   readonly audited: number;
   /** The properties that the user switched off, and how. Every other property has exactly one verdict. */
-  readonly notJudged: readonly { readonly name: string; readonly reason: string }[];
+  readonly notChecked: readonly { readonly name: string; readonly reason: string }[];
   /** Only for random walks. */
   readonly walks?: { readonly count: number; readonly depthMax: number; readonly seed: number };
   /** An upper estimate of the probability that a state was missed because two fingerprints are equal. */

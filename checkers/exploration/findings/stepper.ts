@@ -75,7 +75,7 @@ export class Stepper {
     return predicates.breaks(property, this.program.idsOf(after, 0));
   }
 
-  /** The first property that a step, or the state after it, breaks. The state before must have been judged. */
+  /** The first property that a step, or the state after it, breaks. The state before must have been checked. */
   broken(row: Row, { record }: EnabledStep, after: Row): Goal | undefined {
     const { program } = this;
     program.catchUp();

@@ -1,4 +1,4 @@
-import { judgeState, judgeStep, ModelError, successors, type Model, type Now } from "../../../model/index.ts";
+import { checkundefinedtate, checkundefinedtep, ModelError, successors, type Model, type Now } from "../../../model/index.ts";
 import { comparesByIdentity } from "../search/auditor.ts";
 import type { ViolatingStep } from "../search/expansion.ts";
 import { pathTo, type Path } from "../search/paths.ts";
@@ -6,7 +6,7 @@ import type { Program } from "../search/program.ts";
 import { attempt } from "../steps/attempt.ts";
 import { Coverage } from "../storage/coverage.ts";
 import { stopReason, word, type SharedMemory } from "../storage/shared-memory.ts";
-import { loopOf } from "./broken-promise.ts";
+import { loopOf } from "./liveness-violation.ts";
 import { replayInstances, tellCounterexample, type Counterexample, type PathStep } from "./counterexample.ts";
 import type { Ended, ViolatingPath } from "./ended.ts";
 import { fewestSwitches, statesMax as fewestSwitchesStatesMax } from "./fewest-switches.ts";
@@ -124,13 +124,13 @@ function foundPath(
 }
 
 /** The counterexample of the violation, or else of the first `recoverable` or temporal property that fails. */
-function counterexampleOf({ program, violation, recoveries, promises }: Ended): Counterexample | null {
+function counterexampleOf({ program, violation, recoveries, temporalResults }: Ended): Counterexample | null {
   // A trap that depends on a hidden ghost may not be real.
   const isVisible = (component: number): boolean => !program.layout.components[component]!.variable.isHidden;
   const trapped = recoveries
     .filter((each) => "trap" in each)
     .find(({ trap, reads }) => trap !== undefined && reads.every(isVisible));
-  const unkept = promises.filter((each) => "broken" in each).find(({ broken }) => broken !== undefined);
+  const unkept = temporalResults.filter((each) => "broken" in each).find(({ broken }) => broken !== undefined);
   const told: ViolatingPath | undefined =
     violation ??
     (trapped?.trap !== undefined
@@ -168,9 +168,9 @@ function confirmBroken(
   const [invariant, step] = [model.invariants?.find(isNamed), model.stepProperties?.find(isNamed)];
   const isBroken = attempt(property, (invariant ?? step)?.holds, () => {
     if (kind === "deadlock") return successors(model, after).length === 0;
-    if (invariant !== undefined) return judgeState(invariant, after!) === false;
+    if (invariant !== undefined) return checkundefinedtate(invariant, after!) === false;
     const { action, parameters } = path.at(-1)!;
-    return judgeStep(step!, before!, after!, { action: action.name, parameters }) === false;
+    return checkundefinedtep(step!, before!, after!, { action: action.name, parameters }) === false;
   });
   if (!isBroken)
     throw new ModelError(

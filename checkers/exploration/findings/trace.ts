@@ -1,7 +1,7 @@
 import { InputError } from "../../../model/errors.ts";
 import {
-  judgeState,
-  judgeStep,
+  checkundefinedtate,
+  checkundefinedtep,
   stateKey,
   take,
   ModelError,
@@ -11,7 +11,7 @@ import {
 } from "../../../model/specification/index.ts";
 import { signatureOf } from "../storage/exploration-identity.ts";
 import { decodeValue, type EncodedValue } from "../states/value-codec.ts";
-import { isBrokenBy } from "./broken-promise.ts";
+import { isBrokenBy } from "./liveness-violation.ts";
 import { changesBetween, describeKind, type EntryChange, type Counterexample } from "./counterexample.ts";
 import { layoutOf } from "../states/layout.ts";
 
@@ -113,7 +113,7 @@ export function replay(definition: ModelDefinition, trace: Trace): TraceReplay {
     };
   const broken =
     counterexample.kind === "temporal"
-      ? isPromiseBroken(model, counterexample)
+      ? isGuaranteeBroken(model, counterexample)
       : isBroken(model, counterexample, before, state, last?.action ?? "", last?.parameters ?? []);
   return broken
     ? {
@@ -130,7 +130,7 @@ export function replay(definition: ModelDefinition, trace: Trace): TraceReplay {
       };
 }
 
-function isPromiseBroken(model: Model<unknown>, { property, initial, steps, loop }: Counterexample): boolean {
+function isGuaranteeBroken(model: Model<unknown>, { property, initial, steps, loop }: Counterexample): boolean {
   const broken = model.temporalProperties?.find(({ name }) => name === property);
   const states = [initial, ...steps.map(({ state }) => state)].map(decodeValue);
   return broken !== undefined && loop !== undefined && isBrokenBy(model, broken, states, loop.at);
@@ -152,11 +152,11 @@ function isBroken(
     case "step": {
       const broken = model.stepProperties?.find(({ name }) => name === property);
       const taken = { action, parameters: parameters.map(decodeValue) };
-      return broken !== undefined && judgeStep(broken, before as never, after as never, taken) === false;
+      return broken !== undefined && checkundefinedtep(broken, before as never, after as never, taken) === false;
     }
     case "invariant": {
       const broken = model.invariants?.find(({ name }) => name === property);
-      return broken !== undefined && judgeState(broken, after as never) === false;
+      return broken !== undefined && checkundefinedtate(broken, after as never) === false;
     }
     case "witness": {
       const witness = model.witnesses?.find(({ name }) => name === property);

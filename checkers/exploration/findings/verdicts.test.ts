@@ -57,10 +57,10 @@ function definitionOf(model: Model<unknown>, more: object = {}): ModelDefinition
 }
 
 async function said(model: Model<unknown>, options: ExplorationOptions = {}): Promise<string[]> {
-  const { verdicts, notJudged } = await explore(model, options);
+  const { verdicts, notChecked } = await explore(model, options);
   return [
     ...verdicts.map(({ name, verdict }) => `${name} ${verdict}`),
-    ...notJudged.map(({ name }) => `${name} left out`),
+    ...notChecked.map(({ name }) => `${name} left out`),
   ];
 }
 
@@ -90,12 +90,12 @@ describe("every property gets exactly one verdict", () => {
       "CanEnd unknown",
       "Ends unknown",
     ]);
-    const { verdicts, notJudged } = await exploreEach(definitionOf(counter()), { deadlock: true });
+    const { verdicts, notChecked } = await exploreEach(definitionOf(counter()), { deadlock: true });
     expect(verdicts.map(({ name, verdict }) => `${name} ${verdict}`)).toEqual([
       "Deadlock violated",
       ...names.map((name) => `${name} holds`),
     ]);
-    expect(notJudged).toEqual([]);
+    expect(notChecked).toEqual([]);
   });
 
   it("unless the user has switched it off", async () => {
@@ -150,7 +150,7 @@ describe("under a view", () => {
     });
   });
 
-  it("the other properties are judged", async () => {
+  it("the other properties are checked", async () => {
     expect(await said(counter(), { view: true })).toEqual(names.map((name) => `${name} holds`));
   });
 });

@@ -4,13 +4,13 @@ import type { Recovery } from "../graph/recoverability.ts";
 import { deadlockName } from "../input/check-model.ts";
 import { stepFlags } from "../properties/step-properties.ts";
 import { encodeValue } from "../states/value-codec.ts";
-import { describeLoop } from "./broken-promise.ts";
+import { describeLoop } from "./liveness-violation.ts";
 import { withParameters } from "./counterexample.ts";
-import type { Ended, Promised, Unjudged } from "./ended.ts";
+import type { Ended, TemporalResult, Unchecked } from "./ended.ts";
 import { describeBounds, type Ending, type ExplorationResult } from "./result.ts";
 
-/** The result of an exploration, before its properties are judged. */
-type Counted = Omit<ExplorationResult, "verdicts" | "notJudged">;
+/** The result of an exploration, before its properties are checked. */
+type Counted = Omit<ExplorationResult, "verdicts" | "notChecked">;
 
 /** A verdict without what it says about the property itself. */
 type Finding = Omit<Verdict, "name" | "meaning">;
@@ -24,24 +24,24 @@ export const noProperty = "(no property)";
 export function verdictsOf(
   ended: Ended,
   counted: Counted,
-): Pick<ExplorationResult, "verdicts" | "notJudged"> {
+): Pick<ExplorationResult, "verdicts" | "notChecked"> {
   const { distinct, depth, audited } = counted;
   const states = `${number(distinct)} states`;
   const bounds = `${states}, up to ${plural(Math.max(0, depth - 1), "step")} deep; ${describeBounds(counted)}; audited ${number(audited)} of ${states}`;
-  const { verdicts, notJudged } = judgeProperties(ended, counted, bounds);
-  const brief = judgeProperties(ended, counted, states).verdicts;
+  const { verdicts, notChecked } = checkProperties(ended, counted, bounds);
+  const brief = checkProperties(ended, counted, states).verdicts;
   return {
     verdicts: verdicts.map((verdict, at) => ({ ...verdict, brief: verdict.brief ?? brief[at]!.detail })),
-    notJudged,
+    notChecked,
   };
 }
 
 /** `bounds` says in the verdicts what was examined. */
-function judgeProperties(
+function checkProperties(
   ended: Ended,
   counted: Counted,
   bounds: string,
-): Pick<ExplorationResult, "verdicts" | "notJudged"> {
+): Pick<ExplorationResult, "verdicts" | "notChecked"> {
   const { model, knowledge, predicates } = ended.program;
   const {
     invariants = [],
@@ -50,48 +50,48 @@ function judgeProperties(
     recoverable = [],
     temporalProperties = [],
   } = model;
-  const judge = new Judge(ended, counted, bounds);
+  const checker = new Checker(ended, counted, bounds);
   const verdicts: Verdict[] = [];
-  const notJudged: { name: string; reason: string }[] = [];
+  const notChecked: { name: string; reason: string }[] = [];
   const add = ({ name, meaning }: Property, finding: Finding): void => {
-    verdicts.push({ name, ...judge.unlessEmpty(finding), ...(meaning === undefined ? {} : { meaning }) });
+    verdicts.push({ name, ...checker.unlessEmpty(finding), ...(meaning === undefined ? {} : { meaning }) });
   };
   const addSearched = (property: Property, flag: number): void =>
-    add(property, judge.searched(property.name, knowledge.flag(flag), predicates.readBy(property.name)));
-  const addUnjudged = (property: Property, unjudged: Unjudged): void => {
-    if (unjudged.why === "switched off")
-      notJudged.push({ name: property.name, reason: `switched off; --${unjudged.option} judges it` });
+    add(property, checker.searched(property.name, knowledge.flag(flag), predicates.readBy(property.name)));
+  const addUnchecked = (property: Property, unchecked: Unchecked): void => {
+    if (unchecked.why === "switched off")
+      notChecked.push({ name: property.name, reason: `switched off; --${unchecked.option} checks it` });
     else
       add(
         property,
-        unjudged.why === "incomplete" ? judge.incomplete(false) : unknown(`not judged: ${unjudged.reason}`),
+        unchecked.why === "incomplete" ? checker.incomplete(false) : unknown(`not checked: ${unchecked.reason}`),
       );
   };
   for (const [index, property] of invariants.entries()) addSearched(property, index);
   for (const [index, property] of stepProperties.entries())
     addSearched(property, invariants.length + witnesses.length + stepFlags * index);
-  if (ended.deadlock) add(deadlock, judge.searched(deadlock.name, true, []));
+  if (ended.deadlock) add(deadlock, checker.searched(deadlock.name, true, []));
   for (const [index, property] of recoverable.entries()) {
     const result = ended.recoveries[index]!;
-    if ("why" in result) addUnjudged(property, result);
-    else add(property, judge.recovery(result));
+    if ("why" in result) addUnchecked(property, result);
+    else add(property, checker.recovery(result));
   }
   for (const [index, property] of temporalProperties.entries()) {
-    const result = ended.promises[index]!;
-    if ("why" in result) addUnjudged(property, result);
-    else add(property, judge.promise(result));
+    const result = ended.temporalResults[index]!;
+    if ("why" in result) addUnchecked(property, result);
+    else add(property, checker.operator(result));
   }
   if (verdicts.length === 0)
     add(
       { name: noProperty },
-      unknown("nothing was judged: give the model a property, leave one switched on, or use --deadlock"),
+      unknown("nothing was checked: give the model a property, leave one switched on, or use --deadlock"),
     );
-  return { verdicts, notJudged };
+  return { verdicts, notChecked };
 }
 
 /** Why an exploration ended early, and what to do about it. */
 const endings: { readonly [E in Exclude<Ending, "complete">]: string } = {
-  violation: "the exploration ended when another property was violated; --continue judges it",
+  violation: "the exploration ended when another property was violated; --continue checks it",
   time: "the time ran out before everything was explored; raise --time",
   memory: "the memory ran out before everything was explored; raise --memory, or use --spill",
   depth: "deeper states were not explored; raise --depth",
@@ -99,7 +99,7 @@ const endings: { readonly [E in Exclude<Ending, "complete">]: string } = {
 };
 
 /** Says what the results of one exploration mean. */
-class Judge {
+class Checker {
   readonly #ended: Ended;
   readonly #counted: Counted;
   /** What was examined: "20 states, up to 6 steps deep; servers 3; audited 20 of 20 states". */
@@ -111,7 +111,7 @@ class Judge {
     this.#bounds = bounds;
   }
 
-  /** For a property that the search itself judges. `reads`: the components that it has read. */
+  /** For a property that the search itself checks. `reads`: the components that it has read. */
   searched(name: string, isExercised: boolean, reads: readonly number[]): Finding {
     const { counterexample, ending } = this.#counted;
     if (counterexample?.property === name) {
@@ -126,17 +126,17 @@ class Judge {
     );
   }
 
-  /** For a search that has left states out. `wasWatched`: the property was judged in the states that the search reached. */
+  /** For a search that has left states out. `wasWatched`: the property was checked in the states that the search reached. */
   incomplete(wasWatched: boolean): Finding {
     const { ending, walks } = this.#counted;
     // The state that broke another property may break this one, too.
     if (ending === "violation") return unknown(`not decided in ${this.#bounds}: ${endings.violation}`);
     if (walks === undefined)
       return unknown(
-        `${wasWatched ? "not broken in" : "not judged in"} ${this.#bounds}, ${wasWatched ? "but" : "because"} ${endings[ending as keyof typeof endings]}`,
+        `${wasWatched ? "not broken in" : "not checked in"} ${this.#bounds}, ${wasWatched ? "but" : "because"} ${endings[ending as keyof typeof endings]}`,
       );
     if (!wasWatched)
-      return unknown("not judged: random walks do not show what never happens; leave out --simulate");
+      return unknown("not checked: random walks do not show what never happens; leave out --simulate");
     return unknown(
       `not broken in ${number(walks.count)} random walks; ${this.#bounds}; only a search without --simulate can show that it holds`,
     );
@@ -159,11 +159,11 @@ class Judge {
     );
   }
 
-  promise({ name, given, leaving, cutOff, broken, statesUnmerged }: Promised): Finding {
+  operator({ name, given, leaving, cutOff, broken, statesUnmerged }: TemporalResult): Finding {
     const { counterexample, symmetry, view } = this.#counted;
     const merging = [...(symmetry ? ["symmetry"] : []), ...(view.length > 0 ? ["a view"] : [])].join(" and ");
     const unmerged =
-      statesUnmerged === undefined ? "" : `; judged without ${merging}, on ${number(statesUnmerged)} states`;
+      statesUnmerged === undefined ? "" : `; checked without ${merging}, on ${number(statesUnmerged)} states`;
     const where = `${this.#bounds}${unmerged}`;
     if (broken !== undefined) {
       const loop = counterexample?.property === name ? counterexample.loop : undefined;
@@ -178,11 +178,11 @@ class Judge {
     if (given === 0) return this.#vacuous("its premise is false", where);
     if (cutOff > 0)
       return unknown(
-        `these bounds are too small to tell: every behaviour leaves them from ${number(cutOff)} state${cutOff === 1 ? "" : "s"} in which the promise is still owed; widen the model's constraint; ${where}`,
+        `these bounds are too small to tell: every behaviour leaves them from ${number(cutOff)} state${cutOff === 1 ? "" : "s"} in which the temporal property is still owed; widen the model's constraint; ${where}`,
       );
     if (leaving === 0) return holds(`holds in every behaviour that fairness allows; ${where}`);
     return holds(
-      `holds within these bounds; from ${number(leaving)} states a step leaves them before the promise is kept; ${where}`,
+      `holds within these bounds; from ${number(leaving)} states a step leaves them before the temporal property is kept; ${where}`,
     );
   }
 
@@ -202,7 +202,7 @@ class Judge {
     const { components } = this.#ended.program.layout;
     const ghost = reads.map((component) => components[component]!.variable).find(({ isHidden }) => isHidden);
     return (
-      ghost && unknown(`not judged: it reads the ghost ${ghost.name}, which the view hides; leave out --view`)
+      ghost && unknown(`not checked: it reads the ghost ${ghost.name}, which the view hides; leave out --view`)
     );
   }
 }

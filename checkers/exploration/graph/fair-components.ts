@@ -6,7 +6,7 @@ export interface StepGraph {
   readonly first: Int32Array;
   readonly targets: Int32Array;
   readonly instances: Int32Array;
-  /** Called now and then. It throws an error if the judging must end. */
+  /** Called now and then. It throws an error if the checking must end. */
   readonly look?: () => void;
 }
 
@@ -81,12 +81,12 @@ export function fairComponents(
         if (low[state] !== order[state]) continue;
         const end = opened;
         while (open[--opened] !== state);
-        judge(open.slice(opened, end));
+        evaluate(open.slice(opened, end));
       }
     }
   };
 
-  const judge = (component: Int32Array): void => {
+  const evaluate = (component: Int32Array): void => {
     const number = ++sets;
     for (const state of component) set[state] = number;
     if (needed !== undefined && !component.some((state) => needed[state] === 1)) return;

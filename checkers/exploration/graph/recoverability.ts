@@ -19,10 +19,10 @@ export interface Recovery {
 }
 
 /**
- * Judges a `recoverable` property: from every reachable state that satisfies `from`, can a state that satisfies `to` be
+ * Checks a `recoverable` property: from every reachable state that satisfies `from`, can a state that satisfies `to` be
  * reached? A backward search finds all states that can reach the goal.
  */
-export function judgeRecoverable(graph: StateGraph, { name, from, to }: Recoverable<unknown>): Recovery {
+export function checkRecoverable(graph: StateGraph, { name, from, to }: Recoverable<unknown>): Recovery {
   const isGoal = graph.predicate(name, to);
   const isRequired = from === undefined ? () => true : graph.predicate(name, from);
   const goals: number[] = [];

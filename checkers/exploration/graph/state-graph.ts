@@ -14,8 +14,8 @@ import { Trie } from "../steps/trie.ts";
 import { oneRow, StepFinder } from "../steps/step-finder.ts";
 import type { Visited } from "../storage/visited.ts";
 
-/** Thrown if properties of the graph cannot be judged. The message is the reason. */
-export class Unjudgeable extends Error {}
+/** Thrown if properties of the graph cannot be checked. The message is the reason. */
+export class Uncheckable extends Error {}
 
 /** How many states are visited between two calls of `look`. */
 const statesALook = 2 ** 10;
@@ -30,7 +30,7 @@ export const outside = -1;
 export class StateGraph {
   readonly program: Program;
   readonly bytesMax: number;
-  /** Called now and then. It throws an error if the judging must end. */
+  /** Called now and then. It throws an error if the checking must end. */
   readonly look: () => void;
   /** The steps from state `s` are those from `first[s]` to `first[s + 1]`. */
   readonly first: Int32Array;
@@ -81,7 +81,7 @@ export class StateGraph {
   /** Throws Unjudgeable if this is more memory than allowed. */
   require(bytes: number): void {
     if (bytes > this.bytesMax)
-      throw new Unjudgeable("the graph of states does not fit into memory; raise --memory");
+      throw new Uncheckable("the graph of states does not fit into memory; raise --memory");
   }
 
   /**

@@ -9,7 +9,7 @@ import {
   type Action,
   type Fairness,
   type HistoryDeclaration,
-  type HistoryPromise,
+  type HistoryGuarantee,
   type Invariant,
   type Measure,
   type Model,
@@ -104,23 +104,23 @@ const fields = {
   recoverable: { ...property, from: "function?", to: "function" } satisfies Fields<Recoverable<unknown>>,
   temporal: {
     ...property,
-    promise: "text",
+    operator: "text",
     parameters: "anything",
     from: "function?",
     to: "function",
   } satisfies Fields<TemporalProperty<unknown>>,
   fairness: { kind: "text", actions: "list", each: "function?" } satisfies Fields<Fairness>,
   measure: { name: "text", most: "integer", of: "function" } satisfies Fields<Measure<unknown>>,
-  history: { variable: "text", promises: "list" } satisfies Fields<HistoryDeclaration<unknown>>,
+  history: { variable: "text", guarantees: "list" } satisfies Fields<HistoryDeclaration<unknown>>,
   pathHistory: { as: "text", of: "function" } satisfies Fields<PathHistory<unknown>>,
-  promise: {
+  operator: {
     ...property,
     as: "text",
     verdict: "text?",
     initial: "anything?",
     only: "list?",
     anomaly: "text?",
-  } satisfies Fields<HistoryPromise>,
+  } satisfies Fields<HistoryGuarantee>,
   presentation: {
     channel: "text?",
     message: "function?",
@@ -258,7 +258,7 @@ function checkFairness({ actions, fairness = [] }: Model<unknown>): void {
   }
 }
 
-const promises: readonly unknown[] = ["eventually", "always eventually", "eventually always", "leads to"];
+const operators: readonly unknown[] = ["eventually", "always eventually", "eventually always", "leads to"];
 
 function checkProperties(model: Model<unknown>): void {
   const { invariants = [], stepProperties = [], temporalProperties = [] } = model;
@@ -276,13 +276,13 @@ function checkProperties(model: Model<unknown>): void {
   check("recoverable property", model.recoverable, fields.recoverable);
   check("temporal property", temporalProperties, fields.temporal);
   check("measure", model.measures, fields.measure);
-  check("promise", model.history?.promises, fields.promise);
+  check("operator", model.history?.guarantees, fields.operator);
   for (const { name, parameters } of [...invariants, ...stepProperties, ...temporalProperties])
     checkLists(name, parameters);
-  for (const { name, promise, from } of temporalProperties) {
-    if (!promises.includes(promise)) refuse(`${name}: its promise must be one of: ${promises.join(", ")}`);
-    if ((promise === "leads to") !== (from !== undefined))
-      refuse(`${name}: a temporal property has a function 'from' exactly if its promise is "leads to"`);
+  for (const { name, operator, from } of temporalProperties) {
+    if (!operators.includes(operator)) refuse(`${name}: its temporal property must be one of: ${operators.join(", ")}`);
+    if ((operator === "leads to") !== (from !== undefined))
+      refuse(`${name}: a temporal property has a function 'from' exactly if its temporal property is "leads to"`);
   }
 }
 
@@ -300,12 +300,12 @@ function checkNames(model: Model<unknown>): void {
     lists.flat().map(({ name }) => name);
   const twoActions = duplicateIn(namesOf(actions));
   if (twoActions !== undefined) refuse(`two actions have the name ${twoActions}`);
-  const judged = namesOf(invariants, stepProperties, recoverable, temporalProperties);
+  const checked = namesOf(invariants, stepProperties, recoverable, temporalProperties);
   const twice =
-    duplicateIn([...namesOf(actions), ...judged]) ??
-    duplicateIn([...judged, ...namesOf(witnesses, model.history?.promises ?? [])]) ??
+    duplicateIn([...namesOf(actions), ...checked]) ??
+    duplicateIn([...checked, ...namesOf(witnesses, model.history?.guarantees ?? [])]) ??
     duplicateIn(namesOf(model.measures ?? []));
   if (twice !== undefined) refuse(`two of its actions or properties have the name ${twice}`);
-  if ([...judged, ...namesOf(model.history?.promises ?? [])].includes(deadlockName))
+  if ([...checked, ...namesOf(model.history?.guarantees ?? [])].includes(deadlockName))
     refuse(`the name ${deadlockName} belongs to the verdict of --deadlock: rename the property`);
 }

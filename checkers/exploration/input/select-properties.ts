@@ -31,7 +31,7 @@ export function selectProperties(
   };
 }
 
-/** The names of the properties that a model judges. */
+/** The names of the properties that a model checks. */
 export function propertiesOf(model: Model<unknown>): readonly string[] {
   const { invariants = [], stepProperties = [], recoverable = [], temporalProperties = [] } = model;
   return [...invariants, ...stepProperties, ...recoverable, ...temporalProperties].map(({ name }) => name);

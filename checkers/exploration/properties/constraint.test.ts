@@ -44,7 +44,7 @@ it.each<[string, (now: Now<State>) => boolean]>([
   expect(await explore(model)).toMatchObject({ generated, distinct });
 });
 
-it("judges the states after steps that leave the constraint", async () => {
+it("checks the states after steps that leave the constraint", async () => {
   const invariants = [invariant("Young", (now) => !now.flag || now.age < 8)];
   const { verdicts } = await explore(bounded((now) => !now.flag, { invariants }));
   expect(verdicts).toMatchObject([{ verdict: "violated" }]);

@@ -1,4 +1,4 @@
-import { judgementOf, vacuous, type Judgement, type Now } from "../../../model/specification/index.ts";
+import { analysisOf, vacuous, type Analysis, type Now } from "../../../model/specification/index.ts";
 import type { Ids } from "../states/packing.ts";
 import { Novelty } from "../steps/novelty.ts";
 import type { Recorder } from "../steps/read-recorder.ts";
@@ -47,9 +47,9 @@ export class Outcomes {
   }
 
   /** Evaluates the condition in a state (see `Recorder.evaluate`), and returns the leaf. Throws as `Trie.insert` does. */
-  learn(recorder: Recorder, ids: Ids, seesGhosts: boolean, judge: (now: Now<unknown>) => Judgement): number {
-    const judgement = judgementOf(recorder.evaluate(ids, seesGhosts, judge));
-    const leaf = judgement === vacuous ? outcome.vacuous : judgement ? outcome.true : outcome.false;
+  learn(recorder: Recorder, ids: Ids, seesGhosts: boolean, evaluate: (now: Now<unknown>) => Analysis): number {
+    const analysis = analysisOf(recorder.evaluate(ids, seesGhosts, evaluate));
+    const leaf = analysis === vacuous ? outcome.vacuous : analysis ? outcome.true : outcome.false;
     if (!this.isDirect) this.root = this.#trie.insert(this.root, recorder.reads, recorder.ids, leaf);
     this.#noteReads(recorder.ids);
     return leaf;

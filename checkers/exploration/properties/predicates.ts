@@ -2,7 +2,7 @@ import {
   forAll,
   truthOf,
   vacuous,
-  type Judgement,
+  type Analysis,
   type Model,
   type Now,
 } from "../../../model/specification/index.ts";
@@ -15,7 +15,7 @@ import { Firsts, type Urgency } from "../steps/firsts.ts";
 import type { Recorder } from "../steps/read-recorder.ts";
 import { Trie } from "../steps/trie.ts";
 import { Notes } from "./effect-lists.ts";
-import { Projections } from "./judged-projections.ts";
+import { Projections } from "./checked-projections.ts";
 import { outcome, Outcomes } from "./outcomes.ts";
 import type { Knowledge } from "./property-knowledge.ts";
 
@@ -23,7 +23,7 @@ import type { Knowledge } from "./property-knowledge.ts";
 export interface Predicate {
   readonly name: string;
   readonly kind: "invariant" | "witness" | "stuttering" | "observer" | "constraint";
-  readonly judge: (now: Now<unknown>) => Judgement;
+  readonly evaluate: (now: Now<unknown>) => Analysis;
   /** The function that the model's author wrote. */
   readonly author: unknown;
   /** The flag to set when the condition is true: for an invariant "exercised", for a witness "seen"; -1 if there is none. */
@@ -43,14 +43,14 @@ export type AuditCondition = (
 ) => void;
 
 /**
- * Judges states. The result of a predicate is remembered for the ids of the components that it reads. If a step writes
+ * Checks states. The result of a predicate is remembered for the ids of the components that it reads. If a step writes
  * nothing that a predicate has ever read, the predicate is skipped, because its result has not changed. States that
- * agree in everything that predicates read are judged once (see `projections`).
+ * agree in everything that predicates read are checked once (see `projections`).
  */
 export class Predicates {
   readonly all: readonly Predicate[];
   readonly hasConstraint: boolean;
-  /** Which states need not be judged. */
+  /** Which states need not be checked. */
   readonly projections: Projections = new Projections();
   /** For each effect: the predicates whose result it can change. */
   readonly notes: Notes<number>;
@@ -110,11 +110,11 @@ export class Predicates {
   }
 
   /**
-   * What the search has claimed about a state that it expands, whether it judged the state or skipped it: no invariant is false, the
+   * What the search has claimed about a state that it expands, whether it checked the state or skipped it: no invariant is false, the
    * constraint is true, and the flags know of every invariant that it exercises and every witness that it shows.
    */
-  claims(ids: Ids): (readonly [Condition, Judgement])[] {
-    return [...this.#firsts.keys()].flatMap((whole): (readonly [Condition, Judgement])[] => {
+  claims(ids: Ids): (readonly [Condition, Analysis])[] {
+    return [...this.#firsts.keys()].flatMap((whole): (readonly [Condition, Analysis])[] => {
       const parts = [...this.all.keys()].filter((p) => this.all[p]!.whole === whole);
       const { kind, trueFlag } = this.all[parts[0]!]!;
       if (kind === "constraint") return [[whole, true]];
@@ -149,7 +149,7 @@ export class Predicates {
     );
   }
 
-  /** Adopts what other workers have learnt, and a new packing. Call it before judging other workers' states. */
+  /** Adopts what other workers have learnt, and a new packing. Call it before checking other workers' states. */
   catchUp(packing: Packing = this.#packing): void {
     const { version } = this.#knowledge;
     if (version === this.#version && packing === this.#packing) return;
@@ -198,10 +198,10 @@ export class Predicates {
   }
 
   #learn(p: number, ids: Ids): number {
-    const { name, kind, judge, author, whole } = this.all[p]!;
+    const { name, kind, evaluate, author, whole } = this.all[p]!;
     const recorder = this.#recorder;
     const leaf = attempt(name, author, () =>
-      this.#outcomes[p]!.learn(recorder, ids, kind !== "constraint", judge),
+      this.#outcomes[p]!.learn(recorder, ids, kind !== "constraint", evaluate),
     );
     for (const component of recorder.reads) this.#knowledge.noteRead(p, component);
     if (whole !== undefined)
@@ -238,8 +238,8 @@ export function statePredicates({ invariants = [], witnesses = [] }: Model<unkno
 
 /** A predicate that shows each state to a function, unless the function has seen the parts that it reads. */
 export function observerPredicate(observe: (now: Now<unknown>) => void): Predicate {
-  const judge = (now: Now<unknown>): Judgement => (observe(now), vacuous);
-  return { name: "the observer", kind: "observer", judge, author: observe, trueFlag: -1, falseFlag: -1 };
+  const evaluate = (now: Now<unknown>): Analysis => (observe(now), vacuous);
+  return { name: "the observer", kind: "observer", evaluate, author: observe, trueFlag: -1, falseFlag: -1 };
 }
 
 function ofTest(
@@ -256,7 +256,7 @@ function partsOf(kind: Predicate["kind"], whole: Condition, trueFlag: number): P
   return parameters.map((list) => ({
     name,
     kind,
-    judge: (now) => test(now, ...list),
+    evaluate: (now) => test(now, ...list),
     author,
     trueFlag,
     falseFlag: -1,

@@ -5,7 +5,7 @@ const mark = { none: 0, set: 1, counted: 2 } as const;
  * What all workers have found out about a model's properties: which components each predicate has read, and flags, such
  * as which properties were exercised.
  *
- * Workers must share what properties read, because a state that one worker has judged can be expanded by another. A
+ * Workers must share what properties read, because a state that one worker has checked can be expanded by another. A
  * worker that takes a chunk sees everything that was learnt before the chunk was handed over.
  */
 export class Knowledge {

@@ -1,9 +1,9 @@
 import {
   fixedLists,
-  judgementOf,
+  analysisOf,
   parameterFunctions,
   vacuous,
-  type Judgement,
+  type Analysis,
   type Model,
   type Now,
   type StepProperty,
@@ -26,12 +26,12 @@ import { Trie } from "../steps/trie.ts";
 /** A step property with one of its parameter lists. */
 interface Part {
   readonly name: string;
-  readonly judge: (before: Now<unknown>, after: Now<unknown>, taken: Taken) => Judgement;
+  readonly evaluate: (before: Now<unknown>, after: Now<unknown>, taken: Taken) => Analysis;
   /** The function that the model's author wrote. */
   readonly author: unknown;
   /** True if the property takes the action as an argument. */
   readonly namesAction: boolean;
-  /** Its predicate, which judges steps that change nothing that the property reads. It also holds what the property has read. */
+  /** Its predicate, which checks steps that change nothing that the property reads. It also holds what the property has read. */
   readonly predicate: number;
   /** True if that predicate cannot tell, so that all steps must be checked. */
   readonly needsAllSteps: boolean;
@@ -56,11 +56,11 @@ interface Question {
 }
 
 /**
- * Judges steps. Results are remembered for what a property reads of the states before and after. Most are decided once
+ * Checks steps. Results are remembered for what a property reads of the states before and after. Most are decided once
  * for each effect, by what the effect read and wrote. What remains are questions about the state before.
  *
  * If a step writes nothing that a property has ever read, the states before and after look the same to the property.
- * Such steps are not checked one by one. Instead, each new state is judged as if it followed itself. Only if that could
+ * Such steps are not checked one by one. Instead, each new state is checked as if it followed itself. Only if that could
  * violate or exercise the property, all steps are checked.
  */
 export class StepProperties {
@@ -220,7 +220,7 @@ export class StepProperties {
     const [recorder, components] = [this.#recorder, this.#components];
     const leaf = attempt(part.name, part.author, () =>
       part.outcomes.learn(recorder, this.#step, true, (before) =>
-        part.judge(before, recorder.another(components), this.#taken),
+        part.evaluate(before, recorder.another(components), this.#taken),
       ),
     );
     const reads = recorder.reads.filter((read) => read < 2 * components).map((read) => read % components);
@@ -269,7 +269,7 @@ function partsOf(
     const flag = firstFlag + stepFlags * index;
     return property.parameters.map((list): Part => ({
       name: property.name,
-      judge: (before, after, taken) => property.holds(before, after, ...list, taken),
+      evaluate: (before, after, taken) => property.holds(before, after, ...list, taken),
       author: property.holds,
       namesAction,
       predicate: predicate++,
@@ -283,7 +283,7 @@ function partsOf(
   });
 }
 
-/** The properties as predicates on states, for steps that change nothing. They are judged for every action. */
+/** The properties as predicates on states, for steps that change nothing. They are checked for every action. */
 export function stutteringPredicates(
   model: Model<unknown>,
   parts: readonly Part[],
@@ -295,7 +295,7 @@ export function stutteringPredicates(
   return parts.map((part) => ({
     name: part.name,
     kind: "stuttering",
-    judge: part.needsAllSteps ? () => false : stutteringOf(part, all, recorder),
+    evaluate: part.needsAllSteps ? () => false : stutteringOf(part, all, recorder),
     author: part.author,
     trueFlag: part.mayExercise,
     falseFlag: part.mayBreak,
@@ -303,14 +303,14 @@ export function stutteringPredicates(
 }
 
 /**
- * Judges a property on a step that changes nothing, for each of these actions. False means that all real steps must be
+ * Checks a property on a step that changes nothing, for each of these actions. False means that all real steps must be
  * checked. An error also gives false, because the model may never take such a step.
  */
 function stutteringOf(
-  { judge, namesAction }: Part,
+  { evaluate, namesAction }: Part,
   all: readonly Taken[],
   recorder: Recorder,
-): Predicate["judge"] {
+): Predicate["evaluate"] {
   // A property can look at the action without naming it: `(...all) => ...`.
   let hasLooked = false;
   const unnamed = trackedTaken(() => {
@@ -323,8 +323,8 @@ function stutteringOf(
     // With one object on both sides, `equal(before.votes, after.votes)` would read nothing.
     const after = recorder.another(0);
     try {
-      const judgement = together(actions.map((taken) => judgementOf(judge(now, after, taken))));
-      return !hasLooked && judgement;
+      const analysis = together(actions.map((taken) => analysisOf(evaluate(now, after, taken))));
+      return !hasLooked && analysis;
     } catch {
       return false;
     }
@@ -343,9 +343,9 @@ function trackedTaken(look: () => Taken): Taken {
   };
 }
 
-function together(judgements: readonly Judgement[]): Judgement {
-  if (judgements.includes(false)) return false;
-  return judgements.includes(true) ? true : vacuous;
+function together(analyses: readonly Analysis[]): Analysis {
+  if (analyses.includes(false)) return false;
+  return analyses.includes(true) ? true : vacuous;
 }
 
 /** True if a property takes one more argument than the states and its parameters: the action of the step. */

@@ -16,7 +16,7 @@ export interface ModelReference {
   readonly name: string;
   readonly parameters: Parameters;
   readonly variant: string | null;
-  /** The properties to judge; undefined for all. */
+  /** The properties to check; undefined for all. */
   readonly properties: readonly string[] | undefined;
   readonly tableDepths: TableDepths;
 }

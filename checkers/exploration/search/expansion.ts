@@ -65,7 +65,7 @@ export class Expansion {
   #prints: Int32Array = new Int32Array(0);
   #lo: Int32Array = new Int32Array(0);
   #hi: Int32Array = new Int32Array(0);
-  /** Positions in a batch: of new states, of those that satisfy the constraint, and of those to be judged. */
+  /** Positions in a batch: of new states, of those that satisfy the constraint, and of those to be checked. */
   readonly #fresh: Int32Array = new Int32Array(batchMax);
   readonly #within: Int32Array = new Int32Array(batchMax);
   readonly #selected: Int32Array = new Int32Array(batchMax);
@@ -123,7 +123,7 @@ export class Expansion {
     if (this.generated.length < this.#program.transitions.instances.length) this.#widenCounts();
     countInstances(this.generated, records, steps.effects, steps.count);
     if (this.#checkDeadlock) this.#findDeadlocks(source, steps);
-    this.#judgeSteps(source, steps);
+    this.#checkundefinedteps(source, steps);
     this.#audit(source, steps);
     for (let from = 0; from < steps.count; from += batchMax) {
       const to = Math.min(steps.count, from + batchMax);
@@ -211,7 +211,7 @@ export class Expansion {
     );
   }
 
-  /** Stores and judges the new states of a batch. Returns false if there is no memory. */
+  /** Stores and checks the new states of a batch. Returns false if there is no memory. */
   #addAll(source: Source, steps: Steps, begin: number, end: number): boolean {
     const { predicates } = this.#program;
     const { slots, scale } = this.#visited;
@@ -226,14 +226,14 @@ export class Expansion {
     return this.#appendAll(source, steps, found);
   }
 
-  #judgeSteps(source: Source, steps: Steps): void {
+  #checkundefinedteps(source: Source, steps: Steps): void {
     if (!this.#program.stepProperties.any) return;
     for (let from = 0; from < steps.count; from += batchMax) {
-      this.#judgeBatch(source, steps, from, Math.min(steps.count, from + batchMax));
+      this.#checkBatch(source, steps, from, Math.min(steps.count, from + batchMax));
     }
   }
 
-  #judgeBatch(
+  #checkBatch(
     { rows, first, firstNumber, stride }: Source,
     { effects, offsets }: Steps,
     begin: number,
@@ -256,7 +256,7 @@ export class Expansion {
     }
   }
 
-  /** Appends new states to the next level, in pieces that fit into its current chunk, and judges them. */
+  /** Appends new states to the next level, in pieces that fit into its current chunk, and checks them. */
   #appendAll(
     { rows, first, firstNumber, stride }: Source,
     { effects, offsets }: Steps,
@@ -298,14 +298,14 @@ export class Expansion {
         this.fresh,
       );
       next.add(end - begin);
-      this.#judge(effects, out, to, next.parents, begin, end, number);
+      this.#evaluate(effects, out, to, next.parents, begin, end, number);
       begin = end;
     }
     return true;
   }
 
-  /** Judges new states, except those that look to all properties like an earlier state. */
-  #judge(
+  /** Checks new states, except those that look to all properties like an earlier state. */
+  #evaluate(
     effects: Int32Array,
     out: Row,
     to: number,
@@ -363,7 +363,7 @@ export class Expansion {
     return count;
   }
 
-  /** True if a successor satisfies the constraint. One that does not is judged, but neither stored nor expanded. */
+  /** True if a successor satisfies the constraint. One that does not is checked, but neither stored nor expanded. */
   #satisfiesConstraint(
     { rows, first, firstNumber, stride }: Source,
     { effects, offsets }: Steps,

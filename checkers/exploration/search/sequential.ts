@@ -34,7 +34,7 @@ export interface PathNode {
   readonly instance: number;
 }
 
-/** Takes and judges the steps of one path at a time. `Simulation` chooses them. */
+/** Takes and checks the steps of one path at a time. `Simulation` chooses them. */
 export abstract class Sequential {
   readonly control: Int32Array;
   readonly visited: Visited;
@@ -99,7 +99,7 @@ export abstract class Sequential {
     this.control[word.audited]! += this.located(node, () => this.program.auditor.expanded(rows, find, isNew));
   }
 
-  /** Takes a step, judges it, and returns the next node; undefined if the constraint ends the path. */
+  /** Takes a step, checks it, and returns the next node; undefined if the constraint ends the path. */
   protected step(node: PathNode, effectAt: number): PathNode | undefined {
     const { program } = this;
     const { effects } = program.transitions;

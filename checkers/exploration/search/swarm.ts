@@ -13,7 +13,7 @@ const omission = 1 / 4;
 /**
  * Draws the weight of each action for one walk, and leaves out some kinds of fault (Groce et al., Swarm Testing, ISSTA 2012). With
  * equal weights, every walk uses up its faults early, and no thread stays behind for long. Differs: the paper only leaves out
- * features. Here the weights also let one kind of step starve, as a slow disk does.
+ * features. Here the weights also let one kind of step cpu-throttle, as a slow disk does.
  */
 export function drawWeights(actions: readonly Action<unknown>[], random: Random): number[] {
   return actions.map(({ fault }) => {

@@ -63,7 +63,7 @@ it("makes an action direct that is never enabled but always reads new values", (
   expect(novelty.choosesDirect(places)).toBe(true);
 });
 
-it("keeps no effects of a direct action, and judges temporal properties with it", async () => {
+it("keeps no effects of a direct action, and checks temporal properties with it", async () => {
   using choices = vi.spyOn(Transitions.prototype, "setDirect");
   const { verdicts, collisionProbability } = await explore(race(1));
   expect(verdicts).toMatchObject([{ name: "Ends", verdict: "holds" }]);
@@ -83,7 +83,7 @@ it("shows the state in which a direct action fails", async () => {
   });
 });
 
-it("judges a direct step that is the first to write a variable", async () => {
+it("checks a direct step that is the first to write a variable", async () => {
   const { counterexample } = await explore({
     ...race(2),
     invariants: [invariant("FirstLap", ({ lap }) => lap === 1) as never],
@@ -123,7 +123,7 @@ it("calls a function of parameter lists again if what it reads has changed", asy
   );
 });
 
-it("judges every state if an invariant reads the whole state", async () => {
+it("checks every state if an invariant reads the whole state", async () => {
   const invariants = [invariant("NotThere", ({ lap, place }) => lap + place < 3000) as never];
   expect((await explore({ ...race(1), invariants })).counterexample?.length).toBe(3000);
 });

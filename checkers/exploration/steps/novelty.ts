@@ -68,7 +68,7 @@ export class ActionNovelty {
     this.#steps += count;
   }
 
-  /** True if the action should be direct, judged by the states since the last call. */
+  /** True if the action should be direct, checked by the states since the last call. */
   choosesDirect(states: number): boolean {
     const calls = Math.max(
       1,
@@ -77,7 +77,7 @@ export class ActionNovelty {
     const [steps, newSteps, newOthers] = [this.#steps, this.#ofSteps.take(), this.#ofOtherCalls.take()];
     this.#steps = 0;
     if (newSteps + newOthers >= directShare * calls) return true;
-    // Disabled calls often read the same values, so steps are judged separately.
+    // Disabled calls often read the same values, so steps are checked separately.
     return newSteps >= directShare * steps && callsPerStep * newSteps >= calls;
   }
 }

@@ -26,7 +26,7 @@ export interface GraphPlan {
     /** All steps together, each place by itself, each step by itself, or only steps from even places. */
     readonly each: "all" | "from" | "step" | "even";
   }[];
-  readonly promise: TemporalProperty<unknown>["promise"];
+  readonly operator: TemporalProperty<unknown>["operator"];
   readonly from: readonly number[];
   readonly to: readonly number[];
   /** Places from this one on are out of the model's bounds. */
@@ -52,7 +52,7 @@ export const graphPlan: fc.Arbitrary<GraphPlan> = fc.record({
     }),
     { maxLength: 4 },
   ),
-  promise: fc.constantFrom(
+  operator: fc.constantFrom(
     "eventually" as const,
     "always eventually" as const,
     "eventually always" as const,
@@ -90,13 +90,13 @@ export function graphOf(plan: GraphPlan): Model<unknown> {
     actions,
     fairness,
     ...(plan.bound < plan.places ? { constraint: (now) => now.at < plan.bound } : {}),
-    temporalProperties: [promiseOf(plan)],
+    temporalProperties: [guaranteeOf(plan)],
   } satisfies Model<Place>);
 }
 
-function promiseOf({ promise, from, to }: GraphPlan): TemporalProperty<Place> {
+function guaranteeOf({ operator, from, to }: GraphPlan): TemporalProperty<Place> {
   const name = "Promise";
-  if (promise === "leads to")
+  if (operator === "leads to")
     return leadsTo(
       name,
       (now) => from.includes(now.at),
@@ -106,6 +106,6 @@ function promiseOf({ promise, from, to }: GraphPlan): TemporalProperty<Place> {
     eventually,
     "always eventually": alwaysEventually,
     "eventually always": eventuallyAlways,
-  }[promise];
+  }[operator];
   return declare(name, (now) => to.includes(now.at));
 }

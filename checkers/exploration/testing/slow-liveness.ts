@@ -17,10 +17,10 @@ interface State {
 }
 
 /**
- * Judges a temporal property in the plainest way. It tries every set of states: can exactly these
+ * Checks a temporal property in the plainest way. It tries every set of states: can exactly these
  * states be visited again and again? It is suitable for about ten states.
  */
-export function judgeNaively(
+export function checkNaively(
   model: Model<unknown>,
   property: TemporalProperty<unknown>,
 ): "holds" | "violated" | "unknown" {
@@ -50,7 +50,7 @@ export function judgeNaively(
       "always eventually": () => open(all),
       "leads to": () => open(all.filter((state) => holds(property.from!, state))),
       "eventually always": () => reachable,
-    }[property.promise]();
+    }[property.operator]();
     const breaks = (set: readonly number[]): boolean =>
       set.every((state) => owed.has(state)) && !set.every(isKept);
     if (repeated.some(breaks)) return "violated";

@@ -1,6 +1,6 @@
 import {
-  judgeState,
-  judgeStep,
+  checkundefinedtate,
+  checkundefinedtep,
   stateKey,
   successors,
   vacuous,
@@ -109,9 +109,9 @@ class Naive {
       for (const property of this.#model.stepProperties ?? []) {
         const { name } = property;
         const before = path.step.state as Now<unknown>;
-        const judgement = judgeStep(property, before, step.state as Now<unknown>, step);
-        if (judgement === true) this.#exercised.add(name);
-        if (judgement === false) this.#break(name, after);
+        const analysis = checkundefinedtep(property, before, step.state as Now<unknown>, step);
+        if (analysis === true) this.#exercised.add(name);
+        if (analysis === false) this.#break(name, after);
       }
       this.#visit(after, next);
     }
@@ -137,9 +137,9 @@ class Naive {
     for (const { name, seen } of this.#model.witnesses ?? []) if (seen(state)) this.#exercised.add(name);
     for (const invariant of this.#model.invariants ?? []) {
       const { name } = invariant;
-      const judgement = judgeState(invariant, state);
-      if (judgement !== false && judgement !== vacuous) this.#exercised.add(name);
-      if (judgement !== false) continue;
+      const analysis = checkundefinedtate(invariant, state);
+      if (analysis !== false && analysis !== vacuous) this.#exercised.add(name);
+      if (analysis !== false) continue;
       this.#break(name, path);
       return;
     }

@@ -82,7 +82,7 @@ const parameterLists = [
 ];
 
 /** `$ALL` is every variable but the ghosts and the clock, so nearly any wrong state can change a verdict that hashes it. */
-const judgements = [
+const analyses = [
   "$ONE !== $LIMIT",
   "$ONE + $OTHER <= $LIMIT",
   "$ONE === 0 ? vacuous : $OTHER < $LIMIT",
@@ -104,8 +104,8 @@ function plans(theme: Theme, isOdd: boolean): fc.Arbitrary<Plan> {
   const hasGhosts = theme.statements.some((text) => mentions(text, "ghost"));
   const observed = (readings: Text): Text =>
     hasGhosts ? fc.oneof(readings, fc.constantFrom("now.ghost", "now.trail[s]")) : readings;
-  const judgement = (readings: Text): Text =>
-    filled(fc.constantFrom(...judgements), {
+  const analysis = (readings: Text): Text =>
+    filled(fc.constantFrom(...analyses), {
       ONE: observed(readings),
       OTHER: observed(readings),
       LIMIT: fc.constantFrom("2", "1", "3", "4"),
@@ -127,8 +127,8 @@ function plans(theme: Theme, isOdd: boolean): fc.Arbitrary<Plan> {
     serverCount: sometimes(fc.constant(3), 2, 5),
     ticks: sometimes(fc.integer({ min: 50, max: 300 }), 0, isAboutSymmetry ? 3 : 6),
     actions: fc.array(action, { minLength: 2, maxLength: 4 }),
-    invariants: fc.array(judgement(ofNow), { minLength: 1, maxLength: 2 }),
-    stepProperties: sometimes(fc.array(judgement(ofBoth), { maxLength: 2 }), [], 3),
+    invariants: fc.array(analysis(ofNow), { minLength: 1, maxLength: 2 }),
+    stepProperties: sometimes(fc.array(analysis(ofBoth), { maxLength: 2 }), [], 3),
     witnesses: fc.array(observed(ofNow), { maxLength: 2 }),
     constraint: sometimes(test, "", 5),
     options: fc.record({ symmetry, view: coin(2), deadlock: coin(5) }),
@@ -157,9 +157,9 @@ function actionText({ lists, guard, statements, ending }: ActionPlan, index: num
   return `action("Act${index}", ${lists}, (now, next, s, t) => {\n    ${body}\n  })`;
 }
 
-function propertyText(kind: string, states: string, judgement: string, index: number): string {
-  const head = mentions(judgement, "s") ? `each(S), (${states}, s)` : `(${states})`;
-  return `${kind}("${kind}${index}", ${head} => ${judgement})`;
+function propertyText(kind: string, states: string, analysis: string, index: number): string {
+  const head = mentions(analysis, "s") ? `each(S), (${states}, s)` : `(${states})`;
+  return `${kind}("${kind}${index}", ${head} => ${analysis})`;
 }
 
 function field(name: string, items: readonly string[]): string {
@@ -202,7 +202,7 @@ function render(plan: Plan): SourceModel {
     `initial: [{ ${names.map((name) => `${name}: ${variables[name]}`).join(", ")} }],\n` +
     (hidden.length > 0 ? `ghosts: ${JSON.stringify(hidden)},\n` : "") +
     code.replaceAll("$ALL", `[${all.join(", ")}]`);
-  const judged = [...plan.invariants, ...plan.stepProperties].join();
+  const checked = [...plan.invariants, ...plan.stepProperties].join();
   const options = { ...plan.options, view: plan.options.view && hidden.length > 0 };
   const source = [
     "const { action, invariant, stepProperty, witness } = vocabulary();",
@@ -216,7 +216,7 @@ function render(plan: Plan): SourceModel {
     source,
     options,
     isClean: !mayBeRefused(source, options.symmetry),
-    hidesEvidence: options.view && hidden.some((name) => mentions(judged, name)),
+    hidesEvidence: options.view && hidden.some((name) => mentions(checked, name)),
   };
 }
 

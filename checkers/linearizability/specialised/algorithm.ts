@@ -1,7 +1,7 @@
 import type { Json, SequentialSpecification } from "../../../model/index.ts";
 import type { TimedOperation } from "../operations.ts";
 
-/** How an object was judged, as a verdict reports it. */
+/** How an object was checked, as a verdict reports it. */
 export interface Algorithm {
   readonly name: string;
   /** Where the algorithm comes from. */

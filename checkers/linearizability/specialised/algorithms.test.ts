@@ -135,7 +135,7 @@ const beginnings = [
 
 for (const [family, size, expected] of beginnings) {
   const { specification, histories } = familyOf(family, 150, size);
-  test(`in the beginning of a history, open operations have their answers, but need not happen: ${family}, ${size}`, () => {
+  test(`in the beginning of a history, open operations have their responses, but need not happen: ${family}, ${size}`, () => {
     const figures: Record<string, number> = {};
     for (const events of histories) {
       const operations = upTo(operationsOf(events), 1.25 * size);

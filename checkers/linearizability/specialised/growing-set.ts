@@ -6,7 +6,7 @@ import type { SpecialisedDecision, SpecialisedAlgorithm } from "./algorithm.ts";
  * Sets from which nothing is removed, read whole or element by element. The results of whole reads can only grow. That
  * orders the reads, and places each element between two of them. Each operation takes effect as early as its predecessors
  * allow, which leaves the most room for the rest. So the first operation that comes too late refutes the history. O(n log n)
- * in the size of all answers.
+ * in the size of all responses.
  */
 export const growingSet: SpecialisedAlgorithm = {
   name: "growing set",

@@ -77,7 +77,7 @@ export function decideContainer(
   const asSeen = arrange(container.values);
   if (asSeen !== undefined && "order" in asSeen) return { verdict: "holds", ...asSeen };
   if (container.openTakes.length === 0) return asSeen && { verdict: "violated", ...asSeen };
-  // An open take that knows its answer does not own that value: an unanswered one may have taken it earlier.
+  // An open take that knows its response does not own that value: an unanswered one may have taken it earlier.
   const isOpen = (each: TimedOperation): boolean =>
     each.f === kind.take && each.return === Infinity && each.result !== undefined;
   if (operations.some(isOpen)) {

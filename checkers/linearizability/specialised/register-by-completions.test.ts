@@ -131,14 +131,14 @@ describe("on histories of a register with few values", () => {
       f: "write",
       value: 1,
     }));
-    const answers = events.map((event): Event => ({
+    const responses = events.map((event): Event => ({
       ...event,
       index: event.index + 33,
       time: event.time + 33,
       type: "ok",
     }));
-    expect(registerByCompletions.decide(operationsOf([...events, ...answers]), null)).toBeUndefined();
-    const fewer = [...events.slice(0, 32), ...answers.slice(0, 32)];
+    expect(registerByCompletions.decide(operationsOf([...events, ...responses]), null)).toBeUndefined();
+    const fewer = [...events.slice(0, 32), ...responses.slice(0, 32)];
     expect(registerByCompletions.decide(operationsOf(fewer), null)?.verdict).toBe("holds");
   });
 });

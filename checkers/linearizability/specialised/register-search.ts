@@ -18,7 +18,7 @@ const configurationsMax = (levels: number): number => 10_000 + 32 * levels;
 export type RegisterResult =
   | {
       readonly outcome: "holds";
-      /** The writes and exchanges that explain all answers, in order. */
+      /** The writes and exchanges that explain all responses, in order. */
       readonly moves: readonly Move[];
     }
   | {

@@ -6,7 +6,7 @@ import type { SpecialisedDecision, SpecialisedAlgorithm } from "./algorithm.ts";
 const lookupsMax = 10_000_000;
 
 /**
- * Sets whose elements are added and removed at most once, judged element by element. The addition is put as late and the
+ * Sets whose elements are added and removed at most once, checked element by element. The addition is put as late and the
  * removal as early as the lookups that found it allow, which is best for the lookups that did not. A whole read is a lookup
  * of each element. If there are whole reads, this algorithm can only refute a history. O(n) for an element, or O(n log n)
  * with the order.
@@ -128,7 +128,7 @@ function arranged(
   return { verdict: "holds", order: byPoint(points) };
 }
 
-/** Undefined if the element may have been added or removed twice, or an answer leaves open whether it was. */
+/** Undefined if the element may have been added or removed twice, or a response leaves open whether it was. */
 function partsOf(operations: readonly TimedOperation[]): Parts | undefined {
   let add: number | undefined;
   let remove: number | undefined;

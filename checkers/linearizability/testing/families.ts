@@ -28,7 +28,7 @@ interface HistoryFamily {
   readonly generate: (shape: RandomShape, draw: Draw) => readonly Event[];
 }
 
-/** A correct object, with up to three answers replaced. */
+/** A correct object, with up to three responses replaced. */
 function nearlyRight(type: SimulatedType): HistoryFamily {
   return {
     specification: type.specification,
@@ -36,7 +36,7 @@ function nearlyRight(type: SimulatedType): HistoryFamily {
   };
 }
 
-function anyAnswers<State>(specification: SequentialSpecification<State>, type: RandomType): HistoryFamily {
+function anyResponses<State>(specification: SequentialSpecification<State>, type: RandomType): HistoryFamily {
   return {
     specification: specification as unknown as SequentialSpecification<Json>,
     generate: (shape, draw) => randomHistory(type, shape, draw),
@@ -50,7 +50,7 @@ function collection(functions: readonly string[], values: number): RandomType {
       const f = functions[draw(functions.length)]!;
       return { f, value: /read|drain|dequeue/.test(f) ? null : draw(values) };
     },
-    answer: (draw, f, value) => {
+    respond: (draw, f, value) => {
       if (f === "read" || f === "drain")
         return [...new Set(Array.from({ length: draw(3) }, () => draw(values)))];
       if (f === "dequeue") return draw(3) === 0 ? null : draw(values);
@@ -59,15 +59,15 @@ function collection(functions: readonly string[], values: number): RandomType {
   };
 }
 
-/** A correct object, with the answers of two calls of `f` swapped. Unlike a replaced answer, that repeats no value. */
+/** A correct object, with the responses of two calls of `f` swapped. Unlike a replaced answer, that repeats no value. */
 function swapped(type: SimulatedType, f: string): HistoryFamily {
   return {
     specification: type.specification,
     generate: (shape, draw) => {
       const events = mismatchesFail(simulatedHistory(type, shape, 0, draw));
-      const answers = events.filter((event) => event.type === "ok" && event.f === f);
-      const at = draw(Math.max(1, answers.length - 1));
-      const [one, other] = answers.slice(at);
+      const responses = events.filter((event) => event.type === "ok" && event.f === f);
+      const at = draw(Math.max(1, responses.length - 1));
+      const [one, other] = responses.slice(at);
       if (one === undefined || other === undefined) return events;
       return events
         .with(one.index, { ...one, value: other.value })
@@ -93,27 +93,27 @@ const families: Readonly<Record<string, HistoryFamily>> = {
   "lucky exchanges": swapped(luckyExchanges, "read"),
   "swapped queue": swapped(simulatedTypes["queue"]!, "dequeue"),
   "swapped list": swapped(repeating["append-list"]!, "read"),
-  "many exchanges": anyAnswers(casRegister(0), chains(7)),
+  "many exchanges": anyResponses(casRegister(0), chains(7)),
   "repeated writes": nearlyRight(working(3, false)),
   "repeated exchanges": nearlyRight(working(4, true)),
-  "chains of exchanges": anyAnswers(casRegister(0), chains(4)),
-  "any register": anyAnswers(casRegister(), randomTypes["cas-register"]!),
+  "chains of exchanges": anyResponses(casRegister(0), chains(4)),
+  "any register": anyResponses(casRegister(), randomTypes["cas-register"]!),
   "distinct queue": nearlyRight(simulatedTypes["queue"]!),
   "repeating queue": nearlyRight(repeating["queue"]!),
-  "any queue": anyAnswers(fifoQueue(), randomTypes["queue"]!),
-  "drained queue": anyAnswers(
+  "any queue": anyResponses(fifoQueue(), randomTypes["queue"]!),
+  "drained queue": anyResponses(
     fifoQueue(),
     collection(["enqueue", "enqueue", "enqueue", "dequeue", "drain"], 2),
   ),
   "growing set": nearlyRight(repeating["growing set"]!),
-  "any growing set": anyAnswers(setOfValues(), collection(["add", "add", "contains", "read"], 2)),
-  "one element": anyAnswers(setOfValues(), collection(["add", "remove", "contains", "contains"], 1)),
-  "any set": anyAnswers(setOfValues(), collection(["add", "add", "remove", "contains", "read"], 2)),
+  "any growing set": anyResponses(setOfValues(), collection(["add", "add", "contains", "read"], 2)),
+  "one element": anyResponses(setOfValues(), collection(["add", "remove", "contains", "contains"], 1)),
+  "any set": anyResponses(setOfValues(), collection(["add", "add", "remove", "contains", "read"], 2)),
   list: nearlyRight(repeating["append-list"]!),
-  "any list": anyAnswers(appendList(), collection(["append", "append", "read"], 2)),
+  "any list": anyResponses(appendList(), collection(["append", "append", "read"], 2)),
   kv: nearlyRight(repeating["kv"]!),
   counter: nearlyRight(repeating["counter"]!),
-  bag: anyAnswers(specifications["bag"]!, randomTypes["bag"]!),
+  bag: anyResponses(specifications["bag"]!, randomTypes["bag"]!),
 };
 
 /** The first histories of a family, which are always the same. Each has this many operations, by up to as many processes. */

@@ -26,16 +26,16 @@ export function drawFrom(seed: number): Draw {
   return (bound) => random.below(bound);
 }
 
-/** A data type for random histories: draws a call, and an answer that may or may not be right. */
+/** A data type for random histories: draws a call, and a response that may or may not be right. */
 export interface RandomType {
   invoke(draw: Draw): { readonly f: string; readonly value: Json };
-  answer(draw: Draw, f: string, value: Json): Json;
+  respond(draw: Draw, f: string, value: Json): Json;
 }
 
 export interface RandomShape {
   readonly processes: number;
   readonly operations: number;
-  /** The percentages of operations that get no answer and that fail. */
+  /** The percentages of operations that get no response and that fail. */
   readonly unanswered: number;
   readonly failed: number;
 }
@@ -70,7 +70,7 @@ export function randomHistory(type: RandomType, shape: RandomShape, draw: Draw):
       names[at] = fresh++;
     } else if (chance < shape.unanswered + shape.failed)
       add(names[at] as number, "fail", operation.f, operation.value);
-    else add(names[at] as number, "ok", operation.f, type.answer(draw, operation.f, operation.value));
+    else add(names[at] as number, "ok", operation.f, type.respond(draw, operation.f, operation.value));
   }
   return events;
 }
@@ -84,7 +84,7 @@ export const randomTypes: { readonly [name: string]: RandomType } = {
         { f: "write", value: draw(3) },
         { f: "cas", value: [draw(3), draw(3)] },
       ][draw(3)] as { f: string; value: Json },
-    answer: (draw, f, value) =>
+    respond: (draw, f, value) =>
       f === "read" ? ([null, 0, 1, 2][draw(4)] as Json) : f === "cas" && draw(3) === 0 ? false : value,
   },
   kv: {
@@ -92,39 +92,39 @@ export const randomTypes: { readonly [name: string]: RandomType } = {
       const text = ["a", "b", "ab", "c"][draw(4)] as string;
       return { f: ["get", "put", "append"][draw(3)] as string, value: { key: "k", value: text } };
     },
-    answer: (draw, f, value) =>
+    respond: (draw, f, value) =>
       f === "get"
         ? { key: "k", value: ["", "a", "b", "ab", "ba", "abc", "c", "cab"][draw(8)] as string }
         : value,
   },
   set: {
     invoke: (draw) => ({ f: ["add", "remove", "contains"][draw(3)] as string, value: draw(2) }),
-    answer: (draw) => draw(2) === 0,
+    respond: (draw) => draw(2) === 0,
   },
   queue: {
     invoke: (draw) => (draw(2) === 0 ? { f: "enqueue", value: draw(3) } : { f: "dequeue", value: null }),
-    answer: (draw, f) => (f === "enqueue" ? null : ([null, 0, 1, 2][draw(4)] as Json)),
+    respond: (draw, f) => (f === "enqueue" ? null : ([null, 0, 1, 2][draw(4)] as Json)),
   },
   stack: {
     invoke: (draw) => (draw(2) === 0 ? { f: "push", value: draw(3) } : { f: "pop", value: null }),
-    answer: (draw, f) => (f === "push" ? null : ([null, 0, 1, 2][draw(4)] as Json)),
+    respond: (draw, f) => (f === "push" ? null : ([null, 0, 1, 2][draw(4)] as Json)),
   },
   "priority-queue": {
     invoke: (draw) => (draw(2) === 0 ? { f: "insert", value: draw(3) } : { f: "delete-min", value: null }),
-    answer: (draw, f) => (f === "insert" ? null : ([null, 0, 1, 2][draw(4)] as Json)),
+    respond: (draw, f) => (f === "insert" ? null : ([null, 0, 1, 2][draw(4)] as Json)),
   },
   mutex: {
     invoke: (draw) => ({ f: draw(2) === 0 ? "acquire" : "release", value: null }),
-    answer: () => null,
+    respond: () => null,
   },
   counter: {
     invoke: (draw) => (draw(2) === 0 ? { f: "read", value: null } : { f: "add", value: draw(2) + 1 }),
-    answer: (draw, f, value) => (f === "read" ? draw(5) : value),
+    respond: (draw, f, value) => (f === "read" ? draw(5) : value),
   },
   /** Nondeterministic: `take` gives any of the elements put in. */
   bag: {
     invoke: (draw) => (draw(2) === 0 ? { f: "put", value: draw(2) } : { f: "take", value: null }),
-    answer: (draw, f) => (f === "put" ? null : draw(3) === 0 ? null : draw(2)),
+    respond: (draw, f) => (f === "put" ? null : draw(3) === 0 ? null : draw(2)),
   },
 };
 
@@ -132,7 +132,7 @@ export const randomTypes: { readonly [name: string]: RandomType } = {
 export interface SimulatedType {
   readonly specification: SequentialSpecification<Json>;
   invoke(draw: Draw, fresh: number): { readonly f: string; readonly value: Json };
-  /** Possible answers, given the object's state; the first that the object allows is taken. */
+  /** Possible responses, given the object's state; the first that the object allows is taken. */
   answers(call: { readonly f: string; readonly value: Json }, fresh: number, state: Json): readonly Json[];
 }
 
@@ -143,7 +143,7 @@ interface Running {
 }
 
 /**
- * A history of a correct object, in which operations take effect at random moments. Then `broken` of its answers are
+ * A history of a correct object, in which operations take effect at random moments. Then `broken` of its responses are
  * replaced by others.
  */
 export function simulatedHistory(
@@ -189,12 +189,12 @@ export function simulatedHistory(
       }
     }
   }
-  for (let i = 0; i < broken; i++) breakAnswer(events, draw);
+  for (let i = 0; i < broken; i++) breakResponse(events, draw);
   return events;
 }
 
-/** Gives an answered operation the answer of another of the same kind. */
-function breakAnswer(events: Event[], draw: Draw): void {
+/** Gives an answered operation the response of another of the same kind. */
+function breakResponse(events: Event[], draw: Draw): void {
   const answered = events.filter((event) => event.type === "ok");
   const one = answered[draw(Math.max(1, answered.length))];
   const alike = answered.filter((event) => event.f === one?.f);

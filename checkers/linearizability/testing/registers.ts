@@ -33,5 +33,5 @@ export const chains = (values: number): RandomType => ({
     if (kind < 9) return { f: "cas", value: [draw(values), draw(values)] };
     return kind < 14 ? { f: "read", value: null } : { f: "write", value: draw(values) };
   },
-  answer: (draw, f, value) => (f === "read" ? draw(values) : value),
+  respond: (draw, f, value) => (f === "read" ? draw(values) : value),
 });

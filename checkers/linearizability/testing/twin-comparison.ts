@@ -26,7 +26,7 @@ import {
 } from "./random-histories.ts";
 import { isLinearizableSlowly } from "./slow-twin.ts";
 
-/** `put v`; `take` hides which equal or unequal element it removes when its answer is not known or says only `true`. */
+/** `put v`; `take` hides which equal or unequal element it removes when its response is not known or says only `true`. */
 const bag: SequentialSpecification<readonly number[]> = {
   name: "bag",
   initial: [],
@@ -53,7 +53,7 @@ export const specifications: { readonly [name: string]: SequentialSpecification<
   bag,
 } as { readonly [name: string]: unknown } as { readonly [name: string]: SequentialSpecification<never> };
 
-/** The verdict according to the definition. A history without answers tests nothing. */
+/** The verdict according to the definition. A history without responses tests nothing. */
 function expectedOf(
   operations: readonly TimedOperation[],
   specification: SequentialSpecification<Json>,

@@ -133,7 +133,7 @@ export const dataRules: Record<Extract<RecipeKind, `${string}${About}${string}`>
   ],
   "accepted-forgery": [
     accounts,
-    ["accepted", "forgeries: accepted-forgery 0,1", call("forge")],
+    ["accepted", "failed-multis: accepted-forgery 0,1", call("forge")],
     [
       "refused, or without a response",
       "ok 0,1,0",

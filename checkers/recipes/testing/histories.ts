@@ -7,7 +7,7 @@ import {
   type Json,
   RequestPreparation,
   type WriteRequest,
-  type ZnodeAnswer,
+  type ZnodeResponse,
   znodeCompletion,
   znodeInvocation,
   type ZnodeRequest,
@@ -27,8 +27,8 @@ export interface ScriptedCall {
   readonly process: number;
   readonly f: string;
   readonly value: Json;
-  /** The answer; undefined repeats the call's value. */
-  readonly answer: Json | undefined;
+  /** The response; undefined repeats the call's value. */
+  readonly response: Json | undefined;
   readonly ends: "ok" | "info" | "fail" | "open";
 }
 
@@ -49,7 +49,7 @@ export function histories(
       const { as, move: last } = open.get(process) ?? {};
       if (as === undefined || last === undefined) return;
       open.delete(process);
-      if (last.ends === "ok") builder.ok(as, last.answer);
+      if (last.ends === "ok") builder.ok(as, last.response);
       else if (last.ends !== "open") builder[last.ends](as);
       if (last.ends === "info" || last.ends === "open") names.set(process, fresh++);
     };
@@ -82,10 +82,10 @@ export class ElectionRecorder {
   act(process: number, request: ZnodeRequest): number {
     const session = `0x${process + 1}`;
     this.builder.add(znodeInvocation(process, request));
-    const answer = this.#answer(session, request);
+    const response = this.#respond(session, request);
     const where = { session, server: "s1" };
-    this.builder.add(znodeCompletion(process, request, { outcome: "answered", answer, xid: 1 }, where));
-    return answer.error === null ? (answer.result.stat?.czxid ?? 0) : 0;
+    this.builder.add(znodeCompletion(process, request, { outcome: "answered", response, xid: 1 }, where));
+    return response.error === null ? (response.result.stat?.czxid ?? 0) : 0;
   }
 
   create(
@@ -103,22 +103,22 @@ export class ElectionRecorder {
 
   /** The session ends, and the history does not say so. */
   expire(process: number): void {
-    this.#answer(`0x${process + 1}`, { op: "closeSession" });
+    this.#respond(`0x${process + 1}`, { op: "closeSession" });
   }
 
   /** The request takes effect, and its reply is lost. */
   actUnanswered(process: number, request: ZnodeRequest): void {
     const session = `0x${process + 1}`;
     this.builder.add({ ...znodeInvocation(1000 + this.#zxid, request), session });
-    this.#answer(session, request);
+    this.#respond(session, request);
   }
 
-  #answer(session: string, request: ZnodeRequest): ZnodeAnswer {
-    if (!isWrite(request)) return this.#server.answer(request as never, session);
+  #respond(session: string, request: ZnodeRequest): ZnodeResponse {
+    if (!isWrite(request)) return this.#server.respond(request as never, session);
     const header = { session, cxid: 0, zxid: ++this.#zxid, timeMs: 0 };
-    const answer = this.#server.apply(header, this.#leader.prepare(header, request as WriteRequest));
+    const response = this.#server.apply(header, this.#leader.prepare(header, request as WriteRequest));
     this.#leader.applied(this.#zxid);
-    return answer;
+    return response;
   }
 }
 

@@ -81,7 +81,7 @@ export function testRules(table: string, rules: { readonly [name: string]: Recip
       );
     });
 
-    test.for(rows)("%s: a run that is killed at any moment can be judged", ([, , ...history]) => {
+    test.for(rows)("%s: a run that is killed at any moment can be checked", ([, , ...history]) => {
       const events = numbered(history);
       for (const end of events.keys()) expectReadable([check(events.slice(0, end))].flat());
     });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { LogEnd, ServerDisk } from "../../../model/index.ts";
 import { checkTransactionLogs } from "../../transaction-logs/check.ts";
-import { at } from "../../transaction-logs/testing/judged-disks.ts";
+import { at } from "../../transaction-logs/testing/checked-disks.ts";
 import { creation, request, s1, s2, s3, snap, txn, zx } from "../../transaction-logs/testing/rows.ts";
 
 /* The wording of a verdict on disks is free. But an operator goes by the servers, zxids, paths and numbers in it. */

@@ -91,7 +91,7 @@ const table = [
   [
     "coverage",
     "c1 create /a; unseen c1 create /b; c2 exists /b; c2 whoAmI",
-    "The history is partial: 2 answers of 2 servers, with 0 gaps. It has the requests of 50 % of the 2 transactions in its time. 1 operations are not judged. Only zxids order what different servers did.",
+    "The history is partial: 2 answers of 2 servers, with 0 gaps. It has the requests of 50 % of the 2 transactions in its time. 1 operations are not checked. Only zxids order what different servers did.",
   ],
   [
     "consistent-facts",
@@ -142,7 +142,7 @@ const table = [
   [
     "session-order",
     "c1 create /a; c1 exists /a; c1 exists /a -> no=session",
-    "a session never sees older data than before: 1 pairs of replies; 1 pairs of replies could not be judged: the history does not record their sessions and zxids",
+    "a session never sees older data than before: 1 pairs of replies; 1 pairs of replies could not be checked: the history does not record their sessions and zxids",
   ],
   [
     "watches",

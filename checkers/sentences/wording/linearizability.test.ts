@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type CallsRow, judge, read, readKey, write } from "../../linearizability/testing/calls.ts";
+import { type CallsRow, evaluate, read, readKey, write } from "../../linearizability/testing/calls.ts";
 
 test.each<[readonly CallsRow[], unknown]>([
   [
@@ -34,7 +34,7 @@ test.each<[readonly CallsRow[], unknown]>([
   ],
   [[write(1)], ["only write was answered, which is possible at any time, so nothing was tested"]],
 ])("the wording of the verdict on %j", (rows, expected) => {
-  const { detail, violation } = judge(rows, { independentKeys: true, allKeys: true });
+  const { detail, violation } = evaluate(rows, { independentKeys: true, allKeys: true });
   const sentences = violation === undefined ? [detail] : [detail, violation.summary];
   expect(sentences).toEqual(expected);
 });

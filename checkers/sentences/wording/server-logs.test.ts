@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { judgeServerLogs } from "../../server-logs/index.ts";
+import { analyzeServerLogs } from "../../server-logs/index.ts";
 import { closedAt, diskFull, hole, read } from "../../server-logs/testing/entries.ts";
 
 test("a verdict has the numbers of errors, and lists routine causes before those of faults", async () => {
   const numbersIn = async (...entries: readonly string[]): Promise<readonly string[] | undefined> =>
-    judgeServerLogs([await read(entries)], { zeroMs: 500 }).detail.match(/\b\d[\d.]*\b|disk|connections/g) ??
+    analyzeServerLogs([await read(entries)], { zeroMs: 500 }).detail.match(/\b\d[\d.]*\b|disk|connections/g) ??
     [];
   expect(await numbersIn("x", hole)).toEqual(["1.5"]);
   expect(await numbersIn("x", hole, hole, hole)).toEqual(["3", "1.5"]);
@@ -18,5 +18,5 @@ test("a verdict has the numbers of errors, and lists routine causes before those
 });
 
 test("without the start of a run, a line has its date", async () => {
-  expect(judgeServerLogs([await read(["odd"])]).detail).toBe("s1 at 1970-01-01 00:00:01.000: Odd.");
+  expect(analyzeServerLogs([await read(["odd"])]).detail).toBe("s1 at 1970-01-01 00:00:01.000: Odd.");
 });

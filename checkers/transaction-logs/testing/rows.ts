@@ -10,7 +10,7 @@ import {
 } from "../../../model/index.ts";
 import { expectReadable } from "../../testing/readable.ts";
 import { type TransactionLogOptions, checkTransactionLogs } from "../check.ts";
-import { at } from "./judged-disks.ts";
+import { at } from "./checked-disks.ts";
 import { type DiskOptions, disk, record, snapshot, zxidOf } from "./server-disks.ts";
 
 /* Short forms for tables of disks. A zxid has two digits: 21 is 2:1. */

@@ -2,7 +2,7 @@ import type { LoggedTransaction, ServerDisk, Zxid } from "../../../model/index.t
 import type { LogCheck } from "../findings.ts";
 
 /**
- * The reference for the checker: the same judgements, computed directly from their definitions without indexes. Every server
+ * The reference for the checker: the same analyses, computed directly from their definitions without indexes. Every server
  * has a vote. Returns "check server zxid" for each violation.
  */
 export function slowTwin(disks: readonly ServerDisk[]): string[] {

@@ -71,8 +71,8 @@ export class FiledEvents implements RecordedEvents {
   #changed(index: number, cause?: unknown): OperationError {
     return new OperationError(
       "changed",
-      `${this.#file} was changed while it was judged: event ${index} is no longer where it was read`,
-      "Judge a history that nobody writes to any more, or a copy of it.",
+      `${this.#file} was changed while it was checked: event ${index} is no longer where it was read`,
+      "Check a history that nobody writes to any more, or a copy of it.",
       cause,
     );
   }

@@ -1,24 +1,24 @@
 import type { SessionEvent } from "../../../model/index.ts";
 import type { Step } from "./steps.ts";
-import type { OtherAnswer, WatchStep, ZookeeperHistory } from "./zookeeper-history.ts";
+import type { OtherResponse, WatchStep, ZookeeperHistory } from "./zookeeper-history.ts";
 
 /** Something that happened at one event of a history. */
 export type HistoryMoment = { readonly index: number } & (
   | { readonly asked: Step }
   | { readonly answered: Step }
-  | { readonly other: OtherAnswer }
+  | { readonly other: OtherResponse }
   | { readonly watch: WatchStep }
   | { readonly life: SessionEvent }
 );
 
-/** All answers, watch events and events of sessions, and the invocations of the steps in `asked`, in order. */
+/** All responses, watch events and events of sessions, and the invocations of the steps in `asked`, in order. */
 export function* inOrderOfEvents(
-  { answered, otherAnswers, watches, sessions }: ZookeeperHistory,
+  { answered, otherResponses, watches, sessions }: ZookeeperHistory,
   asked: readonly Step[] = [],
 ): Generator<HistoryMoment> {
   const others: HistoryMoment[] = [
     ...asked.map((step) => ({ index: step.invokedAt, asked: step })),
-    ...otherAnswers.map((other) => ({ index: other.index, other })),
+    ...otherResponses.map((other) => ({ index: other.index, other })),
     ...watches.map((watch) => ({ index: watch.index, watch })),
     ...sessions.map(({ index, what }) => ({ index, life: what })),
   ].sort((a, b) => b.index - a.index);

@@ -53,7 +53,7 @@ for (const op of [...plain, ...reads, ...others]) {
   byName.set(`sync+${op}`, { ...kind, f: `sync+${op}`, isComposite: true });
 }
 
-const unjudgedReads: ReadonlySet<string> = new Set([
+const uncheckedReads: ReadonlySet<string> = new Set([
   "getEphemerals",
   "getAllChildrenNumber",
   "getConfig",
@@ -63,9 +63,9 @@ const unjudgedReads: ReadonlySet<string> = new Set([
   "ping",
 ]);
 
-/** True for operations of ZooKeeper that change nothing and whose answers no check uses. */
-export function isUnjudgedRead(f: string): boolean {
-  return unjudgedReads.has(f);
+/** True for operations of ZooKeeper that change nothing and whose responses no check uses. */
+export function isUncheckedRead(f: string): boolean {
+  return uncheckedReads.has(f);
 }
 
 /** The error for any other operation. It may have written something, and that write would appear to have no request. */
@@ -87,8 +87,8 @@ export function unknownOperation({
   );
 }
 
-/** True if the checks of ZooKeeper's promises use operations with this name. */
-export function judgesRequest(f: string): boolean {
+/** True if the checks of ZooKeeper's guarantees use operations with this name. */
+export function checksRequest(f: string): boolean {
   return byName.has(f);
 }
 

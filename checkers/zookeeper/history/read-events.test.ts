@@ -5,7 +5,7 @@ import type { Step } from "./steps.ts";
 
 const [first, second] = ["0x1", "0x2"];
 
-/** Adds a request and its answer. */
+/** Adds a request and its response. */
 function ask(
   builder: HistoryBuilder,
   process: number,
@@ -123,8 +123,8 @@ test("refuses answers that do not have the form of their operation", () => {
     ["create", { path: "/a", data: null, mode: "persistent" }, {}, "expected path to be text"],
     ["multi", { operations: [] }, {}, "expected results to be a list"],
   ];
-  for (const [f, value, answer, message] of refused) {
-    const { events } = new HistoryBuilder().invoke(0, f, value).ok(0, answer, { zxid: 1 });
+  for (const [f, value, response, message] of refused) {
+    const { events } = new HistoryBuilder().invoke(0, f, value).ok(0, response, { zxid: 1 });
     expect(() => readEvents(events)).toThrow(`event 1: ok ${f} of 0: ${message}`);
   }
 });

@@ -1,4 +1,4 @@
-import { byIndex, type EventHead, HistoryRules, type Event, isAnswer } from "../../../model/history/index.ts";
+import { byIndex, type EventHead, HistoryRules, type Event, isResponse } from "../../../model/history/index.ts";
 import {
   authenticate,
   type AuthId,
@@ -7,12 +7,12 @@ import {
   parseWatchEvent,
   type ZnodeRequest,
 } from "../../../model/sequential/znodes/index.ts";
-import { isUnjudgedRead, kindNamed, type OperationKind } from "./operation-kinds.ts";
+import { isUncheckedRead, kindNamed, type OperationKind } from "./operation-kinds.ts";
 import { ListedEvents, type RecordedEvents } from "../../recorded-events.ts";
 import { SeenPaths } from "./seen-paths.ts";
 import { Lists } from "./step-lists.ts";
 import { anybody, isUnknownSession, Step } from "./steps.ts";
-import type { OtherAnswer, SessionStep, WatchStep, ZookeeperHistory } from "./zookeeper-history.ts";
+import type { OtherResponse, SessionStep, WatchStep, ZookeeperHistory } from "./zookeeper-history.ts";
 
 /**
  * Reads a history of znode operations (model/sequential/znodes/history-form.ts). Ignores other operations and events,
@@ -36,7 +36,7 @@ export class StepReader {
   readonly #watches: WatchStep[] = [];
   readonly #sessions: SessionStep[] = [];
   readonly #others = new Map<string, number>();
-  readonly #otherAnswers: OtherAnswer[] = [];
+  readonly #otherResponses: OtherResponse[] = [];
   #unknown: ZookeeperHistory["unknown"];
   readonly #locate: (event: EventHead) => string;
   readonly #ops = new Set<ZnodeRequest["op"]>();
@@ -63,8 +63,8 @@ export class StepReader {
     if (watch !== undefined) this.#watches.push({ ...watch, index, server });
     if (life !== undefined && life.f !== "connect-failed" && life.f !== "wrong-password")
       this.#sessions.push({ index, what: life });
-    if (zxid > 0 && isAnswer(event) && isUnjudgedRead(f))
-      this.#otherAnswers.push({ index, f, session, server, zxid });
+    if (zxid > 0 && isResponse(event) && isUncheckedRead(f))
+      this.#otherResponses.push({ index, f, session, server, zxid });
   }
 
   end(): ZookeeperHistory {
@@ -73,8 +73,8 @@ export class StepReader {
     if (this.#ops.has("sync")) noteSyncs(steps);
     if (this.#ops.has("addAuth")) noteIdentities(steps, sessions);
     steps.forEach((step) => lists.add(step));
-    const [events, otherAnswers, unknown] = [this.#events, this.#otherAnswers, this.#unknown];
-    return Object.assign(lists, { events, steps, watches, sessions, others, otherAnswers, unknown });
+    const [events, otherResponses, unknown] = [this.#events, this.#otherResponses, this.#unknown];
+    return Object.assign(lists, { events, steps, watches, sessions, others, otherResponses, unknown });
   }
 
   #invoked(event: Event): Step | undefined {
@@ -93,7 +93,7 @@ export class StepReader {
     const { f, process, index } = event;
     if (f !== "ping") this.#others.set(f, (this.#others.get(f) ?? 0) + 1);
     // Requests belong to numbered processes; what clients do above znodes belongs to named ones.
-    if (typeof process !== "number" || isUnjudgedRead(f)) return;
+    if (typeof process !== "number" || isUncheckedRead(f)) return;
     this.#unknown ??= { f, index, place: this.#locate(event) };
   }
 }
@@ -133,7 +133,7 @@ function noteSyncs(steps: readonly Step[]): void {
 
 function syncBefore(sync: Step | undefined, { invokedAt, process, server }: Step): number | undefined {
   if (sync === undefined) return undefined;
-  // A connection answers in order, so a pipelined read need not wait for the answer to its sync.
+  // A connection answers in order, so a pipelined read need not wait for the response to its sync.
   if (server !== "" && sync.server === server && sync.completedAt > invokedAt) return sync.invokedAt;
   if (sync.completedAt > invokedAt) return undefined;
   const sameServer = server === "" || sync.server === "" || sync.server === server;

@@ -12,7 +12,7 @@ import {
   type Json,
   type ZnodeRequest,
 } from "../../../model/index.ts";
-import { checkZookeeper, judgeZookeeper } from "../check.ts";
+import { checkZookeeper, analyzeZookeeper } from "../check.ts";
 import { type SimulatedDefect, simulatedHistory, stepChoices } from "../testing/simulated-history.ts";
 import { readEvents } from "./read-events.ts";
 import { readZookeeperFile } from "./read-file.ts";
@@ -150,25 +150,25 @@ describe("a history that is read without its events", () => {
           const { history, operations, warnings } = readZookeeperFile(file);
           expect(whole(history)).toEqual(whole(readEvents(events)));
           expect([operations, warnings]).toEqual([events.filter(({ type }) => type === "invoke").length, []]);
-          expect(judgeZookeeper(history)).toEqual(checkZookeeper(events));
+          expect(analyzeZookeeper(history)).toEqual(checkZookeeper(events));
         },
       ),
       { numRuns: sized(6, 24) },
     );
   });
 
-  test("gets the same verdicts for any requests and answers", () => {
+  test("gets the same verdicts for any requests and responses", () => {
     fc.assert(
       fc.property(operations, (list) => {
         const builder = new HistoryBuilder();
         let zxid = 2 ** 32;
         list.forEach(({ op, ends, more, session, server, zxids }, process) => {
-          const [request, answer] = everyOperation[op];
+          const [request, response] = everyOperation[op];
           const value = { ...request, ...more };
           const connection = { session, server };
           builder.invoke(process, op, value, connection);
           zxid += zxids;
-          if (ends === "ok") builder.ok(process, { ...value, ...answer }, { ...connection, zxid });
+          if (ends === "ok") builder.ok(process, { ...value, ...response }, { ...connection, zxid });
           if (ends === "rejected") builder.fail(process, value, { ...connection, zxid, error: "BadVersion" });
           if (ends === "unsent") builder.fail(process, value, { ...connection, error: "no connection" });
           if (ends === "unknown") builder.info(process, value, { ...connection, error: "lost" });
@@ -176,7 +176,7 @@ describe("a history that is read without its events", () => {
         writeFileSync(file, textOf(builder.events));
         const { history } = readZookeeperFile(file);
         expect(whole(history)).toEqual(whole(readEvents(builder.events)));
-        expect(judgeZookeeper(history)).toEqual(checkZookeeper(builder.events));
+        expect(analyzeZookeeper(history)).toEqual(checkZookeeper(builder.events));
       }),
       { numRuns: sized(100, 400) },
     );
@@ -274,7 +274,7 @@ describe("a history that is read without its events", () => {
     writeFileSync(file, textOf(events));
     const { history } = readZookeeperFile(file);
     writeFileSync(file, ` ${textOf(events)}`);
-    expect(() => history.events.at(3)).toThrow(`${file} was changed while it was judged`);
+    expect(() => history.events.at(3)).toThrow(`${file} was changed while it was checked`);
     truncateSync(file);
     expect(() => history.events.at(3)).toThrow("event 3 is no longer where it was read");
     const alike = [0, 1].map((process) => ({ ...(events[1] as Event), type: "invoke" as const, process }));

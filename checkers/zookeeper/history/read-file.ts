@@ -7,7 +7,7 @@ import { StepReader } from "./read-events.ts";
 import type { ZookeeperHistory } from "./zookeeper-history.ts";
 
 /*
- * HOW A MILLION OPERATIONS ARE JUDGED. A step holds only what checks use. Its events stay in the file, and only the
+ * HOW A MILLION OPERATIONS ARE Checked. A step holds only what checks use. Its events stay in the file, and only the
  * few that a verdict shows are read again (`filed-events.ts`).
  */
 
@@ -22,7 +22,7 @@ export interface FiledHistory {
 }
 
 /**
- * Reads a history in this project's own format from a regular file, for `judgeZookeeper`. It does not keep the
+ * Reads a history in this project's own format from a regular file, for `analyzeZookeeper`. It does not keep the
  * events. Throws InputError if the file cannot be read or is not such a history.
  */
 export function readZookeeperFile(file: string): FiledHistory {

@@ -1,6 +1,6 @@
 import type { Stat } from "../../../model/index.ts";
 
-/** A path with the last Stat that an answer has shown. */
+/** A path with the last Stat that a response has shown. */
 export class SeenPath {
   readonly path: string;
   #stat: Stat | undefined = undefined;

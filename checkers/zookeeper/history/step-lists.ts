@@ -13,12 +13,12 @@ export interface StepLists {
   readonly completed: readonly Step[];
   /** The answered ones among `completed`. */
   readonly answered: readonly Step[];
-  /** Operations whose answer the tree determines, answered at a known zxid. In the order of their completions. */
+  /** Operations whose response the tree determines, answered at a known zxid. In the order of their completions. */
   readonly determined: readonly Step[];
-  /** Transactions below this zxid may be older than the history. Infinity if no answer has a zxid. */
+  /** Transactions below this zxid may be older than the history. Infinity if no response has a zxid. */
   readonly floor: Zxid;
   readonly knowledge: NewestReplies;
-  /** By session: the greatest zxid at which an answer shows it alive. */
+  /** By session: the greatest zxid at which a response shows it alive. */
   readonly lastAlive: ReadonlyMap<string, { readonly zxid: Zxid }>;
   /** Writes whose reply carries the zxid of their own transaction. */
   readonly positioned: readonly Step[];

@@ -9,7 +9,7 @@ import {
   type SubResult,
   type WriteRequest,
   type ZnodeRequest,
-  checkAnswer,
+  checkResponse,
   isFinalRead,
   type ZnodeResult,
 } from "../../../model/sequential/znodes/index.ts";
@@ -49,7 +49,7 @@ export class Step {
   session: string;
   /** "" if unknown. */
   server: string;
-  /** The Stat that the answer shows of `path` or of the created node; undefined for other answers. */
+  /** The Stat that the response shows of `path` or of the created node; undefined for other answers. */
   stat: Stat | undefined = undefined;
   /** The error of a rejected request, or the path of the created node. */
   #answered = "";
@@ -82,7 +82,7 @@ export class Step {
     this.#events = events;
   }
 
-  /** Takes the outcome. Throws InputError if an answer does not have the form of its operation. */
+  /** Takes the outcome. Throws InputError if a response does not have the form of its operation. */
   complete(completion: Event, paths: SeenPaths): void {
     const { op } = this;
     const { index, zxid = -1, session, server, error = "" } = completion;
@@ -92,7 +92,7 @@ export class Step {
     this.server = server || this.server;
     this.outcome = outcomeIn(completion);
     if (!this.isAnswered) return;
-    checkAnswer(completion, op);
+    checkResponse(completion, op);
     const { path, data, stat, children, results } = fieldsOf(completion.value) as ZnodeResult;
     if (op === "multi") this.#list = results;
     if (this.outcome === "ok") {
@@ -108,7 +108,7 @@ export class Step {
   }
 
   /**
-   * Takes the Stat in an answer. It also reveals the zxid of a write, and the session of an ephemeral node, if
+   * Takes the Stat in a response. It also reveals the zxid of a write, and the session of an ephemeral node, if
    * nothing else does.
    */
   #show(seen: SeenPath, stat: Stat): void {
@@ -190,7 +190,7 @@ export class Step {
     return new EventReference(this.#events, this.completedAt);
   }
 
-  /** True if the tree determines the answer. */
+  /** True if the tree determines the response. */
   get isDetermined(): boolean {
     if (this.isWrite) return this.hasPosition;
     return this.readsTree || this.op === "getACL" || this.op === "setWatches";

@@ -3,7 +3,7 @@ import type { Step } from "./steps.ts";
 /** What a request does to one znode. */
 export interface ZnodeWrite {
   readonly op: "create" | "delete" | "setData";
-  /** With its sequence number, if the answer has one. */
+  /** With its sequence number, if the response has one. */
   readonly path: string;
   /** The mode of a create; otherwise "". */
   readonly mode: string;

@@ -21,8 +21,8 @@ export interface SessionStep {
   readonly what: SessionEvent;
 }
 
-/** The answer to a read that is not a step, or to a ping. Its zxid shows how far its server was. */
-export interface OtherAnswer {
+/** The response to a read that is not a step, or to a ping. Its zxid shows how far its server was. */
+export interface OtherResponse {
   /** The index of the event. */
   readonly index: number;
   readonly f: string;
@@ -31,7 +31,7 @@ export interface OtherAnswer {
   readonly zxid: Zxid;
 }
 
-/** A history in the form that the checks of ZooKeeper's promises use. */
+/** A history in the form that the checks of ZooKeeper's guarantees use. */
 export interface ZookeeperHistory extends StepLists {
   readonly events: RecordedEvents;
   /** In the order of their invocations. */
@@ -43,7 +43,7 @@ export interface ZookeeperHistory extends StepLists {
    * uses.
    */
   readonly others: ReadonlyMap<string, number>;
-  readonly otherAnswers: readonly OtherAnswer[];
+  readonly otherResponses: readonly OtherResponse[];
   /** The first request that is not an operation of ZooKeeper, and its position for messages. */
   readonly unknown: { readonly f: string; readonly index: number; readonly place: string } | undefined;
 }

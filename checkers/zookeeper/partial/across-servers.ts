@@ -1,15 +1,15 @@
 import type { Zxid } from "../../../model/zxid.ts";
 import { unknownBlame } from "../../blame.ts";
-import { PromiseCheck } from "../../promise-check.ts";
+import { GuaranteeCheck } from "../../guarantee-check.ts";
 import { EventReference } from "../../recorded-events.ts";
 import type { Verdict } from "../../verdict.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { referTo } from "../promises/describe.ts";
+import { referTo } from "../guarantees/describe.ts";
 
-/** A handshake names the newest zxid that its client has seen, on whichever server. No answer after it may be older. O(n). */
-export function checkResumedSessions({ steps, sessions, events }: ZookeeperHistory): PromiseCheck {
-  const promise = new PromiseCheck(
+/** A handshake names the newest zxid that its client has seen, on whichever server. No response after it may be older. O(n). */
+export function checkResumedSessions({ steps, sessions, events }: ZookeeperHistory): GuaranteeCheck {
+  const guarantee = new GuaranteeCheck(
     "resumed-sessions",
     "A server accepts a client only if it has all that the client has seen.",
   );
@@ -28,24 +28,24 @@ export function checkResumedSessions({ steps, sessions, events }: ZookeeperHisto
     const before = step.zxid > 0 ? seen.get(`${step.session} ${step.server}`) : undefined;
     if (before === undefined) continue;
     seen.delete(`${step.session} ${step.server}`);
-    promise.checked();
+    guarantee.checked();
     if (step.zxid < before.zxid)
-      promise.broken({
+      guarantee.broken({
         kind: "stale-after-move",
         details: { case: "behind-handshake", operation: referTo(step), seen: before.zxid },
         at: step.reply,
         with: [new EventReference(events, before.index)],
       });
   }
-  return promise;
+  return guarantee;
 }
 
-/** A write that began more than the clocks' error after an answer has a greater zxid than that answer. O(n). */
+/** A write that began more than the clocks' error after a response has a greater zxid than that answer. O(n). */
 export function checkWritesAcrossClocks(
   { positioned, answered, events }: ZookeeperHistory,
   errorMs: number,
 ): Verdict {
-  const promise = new PromiseCheck(
+  const guarantee = new GuaranteeCheck(
     "writes-across-servers",
     "A write follows everything that any server had answered before it began.",
   );
@@ -60,9 +60,9 @@ export function checkWritesAcrossClocks(
     )
       if (old.zxid > (newest?.zxid ?? 0)) newest = old;
     if (newest === undefined) continue;
-    promise.checked();
+    guarantee.checked();
     if (step.zxid <= newest.zxid)
-      promise.broken({
+      guarantee.broken({
         kind: newest.isWrite ? "write-against-real-time" : "write-behind-read",
         details: { case: "write-across-clocks", write: referTo(step), earlier: referTo(newest) },
         at: step.reply,
@@ -70,5 +70,5 @@ export function checkWritesAcrossClocks(
         blame: unknownBlame,
       });
   }
-  return promise.verdict(`writes fit real time, if the clocks differ by ${errorMs} ms at most`, "writes");
+  return guarantee.verdict(`writes fit real time, if the clocks differ by ${errorMs} ms at most`, "writes");
 }

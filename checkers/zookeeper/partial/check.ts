@@ -4,7 +4,7 @@ import { type Zxid, counterOf, epochOf } from "../../../model/zxid.ts";
 import { combinedFindings } from "../../combined-findings.ts";
 import { groupBy } from "../../group-by.ts";
 import { type Verdict, worst } from "../../verdict.ts";
-import { judgeOrderOfReplies } from "../check.ts";
+import { analyzeOrderOfReplies } from "../check.ts";
 import { unknownOperation } from "../history/operation-kinds.ts";
 import { readEvents } from "../history/read-events.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
@@ -26,20 +26,20 @@ export interface PartialOptions extends Partiality {
 }
 
 /**
- * Judges a history that lacks writes, such as a packet capture (README.md). It finds only what no further writes could
+ * Checks a history that lacks writes, such as a packet capture (README.md). It finds only what no further writes could
  * explain. The verdict `coverage` says how much the history shows. O(n log n). Throws InputError like `checkZookeeper`.
  */
 export function checkPartial(events: readonly Event[], options: PartialOptions): readonly Verdict[] {
-  return judgePartial(readEvents(events), options);
+  return analyzePartial(readEvents(events), options);
 }
 
 /** Like `checkPartial`, for a history that was read before. */
-export function judgePartial(history: ZookeeperHistory, options: PartialOptions): readonly Verdict[] {
+export function analyzePartial(history: ZookeeperHistory, options: PartialOptions): readonly Verdict[] {
   const { hasOneClock, logged = [], clockErrorMs } = options;
   if (history.unknown !== undefined) throw unknownOperation(history.unknown);
   const facts = new HistoryFacts(history, logged);
   const ofOrder = groupBy(
-    (hasOneClock ? [history] : byServer(history)).flatMap(judgeOrderOfReplies),
+    (hasOneClock ? [history] : byServer(history)).flatMap(analyzeOrderOfReplies),
     ({ name }) => name,
   );
   return [
@@ -60,18 +60,18 @@ export function judgePartial(history: ZookeeperHistory, options: PartialOptions)
 
 /** What each server saw. */
 function byServer(history: ZookeeperHistory): readonly ZookeeperHistory[] {
-  const { events, watches, others, otherAnswers, unknown } = history;
+  const { events, watches, others, otherResponses, unknown } = history;
   const completed = groupBy(history.completed, ({ server }) => server);
   return [...groupBy(history.steps, ({ server }) => server)].map(([server, steps]) => {
     const lists = new Lists();
     for (const step of completed.get(server) ?? []) lists.completes(step);
     for (const step of steps) lists.add(step);
     const sessions = history.sessions.filter(({ what }) => "server" in what && what.server === server);
-    return Object.assign(lists, { events, steps, watches, sessions, others, otherAnswers, unknown });
+    return Object.assign(lists, { events, steps, watches, sessions, others, otherResponses, unknown });
   });
 }
 
-/** One verdict for a promise that was judged for each server. */
+/** One verdict for a guarantee that was checked for each server. */
 function together(verdicts: readonly Verdict[]): Verdict {
   const outcome = worst(verdicts.map(({ verdict }) => verdict));
   const tested = verdicts.filter(({ verdict, vacuous }) => verdict === outcome && vacuous !== true);
@@ -99,7 +99,7 @@ function coverageOf(
     servers: new Set(steps.map(({ server }) => server)).size,
     answered: answered.length,
     unanswered: steps.length - answered.length,
-    "not judged": [...others.values()].reduce((sum, count) => sum + count, 0),
+    "not checked": [...others.values()].reduce((sum, count) => sum + count, 0),
     gaps: sessions.filter(({ what }) => what.f === "disconnect" && what.reason === missingPackets).length,
     transactions: [...ranges.values()].reduce((sum, [from, to]) => sum + to - from + 1, 0),
     written: written.size,
@@ -109,16 +109,16 @@ function coverageOf(
   const detail = [
     `The history is partial: ${counts.answered} answers of ${counts.servers} ${counts.servers === 1 ? "server" : "servers"}, with ${counts.gaps} ${counts.gaps === 1 ? "gap" : "gaps"}.`,
     `It has the requests of ${share} % of the ${counts.transactions} transactions in its time${logged === 0 ? "" : `, and the log has ${logged} transactions`}.`,
-    ...(counts["not judged"] === 0 ? [] : [`${counts["not judged"]} operations are not judged.`]),
+    ...(counts["not checked"] === 0 ? [] : [`${counts["not checked"]} operations are not checked.`]),
     ...(hasOneClock ? [] : ["Only zxids order what different servers did."]),
   ].join(" ");
   return {
     name: "coverage",
-    meaning: "The history shows enough to judge something.",
+    meaning: "The history shows enough to check something.",
     verdict: answered.length === 0 ? "unknown" : "holds",
     detail,
     findings: [],
-    coverage: { examined: answered.length, skipped: counts["not judged"] },
+    coverage: { examined: answered.length, skipped: counts["not checked"] },
     counts,
   };
 }

@@ -3,12 +3,12 @@ import { countFrom, nodeName, parentPath } from "../../../model/sequential/znode
 import type { Zxid } from "../../../model/zxid.ts";
 import { firstThat } from "../../ascending.ts";
 import { blameFor } from "../../blame.ts";
-import { PromiseCheck } from "../../promise-check.ts";
+import { GuaranteeCheck } from "../../guarantee-check.ts";
 import { EventReference } from "../../recorded-events.ts";
 import type { RuleReport, ChangeReference } from "../../sentences/index.ts";
 import { responseIn } from "../history/operation-kinds.ts";
 import { Step } from "../history/steps.ts";
-import { referTo } from "../promises/describe.ts";
+import { referTo } from "../guarantees/describe.ts";
 import {
   HistoryFacts,
   type KnownChange,
@@ -24,24 +24,24 @@ export function referToChange({ type, after, zxid, shownBy }: KnownChange): Chan
 }
 
 /** Finds facts about znodes that cannot all be true, whatever the transactions outside the history did. O(n log n). */
-export function checkFacts(facts: HistoryFacts, writes: readonly Step[]): PromiseCheck {
-  const promise = new PromiseCheck(
+export function checkFacts(facts: HistoryFacts, writes: readonly Step[]): GuaranteeCheck {
+  const guarantee = new GuaranteeCheck(
     "consistent-facts",
     "What answers and events show of a znode at a zxid never contradicts what others show.",
   );
   for (const [path, own] of facts.byPath) {
-    promise.checked(own.sightings.length + own.presences.length + own.lists.length);
-    checkChanges(path, own, facts, promise);
-    checkSightings(path, own, facts, promise);
-    checkPresences(path, own, facts, promise);
-    checkLists(path, own, promise);
+    guarantee.checked(own.sightings.length + own.presences.length + own.lists.length);
+    checkChanges(path, own, facts, guarantee);
+    checkSightings(path, own, facts, guarantee);
+    checkPresences(path, own, facts, guarantee);
+    checkLists(path, own, guarantee);
   }
-  for (const step of writes) if (step.op === "multi" && step.outcome === "ok") checkMulti(step, promise);
-  return promise;
+  for (const step of writes) if (step.op === "multi" && step.outcome === "ok") checkMulti(step, guarantee);
+  return guarantee;
 }
 
 /** In a multi that succeeds, a setData makes the version after the one that it or an earlier part has named. */
-function checkMulti(step: Step, promise: PromiseCheck): void {
+function checkMulti(step: Step, guarantee: GuaranteeCheck): void {
   const versions = new Map<string, number>();
   for (const [at, part] of step.operations.entries()) {
     const { path } = part;
@@ -52,7 +52,7 @@ function checkMulti(step: Step, promise: PromiseCheck): void {
     versions.delete(path);
     const { version } = result.stat;
     if (replaced !== undefined && countFrom(replaced, version) !== 1)
-      promise.broken({
+      guarantee.broken({
         kind: "wrong-write-result",
         details: { case: "version-skipped", seen: { operation: referTo(step), path }, version, replaced },
         at: step.reply,
@@ -75,11 +75,11 @@ function checkChanges(
   path: string,
   { changes, childChanges }: PathFacts,
   facts: HistoryFacts,
-  promise: PromiseCheck,
+  guarantee: GuaranteeCheck,
 ): void {
   for (const change of [...changes, ...childChanges]) {
     if (change.shownBy !== undefined && facts.rulesOut(change))
-      promise.broken({
+      guarantee.broken({
         kind: "change-not-made",
         details: { path, change: referToChange(change) },
         at: change.shownBy,
@@ -90,19 +90,19 @@ function checkChanges(
   }
 }
 
-/** A Stat has every change up to the zxid of its answer, and each write of a znode makes the next version. */
+/** A Stat has every change up to the zxid of its response, and each write of a znode makes the next version. */
 function checkSightings(
   path: string,
   { sightings, changes, childChanges }: PathFacts,
   facts: HistoryFacts,
-  promise: PromiseCheck,
+  guarantee: GuaranteeCheck,
 ): void {
   let before: SeenStat | undefined;
   for (const sighting of sightings) {
     const { stat, step } = sighting;
     const seen = () => ({ operation: referTo(step), path });
     const report = (what: RuleReport, other: EventReference | undefined): void =>
-      promise.broken({
+      guarantee.broken({
         ...what,
         at: step.reply,
         with: [step.invocation, other],
@@ -167,12 +167,12 @@ function dataOf({ op, data }: Step): string | null | undefined {
   return op === "getData" || op === "setData" || op === "create" ? data : undefined;
 }
 
-/** A znode exists from its czxid to each answer that shows it. It appears and disappears only where a transaction can have done that. */
+/** A znode exists from its czxid to each response that shows it. It appears and disappears only where a transaction can have done that. */
 function checkPresences(
   path: string,
   { presences, sightings, changes }: PathFacts,
   facts: HistoryFacts,
-  promise: PromiseCheck,
+  guarantee: GuaranteeCheck,
 ): void {
   const parent = facts.byPath.get(parentPath(path));
   const inLists = listedAfterChanges(nodeName(path), changes, parent?.lists ?? []);
@@ -183,7 +183,7 @@ function checkPresences(
     const next = firstFrom(sightings, now.zxid + 1);
     const isAlive = next !== undefined && next.stat.czxid <= now.zxid;
     if (!now.exists && isAlive)
-      promise.broken({
+      guarantee.broken({
         kind: "missing-znode",
         details: { path, now: plain(now), later: referTo(next.step), created: next.stat.czxid },
         at: now.shownBy ?? next.step.reply,
@@ -194,7 +194,7 @@ function checkPresences(
     else if (before !== undefined && before.exists !== now.exists && !mayChange(before.zxid, now.zxid)) {
       const event = now.shownBy ?? before.shownBy;
       if (event !== undefined)
-        promise.broken({
+        guarantee.broken({
           kind: "unexplained-presence",
           details: { path, before: plain(before), now: plain(now) },
           at: event,
@@ -240,7 +240,7 @@ function listedAfterChanges(
 }
 
 /** Lists with the same pzxid have the same names. */
-function checkLists(path: string, { lists }: PathFacts, promise: PromiseCheck): void {
+function checkLists(path: string, { lists }: PathFacts, guarantee: GuaranteeCheck): void {
   for (const [at, step] of lists.entries()) {
     const before = lists[at - 1];
     if (
@@ -250,7 +250,7 @@ function checkLists(path: string, { lists }: PathFacts, promise: PromiseCheck): 
       continue;
     const names = new Set(before.children);
     if (names.size !== step.children?.length || step.children.some((name) => !names.has(name)))
-      promise.broken({
+      guarantee.broken({
         kind: "children-differ",
         details: { path, later: referTo(step), earlier: referTo(before) },
         at: step.reply,

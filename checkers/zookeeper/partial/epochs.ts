@@ -1,24 +1,24 @@
 import { counterOf, epochOf } from "../../../model/zxid.ts";
 import { groupBy } from "../../group-by.ts";
-import { PromiseCheck } from "../../promise-check.ts";
+import { GuaranteeCheck } from "../../guarantee-check.ts";
 import { EventReference } from "../../recorded-events.ts";
 import type { Verdict } from "../../verdict.ts";
-import type { OtherAnswer, ZookeeperHistory } from "../history/zookeeper-history.ts";
+import type { OtherResponse, ZookeeperHistory } from "../history/zookeeper-history.ts";
 
 /** A server without a quorum stops serving after syncLimit ticks. This is one tick more than in zoo_sample.cfg. */
 const failoverMs = 12_000;
 
-/** All answers with a zxid, including those to pings, in the order of the history. */
-function answersIn({ answered, otherAnswers }: ZookeeperHistory): readonly OtherAnswer[] {
+/** All responses with a zxid, including those to pings, in the order of the history. */
+function responsesIn({ answered, otherResponses }: ZookeeperHistory): readonly OtherResponse[] {
   return answered
-    .map(({ completedAt: index, op: f, session, server, zxid }): OtherAnswer => ({
+    .map(({ completedAt: index, op: f, session, server, zxid }): OtherResponse => ({
       index,
       f,
       session,
       server,
       zxid,
     }))
-    .concat(otherAnswers)
+    .concat(otherResponses)
     .filter(({ zxid }) => zxid > 0)
     .sort((a, b) => a.index - b.index);
 }
@@ -33,10 +33,10 @@ export function outlastsFailover(timesNs: readonly number[], sinceNs: number, cl
 
 /** Finds servers that keep serving an old epoch. That is `unknown`, because traffic does not show their settings. */
 export function checkEpochs(history: ZookeeperHistory, clockErrorMs: number | undefined): Verdict {
-  const promise = new PromiseCheck("one-epoch", "Two epochs serve side by side only during a failover.");
-  const timeOf = ({ index }: OtherAnswer): number => history.events.timeAt(index);
-  const eventOf = ({ index }: OtherAnswer): EventReference => new EventReference(history.events, index);
-  const terms = [...groupBy(answersIn(history), ({ server, zxid }) => `${server} ${epochOf(zxid)}`).values()];
+  const guarantee = new GuaranteeCheck("one-epoch", "Two epochs serve side by side only during a failover.");
+  const timeOf = ({ index }: OtherResponse): number => history.events.timeAt(index);
+  const eventOf = ({ index }: OtherResponse): EventReference => new EventReference(history.events, index);
+  const terms = [...groupBy(responsesIn(history), ({ server, zxid }) => `${server} ${epochOf(zxid)}`).values()];
   // Until the first transaction of an epoch, its followers answer with a zxid of the epoch before.
   const starts = terms.flatMap((term) => term.find(({ zxid }) => counterOf(zxid) > 0) ?? []);
   starts.sort((a, b) => a.index - b.index);
@@ -44,9 +44,9 @@ export function checkEpochs(history: ZookeeperHistory, clockErrorMs: number | un
     const last = term.at(-1)!;
     const newer = starts.find(({ zxid }) => epochOf(zxid) > epochOf(last.zxid));
     if (newer === undefined) continue;
-    promise.checked();
+    guarantee.checked();
     if (outlastsFailover(term.map(timeOf), timeOf(newer), clockErrorMs))
-      promise.broken({
+      guarantee.broken({
         kind: "two-epochs",
         details: {
           servers: [last.server, newer.server],
@@ -58,5 +58,5 @@ export function checkEpochs(history: ZookeeperHistory, clockErrorMs: number | un
         doubt: "unknown-settings",
       });
   }
-  return promise.verdict("servers stop serving an epoch soon after the next one begins", "ends of an epoch");
+  return guarantee.verdict("servers stop serving an epoch soon after the next one begins", "ends of an epoch");
 }

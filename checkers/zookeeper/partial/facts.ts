@@ -23,7 +23,7 @@ import { changeOf } from "../watches/watch-kinds.ts";
 export interface KnownChange {
   readonly zxid: Zxid;
   readonly type: ChangeType;
-  /** If only two answers that differ show the change: the zxid of the first. Then `zxid` is that of the second. */
+  /** If only two responses that differ show the change: the zxid of the first. Then `zxid` is that of the second. */
   readonly after?: Zxid;
   /** How often its transaction made it, if all of that transaction is known. A multi can repeat a change. */
   times?: number | undefined;
@@ -31,14 +31,14 @@ export interface KnownChange {
   readonly shownBy: EventReference | undefined;
 }
 
-/** An answer that says whether a znode exists. */
+/** A response that says whether a znode exists. */
 export interface Presence {
   readonly zxid: Zxid;
   readonly exists: boolean;
   readonly shownBy: EventReference | undefined;
 }
 
-/** A Stat in an answer. */
+/** A Stat in a response. */
 export interface SeenStat {
   readonly stat: Stat;
   readonly step: Step;
@@ -57,7 +57,7 @@ export class PathFacts {
   readonly childChanges: KnownChange[] = [];
   readonly presences: Presence[] = [];
   readonly sightings: SeenStat[] = [];
-  /** The answers to getChildren. */
+  /** The responses to getChildren. */
   readonly lists: Step[] = [];
   #undated: { readonly data: readonly KnownChange[]; readonly children: readonly KnownChange[] } | undefined;
   /** The zxids of the creations and deletions. */
@@ -226,7 +226,7 @@ export class HistoryFacts {
     changes: readonly (readonly [ChangeType, string])[],
     shownBy: EventReference | undefined,
   ): void {
-    // If a log disagrees with an answer, the answer is the one to be refuted.
+    // If a log disagrees with a response, the response is the one to be refuted.
     const times = this.#whole.has(zxid) ? undefined : 1;
     this.#whole.add(zxid);
     for (const [type, path] of changes) {

@@ -37,7 +37,7 @@ const cases: Readonly<Record<string, Case>> = {
     sent: [["NodeDataChanged", "/a", 11]],
     after: (history) => history.ok(watcher, "ping", {}, 11),
   },
-  "two writes come between two answers": {
+  "two writes come between two responses": {
     before: (history) => write(write(persistent(history), 1, 11), 2, 12),
     sent: [
       ["NodeDataChanged", "/a", 11],

@@ -1,12 +1,12 @@
 import type { Zxid } from "../../../model/zxid.ts";
 import { firstThat } from "../../ascending.ts";
 import { groupBy } from "../../group-by.ts";
-import { PromiseCheck } from "../../promise-check.ts";
+import { GuaranteeCheck } from "../../guarantee-check.ts";
 import { EventReference } from "../../recorded-events.ts";
 import { inOrderOfEvents } from "../history/moments.ts";
 import type { Step } from "../history/steps.ts";
-import type { OtherAnswer, WatchStep, ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { referTo } from "../promises/describe.ts";
+import type { OtherResponse, WatchStep, ZookeeperHistory } from "../history/zookeeper-history.ts";
+import { referTo } from "../guarantees/describe.ts";
 import { eventOf, isSet, pathsUpwards, watchesOf } from "../watches/watch-kinds.ts";
 import { referToChange } from "./contradictions.ts";
 import { type HistoryFacts, type KnownChange, type Lifetime, PathFacts, changeAfter } from "./facts.ts";
@@ -38,11 +38,11 @@ class ConnectionWatches {
   readonly armed = new Set<string>();
   /** The paths that may have a persistent watch. */
   readonly persistent = new Set<string>();
-  /** The zxids of the events since the last answer, by "type path"; -1 if the server sends none. */
+  /** The zxids of the events since the last response, by "type path"; -1 if the server sends none. */
   readonly received = new Map<string, Zxid[]>();
   /** By "type path": the zxid of the last such event; Infinity if the server sends none. */
   readonly lastEvent = new Map<string, Zxid>();
-  /** The watches of requests without an answer yet, with the number of these requests. */
+  /** The watches of requests without a response yet, with the number of these requests. */
   readonly asked = new Map<string, number>();
   /** The path of the last event, if it was a deletion that ended both a data watch and a child watch. */
   endedBoth: string | undefined;
@@ -59,15 +59,15 @@ class ConnectionWatches {
 }
 
 /**
- * Finds watches that stayed silent although their connection got an answer from after a known change, and events without a
- * watch. It judges only watches whose request is in the history. O(n log n) for one-shot watches.
+ * Finds watches that stayed silent although their connection got a response from after a known change, and events without a
+ * watch. It checks only watches whose request is in the history. O(n log n) for one-shot watches.
  */
-export function checkKnownWatches(history: ZookeeperHistory, facts: HistoryFacts): PromiseCheck {
+export function checkKnownWatches(history: ZookeeperHistory, facts: HistoryFacts): GuaranteeCheck {
   return new KnownWatches(history, facts).check();
 }
 
 class KnownWatches {
-  readonly #promise = new PromiseCheck(
+  readonly #guarantee = new GuaranteeCheck(
     "watches",
     "A watch reports a change once, and before its client can read the change.",
   );
@@ -84,9 +84,9 @@ class KnownWatches {
     this.#modesCoexist = history.watches.some(({ zxid }) => zxid > 0);
   }
 
-  check(): PromiseCheck {
+  check(): GuaranteeCheck {
     const { watching } = this.#history;
-    if (watching.length === 0) return this.#promise;
+    if (watching.length === 0) return this.#guarantee;
     for (const moment of inOrderOfEvents(this.#history, watching)) {
       if ("life" in moment) {
         const { life } = moment;
@@ -101,7 +101,7 @@ class KnownWatches {
         own.received.clear();
       }
     }
-    return this.#promise;
+    return this.#guarantee;
   }
 
   #restart(session: string, server: string, isConnect: boolean): void {
@@ -120,7 +120,7 @@ class KnownWatches {
     return own;
   }
 
-  /** An event may overtake the answer to the request that set its watch. */
+  /** An event may overtake the response to the request that set its watch. */
   #ask(step: Step, by: 1 | -1): void {
     const own = this.#of(step.session, step.server);
     for (const {
@@ -140,14 +140,14 @@ class KnownWatches {
       keys.some((key) => own.armed.has(key) || own.asked.has(key)) ||
       pathsUpwards(path).some((above) => own.persistent.has(above));
     if (own.isWhole && keys.length > 0 && !isExplained)
-      this.#promise.broken({
+      this.#guarantee.broken({
         kind:
           type === "NodeDeleted" && own.endedBoth === path ? "wrong-child-watch" : "unexpected-watch-event",
         details: { case: "unwatched-event", event: placeOfEvent(this.#history.events.at(index)), type, path },
         at: new EventReference(this.#history.events, index),
         path,
       });
-    if (own.isWhole || keys.some((key) => own.owed.has(key))) this.#promise.checked();
+    if (own.isWhole || keys.some((key) => own.owed.has(key))) this.#guarantee.checked();
     own.endedBoth = keys.filter((key) => own.armed.has(key)).length === 2 ? path : undefined;
     for (const key of keys) own.owed.delete(key);
     for (const key of keys) own.armed.delete(key);
@@ -185,10 +185,10 @@ class KnownWatches {
     if (zxid > 0) own.received.clear();
   }
 
-  #findSilent(own: ConnectionWatches, answer: Pick<OtherAnswer, "index" | "f" | "zxid">): void {
-    const { index, f, zxid } = answer;
+  #findSilent(own: ConnectionWatches, response: Pick<OtherResponse, "index" | "f" | "zxid">): void {
+    const { index, f, zxid } = response;
     const report = ({ step: setting, path, change }: Owed): void =>
-      this.#promise.broken({
+      this.#guarantee.broken({
         kind: "missed-watch-event",
         details: {
           case: "unreported-change",
@@ -242,7 +242,7 @@ class KnownWatches {
     // The event may have overtaken this response.
     if (own.received.get(`${eventOf[change.type]} ${path}`)?.includes(change.zxid) === true) return;
     if (this.#mayBeHidden(step, path, facts.lifetimeAt(change)))
-      return this.#promise.notJudged("an ACL may hide them");
+      return this.#guarantee.notChecked("an ACL may hide them");
     own.owed.set(key, { step, path, change });
     own.firstOwed = Math.min(own.firstOwed, change.zxid);
   }
@@ -265,7 +265,7 @@ class KnownWatches {
       const byZnode = groupBy([...distinct.values()], (change) => facts.lifetimeAt(change).from);
       const visible = [...byZnode.values()].flatMap((changes) => {
         if (!this.#mayBeHidden(step, path, facts.lifetimeAt(changes[0]!))) return changes;
-        this.#promise.notJudged("an ACL may hide them", changes.length);
+        this.#guarantee.notChecked("an ACL may hide them", changes.length);
         return [];
       });
       return visible.flatMap((change) =>

@@ -1,13 +1,13 @@
 import { parentPath } from "../../../model/sequential/znodes/index.ts";
 import { epochOf } from "../../../model/zxid.ts";
 import { unknownBlame } from "../../blame.ts";
-import { PromiseCheck } from "../../promise-check.ts";
+import { GuaranteeCheck } from "../../guarantee-check.ts";
 import { EventReference } from "../../recorded-events.ts";
 import type { Verdict } from "../../verdict.ts";
 import { inOrderOfEvents } from "../history/moments.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { referTo } from "../promises/describe.ts";
+import { referTo } from "../guarantees/describe.ts";
 import type { HistoryFacts } from "./facts.ts";
 
 /* Signs of a fault that something outside the history could also explain. Their verdict is at worst `unknown`. */
@@ -17,7 +17,7 @@ const shortestTimeoutMs = 4000;
 
 /** Finds sessions that had expired less than half their timeout after they were served. O(n log n). */
 export function checkBusyExpiries(history: ZookeeperHistory): Verdict {
-  const promise = new PromiseCheck("busy-sessions", "A session does not expire while it is being served.");
+  const guarantee = new GuaranteeCheck("busy-sessions", "A session does not expire while it is being served.");
   const { events, closings } = history;
   const ended = new Set(closings.map(({ session }) => session));
   const timeouts = new Map<string, number>();
@@ -26,10 +26,10 @@ export function checkBusyExpiries(history: ZookeeperHistory): Verdict {
     const last = served.get(session);
     if (last === undefined || ended.has(session)) return;
     ended.add(session);
-    promise.checked();
+    guarantee.checked();
     const afterMs = (events.timeAt(index) - events.timeAt(last)) / 1e6;
     if (afterMs < (timeouts.get(session) ?? shortestTimeoutMs) / 2)
-      promise.broken({
+      guarantee.broken({
         kind: "live-session-expired",
         details: { case: "busy-session-expired", session, afterMs, server: events.at(last).server ?? "" },
         at: new EventReference(events, index),
@@ -49,12 +49,12 @@ export function checkBusyExpiries(history: ZookeeperHistory): Verdict {
       if (moment.life.f === "session-expired") expired(moment.life.session, moment.index);
     }
   }
-  return promise.verdict("sessions expire only after a silence", "expired sessions");
+  return guarantee.verdict("sessions expire only after a silence", "expired sessions");
 }
 
 /** Finds what a restored backup leaves: a new epoch gives out a sequential name again, or lacks a persistent znode. */
 export function checkRollback({ creates }: ZookeeperHistory, facts: HistoryFacts): Verdict {
-  const promise = new PromiseCheck("no-rollback", "A new epoch continues where the one before it ended.");
+  const guarantee = new GuaranteeCheck("no-rollback", "A new epoch continues where the one before it ended.");
   const named = new Map<string, Step>();
   const vanished: string[] = [];
   for (const step of creates.filter(({ outcome }) => outcome === "ok")) {
@@ -65,11 +65,11 @@ export function checkRollback({ creates }: ZookeeperHistory, facts: HistoryFacts
     const deletions = isLasting && earlier === undefined ? (own?.undated("data") ?? []) : [];
     if (deletions.some(({ after = 0, zxid }) => epochOf(after) < epochOf(zxid))) vanished.push(path);
     if (!step.createsSequential) continue;
-    promise.checked();
+    guarantee.checked();
     if (earlier === undefined || epochOf(earlier.zxid) >= epochOf(step.zxid)) continue;
     const changes = [path, parentPath(path)].flatMap((each) => facts.byPath.get(each)?.changes ?? []);
     if (!changes.some(({ type, zxid }) => type !== "data" && earlier.zxid < zxid && zxid < step.zxid))
-      promise.broken({
+      guarantee.broken({
         kind: "wrong-write-result",
         details: { case: "name-given-again", path, earlier: referTo(earlier), later: referTo(step) },
         at: step.reply,
@@ -80,6 +80,6 @@ export function checkRollback({ creates }: ZookeeperHistory, facts: HistoryFacts
       });
   }
   const why = `a later epoch lacks them, such as ${vanished[0]}, and only --logs can tell whether somebody deleted them`;
-  promise.notJudged(why, vanished.length);
-  return promise.verdict("no epoch repeats a sequential name", "created znodes");
+  guarantee.notChecked(why, vanished.length);
+  return guarantee.verdict("no epoch repeats a sequential name", "created znodes");
 }

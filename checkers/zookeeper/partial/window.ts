@@ -1,4 +1,4 @@
-import { type Event, isAnswer } from "../../../model/history/index.ts";
+import { type Event, isResponse } from "../../../model/history/index.ts";
 import { fieldsOf } from "../../../model/json.ts";
 import { sessionsProcess, watchesProcess } from "../../../model/sequential/znodes/index.ts";
 
@@ -11,7 +11,7 @@ const lastingWatches: ReadonlySet<string> = new Set(["setWatches", "addWatch"]);
  * The part of an endless partial history that is in memory. It is a partial history itself: it has the newest events, and of the
  * older operations the last ones of each znode, session and server, and those whose watch has not fired.
  *
- * Fewer facts cannot contradict each other more. Only watches are judged by what is absent. So an old operation keeps its watch
+ * Fewer facts cannot contradict each other more. Only watches are checked by what is absent. So an old operation keeps its watch
  * only if no event of it was forgotten, and handshakes are forgotten, because they claim that all watches are known.
  */
 export class HistoryWindow {
@@ -95,7 +95,7 @@ function topicsOf(completion: Event): readonly string[] {
   });
   topics.push(f === "ping" ? `ping ${session}` : session);
   // One response for each second of a minute shows for how long a server has served an epoch.
-  if (isAnswer(completion)) topics.push(`${server} ${Math.floor(time / 1e9) % 60}`);
+  if (isResponse(completion)) topics.push(`${server} ${Math.floor(time / 1e9) % 60}`);
   return topics;
 }
 

@@ -43,7 +43,7 @@ import {
 } from "./state.ts";
 import type { WritesByZxid } from "./writes-by-zxid.ts";
 
-/** An answer that does not agree with the replayed tree. */
+/** A response that does not agree with the replayed tree. */
 export interface Contradiction {
   readonly kind: GuaranteeKind;
   readonly step: Step;
@@ -52,13 +52,13 @@ export interface Contradiction {
   readonly found: ResponsePart;
   /** The write whose effect is missing or should not be visible, if known. */
   readonly because: Step | undefined;
-  /** True if the answer and the tree may disagree on whether the node exists. */
+  /** True if the response and the tree may disagree on whether the node exists. */
   readonly isAboutExistence: boolean;
   /** The index of the event from which the node's state was inferred; -1 if an acknowledged write has made it. */
   readonly witness: number;
   /** The owner of the ephemeral node in question; undefined for other nodes. */
   readonly ephemeralOwner: string | undefined;
-  /** True if other ways to insert unanswered writes were not tried. They may explain the answer. */
+  /** True if other ways to insert unanswered writes were not tried. They may explain the response. */
   readonly isDoubtful: boolean;
 }
 
@@ -70,7 +70,7 @@ export interface FromNowhere {
 
 /** The input of a replay, shared by all attempts. */
 export interface ReplayInput extends InferenceSources {
-  /** The answered operations whose answer the tree determines, in the order of their zxids. */
+  /** The answered operations whose response the tree determines, in the order of their zxids. */
   readonly steps: readonly Step[];
   readonly groups: readonly ImpliedTransaction[];
   readonly acknowledged: WritesByZxid;
@@ -103,7 +103,7 @@ export interface AttemptResult {
   /** The number of steps that this attempt replayed itself, after its checkpoint. */
   readonly spent: number;
   /**
-   * The path at which this attempt cannot explain an answer, while other attempts might. Undefined if it reached the
+   * The path at which this attempt cannot explain a response, while other attempts might. Undefined if it reached the
    * end.
    */
   readonly stuckAt: string | undefined;
@@ -131,7 +131,7 @@ interface Checkpoint {
   readonly fromNowhere: number;
 }
 
-/** The limit of repairs for one answer. Each repair inserts at least one unseen transaction. */
+/** The limit of repairs for one response. Each repair inserts at least one unseen transaction. */
 const repairsMax = 256;
 const checkpointsMax = 32;
 /**
@@ -142,12 +142,12 @@ const stepsPerNode = 4;
 const stepsBetweenMin = 512;
 
 /**
- * Replays the answered operations of a history in the order of their zxids, and compares every answer. The tree follows the
- * sequential specification of znodes. Unseen transactions, such as unanswered writes, are inserted where an answer shows
+ * Replays the answered operations of a history in the order of their zxids, and compares every response. The tree follows the
+ * sequential specification of znodes. Unseen transactions, such as unanswered writes, are inserted where a response shows
  * their effect. If there are several ways to do that, each attempt makes its own choices.
  *
- * An answer that nothing explains is a contradiction. If other choices remain, the attempt stops there. Otherwise it adopts
- * what the answer shows, and continues.
+ * A response that nothing explains is a contradiction. If other choices remain, the attempt stops there. Otherwise it adopts
+ * what the response shows, and continues.
  *
  * Attempts are made depth first. Each repeats the choices of an earlier attempt up to some point, and starts at the last
  * checkpoint before it.
@@ -524,7 +524,7 @@ export function isServersOwn(path: string): boolean {
   );
 }
 
-/** False if the answer to a write depends on the servers' settings. */
+/** False if the response to a write depends on the servers' settings. */
 export function isPredictable({ error, mode }: Step): boolean {
   return error !== "QuotaExceeded" && !(error === "Unimplemented" && mode?.endsWith("ttl") !== false);
 }

@@ -12,13 +12,13 @@ import {
 import type { ResponsePart } from "../../sentences/index.ts";
 import type { Step } from "../history/steps.ts";
 
-/** How the answer to a write differs from the transaction that the replay prepares. */
+/** How the response to a write differs from the transaction that the replay prepares. */
 export interface Difference {
   readonly request: SubRequest | { readonly op: "setACL"; readonly path: string; readonly version: number };
   readonly path: string;
   readonly predicted: ErrorCode | undefined;
   readonly actual: ErrorCode | undefined;
-  /** The version in the answer, if it is not the predicted one. */
+  /** The version in the response, if it is not the predicted one. */
   readonly version?: number;
   /** The path that a create returned. */
   readonly created?: string;
@@ -26,7 +26,7 @@ export interface Difference {
   readonly found: ResponsePart;
 }
 
-/** How the answer to a read differs from the tree. */
+/** How the response to a read differs from the tree. */
 export interface ReadDifference {
   readonly path: string;
   readonly kind: "missing" | "extra" | "node" | "data" | "children" | "acl";
@@ -49,10 +49,10 @@ export const unknownStat: Stat = {
   numChildren: 0,
 };
 
-/** Stands for the data of a node that is older than the history, until an answer shows it. */
+/** Stands for the data of a node that is older than the history, until a response shows it. */
 export const unknownData = "\0unknown";
 
-/** Undefined if the answer fits the prepared transaction. */
+/** Undefined if the response fits the prepared transaction. */
 export function differenceOf(
   step: Step,
   request: WriteRequest,

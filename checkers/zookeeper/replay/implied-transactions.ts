@@ -27,10 +27,10 @@ export interface ImpliedTransaction {
   readonly mentions: readonly ImpliedChange[];
 }
 
-/** Receives a Stat, its path, and the step whose answer contains it. */
+/** Receives a Stat, its path, and the step whose response contains it. */
 export type SeeStat = (path: string, stat: Stat, step: Step) => void;
 
-/** Calls `see` for every Stat in an answer. */
+/** Calls `see` for every Stat in a response. */
 export function eachSighting(step: Step, see: SeeStat): void {
   const { op, stat } = step;
   if (op === "multi") eachOfMulti(step, see);

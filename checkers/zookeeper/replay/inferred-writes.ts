@@ -276,7 +276,7 @@ export class InferredWrites {
     return candidate.above < below && candidate.below > above;
   }
 
-  /** True if later answers allow everything that the candidate changes. */
+  /** True if later responses allow everything that the candidate changes. */
   #fitsFacts({ requests }: UnansweredWrite, place: TransactionPlace): boolean {
     const { facts } = this.#sources;
     return requests.every((part) => {
@@ -392,7 +392,7 @@ export class InferredWrites {
     // The owner of a node that is older than the history may be any session.
     const isOlder = (path: string): boolean =>
       isUnknownSession(this.#host.tree.node(path)?.ephemeralOwner ?? noOwner);
-    // A session that is older than the history may own nodes that no answer has shown.
+    // A session that is older than the history may own nodes that no response has shown.
     const isOldSession = [...own].some(
       (path) => (this.#host.tree.node(path)?.czxid ?? Infinity) < this.#sources.unanswered.floor,
     );

@@ -34,9 +34,9 @@ interface Present {
 }
 
 /**
- * What later answers show, as seen from the current position of the replay: the versions that a node's data will
+ * What later responses show, as seen from the current position of the replay: the versions that a node's data will
  * have, and how long the node will exist. An unseen transaction that contradicts this cannot have happened here,
- * because no continuation would explain those answers.
+ * because no continuation would explain those responses.
  */
 export class LaterEvidence {
   readonly #versions = new Map<string, Versions>();

@@ -16,8 +16,8 @@ import type { TransactionPlace } from "./inference.ts";
 import type { ReplayState } from "./state.ts";
 
 /*
- * What a replay does if an answer does not fit its tree. It inserts an unseen transaction that explains the answer.
- * If there is none, it changes the tree to agree with the answer.
+ * What a replay does if a response does not fit its tree. It inserts an unseen transaction that explains the response.
+ * If there is none, it changes the tree to agree with the response.
  */
 
 /** Inserts unseen transactions that remove the difference. Returns true if anything was inserted. */
@@ -61,7 +61,7 @@ export function repairWrite(state: ReplayState, step: Step, difference: Differen
   );
 }
 
-/** Like `repairWrite`, for the answer to a read. Nodes created before `floor` are older than the history. */
+/** Like `repairWrite`, for the response to a read. Nodes created before `floor` are older than the history. */
 export function repairRead(
   state: ReplayState,
   step: Step,
@@ -94,7 +94,7 @@ export function repairRead(
   return unseen.fillVersions(path, countFrom(node.version, own.version), place);
 }
 
-/** Makes the tree agree with the answer, so that one contradiction does not cause others. */
+/** Makes the tree agree with the response, so that one contradiction does not cause others. */
 export function adoptWrite(state: ReplayState, step: Step): void {
   if (step.outcome !== "ok") return;
   eachSighting(step, (path, stat) => {
@@ -110,7 +110,7 @@ export function adoptRead(state: ReplayState, step: Step, { kind, path }: ReadDi
   else if (step.stat !== undefined) state.observe(path, step.stat, step.dataRead);
 }
 
-/** Learns from an answer about a node of which only its existence was known. */
+/** Learns from a response about a node of which only its existence was known. */
 function learn(state: ReplayState, { request, path, predicted, actual, version }: Difference): boolean {
   const node = state.tree.node(path);
   if (node === undefined || node.czxid !== unknownStat.czxid) return false;
@@ -160,7 +160,7 @@ function createdPath({ tree }: ReplayState, { request }: Difference): string {
   return request.path + sequenceSuffix(tree.node(parentPath(request.path))?.creates ?? 0);
 }
 
-/** The position right before an answer that shows an unseen change. */
+/** The position right before a response that shows an unseen change. */
 function beforeStep(step: Step): TransactionPlace {
   return { zxid: step.zxid - 0.5, exact: false, seenAt: step.completedAt };
 }

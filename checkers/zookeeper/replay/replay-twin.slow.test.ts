@@ -18,7 +18,7 @@ import { replayHistory } from "./replay.ts";
 
 /*
  * The slow twin of the replay. It tries every unanswered write at every position and nowhere, replays the whole
- * history for each combination, and compares every answer. It supports only registers, and at most two unanswered
+ * history for each combination, and compares every response. It supports only registers, and at most two unanswered
  * writes.
  */
 interface Placed {
@@ -95,12 +95,12 @@ function readFits(step: Step, tree: ZnodeTree, placed: readonly Placed[]): boole
   return step.op !== "getData" || step.data === node.data;
 }
 
-/** Changes the content of one answer, not its position. */
+/** Changes the content of one response, not its position. */
 function withMistake(events: readonly Event[], at: number, kind: number): Event[] {
-  const answers = events.filter(
+  const responses = events.filter(
     (event) => event.type === "ok" && ["getData", "exists", "setData"].includes(event.f),
   );
-  const chosen = answers[at % Math.max(1, answers.length)];
+  const chosen = responses[at % Math.max(1, responses.length)];
   return events.map((event) => {
     if (event !== chosen) return event;
     const value = event.value as { readonly [name: string]: Json };

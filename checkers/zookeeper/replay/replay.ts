@@ -24,8 +24,8 @@ const replayedMax = 20_000_000;
 
 /**
  * Replays a history by its zxids (see Replay). If several unanswered writes could explain the same observation, an attempt
- * takes the most likely one. Others are tried only if an answer stays unexplained: first those that affect the same path,
- * and never those that cannot be related to it. An answer that nothing explains is a contradiction. Then the attempt that
+ * takes the most likely one. Others are tried only if a response stays unexplained: first those that affect the same path,
+ * and never those that cannot be related to it. A response that nothing explains is a contradiction. Then the attempt that
  * got furthest continues after it. A history without such choices needs one attempt.
  */
 export function replayHistory(history: ZookeeperHistory, options: ReplayOptions = {}): ReplayResult {

@@ -5,7 +5,7 @@ import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 
 type SessionSources = Pick<ZookeeperHistory, "lastAlive" | "closings" | "positioned" | "sessions">;
 
-/** When sessions were alive, according to their answers. */
+/** When sessions were alive, according to their responses. */
 export class SessionLives {
   readonly #lastAlive: ZookeeperHistory["lastAlive"];
   readonly #closed = new Set<string>();
@@ -29,13 +29,13 @@ export class SessionLives {
   }
 
   /**
-   * True if the session can have ended unseen before `zxid`: no later answer shows it alive, and no client closed it.
+   * True if the session can have ended unseen before `zxid`: no later response shows it alive, and no client closed it.
    */
   mayEnd(session: string, zxid: Zxid): boolean {
     return !this.#closed.has(session) && this.lastAlive(session) < zxid;
   }
 
-  /** The greatest zxid at which an answer shows the session alive. */
+  /** The greatest zxid at which a response shows the session alive. */
   lastAlive(session: string): Zxid {
     return this.#lastAlive.get(session)?.zxid ?? 0;
   }

@@ -154,7 +154,7 @@ export class ReplayState implements TreeListener {
     this.tree.applyUnasked(header, body);
   }
 
-  /** Takes a node from an answer that shows it. Some of its children may be unknown. */
+  /** Takes a node from a response that shows it. Some of its children may be unknown. */
   observe(path: string, stat: Stat, data: string | null | undefined): void {
     const isNew = this.tree.node(path) === undefined;
     if (isNew) this.assumeThere(parentPath(path));
@@ -222,7 +222,7 @@ export class ReplayState implements TreeListener {
   }
 
   /**
-   * Learns how the leader's release counts versions: from 3.10 on, it skips -1. Returns true if an answer shows that
+   * Learns how the leader's release counts versions: from 3.10 on, it skips -1. Returns true if a response shows that
    * the assumption was wrong.
    */
   learnRelease(before: number, after: number): boolean {

@@ -1,4 +1,4 @@
-import type { WatchEvent, ZnodeAnswer, ZnodeRequest } from "../../../model/index.ts";
+import type { WatchEvent, ZnodeResponse, ZnodeRequest } from "../../../model/index.ts";
 
 interface ClientWatches {
   readonly data: Set<string>;
@@ -29,22 +29,22 @@ export interface SimulatedClient {
   watches: ClientWatches;
   versions: Map<string, number>;
   open:
-    | { request: ZnodeRequest; options: { synced?: boolean }; executed: ZnodeAnswer | undefined; xid: number }
+    | { request: ZnodeRequest; options: { synced?: boolean }; executed: ZnodeResponse | undefined; xid: number }
     | undefined;
 }
 
-/** Notes what a client learns from an answer: versions, and the watches that it has set. */
-export function noteAnswer(client: SimulatedClient, request: ZnodeRequest, answer: ZnodeAnswer): void {
-  const stat = answer.error === null ? answer.result.stat : undefined;
+/** Notes what a client learns from a response: versions, and the watches that it has set. */
+export function noteResponse(client: SimulatedClient, request: ZnodeRequest, response: ZnodeResponse): void {
+  const stat = response.error === null ? response.result.stat : undefined;
   if (stat !== undefined && "path" in request) client.versions.set(request.path, stat.version);
-  if (answer.error === null && request.op === "addWatch")
+  if (response.error === null && request.op === "addWatch")
     client.watches[request.mode === "persistent" ? "persistent" : "persistentRecursive"].add(request.path);
-  if (answer.error === null && request.op === "removeWatches")
+  if (response.error === null && request.op === "removeWatches")
     for (const paths of Object.values(client.watches)) paths.delete(request.path);
   if (!("watch" in request) || request.watch !== true) return;
-  if (answer.error === null)
+  if (response.error === null)
     client.watches[request.op === "getChildren" ? "children" : "data"].add(request.path);
-  else if (request.op === "exists" && answer.error === "NoNode") client.watches.exists.add(request.path);
+  else if (request.op === "exists" && response.error === "NoNode") client.watches.exists.add(request.path);
 }
 
 /** Removes the watches that an event has used up. */

@@ -15,16 +15,16 @@ import {
   type LocalRequest,
   znodeCompletion,
   znodeInvocation,
-  type ZnodeAnswer,
+  type ZnodeResponse,
   type ZnodeRequest,
   ZnodeServer,
   serverName,
 } from "../../../model/index.ts";
 
 import { RandomRequests, parents, registers, type Drawn, type RequestOptions } from "./random-requests.ts";
-import { noWatches, noteAnswer, noteEvent, type SimulatedClient } from "./simulated-client.ts";
+import { noWatches, noteResponse, noteEvent, type SimulatedClient } from "./simulated-client.ts";
 
-/** Defects of the simulated ensemble. Each breaks a promise, so that the checks can be seen to fail. */
+/** Defects of the simulated ensemble. Each breaks a guarantee, so that the checks can be seen to fail. */
 export type SimulatedDefect =
   | "lost-write"
   | "applied-twice"
@@ -51,7 +51,7 @@ export interface SimulationOptions extends RequestOptions {
   readonly losses?: number;
   readonly expiries?: number;
   readonly defect?: SimulatedDefect;
-  /** A response is recorded before any later event, as `checkAnswers` demands. */
+  /** A response is recorded before any later event, as `checkResponses` demands. */
   readonly answersAtOnce?: boolean;
   /** The servers' releases in order, for example "3.8.6". By default, all run the latest one. */
   readonly releases?: readonly string[];
@@ -59,7 +59,7 @@ export interface SimulationOptions extends RequestOptions {
 
 /**
  * A history of a simulated ensemble. It has one log, servers that apply it at their own pace, and clients whose
- * sessions move and end. The seed determines everything. Without a defect, the ensemble keeps every promise by
+ * sessions move and end. The seed determines everything. Without a defect, the ensemble keeps every guarantee by
  * construction.
  */
 export function simulatedHistory(options: SimulationOptions): readonly Event[] {
@@ -124,7 +124,7 @@ class Simulation {
       if (typeof steps !== "number") this.#random.choose(steps[i]!);
       this.#step();
     }
-    for (const client of this.#clients) if (client.open !== undefined) this.#answer(client);
+    for (const client of this.#clients) if (client.open !== undefined) this.#respond(client);
     for (const server of this.#servers) this.#apply(server, this.log.length);
     this.#finalReads();
     return this.#events;
@@ -138,19 +138,19 @@ class Simulation {
         const request: ZnodeRequest = { op: parents.includes(path) ? "getChildren" : "getData", path };
         const marks = { final: true };
         this.#record(znodeInvocation(client.process, request, marks), client);
-        let answer = this.#servers[server]?.state.answer(
+        let response = this.#servers[server]?.state.respond(
           request as LocalRequest,
           client.connection,
-        ) as ZnodeAnswer;
+        ) as ZnodeResponse;
         if (
           this.#is("diverged-server") &&
           server === 1 &&
-          answer.error === null &&
+          response.error === null &&
           request.op === "getData"
         ) {
-          answer = { ...answer, result: { ...answer.result, data: "diverged" } };
+          response = { ...response, result: { ...response.result, data: "diverged" } };
         }
-        const outcome = { outcome: "answered", answer, xid: ++this.#xid } as const;
+        const outcome = { outcome: "answered", response, xid: ++this.#xid } as const;
         this.#record(znodeCompletion(client.process, request, outcome, this.#at(client), marks));
       }
     });
@@ -168,9 +168,9 @@ class Simulation {
       return;
     }
     if (this.#random.below(1000) < (this.#options.losses ?? 20)) this.#lose(client);
-    else if (this.#options.answersAtOnce === true) this.#answer(client);
+    else if (this.#options.answersAtOnce === true) this.#respond(client);
     else if (client.open.executed === undefined && this.#random.below(2) === 0) this.#execute(client);
-    else this.#answer(client);
+    else this.#respond(client);
   }
 
   // ---- clients
@@ -265,10 +265,10 @@ class Simulation {
     const request: ZnodeRequest = { op: "setWatches", relativeZxid, ...lists };
     const told = { ...request, relativeZxid: client.lastZxid };
     this.#record(znodeInvocation(client.process, told), client);
-    const answer = server.state.answer(request, client.connection);
-    const outcome = { outcome: "answered", answer, xid: ++this.#xid } as const;
+    const response = server.state.respond(request, client.connection);
+    const outcome = { outcome: "answered", response, xid: ++this.#xid } as const;
     this.#record(znodeCompletion(client.process, told, outcome, this.#at(client)));
-    client.lastZxid = Math.max(client.lastZxid, answer.zxid);
+    client.lastZxid = Math.max(client.lastZxid, response.zxid);
   }
 
   /** The session ends without a message to its client, which notices that later and opens another session. */
@@ -300,24 +300,24 @@ class Simulation {
     client.open = { request, options, executed: undefined, xid: ++this.#xid };
   }
 
-  /** The leader executes a write. The client's own server sends the answer. */
+  /** The leader executes a write. The client's own server sends the response. */
   #execute(client: SimulatedClient): void {
     const open = client.open;
     if (open === undefined || !isWrite(open.request)) return;
     open.executed = this.#write(client, open.request, open.xid);
   }
 
-  #write(client: SimulatedClient, request: WriteRequest, xid: number): ZnodeAnswer {
+  #write(client: SimulatedClient, request: WriteRequest, xid: number): ZnodeResponse {
     const defective = this.#random.below(20) === 0;
     if (this.#is("lost-write") && defective && request.op === "setData") return this.#pretend(request);
     const header = { session: client.session, cxid: xid, zxid: ++this.#zxid, timeMs: this.#timeMs() };
     let body = this.#preparation.prepare(header, request);
     if (this.#is("torn-multi") && defective && body.type === "multi") {
       const [first] = body.transactions;
-      const answer = this.#append({ header, body: first ?? body });
-      if (answer.error !== null) return answer;
-      const stat = answer.result.stat;
-      if (stat === undefined) return answer;
+      const response = this.#append({ header, body: first ?? body });
+      if (response.error !== null) return response;
+      const stat = response.result.stat;
+      if (stat === undefined) return response;
       const results = body.transactions.map((part) =>
         part.type === "check" ? ({ op: "check" } as const) : ({ op: "setData", stat } as const),
       );
@@ -327,18 +327,18 @@ class Simulation {
       const again = body.path.replace(/\d{10}$/, "0000000000");
       if (this.#leader.tree.node(again) === undefined) body = { ...body, path: again };
     }
-    const answer = this.#append({ header, body });
-    if (this.#is("applied-twice") && defective && body.type === "setData" && answer.error === null) {
+    const response = this.#append({ header, body });
+    if (this.#is("applied-twice") && defective && body.type === "setData" && response.error === null) {
       this.#append({ header, body: { ...body, version: body.version + 1 } });
     }
     if (this.#is("zxid-not-in-real-time") && defective)
-      return { ...answer, zxid: Math.max(1, answer.zxid - 5) };
-    return answer;
+      return { ...response, zxid: Math.max(1, response.zxid - 5) };
+    return response;
   }
 
   /** Answers a write that never reached the log. */
-  #pretend(request: Extract<WriteRequest, { op: "setData" }>): ZnodeAnswer {
-    const node = this.#leader.answer({ op: "exists", path: request.path }, "");
+  #pretend(request: Extract<WriteRequest, { op: "setData" }>): ZnodeResponse {
+    const node = this.#leader.respond({ op: "exists", path: request.path }, "");
     const zxid = ++this.#zxid;
     if (node.error !== null || node.result.stat === undefined) return { error: "NoNode", zxid };
     const { stat } = node.result;
@@ -348,57 +348,57 @@ class Simulation {
     return { error: null, zxid, result: { stat: changed } };
   }
 
-  #answer(client: SimulatedClient): void {
+  #respond(client: SimulatedClient): void {
     const open = client.open;
     const server = this.#servers[client.server];
     if (open === undefined || server === undefined) return;
     if (isWrite(open.request) && open.executed === undefined) this.#execute(client);
-    let answer = open.executed;
-    if (answer !== undefined) {
+    let response = open.executed;
+    if (response !== undefined) {
       this.#apply(server, this.log.length);
     } else {
       if (open.options.synced === true) this.#apply(server, this.log.length);
-      answer = server.state.answer(open.request as LocalRequest, client.connection);
+      response = server.state.respond(open.request as LocalRequest, client.connection);
       if (this.#is("stale-server-jumps-back") && this.#random.below(30) === 0)
-        answer = this.#older(open.request, answer);
+        response = this.#older(open.request, response);
       if (
         this.#is("wrong-data") &&
         this.#random.below(30) === 0 &&
-        answer.error === null &&
+        response.error === null &&
         open.request.op === "getData"
       ) {
-        answer = { ...answer, result: { ...answer.result, data: "wrong" } };
+        response = { ...response, result: { ...response.result, data: "wrong" } };
       }
     }
     client.open = undefined;
-    const outcome = { outcome: "answered", answer, xid: open.xid } as const;
+    const outcome = { outcome: "answered", response, xid: open.xid } as const;
     this.#record(znodeCompletion(client.process, open.request, outcome, this.#at(client), open.options));
-    client.lastZxid = Math.max(client.lastZxid, answer.zxid);
-    noteAnswer(client, open.request, answer);
+    client.lastZxid = Math.max(client.lastZxid, response.zxid);
+    noteResponse(client, open.request, response);
     this.#deliverLate();
   }
 
-  /** The answer that the tree would have given some transactions ago. */
-  #older(request: ZnodeRequest, answer: ZnodeAnswer): ZnodeAnswer {
-    if (isWrite(request) || this.log.length < 12) return answer;
+  /** The response that the tree would have given some transactions ago. */
+  #older(request: ZnodeRequest, response: ZnodeResponse): ZnodeResponse {
+    if (isWrite(request) || this.log.length < 12) return response;
     const past = new ZnodeServer<string>({ deliver: () => {} });
-    const until = this.log.findIndex(({ header }) => header.zxid >= answer.zxid) - 4;
+    const until = this.log.findIndex(({ header }) => header.zxid >= response.zxid) - 4;
     for (const { header, body } of this.log.slice(0, Math.max(8, until))) past.apply(header, body);
-    return past.answer(request as LocalRequest, "");
+    return past.respond(request as LocalRequest, "");
   }
 
   #finish(client: SimulatedClient, request: ZnodeRequest): void {
     this.#invoke(client, { request, options: {} });
-    this.#answer(client);
+    this.#respond(client);
   }
 
   // ---- servers
 
-  #append(transaction: Transaction): ZnodeAnswer {
+  #append(transaction: Transaction): ZnodeResponse {
     this.log.push(transaction);
-    const answer = this.#leader.apply(transaction.header, transaction.body);
+    const response = this.#leader.apply(transaction.header, transaction.body);
     this.#preparation.applied(transaction.header.zxid);
-    return answer;
+    return response;
   }
 
   #apply(server: { readonly state: ZnodeServer<string>; applied: number }, until: number): void {

@@ -29,9 +29,9 @@ export class SmallHistory {
     return this;
   }
 
-  ok({ process, ...evidence }: Caller, f: string, value: Fields, zxid: number, answer: Fields = {}): this {
+  ok({ process, ...evidence }: Caller, f: string, value: Fields, zxid: number, response: Fields = {}): this {
     this.invoke({ process, ...evidence }, f, value);
-    this.#builder.at(++this.#ms * 1e6).ok(process, { ...value, ...answer }, { ...evidence, zxid });
+    this.#builder.at(++this.#ms * 1e6).ok(process, { ...value, ...response }, { ...evidence, zxid });
     return this;
   }
 
@@ -41,7 +41,7 @@ export class SmallHistory {
     return this;
   }
 
-  /** An operation without an answer. */
+  /** An operation without a response. */
   lost({ process, ...evidence }: Caller, f: string, value: Fields): this {
     this.invoke({ process, ...evidence }, f, value);
     this.#builder.at(++this.#ms * 1e6).info(process, value, { ...evidence, error: "connection lost" });

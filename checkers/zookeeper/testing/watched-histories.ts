@@ -12,7 +12,7 @@ import {
   watchEventDraft,
   watchesProcess,
   type WriteRequest,
-  type ZnodeAnswer,
+  type ZnodeResponse,
   znodeCompletion,
   znodeInvocation,
   type ZnodeRequest,
@@ -30,13 +30,13 @@ export type WatchMove =
   | { readonly what: "write"; readonly request: ZnodeRequest }
   /**
    * The session loses its connection and sets its watches again on the next one. With `isLost` it also loses the
-   * answer to its last request.
+   * response to its last request.
    */
   | {
       readonly what: "cut";
       readonly session: 0 | 1;
       readonly isLost: boolean;
-      /** The history has no event for it, if an answer is lost. */
+      /** The history has no event for it, if a response is lost. */
       readonly isUntold?: boolean;
       readonly toOld: boolean;
       readonly meanwhile: readonly ZnodeRequest[];
@@ -115,7 +115,7 @@ class ClientWatches {
   };
   #newest: Zxid = 0;
 
-  answered(request: ZnodeRequest, { error, zxid }: ZnodeAnswer): void {
+  answered(request: ZnodeRequest, { error, zxid }: ZnodeResponse): void {
     this.#newest = Math.max(this.#newest, zxid);
     if (request.op === "addWatch")
       this.#paths[request.mode === "persistent" ? "persistent" : "persistentRecursive"].add(request.path);
@@ -152,7 +152,7 @@ class ClientWatches {
 interface OpenRequest {
   readonly process: number;
   readonly request: ZnodeRequest;
-  answer: ZnodeAnswer | undefined;
+  response: ZnodeResponse | undefined;
 }
 
 /** A session with watches. Its requests are answered in order, and noted at any time after that. */
@@ -221,8 +221,8 @@ class World {
     const process = this.#writers;
     const name = `0x${process}`;
     this.builder.add({ ...znodeInvocation(process, request), session: name });
-    const answer = this.#append(name, request as WriteRequest);
-    this.#complete(process, name, request, answer);
+    const response = this.#append(name, request as WriteRequest);
+    this.#complete(process, name, request, response);
     if (request.op === "closeSession") this.#writers++;
   }
 
@@ -235,13 +235,13 @@ class World {
     return { state: new ZnodeServer<string>({ deliver, features: serverFeatures(version) }), applied: 0 };
   }
 
-  #append(session: string, request: WriteRequest): ZnodeAnswer {
+  #append(session: string, request: WriteRequest): ZnodeResponse {
     const header = { session, cxid: 0, zxid: ++this.#zxid, timeMs: 0 };
     const body = this.#preparation.prepare(header, request);
     this.#log.push({ header, body });
-    const answer = this.#leader.apply(header, body);
+    const response = this.#leader.apply(header, body);
     this.#preparation.applied(this.#zxid);
-    return answer;
+    return response;
   }
 
   #apply(server: Server, upTo: number): void {
@@ -251,13 +251,13 @@ class World {
     }
   }
 
-  #complete(process: number, session: string, request: ZnodeRequest, answer: ZnodeAnswer | undefined): void {
+  #complete(process: number, session: string, request: ZnodeRequest, response: ZnodeResponse | undefined): void {
     const where = { session, server: "server" };
     const xid = ++this.#xid;
     const outcome =
-      answer === undefined
+      response === undefined
         ? ({ outcome: "unknown", reason: "the connection was lost", xid } as const)
-        : ({ outcome: "answered", answer, xid } as const);
+        : ({ outcome: "answered", response, xid } as const);
     this.builder.add(znodeCompletion(process, request, outcome, where));
   }
 
@@ -265,31 +265,31 @@ class World {
     if (watcher.open.length === openMax) return;
     const process = watcher.first + watcher.requests++;
     this.builder.add({ ...znodeInvocation(process, request), session: watcher.name });
-    watcher.open.push({ process, request, answer: undefined });
+    watcher.open.push({ process, request, response: undefined });
   }
 
   #serve({ name, open, server }: Watcher): void {
-    const next = open.find(({ answer }) => answer === undefined);
+    const next = open.find(({ response }) => response === undefined);
     if (next === undefined) return;
     if (isWrite(next.request)) {
-      next.answer = this.#append(name, next.request as WriteRequest);
+      next.response = this.#append(name, next.request as WriteRequest);
       this.#apply(server, this.#log.length);
-    } else next.answer = server.state.answer(next.request as LocalRequest, name);
+    } else next.response = server.state.respond(next.request as LocalRequest, name);
   }
 
   #note(watcher: Watcher, which: number): void {
-    const delivered = watcher.open.filter(({ answer }) => answer !== undefined);
+    const delivered = watcher.open.filter(({ response }) => response !== undefined);
     const one = delivered[which % Math.max(1, delivered.length)];
-    if (one?.answer === undefined) return;
+    if (one?.response === undefined) return;
     watcher.open = watcher.open.filter((each) => each !== one);
-    this.#complete(one.process, watcher.name, one.request, one.answer);
-    watcher.watches.answered(one.request, one.answer);
+    this.#complete(one.process, watcher.name, one.request, one.response);
+    watcher.watches.answered(one.request, one.response);
   }
 
   /** Answers and notes all requests except the last `except`. */
   #finish(watcher: Watcher, except: number): void {
     while (watcher.open.length > except) {
-      if (watcher.open[0]?.answer === undefined) this.#serve(watcher);
+      if (watcher.open[0]?.response === undefined) this.#serve(watcher);
       this.#note(watcher, 0);
     }
   }
@@ -331,14 +331,14 @@ export interface Plan {
   readonly moves: readonly WatchMove[];
   /** True if the sessions begin on servers that send no zxids and keep one mode for each watched path. */
   readonly startsOld: boolean;
-  /** Any answer may be lost, including those to writes, and a lost connection may leave no event. */
+  /** Any response may be lost, including those to writes, and a lost connection may leave no event. */
   readonly losesAny?: boolean;
   readonly damage: Damage;
   readonly which: number;
   readonly by: number;
 }
 
-/** The observations of the sessions on servers that keep their promises. */
+/** The observations of the sessions on servers that keep their guarantees. */
 export function historyOf(plan: Plan): readonly Event[] {
   const world = new World(plan);
   for (const move of plan.moves) world.take(move);

@@ -22,7 +22,7 @@ export interface WatchesComparison {
 }
 
 /**
- * Judges a history with checkWatches, which gets the real changes of the tree, and with its twin. `alter` adds damage
+ * Checks a history with checkWatches, which gets the real changes of the tree, and with its twin. `alter` adds damage
  * to that of the plan.
  */
 export function compare(plan: Plan, alter: (event: Event) => Event = (event) => event): WatchesComparison {

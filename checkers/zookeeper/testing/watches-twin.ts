@@ -12,11 +12,11 @@ import type { Step } from "../history/steps.ts";
 
 /*
  * The slow twin of checkWatches. It follows each session's connections and tries every way in which the server may
- * have answered. There are several, because the history has an answer when it was noted, which may be later than it
+ * have answered. There are several, because the history has a response when it was noted, which may be later than it
  * was sent.
  *
  * A server applies transactions and executes the requests of the connection in order. It sends watch events and
- * answers in that order. An answer shows the tree at its zxid. A request without an answer may have been executed at
+ * answers in that order. A response shows the tree at its zxid. A request without a response may have been executed at
  * any zxid, or never. Watches disappear with the connection. If they are set again, each of them first reports what
  * has changed since the zxid in the request. There are two kinds of servers: those that send the zxids of events, and
  * those (before 3.9) that do not, and on which the modes of a connection's watches of a path replace each other.
@@ -248,7 +248,7 @@ function told(from: Connection, event: WatchReport, changes: readonly Change[]):
   });
 }
 
-/** True if a server that keeps the promises of watches can have caused what the session saw. */
+/** True if a server that keeps the guarantees of watches can have caused what the session saw. */
 function isLegalFor(session: string, events: readonly Event[], steps: readonly Step[]): boolean {
   const changes = changesOf(steps);
   const own = new Map<number, Step>();
@@ -308,7 +308,7 @@ function lossesAt(now: Connection, step: Step, changes: readonly Change[]): read
   });
 }
 
-/** True if servers that keep the promises of watches can have caused what all sessions saw. */
+/** True if servers that keep the guarantees of watches can have caused what all sessions saw. */
 export function isLegal(events: readonly Event[]): boolean {
   const { steps } = readEvents(events);
   const sessions = new Set(events.flatMap((event) => parseWatchEvent(event)?.session ?? []));

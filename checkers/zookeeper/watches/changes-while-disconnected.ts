@@ -13,8 +13,8 @@ export interface MissedChange {
 
 /**
  * The changes that a server reports at once when a client sets its watches again after a reconnection
- * (DataTree.setWatches). `tree` is the tree at the time of the answer. Each watch is reported separately, without a
- * zxid, before the answer.
+ * (DataTree.setWatches). `tree` is the tree at the time of the response. Each watch is reported separately, without a
+ * zxid, before the response.
  */
 export function missedChanges(step: Step, tree: ZnodeTree): readonly MissedChange[] {
   const relative = step.request["relativeZxid"] as number;

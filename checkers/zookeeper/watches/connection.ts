@@ -31,16 +31,16 @@ const noPaths: readonly string[] = [];
 
 /**
  * One connection of a session, and what its server does on it. The server applies transactions and executes requests
- * in one order. It sends an event for each change on which there is a watch, and an answer for each request, in that
+ * in one order. It sends an event for each change on which there is a watch, and a response for each request, in that
  * same order. A read is answered at the zxid of the last applied transaction, a write at its own. So the changes, and
- * the requests with the zxids of their answers, determine everything that the server sends. Each event that was
+ * the requests with the zxids of their responses, determine everything that the server sends. Each event that was
  * delivered is compared with the next expected one.
  *
- * The history has an event when it was delivered, and an answer when it was noted, which may be later. So a request
+ * The history has an event when it was delivered, and a response when it was noted, which may be later. So a request
  * that sets or removes watches waits until something shows that it was answered: its own note, the note of a later
  * request, an event of a later change, or an event that nothing else explains.
  *
- * Sometimes the history does not determine what the server did: if a request has no answer, if a write may have
+ * Sometimes the history does not determine what the server did: if a request has no response, if a write may have
  * happened at any time, or if events have no zxid. Then a watch may be a `maybe`. It can explain an event that
  * nothing else explains, but no event is demanded from it.
  */
@@ -96,7 +96,7 @@ export class Connection {
     if (step.zxid <= 0 || step.op === "addAuth") return;
     this.#passed(step, seenAt);
     const told = this.#toldBefore(step.invokedAt);
-    if (told !== undefined && told.zxid > step.zxid) this.#facts.found.answerAfterEvent(step, told);
+    if (told !== undefined && told.zxid > step.zxid) this.#facts.found.responseAfterEvent(step, told);
   }
 
   /** The last event before an index of the history. */
@@ -106,7 +106,7 @@ export class Connection {
     return this.#events[at];
   }
 
-  /** A request has no answer. Requests that follow may be on another connection. */
+  /** A request has no response. Requests that follow may be on another connection. */
   lost(): void {
     this.#isLost = true;
   }
@@ -313,7 +313,7 @@ function isDoubtful(paths: readonly string[], kind: WatchKind, at: string): bool
   return paths.some((path) => covers(kind, at, path));
 }
 
-/** True if the history contains the zxid of the answer. */
+/** True if the history contains the zxid of the response. */
 function isPlaced(step: Step): boolean {
   return step.isAnswered && step.zxid > 0;
 }

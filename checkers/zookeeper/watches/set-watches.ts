@@ -101,7 +101,7 @@ function mayBe({ list, type }: Missed, told: WatchEventType): boolean {
   return told === "NodeDeleted" || told === (list === "data" ? "NodeDataChanged" : "NodeChildrenChanged");
 }
 
-/** True if something certainly changed between what the client had seen and the answer. */
+/** True if something certainly changed between what the client had seen and the response. */
 function hasChanged(step: Step, list: "data" | "children", path: string, changes: WatchedChanges): boolean {
   const told = changes.of(list, path);
   const first = told[firstAfter(told, step.request["relativeZxid"] as Zxid)];

@@ -1,12 +1,12 @@
 import type { Blame } from "../../../model/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
 import { blameOneOf } from "../../blame.ts";
-import type { PromiseCheck } from "../../promise-check.ts";
+import type { GuaranteeCheck } from "../../guarantee-check.ts";
 import { EventReference, type RecordedEvents } from "../../recorded-events.ts";
 import { noticeOf, type WrongNotice, type Doubt, type KindWith } from "../../sentences/index.ts";
 import type { Step } from "../history/steps.ts";
 import type { WatchStep } from "../history/zookeeper-history.ts";
-import { referTo } from "../promises/describe.ts";
+import { referTo } from "../guarantees/describe.ts";
 import type { ZnodeChange } from "../replay/state.ts";
 import type { SuspectServers } from "../replay/suspects.ts";
 import { eventOf, type WatchList } from "./watch-kinds.ts";
@@ -19,9 +19,9 @@ export interface DeliveredEvent {
   readonly index: number;
 }
 
-/** Describes violations of the promises of watches. */
+/** Describes violations of the guarantees of watches. */
 export class WatchViolations {
-  readonly #promise: PromiseCheck;
+  readonly #guarantee: GuaranteeCheck;
   readonly #events: RecordedEvents;
   readonly #suspects: SuspectServers;
 
@@ -31,13 +31,13 @@ export class WatchViolations {
 
   /** `doubt` is set if it is not certain which connection has which watches. */
   constructor(
-    promise: PromiseCheck,
+    guarantee: GuaranteeCheck,
     events: RecordedEvents,
     suspects: SuspectServers,
     mayHaveOlder: (session: string) => boolean,
     doubt?: Doubt,
   ) {
-    this.#promise = promise;
+    this.#guarantee = guarantee;
     this.#events = events;
     this.#suspects = suspects;
     this.#doubt = doubt;
@@ -47,7 +47,7 @@ export class WatchViolations {
   /** An event of the history proves that a watch should have reported a change before it. */
   left(change: ZnodeChange, { kind, path, step, zxid }: Registration, seenAt: number): void {
     const others = [step.invocation, step.completion];
-    this.#promise.broken({
+    this.#guarantee.broken({
       kind: "missed-watch-event",
       details: {
         watch: { kind, path, zxid },
@@ -65,7 +65,7 @@ export class WatchViolations {
   }
 
   afterReply(watch: WatchStep, reply: Step): void {
-    this.#promise.broken({
+    this.#guarantee.broken({
       kind: "late-watch-event",
       details: { event: noticeOf(watch), reply: referTo(reply) },
       at: this.#event(watch.index),
@@ -77,7 +77,7 @@ export class WatchViolations {
 
   outOfOrder(watch: WatchStep, before: DeliveredEvent): void {
     const { session, index } = watch;
-    this.#promise.broken({
+    this.#guarantee.broken({
       kind: "reordered-watch-events",
       details: {
         session,
@@ -91,8 +91,8 @@ export class WatchViolations {
     });
   }
 
-  answerAfterEvent(step: Step, told: DeliveredEvent): void {
-    this.#promise.broken({
+  responseAfterEvent(step: Step, told: DeliveredEvent): void {
+    this.#guarantee.broken({
       kind: "response-behind-watch-event",
       details: { operation: referTo(step), told: told.zxid, toldAt: this.#event(told.index).place },
       at: step.reply,
@@ -119,7 +119,7 @@ export class WatchViolations {
 
   missedUntold(step: Step, list: WatchList, path: string, seenAt: number): void {
     const others = [step.invocation, step.completion];
-    this.#promise.broken({
+    this.#guarantee.broken({
       kind: "missed-change-on-reconnect",
       details: { setBy: referTo(step), list, path, since: step.request["relativeZxid"] as number },
       at: this.#event(seenAt),
@@ -139,7 +139,7 @@ export class WatchViolations {
   }
 
   #broken(kind: KindWith<WrongNotice>, watch: WatchStep): void {
-    this.#promise.broken({
+    this.#guarantee.broken({
       kind,
       details: { session: watch.session, event: noticeOf(watch) },
       at: this.#event(watch.index),

@@ -118,7 +118,7 @@ export function pathsOf(step: Step, list: WatchList): readonly string[] {
   return step.request[list] as readonly string[];
 }
 
-/** True if the answer confirms that the watches are set. */
+/** True if the response confirms that the watches are set. */
 export function isSet(step: Step): boolean {
   return step.outcome === "ok" || (step.op === "exists" && step.error === "NoNode");
 }

@@ -15,6 +15,6 @@ test("blames nobody if ephemeral nodes may disappear at any time, in 50,000 hist
   expect(neverBlames(50_000)).toBeGreaterThan(5000);
 });
 
-test("blames nobody if any answers are lost, in 100,000 histories", { timeout: 600_000 }, () => {
+test("blames nobody if any responses are lost, in 100,000 histories", { timeout: 600_000 }, () => {
   expect(neverBlamesLosses(100_000)).toBeGreaterThan(20_000);
 });

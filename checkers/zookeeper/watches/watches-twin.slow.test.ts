@@ -18,7 +18,7 @@ test("blames nobody if ephemeral nodes may disappear at any time", () => {
   expect(neverBlames(300)).toBeGreaterThan(20);
 });
 
-test("blames nobody if any answers are lost, and if the end of a connection is not recorded", () => {
+test("blames nobody if any responses are lost, and if the end of a connection is not recorded", () => {
   expect(neverBlamesLosses(sized(375, 1500))).toBeGreaterThan(sized(50, 200));
 });
 

@@ -41,7 +41,7 @@ function damagedTo(moves: readonly WatchMove[], type: string, by: number): unkno
 
 test.each<[string, readonly WatchMove[]]>([
   [
-    "an event noted while the request was open, after the answer",
+    "an event noted while the request was open, after the response",
     [...ask(addWatch("/c")), ...write(set("/c")), ...write(set("/c")), note],
   ],
   [

@@ -1,7 +1,7 @@
 import { firstAtLeast } from "../../ascending.ts";
-import { PromiseCheck } from "../../promise-check.ts";
+import { GuaranteeCheck } from "../../guarantee-check.ts";
 import type { Doubt } from "../../sentences/index.ts";
-import { referTo } from "../promises/describe.ts";
+import { referTo } from "../guarantees/describe.ts";
 import { isUnknownSession, type Step } from "../history/steps.ts";
 import type { SessionStep, WatchStep, ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { SuspectServers } from "../replay/suspects.ts";
@@ -11,7 +11,7 @@ import { WatchViolations } from "./violations.ts";
 import { pathsOf } from "./watch-kinds.ts";
 
 /*
- * HOW WATCHES ARE JUDGED. The replay shows how the tree changed. A `Connection` is one session's connection to one
+ * HOW WATCHES ARE Checked. The replay shows how the tree changed. A `Connection` is one session's connection to one
  * server, and knows which watches that server holds for it. Replies and events of a connection come in one order, and
  * replies have zxids. That determines what the server has to send, so each event is compared with the next expected
  * one. The slow twin (`testing/watches-twin.ts`) tries all ways in which the servers may have answered. Both must
@@ -19,7 +19,7 @@ import { pathsOf } from "./watch-kinds.ts";
  */
 
 /**
- * Judges watches, connection by connection. Every event comes from a watch. A one-shot watch sends one event, a
+ * Checks watches, connection by connection. Every event comes from a watch. A one-shot watch sends one event, a
  * persistent one an event for each change. Events come in the order of their changes, and before any reply that shows
  * the change. None is missing while the connection lasts. Watches that are set again after a reconnection report
  * missed changes at once. Changes that a persistent watch misses while disconnected are only counted, because
@@ -34,10 +34,10 @@ import { pathsOf } from "./watch-kinds.ts";
  * for that, but they must fit. Servers before 3.9 send none, and replace a watch's mode by the next one. A connection
  * counts as one to such a server if none of its events has a zxid.
  *
- * The check never blames a server for something that the history leaves open. It does not judge:
+ * The check never blames a server for something that the history leaves open. It does not check:
  * - the order of events of different paths of one transaction;
  * - missing events of paths whose ACL may hide them, which the verdict counts;
- * - the answers of removeWatches.
+ * - the responses of removeWatches.
  *
  * It is lenient where unknown changes are possible. An event still needs a watch that can have sent it. These cases
  * are:
@@ -48,12 +48,12 @@ import { pathsOf } from "./watch-kinds.ts";
  * - watches that were set by replies without a zxid;
  * - everything after an unanswered operation, if no session event shows that its connection has ended.
  */
-export function checkWatches(history: ZookeeperHistory, replay: WatchedReplay): PromiseCheck {
+export function checkWatches(history: ZookeeperHistory, replay: WatchedReplay): GuaranteeCheck {
   return new WatchCheck(history, replay).run();
 }
 
 class WatchCheck {
-  readonly #promise = new PromiseCheck(
+  readonly #guarantee = new GuaranteeCheck(
     "watches",
     "A watch reports every change once, in order, and before its client can read the change.",
   );
@@ -71,7 +71,7 @@ class WatchCheck {
       missed: replay.missed,
       mayHide: (path) => history.unreadable.has(path),
       found: new WatchViolations(
-        this.#promise,
+        this.#guarantee,
         history.events,
         new SuspectServers(replay.contradictions),
         (session) => replay.isExcerpt && !this.#begun.has(session),
@@ -81,7 +81,7 @@ class WatchCheck {
     };
   }
 
-  run(): PromiseCheck {
+  run(): GuaranteeCheck {
     tellInOrder(this.#history, {
       invoked: (step) => this.#of(step.session, step.invokedAt).invoked(step),
       completed: (step) => this.#completed(step),
@@ -91,7 +91,7 @@ class WatchCheck {
         this.#connections.delete(session);
       },
     });
-    return this.#promise;
+    return this.#guarantee;
   }
 
   #completed(step: Step): void {
@@ -102,13 +102,13 @@ class WatchCheck {
     }
     if (step.op === "setWatches" && step.outcome === "ok") this.#noteSettingAgain(step);
     else if (step.setsWatches && this.#facts.mayHide(step.path))
-      this.#promise.notJudged("their znodes have ACLs that may hide them, so a missing one proves nothing");
+      this.#guarantee.notChecked("their znodes have ACLs that may hide them, so a missing one proves nothing");
     this.#of(step.session, step.completedAt).answered(step);
   }
 
   #told(watch: WatchStep): void {
     if (watch.type.endsWith("Removed")) return;
-    this.#promise.checked();
+    this.#guarantee.checked();
     this.#of(watch.session, watch.index).delivered(watch);
   }
 
@@ -123,12 +123,12 @@ class WatchCheck {
 
   #noteSettingAgain(step: Step): void {
     const { missed, changes, mayHide } = this.#facts;
-    this.#promise.checked(missed.get(step)?.filter(({ path }) => !mayHide(path)).length ?? 0);
+    this.#guarantee.checked(missed.get(step)?.filter(({ path }) => !mayHide(path)).length ?? 0);
     const relative = step.request["relativeZxid"] as number;
     let gap = 0;
     for (const list of ["persistent", "persistentRecursive"] as const)
       for (const path of pathsOf(step, list)) gap += changes.between(path, relative, step.zxid);
-    if (gap > 0) this.#promise.count("changes missed by persistent watches", gap);
+    if (gap > 0) this.#guarantee.count("changes missed by persistent watches", gap);
   }
 }
 

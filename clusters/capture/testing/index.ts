@@ -9,7 +9,7 @@ import {
   ZnodeServer,
 } from "../../../model/index.ts";
 import { JuteWriter } from "../../protocol/jute-writer.ts";
-import { writeAnswer } from "../../protocol/replies.ts";
+import { writeResponse } from "../../protocol/replies.ts";
 import { requestType, writeRequest } from "../../protocol/requests.ts";
 import { CaptureReader } from "../capture-reader.ts";
 import { type Packet, PacketReader } from "../packets.ts";
@@ -187,15 +187,15 @@ export function writeRegisterCapture(path: string, operations: number): void {
       zxid: Math.max(2 ** 32, tree.lastProcessedZxid) + 1,
       timeMs: 1_800_000_000_000 + i,
     };
-    const answer =
+    const response =
       request.op === "getData"
-        ? server.answer(request, client)
+        ? server.respond(request, client)
         : server.apply(header, preparation.prepare(header, request, []));
     for (const side of [0, 1]) {
       writer.frame(() =>
         side === 0
           ? writeRequest(writer, request, i + 1, "3.6")
-          : writeAnswer(writer, i + 1, requestType(request, "3.6"), answer),
+          : writeResponse(writer, i + 1, requestType(request, "3.6"), response),
       );
       const [payload, numbers] = [writer.take(), sent[client]!];
       const bytes = Buffer.concat([headers[client]![side]!, payload]);

@@ -84,5 +84,5 @@ export const clockRate: FaultEntry = {
   how: "nothing does it",
   mechanisms: [],
   misfit: () =>
-    "a Java machine whose monotonic clock runs at another rate waits wrongly (libfaketime fakes its clocks, not the kernel's waits)",
+    "a JVM whose monotonic clock runs at another rate waits wrongly (libfaketime fakes its clocks, not the kernel's waits)",
 };

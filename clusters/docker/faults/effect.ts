@@ -1,6 +1,6 @@
 import type { FaultKind, Fault } from "../../../model/fault.ts";
 import type { ServerName } from "../../../model/server-names.ts";
-import type { Repair, ZnodeAnswer, ZnodeRequest } from "../../../model/index.ts";
+import type { Repair, ZnodeResponse, ZnodeRequest } from "../../../model/index.ts";
 import type { ServerRole } from "../../cluster.ts";
 import type { MessageRule } from "../../interposer/rules.ts";
 import type { Disks } from "../disks.ts";
@@ -32,7 +32,7 @@ export interface DockerEnsemble {
     request: ZnodeRequest,
     except: readonly ServerName[],
     timeoutMs: number,
-  ): Promise<ZnodeAnswer | undefined>;
+  ): Promise<ZnodeResponse | undefined>;
   repaired(repair: Repair): void;
 }
 

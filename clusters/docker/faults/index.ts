@@ -2,7 +2,7 @@ import type { FaultKind } from "../../../model/fault.ts";
 import { breakpoint } from "./breakpoint.ts";
 import { clock, clockRate, wallClock } from "./clock.ts";
 import { command } from "./command.ts";
-import { damage } from "./damage.ts";
+import { damage } from "./corrupt-log.ts";
 import { diskError, diskFull, powerCut, slowDisk } from "./disk-faults.ts";
 import { diskSpace } from "./disk-space.ts";
 import type { FaultEntry, Mechanism } from "./effect.ts";
@@ -13,7 +13,7 @@ import { logWrites } from "./log-writes.ts";
 import { reconfig } from "./membership.ts";
 import { cuts } from "./message-rules.ts";
 import { loss, packets, partition, reset } from "./packets.ts";
-import { processor, starve } from "./processor.ts";
+import { processor, cpuThrottle } from "./processor.ts";
 import { rollingRestart, upgrade } from "./rolling.ts";
 import { delay, slowLinks } from "./slow-links.ts";
 
@@ -35,7 +35,7 @@ export const entries: { readonly [kind in FaultKind]: FaultEntry } = {
   kill,
   pause,
   "power-cut": powerCut,
-  starve,
+  cpuThrottle,
   "disk-full": diskFull,
   "disk-error": diskError,
   "slow-disk": slowDisk,

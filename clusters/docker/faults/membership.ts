@@ -68,7 +68,7 @@ async function leave(server: ServerName, ensemble: DockerEnsemble): Promise<void
 }
 
 /**
- * Repeats the request until the ensemble's configuration shows the change. The answer to a reconfig may be lost, and
+ * Repeats the request until the ensemble's configuration shows the change. The response to a reconfig may be lost, and
  * always is if the leader leaves. Throws OperationError if the change never happens.
  */
 async function change(
@@ -84,8 +84,8 @@ async function change(
     const members = await membersNow(server, ensemble);
     if (members?.has(id) === isIn) return;
     const request = { op: "reconfig", ...wanted, members: null, version: -1 } as const;
-    const answer = await ensemble.ask(request, [server], askMs);
-    if (answer !== undefined) last = answer.error ?? "it was granted";
+    const response = await ensemble.ask(request, [server], askMs);
+    if (response !== undefined) last = response.error ?? "it was granted";
     await sleep(pollMs);
   }
   throw new OperationError(
@@ -100,8 +100,8 @@ async function membersNow(
   server: ServerName,
   ensemble: DockerEnsemble,
 ): Promise<ReadonlySet<number> | undefined> {
-  const answer = await ensemble.ask({ op: "getData", path: "/zookeeper/config" }, [server], askMs);
-  if (answer === undefined || answer.error !== null) return undefined;
-  const text = answer.result.data ?? "";
+  const response = await ensemble.ask({ op: "getData", path: "/zookeeper/config" }, [server], askMs);
+  if (response === undefined || response.error !== null) return undefined;
+  const text = response.result.data ?? "";
   return new Set([...text.matchAll(/^server\.(\d+)=/gm)].map(([, number]) => Number(number)));
 }

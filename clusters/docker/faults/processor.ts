@@ -7,8 +7,8 @@ const limits = new WeakMap<DockerServer, number>();
 export const processor: Mechanism = {
   undo: (member) => [{ step: "unlimit", container: member.serverContainer }],
   async settle(member, inForce) {
-    const shares = hits(member.name, inForce, "starve").map((fault) =>
-      fault.kind === "starve" ? fault.share : 1,
+    const shares = hits(member.name, inForce, "cpu-throttle").map((fault) =>
+      fault.kind === "cpu-throttle" ? fault.share : 1,
     );
     const share = shares.length === 0 ? undefined : Math.min(...shares);
     if (limits.get(member) === share) return;
@@ -21,7 +21,7 @@ export const processor: Mechanism = {
   },
 };
 
-export const starve: FaultEntry = {
+export const cpuThrottle: FaultEntry = {
   how: "the kernel's quota of processor time for the container",
   mechanisms: [processor],
   async probe({ engine }) {

@@ -9,7 +9,7 @@ afterEach(() => {
   vi.unstubAllEnvs();
 });
 
-/** An Engine with this answer to a pull. Returns the requests that it got. */
+/** An Engine with this response to a pull. Returns the requests that it got. */
 async function engineThat(answers: (response: ServerResponse) => void): Promise<readonly string[]> {
   const asked: string[] = [];
   const server = createServer((request, response) => {
@@ -26,7 +26,7 @@ async function engineThat(answers: (response: ServerResponse) => void): Promise<
 }
 
 const event = (fields: object): string => `${JSON.stringify(fields)}\r\n`;
-const patience = { answerMs: 500, standstillMs: 500 };
+const patience = { responseMs: 500, standstillMs: 500 };
 
 test.each([
   ["zookeeper:3.9.4", "fromImage=zookeeper&tag=3.9.4"],
@@ -57,7 +57,7 @@ test.each<[string, (response: ServerResponse) => void, RegExp]>([
     (response) => void response.write(event({ status: "Downloading" })),
     /the registry does not answer/,
   ],
-])("pulls nothing if the registry %s", async (_, answers, message) => {
-  await engineThat(answers);
+])("pulls nothing if the registry %s", async (_, responses, message) => {
+  await engineThat(responses);
   expect(await pullImage("zookeeper:3.9.4", () => {}, patience)).toMatch(message);
 });

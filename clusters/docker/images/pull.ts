@@ -6,11 +6,11 @@ import { findImage } from "./local-images.ts";
 
 /** How long a registry may take to answer, and how long a download may pause, in ms. */
 export interface Patience {
-  readonly answerMs: number;
+  readonly responseMs: number;
   readonly standstillMs: number;
 }
 
-const usualPatience: Patience = { answerMs: 30_000, standstillMs: 60_000 };
+const usualPatience: Patience = { responseMs: 30_000, standstillMs: 60_000 };
 
 /** Pulls an image unless the Engine has it. Throws OperationError "unknown-image". */
 export async function requireImage(engine: Engine, image: string, progress: ProgressListener): Promise<void> {
@@ -28,13 +28,13 @@ export async function requireImage(engine: Engine, image: string, progress: Prog
 export async function pullImage(
   image: string,
   progress: ProgressListener,
-  { answerMs, standstillMs }: Patience = usualPatience,
+  { responseMs, standstillMs }: Patience = usualPatience,
 ): Promise<string | undefined> {
   // The time to load the client does not count against the registry.
   const engine = await streamingEngine();
   const tooLong = new AbortController();
   const giveUp = (): void => tooLong.abort();
-  let timer = setTimeout(giveUp, answerMs);
+  let timer = setTimeout(giveUp, responseMs);
   let state = "";
   const reporting = reportLastLine(() => state, progress);
   try {

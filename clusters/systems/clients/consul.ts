@@ -25,8 +25,8 @@ export function consulClient({ servers, first, sessionMs, settings }: ClientOpti
     JSON.parse((await forWrites.ask(`/v1/${path}`, { method: "PUT", body })).text) as Reply;
   /** Undefined if there is nothing. */
   async function get<Reply>(path: string, by = forReads, how = mode): Promise<Reply | undefined> {
-    const answer = await ifFound(by.ask(`/v1/kv/${path}${path.includes("?") ? "&" : "?"}${how}`));
-    return answer === undefined ? undefined : (JSON.parse(answer.text) as Reply);
+    const response = await ifFound(by.ask(`/v1/kv/${path}${path.includes("?") ? "&" : "?"}${how}`));
+    return response === undefined ? undefined : (JSON.parse(response.text) as Reply);
   }
   const current = async (key: string): Promise<Pair | undefined> =>
     (await get<readonly Pair[]>(key, forWrites, "consistent"))?.[0];

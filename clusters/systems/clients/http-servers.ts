@@ -8,7 +8,7 @@ class HttpError extends Error {
   }
 }
 
-export interface HttpAnswer {
+export interface HttpResponse {
   readonly text: string;
   readonly headers: Headers;
 }
@@ -26,7 +26,7 @@ export class HttpServers {
   }
 
   /** Sends a request once. Rejects if it is refused or times out; its outcome is then unknown. */
-  async ask(path: string, request: RequestInit = {}): Promise<HttpAnswer> {
+  async ask(path: string, request: RequestInit = {}): Promise<HttpResponse> {
     const server = this.#servers[this.#current % this.#servers.length];
     try {
       const signal = AbortSignal.timeout(this.#timeoutMs);
@@ -41,8 +41,8 @@ export class HttpServers {
   }
 }
 
-/** The answer to a request; undefined if the server says that there is no such thing. */
-export async function ifFound<Answer>(request: Promise<Answer>): Promise<Answer | undefined> {
+/** The response to a request; undefined if the server says that there is no such thing. */
+export async function ifFound<Reply>(request: Promise<Reply>): Promise<Reply | undefined> {
   try {
     return await request;
   } catch (error) {

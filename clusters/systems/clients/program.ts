@@ -54,7 +54,7 @@ async function get(options: Omit<PossessionOptions, "sessionMs">): Promise<Done>
 
 const tellLead = (value: boolean, token?: number): void =>
   say({ event: "leader", value, ...(token === undefined ? {} : { token }) });
-/** The answer to `acquire` says that it has the lock. */
+/** The response to `acquire` says that it has the lock. */
 const tellLoss = (value: boolean): void => void (value || say({ event: "lock", value }));
 
 /** A run starts only workloads for which the client has methods. */

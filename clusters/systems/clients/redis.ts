@@ -9,7 +9,7 @@ const register = "register";
 const extend = `return redis.call("get", KEYS[1]) == ARGV[1] and redis.call("pexpire", KEYS[1], ARGV[2]) or 0`;
 const release = `return redis.call("get", KEYS[1]) == ARGV[1] and redis.call("del", KEYS[1]) or 0`;
 
-/** A replica's answer to a write, even if that replica used to be the master. */
+/** A replica's response to a write, even if that replica used to be the master. */
 const isReplica = (error: unknown): boolean => String(error).includes("READONLY");
 
 /**

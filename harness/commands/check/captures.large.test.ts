@@ -98,7 +98,7 @@ test.each(["kafka", "curator"])(
 test.each(["m04-read-overtakes-write", "m11-version-off-by-one", "m15-response-cache-stale"])(
   "a capture of Curator shows %s",
   async (mutant) => {
-    const { file } = await captured("curator", `harness/nights/mutants/rules/${mutant}.btm`);
+    const { file } = await captured("curator", `harness/nightly/mutants/rules/${mutant}.btm`);
     expect(violationsIn(historyOf(readFileSync(file)).events)).not.toEqual([]);
   },
 );

@@ -69,11 +69,11 @@ describe.each(sampled(["kafka", "recipes"] as const, (name) => name === "kafka")
 test("damage causes no crash and no violation", () =>
   assertDamageIsHarmless(recorded("kafka").bytes, sized(100, 500)));
 
-test("the history has no data by default, can be judged again, and its election is suggested", async () => {
+test("the history has no data by default, can be checked again, and its election is suggested", async () => {
   const { file, folder } = recorded("kafka");
   const [history, report] = [join(scratch, "kafka.jsonl"), join(scratch, "kafka.html")];
   expect(await check(file, "--history", history, "--report", report)).toBe(0);
-  expect(stdout).toContain("Not judged: /kafka/controller looks like an election");
+  expect(stdout).toContain("Not checked: /kafka/controller looks like an election");
   const election = ["--election", "/kafka/controller", "--guards"];
   expect(await check(file, ...election, "/kafka/controller_epoch", "--hash-paths")).toBe(0);
   expect(await check(history, ...election, "/kafka/brokers/ids")).toBe(1);

@@ -15,7 +15,7 @@ import { WindowCheck } from "./window-check.ts";
 const tickMs = 500;
 
 /**
- * Judges the packet captures of one ensemble while it reads them. Throws InputError if none has ZooKeeper's traffic, and
+ * Checks the packet captures of one ensemble while it reads them. Throws InputError if none has ZooKeeper's traffic, and
  * OperationError if the history cannot be written.
  */
 export async function checkCaptures(files: readonly string[], flags: CheckFlags): Promise<FileOutcome> {
@@ -38,9 +38,9 @@ export async function checkCaptures(files: readonly string[], flags: CheckFlags)
     onViolation: isLive ? announce : undefined,
   });
   const history = flags.history === undefined ? undefined : new PartialFile(flags.history);
-  let hasAnswers = false;
+  let hasResponses = false;
   const input = new CaptureInput(captures, { disguise, disguiseName, servers: flags.servers }, (event) => {
-    hasAnswers ||= event.zxid !== undefined;
+    hasResponses ||= event.zxid !== undefined;
     history?.append(encodeEvent(event));
     check.add(event);
   });
@@ -51,7 +51,7 @@ export async function checkCaptures(files: readonly string[], flags: CheckFlags)
       isLive ? check : undefined,
       flags.given.has("--time") ? began + flags.time : Infinity,
     );
-    if (!hasAnswers && input.account.unansweredHandshakes === 0) throw noTraffic(file, input);
+    if (!hasResponses && input.account.unansweredHandshakes === 0) throw noTraffic(file, input);
     history?.complete();
   } finally {
     history?.close();
@@ -61,7 +61,7 @@ export async function checkCaptures(files: readonly string[], flags: CheckFlags)
 
 function refuseOptions(files: readonly string[], flags: CheckFlags): void {
   if (flags.as !== undefined && !["zookeeper", "znodes"].includes(flags.as))
-    throw new InputError(`--as ${flags.as}: a capture is judged by ZooKeeper's promises`, "leave --as out");
+    throw new InputError(`--as ${flags.as}: a capture is checked by ZooKeeper's guarantees`, "leave --as out");
   flags.given.refuse(
     ["--memory", "--independent-keys", "--all-keys", "--initial", "--workload", "--save"],
     "a capture",
@@ -76,7 +76,7 @@ function announce(check: string, finding: Finding): void {
   printLine(`${new Date().toISOString()}  VIOLATED  ${check}  ${describeFinding(finding)}`);
 }
 
-/** Reads up to the end of the input, a signal or the deadline. Meanwhile, `live` judges what has arrived. */
+/** Reads up to the end of the input, a signal or the deadline. Meanwhile, `live` checks what has arrived. */
 function readUntilStopped(
   input: CaptureInput,
   live: WindowCheck | undefined,
@@ -95,7 +95,7 @@ function readUntilStopped(
     };
     await Promise.race([input.read(), tick()]).finally(() => ticks.abort());
   };
-  return withInterruption(read, printLine, "judging what has arrived");
+  return withInterruption(read, printLine, "checking what has arrived");
 }
 
 function noTraffic(file: string, { account, warnings }: CaptureInput): InputError {
@@ -114,13 +114,13 @@ async function conclude(
   { report }: CheckFlags,
   beganMs: number,
 ): Promise<FileOutcome> {
-  const { events, observations, ...judged } = check.end(file);
+  const { events, observations, ...checked } = check.end(file);
   const checks = [
     checkDecoded(input.account, input.unfinished),
-    ...judged.checks,
+    ...checked.checks,
     ...checkHandshakes(input.account),
   ];
-  const { verdict, warnings } = outcomeOf(file, checks, [...input.warnings, ...judged.warnings]);
+  const { verdict, warnings } = outcomeOf(file, checks, [...input.warnings, ...checked.warnings]);
   const { operations, seconds } = check;
   const readSeconds = (performance.now() - beganMs) / 1000 - seconds;
   if (report !== undefined)

@@ -7,16 +7,16 @@ import { complain, printJson } from "../../terminal/command-line.ts";
 import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
 import { exitOutcome } from "../../terminal/known-defects.ts";
 import { withLargerHeap } from "../../terminal/larger-heap.ts";
-import { tell } from "../../terminal/story.ts";
+import { printSummary } from "../../terminal/summary.ts";
 import { outcomeOf, type FileOutcome } from "./file-outcome.ts";
 import { type CheckFlags, electionOptions, needsAllEvents, searchOptions } from "./flags.ts";
-import { notJudged } from "./not-judged.ts";
+import { notChecked } from "./not-checked.ts";
 import { workloadOfRun } from "./run-beside.ts";
-import { checkStory } from "./story.ts";
+import { checkTerminalSummary } from "./summary.ts";
 
 /**
- * Judges each file and prints the verdicts. A file that cannot be judged does not stop the others. The exit code is 1
- * after any violation; otherwise that of a file that cannot be judged, if there is one; otherwise that of the worst
+ * Checks each file and prints the verdicts. A file that cannot be checked does not stop the others. The exit code is 1
+ * after any violation; otherwise that of a file that cannot be checked, if there is one; otherwise that of the worst
  * verdict. `words` are the arguments after `zabcheck`.
  */
 export async function checkFiles(
@@ -63,7 +63,7 @@ export async function checkFiles(
       ...(only === undefined ? {} : { file: only.file, format: only.format, operations: only.operations }),
       files: checked,
     });
-  } else tell(checkStory(checked, flags, words), flags);
+  } else printSummary(checkTerminalSummary(checked, flags, words), flags);
   const deciding = worst(
     checked.map((one) => exitOutcome({ outcome: one.verdict, verdicts: one.checks }, flags.knownDefects)),
   );
@@ -108,7 +108,7 @@ async function capturesAmong(
 
 const zookeeperNames: ReadonlySet<string | undefined> = new Set(["zookeeper", "znodes"]);
 
-/** ZooKeeper's promises are judged without loading the events into memory, unless a report needs them. */
+/** ZooKeeper's guarantees are checked without loading the events into memory, unless a report needs them. */
 async function checkFile(file: string, flags: CheckFlags): Promise<FileOutcome> {
   // A damaged manifest must not turn a run into a history that holds.
   const isRun =
@@ -119,7 +119,7 @@ async function checkFile(file: string, flags: CheckFlags): Promise<FileOutcome> 
   flags.given.refuse(["--workload"], "a history", "use --as");
   if (flags.save === true)
     throw new InputError(
-      `--save: ${file} is not judged as a run`,
+      `--save: ${file} is not checked as a run`,
       "give the directory of a run, without --as",
     );
   const isInPlace =
@@ -132,16 +132,16 @@ async function checkFile(file: string, flags: CheckFlags): Promise<FileOutcome> 
 
 async function checkInPlace(file: string, flags: CheckFlags): Promise<FileOutcome> {
   flags.given.refuse(searchOptions, "a history of the type zookeeper");
-  const { judgeZookeeper, readZookeeperFile } = await import("../../../checkers/zookeeper/index.ts");
+  const { analyzeZookeeper, readZookeeperFile } = await import("../../../checkers/zookeeper/index.ts");
   const began = performance.now();
   const { history, operations, warnings: found, partial } = readZookeeperFile(file);
   if (partial === undefined) flags.given.refuse(electionOptions, "a history that is not a capture");
-  const warnings = [...found, ...notJudged(file, history.others)];
+  const warnings = [...found, ...notChecked(file, history.others)];
   const start = performance.now();
   const { verdicts, observations } =
     partial === undefined
-      ? { verdicts: judgeZookeeper(history), observations: undefined }
-      : (await import("./judge-partial.ts")).judgeWithFacts({ ...partial, steps: history }, flags);
+      ? { verdicts: analyzeZookeeper(history), observations: undefined }
+      : (await import("./check-partial.ts")).checkWithFacts({ ...partial, steps: history }, flags);
   const seconds = (performance.now() - start) / 1000;
   const readSeconds = (start - began) / 1000;
   return {

@@ -2,14 +2,14 @@ import type { LinedEvent } from "../../../checkers/event-names.ts";
 import { type Verdict, storedVerdict } from "../../../checkers/verdict.ts";
 import { type FileHistory, type Format, readHistory } from "../../../checkers/readers/index.ts";
 import { attribute } from "../../../checkers/attribution/index.ts";
-import { isAnswer } from "../../../model/history/index.ts";
+import { isResponse } from "../../../model/history/index.ts";
 import { withDeepValue } from "./deep-values.ts";
 import { outcomeOf, type FileOutcome } from "./file-outcome.ts";
 import type { CheckFlags } from "./flags.ts";
 import { initialLine } from "./initial-value.ts";
-import { judge } from "./judges.ts";
+import { evaluate } from "./checkers.ts";
 
-/** Reads all events of a history into memory and judges them. Throws InputError if the file is not such a history. */
+/** Reads all events of a history into memory and checks them. Throws InputError if the file is not such a history. */
 export async function checkInMemory(file: string, flags: CheckFlags): Promise<FileOutcome> {
   const began = performance.now();
   const history = await readHistory(file, flags.format as Format | "auto");
@@ -33,9 +33,9 @@ async function checkHistory(
   flags: CheckFlags,
 ): Promise<Pick<FileOutcome, "verdict" | "seconds" | "initial" | "warnings" | "checks" | "observations">> {
   const start = performance.now();
-  const { verdicts, initial, warnings: noted = [], observations } = await judge(withLines(history), flags);
+  const { verdicts, initial, warnings: noted = [], observations } = await evaluate(withLines(history), flags);
   const seconds = (performance.now() - start) / 1000;
-  const tested = history.events.some(isAnswer) ? verdicts : verdicts.map(untested);
+  const tested = history.events.some(isResponse) ? verdicts : verdicts.map(untested);
   // A violation is explained when its verdict is first read, which happens here.
   const checks = attribute(tested, { events: history.events }).map(storedVerdict);
   const { verdict, warnings } = outcomeOf(history.file, checks, [...history.warnings, ...noted]);

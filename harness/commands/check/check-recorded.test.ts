@@ -34,7 +34,7 @@ function recorded(workload: string): Promise<Output> {
   return zabcheck("run", workload, "--time", "1s", "--seed", "1", "--results", results, "--json");
 }
 
-test("the checks of the workload judge a run's history, in its directory and as a single file", async () => {
+test("the checks of the workload check a run's history, in its directory and as a single file", async () => {
   for (const workload of ["lock", "queue"]) {
     const ran = await recorded(workload);
     const checked = await zabcheck("check", ran.history, "--json");
@@ -46,7 +46,7 @@ test("the checks of the workload judge a run's history, in its directory and as 
   }
 });
 
-test("a run's directory also gets its servers' disks judged; its history alone gets a hint on how", async () => {
+test("a run's directory also gets its servers' disks checked; its history alone gets a hint on how", async () => {
   const ran = await recorded("register");
   const run = dirname(ran.history);
   const namesOf = ({ checks }: Output): readonly string[] => checks.map(({ name }) => name).toSorted();
@@ -70,7 +70,7 @@ test("a run's directory also gets its servers' disks judged; its history alone g
   expect(stdout).toContain("VIOLATED  acknowledged-on-disk");
 });
 
-test("ZooKeeper's promises get the same verdicts with and without a report", async () => {
+test("ZooKeeper's guarantees get the same verdicts with and without a report", async () => {
   const sound = await recorded("register");
   const broken = join(results, "broken.jsonl");
   const text = readFileSync(sound.history, "utf8");

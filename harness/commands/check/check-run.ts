@@ -2,13 +2,13 @@ import { readHistory } from "../../../checkers/index.ts";
 import { livenessOf, ownerSchema } from "../../../clusters/index.ts";
 import { InputError } from "../../../model/index.ts";
 import { RunDirectory, renderRun } from "../../../results/index.ts";
-import { judgeRun, saveJudgement } from "../../judge/judge-run.ts";
+import { analyzeRun, saveAnalysis } from "../../analysis/analyze-run.ts";
 import { loadWorkload } from "../../workloads/index.ts";
 import type { FileOutcome } from "./file-outcome.ts";
 import { type CheckFlags, electionOptions, searchOptions } from "./flags.ts";
 import { writeHistoryPage } from "./history-page.ts";
 
-/** Judges a stored run as the run itself did. Throws InputError if the directory does not hold one. */
+/** Checks a stored run as the run itself did. Throws InputError if the directory does not hold one. */
 export async function checkRun(directory: string, flags: CheckFlags): Promise<FileOutcome> {
   flags.given.refuse([...searchOptions, "--format", "--logs", "--clock-error"], "a stored run");
   const run = RunDirectory.open(directory);
@@ -27,12 +27,12 @@ export async function checkRun(directory: string, flags: CheckFlags): Promise<Fi
   const history = await readHistory(run.file("history"), "zabcheck");
   const start = performance.now();
   const { election, guards } = flags;
-  const judgement = await judgeRun(directory, { events: history.events, workload, election, guards });
-  const { outcome: verdict, verdicts: checks, operations, observations } = judgement;
-  const warnings = [...history.warnings, ...judgement.warnings];
+  const analysis = await analyzeRun(directory, { events: history.events, workload, election, guards });
+  const { outcome: verdict, verdicts: checks, operations, observations } = analysis;
+  const warnings = [...history.warnings, ...analysis.warnings];
   const [readSeconds, seconds] = [(start - began) / 1000, (performance.now() - start) / 1000];
   if (flags.save === true) {
-    saveJudgement(run, judgement);
+    saveAnalysis(run, analysis);
     await renderRun(directory);
   }
   if (flags.report !== undefined)

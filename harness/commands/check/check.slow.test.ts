@@ -231,7 +231,7 @@ describe("operations that a check does not know", () => {
     for (const history of [file("a.jsonl", text), file("b.jsonl", whole(text))]) {
       expect(await main(["check", history, "--as", type])).toBe(0);
       expect(stdout.replaceAll(/\n +/g, " ")).toContain(
-        `${history}: 2 operations were not judged: getEphemerals (1), whoAmI (1)\n`,
+        `${history}: 2 operations were not checked: getEphemerals (1), whoAmI (1)\n`,
       );
     }
   });
@@ -301,7 +301,7 @@ describe("events are named", () => {
   });
 });
 
-describe("a file that can't be judged", () => {
+describe("a file that can't be checked", () => {
   const unreadable = (): string => file("letter.txt", "Dear all,\n");
 
   test.each([
@@ -334,7 +334,7 @@ describe("a file that can't be judged", () => {
   test("has its own line among the others", async () => {
     const files = [unreadable(), file("a.log", log("1"))];
     expect(await main(["check", ...files, "--as", "register"])).toBe(64);
-    expect(stdout).toContain(`${files[0]}: not judged\n${files[1]}: holds\n`);
+    expect(stdout).toContain(`${files[0]}: not checked\n${files[1]}: holds\n`);
   });
 });
 

@@ -9,7 +9,7 @@ import { readHistory } from "../../../checkers/readers/index.ts";
 import type { Event } from "../../../model/index.ts";
 import { Random } from "../../../model/random.ts";
 import { GivenOptions } from "../../terminal/given-options.ts";
-import { judge } from "./judges.ts";
+import { evaluate } from "./checkers.ts";
 import { soundHistory } from "./testing/sound-histories.ts";
 import { soundTypes } from "./testing/sound-objects.ts";
 
@@ -21,7 +21,7 @@ const seeds = sized(2, 10);
 /** Up to this many operations count as picked by hand, to show something. */
 const pickedMax = 5;
 
-async function judged(events: readonly Event[], as: string, initial?: string): Promise<readonly Verdict[]> {
+async function checked(events: readonly Event[], as: string, initial?: string): Promise<readonly Verdict[]> {
   const file = join(folder, "history.jsonl");
   writeFileSync(file, events.map((event) => `${JSON.stringify(event)}\n`).join(""));
   const flags = {
@@ -34,7 +34,7 @@ async function judged(events: readonly Event[], as: string, initial?: string): P
     results: folder,
   };
   const history = await readHistory(file);
-  return (await judge(history, initial === undefined ? flags : { ...flags, initial })).verdicts;
+  return (await evaluate(history, initial === undefined ? flags : { ...flags, initial })).verdicts;
 }
 
 /** Without the completions whose invocations are missing. */
@@ -66,7 +66,7 @@ const cases = soundTypes.flatMap(({ what, as, initial, make }) =>
   as.map((name) => ({ what, name, initial, make })),
 );
 describe.each(cases)("the history of $what", ({ what, name, initial, make }) => {
-  // In a short history, numbers may also be owners, and a client without an answer may return to a barrier.
+  // In a short history, numbers may also be owners, and a client without a response may return to a barrier.
   const isUnclear = what === "locks by number" || what === "a barrier";
   const sound = isUnclear ? ["holds", "unknown"] : ["holds"];
 
@@ -74,10 +74,10 @@ describe.each(cases)("the history of $what", ({ what, name, initial, make }) => 
     for (let seed = 0; seed < seeds; seed++) {
       const random = new Random(seed).fork(what);
       const events = soundHistory(make(), random.between(6, 60), random);
-      const whole = (await judged(events, name, initial)).filter(({ verdict }) => !sound.includes(verdict));
+      const whole = (await checked(events, name, initial)).filter(({ verdict }) => !sound.includes(verdict));
       expect({ seed, whole }).toEqual({ seed, whole: [] });
       for (const [part, excerpt] of Object.entries(excerptsOf(events, random))) {
-        const violated = (await judged(excerpt, name, initial)).filter(
+        const violated = (await checked(excerpt, name, initial)).filter(
           ({ verdict }) => verdict === "violated",
         );
         expect({ seed, part, violated }).toMatchObject({ violated: [] });

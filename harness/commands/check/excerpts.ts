@@ -5,10 +5,10 @@ import { unsure } from "./uncertain.ts";
 
 /*
  * An excerpt begins in the middle of a recording. The earlier state is unknown, and so are earlier operations without
- * an answer, which may take effect at any time within the excerpt.
+ * a response, which may take effect at any time within the excerpt.
  */
 
-/** The history without the refused operations that began before the excerpt. An answer need not repeat its request. */
+/** The history without the refused operations that began before the excerpt. A response need not repeat its request. */
 export function withoutUnclear(
   history: FileHistory,
   refuses: (invocation: Event) => boolean,
@@ -21,7 +21,7 @@ export function withoutUnclear(
     if (!unclear.has(event)) processes.delete(event.process);
     return false;
   });
-  const what = `the answers of ${unclear.size} operations that began earlier do not show what was requested`;
+  const what = `the responses of ${unclear.size} operations that began earlier do not show what was requested`;
   return { history: { ...history, events }, warnings: [`${history.file}: ${what}; they were left out`] };
 }
 
@@ -31,10 +31,10 @@ const pickedMax = 5;
 const lateWritesMax = 3;
 
 /**
- * Judges a register in an excerpt. If no order explains the answers, operations from before the excerpt may also have
+ * Checks a register in an excerpt. If no order explains the responses, operations from before the excerpt may also have
  * written each value that was seen. If that explains them, the violation is not certain.
  */
-export function judgeRegister<State>(
+export function decideRegister<State>(
   { events }: FileHistory,
   specification: SequentialSpecification<State>,
   options: LinearizabilityOptions,
@@ -69,7 +69,7 @@ function lateWrites(events: readonly Event[]): readonly Event[] {
 
 /** The old value of a `cas [old new]` in the form of a write's value, with its key if there is one. */
 function oldValue(value: Json): Json | undefined {
-  // An answer may be true or false.
+  // A response may be true or false.
   if (!Array.isArray(value)) return undefined;
   const [first, second] = value as readonly Json[];
   return Array.isArray(second) ? [first as Json, (second as readonly Json[])[0] as Json] : first;

@@ -9,7 +9,7 @@ export interface FileOutcome {
   readonly read?: string;
   readonly format?: Format | "pcap";
   readonly verdict: Outcome;
-  /** The reason why the file could not be judged. */
+  /** The reason why the file could not be checked. */
   readonly error?: string;
   /** The time until the verdict was known, without reading the file and explaining violations. */
   readonly seconds: number;

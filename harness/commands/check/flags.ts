@@ -1,6 +1,6 @@
 import type { GivenOptions } from "../../terminal/given-options.ts";
 import type { KnownDefects } from "../../terminal/known-defects.ts";
-import type { Verbosity } from "../../terminal/story.ts";
+import type { Verbosity } from "../../terminal/summary.ts";
 
 /** The options of `zabcheck check`. */
 export interface CheckFlags extends Verbosity {

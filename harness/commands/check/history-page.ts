@@ -26,7 +26,7 @@ function lineNumbers({ events, lineOf }: ShownHistory): FileHistory["lineOf"] {
   return lines.every((line, at) => at === 0 || line > (lines[at - 1] as number)) ? lineOf : undefined;
 }
 
-/** Writes an HTML page about a judged history. Throws OperationError if it cannot be written. */
+/** Writes an HTML page about a checked history. Throws OperationError if it cannot be written. */
 export async function writeHistoryPage(
   path: string,
   history: ShownHistory,

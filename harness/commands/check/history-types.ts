@@ -1,4 +1,4 @@
-/** A type of history that `zabcheck check --as` can judge. */
+/** A type of history that `zabcheck check --as` can check. */
 export interface HistoryType {
   readonly name: string;
   /** The operations with their arguments and answers. */
@@ -10,11 +10,11 @@ export interface HistoryType {
 }
 
 /** An event in the format of Jepsen's history.txt: process, type, function, value. */
-function events(f: string, argument: string, answer: string): HistoryType["example"] {
-  return [`0 :invoke :${f} ${argument}`, `0 :ok :${f} ${answer}`];
+function events(f: string, argument: string, response: string): HistoryType["example"] {
+  return [`0 :invoke :${f} ${argument}`, `0 :ok :${f} ${response}`];
 }
 
-/** An event in the format of this project's history.jsonl, with the zxid of the answer. */
+/** An event in the format of this project's history.jsonl, with the zxid of the response. */
 function created(path: string, mode: string, answered: string): HistoryType["example"] {
   const event = (type: string, value: string, proof: string): string =>
     `{"process":0,"type":"${type}","f":"create","value":{"path":"${value}","data":"","mode":"${mode}"},"session":"0x1"${proof}}`;
@@ -31,7 +31,7 @@ export const historyTypes: readonly HistoryType[] = [
   },
   {
     name: "zookeeper-register",
-    operations: "the same with ZooKeeper's promise: a process may read stale values, but never goes back",
+    operations: "the same with ZooKeeper's guarantee: a process may read stale values, but never goes back",
     example: events("read", "nil", "nil"),
   },
   {
@@ -138,7 +138,7 @@ export const historyTypes: readonly HistoryType[] = [
   },
   {
     name: "zookeeper",
-    operations: "the operations of ZooKeeper's clients, with the zxid of each answer; also named znodes",
+    operations: "the operations of ZooKeeper's clients, with the zxid of each response; also named znodes",
     example: created("/a", "persistent", "/a"),
   },
   {

@@ -10,7 +10,7 @@ import {
 } from "../../terminal/command-line.ts";
 import { GivenOptions } from "../../terminal/given-options.ts";
 import { knownDefectsOption } from "../../terminal/known-defects.ts";
-import { addVerbosity } from "../../terminal/story.ts";
+import { addVerbosity } from "../../terminal/summary.ts";
 import { workloadNames } from "../../workloads/index.ts";
 import type { CheckFlags } from "./flags.ts";
 import { historyTypes } from "./history-types.ts";
@@ -25,7 +25,7 @@ const formats: readonly (Format | "auto" | "pcap")[] = [
   "pcap",
 ];
 
-/** `zabcheck check FILE...`: judges recorded histories. */
+/** `zabcheck check FILE...`: checks recorded histories. */
 export function defineCheck(command: Command): void {
   command
     .argument(
@@ -62,7 +62,7 @@ export function defineCheck(command: Command): void {
     )
     .option(
       "--election <path>",
-      "for captures and runs of --app: judge the election or lock at this znode",
+      "for captures and runs of --app: check the election or lock at this znode",
       (path: string, before: string | undefined) => {
         if (before !== undefined)
           throw new InvalidArgumentError("expected one election; check each by itself");
@@ -94,7 +94,7 @@ export function defineCheck(command: Command): void {
       "--independent-keys",
       "each value is [key value], as with jepsen.independent (default: if the history shows it)",
     )
-    .option("--all-keys", "judge every key, even after a violation")
+    .option("--all-keys", "check every key, even after a violation")
     .option("--save", "store the verdicts in the run's manifest and report, as for a run that was killed")
     .addOption(knownDefectsOption())
     .addOption(resultsOption())
@@ -134,19 +134,19 @@ function help(): string {
   );
   return `Files: zabcheck's history.jsonl; Jepsen's history.edn, history.txt and jepsen.log; the same events in
 JSON; reports of etcd's robustness tests. For a directory, such as Jepsen's store/TEST/latest, the best
-history in it is read. Packet captures (pcap, pcapng) of one ensemble are judged together. See docs/captures.md.
+history in it is read. Packet captures (pcap, pcapng) of one ensemble are checked together. See docs/captures.md.
 
-Operations: an operation that failed never happened, as in Jepsen. One without an answer may have
+Operations: an operation that failed never happened, as in Jepsen. One without a response may have
 happened at any later time, or never.
 
 Types for --as, each with the two events of an operation. A file of any format can contain any type.
 ${types.join("")}
-Without --as, a run's history is judged by the checks of its workload. With --as, you can name a workload:
+Without --as, a run's history is checked by the checks of its workload. With --as, you can name a workload:
   ${workloadNames.join(", ")}
-Given a run's directory, zabcheck judges it as the run itself did: history, disks, messages and logs.
+Given a run's directory, zabcheck checks it as the run itself did: history, disks, messages and logs.
 
 Exit codes: 1 if any history is violated; else 64 if a file can't be read, which does not keep the others
-from being judged; else 3 for a known defect, 2 if a verdict is unknown, 0 if all hold.
+from being checked; else 3 for a known defect, 2 if a verdict is unknown, 0 if all hold.
 
 Examples:
   zabcheck check latest

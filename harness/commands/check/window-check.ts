@@ -10,11 +10,11 @@ import {
 import type { Event, Finding, Partiality } from "../../../model/index.ts";
 import { plural } from "../../../model/plural.ts";
 import type { CheckFlags } from "./flags.ts";
-import { type PartialFlags, verdictsByFacts } from "./judge-partial.ts";
-import { notJudged } from "./not-judged.ts";
+import { type PartialFlags, verdictsByFacts } from "./check-partial.ts";
+import { notChecked } from "./not-checked.ts";
 
 interface WindowOptions extends Partiality, PartialFlags, Pick<CheckFlags, "servers" | "window"> {
-  /** Gets the first new violation of a check, each time that the window is judged. */
+  /** Gets the first new violation of a check, each time that the window is checked. */
   readonly onViolation?: ((check: string, finding: Finding) => void) | undefined;
 }
 
@@ -28,10 +28,10 @@ interface WindowOutcome {
 
 const isViolated = ({ verdict }: Verdict): boolean => verdict === "violated";
 
-/** Judges a partial history of any length, each time that its window is full. Each check keeps its worst verdict. */
+/** Checks a partial history of any length, each time that its window is full. Each check keeps its worst verdict. */
 export class WindowCheck {
   operations = 0;
-  /** The time spent on judging. */
+  /** The time spent on checking. */
   seconds = 0;
   readonly #options: WindowOptions;
   readonly #window: HistoryWindow;
@@ -61,7 +61,7 @@ export class WindowCheck {
 
   /** Announces the violations in a window that is not full yet. It uses at most a fifth of the time. */
   preview(): void {
-    if (this.#hasNews && performance.now() >= this.#nextPreviewMs) this.#judge();
+    if (this.#hasNews && performance.now() >= this.#nextPreviewMs) this.#evaluate();
   }
 
   /** `file` names the input in warnings. */
@@ -69,12 +69,12 @@ export class WindowCheck {
     const last = this.#conclude();
     const events = this.#violating ?? this.#window.events;
     const steps = events === this.#window.events ? last : readEvents(events);
-    const warnings = [...notJudged(file, steps.others)];
+    const warnings = [...notChecked(file, steps.others)];
     if (this.#violating !== undefined && this.#mayBeSeveralEnsembles) warnings.push(this.#groupsHint);
     const { operations, watches } = this.#window.forgotten;
     if (this.#windows > 1)
       warnings.push(
-        `judged in ${this.#windows} windows: ${plural(operations, "operation")} were forgotten after their window, ${watches} of them with ` +
+        `checked in ${this.#windows} windows: ${plural(operations, "operation")} were forgotten after their window, ${watches} of them with ` +
           "watches that could still fire. Each verdict has the counts of one window. A larger --window forgets less",
       );
     return {
@@ -86,7 +86,7 @@ export class WindowCheck {
   }
 
   #conclude(): ZookeeperHistory {
-    const { steps, verdicts } = this.#judge();
+    const { steps, verdicts } = this.#evaluate();
     this.#windows++;
     if (verdicts.some(isViolated)) this.#violating ??= this.#window.events;
     for (const verdict of verdicts) {
@@ -97,7 +97,7 @@ export class WindowCheck {
     return steps;
   }
 
-  #judge(): { readonly steps: ZookeeperHistory; readonly verdicts: readonly Verdict[] } {
+  #evaluate(): { readonly steps: ZookeeperHistory; readonly verdicts: readonly Verdict[] } {
     const began = performance.now();
     const { events } = this.#window;
     const steps = readEvents(events);
@@ -161,7 +161,7 @@ export class WindowCheck {
   }
 }
 
-/** The lower, the more a verdict says. A window that had nothing to judge gives way to one that had. */
+/** The lower, the more a verdict says. A window that had nothing to check gives way to one that had. */
 function rankOf({ verdict, vacuous, coverage, findings = [] }: Verdict): number {
   const isUntested = vacuous === true || (coverage?.examined === 0 && findings.length === 0);
   return byWeight.indexOf(verdict) + (isUntested ? byWeight.length : 0);

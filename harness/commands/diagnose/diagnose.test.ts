@@ -14,7 +14,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-interface Judged {
+interface Checked {
   readonly code: number;
   readonly errors: string;
   readonly output: {
@@ -32,7 +32,7 @@ interface Judged {
 }
 
 /** Runs the command with --json. */
-async function checkLogs(...args: readonly string[]): Promise<Judged> {
+async function checkLogs(...args: readonly string[]): Promise<Checked> {
   const written = { out: "", err: "" };
   const { stdout, stderr } = process;
   const [writeOut, writeError] = [stdout.write, stderr.write];
@@ -44,7 +44,7 @@ async function checkLogs(...args: readonly string[]): Promise<Judged> {
     return {
       code,
       errors: written.err,
-      output: JSON.parse(written.out === "" ? "{}" : written.out) as Judged["output"],
+      output: JSON.parse(written.out === "" ? "{}" : written.out) as Checked["output"],
     };
   } finally {
     stdout.write = writeOut;
@@ -64,15 +64,15 @@ function putServer(name: string, log: Buffer, file = "log.100000001"): void {
 }
 
 const whole = [1, 2, 3, 4].map((counter) => setData(counter));
-const broken = ({ output }: Judged): string[] =>
+const broken = ({ output }: Checked): string[] =>
   output.checks.filter(({ verdict }) => verdict === "violated").map(({ name }) => name);
 
 describe("diagnose", () => {
   test("holds for three equal logs", async () => {
     for (const name of ["s1", "s2", "s3"]) putServer(name, logFile(whole, 4096));
-    const judged = await checkLogs(root);
-    expect(judged.code).toBe(0);
-    expect(judged.output).toMatchObject({ verdict: "holds", servers: ["s1", "s2", "s3"] });
+    const checked = await checkLogs(root);
+    expect(checked.code).toBe(0);
+    expect(checked.output).toMatchObject({ verdict: "holds", servers: ["s1", "s2", "s3"] });
   });
 
   const without = (counter: number): Transaction[] => whole.filter(({ header }) => header.cxid !== counter);
@@ -101,9 +101,9 @@ describe("diagnose", () => {
     ],
   ])("finds %s", async (_, checks, logs) => {
     logs.forEach((log, index) => putServer(`s${index + 1}`, log));
-    const judged = await checkLogs(root);
-    expect(judged.code).toBe(1);
-    expect(broken(judged)).toEqual(checks);
+    const checked = await checkLogs(root);
+    expect(checked.code).toBe(1);
+    expect(broken(checked)).toEqual(checks);
   });
 
   test("joins the logs with a history", async () => {
@@ -148,7 +148,7 @@ describe("diagnose", () => {
     expect(refused.errors).toMatch(/--voters s9: no server has this name/);
     putServer("s3", logFile(whole));
     expect((await checkLogs(root)).output.summary).toBe(
-      "Nothing was found wrong in the 4 transactions on the disks. Service was not examined: add the servers' logs, or their answers to srvr.",
+      "Nothing was found wrong in the 4 transactions on the disks. Service was not examined: add the servers' logs, or their responses to srvr.",
     );
     expect((await checkLogs(join(root, "s1"))).output.summary).toBe(
       "It is unknown whether all is well: only one server was given, so there is nothing to compare.",
@@ -160,8 +160,8 @@ describe("diagnose", () => {
       putServer(`s${at + 1}`, logFile(whole));
       writeFileSync(join(root, `s${at + 1}`, "myid"), `${id}\n`);
     }
-    const judged = await checkLogs(root, "--release", "3.4.14");
-    expect(judged.output.summary).toBe("s2 and s3 have the same id, 2.");
+    const checked = await checkLogs(root, "--release", "3.4.14");
+    expect(checked.output.summary).toBe("s2 and s3 have the same id, 2.");
   });
 
   test.each([
@@ -193,8 +193,8 @@ describe("diagnose", () => {
       /zk2 does not serve/,
     ],
     ["different members", [conf(3), conf(4)], /configurations differ/],
-  ])("saved answers show %s", async (_, answers, summary) => {
-    answers.forEach((text, at) => writeFileSync(join(root, `zk${at + 1}.txt`), text));
+  ])("saved responses show %s", async (_, responses, summary) => {
+    responses.forEach((text, at) => writeFileSync(join(root, `zk${at + 1}.txt`), text));
     expect((await checkLogs(root)).output.summary).toMatch(summary);
   });
 
@@ -212,40 +212,40 @@ describe("diagnose", () => {
   });
 
   test("refuses bad input with one line", async () => {
-    const judged = await checkLogs(join(root, "nowhere"));
-    expect(judged.code).toBe(64);
-    expect(judged.errors.trim().split("\n").at(-1)).toMatch(/^zabcheck: .*nowhere: cannot be read: ENOENT/);
+    const checked = await checkLogs(join(root, "nowhere"));
+    expect(checked.code).toBe(64);
+    expect(checked.errors.trim().split("\n").at(-1)).toMatch(/^zabcheck: .*nowhere: cannot be read: ENOENT/);
     expect((await checkLogs()).code).toBe(64);
   });
 });
 
 describe("disks of runs with known defects", () => {
   const cases = unpackRecordings("long-runs");
-  const detailOf = ({ output }: Judged, name: string): string =>
+  const detailOf = ({ output }: Checked, name: string): string =>
     output.checks.find((check) => check.name === name)?.detail ?? "";
 
   test("finds transactions that a wrong DIFF left out, despite newer snapshots (ZOOKEEPER-4925)", async () => {
-    const judged = await checkLogs(join(cases, "4925-on-3.9.3"));
-    expect(judged.code).toBe(1);
-    const detail = detailOf(judged, "nothing-missing");
+    const checked = await checkLogs(join(cases, "4925-on-3.9.3"));
+    expect(checked.code).toBe(1);
+    const detail = detailOf(checked, "nothing-missing");
     expect(detail).toMatch(/server-2 lacks 1:168 to 1:171, which server-1 and server-3 logged/);
     expect(detail).toMatch(/server-3 lacks 3:218 to 3:221, which server-1 and server-2 logged/);
     // Without the servers' logs, nothing shows the trigger.
-    const { issues, resembles } = judged.output.checks.find(({ name }) => name === "nothing-missing")!;
+    const { issues, resembles } = checked.output.checks.find(({ name }) => name === "nothing-missing")!;
     expect(issues).toBeUndefined();
     expect(resembles?.[0]?.issue).toBe("ZOOKEEPER-4925");
   });
 
   test("reports transactions that were logged twice out of order, and excuses them with no defect", async () => {
-    const judged = await checkLogs(join(cases, "4712-4394-on-3.8.4"));
-    expect(judged.code).toBe(1);
-    expect(detailOf(judged, "zxid-order")).toMatch(/server-3 .* logged 631 transactions a second time/);
+    const checked = await checkLogs(join(cases, "4712-4394-on-3.8.4"));
+    expect(checked.code).toBe(1);
+    expect(detailOf(checked, "zxid-order")).toMatch(/server-3 .* logged 631 transactions a second time/);
   });
 
-  test("judges a log with an incomplete header, with a warning", async () => {
-    const judged = await checkLogs(join(cases, "12-torn-log-header"));
-    expect(judged.code).toBe(2);
-    expect(detailOf(judged, "logs-readable")).toMatch(
+  test("checks a log with an incomplete header, with a warning", async () => {
+    const checked = await checkLogs(join(cases, "12-torn-log-header"));
+    expect(checked.code).toBe(2);
+    expect(detailOf(checked, "logs-readable")).toMatch(
       /warning: .*log.100000002 has no whole header.*the file ends 6 bytes into its header/,
     );
   });
@@ -291,9 +291,9 @@ describe("disks of real ensembles", () => {
     };
     const history = join(root, "history.jsonl");
     writeFileSync(history, [encodeHeader(), encodeEvent(invocation), encodeEvent(completion)].join(""));
-    const judged = await checkLogs(join(recorded, "3.8.4-4643"), "--history", history);
-    expect(broken(judged)).toEqual(["acknowledged-on-disk"]);
-    expect(judged.output.checks.find(({ name }) => name === "acknowledged-on-disk")?.detail).toMatch(
+    const checked = await checkLogs(join(recorded, "3.8.4-4643"), "--history", history);
+    expect(broken(checked)).toEqual(["acknowledged-on-disk"]);
+    expect(checked.output.checks.find(({ name }) => name === "acknowledged-on-disk")?.detail).toMatch(
       /acknowledged as 1:3, is on server-3; a quorum is 2 of 3/,
     );
   });

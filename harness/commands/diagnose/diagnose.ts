@@ -6,14 +6,14 @@ import { readHistory, worst, diagnose } from "../../../checkers/index.ts";
 import { InputError } from "../../../model/errors.ts";
 import { faultEvents, parseRelease, plural, releases } from "../../../model/index.ts";
 import { findRun, isRun, runFiles, type RunManifest, readRunManifest } from "../../../results/index.ts";
-import { causeEvidenceIn } from "../../judge/evidence.ts";
-import { damagedOnPurpose } from "../../judge/judge-disks.ts";
-import { compilePatterns, readLogPatterns } from "../../judge/log-patterns.ts";
+import { causeEvidenceIn } from "../../analysis/evidence.ts";
+import { damagedOnPurpose } from "../../analysis/analyze-disks.ts";
+import { compilePatterns, readLogPatterns } from "../../analysis/log-patterns.ts";
 import { exitWith, printJson, resultsOption, oneOf } from "../../terminal/command-line.ts";
 import { GivenOptions } from "../../terminal/given-options.ts";
 import { counted, knownDefectsOption, type KnownDefects } from "../../terminal/known-defects.ts";
 import { makeProgress } from "../../terminal/progress.ts";
-import { addVerbosity, tell, type Verbosity } from "../../terminal/story.ts";
+import { addVerbosity, printSummary, type Verbosity } from "../../terminal/summary.ts";
 import { writeReport } from "../check/history-page.ts";
 import { gather } from "./given-files.ts";
 import { restoreCopies } from "./restore.ts";
@@ -33,12 +33,12 @@ interface DiagnoseFlags extends Verbosity {
   readonly json?: boolean;
 }
 
-/** `zabcheck diagnose DIR...`: judges the disks of an ensemble's servers. */
+/** `zabcheck diagnose DIR...`: checks the disks of an ensemble's servers. */
 export function defineDiagnose(command: Command): void {
   command
     .argument(
       "<path...>",
-      "data directories, logs, and saved answers to srvr, mntr or conf: as files, folders or tar archives; or a run: latest",
+      "data directories, logs, and saved responses to srvr, mntr or conf: as files, folders or tar archives; or a run: latest",
     )
     .option(
       "--release <version>",
@@ -151,7 +151,7 @@ async function diagnoseCommand(
       });
     else {
       const verbose = flags.verbose === true || flags.timeline === true;
-      tell(
+      printSummary(
         {
           brief: () => briefDiagnosisLines(diagnosis, files),
           full: () => diagnosisLines(diagnosis, files, flags.timeline === true),

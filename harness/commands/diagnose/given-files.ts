@@ -45,7 +45,7 @@ export interface GatheringOptions extends Pick<ServerLogOptions, "patterns" | "e
 /** What is kept in memory of each disk. Older logs are only skimmed. */
 const limits = { recordsMax: 150_000, nodesMax: 300_000 };
 
-/** Reads disks, message logs and saved answers from files, folders and tar archives. Throws InputError for a named file that is none of them. */
+/** Reads disks, message logs and saved responses from files, folders and tar archives. Throws InputError for a named file that is none of them. */
 export async function gather(paths: readonly string[], options: GatheringOptions): Promise<GivenFiles> {
   const { scratch, progress } = options;
   const named = paths
@@ -96,7 +96,7 @@ export async function gather(paths: readonly string[], options: GatheringOptions
   if (refused !== undefined)
     throw new InputError(
       `${shown(refused.file)}: expected the log of a ZooKeeper server, but ${refused.reason}`,
-      "use the server's console output or its zookeeper.log, or a saved answer to srvr, mntr or conf",
+      "use the server's console output or its zookeeper.log, or a saved response to srvr, mntr or conf",
     );
   if (servers.all.length === 0)
     throw new InputError(
@@ -177,7 +177,7 @@ function placeOfText(path: string): string {
 const notRegular = "it is not a regular file";
 const beginningCharacters = 1 << 18;
 
-/** Reads logs and saved answers into `servers`, and returns the other files. */
+/** Reads logs and saved responses into `servers`, and returns the other files. */
 async function readTexts(
   paths: readonly string[],
   servers: Servers,

@@ -3,7 +3,7 @@ import type { Diagnosis } from "../../../checkers/index.ts";
 import { isDiskFile } from "../../../clusters/index.ts";
 import { formatLoggedZxid, parseZxid } from "../../../model/index.ts";
 import { briefVerdictLines, namesLine } from "../../terminal/brief-verdicts.ts";
-import { wrap } from "../../terminal/story.ts";
+import { wrap } from "../../terminal/summary.ts";
 import { allVerdictLines } from "../../terminal/verdicts.ts";
 import type { GivenFiles } from "./given-files.ts";
 

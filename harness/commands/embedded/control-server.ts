@@ -17,7 +17,7 @@ const bodyBytesMax = 64 * 1024;
  */
 export async function serveControl(faults: RequestedFaults, port: number): Promise<ControlServer> {
   const server = createServer((request, response) => {
-    answer(faults, request, response).catch((error: unknown) => {
+    respond(faults, request, response).catch((error: unknown) => {
       if (error instanceof InputError) say(response, 400, error);
       else if (error instanceof OperationError) say(response, 409, error);
       else say(response, 500, new OperationError("internal", String(error), "please report it"));
@@ -38,7 +38,7 @@ export async function serveControl(faults: RequestedFaults, port: number): Promi
   };
 }
 
-async function answer(
+async function respond(
   faults: RequestedFaults,
   request: IncomingMessage,
   response: ServerResponse,

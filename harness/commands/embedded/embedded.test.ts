@@ -26,7 +26,7 @@ afterEach(() => vi.restoreAllMocks());
 interface Started {
   readonly ports: readonly number[];
   readonly ended: Promise<number>;
-  /** Sends a request to the control port. Returns the status and the answer. */
+  /** Sends a request to the control port. Returns the status and the response. */
   ask(
     method: string,
     body?: string,
@@ -52,13 +52,13 @@ test("takes faults over HTTP, serves four-letter words, and ends cleanly with Ct
     200,
     expect.stringContaining('"faults":[{"kind":"kill","servers":["s1"]}]'),
   ]);
-  const answer = (port = 0) => askServer("ruok", { host: "127.0.0.1", port });
-  expect(await answer(ports[0])).toMatchObject({ answered: false });
+  const respond = (port = 0) => askServer("ruok", { host: "127.0.0.1", port });
+  expect(await respond(ports[0])).toMatchObject({ answered: false });
   expect(await ask("POST", '["start s1", "wait until s1 serves"]')).toEqual([
     200,
     expect.stringContaining('"faults":[]'),
   ]);
-  expect(await answer(ports[0])).toEqual({ answered: true, text: "imok" });
+  expect(await respond(ports[0])).toEqual({ answered: true, text: "imok" });
 
   expect(await ask("POST", "kill everybody")).toEqual([
     400,
@@ -75,7 +75,7 @@ test("takes faults over HTTP, serves four-letter words, and ends cleanly with Ct
   process.emit("SIGINT");
   expect(await ended).toBe(0);
   expect(stderr).toBe("");
-  expect(await answer(ports[0])).toMatchObject({ answered: false });
+  expect(await respond(ports[0])).toMatchObject({ answered: false });
 });
 
 test("disconnects and expires clients on request", async () => {

@@ -31,7 +31,7 @@ const small = ["--variant", "stale-read", "--servers", "2"];
 const deposed = ["--variant", "stale-read", "--failures", "1"];
 
 describe("zabcheck explore zab", () => {
-  test("reports a verdict for each promise, and shows histories as steps and as clients saw them", async () => {
+  test("reports a verdict for each guarantee, and shows histories as steps and as clients saw them", async () => {
     const { code, text } = await zabcheck("explore", "zab", ...small, "--results", folder, "-v");
     expect(code).toBe(1);
     expect(text).toMatch(/^holds {5}WritesLinearizable +holds in all \d+ histories \(beginnings included/m);
@@ -40,7 +40,7 @@ describe("zabcheck explore zab", () => {
     expect(text).toContain('ok      getData  {"path":"/zabcheck/register-0","data":""}');
   });
 
-  largeTest("keeps histories that zabcheck check judges the same", async () => {
+  largeTest("keeps histories that zabcheck check checks the same", async () => {
     await zabcheck("explore", "zab", ...deposed, "--results", folder, "-v");
     const again = /again: zabcheck (check .*ReadsLinearizable.*)$/m.exec(stdout)?.[1] ?? "";
     const directory = findRun("latest", folder);
@@ -112,7 +112,7 @@ describe("zabcheck explore zab", () => {
 
   test("refuses several workers in one line", async () => {
     expect((await zabcheck("explore", "zab", ...small, "--processors", "2", "--no-keep")).code).toBe(64);
-    expect(stderr).toContain("zabcheck: 2 workers and histories (histories are judged by one worker)\n");
+    expect(stderr).toContain("zabcheck: 2 workers and histories (histories are checked by one worker)\n");
   });
 });
 
@@ -215,6 +215,6 @@ largeTest("the terminal shows every step of a long path", async () => {
   expect(text).toMatch(
     /a client writes 1:2.*is killed.*without adding that to its DIFF cache.*DIFF leaves out 1:2.* 18\. /s,
   );
-  expect(text).toContain("10 not decided; --continue judges them");
+  expect(text).toContain("10 not decided; --continue checks them");
   expect(stepsIn((await zabcheck(...words, "--verbose")).text)).toHaveLength(18);
 });

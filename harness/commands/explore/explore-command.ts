@@ -12,7 +12,7 @@ import { exitWith, print, printJson, throwsWrongUsage } from "../../terminal/com
 import { withInterruption } from "../../terminal/interruption.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 import { makeProgress } from "../../terminal/progress.ts";
-import { tell } from "../../terminal/story.ts";
+import { printSummary } from "../../terminal/summary.ts";
 import { commandFor, type Flags, refuseIgnored } from "./flags.ts";
 import type { ShownExploration } from "./histories.ts";
 import { chooseDefect, withKnownDefects } from "./known-defects.ts";
@@ -23,7 +23,7 @@ import { outputOf } from "./output.ts";
 import { parametersFrom } from "./parameter-options.ts";
 import { progressOf } from "./progress-text.ts";
 import { exploreSelected } from "./selection.ts";
-import { explorationStory } from "./story.ts";
+import { explorationTerminalSummary } from "./summary.ts";
 import { tellingOf } from "./telling.ts";
 import { watchOf } from "./watched.ts";
 import { type Why, whyBroken } from "./why-broken.ts";
@@ -91,8 +91,8 @@ async function exploreNamed(name: string, rest: readonly string[]): Promise<void
     };
     const wantsValues = (flags.changes ?? flags.watch ?? flags.hide) !== undefined;
     const { definition } = found;
-    tell(
-      explorationStory({
+    printSummary(
+      explorationTerminalSummary({
         definition,
         model,
         explored,

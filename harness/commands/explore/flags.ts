@@ -10,7 +10,7 @@ import {
 } from "../../terminal/command-line.ts";
 import { GivenOptions } from "../../terminal/given-options.ts";
 import { hintOfNames } from "../../terminal/names.ts";
-import { addVerbosity, type Verbosity, wrap } from "../../terminal/story.ts";
+import { addVerbosity, type Verbosity, wrap } from "../../terminal/summary.ts";
 import { addParameters } from "./parameter-options.ts";
 
 /** The options of `zabcheck explore NAME`, other than the model's parameters. */
@@ -141,15 +141,15 @@ function addOptions(command: Command, definition: ModelDefinition): Command {
     .option("--deadlock", "a state without successors is a violation")
     .option(
       "--recoverability",
-      "judge 'always possible to reach' even if there are more than a million states",
+      "check 'always possible to reach' even if there are more than a million states",
     )
-    .option("--no-recoverability", "do not judge it")
+    .option("--no-recoverability", "do not check it")
     .option(
       "--liveness",
-      "judge temporal properties (eventually, leads to) even if there are more than a million states",
+      "check temporal properties (eventually, leads to) even if there are more than a million states",
     )
-    .option("--no-liveness", "do not judge them")
-    .option("--property <names>", "judge only these properties: A,B", namesIn)
+    .option("--no-liveness", "do not check them")
+    .option("--property <names>", "check only these properties: A,B", namesIn)
     .option(
       "--continue",
       definition.defects === undefined
@@ -165,7 +165,7 @@ function addOptions(command: Command, definition: ModelDefinition): Command {
       ).choices(["sample", "all"]),
     )
     .option("--processors <n>", "number of threads that search", integerBetween(1, 64), 1)
-    .option("--memory <size>", "memory limit: 8g; the answer is 'unknown' when it is reached", parseSizeBytes)
+    .option("--memory <size>", "memory limit: 8g; the response is 'unknown' when it is reached", parseSizeBytes)
     .option(
       "--spill <folder>",
       "continue on disk, in this folder, when the memory is full; 8 bytes per state stay in memory",

@@ -31,7 +31,7 @@ export function historyFiles({ examples }: ShownExploration, directory: string):
   return examples.map((example) => ({
     path: join(
       directory,
-      `history-${example.promise.name}${example.kind === "anomaly" ? "-anomaly" : ""}.jsonl`,
+      `history-${example.guarantee.name}${example.kind === "anomaly" ? "-anomaly" : ""}.jsonl`,
     ),
     example,
   }));
@@ -39,17 +39,17 @@ export function historyFiles({ examples }: ShownExploration, directory: string):
 
 /** The histories as a report shows them. */
 export function keptHistories({ examples }: ShownExploration): NonNullable<KeptExploration["histories"]> {
-  return examples.map(({ promise, kind, events }) => ({
-    property: promise.name,
+  return examples.map(({ guarantee, kind, events }) => ({
+    property: guarantee.name,
     kind,
-    anomaly: promise.anomaly ?? null,
+    anomaly: guarantee.anomaly ?? null,
     events,
   }));
 }
 
 /** Throws OperationError if a file cannot be written. */
 export function writeHistories(files: readonly HistoryFile[]): void {
-  for (const { path, example } of files) writeHistory(path, example.events, example.promise);
+  for (const { path, example } of files) writeHistory(path, example.events, example.guarantee);
 }
 
 /** Writes a history that names its type, so that `zabcheck check` needs no option. Throws OperationError. */
@@ -61,9 +61,9 @@ export function writeHistory(path: string, events: readonly Event[], type: Decla
   }
 }
 
-/** Adds the promises about a model's histories to its invariants. Loads the checkers only if there are any. */
-export async function withItsPromises(model: Model<unknown>): Promise<Model<unknown>> {
+/** Adds the guarantees about a model's histories to its invariants. Loads the checkers only if there are any. */
+export async function withItsGuarantees(model: Model<unknown>): Promise<Model<unknown>> {
   if (model.history === undefined) return model;
-  const { withPromises } = await import("../../../checkers/model-histories/index.ts");
-  return withPromises(model);
+  const { withGuarantees } = await import("../../../checkers/model-histories/index.ts");
+  return withGuarantees(model);
 }

@@ -8,7 +8,7 @@ import type { Flags } from "./flags.ts";
 import {
   historyFiles,
   keptHistories,
-  withItsPromises,
+  withItsGuarantees,
   writeHistories,
   type ShownExploration,
 } from "./histories.ts";
@@ -48,13 +48,13 @@ async function keep(
 ): Promise<string> {
   const { result } = explored;
   const { counterexample } = result;
-  const judging = await withItsPromises(model);
-  const trace = counterexample === null ? null : traceOf(judging, module, counterexample);
-  const described = counterexample === null ? undefined : describePath(judging, counterexample);
+  const checking = await withItsGuarantees(model);
+  const trace = counterexample === null ? null : traceOf(checking, module, counterexample);
+  const described = counterexample === null ? undefined : describePath(checking, counterexample);
   const isUneventful = flags.simulate === true && counterexample === null;
   const others = (isUneventful ? sampleWalk(model, flags) : (result.counterexamples ?? []))
     .filter((each) => each.property !== counterexample?.property)
-    .map((each) => describePath(judging, each));
+    .map((each) => describePath(checking, each));
   const host = { zabcheck: version(), host: hostOf(), seed: flags.seed };
   const { summary, source, variants } = definition;
   const variant = variants?.[flags.variant ?? ""]?.summary;

@@ -47,7 +47,7 @@ test("refuses a defect that the model lacks, and a fix that the release has", ()
   expect(() => choose({ release: "3.9.4", with: "4925" })).toThrow("has the fix of ZOOKEEPER-4925 already");
 });
 
-test("an answer names the defects that it has not shown", () => {
+test("a response names the defects that it has not shown", () => {
   const choice = choose({ release: "3.9.3", crashes: 0 });
   const told = (issues: readonly string[] | undefined): string => {
     const counterexample = issues === undefined ? null : { issues };

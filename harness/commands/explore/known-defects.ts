@@ -15,7 +15,7 @@ import {
   shortId,
 } from "../../../model/index.ts";
 import { hintOfNames } from "../../terminal/names.ts";
-import { commandLines, wrap, wrapList } from "../../terminal/story.ts";
+import { commandLines, wrap, wrapList } from "../../terminal/summary.ts";
 import { type Flags, hasKnownDefects } from "./flags.ts";
 import type { ShownExploration } from "./histories.ts";
 

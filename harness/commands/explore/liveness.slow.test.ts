@@ -42,7 +42,7 @@ test("a loop is shown with what is watched, in a trace that can be replayed, and
     "--verbose",
   ];
   const { stdout } = await zabcheck("explore", "./printer.js", "--symmetry", "--processors", "2", ...words);
-  expect(stdout).toMatch(/5 states, .*; judged without symmetry, on 8 states/);
+  expect(stdout).toMatch(/5 states, .*; checked without symmetry, on 8 states/);
   expect(stdout).toMatch(/ {5}the next steps repeat forever:\n {2}2\. Ask\(c\d\)\n {7}now\.client\[c1\] = "/);
   expect((await zabcheck("replay", "trace.json")).code).toBe(64);
   const replayed = await zabcheck("replay", "trace.json", "--yes");
@@ -55,11 +55,11 @@ test("a loop is shown with what is watched, in a trace that can be replayed, and
   expect(json.counterexample).toMatchObject({ kind: "temporal", loop: { at: 1 } });
 });
 
-/** A model with few states, whose promise takes minutes to judge. */
+/** A model with few states, whose temporal property takes minutes to check. */
 const slow = `import { disabled, opaque, vocabulary } from "zabcheck/model";
 const { action, eventually } = vocabulary();
 const isThere = (now) => {
-  if (now.n === 2) process.stderr.write("judging\\n");
+  if (now.n === 2) process.stderr.write("checking\\n");
   for (const end = performance.now() + 500; performance.now() < end;);
   return now.n === 300;
 };
@@ -79,21 +79,21 @@ export const slow = {
 test.each([
   ["--time", ["--time", "9s"], "the time was up; raise --time"],
   ["Ctrl-C", [], "it was interrupted"],
-])("%s ends the judging of a temporal property", async (_, words, reason) => {
+])("%s ends the checking of a temporal property", async (_, words, reason) => {
   writeFileSync(join(folder, "slow.js"), slow);
   const child = startProcess(command, ["explore", "./slow.js", "--no-keep", "-v", ...words], folder);
   child.process.stderr?.on("data", (text) => {
     // The audit evaluates the condition again, and a second Ctrl-C would end the command at once.
-    if (words.length === 0 && !child.process.killed && String(text).includes("judging"))
+    if (words.length === 0 && !child.process.killed && String(text).includes("checking"))
       child.process.kill("SIGINT");
   });
   const { code, stdout } = await child.ended;
   expect(stdout).toContain("301 distinct");
-  expect(stdout).toMatch(new RegExp(`^unknown +Arrives +not judged: ${reason}$`, "m"));
+  expect(stdout).toMatch(new RegExp(`^unknown +Arrives +not checked: ${reason}$`, "m"));
   expect(code).toBe(2);
 });
 
-largeTest("built-in models judge temporal properties unless they are switched off", async () => {
+largeTest("built-in models check temporal properties unless they are switched off", async () => {
   const small = [
     "lock",
     "--clients",
@@ -107,7 +107,7 @@ largeTest("built-in models judge temporal properties unless they are switched of
   ];
   const { code, stdout } = await zabcheck("explore", ...small, "--no-liveness");
   expect(code).toBe(0);
-  expect(stdout).toContain("not judged  WhoWaitsHolds: switched off; --liveness judges it");
+  expect(stdout).toContain("not checked  WhoWaitsHolds: switched off; --liveness checks it");
   for (const words of [[], ["--property", "WhoWaitsHolds"]])
     expect((await zabcheck("explore", ...small, ...words)).stdout).toMatch(/^holds {5}WhoWaitsHolds/m);
   const lost = await zabcheck(

@@ -25,7 +25,7 @@ export function defineExplore(command: Command): void {
 
 /**
  * Whether the exploration must run in a separate thread so that Ctrl-C still works. It can block its thread for a long time
- * in a function of a user's model, or while it judges the graph of all states.
+ * in a function of a user's model, or while it checks the graph of all states.
  */
 function mayBlock([model = "", ...options]: readonly string[]): boolean {
   return isModule(model) || options.some((option) => /^--(liveness|recoverability|property)\b/.test(option));

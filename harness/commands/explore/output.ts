@@ -14,10 +14,10 @@ export function outputOf(
   const { verdicts, counterexample, ...rest } = result;
   const verdict = worst(verdicts.map((each) => each.verdict));
   const told = counterexample === null ? null : { ...counterexample, words, why: whyOf(counterexample) };
-  const histories = examples.map(({ promise, kind, counterexample: { length }, events }) => ({
-    property: promise.name,
+  const histories = examples.map(({ guarantee, kind, counterexample: { length }, events }) => ({
+    property: guarantee.name,
     kind,
-    as: promise.as,
+    as: guarantee.as,
     length,
     events,
   }));

@@ -154,7 +154,7 @@ describe("an exception is no stack trace", () => {
     expect(stderr).not.toContain("base64");
   });
 
-  test("in a property that was not judged, and the counterexample is kept", async () => {
+  test("in a property that was not checked, and the counterexample is kept", async () => {
     write("model.js", broken('recoverable: [{ name: "Back", to: (now) => now.a.b }]'));
     expect((await startProcess(command, ["explore", "./model.js", "--no-keep"], folder).ended).code).toBe(1);
   });

@@ -7,12 +7,12 @@ import {
   type ExplorationOptions,
   type ExplorationResult,
 } from "../../../checkers/exploration/index.ts";
-import { InputError, type HistoryPromise, type Model, type ModelDefinition } from "../../../model/index.ts";
+import { InputError, type HistoryGuarantee, type Model, type ModelDefinition } from "../../../model/index.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 import type { Flags } from "./flags.ts";
 import { plainly, type ShownExploration } from "./histories.ts";
 
-/** Explores a model and judges what was asked for: all properties, some of them, or one witness. Throws InputError. */
+/** Explores a model and checks what was asked for: all properties, some of them, or one witness. Throws InputError. */
 export async function exploreSelected(
   definition: ModelDefinition,
   model: Model<unknown>,
@@ -32,10 +32,10 @@ export async function exploreSelected(
     );
     return plainly(shownWitness(await explore(definition, { ...options, properties: [show] }), show));
   }
-  const promises = model.history?.promises ?? [];
+  const guarantees = model.history?.guarantees ?? [];
   if (property !== undefined)
-    check("property", property, [...propertiesOf(model), ...promises.map(({ name }) => name)]);
-  // A user who asks for a property by name wants the answer, however long it takes.
+    check("property", property, [...propertiesOf(model), ...guarantees.map(({ name }) => name)]);
+  // A user who asks for a property by name wants the response, however long it takes.
   const isNamed = ({ name }: { readonly name: string }): boolean => property?.includes(name) === true;
   const selected: ExplorationOptions = {
     ...(model.temporalProperties?.some(isNamed) === true ? { liveness: true } : {}),
@@ -43,26 +43,26 @@ export async function exploreSelected(
     ...options,
     ...(property === undefined ? {} : { properties: property }),
   };
-  const judged = property === undefined ? promises : promises.filter(isNamed);
-  const explored = await exploreJudged(definition, model, judged, flags, selected);
-  const others = promises.filter((each) => !judged.includes(each)).map(({ name }) => notSelected(name));
+  const checked = property === undefined ? guarantees : guarantees.filter(isNamed);
+  const explored = await exploreChecked(definition, model, checked, flags, selected);
+  const others = guarantees.filter((each) => !checked.includes(each)).map(({ name }) => notSelected(name));
   return {
     ...explored,
-    result: { ...explored.result, notJudged: [...explored.result.notJudged, ...others] },
+    result: { ...explored.result, notChecked: [...explored.result.notChecked, ...others] },
   };
 }
 
-async function exploreJudged(
+async function exploreChecked(
   definition: ModelDefinition,
   model: Model<unknown>,
-  promises: readonly HistoryPromise[],
+  guarantees: readonly HistoryGuarantee[],
   flags: Pick<Flags, "continue">,
   options: ExplorationOptions,
 ): Promise<ShownExploration> {
-  if (model.history !== undefined && promises.length > 0) {
+  if (model.history !== undefined && guarantees.length > 0) {
     const { exploreHistories } = await import("../../../checkers/model-histories/index.ts");
     return exploreHistories(
-      { ...model, history: { ...model.history, promises } },
+      { ...model, history: { ...model.history, guarantees } },
       { ...definition.exploration, ...options },
       flags.continue === true ? (_, all) => exploreEach(definition, all) : explore,
     );

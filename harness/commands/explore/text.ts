@@ -44,7 +44,7 @@ export function linesOf(
     "",
     ...witnessLines(result, shown),
     ...verdictLinesOf(result.verdicts),
-    ...notJudgedLines(result),
+    ...notCheckedLines(result),
     ...(isOfHistory ? [] : counterexamplesOf(result)).flatMap((each) =>
       counterexampleLines(each, result.mode, shown),
     ),
@@ -88,9 +88,9 @@ function verdictLinesOf(verdicts: readonly Verdict[]): readonly string[] {
   ];
 }
 
-function notJudgedLines({ notJudged }: ExplorationResult): readonly string[] {
-  return namesBy(notJudged, ({ reason }) => reason).map(
-    ([reason, names]) => `not judged  ${names.join(", ")}: ${reason}`,
+function notCheckedLines({ notChecked }: ExplorationResult): readonly string[] {
+  return namesBy(notChecked, ({ reason }) => reason).map(
+    ([reason, names]) => `not checked  ${names.join(", ")}: ${reason}`,
   );
 }
 
@@ -156,7 +156,7 @@ export function whyLines(why: Why | undefined): readonly string[] {
   ];
 }
 
-/** Histories that break a promise, or show known behaviour that is not a violation: the steps, and what the clients saw. */
+/** Histories that break a guarantee, or show known behaviour that is not a violation: the steps, and what the clients saw. */
 function exampleLines(
   explored: ShownExploration,
   shown: ShownDetails,
@@ -165,9 +165,9 @@ function exampleLines(
   const { examples, result } = explored;
   const files = directory === null ? [] : historyFiles(explored, directory);
   return examples.flatMap((example, index) => {
-    const { promise, kind, counterexample, events } = example;
+    const { guarantee, kind, counterexample, events } = example;
     const what =
-      kind === "violation" ? `breaks ${promise.name}` : `shows the anomaly ${promise.anomaly ?? ""}`;
+      kind === "violation" ? `breaks ${guarantee.name}` : `shows the anomaly ${guarantee.anomaly ?? ""}`;
     const file = files[index];
     return [
       "",

@@ -29,9 +29,9 @@ export function whyBroken(model: Model<unknown>, counterexample: Counterexample)
   const given = (list: readonly Value[]): readonly unknown[] =>
     kind === "step" ? [before, now, ...list, taken] : [now, ...list];
   const properties = kind === "step" ? model.stepProperties : kind === "invariant" ? model.invariants : [];
-  const promise = model.temporalProperties?.find(({ name }) => kind === "temporal" && name === property);
-  if (promise !== undefined)
-    return { part: null, values: [], property: placeOfFunction(promise.to) ?? null, action: null };
+  const operator = model.temporalProperties?.find(({ name }) => kind === "temporal" && name === property);
+  if (operator !== undefined)
+    return { part: null, values: [], property: placeOfFunction(operator.to) ?? null, action: null };
   const broken = properties?.find(({ name }) => name === property);
   if (broken === undefined) return undefined;
   const holds = broken.holds as Condition;

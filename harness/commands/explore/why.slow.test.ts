@@ -57,7 +57,7 @@ test("a violation says which part is false, with which values, and where it is d
   const { code, stdout } = await explore("--property", "AllLow", "--variant", "noisy", "--hide", "log");
   expect(code).toBe(1);
   expect(stdout).toContain("variant noisy: every step is noted twice\n");
-  expect(stdout).toContain("not judged  SumLow, Grows, BothAtZero: not selected\n");
+  expect(stdout).toContain("not checked  SumLow, Grows, BothAtZero: not selected\n");
   expect(stdout).toMatch(
     /AllLow is broken: a shortest path there, of 3 steps\n {5}false: set\.members\.every\(.*\)\n/,
   );

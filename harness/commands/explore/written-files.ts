@@ -14,9 +14,9 @@ import { zookeeperModel } from "../../../model/zookeeper/index.ts";
 import { scheduleNear, translate } from "../../defects/translation/index.ts";
 import { performingCommand } from "../../defects/translation/run-options.ts";
 import { formatStep } from "../../faults/step-text.ts";
-import { commandLines, commandOf } from "../../terminal/story.ts";
+import { commandLines, commandOf } from "../../terminal/summary.ts";
 import type { Flags } from "./flags.ts";
-import { writeHistory, type ShownExploration, withItsPromises } from "./histories.ts";
+import { writeHistory, type ShownExploration, withItsGuarantees } from "./histories.ts";
 import type { FoundModel } from "./load-model.ts";
 
 /** The most states in a graph that Graphviz can still draw. */
@@ -42,7 +42,7 @@ export async function writeFiles(
     lines.push(
       path === undefined
         ? `no trace was written to ${flags.trace}: nothing is broken`
-        : writeTrace(found, await withItsPromises(model), path, flags.trace),
+        : writeTrace(found, await withItsGuarantees(model), path, flags.trace),
     );
   }
   if (flags.writeSchedule !== undefined) lines.push(...(await writeSchedule(result, flags.writeSchedule)));
@@ -67,8 +67,8 @@ async function writeShownHistory(
   const example = examples.find((each) => counterexample === null || each.counterexample === counterexample);
   const check = commandLines(commandOf("check", file), "check it: ");
   if (example !== undefined) {
-    writeHistory(file, example.events, example.promise);
-    return [`history: ${file}, of ${example.promise.name}`, ...check];
+    writeHistory(file, example.events, example.guarantee);
+    return [`history: ${file}, of ${example.guarantee.name}`, ...check];
   }
   if ((model.pathHistory ?? model.recipe) === undefined)
     return [`no history was written to ${file}: the model ${model.name} has none for this result`];
@@ -119,8 +119,8 @@ export async function writeTests(
 ): Promise<string[]> {
   const walks = drawn(model, flags, flags.tests);
   const base = (flags.trace ?? `${model.name}.json`).replace(/(\.itf)?\.json$/, "");
-  const judging = await withItsPromises(model);
-  const lines = walks.map((walk, index) => writeTrace(found, judging, walk, `${base}-${index + 1}.json`));
+  const checking = await withItsGuarantees(model);
+  const lines = walks.map((walk, index) => writeTrace(found, checking, walk, `${base}-${index + 1}.json`));
   const fewer = `there are only ${walks.length} different walks of this length`;
   return walks.length < flags.tests ? [...lines, fewer] : lines;
 }

@@ -6,11 +6,11 @@ import { briefVerdictLines, marked } from "../../terminal/brief-verdicts.ts";
 import { exitWith, printJson } from "../../terminal/command-line.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
 import { makeProgress } from "../../terminal/progress.ts";
-import { fileLine, tell, wrap } from "../../terminal/story.ts";
+import { fileLine, printSummary, wrap } from "../../terminal/summary.ts";
 import { sameHistory } from "../../traces/same-history.ts";
 import { readTrace } from "../../traces/trace-workload.ts";
 import { exitOutcome } from "../../terminal/known-defects.ts";
-import { runStory } from "../run/text.ts";
+import { runTerminalSummary } from "../run/text.ts";
 import type { ReplayFlags } from "./replay-run.ts";
 
 /** `zabcheck replay TRACE --cluster KIND`: an ensemble takes the steps of a recipe's trace. Throws the errors of `runTrace`. */
@@ -33,6 +33,6 @@ export async function replayOnCluster(path: string, servers: RunOptions, flags: 
   const about = `a trace of ${trace.model}${trace.variant === null ? "" : ` (${trace.variant})`} on ${cluster.version}`;
   const next = [fileLine("report", `${result.directory}/report.html`)];
   if (flags.json === true) printJson(runOutputOf(result));
-  else tell({ ...runStory(result), brief, about, next }, flags);
+  else printSummary({ ...runTerminalSummary(result), brief, about, next }, flags);
   exitWith(exitOutcome(result.manifest, flags.knownDefects));
 }

@@ -92,7 +92,7 @@ test("compares the beginning of a run that was killed", async () => {
   });
   expect(await zabcheck("replay", cut)).toBe(0);
   expect(stdout).toMatch(/^the same history up to where the original run was killed, .*: \d+ events$/m);
-  expect(stdout).toContain("the original run was not judged");
+  expect(stdout).toContain("the original run was not checked");
 });
 
 test("refuses a run whose options were not stored", async () => {

@@ -12,8 +12,8 @@ import { exitWith, printJson } from "../../terminal/command-line.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
 import { type KnownDefects, exitOutcome } from "../../terminal/known-defects.ts";
 import { makeProgress } from "../../terminal/progress.ts";
-import { tell, type Verbosity } from "../../terminal/story.ts";
-import { runStory } from "../run/text.ts";
+import { printSummary, type Verbosity } from "../../terminal/summary.ts";
+import { runTerminalSummary } from "../run/text.ts";
 import { compareHistories, type HistoryComparison } from "./compare-histories.ts";
 
 /** The options of `zabcheck replay`. */
@@ -75,14 +75,14 @@ export async function replayRun(directory: string, flags: ReplayFlags, supplied:
       },
     });
   } else {
-    const story = runStory(result);
+    const summary = runTerminalSummary(result);
     const outcome = outcomeOf(repetition, before, result.manifest);
-    tell(
+    printSummary(
       {
-        ...story,
+        ...summary,
         outcome,
-        brief: () => [...story.brief(), ...lines],
-        full: () => [...story.full(), ...lines],
+        brief: () => [...summary.brief(), ...lines],
+        full: () => [...summary.full(), ...lines],
       },
       flags,
     );
@@ -138,7 +138,7 @@ function linesOf(repetition: Repetition, before: RunManifest, now: RunManifest):
   return [
     ...(history === null ? [] : [historyLine(history, before, now)]),
     ...(before.verdicts.length === 0
-      ? ["the original run was not judged"]
+      ? ["the original run was not checked"]
       : verdictLines(repetition, changed)),
   ];
 }

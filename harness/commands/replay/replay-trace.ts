@@ -8,7 +8,7 @@ import {
   type TraceReplay,
   type Trace,
 } from "../../../checkers/exploration/index.ts";
-import { withPromises } from "../../../checkers/model-histories/index.ts";
+import { withGuarantees } from "../../../checkers/model-histories/index.ts";
 import { InputError, type ModelDefinition } from "../../../model/index.ts";
 import { models } from "../../../model/registry.ts";
 import { exitWith, print, printJson } from "../../terminal/command-line.ts";
@@ -34,12 +34,12 @@ export async function replayCommand(path: string, flags: Flags): Promise<void> {
 }
 
 function printReplay(definition: ModelDefinition, trace: Trace, { json, changes }: Flags): void {
-  // If the model records histories, their promises are also properties.
-  const judging = {
+  // If the model records histories, their guarantees are also properties.
+  const checking = {
     ...definition,
-    build: (...given: BuildArguments) => withPromises(definition.build(...given)),
+    build: (...given: BuildArguments) => withGuarantees(definition.build(...given)),
   };
-  const outcome = replay(judging, trace);
+  const outcome = replay(checking, trace);
   const verdict = ({ broken: "violated", holds: "holds", changed: "unknown" } as const)[outcome.outcome];
   if (json === true) {
     const { property } = trace.counterexample;

@@ -6,7 +6,7 @@ import { resultsOption } from "../../terminal/command-line.ts";
 import { consentHelp } from "../../terminal/consent.ts";
 import { GivenOptions } from "../../terminal/given-options.ts";
 import { knownDefectsOption } from "../../terminal/known-defects.ts";
-import { addVerbosity } from "../../terminal/story.ts";
+import { addVerbosity } from "../../terminal/summary.ts";
 import { addRunFlags, serverOptions } from "../run/flags.ts";
 import type { ReplayFlags } from "./replay-run.ts";
 

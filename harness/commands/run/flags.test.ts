@@ -6,7 +6,7 @@ import { addRunFlags } from "./flags.ts";
 
 const givenOptions = fc.record(
   {
-    faults: fc.constantFrom("none", "all", "aimed", "kill,pause"),
+    faults: fc.constantFrom("none", "all", "targeted", "kill,pause"),
     time: fc.constantFrom("1500ms", "2m"),
     rate: fc.nat(5000),
     observers: fc.nat(2),

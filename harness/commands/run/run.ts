@@ -14,10 +14,10 @@ import { GivenOptions } from "../../terminal/given-options.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
 import { type KnownDefects, knownDefectsOption, exitOutcome } from "../../terminal/known-defects.ts";
 import { makeProgress } from "../../terminal/progress.ts";
-import { addVerbosity, tell, type Verbosity } from "../../terminal/story.ts";
+import { addVerbosity, printSummary, type Verbosity } from "../../terminal/summary.ts";
 import { allWorkloads } from "../../workloads/index.ts";
 import { addRunFlags } from "./flags.ts";
-import { runStory } from "./text.ts";
+import { runTerminalSummary } from "./text.ts";
 
 interface RunFlags extends Verbosity {
   readonly printSchedule?: boolean;
@@ -97,7 +97,7 @@ async function runCommand(workload: string, options: RunOptions, flags: RunFlags
     progress.note,
   );
   if (flags.json === true) printJson(runOutputOf(result));
-  else tell(runStory(result), flags);
+  else printSummary(runTerminalSummary(result), flags);
   exitWith(exitOutcome(result.manifest, flags.knownDefects));
 }
 

@@ -20,7 +20,7 @@ import {
 } from "../../terminal/brief-verdicts.ts";
 import { isModule } from "../../terminal/names.ts";
 import { duration } from "../../terminal/progress.ts";
-import { commandLines, commandOf, fileLine, shortPath, type Story, wrap } from "../../terminal/story.ts";
+import { commandLines, commandOf, fileLine, shortPath, type TerminalSummary, wrap } from "../../terminal/summary.ts";
 import { allVerdictLines, observationLines } from "../../terminal/verdicts.ts";
 import { describeMachineLimits, describeSearch } from "../../../results/text/index.ts";
 
@@ -74,7 +74,7 @@ function nameOf({ id, label }: FaultEvidence): string {
 }
 
 /** What a run tells at its end. */
-export function runStory({ manifest, directory }: RunResult): Story {
+export function runTerminalSummary({ manifest, directory }: RunResult): TerminalSummary {
   const { verdicts, observations, seed, status, evidence, command, cluster, search } = manifest;
   const outcome = worst(verdicts.map(({ verdict }) => verdict));
   const folder = shortPath(directory);

@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const acceptedEpoch: DefectFinding = {
   id: "accepted-epoch",
   title: "A server that has accepted a newer epoch cannot join the ensemble",
-  story: [
+  narrative: [
     "L is elected, and accepts epoch 2. It dies before another server has accepted that epoch.",
     "L starts, is elected again, and accepts epoch 3. It dies at the same point.",
     "A and B elect B. Neither has heard of these epochs, so B leads epoch 2.",

@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const expiredSession: DefectFinding = {
   id: "expired-session",
   title: "A server in read-only mode accepts a session that has expired",
-  story: [
+  narrative: [
     "L leads A and B, with `readonlymode.enabled` and without local sessions.",
     "A client stays away until L expires its session. A applies the end of that session.",
     "A is cut off, and starts a read-only server.",

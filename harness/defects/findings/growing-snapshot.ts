@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const growingSnapshot: DefectFinding = {
   id: "growing-snapshot",
   title: "A snapshot that is still being written gets uncommitted transactions",
-  story: [
+  narrative: [
     "L leads, and begins a periodic snapshot. Its thread has chosen the zxid for the file's name.",
     "A client writes. Only L logs the write, and L is cut off.",
     "L ends its term, and applies its whole log to its tree. It does not wait for the snapshot's thread.",

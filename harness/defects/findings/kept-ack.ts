@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const keptAck: DefectFinding = {
   id: "kept-ack",
   title: "A leader commits a write with the ACK of a follower that has truncated it",
-  story: [
+  narrative: [
     "L leads A and B. Its disk is slow for a moment.",
     "A client writes. L proposes the write, but has not logged it yet. B has not received it.",
     "A logs the write and acknowledges it. That is one ACK of the two that are needed.",

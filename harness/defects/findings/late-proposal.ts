@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const lateProposal: DefectFinding = {
   id: "late-proposal",
   title: "A re-elected leader proposes a write of its last term, and all followers exit",
-  story: [
+  narrative: [
     "The leader's PrepRequestProcessor gives a write its zxid, and then pauses.",
     "The leader loses its quorum. It does not wait for that thread, and is elected again.",
     "The thread continues. The new Leader proposes the write with the zxid of the old epoch.",

@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const leaderZxid: DefectFinding = {
   id: "leader-zxid",
   title: "After an election, followers refuse clients that have read at the leader",
-  story: [
+  narrative: [
     "The ensemble elects a leader for epoch 2. Nobody writes afterwards.",
     "The leader sets its last processed zxid to 2:0. The followers keep the zxid of their last transaction, in epoch 1.",
     "A client reads at the leader. The reply tells it that it has seen 2:0.",

@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const lostChild: DefectFinding = {
   id: "lost-child",
   title: "A replay over a fuzzy snapshot loses the children of a znode that was created again",
-  story: [
+  narrative: [
     "A server begins a snapshot.",
     "Clients delete /p, create /p, and create /p/c. The snapshot gets the new /p and /p/c.",
     "The server restarts. Its replay deletes /p, and creates it without children.",

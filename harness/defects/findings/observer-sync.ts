@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const observerSync: DefectFinding = {
   id: "observer-sync",
   title: "An observer serves before it has applied its synchronization",
-  story: [
+  narrative: [
     "The observer C is cut off. A client writes, and another reads that write at the leader.",
     "C joins, and gets the write with a DIFF.",
     "C starts to serve, and only then hands the write to its CommitProcessor.",

@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const optimizedWatches: DefectFinding = {
   id: "optimized-watches",
   title: "WatchManagerOptimized sends NodeDeleted to the wrong child watches",
-  story: [
+  narrative: [
     "The server runs with `watchManagerName=org.apache.zookeeper.server.watch.WatchManagerOptimized`.",
     "It has one manager for data watches and one for child watches. Each numbers the connections in the order in which it meets them.",
     "Client X sets a data watch on a znode, and is number 0 there. Client Y sets a child watch on it, and is number 0 in the other manager.",

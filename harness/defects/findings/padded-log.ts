@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const paddedLog: DefectFinding = {
   id: "padded-log",
   title: "Preallocation writes a zero into a record of the transaction log",
-  story: [
+  narrative: [
     "A server appends a record that is larger than preAllocSize. It reaches the file at once.",
     "Before the next flush, the server appends another record. It extends the file if the last flush ended within 4 KiB of the planned size.",
     "It computes the new size from the position of the last flush, and writes a zero there: into the first record.",

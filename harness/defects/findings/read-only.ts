@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const readOnly: DefectFinding = {
   id: "read-only",
   title: "A server in read-only mode shows writes that were never committed",
-  story: [
+  narrative: [
     "L leads A and B, with `readonlymode.enabled` and `localSessionsEnabled`.",
     "A client writes. L logs the write, and is cut off before a follower receives it.",
     "L ends its term. On the way, it applies its whole log to its tree, including the write.",

@@ -3,14 +3,14 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const sessionReturns: DefectFinding = {
   id: "session-returns",
   title: "An older write takes effect after a newer one, if its session returns to the follower",
-  story: [
+  narrative: [
     "A client sends write 1 to the follower A. The link from A to the leader is slow.",
-    "The client gets no answer, and moves its session to another server.",
-    "It sends write 2 there, and gets the answer.",
+    "The client gets no response, and moves its session to another server.",
+    "It sends write 2 there, and gets the response.",
     "The client returns to A, which sends REVALIDATE on the slow link, behind write 1.",
     "The leader's LearnerHandler puts write 1 into a queue. Then it handles REVALIDATE at once, and makes A the session's owner again.",
     "PrepRequestProcessor takes write 1 from the queue. Its check of the owner passes.",
-    "Write 1 takes effect after write 2. ZooKeeper promises that a client's writes apply in the order in which it sent them.",
+    "Write 1 takes effect after write 2. ZooKeeper guarantees that a client's writes apply in the order in which it sent them.",
   ],
   places: [
     {

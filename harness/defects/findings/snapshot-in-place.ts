@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const snapshotInPlace: DefectFinding = {
   id: "snapshot-in-place",
   title: "A new leader overwrites its only good snapshot in place",
-  story: [
+  narrative: [
     "A client writes while L is away. A and B acknowledge the write.",
     "L returns, and gets the write by SNAP. So it has the write in a snapshot, but not in its log.",
     "L is elected before anybody writes again. It takes a snapshot, which has the same zxid and so the same name.",

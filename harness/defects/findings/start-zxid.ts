@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const startZxid: DefectFinding = {
   id: "start-zxid",
   title: "A new leader marks the first transaction of its epoch as applied",
-  story: [
+  narrative: [
     "L is elected, and has its quorum. It starts its request processors and its session tracker.",
     "The leader's thread pauses. A session expires, and its closeSession gets the first zxid of the epoch.",
     "The thread continues, and sets the tree's last processed zxid to the newest zxid that was given out.",

@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const syncDiskError: DefectFinding = {
   id: "sync-disk-error",
   title: "A follower that fails to log its synchronization keeps it in memory, and acknowledges it later",
-  story: [
+  narrative: [
     "L and B have an acknowledged write that A lacks. L is elected, and sends A the write with a DIFF.",
     "At NEWLEADER, A appends the write to its log's buffer, and applies it to its tree.",
     "The flush fails, because the disk is full for a moment. A looks for a leader again, and keeps its tree.",

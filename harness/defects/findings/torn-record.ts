@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const tornRecord: DefectFinding = {
   id: "torn-record",
   title: "After a short write, a server appends to its log behind a torn record",
-  story: [
+  narrative: [
     "A's disk is full for a moment. A flush writes only a part of a record, and fails.",
     "A ends its term, and joins the leader again in the same process. Its log file stays open.",
     "B is cut off. A client writes. A appends the write behind the torn record, syncs it, and acknowledges it.",

@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const truncatedCommit: DefectFinding = {
   id: "truncated-commit",
   title: "A leader tells a follower to truncate a write that is committed",
-  story: [
+  narrative: [
     "L leads A and B. A client writes, and B has not received the proposal.",
     "L and A log the write, and L commits it. The CommitProcessor of L has not applied it yet.",
     "A loses its connection, and joins L again.",

@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const truncatedSnapshot: DefectFinding = {
   id: "truncated-snapshot",
   title: "A follower exits when it must truncate transactions that it got in a snapshot",
-  story: [
+  narrative: [
     "L commits a first write with B, and logs a second one alone. A has neither.",
     "B is elected with A, writes its new epoch, and dies before it has synchronized A.",
     "L is elected with A, and sends it a SNAP with both writes.",

@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const truncation: DefectFinding = {
   id: "truncation",
   title: "TRUNC to the start of an epoch keeps the first transaction of that epoch",
-  story: [
+  narrative: [
     "L leads epoch 3, in which nobody has written yet. B joins late, and gets a snapshot with the zxid 3:0.",
     "A client writes 3:1. Only L logs it, and L is cut off.",
     "A and B elect B. Its last zxid is 3:0, and its `committedLog` is empty.",

@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const unlinkedLog: DefectFinding = {
   id: "unlinked-log",
   title: "A server deletes its open transaction log, and acknowledges writes into it",
-  story: [
+  narrative: [
     "A begins a new log. Its disk is full for a moment, so the file stays empty.",
     "A ends its term, and reads its logs. It deletes the empty one, whose stream is still open.",
     "A joins the leader again. B is cut off. A client writes. A syncs the write to the deleted file, and acknowledges it.",

@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const unsyncedEpoch: DefectFinding = {
   id: "unsynced-epoch",
   title: "A power cut undoes currentEpoch, because the rename is not synced",
-  story: [
+  narrative: [
     "L logs a write that nobody else receives, and is cut off.",
     "B is elected with A. It writes `currentEpoch` 2, and dies before it has synchronized A.",
     "L returns, and leads epoch 3 with A. A logs the write, renames `currentEpoch.tmp`, and acknowledges NEWLEADER.",

@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const unwrittenEpoch: DefectFinding = {
   id: "unwritten-epoch",
   title: "A leader that cannot write acceptedEpoch leads that epoch anyway",
-  story: [
+  narrative: [
     "L is elected. The thread that serves A completes the quorum, and fails to write `acceptedEpoch`.",
     "That thread ends. But the epoch is already marked as decided, so L continues.",
     "L leads the epoch with B, and commits a write. A has never heard of the epoch.",

@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const upgradeAfterClose: DefectFinding = {
   id: "upgrade-after-close",
   title: "A local session that is upgraded behind its close keeps its ephemeral znodes",
-  story: [
+  narrative: [
     "A client has a local session on the leader. It sends a write, closeSession, and at once the create of an ephemeral znode.",
     "The leader marks the close as local, so it becomes no transaction. It waits behind the write.",
     "The create upgrades the session, and the leader begins to track it as a global one.",

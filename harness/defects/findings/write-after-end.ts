@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const writeAfterEnd: DefectFinding = {
   id: "write-after-end",
   title: "With local sessions, the leader commits a write of a session that has ended",
-  story: [
+  narrative: [
     "A client opens a session on a follower, and an ephemeral znode makes it a global one.",
     "It sends a write, which is delayed between that follower and the leader.",
     "It moves to another server, writes there, and closes its session. The leader forgets the session.",

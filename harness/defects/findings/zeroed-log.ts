@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const zeroedLog: DefectFinding = {
   id: "zeroed-log",
   title: "After a failed header, a server pads its new log with zeros and cannot start",
-  story: [
+  narrative: [
     "A restarts, and begins a new log while it synchronizes. Its disk is full, so the header stays in the stream's buffer.",
     "A gives up, and joins the leader again in the same process.",
     "The next append finds an open stream, and preallocates the file.",

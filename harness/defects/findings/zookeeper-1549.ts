@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const zookeeper1549: DefectFinding = {
   id: "ZOOKEEPER-1549",
   title: "TRUNC cuts the log, but not the snapshot",
-  story: [
+  narrative: [
     "L logs a write that nobody else receives, and is cut off.",
     "L is elected again. Before it has a quorum, it takes a snapshot with the write. Then it dies.",
     "A and B elect a leader without the write.",

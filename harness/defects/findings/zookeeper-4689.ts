@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const zookeeper4689: DefectFinding = {
   id: "ZOOKEEPER-4689",
   title: "A server cannot start from a snapshot during which an ACL was replaced",
-  story: [
+  narrative: [
     "A server begins a snapshot, and writes its table of ACLs.",
     "Clients write /a. Then they give it an ACL that is new to the table, by setACL or by creating it again.",
     "The snapshot gets /a with the id of the new ACL.",

@@ -3,7 +3,7 @@ import type { DefectFinding } from "../../../results/index.ts";
 export const zookeeper4925: DefectFinding = {
   id: "ZOOKEEPER-4925",
   title: "Transactions of a DIFF do not enter committedLog",
-  story: [
+  narrative: [
     "A is down, and misses some writes.",
     "B misses later writes, and gets them with a DIFF when L has restarted.",
     "B applies them to its tree, but does not add them to `committedLog`. Later writes enter it, so it has a hole.",

@@ -28,7 +28,7 @@ export function stepsUntilItLeads(leader: string, forgets: boolean): readonly Sc
         [
           step.fault("reset", "B"),
           { do: "write", server: "L" },
-          step.awaitAnswer(1),
+          step.awaitResponse(1),
           step.fault("reset", "L"),
           step.undo("reset", "B"),
           leads,

@@ -1,6 +1,6 @@
 import { type JsonObject, type Parameters, isRecord } from "../../../model/index.ts";
 import { flagOf } from "../../terminal/command-line.ts";
-import { commandOf } from "../../terminal/story.ts";
+import { commandOf } from "../../terminal/summary.ts";
 import type { Moment } from "./moments.ts";
 
 /** The options of `zabcheck run`, as in a plan, without which stock servers cannot take these steps. */

@@ -32,9 +32,9 @@ export class ScheduleWriter {
     return this.#letters.get(server)!;
   }
 
-  /** A client's operation, and the wait for its answer. */
+  /** A client's operation, and the wait for its response. */
   answered(what: ScriptedOperation["do"], server: string, orMs?: number): readonly ScheduleStep[] {
-    return [{ do: what, server }, step.awaitAnswer(++this.operations, orMs)];
+    return [{ do: what, server }, step.awaitResponse(++this.operations, orMs)];
   }
 
   /** Passing NEWLEADER releases everything before it. A release with the fix may send different messages. */

@@ -186,7 +186,7 @@ class Translator {
       case "LeaderSyncRequestProcessor":
         this.#out.say(...this.#out.threads.resume(one, action));
         this.#silent.add(one);
-        return this.#awaitAnswers(moment, one);
+        return this.#awaitResponses(moment, one);
       case "CommitProcessor":
       case "OrphanedCommitProcessor":
         this.#out.say({ do: "release thread", thread: "CommitProcessor", server: this.#out.name(one) });
@@ -213,7 +213,7 @@ class Translator {
         );
         return this.#out.say(...this.#out.threads.resume(one), step.awaitRole(this.#out.name(one), "leads"));
       case "ProcessConnectRequest":
-        // A follower's answer comes later.
+        // A follower's response comes later.
         return this.#out.say(...this.#out.answered("connect", this.#out.name(one), 500));
       case "SubmitRequest":
         return this.#out.say(...this.#out.answered("send", this.#out.name(one), 500));
@@ -369,7 +369,7 @@ class Translator {
     if (isSlow) this.#out.say(this.#out.threads.stop(leader, later.action));
     this.#out.say(step.pass("ACK", this.#out.name(follower), name));
     this.#silent.delete(follower);
-    this.#awaitAnswers(moment, leader);
+    this.#awaitResponses(moment, leader);
     if (!starts) return;
     if (isSlow) return this.#out.say(step.awaitBreak(name));
     this.#out.say(step.awaitRole(name, "leads"));
@@ -377,11 +377,11 @@ class Translator {
   }
 
   /** Waits for the clients whose writes this step commits. */
-  #awaitAnswers({ before, after }: Moment, leader: Server): void {
+  #awaitResponses({ before, after }: Moment, leader: Server): void {
     for (const zxid of after.acknowledged) {
       const writer = this.#writers.get(zxid);
       if (writer === undefined || before.acknowledged.includes(zxid)) continue;
-      this.#out.say(step.awaitAnswer(writer));
+      this.#out.say(step.awaitResponse(writer));
       this.#silent.delete(leader);
     }
   }
@@ -451,7 +451,7 @@ class Translator {
       );
     this.#out.say(step.releaseAll, ...serversIn(after).flatMap((server) => this.#out.threads.resume(server)));
     for (const server of this.#letters.keys()) this.#out.bringBack(server);
-    // A run in which no client gets an answer has tested nothing.
+    // A run in which no client gets a response has tested nothing.
     if (!this.#out.steps.some((each) => each.do === "await answer"))
       this.#out.say(...this.#out.answered("read", "leader"));
     this.#out.say(step.end);

@@ -4,7 +4,7 @@ import type { Command } from "commander";
 import { models } from "../../../model/registry.ts";
 import { commandFor } from "../../commands/explore/flags.ts";
 import { makeProgram } from "../../main.ts";
-import { columnsMax } from "../../terminal/story.ts";
+import { columnsMax } from "../../terminal/summary.ts";
 
 const notice = (source: string): string =>
   `This page is generated from ${source}. After a change, run \`npx vitest run documents/reference -u\`.`;

@@ -5,7 +5,7 @@ import { dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect } from "vitest";
 import { type Child, startProcess } from "../../../results/testing/index.ts";
-import { columnsMax } from "../../terminal/story.ts";
+import { columnsMax } from "../../terminal/summary.ts";
 import { installed } from "../../testing/index.ts";
 
 /*

@@ -41,7 +41,7 @@ export interface FaultFamily extends Family {
 }
 
 /** Each of its plans is a script. A script begins when the previous one is over, and ends after its last step. */
-export interface AimedFamily extends Family {
+export interface TargetedFamily extends Family {
   /** The time that its steps take on real servers, in addition to a fault's usual time. */
   readonly lastsMs: number;
   /** Throws InputError for a plan that it cannot read. */

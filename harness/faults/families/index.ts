@@ -1,9 +1,9 @@
 import { failpointFamily } from "./failpoints.ts";
-import { aimedFamilies } from "./aimed.ts";
+import { targetedFamilies } from "./targeted.ts";
 import { clock } from "./clock.ts";
 import { clockRate } from "./clock-rate.ts";
 import { command } from "./command.ts";
-import { damage } from "./damage.ts";
+import { damage } from "./corrupt-log.ts";
 import { delay } from "./delay.ts";
 import { diskError } from "./disk-error.ts";
 import { diskFull } from "./disk-full.ts";
@@ -17,7 +17,7 @@ import { reconfig } from "./reconfig.ts";
 import { reset } from "./reset.ts";
 import { rollingRestart } from "./rolling-restart.ts";
 import { slowDisk } from "./slow-disk.ts";
-import { starve } from "./starve.ts";
+import { cpuThrottle } from "./cpu-throttle.ts";
 import { upgrade } from "./upgrade.ts";
 
 /** The kinds of faults in `--faults all`. To add one, create a file in this folder and list it here. */
@@ -29,7 +29,7 @@ export const families: readonly FaultFamily[] = [
   kill,
   pause,
   powerCut,
-  starve,
+  cpuThrottle,
   diskFull,
   diskError,
   slowDisk,
@@ -45,4 +45,4 @@ export const families: readonly FaultFamily[] = [
 export const plainFamilies: readonly FaultFamily[] = [...families, command];
 
 /** Also includes the families that aim at a moment in the protocol, or in the code. */
-export const allFamilies: readonly Family[] = [...plainFamilies, ...aimedFamilies, failpointFamily];
+export const allFamilies: readonly Family[] = [...plainFamilies, ...targetedFamilies, failpointFamily];

@@ -14,10 +14,10 @@ import { tryAlone, tryInRounds } from "./trials.ts";
 
 /** The checkers of histories, disks and causes. */
 const defaultPaths = [
-  "promise-check",
+  "guarantee-check",
   "blame",
   "zookeeper",
-  "answers",
+  "responses",
   "recipes",
   "linearizability",
   "transaction-logs",

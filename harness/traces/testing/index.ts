@@ -12,8 +12,8 @@ import {
 } from "../../../model/index.ts";
 import { type Recipe, type TraceScript, scriptOf } from "../../../model/recipes/index.ts";
 import { models } from "../../../model/registry.ts";
-import { checksFor } from "../../judge/check-table.ts";
-import { evidenceInHistory } from "../../judge/evidence.ts";
+import { checksFor } from "../../analysis/check-table.ts";
+import { evidenceInHistory } from "../../analysis/evidence.ts";
 import { makeCluster } from "../../run/clusters.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import { named } from "../../terminal/named.ts";
@@ -148,7 +148,7 @@ async function equalHistory(cluster: Cluster, script: TraceScript): Promise<read
 
 async function deleteAll(client: ClusterClient, path: string): Promise<void> {
   const reply = await client.request({ op: "getChildren", path });
-  if (reply.outcome !== "answered" || reply.answer.error !== null) return;
-  for (const child of reply.answer.result.children ?? []) await deleteAll(client, `${path}/${child}`);
+  if (reply.outcome !== "answered" || reply.response.error !== null) return;
+  for (const child of reply.response.result.children ?? []) await deleteAll(client, `${path}/${child}`);
   await client.request({ op: "delete", path, version: -1 });
 }

@@ -25,7 +25,7 @@ export const optimizedWatches: ServerDefect = {
       shows: { causes: "violation" },
       affected: ["3.9.6"],
       application: "watching.sh",
-      // The steps begin with its first answer.
+      // The steps begin with its first response.
       steps: ["wait 5s", "end"],
       decisiveOptions: {
         set: { watchManagerName: "org.apache.zookeeper.server.watch.WatchManagerOptimized" },

@@ -43,7 +43,7 @@ export const sessionReturns: ServerDefect = {
         "wait 3s",
         "undo reset B",
         "wait until B serves",
-        // Apache's client leaves A when it gets no answer, and writes through B.
+        // Apache's client leaves A when it gets no response, and writes through B.
         { decisive: ["hold REQUEST from A to L"] },
         "wait for REQUEST from A to L",
         // It does so after 8 s. Any other message lets the next step forget the clients that have moved before.

@@ -3,8 +3,8 @@ import type { ServerDefect } from "../defect.ts";
 export const skippedAnswer: ServerDefect = {
   id: "skipped-answer",
   summary:
-    "A server drops the answer to a request of a session that has moved. It may still answer later requests before it hangs up.",
-  loses: "nothing that was promised",
+    "A server drops the response to a request of a session that has moved. It may still answer later requests before it hangs up.",
+  loses: "nothing that was guaranteed",
   needs: "a handshake that reaches the leader after its client has given up, and pipelined requests",
   harmless: "the connection closes anyway",
   method: "FinalRequestProcessor.processRequest",
@@ -24,7 +24,7 @@ export const skippedAnswer: ServerDefect = {
         "connect at B",
         "wait for answer 2",
         { decisive: ["release all", "wait for REVALIDATE from L to A"] },
-        // Without this delay, B often hangs up before it has the answer to the read.
+        // Without this delay, B often hangs up before it has the response to the read.
         "break at NIOServerCnxn.handleWrite on B",
         "send at B",
         "wait for break",

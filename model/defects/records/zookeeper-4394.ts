@@ -43,7 +43,7 @@ export const zookeeper4394: ServerDefect = {
         "wait for ACKEPOCH from A to L",
         "hold ACK from A to L",
         "hold ACK from B to L",
-        // Every client waits for the answer to a write, so no new write can intervene.
+        // Every client waits for the response to a write, so no new write can intervene.
         "wait 4s",
         "release ACKEPOCH from A to L",
         // A has received writes that are not committed yet. It gets their commits before UPTODATE.

@@ -105,19 +105,19 @@ export function participantDecisions(path: string, name: string, size: number): 
             ? go("looking for ready", again)
             : rest(state);
         case "looking for ready":
-          if (event.type !== "answer") return go(phase, again);
-          return again && event.answer.error === null ? go("expelled", again) : go("joining", again);
+          if (event.type !== "response") return go(phase, again);
+          return again && event.response.error === null ? go("expelled", again) : go("joining", again);
         case "joining":
           // If the znode exists, this client created it and the reply was lost.
-          return event.type === "answer" ? go("counting", again) : go(phase, again);
+          return event.type === "response" ? go("counting", again) : go(phase, again);
         case "counting": {
-          if (event.type !== "answer") return go(phase, again);
-          const children = event.answer.error === null ? event.answer.children : [];
+          if (event.type !== "response") return go(phase, again);
+          const children = event.response.error === null ? event.response.children : [];
           if (children.includes(ready)) return go(again ? "withdrawing" : "working", again);
           return go(children.length >= size ? "announcing" : "waiting", again);
         }
         case "announcing":
-          return event.type === "answer" ? go("working", again) : go(phase, again);
+          return event.type === "response" ? go("working", again) : go(phase, again);
         case "waiting":
           return event.type === "event" && event.event.type === "NodeCreated"
             ? go("working", again)
@@ -127,18 +127,18 @@ export function participantDecisions(path: string, name: string, size: number): 
             ? go("looking for others", again)
             : rest(state);
         case "looking for others":
-          if (event.type !== "answer") return go(phase, again);
-          return leave(event.answer.error === null ? event.answer.children : [], again);
+          if (event.type !== "response") return go(phase, again);
+          return leave(event.response.error === null ? event.response.children : [], again);
         case "removing":
-          return event.type === "answer" ? go("looking for others", again) : go(phase, again);
+          return event.type === "response" ? go("looking for others", again) : go(phase, again);
         case "watching others":
-          return event.type === "answer" && event.answer.error === null
+          return event.type === "response" && event.response.error === null
             ? go("waiting for others", again)
             : go("looking for others", again);
         case "waiting for others":
           return event.type === "event" ? go("looking for others", again) : rest(state);
         case "withdrawing":
-          return go(event.type === "answer" ? "expelled" : phase, again);
+          return go(event.type === "response" ? "expelled" : phase, again);
         default:
           return rest(state);
       }

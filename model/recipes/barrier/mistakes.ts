@@ -11,7 +11,7 @@ type Mistake = (recipe: ParticipantDecisions) => ParticipantDecisions;
 export const leavesEarly: Mistake = (recipe) => ({
   ...recipe,
   decide(state, event) {
-    if (state.phase === "removing" && event.type === "answer") return rest({ ...state, phase: "done" });
+    if (state.phase === "removing" && event.type === "response") return rest({ ...state, phase: "done" });
     const { state: next, request } = recipe.decide(state, event);
     return state.phase === "working" && next.phase === "looking for others"
       ? recipe.decide({ ...state, phase: "removing" }, { type: "disconnected" })
@@ -23,7 +23,7 @@ export const leavesEarly: Mistake = (recipe) => ({
 export const entersEarly: Mistake = (recipe) => ({
   ...recipe,
   decide: (state, event) =>
-    state.phase === "joining" && event.type === "answer"
+    state.phase === "joining" && event.type === "response"
       ? rest({ ...state, phase: "working" })
       : recipe.decide(state, event),
 });

@@ -34,11 +34,11 @@ export function readerDecisions(path: string): ReaderDecisions {
         case "unread":
           return event.type === "command" ? read : rest(state);
         case "reading":
-          if (event.type !== "answer") return read;
-          if (event.answer.error !== null) return look;
-          return rest({ phase: "settled", data: event.answer.data, version: event.answer.version });
+          if (event.type !== "response") return read;
+          if (event.response.error !== null) return look;
+          return rest({ phase: "settled", data: event.response.data, version: event.response.version });
         case "looking":
-          if (event.type !== "answer" || event.answer.error === null) return read;
+          if (event.type !== "response" || event.response.error === null) return read;
           return rest({ phase: "settled", data: "", version: -1 });
         case "settled":
           // With a watch set, a disconnection alone loses nothing: the watch is set again on the next connection.
@@ -73,12 +73,12 @@ export function writerDecisions(path: string): WriterDecisions {
         case "idle":
           return event.type === "command" ? write(event.tag) : rest(state);
         case "writing":
-          if (event.type !== "answer") return write(state.data);
-          return event.answer.error === null ? rest({ phase: "idle" }) : create(state.data);
+          if (event.type !== "response") return write(state.data);
+          return event.response.error === null ? rest({ phase: "idle" }) : create(state.data);
         case "creating":
           // If the znode exists, this client created it and the reply was lost.
-          if (event.type !== "answer") return write(state.data);
-          return event.answer.error === null ? rest({ phase: "idle" }) : write(state.data);
+          if (event.type !== "response") return write(state.data);
+          return event.response.error === null ? rest({ phase: "idle" }) : write(state.data);
       }
     },
   };

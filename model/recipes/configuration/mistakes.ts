@@ -6,7 +6,7 @@ export function watchesLate(recipe: ReaderDecisions, path: string): ReaderDecisi
   return {
     ...recipe,
     decide(state, event) {
-      if (state.phase === "settled" && event.type === "answer") return rest(state);
+      if (state.phase === "settled" && event.type === "response") return rest(state);
       const decision = recipe.decide(state, event);
       if (decision.request?.op === "getData")
         return send(decision.state, { ...decision.request, watch: false });

@@ -1,7 +1,7 @@
 import { childPath, nodeName } from "../../sequential/index.ts";
 import type { Zxid } from "../../zxid.ts";
 import { inSequence, rest, send, type Decision, type Decisions, type RecipeEvent } from "../decisions.ts";
-import type { RecipeAnswer } from "../service/index.ts";
+import type { RecipeResponse } from "../service/index.ts";
 
 /*
  * The leader-election recipe.
@@ -99,19 +99,19 @@ export function decide(
       return event.type === "command" && event.command === "join" ? election.create(event.tag) : rest(state);
     case "creating":
       if (event.type === "disconnected") return election.list(state.guid, null);
-      if (event.type !== "answer") break;
-      return event.answer.error === null
-        ? election.list(state.guid, nodeName(event.answer.path))
+      if (event.type !== "response") break;
+      return event.response.error === null
+        ? election.list(state.guid, nodeName(event.response.path))
         : election.create(state.guid);
     case "listing":
       if (event.type === "disconnected") return election.list(state.guid, state.node);
-      if (event.type === "answer") return judge(election, state, childrenIn(event.answer));
+      if (event.type === "response") return evaluate(election, state, childrenIn(event.response));
       break;
     case "watching":
       if (event.type === "disconnected") return election.list(state.guid, state.node);
-      if (event.type !== "answer") break;
+      if (event.type !== "response") break;
       // No watch is set on a predecessor that is gone, and it may not have been the leader.
-      return event.answer.error === null
+      return event.response.error === null
         ? rest({ ...state, phase: "waiting" })
         : election.list(state.guid, state.node);
     case "waiting":
@@ -119,9 +119,9 @@ export function decide(
       break;
     case "claiming":
       if (event.type === "disconnected") return election.list(state.guid, state.node);
-      if (event.type !== "answer") break;
-      return event.answer.error === null
-        ? rest({ ...state, phase: "leading", token: event.answer.czxid })
+      if (event.type !== "response") break;
+      return event.response.error === null
+        ? rest({ ...state, phase: "leading", token: event.response.czxid })
         : rest(outOfElection);
     case "leading":
       if (event.type === "command" && event.command === "resign")
@@ -130,18 +130,18 @@ export function decide(
       break;
     case "leaving":
       if (event.type === "disconnected") return election.leave(state.guid, state.node);
-      if (event.type === "answer") return rest(outOfElection);
+      if (event.type === "response") return rest(outOfElection);
       break;
   }
   return rest(state);
 }
 
-function childrenIn(answer: RecipeAnswer): readonly string[] {
-  return answer.error === null ? answer.children : [];
+function childrenIn(response: RecipeResponse): readonly string[] {
+  return response.error === null ? response.children : [];
 }
 
 /** Decides from the list of candidates: this one has no znode, leads, or has a predecessor to watch. */
-function judge(
+function evaluate(
   election: Election,
   { guid, node: known }: Extract<CandidateState, { phase: "listing" }>,
   children: readonly string[],

@@ -31,10 +31,10 @@ export const createsAgain: Decide = (election, state, event) =>
 /** Everybody watches the lowest candidate. */
 export const watchesLeader: Decide = (election, state, event) => {
   const decision = decide(election, state, event);
-  if (decision.state.phase !== "watching" || event.type !== "answer" || event.answer.error !== null)
+  if (decision.state.phase !== "watching" || event.type !== "response" || event.response.error !== null)
     return decision;
   const { guid, node, predecessor } = decision.state;
-  return election.watch(guid, node, inSequence(event.answer.children)[0] ?? predecessor);
+  return election.watch(guid, node, inSequence(event.response.children)[0] ?? predecessor);
 };
 
 /** Everybody watches the list of candidates instead of another candidate. */
@@ -52,7 +52,7 @@ export const leadsWhenNotified: Decide = (election, state, event) =>
 
 /** It waits for a predecessor that left before the watch was set. */
 export const waitsForNobody: Decide = (election, state, event) =>
-  state.phase === "watching" && event.type === "answer"
+  state.phase === "watching" && event.type === "response"
     ? rest({ ...state, phase: "waiting" })
     : decide(election, state, event);
 

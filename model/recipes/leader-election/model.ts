@@ -42,7 +42,7 @@ import {
   integer,
   isSpent,
   isUnaware,
-  judged,
+  checked,
   serviceBounds,
   serviceOf,
   serviceParameters,
@@ -207,7 +207,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     measures: [woken],
     presentation: { ...recipePresentation("Leader Election", "sc_leaderElection"), step: words, finding },
   };
-  return opaque(judged(model, elections, parameters));
+  return opaque(checked(model, elections, parameters));
 }
 
 function finding(breach: Breach<Now<Election>>): BreachDescription | undefined {

@@ -39,14 +39,14 @@ export function singleNode(recipe: CandidateDecisions, path: string, ephemeral: 
       const claim = (): CandidateDecision => send({ phase: "claiming", guid, node }, look(false));
       switch (state.phase) {
         case "creating":
-          return event.type === "answer" && event.answer.error !== null ? watch() : claim();
+          return event.type === "response" && event.response.error !== null ? watch() : claim();
         case "claiming":
         case "watching":
           if (event.type === "disconnected") return claim();
-          if (event.type !== "answer") break;
-          if (event.answer.error !== null) return create(guid);
-          if (event.answer.data === guid)
-            return rest({ phase: "leading", guid, node, token: event.answer.czxid });
+          if (event.type !== "response") break;
+          if (event.response.error !== null) return create(guid);
+          if (event.response.data === guid)
+            return rest({ phase: "leading", guid, node, token: event.response.czxid });
           return state.phase === "claiming" ? watch() : rest({ ...state, phase: "waiting" });
         case "waiting":
           if (event.type === "event") return watch();
@@ -58,8 +58,8 @@ export function singleNode(recipe: CandidateDecisions, path: string, ephemeral: 
         case "leaving":
           // The znode may belong to another client by now, so check before deleting again.
           if (event.type === "disconnected") return send(state, look(false));
-          if (event.type !== "answer") break;
-          return event.request.op === "getData" && event.answer.error === null && event.answer.data === guid
+          if (event.type !== "response") break;
+          return event.request.op === "getData" && event.response.error === null && event.response.data === guid
             ? remove(guid)
             : rest(outOfElection);
       }

@@ -69,7 +69,7 @@ export function lockDecisions(
     send(state, { op: "exists", path: childPath(path, state.ahead[0] ?? ""), watch: true, sync: false });
   const release = (tag: string, mode: LockMode, node: string): LockDecision =>
     send({ phase: "releasing", tag, mode, node }, { op: "delete", path: childPath(path, node), version: -1 });
-  const judge = (
+  const evaluate = (
     { tag, mode, node: known }: Extract<LockState, { phase: "listing" }>,
     children: readonly string[],
   ): LockDecision => {
@@ -96,20 +96,20 @@ export function lockDecisions(
       switch (state.phase) {
         case "creating":
           if (event.type === "disconnected") return list(tag, mode, null);
-          if (event.type !== "answer") break;
-          return event.answer.error === null
-            ? list(tag, mode, nodeName(event.answer.path))
+          if (event.type !== "response") break;
+          return event.response.error === null
+            ? list(tag, mode, nodeName(event.response.path))
             : create(tag, mode);
         case "listing":
           if (event.type === "disconnected") return list(tag, mode, state.node);
-          if (event.type === "answer")
-            return judge(state, event.answer.error === null ? event.answer.children : []);
+          if (event.type === "response")
+            return evaluate(state, event.response.error === null ? event.response.children : []);
           break;
         case "watching": {
           if (event.type === "disconnected") return list(tag, mode, state.node);
-          if (event.type !== "answer") break;
+          if (event.type !== "response") break;
           // No watch is set on a znode that is gone, and others may have moved up. Only the list can show that.
-          if (event.answer.error !== null) return list(tag, mode, state.node);
+          if (event.response.error !== null) return list(tag, mode, state.node);
           const ahead = state.ahead.slice(1);
           return ahead.length > 0
             ? watch({ ...state, ahead })
@@ -124,7 +124,7 @@ export function lockDecisions(
           break;
         case "releasing":
           if (event.type === "disconnected") return release(tag, mode, state.node);
-          if (event.type === "answer") return rest({ phase: "free" });
+          if (event.type === "response") return rest({ phase: "free" });
           break;
       }
       return rest(state);

@@ -12,7 +12,7 @@ export function waitsForNobody(recipe: LockDecisions): LockDecisions {
   return {
     ...recipe,
     decide(state, event) {
-      if (state.phase !== "watching" || event.type !== "answer" || event.answer.error === null)
+      if (state.phase !== "watching" || event.type !== "response" || event.response.error === null)
         return recipe.decide(state, event);
       const { tag, mode, node } = state;
       return rest({ phase: "waiting", tag, mode, node });
@@ -55,22 +55,22 @@ export function fixedPath(
       if (state.phase === "free") return event.type === "command" ? create(event.tag) : rest(state);
       const { tag } = state;
       if (state.phase === "releasing") {
-        return event.type === "answer" ? rest({ phase: "free" }) : send(state, remove);
+        return event.type === "response" ? rest({ phase: "free" }) : send(state, remove);
       }
       // The mistake: the znode may belong to another client, if this one's session expired or it was only waiting.
       if (event.type === "command" || (event.type === "expired" && state.phase === "holding")) {
         return send({ phase: "releasing", tag, mode, node }, remove);
       }
       if (event.type === "expired") return rest({ phase: "free" });
-      if (event.type !== "answer") return send({ phase: "listing", tag, mode, node }, look);
-      const { request, answer } = event;
+      if (event.type !== "response") return send({ phase: "listing", tag, mode, node }, look);
+      const { request, response } = event;
       if (request.op === "create") {
-        return answer.error === null
+        return response.error === null
           ? rest({ phase: "holding", tag, mode, node })
           : send({ phase: "listing", tag, mode, node }, look);
       }
-      if (answer.error !== null) return create(tag);
-      return rest({ phase: answer.data === tag ? "holding" : "waiting", tag, mode, node });
+      if (response.error !== null) return create(tag);
+      return rest({ phase: response.data === tag ? "holding" : "waiting", tag, mode, node });
     },
   };
 }

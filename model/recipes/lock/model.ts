@@ -20,7 +20,7 @@ import {
   integer,
   isSpent,
   isUnaware,
-  judged,
+  checked,
   serviceBounds,
   serviceOf,
   serviceParameters,
@@ -147,7 +147,7 @@ function build(
     measures: [woken],
     presentation: recipePresentation("Locks", "sc_recipes_Locks"),
   };
-  return opaque(judged(model, variants, parameters));
+  return opaque(checked(model, variants, parameters));
 }
 
 const times = integer("how often each client asks for it", 1, 1, 9);

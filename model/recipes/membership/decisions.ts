@@ -30,12 +30,12 @@ export function memberDecisions(path: string, name: string, ephemeral = true): M
         case "joining":
           if (event.type === "disconnected") return join;
           // If the znode exists, this client created it and the reply was lost.
-          return event.type === "answer" ? rest({ phase: "member" }) : rest({ phase });
+          return event.type === "response" ? rest({ phase: "member" }) : rest({ phase });
         case "member":
           return event.type === "command" && event.command === "leave" ? leave : rest({ phase });
         case "leaving":
           if (event.type === "disconnected") return leave;
-          return event.type === "answer" ? rest({ phase: "outside" }) : rest({ phase });
+          return event.type === "response" ? rest({ phase: "outside" }) : rest({ phase });
       }
     },
   };
@@ -63,8 +63,8 @@ export function membersDecisions(path: string): MembersDecisions {
         case "unread":
           return event.type === "command" ? read : rest(state);
         case "reading":
-          if (event.type !== "answer" || event.answer.error !== null) return read;
-          return rest({ phase: "settled", members: event.answer.children });
+          if (event.type !== "response" || event.response.error !== null) return read;
+          return rest({ phase: "settled", members: event.response.children });
         case "settled":
           // With a watch set, a disconnection alone loses nothing: the watch is set again on the next connection.
           return event.type === "event" || event.type === "expired" ? read : rest(state);

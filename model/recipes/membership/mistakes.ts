@@ -6,12 +6,12 @@ export function watchesLate(recipe: MembersDecisions): MembersDecisions {
   return {
     ...recipe,
     decide(state, event) {
-      if (state.phase === "settled" && event.type === "answer") return rest(state);
+      if (state.phase === "settled" && event.type === "response") return rest(state);
       const { state: next, request } = recipe.decide(state, event);
       if (request?.op === "getChildren") return send(next, { ...request, watch: false });
       return state.phase === "reading" &&
         next.phase === "settled" &&
-        event.type === "answer" &&
+        event.type === "response" &&
         event.request.op === "getChildren"
         ? send(next, { ...event.request, watch: true })
         : { state: next, request };

@@ -87,8 +87,8 @@ export function consumerDecisions({ queue, done }: QueuePaths, delivery: Deliver
         case "putting":
           return idle;
         case "listing": {
-          if (event.type !== "answer") break;
-          const [first] = event.answer.error === null ? inSequence(event.answer.children) : [];
+          if (event.type !== "response") break;
+          const [first] = event.response.error === null ? inSequence(event.response.children) : [];
           return first === undefined ? idle : take(first);
         }
         case "processing":
@@ -97,12 +97,12 @@ export function consumerDecisions({ queue, done }: QueuePaths, delivery: Deliver
             ? send({ phase: "deleting", element: state.element }, removal(state.element))
             : idle;
         case "deleting":
-          if (event.type !== "answer") break;
+          if (event.type !== "response") break;
           // Another client was faster and got the element.
-          if (delivery === "at-least-once" || event.answer.error !== null) return idle;
+          if (delivery === "at-least-once" || event.response.error !== null) return idle;
           return rest({ phase: "processing", element: state.element });
         case "moving":
-          return event.type === "answer" ? idle : rest(state);
+          return event.type === "response" ? idle : rest(state);
       }
       return rest(state);
     },

@@ -7,10 +7,10 @@ export function takesAny(recipe: ConsumerDecisions, queue: string): ConsumerDeci
   return {
     ...recipe,
     decide(state, event) {
-      if (event.type !== "answer") return recipe.decide(state, event);
+      if (event.type !== "response") return recipe.decide(state, event);
       if (state.phase === "deleting") return rest({ phase: "processing", element: state.element });
-      if (state.phase !== "listing" || event.answer.error !== null) return recipe.decide(state, event);
-      const last = inSequence(event.answer.children).at(-1);
+      if (state.phase !== "listing" || event.response.error !== null) return recipe.decide(state, event);
+      const last = inSequence(event.response.children).at(-1);
       return last === undefined
         ? rest({ phase: "idle" })
         : send(

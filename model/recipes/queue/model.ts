@@ -49,10 +49,10 @@ const { invariant, witness } = vocabulary<Queue>();
 
 const paths = { queue: "/queue", done: "/done" } as const;
 
-/** What a variant changes, and which promises it is held to. */
+/** What a variant changes, and which guarantees it is held to. */
 interface QueueChange {
   readonly delivery: Delivery;
-  readonly promises: readonly ("NothingTwice" | "NothingLost" | "FirstInFirstOut")[];
+  readonly guarantees: readonly ("NothingTwice" | "NothingLost" | "FirstInFirstOut")[];
   readonly mistake?: (recipe: ConsumerDecisions, queue: string) => ConsumerDecisions;
 }
 
@@ -88,7 +88,7 @@ function finding(
   return about(late && now.processed[late].at(-1), "is processed after an element that was added later");
 }
 
-function promises(all: IdentitySet<Client>, change: QueueChange): Invariant<Queue>[] {
+function guarantees(all: IdentitySet<Client>, change: QueueChange): Invariant<Queue>[] {
   return [
     invariant({ name: "NothingTwice", meaning: "No element is processed twice." }, (now) => {
       const elements = processed(now, all, change);
@@ -121,26 +121,26 @@ function promises(all: IdentitySet<Client>, change: QueueChange): Invariant<Queu
             : sequences.every((n, i) => i === 0 || n >= (sequences[i - 1] ?? 0));
         }),
     ),
-  ].filter(({ name }) => change.promises.some((promised) => promised === name));
+  ].filter(({ name }) => change.guarantees.some((guaranteed) => guaranteed === name));
 }
 
 const variants: Variants<QueueChange> = {
   recipe: {
     summary: "at most once: deleted, then processed",
     holds: true,
-    change: { delivery: "at-most-once", promises: ["NothingTwice", "FirstInFirstOut"] },
+    change: { delivery: "at-most-once", guarantees: ["NothingTwice", "FirstInFirstOut"] },
   },
   "at-least-once": {
     summary:
       "a consumer processes an element and then deletes it: none is lost, but one may be processed twice",
     holds: true,
-    change: { delivery: "at-least-once", promises: ["NothingLost"] },
+    change: { delivery: "at-least-once", guarantees: ["NothingLost"] },
   },
   multi: {
     summary:
       "a consumer removes an element and records it as done in one transaction: each is processed exactly once",
     holds: true,
-    change: { delivery: "multi", promises: ["NothingTwice", "NothingLost"] },
+    change: { delivery: "multi", guarantees: ["NothingTwice", "NothingLost"] },
   },
   careless: {
     summary:
@@ -149,15 +149,15 @@ const variants: Variants<QueueChange> = {
     property: "NothingTwice",
     source: "queues over an unordered list of children, deleted without a check",
     parameters: { clients: 2, "sessions-expire": 0, "connection-losses": 0, puts: 1 },
-    change: { delivery: "at-most-once", promises: ["NothingTwice"], mistake: takesAny },
+    change: { delivery: "at-most-once", guarantees: ["NothingTwice"], mistake: takesAny },
   },
   "last-first": {
     summary: "a consumer does not sort the list of elements, so it may take a newer one before an older one",
     holds: false,
     property: "FirstInFirstOut",
-    source: "getChildren promises no order",
+    source: "getChildren guarantees no order",
     parameters: { clients: 1, "sessions-expire": 0, "connection-losses": 0, puts: 2 },
-    change: { delivery: "at-most-once", promises: ["FirstInFirstOut"], mistake: takesAny },
+    change: { delivery: "at-most-once", guarantees: ["FirstInFirstOut"], mistake: takesAny },
   },
   "exactly-once-by-deletion": {
     summary:
@@ -166,7 +166,7 @@ const variants: Variants<QueueChange> = {
     property: "NothingLost",
     source: "ZooKeeper Recipes and Solutions, Queues, read as exactly once",
     parameters: { clients: 1, "sessions-expire": 1, "connection-losses": 0, puts: 1 },
-    change: { delivery: "at-most-once", promises: ["NothingTwice", "NothingLost"] },
+    change: { delivery: "at-most-once", guarantees: ["NothingTwice", "NothingLost"] },
   },
   "exactly-once-by-processing": {
     summary: "a consumer processes an element before deleting it, so after a crash it is processed again",
@@ -174,7 +174,7 @@ const variants: Variants<QueueChange> = {
     property: "NothingTwice",
     source: "ZooKeeper Recipes and Solutions, Queues, read as exactly once",
     parameters: { clients: 1, "sessions-expire": 1, "connection-losses": 0, puts: 1 },
-    change: { delivery: "at-least-once", promises: ["NothingTwice", "NothingLost"] },
+    change: { delivery: "at-least-once", guarantees: ["NothingTwice", "NothingLost"] },
   },
 };
 
@@ -202,7 +202,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
       if (taken.parameters[1] !== "processed" || before.phase !== "processing") return;
       next.processed[client] = [...next.processed[client], nodeName(before.element)];
     }),
-    invariants: promises(all, change),
+    invariants: guarantees(all, change),
     witnesses: [
       witness(
         { name: "SomethingIsProcessed", meaning: "An element is processed." },

@@ -8,9 +8,9 @@ import {
   type Taken,
 } from "../../specification/index.ts";
 import { serviceFinding, servicePicture, shortName } from "./picture.ts";
-import type { RecipeAnswer, RecipeRequest } from "./requests.ts";
+import type { RecipeResponse, RecipeRequest } from "./requests.ts";
 import { departed, wokenBy, type ServiceState } from "./service.ts";
-import { answerTo, eventTold, phaseOf, sentBy, serviceTraffic, serviceWords } from "./words.ts";
+import { responseTo, eventTold, phaseOf, sentBy, serviceTraffic, serviceWords } from "./words.ts";
 
 type State = Now<ServiceState>;
 
@@ -66,11 +66,11 @@ function happening(before: State, after: State, { action, parameters }: Taken): 
     case "Command":
       return `The program of ${name} calls ${String(parameters[1])}.`;
     case "Answer": {
-      const { answer, behind } = answerTo(before, client, request!, Number(parameters[1] ?? 0));
-      return `${done(name, request!, answer)}${behind === 0 ? "" : ", at a server that lags"}.`;
+      const { response, behind } = responseTo(before, client, request!, Number(parameters[1] ?? 0));
+      return `${done(name, request!, response)}${behind === 0 ? "" : ", at a server that lags"}.`;
     }
     case "LoseReply":
-      return `${done(name, request!, answerTo(before, client, request!, 0).answer)}, but the reply is lost.`;
+      return `${done(name, request!, responseTo(before, client, request!, 0).response)}, but the reply is lost.`;
     case "LoseRequest":
       return `${name} loses its connection${request === null ? "" : `, and its ${request.op} never arrives`}.`;
     case "Notify": {
@@ -92,22 +92,22 @@ function happening(before: State, after: State, { action, parameters }: Taken): 
 }
 
 /** What ZooKeeper does for a request, or what the client reads. */
-function done(name: string, request: RecipeRequest, answer: RecipeAnswer): string {
+function done(name: string, request: RecipeRequest, response: RecipeResponse): string {
   if (request.op === "multi")
-    return `The multi of ${name} ${answer.error === null ? "succeeds" : `fails with ${answer.error}`}`;
+    return `The multi of ${name} ${response.error === null ? "succeeds" : `fails with ${response.error}`}`;
   const node = shortName(request.path);
-  if (answer.error !== null) return `${name} gets ${answer.error} for its ${request.op} of ${node}`;
+  if (response.error !== null) return `${name} gets ${response.error} for its ${request.op} of ${node}`;
   switch (request.op) {
     case "create":
-      return `ZooKeeper creates ${shortName(answer.path)} for ${name}`;
+      return `ZooKeeper creates ${shortName(response.path)} for ${name}`;
     case "delete":
       return `ZooKeeper deletes ${node} for ${name}`;
     case "setData":
-      return `ZooKeeper writes version ${answer.version} of ${node} for ${name}`;
+      return `ZooKeeper writes version ${response.version} of ${node} for ${name}`;
     case "getChildren":
-      return `${name} ${request.watch ? "reads and watches" : "reads"} the list: ${answer.children.map(shortName).join(", ") || "empty"}`;
+      return `${name} ${request.watch ? "reads and watches" : "reads"} the list: ${response.children.map(shortName).join(", ") || "empty"}`;
     case "getData":
-      return `${name} ${request.watch ? "reads and watches" : "reads"} version ${answer.version} of ${node}`;
+      return `${name} ${request.watch ? "reads and watches" : "reads"} version ${response.version} of ${node}`;
     case "exists":
       return request.watch ? `${name} sets a watch on ${node}` : `${name} sees that ${node} exists`;
   }

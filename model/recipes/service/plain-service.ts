@@ -11,7 +11,7 @@ import {
   type PerClient,
 } from "../../specification/index.ts";
 import type { RecipeEvent } from "../decisions.ts";
-import { isRead, type RecipeAnswer, type RecipeRequest, type RecipeWatchEvent } from "./requests.ts";
+import { isRead, type RecipeResponse, type RecipeRequest, type RecipeWatchEvent } from "./requests.ts";
 import {
   initialService,
   tagOf,
@@ -80,7 +80,7 @@ function actions(players: Players<Opaque>, bounds: ServiceBounds): Action<PlainS
   };
   const sessionOf = (now: Now<PlainState>, client: Client): string =>
     `${mention(client)}/${now.number[client]}`;
-  const perform = (next: PlainState, client: Client, request: RecipeRequest): RecipeAnswer => {
+  const perform = (next: PlainState, client: Client, request: RecipeRequest): RecipeResponse => {
     if (isRead(request)) {
       if (request.sync) catchUp(next, client, 0);
       const watch = watchOf(request, next.replica[client]);
@@ -88,13 +88,13 @@ function actions(players: Players<Opaque>, bounds: ServiceBounds): Action<PlainS
       return read(next.replica[client], request);
     }
     const session = sessionOf(next as Now<PlainState>, client);
-    const { transaction, answer } =
+    const { transaction, response } =
       request.op === "multi"
         ? prepareMulti(next.tree, request.operations, session)
         : prepare(next.tree, request, session);
     commit(next, transaction);
     catchUp(next, client, 0);
-    return answer;
+    return response;
   };
   const disconnect = (next: PlainState, client: Client): void => {
     next.losses++;
@@ -133,7 +133,7 @@ function actions(players: Players<Opaque>, bounds: ServiceBounds): Action<PlainS
     action("Answer", each(all), (now, next, client) => {
       const request = requestOf(now, client);
       if (request === undefined) return disabled;
-      tell(next, client, { type: "answer", request, answer: perform(next, client, request) });
+      tell(next, client, { type: "response", request, response: perform(next, client, request) });
     }),
     action("Notify", each(all), (now, next, client) => {
       const [event, ...later] = now.events[client] as readonly RecipeWatchEvent[];

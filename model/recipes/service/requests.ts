@@ -35,10 +35,10 @@ export type RecipeRequest = RecipeWriteRequest | ReadRequest | MultiRequest;
 export type RecipeError = "NoNode" | "NodeExists" | "BadVersion" | "NotEmpty";
 
 /** What a server answers. An error is definite: the request had no effect. */
-export type RecipeAnswer = { readonly error: RecipeError } | RecipeResult;
+export type RecipeResponse = { readonly error: RecipeError } | RecipeResult;
 
 /**
- * A successful answer. It has the fields that ZooKeeper returns for the operation; the rest are empty:
+ * A successful response. It has the fields that ZooKeeper returns for the operation; the rest are empty:
  * `path` (the one really created) of create; `version` and `czxid` (from the Stat) of exists, getData and setData;
  * `data` of getData; `children` (names without their parent, in no guaranteed order) of getChildren.
  */
@@ -46,14 +46,14 @@ export type RecipeResult = {
   readonly error: null;
   readonly path: string;
   readonly data: string;
-  /** -1 if the answer has none. */
+  /** -1 if the response has none. */
   readonly version: number;
-  /** 0 if the answer has none. */
+  /** 0 if the response has none. */
   readonly czxid: number;
   readonly children: readonly string[];
 };
 
-/** The answer that reports only success. */
+/** The response that reports only success. */
 export const done: RecipeResult = { error: null, path: "", data: "", version: -1, czxid: 0, children: [] };
 
 export type RecipeWatchEvent = {
@@ -85,20 +85,20 @@ export function requestWords(request: RecipeRequest | RecipeCheckRequest): strin
   }
 }
 
-/** Describes an answer: the path created, the children, the data with its version, the Stat, or the error. */
-export function answerWords(request: RecipeRequest, answer: RecipeAnswer): string {
-  if (answer.error !== null) return answer.error;
+/** Describes a response: the path created, the children, the data with its version, the Stat, or the error. */
+export function responseWords(request: RecipeRequest, response: RecipeResponse): string {
+  if (response.error !== null) return response.error;
   switch (request.op) {
     case "create":
-      return JSON.stringify(answer.path);
+      return JSON.stringify(response.path);
     case "getChildren":
-      return `[${answer.children.map((child) => JSON.stringify(child)).join(", ")}]`;
+      return `[${response.children.map((child) => JSON.stringify(child)).join(", ")}]`;
     case "getData":
-      return `${JSON.stringify(answer.data)} in version ${answer.version}`;
+      return `${JSON.stringify(response.data)} in version ${response.version}`;
     case "exists":
-      return `it exists, czxid ${answer.czxid}`;
+      return `it exists, czxid ${response.czxid}`;
     case "setData":
-      return `version ${answer.version}`;
+      return `version ${response.version}`;
     default:
       return "ok";
   }

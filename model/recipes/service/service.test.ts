@@ -8,9 +8,9 @@ import {
   ZnodeServer,
   type WatchEvent as ZnodeEvent,
   type WriteRequest as ZnodeWrite,
-  type ZnodeAnswer,
+  type ZnodeResponse,
 } from "../../sequential/znodes/index.ts";
-import type { ReadRequest, RecipeAnswer, RecipeWatchEvent, RecipeWriteRequest } from "./requests.ts";
+import type { ReadRequest, RecipeResponse, RecipeWatchEvent, RecipeWriteRequest } from "./requests.ts";
 import { apply, endOfSession, prepare, prepareMulti, read, treeOf, type TreeChanges } from "./tree.ts";
 import { miss, setWatches, trigger, watchOf, type Watch } from "./watches.ts";
 
@@ -45,24 +45,24 @@ class Whole {
     return { session, cxid: this.#zxid, zxid: this.#zxid, timeMs: 0 };
   }
 
-  #apply(request: ZnodeWrite, session: string): ZnodeAnswer {
+  #apply(request: ZnodeWrite, session: string): ZnodeResponse {
     const header = this.#header(session);
-    const answer = this.#server.apply(header, this.#leader.prepare(header, request, []));
+    const response = this.#server.apply(header, this.#leader.prepare(header, request, []));
     this.#leader.applied(header.zxid);
-    return answer;
+    return response;
   }
 
-  write(request: RecipeWriteRequest, session: string): ZnodeAnswer {
+  write(request: RecipeWriteRequest, session: string): ZnodeResponse {
     return this.#apply(znodeWrite(request), session);
   }
 
-  multi(operations: readonly RecipeWriteRequest[], session: string): ZnodeAnswer {
+  multi(operations: readonly RecipeWriteRequest[], session: string): ZnodeResponse {
     const writes = operations.map((each) => znodeWrite(each));
     return this.#apply({ op: "multi", operations: writes } as ZnodeWrite, session);
   }
 
-  read({ op, path, watch }: ReadRequest, session: string): ZnodeAnswer {
-    return this.#server.answer({ op, path, watch }, session);
+  read({ op, path, watch }: ReadRequest, session: string): ZnodeResponse {
+    return this.#server.respond({ op, path, watch }, session);
   }
 
   endSession(session: string): void {
@@ -80,7 +80,7 @@ class Whole {
     const held = [...watches];
     const paths = (kind: Watch["kind"]): string[] =>
       held.filter((watch) => watch.kind === kind).map(({ path }) => path);
-    this.#server.answer(
+    this.#server.respond(
       {
         op: "setWatches",
         relativeZxid,
@@ -134,19 +134,19 @@ class Small {
     }
   }
 
-  write(request: RecipeWriteRequest, session: string): RecipeAnswer {
-    const { transaction, answer } = prepare(this.tree, request, session);
+  write(request: RecipeWriteRequest, session: string): RecipeResponse {
+    const { transaction, response } = prepare(this.tree, request, session);
     this.#commit(transaction);
-    return answer;
+    return response;
   }
 
-  multi(operations: readonly RecipeWriteRequest[], session: string): RecipeAnswer {
-    const { transaction, answer } = prepareMulti(this.tree, operations, session);
+  multi(operations: readonly RecipeWriteRequest[], session: string): RecipeResponse {
+    const { transaction, response } = prepareMulti(this.tree, operations, session);
     this.#commit(transaction);
-    return answer;
+    return response;
   }
 
-  read(request: ReadRequest, session: string): RecipeAnswer {
+  read(request: ReadRequest, session: string): RecipeResponse {
     const watch = watchOf(request, this.tree);
     if (watch !== undefined) this.#watches.set(session, this.watches(session).with(watch));
     return read(this.tree, request);
@@ -210,11 +210,11 @@ const call: fc.Arbitrary<Call> = fc.oneof(
   },
 );
 
-/** The parts of an answer that both provide: a znode's path, data, version and children, or the error. */
-function common(answer: RecipeAnswer | ZnodeAnswer, request: RecipeWriteRequest | ReadRequest): unknown {
-  if (answer.error !== null) return answer.error;
-  const whole = "result" in answer ? answer.result : undefined;
-  const flat = "result" in answer ? undefined : answer;
+/** The parts of a response that both provide: a znode's path, data, version and children, or the error. */
+function common(response: RecipeResponse | ZnodeResponse, request: RecipeWriteRequest | ReadRequest): unknown {
+  if (response.error !== null) return response.error;
+  const whole = "result" in response ? response.result : undefined;
+  const flat = "result" in response ? undefined : response;
   switch (request.op) {
     case "create":
       return whole?.path ?? flat?.path;

@@ -15,7 +15,7 @@ import {
 } from "../../specification/index.ts";
 import { parentPath } from "../../sequential/index.ts";
 import type { Decisions, RecipeEvent } from "../decisions.ts";
-import { isRead, type RecipeAnswer, type RecipeRequest, type RecipeWatchEvent } from "./requests.ts";
+import { isRead, type RecipeResponse, type RecipeRequest, type RecipeWatchEvent } from "./requests.ts";
 import {
   apply,
   endOfSession,
@@ -42,12 +42,12 @@ import { miss, setWatches, trigger, unheard, watchOf, type Watch } from "./watch
  * FEWER STATES, NO LESS BEHAVIOUR. Each of these is compared with the plain service (plain-service.ts):
  *
  * 1. What a server has applied is visible only in what it sends its client. So a transaction is applied in
- *    the step that shows it: any number before an answer, and up to the next event before a notification.
+ *    the step that shows it: any number before a response, and up to the next event before a notification.
  * 2. A session is just the client's name. Its znodes end with it, so the next session can reuse the name.
  * 3. A client whose session has expired can do nothing that others notice until it learns of it: its requests are
  *    refused, its watches are gone. Whatever it still does by itself it could have done before the expiry. So it learns
  *    at once, unless it acts on what it believes (`believes`): that is a zombie, and learns in a step of its own.
- * 4. A client without a watch loses only the answer with its connection, so it reconnects at once. How long
+ * 4. A client without a watch loses only the response with its connection, so it reconnects at once. How long
  *    that takes is a stall like any other.
  * 5. If nothing reads czxids, none are kept (`treeOf`).
  */
@@ -183,8 +183,8 @@ class Service {
         if (request === null || !canAnswer(now, client)) return disabled;
         if (applied > (isRead(request) && !request.sync ? now.backlog[client].length : 0)) return disabled;
         this.#catchUp(next, client, applied);
-        const answer = this.#perform(next, client, request);
-        this.#tell(next, client, { type: "answer", request, answer });
+        const response = this.#perform(next, client, request);
+        this.#tell(next, client, { type: "response", request, response });
       }),
       action("Notify", each(all), (now, next, client) => {
         if (now.request[client] !== null || now.link[client] === "lost") return disabled;
@@ -335,20 +335,20 @@ class Service {
     if (writer !== undefined) this.#catchUp(next, writer, next.backlog[writer].length);
   }
 
-  /** Lets a request take effect, and gives its answer. */
-  #perform(next: State, client: Client, request: RecipeRequest): RecipeAnswer {
+  /** Lets a request take effect, and gives its response. */
+  #perform(next: State, client: Client, request: RecipeRequest): RecipeResponse {
     if (isRead(request)) {
       if (request.sync) this.#catchUp(next, client, next.backlog[client].length);
       const watch = watchOf(request, next.replica[client]);
       if (watch !== undefined) next.watches[client] = next.watches[client].with(watch);
       return read(next.replica[client], request);
     }
-    const { transaction, answer } =
+    const { transaction, response } =
       request.op === "multi"
         ? prepareMulti(next.tree, request.operations, mention(client))
         : prepare(next.tree, request, mention(client));
     this.#commit(next, transaction, client);
-    return answer;
+    return response;
   }
 }
 

@@ -4,7 +4,7 @@ import {
   type RecipeCheckRequest,
   type RecipeCreateRequest,
   type ReadRequest,
-  type RecipeAnswer,
+  type RecipeResponse,
   type RecipeError,
   type RecipeWriteRequest,
 } from "./requests.ts";
@@ -65,12 +65,12 @@ export function unnumberedTreeOf(...paths: readonly string[]): Tree {
   return { ...treeOf(...paths), zxid: null };
 }
 
-/** The result of a write on this tree: a transaction and its answer, or an error that has no effect. */
+/** The result of a write on this tree: a transaction and its response, or an error that has no effect. */
 export function prepare(
   tree: Tree,
   request: RecipeWriteRequest | RecipeCheckRequest,
   session: string,
-): { readonly transaction: TreeChanges; readonly answer: RecipeAnswer } {
+): { readonly transaction: TreeChanges; readonly response: RecipeResponse } {
   switch (request.op) {
     case "create":
       return prepareCreate(tree, request, session);
@@ -79,7 +79,7 @@ export function prepare(
       if (node === undefined) return refused("NoNode");
       if (request.version !== -1 && request.version !== node.version) return refused("BadVersion");
       if (childrenOf(tree, node.path).length > 0) return refused("NotEmpty");
-      return { transaction: [{ op: "delete", path: node.path }], answer: done };
+      return { transaction: [{ op: "delete", path: node.path }], response: done };
     }
     case "setData": {
       const node = find(tree, request.path);
@@ -88,42 +88,42 @@ export function prepare(
       const version = node.version + 1;
       return {
         transaction: [{ op: "setData", path: node.path, data: request.data, version }],
-        answer: { ...done, version, czxid: node.czxid },
+        response: { ...done, version, czxid: node.czxid },
       };
     }
     case "check": {
       const node = find(tree, request.path);
       if (node === undefined) return refused("NoNode");
       if (request.version !== -1 && request.version !== node.version) return refused("BadVersion");
-      return { transaction: [], answer: done };
+      return { transaction: [], response: done };
     }
   }
 }
 
-/** All or nothing: the first operation that fails decides the answer. */
+/** All or nothing: the first operation that fails decides the response. */
 export function prepareMulti(
   tree: Tree,
   operations: readonly (RecipeWriteRequest | RecipeCheckRequest)[],
   session: string,
-): { readonly transaction: TreeChanges; readonly answer: RecipeAnswer } {
+): { readonly transaction: TreeChanges; readonly response: RecipeResponse } {
   let after = tree;
   const changes: TreeChange[] = [];
-  let last: RecipeAnswer = { error: "NoNode" };
+  let last: RecipeResponse = { error: "NoNode" };
   for (const operation of operations) {
-    const { transaction, answer } = prepare(after, operation, session);
-    if (answer.error !== null) return refused(answer.error);
+    const { transaction, response } = prepare(after, operation, session);
+    if (response.error !== null) return refused(response.error);
     after = apply(after, transaction);
     changes.push(...transaction);
-    last = answer;
+    last = response;
   }
-  return { transaction: changes, answer: last };
+  return { transaction: changes, response: last };
 }
 
 function prepareCreate(
   tree: Tree,
   request: RecipeCreateRequest,
   session: string,
-): { readonly transaction: TreeChanges; readonly answer: RecipeAnswer } {
+): { readonly transaction: TreeChanges; readonly response: RecipeResponse } {
   const parent = find(tree, parentPath(request.path));
   if (parent === undefined) return refused("NoNode");
   const suffix = request.sequential ? sequenceSuffix(parent.created) : "";
@@ -132,15 +132,15 @@ function prepareCreate(
   const owner = request.ephemeral ? session : "";
   const czxid = tree.zxid === null ? 0 : tree.zxid + 1;
   const node: RecipeZnode = { path, data: request.data, version: 0, owner, czxid, created: 0 };
-  return { transaction: [{ op: "create", node }], answer: { ...done, path } };
+  return { transaction: [{ op: "create", node }], response: { ...done, path } };
 }
 
-function refused(error: RecipeError): { readonly transaction: TreeChanges; readonly answer: RecipeAnswer } {
-  return { transaction: [], answer: { error } };
+function refused(error: RecipeError): { readonly transaction: TreeChanges; readonly response: RecipeResponse } {
+  return { transaction: [], response: { error } };
 }
 
 /** What a read sees in this tree. */
-export function read(tree: Tree, request: ReadRequest): RecipeAnswer {
+export function read(tree: Tree, request: ReadRequest): RecipeResponse {
   const node = find(tree, request.path);
   if (node === undefined) return { error: "NoNode" };
   if (request.op === "getChildren") return { ...done, children: childrenOf(tree, node.path) };

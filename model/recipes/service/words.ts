@@ -9,10 +9,10 @@ import {
   type Value,
 } from "../../specification/index.ts";
 import {
-  answerWords,
+  responseWords,
   isRead,
   requestWords,
-  type RecipeAnswer,
+  type RecipeResponse,
   type RecipeRequest,
   type RecipeWatchEvent,
 } from "./requests.ts";
@@ -117,29 +117,29 @@ function happening(
 }
 
 function answered(before: State, client: Client, request: RecipeRequest, applied: number): string {
-  const { answer, behind } = answerTo(before, client, request, applied);
-  return `${answerWords(request, answer)}${behind === 0 ? "" : `, from a server that is ${behind} behind`}`;
+  const { response, behind } = responseTo(before, client, request, applied);
+  return `${responseWords(request, response)}${behind === 0 ? "" : `, from a server that is ${behind} behind`}`;
 }
 
-/** The answer to a request, and how many transactions the server that gives it lags behind. */
-export function answerTo(
+/** The response to a request, and how many transactions the server that gives it lags behind. */
+export function responseTo(
   before: State,
   client: Client,
   request: RecipeRequest,
   applied: number,
-): { readonly answer: RecipeAnswer; readonly behind: number } {
+): { readonly response: RecipeResponse; readonly behind: number } {
   const backlog = before.backlog[client] as readonly TreeChanges[];
   if (isRead(request)) {
     const seen = backlog.slice(0, request.sync ? backlog.length : applied);
     const tree = seen.reduce(apply, before.replica[client] as Tree);
-    return { answer: read(tree, request), behind: backlog.length - seen.length };
+    return { response: read(tree, request), behind: backlog.length - seen.length };
   }
   const tree = before.tree as Tree;
-  const { answer } =
+  const { response } =
     request.op === "multi"
       ? prepareMulti(tree, request.operations, mention(client))
       : prepare(tree, request, mention(client));
-  return { answer, behind: 0 };
+  return { response, behind: 0 };
 }
 
 /**

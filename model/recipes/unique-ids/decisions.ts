@@ -3,7 +3,7 @@ import { rest, send, type Decision, type Decisions } from "../decisions.ts";
 import type { RecipeRequest, RecipeResult } from "../service/index.ts";
 
 /*
- * Unique ids, from the names of sequential znodes or from the versions of a counter. If the answer is lost, nobody gets
+ * Unique ids, from the names of sequential znodes or from the versions of a counter. If the response is lost, nobody gets
  * the id. A gap is harmless; a duplicate is not.
  */
 
@@ -41,7 +41,7 @@ function takerDecisions(
     decide(state, event): Decision<TakerState> {
       if (event.type === "command") return send({ phase: "taking" }, ask);
       if (state.phase !== "taking") return rest(state);
-      const id = event.type === "answer" && event.answer.error === null ? idIn(event.answer) : undefined;
+      const id = event.type === "response" && event.response.error === null ? idIn(event.response) : undefined;
       return rest(id === undefined ? { phase: "idle" } : { phase: "given", id });
     },
   };

@@ -11,10 +11,10 @@ export function readThenWrite(path: string): TakerDecisions {
     decide(state, event) {
       if (event.type === "command") return send({ phase: "taking" }, look);
       if (state.phase !== "taking") return rest(state);
-      if (event.type !== "answer" || event.answer.error !== null) return rest({ phase: "idle" });
-      const { request, answer } = event;
+      if (event.type !== "response" || event.response.error !== null) return rest({ phase: "idle" });
+      const { request, response } = event;
       if (request.op === "setData") return rest({ phase: "given", id: Number(request.data) });
-      return send(state, { op: "setData", path, data: String(Number(answer.data) + 1), version: -1 });
+      return send(state, { op: "setData", path, data: String(Number(response.data) + 1), version: -1 });
     },
   };
 }

@@ -13,7 +13,7 @@ const calls = {
 
 /**
  * A set: `add v`, `remove v`, `contains v` -> boolean, `read` -> every element, in any order. `add` and `remove` may
- * answer false for "was there already" and "was not there"; true says the opposite, any other answer says nothing.
+ * answer false for "was there already" and "was not there"; true says the opposite, any other response says nothing.
  */
 export function setOfValues(initial: Values = []): SequentialSpecification<Values> {
   return {
@@ -64,7 +64,7 @@ export function stack(initial: Values = []): SequentialSpecification<Values> {
       if (call.f === "push") return [[...state, call.argument]];
       return call.f === "pop" ? taken(state, call, state.length - 1) : [];
     },
-    readOnly: emptyAnswer("pop"),
+    readOnly: emptyResponse("pop"),
     effect: (call) => (call.f === "push" ? "total" : undefined),
     describeState: (state) => `[${state.map(textOf).join(" ")}`,
     describeCall,
@@ -83,7 +83,7 @@ export function priorityQueue(initial: Values = []): SequentialSpecification<Val
       if (call.f === "insert") return [sorted([...state, call.argument])];
       return call.f === "delete-min" ? taken(state, call, 0) : [];
     },
-    readOnly: emptyAnswer("delete-min"),
+    readOnly: emptyResponse("delete-min"),
     effect: (call) => (call.f === "insert" ? "total" : undefined),
     describeState: (state) => `{${state.map(textOf).join(" ")}}`,
     describeCall,
@@ -97,7 +97,7 @@ function taken(state: Values, call: Call, at: number): readonly Values[] {
   return [state.filter((_, i) => i !== at)];
 }
 
-function emptyAnswer(f: string): (call: Call) => boolean {
+function emptyResponse(f: string): (call: Call) => boolean {
   return (call) => call.f === f && call.result === null;
 }
 

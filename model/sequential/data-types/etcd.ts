@@ -68,7 +68,7 @@ const contentOf = (value: Json | undefined): string => {
 /** For a range request that asked for keys only. */
 const noContent: string = contentOf({});
 
-interface Answer {
+interface Reply {
   readonly revision: number;
   /** As text, for comparison. */
   readonly body: string;
@@ -77,7 +77,7 @@ interface Answer {
 function requested(
   state: EtcdState,
   call: Call,
-): { readonly next: EtcdState; readonly response: Answer | undefined } {
+): { readonly next: EtcdState; readonly response: Reply | undefined } {
   const request = fieldsOf(call.argument);
   if (call.f === "range") {
     if (numberOf(request["Revision"]) !== 0) return { next: state, response: undefined };
@@ -108,7 +108,7 @@ function revoke(state: EtcdState, lease: LeaseId): EtcdState {
 function transaction(
   state: EtcdState,
   request: Fields,
-): { readonly next: EtcdState; readonly response: Answer } {
+): { readonly next: EtcdState; readonly response: Reply } {
   const failure = listOf(request["Conditions"]).some((condition) => {
     const entry = state.keys[textOf(condition["Key"])];
     const version = numberOf(condition["ExpectedVersion"]);
@@ -179,7 +179,7 @@ function recordedRange(response: Fields): string {
   return rangeText(entries, numberOf(response["Count"]));
 }
 
-function agree(response: Answer, recorded: Fields): boolean {
+function agree(response: Reply, recorded: Fields): boolean {
   const revision = numberOf(recorded["Revision"]);
   if (revision > 0 && revision !== response.revision) return false;
   if (recorded["PartialResponse"] === true) return true;

@@ -10,9 +10,9 @@ export interface LockCall {
   readonly lock: string;
   /** Who called, as JSON, where the call says so. */
   readonly owner: string | undefined;
-  /** Whether the answer says that nothing was acquired or released. */
+  /** Whether the response says that nothing was acquired or released. */
   readonly isRefused: boolean;
-  /** The fencing token of an acquire, where its answer has one. */
+  /** The fencing token of an acquire, where its response has one. */
   readonly fence: number | string | undefined;
   readonly permits: number;
 }
@@ -79,7 +79,7 @@ export function parseLockCall(call: Call, valuesName: ValuesName): LockCall | un
   };
 }
 
-/** Whether an answer says that nothing was done: false, a word such as "timeout", or {acquired: false}. */
+/** Whether a response says that nothing was done: false, a word such as "timeout", or {acquired: false}. */
 export function isRefusal(result: Json | undefined): boolean {
   if (result === false || (typeof result === "string" && refusals.test(result))) return true;
   const fields = fieldsOf(result);
@@ -87,20 +87,20 @@ export function isRefusal(result: Json | undefined): boolean {
 }
 
 /**
- * The calls, with `false` for each answer that is a refusal only in the light of other answers: nil if some acquire was
+ * The calls, with `false` for each response that is a refusal only in the light of other answers: nil if some acquire was
  * answered true or "OK", and 0 if one was answered 1, as Redis does.
  */
 export function withPlainRefusals<Recorded extends RecordedCall>(
   calls: readonly Recorded[],
 ): readonly Recorded[] {
-  const answers = new Set(
+  const responses = new Set(
     calls
       .filter(({ f, argument, result }) => lockFunction(f)?.action === "acquire" && argument !== result)
       .map(({ result }) => result),
   );
   const refused = new Set<Json>();
-  if (answers.has(true) || answers.has("OK")) refused.add(null);
-  if (answers.has(1)) refused.add(0);
+  if (responses.has(true) || responses.has("OK")) refused.add(null);
+  if (responses.has(1)) refused.add(0);
   return calls.map((call) => {
     const { f, argument, result = true } = call;
     const isRefused = refused.has(result) && (result === null || argument !== result);

@@ -23,8 +23,8 @@ export const lockCalls: Required<
   describeCall: (call) => {
     const { lock, owner, permits } = lockCall(call) ?? { lock: "null", owner: undefined, permits: 1 };
     const what = `${call.f}${lock === "null" ? "" : ` ${lock}`}${permits === 1 ? "" : ` (${permits} permits)`}`;
-    const answer = call.result === undefined ? "?" : JSON.stringify(call.result);
-    return `${what}${owner === undefined ? "" : ` by ${owner}`} -> ${answer}`;
+    const response = call.result === undefined ? "?" : JSON.stringify(call.result);
+    return `${what}${owner === undefined ? "" : ` by ${owner}`} -> ${response}`;
   },
 };
 

@@ -16,7 +16,7 @@ function after(specification: SequentialSpecification<unknown>, ...lines: Line[]
 
 const stat = (version: number): Json => ({ version });
 
-/** A run that each specification allows, and the same run with one answer that it must refuse. */
+/** A run that each specification allows, and the same run with one response that it must refuse. */
 const samples: { readonly [name: string]: { initial?: Json; good: Line[]; bad: Line } } = {
   register: {
     good: [

@@ -101,7 +101,7 @@ export const namedSpecifications: readonly NamedSpecification[] = [
         return whole(semaphore(initial));
       if (initial !== undefined) throw wrongInitial("semaphore", initial, "the number of its permits");
       throw new InputError(
-        "a semaphore is judged by the number of its permits",
+        "a semaphore is checked by the number of its permits",
         "give it with --initial, such as --initial 2",
       );
     },

@@ -1,7 +1,7 @@
 import type { Json } from "../../json.ts";
 import type { Call, RecordedCall } from "../specification.ts";
 
-/** Refuses a call whose name is not one of these, or whose answer or argument has the wrong form for its name. */
+/** Refuses a call whose name is not one of these, or whose response or argument has the wrong form for its name. */
 export function refusal(call: Call, names: readonly string[]): string | undefined {
   if (!names.includes(call.f))
     return `there is no operation ${JSON.stringify(call.f)}, only ${names.join(", ")}`;

@@ -14,7 +14,7 @@ export function register(initial: Json = null): SequentialSpecification<Json> {
 
 /**
  * A register with compare-and-set: `write v`, `read` -> v, `cas [old, new]`. A cas answered `false` found a value other
- * than `old`. Any other answer means that the value was swapped.
+ * than `old`. Any other response means that the value was swapped.
  */
 export function casRegister(initial: Json = null): SequentialSpecification<Json> {
   return {

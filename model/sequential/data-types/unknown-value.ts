@@ -26,7 +26,7 @@ export function withUnknownValue(register: Register): SequentialSpecification<Pe
   const make = register.name === "register" ? plainRegister : casRegister;
   return {
     ...beginningWith(register, first, "an unknown value"),
-    // Any answer may change what is known.
+    // Any response may change what is known.
     readOnly: (call) => call.f === "read" && call.result === undefined,
     beginnings: (calls) => firstValues(calls).map((value) => make(value) as SequentialSpecification<unknown>),
   };

@@ -75,7 +75,7 @@ function afterwards(
   return f === "setData" && state !== "absent" ? { data, version: (state.version + 1) | 0 } : state;
 }
 
-/** Whether the answer shows this state. */
+/** Whether the response shows this state. */
 function fits(state: VersionedState, call: Call): boolean {
   const result = fieldsOf(call.result ?? null);
   const stat = result["stat"] as unknown as Stat | undefined;
@@ -100,6 +100,6 @@ function describeCall(call: Call): string {
     call.f === "getData" && result["data"] !== undefined ? JSON.stringify(result["data"]) : undefined,
     stat === undefined ? undefined : `version ${stat.version}`,
   ].filter((part) => part !== undefined);
-  const answer = call.result === undefined ? "?" : shown.join(", ") || "ok";
-  return `${call.f} ${String(path)}${written}${condition} -> ${answer}`;
+  const response = call.result === undefined ? "?" : shown.join(", ") || "ok";
+  return `${call.f} ${String(path)}${written}${condition} -> ${response}`;
 }

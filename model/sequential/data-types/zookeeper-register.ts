@@ -12,7 +12,7 @@ export interface ZookeeperRegisterState {
 type Placed = readonly [argument: Json, object: number, process: number, place: number];
 
 /**
- * A register with ZooKeeper's promise: writes and cas are linearizable. A read may be stale, but is never older than what its process
+ * A register with ZooKeeper's guarantee: writes and cas are linearizable. A read may be stale, but is never older than what its process
  * has read or written before (ordered sequential consistency: Lev-Ari et al., Information Processing Letters 123, 2017).
  *
  * Each process is assumed to read as early as it can, which leaves it the most choice. So whenever the register has the value of

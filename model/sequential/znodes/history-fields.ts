@@ -111,8 +111,8 @@ function checkRequest(event: Event, op: ZnodeRequest["op"], fields: JsonObject):
   checkOptional(event, fields, "ttlMs", "integer");
 }
 
-/** Checks that a server's answer has the right form for its operation. Throws InputError if it does not. */
-export function checkAnswer(completion: Event, op: ZnodeRequest["op"]): void {
+/** Checks that a server's response has the right form for its operation. Throws InputError if it does not. */
+export function checkResponse(completion: Event, op: ZnodeRequest["op"]): void {
   const isOk = completion.type === "ok";
   if (!isOk && op !== "multi") return;
   const fields = objectOf(completion);

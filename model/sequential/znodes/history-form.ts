@@ -2,11 +2,11 @@ import type { Event, Evidence } from "../../history/events.ts";
 import { type Json, type JsonObject, fieldsOf } from "../../json.ts";
 import type { Zxid } from "../../zxid.ts";
 import { integer, objectOf, synced, text } from "./history-fields.ts";
-import type { WatchEvent, WatchEventType, ZnodeAnswer, ClientRequest } from "./operations.ts";
+import type { WatchEvent, WatchEventType, ZnodeResponse, ClientRequest } from "./operations.ts";
 
 /*
  * How a history records operations on znodes. Code that drives an ensemble writes this form, and the checkers of
- * ZooKeeper's promises read it.
+ * ZooKeeper's guarantees read it.
  *
  * OPERATIONS are events of numbered processes. One process uses one session at a time. A session that pipelines has one
  * process for each request in flight, and has sent its requests in the order of their invocations.
@@ -30,7 +30,7 @@ import type { WatchEvent, WatchEventType, ZnodeAnswer, ClientRequest } from "./o
  *   connect          {session, process, server, resumed, timeoutMs, lastZxidSeen}
  *   disconnect       {session, process, server, reason, breach?}: the connection is gone, and its watches with it
  *   session-expired  {session, process}: a server said so
- *   connect-failed   {session, process, server}: a handshake that resumes the session got no answer. That server may still
+ *   connect-failed   {session, process, server}: a handshake that resumes the session got no response. That server may still
  *                    tell the leader that it has the session.
  *   wrong-password   {session, process, server, accepted}: a handshake with a wrong password was answered
  */
@@ -48,7 +48,7 @@ export type EventDraft = Omit<Event, "index" | "time">;
 
 /** The outcome of a request, as a connection reports it. */
 export type ZnodeOutcome =
-  | { readonly outcome: "answered"; readonly answer: ZnodeAnswer; readonly xid: number }
+  | { readonly outcome: "answered"; readonly response: ZnodeResponse; readonly xid: number }
   | { readonly outcome: "unsent"; readonly reason: string }
   | { readonly outcome: "unknown"; readonly reason: string; readonly xid: number };
 
@@ -85,16 +85,16 @@ export function znodeCompletion(
   if (outcome.outcome === "unknown") {
     return { process, type: "info", f, value, session, server, xid: outcome.xid, error: outcome.reason };
   }
-  const { answer, xid } = outcome;
-  const evidence = { zxid: answer.zxid, server, session, xid };
-  if (answer.error === null) {
+  const { response, xid } = outcome;
+  const evidence = { zxid: response.zxid, server, session, xid };
+  if (response.error === null) {
     // V8 gives each object that is made of two spreads a hidden class of its own.
-    const answered = Object.assign({}, value, answer.result as JsonObject);
-    return { process, type: "ok", f, value: answered, zxid: answer.zxid, server, session, xid };
+    const answered = Object.assign({}, value, response.result as JsonObject);
+    return { process, type: "ok", f, value: answered, zxid: response.zxid, server, session, xid };
   }
   const results: JsonObject =
-    answer.results === undefined ? {} : { results: answer.results as unknown as Json };
-  return { process, type: "fail", f, value: { ...value, ...results }, ...evidence, error: answer.error };
+    response.results === undefined ? {} : { results: response.results as unknown as Json };
+  return { process, type: "fail", f, value: { ...value, ...results }, ...evidence, error: response.error };
 }
 
 /** The event for a watch that fired. */

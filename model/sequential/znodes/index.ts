@@ -10,7 +10,7 @@ export * from "./transactions.ts";
 export * from "./tree.ts";
 export * from "./watches.ts";
 export * from "./znode.ts";
-export { checkAnswer, checkedOperation, createModes, isSynced } from "./history-fields.ts";
+export { checkResponse, checkedOperation, createModes, isSynced } from "./history-fields.ts";
 export * from "./history-form.ts";
 
 export * from "./server-traits.ts";

@@ -80,7 +80,7 @@ export type ZnodeRequest =
     }
   | { readonly op: "closeSession" };
 
-/** Reads that only the servers' transaction logs can judge (checkers/answers). */
+/** Reads that only the servers' transaction logs can check (checkers/responses). */
 export type QueryRequest =
   | { readonly op: "multiRead"; readonly operations: readonly SubRead[] }
   | { readonly op: "getEphemerals"; readonly prefix: string }
@@ -164,8 +164,8 @@ export interface ZnodeResult {
   readonly identities?: readonly AuthId[];
 }
 
-/** A server's answer. An `error` is definite: the operation had no effect. */
-export type ZnodeAnswer =
+/** A server's response. An `error` is definite: the operation had no effect. */
+export type ZnodeResponse =
   | { readonly error: null; readonly zxid: Zxid; readonly result: ZnodeResult }
   | { readonly error: ErrorCode; readonly zxid: Zxid; readonly results?: readonly SubResult[] };
 

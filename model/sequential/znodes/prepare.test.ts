@@ -32,7 +32,7 @@ const request: fc.Arbitrary<WriteRequest> = fc.oneof(
   fc.constant({ op: "closeSession" as const }),
 );
 
-test("applying at once, without answers, gives the same transactions and tree as the normal path", () => {
+test("applying at once, without responses, gives the same transactions and tree as the normal path", () => {
   fc.assert(
     fc.property(
       fc.array(fc.tuple(request, fc.constantFrom("0xa", "0xb")), { minLength: 20, maxLength: 60 }),

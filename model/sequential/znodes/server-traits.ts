@@ -1,7 +1,7 @@
 import { compareReleases, defaultRelease, includesChange } from "../../releases.ts";
 import { serverFeatures, type ServerFeatures } from "./server-version.ts";
 
-/** How the release and the settings of a server change its answers. */
+/** How the release and the settings of a server change its responses. */
 export interface ServerTraits {
   readonly features: ServerFeatures;
   /** TTL znodes can be created. */

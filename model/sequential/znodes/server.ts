@@ -8,7 +8,7 @@ import type {
   SubRead,
   WatchEvent,
   WatcherKind,
-  ZnodeAnswer,
+  ZnodeResponse,
   ZnodeRequest,
   ClientRequest,
 } from "./operations.ts";
@@ -25,7 +25,7 @@ export type LocalRequest = Exclude<ZnodeRequest, WriteRequest> | QueryRequest;
 
 export interface ZnodeServerOptions<Watcher> {
   readonly features?: ServerFeatures;
-  /** Called for each event, before `apply` or `answer` returns. */
+  /** Called for each event, before `apply` or `response` returns. */
   readonly deliver: (watcher: Watcher, event: WatchEvent) => void;
   /** The identities of a connection; none if absent. */
   readonly identities?: (watcher: Watcher) => readonly AuthId[];
@@ -97,7 +97,7 @@ export class ZnodeServer<Watcher> implements TreeListener {
   }
 
   /** Answers from the tree as it is now, and registers watches for the connection. */
-  answer(request: LocalRequest, watcher: Watcher): ZnodeAnswer {
+  respond(request: LocalRequest, watcher: Watcher): ZnodeResponse {
     const zxid = this.#tree.lastProcessedZxid;
     switch (request.op) {
       case "exists":
@@ -183,9 +183,9 @@ export class ZnodeServer<Watcher> implements TreeListener {
   };
 
   #readOne({ op, path }: SubRead, watcher: Watcher): ReadResult {
-    const answer = this.answer({ op, path }, watcher);
-    if (answer.error !== null) return { op: "error", error: answer.error };
-    const { data = null, stat, children = [] } = answer.result;
+    const response = this.respond({ op, path }, watcher);
+    if (response.error !== null) return { op: "error", error: response.error };
+    const { data = null, stat, children = [] } = response.result;
     return op === "getData" && stat !== undefined ? { op, data, stat } : { op: "getChildren", children };
   }
 
@@ -193,16 +193,16 @@ export class ZnodeServer<Watcher> implements TreeListener {
     path: string,
     watcher: Watcher,
     wanted: number,
-    answer: (node: Readonly<Znode>) => ZnodeAnswer,
-  ): ZnodeAnswer {
+    respond: (node: Readonly<Znode>) => ZnodeResponse,
+  ): ZnodeResponse {
     const node = this.#tree.node(path);
     const zxid = this.#tree.lastProcessedZxid;
     if (node === undefined) return { error: "NoNode", zxid };
     if (!isPermitted(node.acl, wanted, this.#identities(watcher))) return { error: "NoAuth", zxid };
-    return answer(node);
+    return respond(node);
   }
 
-  #getAcl(path: string, watcher: Watcher): ZnodeAnswer {
+  #getAcl(path: string, watcher: Watcher): ZnodeResponse {
     const node = this.#tree.node(path);
     const zxid = this.#tree.lastProcessedZxid;
     if (node === undefined) return { error: "NoNode", zxid };
@@ -213,7 +213,7 @@ export class ZnodeServer<Watcher> implements TreeListener {
     return { error: null, zxid, result: { acl, stat: statOf(node) } };
   }
 
-  #exists(path: string, watch: Watcher | undefined, watcher: Watcher): ZnodeAnswer {
+  #exists(path: string, watch: Watcher | undefined, watcher: Watcher): ZnodeResponse {
     const zxid = this.#tree.lastProcessedZxid;
     if (path.includes("\0")) return { error: "BadArguments", zxid };
     const node = this.#tree.node(path);
@@ -226,7 +226,7 @@ export class ZnodeServer<Watcher> implements TreeListener {
     return { error: null, zxid, result: { stat: statOf(node) } };
   }
 
-  #addWatch(request: Extract<ZnodeRequest, { op: "addWatch" }>, watcher: Watcher): ZnodeAnswer {
+  #addWatch(request: Extract<ZnodeRequest, { op: "addWatch" }>, watcher: Watcher): ZnodeResponse {
     const zxid = this.#tree.lastProcessedZxid;
     if (!this.features.persistentWatches) return { error: "Unimplemented", zxid };
     const mode = request.mode === "persistent" ? watchMode.persistent : watchMode.recursive;

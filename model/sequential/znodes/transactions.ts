@@ -1,5 +1,5 @@
 import type { Zxid } from "../../zxid.ts";
-import type { Acl, ErrorCode, ZnodeAnswer } from "./operations.ts";
+import type { Acl, ErrorCode, ZnodeResponse } from "./operations.ts";
 
 /**
  * Transactions: what the leader's PrepRequestProcessor makes of requests, what is logged, and what every server
@@ -60,7 +60,7 @@ export interface Transaction {
 }
 
 /** The result of applying a transaction: the reply to its client. */
-export type Applied = ZnodeAnswer;
+export type Applied = ZnodeResponse;
 
 export interface RefusedPart {
   readonly error: ErrorCode;

@@ -106,9 +106,9 @@ export class ZnodeTree {
   apply(header: TransactionHeader, body: TransactionBody): Applied {
     const zxid = header.zxid;
     if (body.type === "multi") {
-      const answer = this.#applyMulti(header, body.transactions);
+      const response = this.#applyMulti(header, body.transactions);
       this.#advance(zxid);
-      return answer;
+      return response;
     }
     const outcome = this.#applyOne(header, body);
     this.#advance(zxid);
@@ -116,7 +116,7 @@ export class ZnodeTree {
     return { error: null, zxid, result: resultOf(body, outcome) };
   }
 
-  /** Applies the next transaction without building an answer. */
+  /** Applies the next transaction without building a response. */
   applyUnasked(header: TransactionHeader, body: TransactionBody): void {
     if (body.type !== "multi") this.#applyOne(header, body);
     else if (body.transactions.every((part) => part.type !== "error"))

@@ -21,7 +21,7 @@ function run(operations: number): { writes: number; reads: number } {
   }
   const writes = operations / ((performance.now() - start) / 1000);
   start = performance.now();
-  for (let i = 0; i < operations; i++) server.answer({ op: "getData", path: `/r/${i % 100}` }, "c");
+  for (let i = 0; i < operations; i++) server.respond({ op: "getData", path: `/r/${i % 100}` }, "c");
   return { writes, reads: operations / ((performance.now() - start) / 1000) };
 }
 

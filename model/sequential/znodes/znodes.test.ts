@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { digestIdentity } from "./acl.ts";
-import type { WatchEvent, ZnodeAnswer } from "./operations.ts";
+import type { WatchEvent, ZnodeResponse } from "./operations.ts";
 import { RequestPreparation, type WriteRequest } from "./prepare.ts";
 import { authenticate, expiredNodes, type LocalRequest, ZnodeServer } from "./server.ts";
 import { serverFeatures } from "./server-version.ts";
@@ -34,22 +34,22 @@ class Standalone {
     return { session, cxid: this.zxid, zxid: this.zxid, timeMs: this.timeMs };
   }
 
-  write(request: WriteRequest, session = "0xa"): ZnodeAnswer {
+  write(request: WriteRequest, session = "0xa"): ZnodeResponse {
     const header = this.header(session);
     const body = this.leader.prepare(header, request, this.identities.get(session));
-    const answer = this.server.apply(header, body);
+    const response = this.server.apply(header, body);
     this.leader.applied(header.zxid);
-    return answer;
+    return response;
   }
 
-  read(request: LocalRequest, session = "0xa"): ZnodeAnswer {
-    return this.server.answer(request, session);
+  read(request: LocalRequest, session = "0xa"): ZnodeResponse {
+    return this.server.respond(request, session);
   }
 }
 
-function result(answer: ZnodeAnswer): NonNullable<Extract<ZnodeAnswer, { error: null }>["result"]> {
-  if (answer.error !== null) throw new Error(`answered ${answer.error}`);
-  return answer.result;
+function result(response: ZnodeResponse): NonNullable<Extract<ZnodeResponse, { error: null }>["result"]> {
+  if (response.error !== null) throw new Error(`answered ${response.error}`);
+  return response.result;
 }
 
 const create = (path: string, mode = "persistent", more = {}): WriteRequest =>

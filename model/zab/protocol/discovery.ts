@@ -17,7 +17,7 @@ export function Follow(zab: Zab, _: Rules, follower: Server, leader: Server): Ou
   if (zab.leader[leader] === null) {
     zab.leader[leader] = leader;
     zab.term[leader] = { awaits: "CEPOCH", answered: setOf(leader), highestEpoch: zab.acceptedEpoch[leader] };
-    // The leader needs no messages for its own two answers in this phase.
+    // The leader needs no messages for its own two responses in this phase.
     zab.progress[leader][leader] = "ACK-E";
   }
   zab.leader[follower] = leader;

@@ -11,7 +11,7 @@ export interface Rules {
   readonly newEpoch: (highest: number, own: number) => number;
   /** Whether a follower refuses a leader with this epoch. */
   readonly isStale: (epoch: number, accepted: number) => boolean;
-  /** Whether its answer counts for the leader's quorum. Two leaders can propose one epoch, and only one may get the promise. */
+  /** Whether its response counts for the leader's quorum. Two leaders can propose one epoch, and only one may get the promise. */
   readonly isPromise: (epoch: number, accepted: number) => boolean;
   /** Whether a leader prefers the first history to the second. */
   readonly isMoreRecent: (one: Candidate, other: Candidate) => boolean;

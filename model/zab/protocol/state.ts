@@ -50,7 +50,7 @@ export interface Zab {
 
 /**
  * A leader waits for a quorum three times, and is then established and awaits only ACKs.
- * An answer still counts after its sender has left.
+ * A response still counts after its sender has left.
  */
 export type Term =
   | { readonly awaits: "CEPOCH"; readonly answered: FiniteSet<Server>; readonly highestEpoch: number }

@@ -1,7 +1,7 @@
 import type { View } from "../common/view.ts";
 import { Exploration } from "../exploration/index.tsx";
 import { Explore } from "../explore/index.tsx";
-import { Night } from "../night/index.tsx";
+import { NightlyRun } from "../nightly/index.tsx";
 import { Run } from "../run/index.tsx";
 import { Runs } from "../runs/index.tsx";
 
@@ -11,5 +11,5 @@ export const views: { readonly [name: string]: View } = {
   run: Run,
   exploration: Exploration,
   explore: Explore,
-  night: Night,
+  nightlyRun: NightlyRun,
 };

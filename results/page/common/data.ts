@@ -12,7 +12,7 @@ export type EntryKind = "run" | "exploration" | "night";
 /**
  * Whether and how an entry ended.
  * - `going on`: a process is writing it.
- * - `ended`: it was judged.
+ * - `ended`: it was checked.
  * - `killed`: its process is gone and left it unfinished.
  * - `interrupted`: its user ended it early.
  * - `failed`: the cluster failed.
@@ -26,13 +26,13 @@ export interface Entry {
   readonly id: string;
   readonly kind: EntryKind;
   readonly state: EntryState;
-  /** "register on zookeeper 3.9.5", "the model zab, variant half-quorum", `night of the plan "release"`. */
+  /** "register on zookeeper 3.9.5", "the model zab, variant half-quorum", `nightly run of the plan "release"`. */
   readonly title: string;
   /** What tells it from others with the same title: "faults kill, seed 7". */
   readonly setup?: string;
   /** One sentence that says what happened. */
   readonly headline: string;
-  /** Null if nothing was judged. */
+  /** Null if nothing was checked. */
   readonly outcome: Outcome | null;
   /** ISO 8601; "" if unknown. */
   readonly startedAt: string;
@@ -41,7 +41,7 @@ export interface Entry {
   readonly problem?: string;
 }
 
-/** `index.json`: everything at the top of the store, the newest first. Runs within a night are in its own listing. */
+/** `index.json`: everything at the top of the store, the newest first. Runs within a nightly run are in its own listing. */
 export interface StoreIndex {
   readonly zabcheck: string;
   /** The folder that is shown. */
@@ -53,7 +53,7 @@ export interface StoreIndex {
 export interface Listing {
   readonly entry: Entry;
   readonly files: readonly StoredFile[];
-  /** The runs and explorations of a night, the newest first; empty for others. */
+  /** The runs and explorations of a nightly run, the newest first; empty for others. */
   readonly inner: readonly Entry[];
 }
 
@@ -63,7 +63,7 @@ export interface StoredFile {
   readonly bytes: number;
 }
 
-/** `manifest.json` of a history that was judged without a run. */
+/** `manifest.json` of a history that was checked without a run. */
 export interface CheckedFile {
   readonly verdicts: readonly Verdict[];
   /** Sentences about the history and how it was read. */
@@ -94,15 +94,15 @@ export const addresses = {
   file: (id: string, path: string): string => `store/${encodePath(id)}/${encodePath(path)}`,
 } as const;
 
-/** The number of earlier nights that a night is shown with. */
-const nightsMax = 13;
+/** The number of earlier nightly runs that a nightly run is shown with. */
+const nightlyRunsMax = 13;
 
-/** The nights of the same plan before this one, the newest first. */
-export function nightsBefore({ entries }: StoreIndex, { id, startedAt }: Entry): readonly Entry[] {
+/** The nightly runs of the same plan before this one, the newest first. */
+export function nightlyRunsBefore({ entries }: StoreIndex, { id, startedAt }: Entry): readonly Entry[] {
   const folder = id.slice(0, id.lastIndexOf("/") + 1);
   return entries
     .filter((entry) => entry.kind === "night" && entry.id.startsWith(folder) && entry.startedAt < startedAt)
-    .slice(0, nightsMax);
+    .slice(0, nightlyRunsMax);
 }
 
 /** A path with every segment encoded, so that names with "#", "?" or "%" arrive unchanged. */

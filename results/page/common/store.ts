@@ -73,9 +73,9 @@ function withReaders(
 }
 
 async function get(url: string, name: string, init?: RequestInit): Promise<Response> {
-  let answer: Response;
+  let response: Response;
   try {
-    answer = await fetch(url, init);
+    response = await fetch(url, init);
   } catch (error) {
     throw new Error(
       `${name} cannot be loaded: the server does not answer. Is zabcheck serve still running?`,
@@ -84,11 +84,11 @@ async function get(url: string, name: string, init?: RequestInit): Promise<Respo
       },
     );
   }
-  if (answer.ok) return answer;
+  if (response.ok) return response;
   throw new Error(
-    answer.status === 404
+    response.status === 404
       ? `${name} does not exist in this store.`
-      : `${name} cannot be loaded (${answer.status}).`,
+      : `${name} cannot be loaded (${response.status}).`,
   );
 }
 
@@ -104,9 +104,9 @@ function remoteStore(isServed: boolean): Store {
       // Request the last known byte too, because an empty range is an error.
       const known = Math.max(0, from - 1);
       const headers = { range: `bytes=${known}-` };
-      const answer = await get(addresses.file(id, path), path, { ...fresh, headers });
-      const bytes = new Uint8Array(await answer.arrayBuffer());
-      return bytes.subarray(answer.status === 206 ? from - known : from);
+      const response = await get(addresses.file(id, path), path, { ...fresh, headers });
+      const bytes = new Uint8Array(await response.arrayBuffer());
+      return bytes.subarray(response.status === 206 ? from - known : from);
     },
     ...(isServed ? { follow: followServer, followConnection } : {}),
   });
@@ -165,7 +165,7 @@ function connect(): void {
 }
 
 /** The self-contained file of each kind of entry. */
-const pageFile = { run: "report.html", exploration: "report.html", night: "summary.html" } as const;
+const pageFile = { run: "report.html", exploration: "report.html", nightlyRun: "summary.html" } as const;
 
 function inlinedStore({ index, listings, files }: Inlined): Store {
   const urls = new Map<string, Promise<string>>();

@@ -174,7 +174,7 @@ function Verdicts({
   readonly verdicts: readonly Verdict[];
   readonly more?: (verdict: Verdict) => ComponentChild;
 }): ComponentChild {
-  if (verdicts.length === 0) return <p>Nothing has been judged yet.</p>;
+  if (verdicts.length === 0) return <p>Nothing has been checked yet.</p>;
   return (
     <div class="verdicts">
       {fromTheWorst(verdicts).map((verdict) => (

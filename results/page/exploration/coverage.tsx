@@ -40,7 +40,7 @@ export function Coverage({
 }: {
   readonly exploration: KeptExploration;
 }): ComponentChild {
-  const { actions, notJudged, ending, view } = result;
+  const { actions, notChecked, ending, view } = result;
   const witnesses = result.witnesses.filter(({ name }) => !isMeasuring(measures, name));
   const most = Math.max(1, ...actions.map(({ generated }) => generated));
   return (
@@ -88,9 +88,9 @@ export function Coverage({
           {ending === "complete" && view.length === 0 ? "" : ", in what was explored"}.
         </p>
       ))}
-      {notJudged.map(({ name, reason }) => (
+      {notChecked.map(({ name, reason }) => (
         <p key={name} class="note">
-          {name} was not judged: {reason}.
+          {name} was not checked: {reason}.
         </p>
       ))}
     </section>

@@ -32,7 +32,7 @@ test("a model is explored by hand: steps, back, branches, and the address is the
   });
 });
 
-test("properties are judged, and a path to a violation is found and saved as a trace", async () => {
+test("properties are checked, and a path to a violation is found and saved as a trace", async () => {
   await served({ hash: "#/explore/zab?variant=half-quorum&pane=properties" }, async ({ page, text }) => {
     await text("half of the servers count as a quorum");
     await page.getByLabel("what to look for").selectOption("Agreement");

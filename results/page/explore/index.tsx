@@ -148,10 +148,10 @@ function PathTools({
     say("");
     location.hash = hrefOfWalk({ ...walk, steps }, more);
   };
-  const ask = async (question: string, answer: Promise<readonly string[] | undefined>): Promise<void> => {
+  const ask = async (question: string, response: Promise<readonly string[] | undefined>): Promise<void> => {
     say(`${question} …`);
     try {
-      const steps = await answer;
+      const steps = await response;
       if (steps === undefined)
         say("Not found in the states that are near. zabcheck explore searches all of them.");
       else if (steps.length === walk.steps.length) say("Nothing more can happen here.");

@@ -63,7 +63,7 @@ test("follows an exploration, and says so if it was killed", async () => {
     );
     const longAgo = new Date(Date.now() - 120_000);
     for (const file of ["progress.jsonl", "manifest.json"]) utimesSync(join(path, file), longAgo, longAgo);
-    await text("The exploration was killed before it was judged.");
+    await text("The exploration was killed before it was checked.");
   });
 });
 
@@ -107,7 +107,7 @@ test("a run that was killed shows what it wrote, up to the line that was torn", 
   for (const file of ["history", "manifest"] as const) utimesSync(run.file(file), longAgo, longAgo);
   await served({ hash: `#/run/register/${basename(run.path)}` }, async ({ text }) => {
     expect(await text("Line 6 is torn after 23 bytes and was left out")).toContain("2 operations");
-    await text("The run was killed before it was judged.");
+    await text("The run was killed before it was checked.");
     expect(await text("was killed")).not.toContain("Going on");
   });
 });

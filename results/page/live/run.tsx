@@ -21,7 +21,7 @@ export function LiveRun({ id }: { readonly id: string }): ComponentChild {
       <h2>Going on</h2>
       <p>
         {count(progress.answered)} operations in {duration(1000 * progress.seconds)}, {progress.inFlight}{" "}
-        waiting for an answer; {progress.faults.length} faults so far
+        waiting for a response; {progress.faults.length} faults so far
         {inForce.length === 0 ? "." : ", in force: "}
         {inForce.map(({ label }) => (
           <b key={label}>

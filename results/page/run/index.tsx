@@ -34,7 +34,7 @@ interface Props {
   readonly parameters: URLSearchParams;
 }
 
-/** A run on an ensemble, or a history that was judged without one. */
+/** A run on an ensemble, or a history that was checked without one. */
 export function Run({ path, parameters }: ViewProps): ComponentChild {
   return <EntryPage id={path}>{(listing) => <Loaded listing={listing} parameters={parameters} />}</EntryPage>;
 }
@@ -158,7 +158,7 @@ function WithOperations({ listing, parameters, facts }: Props & { readonly facts
   );
 }
 
-/** A diagnosis, an entry that was judged from other runs, or a run that has not begun. */
+/** A diagnosis, an entry that was checked from other runs, or a run that has not begun. */
 function WithoutOperations({
   listing,
   parameters,

@@ -42,7 +42,7 @@ export function Runs({ parameters }: ViewProps): ComponentChild {
 function summaryOf({ entries, folder }: StoreIndex): string {
   if (entries.length === 0) return `${folder} holds no results yet.`;
   const violated = entries.filter(({ outcome }) => outcome === "violated").length;
-  return `${violated} of ${entries.length} results show a broken promise.`;
+  return `${violated} of ${entries.length} results show a broken guarantee.`;
 }
 
 function FirstSteps(): ComponentChild {

@@ -4,7 +4,7 @@ import ModelWorker from "./model-worker.ts?worker&inline";
 
 let worker: Worker | undefined;
 let count = 0;
-const waiting = new Map<number, { resolve(answer: never): void; reject(error: Error): void }>();
+const waiting = new Map<number, { resolve(response: never): void; reject(error: Error): void }>();
 
 /** Asks a model in the worker, which starts with the first question. Rejects with a readable message. */
 export function askModel<Call extends keyof Calls>(
@@ -25,7 +25,7 @@ function start(): Worker {
     const asker = waiting.get(data.id);
     waiting.delete(data.id);
     if ("problem" in data) asker?.reject(new Error(data.problem));
-    else asker?.resolve(data.answer as never);
+    else asker?.resolve(data.response as never);
   });
   started.addEventListener("error", ({ message }) => {
     for (const { reject } of waiting.values()) reject(new Error(`The model's thread has failed: ${message}`));

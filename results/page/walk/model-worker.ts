@@ -6,7 +6,7 @@ const calls = { offered, walk, wander, seek };
 
 export type Calls = typeof calls;
 
-/** "walk" with its arguments, and a number that the answer repeats. */
+/** "walk" with its arguments, and a number that the response repeats. */
 export interface Asked {
   readonly id: number;
   readonly call: keyof Calls;
@@ -14,14 +14,14 @@ export interface Asked {
 }
 
 export type Answered =
-  | { readonly id: number; readonly answer: unknown }
+  | { readonly id: number; readonly response: unknown }
   | { readonly id: number; readonly problem: string };
 
 addEventListener("message", ({ data }: MessageEvent<Asked>) => {
   const { id, call, given } = data;
   let answered: Answered;
   try {
-    answered = { id, answer: (calls[call] as (...given: readonly unknown[]) => unknown)(...given) };
+    answered = { id, response: (calls[call] as (...given: readonly unknown[]) => unknown)(...given) };
   } catch (error) {
     answered = { id, problem: problemOf(error) };
   }

@@ -12,8 +12,8 @@ import {
 } from "../../../checkers/exploration/index.ts";
 import {
   InputError,
-  judgeState,
-  judgeStep,
+  checkundefinedtate,
+  checkundefinedtep,
   stateKey,
   successors,
   withProperties,
@@ -223,10 +223,10 @@ function brokenBy(
 ): readonly string[] {
   const [old, now] = [before, state] as readonly Now<unknown>[];
   const states = (model.invariants ?? []).filter(
-    (each) => judgeState(each, now!) === false && judgeState(each, old!) !== false,
+    (each) => checkundefinedtate(each, now!) === false && checkundefinedtate(each, old!) !== false,
   );
   const steps = (model.stepProperties ?? []).filter(
-    (each) => judgeStep(each, old!, now!, { action: action.name, parameters }) === false,
+    (each) => checkundefinedtep(each, old!, now!, { action: action.name, parameters }) === false,
   );
   return [...states, ...steps].map(({ name }) => name);
 }
@@ -236,6 +236,6 @@ function wanted(model: Model<unknown>, property: string): (before: unknown, step
   if (witness !== undefined) return (_, { state }) => witness.seen(state as Now<unknown>);
   const goal = model.recoverable?.find(({ name }) => name === property);
   if (goal !== undefined) return (_, { state }) => goal.to(state as Now<unknown>);
-  const judging = withProperties(model, (name) => name === property);
-  return (before, step) => brokenBy(judging, before, step).length > 0;
+  const checking = withProperties(model, (name) => name === property);
+  return (before, step) => brokenBy(checking, before, step).length > 0;
 }

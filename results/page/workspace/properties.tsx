@@ -1,5 +1,5 @@
 import type { ComponentChild } from "preact";
-import type { BrokenFor, JudgedProperty } from "../../../checkers/exploration/index.ts";
+import type { BrokenFor, CheckedProperty } from "../../../checkers/exploration/index.ts";
 import { Data } from "../common/text.tsx";
 import type { ShownPath } from "./path.ts";
 import "./properties.css";
@@ -34,7 +34,7 @@ export function Properties({
   );
 }
 
-function isPromise({ kind }: JudgedProperty): boolean {
+function isPromise({ kind }: CheckedProperty): boolean {
   return kind === "invariant" || kind === "step";
 }
 
@@ -42,7 +42,7 @@ function Property({
   property: { name, meaning, kind, values, broken },
   step,
 }: {
-  readonly property: JudgedProperty;
+  readonly property: CheckedProperty;
   readonly step: number;
 }): ComponentChild {
   const value = values[step] ?? null;

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { nightSummarySchema } from "../../nights/summary.ts";
+import { nightlySummarySchema } from "../../nightly/summary.ts";
 import { runEvidenceSchema } from "../run-evidence.ts";
 import { outcomeSchema, verdictSchema, observationsSchema } from "../verdict.ts";
 
@@ -53,7 +53,7 @@ const diagnoseOutput: z.ZodType = z.object({
         firstMs: z.number().optional(),
         lastMs: z.number().optional(),
         outages: z.int().describe("how often a server stopped serving just after it"),
-        isAlarming: z.boolean().describe("false if a restart causes it, too, or another check judges it"),
+        isAlarming: z.boolean().describe("false if a restart causes it, too, or another check checks it"),
       }),
     )
     .describe("grouped by template and root exception, the best explanation first"),
@@ -76,7 +76,7 @@ const checkOutput: z.ZodType = z.object({
         error: z
           .string()
           .optional()
-          .describe("the reason why the file could not be judged; its verdict is unknown"),
+          .describe("the reason why the file could not be checked; its verdict is unknown"),
         read: z.string().optional().describe("for a directory: the history that was read"),
         initial: z
           .object({
@@ -244,10 +244,10 @@ export const outputs: { readonly [command: string]: z.ZodType } = {
   demo: demoOutput,
 };
 
-/** The output of `zabcheck nightly --json`: the summary, the verdicts of all failed jobs, and the night's directory. */
+/** The output of `zabcheck nightly --json`: the summary, the verdicts of all failed jobs, and the nightly run's directory. */
 export const nightlyOutput: z.ZodType = z.object({
   verdict: outcomeSchema,
   checks: z.array(verdictSchema),
   directory: z.string(),
-  summary: nightSummarySchema,
+  summary: nightlySummarySchema,
 });

@@ -104,7 +104,7 @@ export function lamportMutex(options: {
       ),
   );
 
-  const answers = [ReceiveRequest, ReceiveAck, ReceiveRelease, Enter, Exit];
+  const responses = [ReceiveRequest, ReceiveAck, ReceiveRelease, Enter, Exit];
   return opaque({
     name: "lamport-mutex",
     parameters: { processes, clockMax, fairness },
@@ -118,14 +118,14 @@ export function lamportMutex(options: {
         critical: setOf<Client>(),
       },
     ],
-    actions: [Request, ...answers],
+    actions: [Request, ...responses],
     constraint: ({ clock }) => all.members.every((process) => clock[process] <= clockMax),
     fairness:
       fairness === "none"
         ? []
         : fairness === "some step but requests"
-          ? [weakFairness(answers)]
-          : answers.map((answer) => weakFairness([answer], (...parameters) => parameters)),
+          ? [weakFairness(responses)]
+          : responses.map((answer) => weakFairness([answer], (...parameters) => parameters)),
     invariants: [
       invariant("Exclusion", ({ critical }) => critical.size <= 1),
       ...(options.checksTypes === true ? [TypeOK] : []),

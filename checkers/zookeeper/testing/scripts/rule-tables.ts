@@ -17,7 +17,7 @@ export interface RuleRow {
 }
 
 /** Runs the checks that a table is about. */
-export type RuleJudge = (history: ScriptedHistory, options: ScriptWords) => readonly Verdict[];
+export type RuleChecker = (history: ScriptedHistory, options: ScriptWords) => readonly Verdict[];
 
 /** The rows of all tables in a folder. */
 export function readRules(folder: string): readonly RuleRow[] {
@@ -76,7 +76,7 @@ function findingLine(
 /** The fields of a verdict, as an `=` line has them. Leaves out zeros, and counts that repeat the coverage or the findings. */
 export function verdictLine({ name, verdict, vacuous, coverage, counts }: Verdict): string {
   const figures = Object.entries({ ...coverage, ...counts }).filter(
-    ([what, count]) => count !== 0 && !["checked", "violations", "not judged"].includes(what),
+    ([what, count]) => count !== 0 && !["checked", "violations", "not checked"].includes(what),
   );
   return [
     `${name}: ${vacuous === true ? `${verdict} vacuously` : verdict}`,

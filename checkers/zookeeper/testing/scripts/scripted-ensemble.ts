@@ -7,7 +7,7 @@ import {
   type TransactionBody,
   type TransactionHeader,
   type WatchEvent,
-  type ZnodeAnswer,
+  type ZnodeResponse,
   type Zxid,
   RequestPreparation,
   ZnodeServer,
@@ -54,7 +54,7 @@ export class ScriptedEnsemble {
     xid: number,
     client: ScriptedConnection,
     deviation: ScriptWords,
-  ): ZnodeAnswer {
+  ): ZnodeResponse {
     const { at = this.zxid, without = [] } = deviation.fields as { at?: Zxid; without?: readonly Zxid[] };
     const kept = this.log.filter(({ header }) => header.zxid <= at && !without.includes(header.zxid));
     const server = kept.length === this.log.length ? this.server : this.#serverWith(kept);
@@ -66,10 +66,10 @@ export class ScriptedEnsemble {
     const empty = { error: null, zxid: at, result: {} };
     if (!isWrite(request)) {
       // The znode model does not know pings.
-      const answer = (server.answer(request, caller) as ZnodeAnswer | undefined) ?? empty;
-      return isForced && answer.error !== null
+      const response = (server.respond(request, caller) as ZnodeResponse | undefined) ?? empty;
+      return isForced && response.error !== null
         ? empty
-        : { ...answer, zxid: request.op === "addAuth" ? 0 : at };
+        : { ...response, zxid: request.op === "addAuth" ? 0 : at };
     }
     const header = this.#nextHeader(client.session, xid);
     const preparation = new RequestPreparation(server.tree, {
@@ -83,16 +83,16 @@ export class ScriptedEnsemble {
     const prepared: TransactionBody =
       error === undefined ? preparation.prepare(header, sent, caller.identities) : { type: "error", error };
     const body = withFields({ log: prepared }, Object.fromEntries(changes)).log;
-    const answer = this.#append(header, body);
+    const response = this.#append(header, body);
     if (request.op === "closeSession") this.server.disconnect(client);
-    return server === this.server ? answer : server.apply(header, body);
+    return server === this.server ? response : server.apply(header, body);
   }
 
   #nextHeader(session: string, cxid: number): TransactionHeader {
     return { session, cxid, zxid: ++this.zxid, timeMs: this.nowMs };
   }
 
-  #append(header: TransactionHeader, body: TransactionBody): ZnodeAnswer {
+  #append(header: TransactionHeader, body: TransactionBody): ZnodeResponse {
     this.log.push({ header, body });
     return this.server.apply(header, body);
   }

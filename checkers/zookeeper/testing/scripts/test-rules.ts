@@ -6,7 +6,7 @@ import { describeFinding } from "../../../sentences/index.ts";
 import { expectDetails, type RowFindings } from "../../../testing/details.ts";
 import type { Verdict } from "../../../verdict.ts";
 import {
-  type RuleJudge,
+  type RuleChecker,
   findingLines,
   historyFrom,
   parseRules,
@@ -15,20 +15,20 @@ import {
 } from "./rule-tables.ts";
 
 /** Makes a test of each row of the tables in a folder. */
-export function testRules(folder: string, judge: RuleJudge): void {
+export function testRules(folder: string, evaluate: RuleChecker): void {
   for (const { name, options, steps, neighbour, findings, verdicts: expected } of readRules(folder)) {
     const history = historyFrom(steps, options);
     const legal =
       findings.length > 0 || neighbour.join() !== steps.join() ? historyFrom(neighbour, options) : undefined;
     test(name, () => {
-      const verdicts = judge(history, options);
+      const verdicts = evaluate(history, options);
       assert.deepEqual(findingLines(verdicts, history), findings);
       const named = verdicts.filter((verdict) =>
         expected.some((line) => line.startsWith(`${verdict.name}:`)),
       );
       assert.deepEqual(named.map(verdictLine), expected);
       verdicts.forEach(assertWellFormed);
-      if (legal !== undefined) assert.deepEqual(findingLines(judge(legal, options), legal), []);
+      if (legal !== undefined) assert.deepEqual(findingLines(evaluate(legal, options), legal), []);
     });
   }
   test.for(readdirSync(folder))("the findings of %s have their details", async (file) => {
@@ -36,7 +36,7 @@ export function testRules(folder: string, judge: RuleJudge): void {
       .filter(({ findings }) => findings.length > 0)
       .map(({ name, options, steps }): RowFindings => [
         name,
-        judge(historyFrom(steps, options), options).flatMap(({ findings }) => findings!),
+        evaluate(historyFrom(steps, options), options).flatMap(({ findings }) => findings!),
       ]);
     await expectDetails(basename(file, ".txt"), rows);
   });

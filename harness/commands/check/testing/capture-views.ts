@@ -8,7 +8,7 @@ import {
   pcapOf,
 } from "../../../../clusters/capture/testing/index.ts";
 import { type Event, InputError, Random, fieldsOf } from "../../../../model/index.ts";
-import { judgeWithFacts } from "../judge-partial.ts";
+import { checkWithFacts } from "../check-partial.ts";
 
 /** Those of the recorded captures. */
 const elections = [
@@ -21,7 +21,7 @@ export function violationsIn(events: readonly Event[], logs?: string): readonly 
   const flags = logs === undefined ? {} : { logs: [logs] };
   const steps = readEvents(events);
   return sentences([
-    ...judgeWithFacts({ hasOneClock: true, steps, events }, flags).verdicts,
+    ...checkWithFacts({ hasOneClock: true, steps, events }, flags).verdicts,
     ...elections.flatMap((each) => checkElection(steps, { ...each, clockErrorMs: 0 })),
   ]);
 }
@@ -29,12 +29,12 @@ export function violationsIn(events: readonly Event[], logs?: string): readonly 
 const sentences = (verdicts: readonly Verdict[]): readonly string[] =>
   verdicts.filter(({ verdict }) => verdict === "violated").map(({ name, detail }) => `${name}: ${detail}`);
 
-function assertNoViolation(judge: () => readonly string[]): void {
+function assertNoViolation(evaluate: () => readonly string[]): void {
   try {
-    const found = judge();
+    const found = evaluate();
     if (found.length > 0) throw new Error(found.join("\n"));
   } catch (error) {
-    // So little may be left that there is nothing to judge.
+    // So little may be left that there is nothing to check.
     if (!(
       error instanceof InputError && /no ZooKeeper server answers|none of the history's/.test(error.message)
     ))
@@ -190,7 +190,7 @@ function plantings(
     const old = shown.findLast((other) => isSame(other) && statOf(other).mzxid! < mzxid);
     const showsIt = (other: Event): boolean =>
       other !== event && isSame(other) && statOf(other).mzxid === mzxid;
-    // Some other answer must prove that the newer version existed.
+    // Some other response must prove that the newer version existed.
     if (
       old === undefined ||
       !shown.some((other) => showsIt(other) && (fault === "stale read" || other.f === "getData"))

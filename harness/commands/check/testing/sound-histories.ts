@@ -1,7 +1,7 @@
 import type { Event, Json } from "../../../../model/index.ts";
 import { Random } from "../../../../model/random.ts";
 
-/** An operation on an object. Its answer is determined when it takes effect. */
+/** An operation on an object. Its response is determined when it takes effect. */
 export interface PendingCall {
   readonly client: number;
   readonly f: string;
@@ -17,19 +17,19 @@ export interface SoundObject {
     fresh: number,
     random: Random,
   ): Omit<PendingCall, "client">;
-  /** Applies the call and returns the answer; undefined if the caller has to wait. */
+  /** Applies the call and returns the response; undefined if the caller has to wait. */
   apply(call: PendingCall): Json | undefined;
-  /** True if a call takes effect only while its client waits for the answer. */
+  /** True if a call takes effect only while its client waits for the response. */
   readonly isNeverLate?: boolean;
 }
 
 interface Running extends PendingCall {
   process: number;
-  answer: Json | undefined;
+  response: Json | undefined;
 }
 
 const clients = 4;
-/** The percentage of operations that get no answer; half of these take effect later, or never. */
+/** The percentage of operations that get no response; half of these take effect later, or never. */
 const unanswered = 12;
 
 /**
@@ -55,19 +55,19 @@ export function soundHistory(object: SoundObject, operations: number, random: Ra
     if (operation === undefined) {
       if (begun === operations) continue;
       const asked = object.ask(client, last.get(client), ++begun, random);
-      const next = { client, process: processes[client] as number, ...asked, answer: undefined };
+      const next = { client, process: processes[client] as number, ...asked, response: undefined };
       running.set(client, next);
       add(next, "invoke", next.value);
     } else if (random.chance(unanswered / 200)) {
       running.delete(client);
       processes[client] = operation.process + clients;
       if (random.chance(0.7)) add(operation, "info", operation.value);
-      if (operation.answer === undefined && object.isNeverLate !== true) late.push(operation);
-    } else if (operation.answer === undefined) operation.answer = object.apply(operation);
+      if (operation.response === undefined && object.isNeverLate !== true) late.push(operation);
+    } else if (operation.response === undefined) operation.response = object.apply(operation);
     else {
       running.delete(client);
       last.set(client, operation);
-      add(operation, "ok", operation.answer);
+      add(operation, "ok", operation.response);
     }
   }
   return events;

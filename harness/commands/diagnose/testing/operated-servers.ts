@@ -44,8 +44,8 @@ export async function operatedServers(release: string, jars: string): Promise<Op
   );
   const waiting: ((trees: readonly StockTree[]) => void)[] = [];
   createInterface(java.stdout).on("line", (line) => {
-    const [number, ...answers] = line.split("\t");
-    waiting[Number(number)]?.(answers.filter((answer) => /^\d/.test(answer)).map(parseTree));
+    const [number, ...responses] = line.split("\t");
+    waiting[Number(number)]?.(responses.filter((response) => /^\d/.test(response)).map(parseTree));
   });
   const ended = new Promise<never>((_, reject) => {
     java

@@ -8,7 +8,7 @@ import { resolveClassPath } from "../../../../clusters/testing/index.ts";
 /** From the project's root, because benchmarks run a compiled copy of this file. */
 const program = "harness/commands/diagnose/testing/StockServers.java";
 
-/** Runs a command of StockServers.java on each folder, and returns the answers. */
+/** Runs a command of StockServers.java on each folder, and returns the responses. */
 export type StockServers = (
   command: "write" | "start" | "load" | "purge",
   folders: readonly string[],

@@ -57,7 +57,7 @@ export function Charts({ history, lanes, window, shades }: TimelineView): Compon
     <figure class="rates">
       <figcaption>
         <span class="legend">
-          Latency of answers:
+          Latency of responses:
           {lines.map(({ name, colour }) => (
             <Swatch key={name} name={name} colour={colour} />
           ))}

@@ -37,7 +37,7 @@ export function focusOf(verdict: Verdict | undefined, history: History): Focus |
   if (wrong !== undefined) return { ...periodAround(sent), at: wrong };
   const at =
     violation.time === undefined
-      ? firstAnswerFrom(diskViolationsOf(verdict)[0]?.zxid ?? Infinity, history)
+      ? firstResponseFrom(diskViolationsOf(verdict)[0]?.zxid ?? Infinity, history)
       : violation.time - read.originNs;
   return at === Infinity ? undefined : { from: at - recoveryNs, to: at + recoveryNs, at };
 }
@@ -46,7 +46,7 @@ export function focusOf(verdict: Verdict | undefined, history: History): Focus |
 const recoveryNs = 5e9;
 
 /** When a client first saw this zxid or a later one; infinite if none did. */
-function firstAnswerFrom(zxid: number, { operations }: History): number {
+function firstResponseFrom(zxid: number, { operations }: History): number {
   let first = Infinity;
   for (let row = 0; row < operations.count; row++)
     if (operations.zxid[row]! >= zxid) first = Math.min(first, operations.end[row]!);

@@ -12,7 +12,7 @@ import type { Span } from "../timeline/bands.ts";
 import { clientName } from "../timeline/lanes.ts";
 import "./evidence.css";
 
-/** Why something is a violation: what was promised, the smallest evidence, and the last fault before it. */
+/** Why something is a violation: what was guaranteed, the smallest evidence, and the last fault before it. */
 export function Evidence({
   verdict,
   history,
@@ -34,7 +34,7 @@ export function Evidence({
   if (violation === undefined) return null;
   const { events, earliest, summary } = violation;
   const [fault] = faults.toSorted((one, other) => other.from - one.from);
-  // A request and its answer share one entry.
+  // A request and its response share one entry.
   const groups = Map.groupBy(events, (event) => numbers.get(history.rowOf(event)) ?? `event ${event.index}`);
   return (
     <div id="evidence">

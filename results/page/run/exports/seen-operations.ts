@@ -18,7 +18,7 @@ export interface SeenOperation {
   readonly zxid: number;
   /** The index of its invocation in the history. */
   readonly index: number;
-  /** The request and the answer in short; absent if there are too many operations. */
+  /** The request and the response in short; absent if there are too many operations. */
   readonly text?: string;
 }
 

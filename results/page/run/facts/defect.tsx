@@ -24,7 +24,7 @@ export function Defect({ report }: { readonly report: DefectReport }): Component
             </p>
           ) : (
             <ol>
-              {finding.story.map((line) => (
+              {finding.narrative.map((line) => (
                 <li key={line}>
                   <Sentence text={line} />
                 </li>

@@ -54,7 +54,7 @@ export function Figures({
               : families.join(", ") || "none was applied"}
       </Figure>
       <Figure name="Latency, p99" value={hasLatencies ? quantile(0.99) : undefined}>
-        {hasLatencies ? `median ${quantile(0.5)}` : "no answers"}
+        {hasLatencies ? `median ${quantile(0.5)}` : "no responses"}
       </Figure>
     </dl>
   );
@@ -62,9 +62,9 @@ export function Figures({
 
 /** By the clients' reads. If a workload has no such check, by the servers' disks. */
 function lossesIn(verdicts: readonly Verdict[]): { readonly lost?: number; readonly checked?: number } {
-  const judged = verdicts.filter(({ verdict, vacuous }) => verdict !== "unknown" && vacuous !== true);
+  const checked = verdicts.filter(({ verdict, vacuous }) => verdict !== "unknown" && vacuous !== true);
   const counts = ["acknowledged-writes", "acknowledged-on-disk", "disks"]
-    .map((check) => judged.find(({ name }) => name === check)?.counts)
+    .map((check) => checked.find(({ name }) => name === check)?.counts)
     .find((each) => each !== undefined);
   if (counts === undefined) return {};
   return { lost: counts["violations"] ?? 0, checked: counts["checked"] ?? counts["acknowledged"] ?? 0 };

@@ -3,7 +3,7 @@ import { hrefOf } from "../../common/data.ts";
 import { store } from "../../common/store.ts";
 import { Data } from "../../common/text.tsx";
 
-/** Links to the runs from which something was judged. `runs` are paths from the directory of this entry. */
+/** Links to the runs from which something was checked. `runs` are paths from the directory of this entry. */
 export function OtherRuns({
   id,
   runs,

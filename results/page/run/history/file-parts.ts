@@ -10,7 +10,7 @@ export class FileParts {
 
   constructor(url: string) {
     this.#url = url;
-    if (url.startsWith("blob:")) this.#whole = fetch(url).then((answer) => answer.blob());
+    if (url.startsWith("blob:")) this.#whole = fetch(url).then((response) => response.blob());
   }
 
   /** The bytes from a position on, at least this many if the file has them. */
@@ -19,14 +19,14 @@ export class FileParts {
       const part = (await this.#whole).slice(from, from + bytesMin);
       return new Uint8Array(await part.arrayBuffer());
     }
-    const answer = await fetch(this.#url, { headers: { range: `bytes=${from}-` }, cache: "no-cache" });
-    if (answer.status === 416) return new Uint8Array();
-    if (!answer.ok) throw new Error(`The history cannot be read any more (${answer.status}).`);
-    if (answer.status !== 206) {
-      this.#whole = answer.blob();
+    const response = await fetch(this.#url, { headers: { range: `bytes=${from}-` }, cache: "no-cache" });
+    if (response.status === 416) return new Uint8Array();
+    if (!response.ok) throw new Error(`The history cannot be read any more (${response.status}).`);
+    if (response.status !== 206) {
+      this.#whole = response.blob();
       return this.read(from, bytesMin);
     }
-    const reader = answer.body!.getReader();
+    const reader = response.body!.getReader();
     const parts: Uint8Array[] = [];
     for (let bytes = 0; bytes < bytesMin;) {
       const { done, value } = await reader.read();

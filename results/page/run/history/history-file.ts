@@ -7,7 +7,7 @@ import type { Finding } from "../../../../model/index.ts";
 import type { Storyboard } from "../../../election/index.ts";
 import type { TreeHistory } from "./changes.ts";
 import { History, type HistoryDetails } from "./history.ts";
-import type { Answer, Question } from "./questions.ts";
+import type { Reply, Question } from "./questions.ts";
 
 /** A question without its number. */
 type Asked = Question extends infer Each ? (Each extends Question ? Omit<Each, "number"> : never) : never;
@@ -15,11 +15,11 @@ type Asked = Question extends infer Each ? (Each extends Question ? Omit<Each, "
 /** A history in its file, and the worker that reads it. */
 export class HistoryInWorker implements HistoryDetails {
   readonly #worker = new Worker();
-  readonly #waiting = new Map<number, (answer: Answer) => void>();
+  readonly #waiting = new Map<number, (response: Reply) => void>();
   readonly #url: () => Promise<string>;
   readonly #progress: (bytes: number) => void;
   #number = 0;
-  #opening: Promise<Answer> | undefined;
+  #opening: Promise<Reply> | undefined;
 
   /**
    * `url` is called when the file is first needed, because a report must unpack it. `progress` is called from time to time
@@ -28,7 +28,7 @@ export class HistoryInWorker implements HistoryDetails {
   constructor(url: () => Promise<string>, progress: (bytes: number) => void) {
     this.#url = url;
     this.#progress = progress;
-    this.#worker.addEventListener("message", ({ data }: MessageEvent<Answer>) => {
+    this.#worker.addEventListener("message", ({ data }: MessageEvent<Reply>) => {
       if ("progress" in data) this.#progress(data.progress);
       else {
         this.#waiting.get(data.number)?.(data);
@@ -39,47 +39,47 @@ export class HistoryInWorker implements HistoryDetails {
 
   /** Reads the file, or what is new in it. `isGrowing` says that it may end in the middle of a line. */
   async read(isGrowing: boolean): Promise<History> {
-    const answer = await this.#ask({ ask: "more", isGrowing });
-    return new History((answer as Extract<Answer, { readonly history: unknown }>).history, this);
+    const response = await this.#ask({ ask: "more", isGrowing });
+    return new History((response as Extract<Reply, { readonly history: unknown }>).history, this);
   }
 
   async events(positions: readonly number[]): Promise<readonly (Event | string)[]> {
-    const answer = await this.#ask({ ask: "events", positions });
-    return (answer as Extract<Answer, { readonly events: unknown }>).events;
+    const response = await this.#ask({ ask: "events", positions });
+    return (response as Extract<Reply, { readonly events: unknown }>).events;
   }
 
   async find(text: string, { count, invokedAt, completedAt }: OperationTable): Promise<Int32Array> {
     // Without `slice`, the worker would get a copy of all columns that share their memory.
     const lines = { count, invokedAt: invokedAt.slice(), completedAt: completedAt.slice() };
-    const answer = await this.#ask({ ask: "find", text, lines });
-    return (answer as Extract<Answer, { readonly rows: unknown }>).rows;
+    const response = await this.#ask({ ask: "find", text, lines });
+    return (response as Extract<Reply, { readonly rows: unknown }>).rows;
   }
 
   async tree(): Promise<Pick<TreeHistory, "changes" | "watches">> {
-    const answer = await this.#ask({ ask: "tree" });
-    return (answer as Extract<Answer, { readonly tree: unknown }>).tree;
+    const response = await this.#ask({ ask: "tree" });
+    return (response as Extract<Reply, { readonly tree: unknown }>).tree;
   }
 
   async storyboard(finding: Finding, application?: ElectionOptions): Promise<Storyboard> {
-    const answer = await this.#ask({ ask: "storyboard", finding, application });
-    return (answer as Extract<Answer, { readonly storyboard: unknown }>).storyboard;
+    const response = await this.#ask({ ask: "storyboard", finding, application });
+    return (response as Extract<Reply, { readonly storyboard: unknown }>).storyboard;
   }
 
   async claims(application: ElectionOptions): Promise<readonly Event[]> {
-    const answer = await this.#ask({ ask: "claims", application });
-    return (answer as Extract<Answer, { readonly claims: unknown }>).claims;
+    const response = await this.#ask({ ask: "claims", application });
+    return (response as Extract<Reply, { readonly claims: unknown }>).claims;
   }
 
   close(): void {
     this.#worker.terminate();
   }
 
-  async #ask(question: Asked): Promise<Answer> {
+  async #ask(question: Asked): Promise<Reply> {
     await (this.#opening ??= this.#open());
     return this.#send(question);
   }
 
-  async #open(): Promise<Answer> {
+  async #open(): Promise<Reply> {
     const url = await this.#url();
     // In a page opened from disk, a worker may not read the page's own blobs by their addresses.
     return this.#send({
@@ -88,11 +88,11 @@ export class HistoryInWorker implements HistoryDetails {
     });
   }
 
-  #send(question: Asked): Promise<Answer> {
+  #send(question: Asked): Promise<Reply> {
     const number = this.#number++;
     return new Promise((resolve, reject) => {
-      this.#waiting.set(number, (answer) =>
-        "failure" in answer ? reject(new Error(answer.failure)) : resolve(answer),
+      this.#waiting.set(number, (response) =>
+        "failure" in response ? reject(new Error(response.failure)) : resolve(response),
       );
       this.#worker.postMessage({ ...question, number } satisfies Question);
     });

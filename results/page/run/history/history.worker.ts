@@ -8,7 +8,7 @@ import { electionStoryboard, type Storyboard } from "../../../election/index.ts"
 import { ObservedTree } from "../tree/from-history.ts";
 import { FileParts } from "./file-parts.ts";
 import { findText } from "./find-text.ts";
-import type { Answer, Question } from "./questions.ts";
+import type { Reply, Question } from "./questions.ts";
 
 /** Reads a history in a worker, so that the page stays responsive. */
 const intake = new HistoryIntake("history.jsonl");
@@ -18,20 +18,20 @@ let address = "";
 /** How often to report progress to the page. */
 const progressBytes = 16 << 20;
 
-async function readOn(isGrowing: boolean): Promise<Answer> {
+async function readOn(isGrowing: boolean): Promise<Reply> {
   const from = intake.bytes;
   const headers = from === 0 ? {} : { range: `bytes=${from}-` };
-  const answer = await fetch(address, { headers, cache: "no-cache" });
-  if (!answer.ok && answer.status !== 416) {
+  const response = await fetch(address, { headers, cache: "no-cache" });
+  if (!response.ok && response.status !== 416) {
     throw new Error(
-      answer.status === 404 ? "This run has no history." : `The server answers ${answer.status}.`,
+      response.status === 404 ? "This run has no history." : `The server answers ${response.status}.`,
     );
   }
-  if (answer.ok && answer.body !== null) {
+  if (response.ok && response.body !== null) {
     // A server without range requests sends everything again.
-    let skip = from > 0 && answer.status === 200 ? from : 0;
+    let skip = from > 0 && response.status === 200 ? from : 0;
     let told = from;
-    const reader = answer.body.getReader();
+    const reader = response.body.getReader();
     for (;;) {
       const { done, value } = await reader.read();
       if (done) break;
@@ -40,7 +40,7 @@ async function readOn(isGrowing: boolean): Promise<Answer> {
       intake.write(fresh);
       if (intake.bytes - told < progressBytes) continue;
       told = intake.bytes;
-      postMessage({ number: -1, progress: told } satisfies Answer);
+      postMessage({ number: -1, progress: told } satisfies Reply);
     }
   }
   if (!isGrowing) intake.finish();
@@ -65,7 +65,7 @@ async function eventsAt(positions: readonly number[]): Promise<readonly (Event |
   return positions.map((position) => found.get(position) ?? "");
 }
 
-/** Reads the answers once more, because the columns do not hold them. It stops at a line that cannot be read. */
+/** Reads the responses once more, because the columns do not hold them. It stops at a line that cannot be read. */
 async function readAgain(take: (event: Event) => void): Promise<void> {
   const lines = new HistoryLines({ file: "history.jsonl", isLenient: true }, { take });
   const reader = (await fetch(address, { cache: "no-cache" })).body!.getReader();
@@ -86,7 +86,7 @@ async function readTree(): Promise<Pick<ObservedTree, "changes" | "watches">> {
   return { changes: observed.changes, watches: observed.watches };
 }
 
-/** How many events before a finding can explain it. A whole night does not fit into a browser. */
+/** How many events before a finding can explain it. A whole nightly run does not fit into a browser. */
 const contextMax = 200_000;
 
 async function readWithClaims(application: ElectionOptions): Promise<readonly Event[]> {
@@ -118,7 +118,7 @@ function eventIn(line: Uint8Array): Event | string {
   }
 }
 
-async function answerTo(question: Question): Promise<Answer> {
+async function responseTo(question: Question): Promise<Reply> {
   switch (question.ask) {
     case "open":
       address = typeof question.source === "string" ? question.source : URL.createObjectURL(question.source);
@@ -146,19 +146,19 @@ async function answerTo(question: Question): Promise<Answer> {
 
 let last: Promise<void> = Promise.resolve();
 addEventListener("message", ({ data }: MessageEvent<Question>) => {
-  last = answerAfter(last, data);
+  last = responseAfter(last, data);
 });
 
 /** Handle questions one at a time, because reading changes the data that the others use. */
-async function answerAfter(before: Promise<void>, question: Question): Promise<void> {
+async function responseAfter(before: Promise<void>, question: Question): Promise<void> {
   await before;
   const { number } = question;
   try {
-    const answer = await answerTo(question);
-    postMessage({ ...answer, number }, { transfer: "history" in answer ? buffersOf(answer.history) : [] });
+    const response = await responseTo(question);
+    postMessage({ ...response, number }, { transfer: "history" in response ? buffersOf(response.history) : [] });
   } catch (error) {
     const failure = messageOf(error);
-    postMessage({ number, failure } satisfies Answer);
+    postMessage({ number, failure } satisfies Reply);
   }
 }
 

@@ -7,7 +7,7 @@ import type { History } from "./history.ts";
 /** An operation as recorded in its file. A line that is not valid JSON is text. */
 export interface EventPair {
   readonly invocation: Event | string;
-  /** Undefined if there was no answer. */
+  /** Undefined if there was no response. */
   readonly completion: Event | string | undefined;
 }
 
@@ -47,7 +47,7 @@ export class OperationTexts {
     this.#changed = changed;
   }
 
-  /** "getData /a → 5, version 3"; without request and answer until they have been read. */
+  /** "getData /a → 5, version 3"; without request and response until they have been read. */
   of(operation: number): string {
     const known = this.#texts.get(operation);
     if (known !== undefined) return known;
@@ -78,12 +78,12 @@ export class OperationTexts {
   }
 }
 
-/** "setData /a data=5 → version 3": the request and the answer in short. */
+/** "setData /a data=5 → version 3": the request and the response in short. */
 export function textOf({ invocation, completion }: EventPair): string {
   if (typeof invocation === "string") return invocation.slice(0, 200);
   if (typeof invocation.process === "string" && isWaiting(invocation.f)) return `waits to ${invocation.f}`;
   const asked = invocation.value === null ? invocation.f : `${invocation.f} ${brief(invocation.value)}`;
-  if (completion === undefined) return `${asked} → no answer`;
+  if (completion === undefined) return `${asked} → no response`;
   if (typeof completion === "string") return asked;
   const { type, error, value } = completion;
   return `${asked} → ${type === "ok" ? result(value) : `${type}${error === undefined ? "" : `: ${error}`}`}`;

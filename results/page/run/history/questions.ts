@@ -6,7 +6,7 @@ import type { TreeHistory } from "./changes.ts";
 import type { LinePlaces } from "./find-text.ts";
 import type { ReadHistory } from "../../../columns/operation-table.ts";
 
-/** What the page asks the worker that reads the history. Each question has a number, and so has its answer. */
+/** What the page asks the worker that reads the history. Each question has a number, and so has its response. */
 export type Question = { readonly number: number } & (
   | { readonly ask: "open"; readonly source: string | Blob }
   /** Reads the part that has not been read yet. */
@@ -24,7 +24,7 @@ export type Question = { readonly number: number } & (
   | { readonly ask: "claims"; readonly application: ElectionOptions }
 );
 
-export type Answer = { readonly number: number } & (
+export type Reply = { readonly number: number } & (
   | { readonly isOpen: true }
   | { readonly history: ReadHistory }
   | { readonly events: readonly (Event | string)[] }

@@ -12,7 +12,7 @@ import type { History } from "../history/history.ts";
 import { readPairs, type EventPair } from "../history/operation-texts.ts";
 import { lengthText, timeText, type TimeWindow } from "../timeline/time-window.ts";
 
-/** Everything that the history says about one operation: its request and its answer. */
+/** Everything that the history says about one operation: its request and its response. */
 export function OperationDetails({
   history,
   operation,
@@ -105,7 +105,7 @@ function Pair({ pair: { invocation, completion } }: { readonly pair: EventPair }
       <OneEvent title="Request" event={invocation} />
       {completion === undefined ? (
         <div>
-          <h4>No answer</h4>
+          <h4>No response</h4>
           <p class="note">The history ends before one came. Nobody knows whether it took effect.</p>
         </div>
       ) : (

@@ -11,7 +11,7 @@ import { serverBand, withLeaders, withPausesApart } from "./server-bands.ts";
 /** What is known of a run besides its history. */
 export interface RunFiles {
   readonly listing: Listing;
-  /** Undefined for a history that was judged without a run. */
+  /** Undefined for a history that was checked without a run. */
   readonly manifest: RunManifest | undefined;
 }
 

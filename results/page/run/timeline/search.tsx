@@ -10,7 +10,7 @@ export interface Search {
   readonly error: unknown;
 }
 
-/** Searches the requests and answers of a history for a text. */
+/** Searches the requests and responses of a history for a text. */
 export function useFound(history: History, text: string): Search {
   const [result, setResult] = useState<{
     readonly text: string;

@@ -9,7 +9,7 @@ export interface Period {
   readonly to: number;
 }
 
-/** The period with a violation's evidence, and the moment at which the promise broke. */
+/** The period with a violation's evidence, and the moment at which the guarantee broke. */
 export interface Focus extends Period {
   readonly at: number;
 }

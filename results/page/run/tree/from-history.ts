@@ -7,7 +7,7 @@ import { deletion, impliedChanges, type TreeSighting } from "./implied-changes.t
 type Fields = { readonly [name: string]: Json | undefined };
 type Watch = { path: string; session: string; setAt: Zxid; firedAt: Zxid };
 
-/** Gathers what clients' answers say about the znodes. What nobody wrote or read is missing. */
+/** Gathers what clients' responses say about the znodes. What nobody wrote or read is missing. */
 export class ObservedTree {
   readonly #observations: TreeSighting[] = [];
   readonly #watches: Watch[] = [];
@@ -27,7 +27,7 @@ export class ObservedTree {
       this.#end(session, zxid ?? this.#latest);
     else if (zxid !== undefined && (type === "ok" || (op === "exists" && error === "NoNode"))) {
       const parts = f === "multi" ? partsOf(value) : [{ op, fields: value }];
-      for (const part of parts) this.#answer(part.op, part.fields, zxid, session);
+      for (const part of parts) this.#respond(part.op, part.fields, zxid, session);
     }
   }
 
@@ -39,7 +39,7 @@ export class ObservedTree {
     return this.#watches.map((watch) => ({ ...watch, endedAt: this.#ends.get(watch.session) ?? Infinity }));
   }
 
-  #answer(op: string, fields: Fields, zxid: Zxid, session: string | undefined): void {
+  #respond(op: string, fields: Fields, zxid: Zxid, session: string | undefined): void {
     const { path, data, stat, watch, children } = fields;
     if (typeof path !== "string") return;
     if (watch === true && session !== undefined)

@@ -2,7 +2,7 @@ import type { Zxid } from "../../../../model/zxid.ts";
 import type { OperationTable } from "../../../columns/operation-table.ts";
 import type { History } from "../history/history.ts";
 
-/** When a client first got an answer with this zxid or a later one, in ns since the run's start. */
+/** When a client first got a response with this zxid or a later one, in ns since the run's start. */
 export function momentOf({ count, zxid, end }: OperationTable, wanted: Zxid): number | undefined {
   let first = Infinity;
   for (let row = 0; row < count; row++) if (zxid[row]! >= wanted) first = Math.min(first, end[row]!);
@@ -10,7 +10,7 @@ export function momentOf({ count, zxid, end }: OperationTable, wanted: Zxid): nu
 }
 
 /**
- * The highest zxid that each server had shown in its answers by a given moment. The server had applied at least that
+ * The highest zxid that each server had shown in its responses by a given moment. The server had applied at least that
  * much; no client knows how much more.
  */
 export function appliedBy({ operations, servers }: History, moment: number): ReadonlyMap<string, Zxid> {

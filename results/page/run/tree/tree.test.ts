@@ -84,7 +84,7 @@ function observer() {
   return { observed, event };
 }
 
-test("clients' answers give the znodes that they showed, and each watch from when it is set until it fires", () => {
+test("clients' responses give the znodes that they showed, and each watch from when it is set until it fires", () => {
   const { observed, event } = observer();
   event(5, "sync+getData", { path: "/a", data: "2", watch: true, stat: { ...stat, version: 1 } });
   event(1, "create", { path: "/a", data: "1", stat });

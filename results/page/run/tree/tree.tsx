@@ -30,32 +30,32 @@ export function Tree(props: {
   );
 }
 
-const answers = "answers";
+const responses = "responses";
 
-/** The servers whose logs can be read here, the longest log first; and the clients' answers, which show lost writes, too. */
+/** The servers whose logs can be read here, the longest log first; and the clients' responses, which show lost writes, too. */
 function sourcesOf({ listing }: RunFiles): readonly string[] {
   const logs = listing.files.filter(({ path }) => /^servers\/[^/]+\/log\.jsonl$/.test(path));
   return [
     ...logs.toSorted((one, other) => other.bytes - one.bytes).map(({ path }) => path.split("/")[1]!),
-    answers,
+    responses,
   ];
 }
 
 function titleOf(source: string): string {
-  return source === answers ? "What clients' answers showed" : `The transaction log of ${source}`;
+  return source === responses ? "What clients' responses showed" : `The transaction log of ${source}`;
 }
 
-/** Reads the wanted source. The default is the longest log, or the clients' answers if that log ends early. */
+/** Reads the wanted source. The default is the longest log, or the clients' responses if that log ends early. */
 async function readTree(files: RunFiles, history: History, wanted: string | undefined): Promise<TreeHistory> {
   const { changes, watches } = await history.file.tree();
   const observed = {
-    source: answers,
+    source: responses,
     changes,
     watches,
     zxids: [...new Set(changes.map(({ zxid }) => zxid))],
   };
   const source = wanted ?? sourcesOf(files)[0]!;
-  if (source === answers) return observed;
+  if (source === responses) return observed;
   const { ends, ...log } = replayLog(await store.text(files.listing.entry.id, `servers/${source}/log.jsonl`));
   const lastWrite = changes.findLast(({ kind }) => kind !== "seen")?.zxid ?? 0;
   if (wanted === undefined && (log.zxids.at(-1) ?? 0) < lastWrite) return observed;
@@ -90,7 +90,7 @@ function OpenTree({
         >
           {sources.map((each) => (
             <option key={each} value={each}>
-              {each === answers ? "the clients' answers" : `the log of ${each}`}
+              {each === responses ? "the clients' responses" : `the log of ${each}`}
             </option>
           ))}
         </select>
@@ -132,7 +132,7 @@ function TreeAt({
     <>
       <p class="note">
         {titleOf(source)}: {count(zxids.length)} zxids.{" "}
-        {source === answers
+        {source === responses
           ? "A change that no client saw is missing, or appears later than it happened."
           : null}
       </p>
@@ -183,10 +183,10 @@ function TreeAt({
               </span>
             ))}
       </p>
-      {zxids[place] === zxid || source === answers ? null : (
+      {zxids[place] === zxid || source === responses ? null : (
         <p class="issue">
           This source has no transaction {formatZxid(zxid)}, so this is the state before it. A lost write
-          shows only in the clients' answers.
+          shows only in the clients' responses.
         </p>
       )}
       {isComparing ? (

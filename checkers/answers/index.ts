@@ -1,3 +1,0 @@
-export { checkAnswers, type AnswersInput } from "./check.ts";
-
-export type { ForeignClients } from "./foreign-clients.ts";

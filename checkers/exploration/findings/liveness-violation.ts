@@ -1,0 +1,138 @@
+import {
+  stateKey,
+  successors,
+  type Model,
+  type Now,
+  type Successor,
+  type TemporalProperty,
+} from "../../../model/specification/index.ts";
+import { conditionsOf, type Broken } from "../graph/temporal-properties.ts";
+import { showCall } from "../states/show-value.ts";
+import { encodeValue } from "../states/value-codec.ts";
+import type { Counterexample, PathStep } from "./counterexample.ts";
+
+/** A behaviour that ends in a loop: after `at` steps, the other ones repeat forever. */
+export type Loop = NonNullable<Counterexample["loop"]>;
+
+/**
+ * Says which steps a behaviour could have taken in its loop and never takes. A reader sees from this who starves, and which
+ * fairness would help.
+ */
+export function loopOf(
+  model: Model<unknown>,
+  initial: unknown,
+  path: readonly PathStep[],
+  { loopAt: at, parameters }: Omit<Broken, "path">,
+): Loop {
+  const states = [initial, ...path.map(({ state }) => state)].slice(at);
+  // The last state is the first one again.
+  const repeated = states.length > 1 ? states.slice(1) : states;
+  const taken = new Set(path.slice(at).map(({ action, parameters }) => callOf(action.name, parameters)));
+  const counts = new Map<string, number>();
+  for (const state of repeated) {
+    const calls = new Set(changing(model, state).map(({ action, parameters }) => callOf(action, parameters)));
+    for (const call of calls) counts.set(call, (counts.get(call) ?? 0) + 1);
+  }
+  const idle = [...counts].filter(([call]) => !taken.has(call));
+  const named = (isAlways: boolean): readonly string[] =>
+    idle.filter(([, count]) => (count === repeated.length) === isAlways).map(([call]) => call);
+  return {
+    at,
+    parameters: parameters.map(encodeValue),
+    enabledAlways: named(true),
+    enabledSometimes: named(false),
+  };
+}
+
+/** The steps from a state that change something. */
+function changing(model: Model<unknown>, state: unknown): readonly Successor<unknown>[] {
+  const key = stateKey(state);
+  return successors(model, state).filter((step) => stateKey(step.state) !== key);
+}
+
+/**
+ * Whether a behaviour breaks a temporal property: its last state is the one after `at` steps, its loop is fair, and what was
+ * guaranteed does not come. `states` begins with an initial state.
+ */
+export function isBrokenBy(
+  model: Model<unknown>,
+  property: TemporalProperty<unknown>,
+  states: readonly unknown[],
+  at: number,
+): boolean {
+  const loop = states.slice(at);
+  if (loop.length === 0 || stateKey(loop[0]) !== stateKey(loop.at(-1))) return false;
+  if (!isFair(model, loop)) return false;
+  return property.parameters.some((list) => {
+    const holds = (condition: TemporalProperty<unknown>["to"], state: unknown): boolean =>
+      condition(state as Now<unknown>, ...list);
+    const isOpen = (state: unknown): boolean => !holds(property.to, state);
+    if (property.operator === "eventually always") return loop.some(isOpen);
+    const isGiven = (state: unknown, index: number): boolean =>
+      property.operator === "eventually"
+        ? index === 0
+        : property.from === undefined || holds(property.from, state);
+    return states.some(
+      (state, index) => isGiven(state, index) && [...states.slice(index), ...loop].every(isOpen),
+    );
+  });
+}
+
+/** Whether a behaviour that repeats these states forever can break no fairness condition. */
+function isFair(model: Model<unknown>, loop: readonly unknown[]): boolean {
+  const keys = loop.map((state) => stateKey(state));
+  const places = loop.slice(0, Math.max(1, loop.length - 1));
+  const steps = places.map((state) => changing(model, state));
+  const all = steps.flat();
+  const instances = all.map(({ action: name, parameters }) => {
+    const actionIndex = model.actions.findIndex((each) => each.name === name);
+    return { action: model.actions[actionIndex]!, actionIndex, parameters };
+  });
+  const { strong, ofInstance } = conditionsOf(model.fairness ?? [], instances);
+  const isOf = (step: Successor<unknown>, condition: number): boolean =>
+    ofInstance[all.indexOf(step)]!.includes(condition);
+  return strong.every((isStrong, condition) => {
+    const enabled = steps.map((these) => these.filter((step) => isOf(step, condition)));
+    const isTaken = enabled.some((these, place) =>
+      these.some(({ state }) => stateKey(state) === keys[place + 1]),
+    );
+    const isEnabled = (these: readonly unknown[]): boolean => these.length > 0;
+    return isTaken || !(isStrong ? enabled.some(isEnabled) : enabled.every(isEnabled));
+  });
+}
+
+function callOf(action: string, parameters: PathStep["parameters"]): string {
+  return showCall(action, parameters.map(encodeValue));
+}
+
+/** "after 4 steps, the next 3 steps repeat forever, although Enter(p1) is always possible" */
+export function describeLoop(at: number, steps: number, loop: Loop | undefined): string {
+  const before = at === 0 ? "" : `after ${at} step${at === 1 ? "" : "s"}, `;
+  const repeated = steps - at;
+  const what =
+    repeated === 0
+      ? `${before}nothing happens any more`
+      : `${before}${at === 0 ? "the first" : "the next"} ${repeated === 1 ? "step repeats" : `${repeated} steps repeat`} forever`;
+  const possible = [
+    [loop?.enabledAlways ?? [], "always possible"],
+    [loop?.enabledSometimes ?? [], "possible again and again"],
+  ] as const;
+  const idle = possible.flatMap(([calls, how]) => (calls.length === 0 ? [] : [`${listed(calls)} ${how}`]));
+  return idle.length === 0 ? what : `${what}, although ${idle.join(", and ")}`;
+}
+
+/** What follows the last step: "back to the state after step 4". */
+export function describeReturn({ at }: Loop, steps: number): string {
+  if (at === steps) return "here everything can stop forever";
+  return at === 0 ? "back to the initial state" : `back to the state after step ${at}`;
+}
+
+/** The largest number of steps that are named. */
+const namedMax = 3;
+
+function listed(calls: readonly string[]): string {
+  const more = calls.length - namedMax;
+  const names = [...calls.slice(0, namedMax), ...(more > 0 ? [`${more} more`] : [])];
+  const last = names.pop() ?? "";
+  return names.length === 0 ? `${last} is` : `${names.join(", ")} and ${last} are`;
+}

@@ -1,0 +1,148 @@
+import type { Event, Json, Blame, Finding, Zxid } from "../model/index.ts";
+import { blameAll } from "./blame.ts";
+import { type Doubt, describeDoubt, describeBriefly, type RuleReport } from "./sentences/index.ts";
+import type { Verdict, Violation } from "./verdict.ts";
+import { EventReference } from "./recorded-events.ts";
+
+/** An event, or a reference to it. */
+export type EventOrReference = Event | EventReference;
+
+/** An observation that breaks a guarantee. */
+export type BrokenGuarantee = RuleReport & {
+  /** The event that cannot be explained. Absent if no event of the history shows the violation. */
+  readonly at?: EventOrReference | undefined;
+  /** The other events that prove it. */
+  readonly with?: readonly (EventOrReference | undefined)[];
+  /** By default, the server of `at`. */
+  readonly blame?: Blame | undefined;
+  /** The znode that it is about. */
+  readonly path?: string | undefined;
+  /** By default, the zxid of `at`. */
+  readonly zxid?: Zxid | undefined;
+  /** By default, the session of `at`. */
+  readonly session?: string;
+  /** The reason why there may be an explanation after all. With it, the finding is undecided. */
+  readonly doubt?: Doubt | undefined;
+};
+
+/** Collects the observations that break one guarantee, and makes the verdict. */
+export class GuaranteeCheck {
+  readonly name: string;
+  /** What the guarantee says, in one sentence. */
+  readonly meaning: string;
+  #checked = 0;
+  readonly #found: BrokenGuarantee[] = [];
+  readonly #counts: { [name: string]: number } = {};
+  /** By reason. */
+  readonly #notChecked = new Map<string, number>();
+
+  constructor(name: string, meaning: string) {
+    this.meaning = meaning;
+    this.name = name;
+  }
+
+  /** Counts cases that exercised the guarantee. */
+  checked(times = 1): void {
+    this.#checked += times;
+  }
+
+  /** Notes a case that could not be checked because the history lacks information. */
+  notChecked(why: string, times = 1): void {
+    if (times > 0) this.#notChecked.set(why, (this.#notChecked.get(why) ?? 0) + times);
+  }
+
+  count(name: string, by = 1): void {
+    this.#counts[name] = (this.#counts[name] ?? 0) + by;
+  }
+
+  /** Adds an observation that breaks the guarantee. */
+  broken(observation: BrokenGuarantee): void {
+    this.#found.push(observation);
+  }
+
+  /** The verdict. `what` names what was checked, for example "reads show the tree at their zxid". */
+  verdict(what: string, unit: string, evidence?: Json): Verdict {
+    const position = ({ at }: BrokenGuarantee): number => at?.index ?? Number.MAX_SAFE_INTEGER;
+    const found = this.#found.toSorted((a, b) => position(a) - position(b));
+    const certain = found.filter(({ doubt }) => doubt === undefined);
+    const skipped = [...this.#notChecked.values()].reduce((sum, count) => sum + count, 0);
+    const counts: { [name: string]: number } = {
+      checked: this.#checked,
+      violations: certain.length,
+      ...this.#counts,
+    };
+    if (found.length > certain.length) counts["undecided"] = found.length - certain.length;
+    if (skipped > 0) counts["not checked"] = skipped;
+    return {
+      name: this.name,
+      meaning: this.meaning,
+      ...(conclusionFrom(certain) ?? conclusionFrom(found) ?? this.#withoutFindings(what, unit, skipped)),
+      findings: found.map(toFinding),
+      coverage: { examined: this.#checked, skipped },
+      counts,
+      ...(evidence === undefined ? {} : { evidence }),
+    };
+  }
+
+  #withoutFindings(what: string, unit: string, skipped: number): Conclusion {
+    const leftOut = `${skipped} ${unit} could not be checked: ${[...this.#notChecked.keys()].join("; or ")}`;
+    if (this.#checked > 0)
+      return {
+        verdict: "holds",
+        detail: `${what}: ${this.#checked} ${unit}${skipped > 0 ? `; ${leftOut}` : ""}`,
+      };
+    if (skipped > 0) return { verdict: "unknown", detail: leftOut };
+    const detail = `no case: the history holds nothing to which "${what}" applies`;
+    return { verdict: "holds", vacuous: true, detail };
+  }
+}
+
+type Conclusion = Pick<Verdict, "verdict" | "detail" | "vacuous" | "violation">;
+
+/** What the first of some observations means for the guarantee; undefined if there are none. */
+function conclusionFrom([first, ...others]: readonly BrokenGuarantee[]): Conclusion | undefined {
+  if (first === undefined) return undefined;
+  const summary = describeBriefly(first);
+  const detail = others.length === 0 ? summary : `${summary} (and ${others.length} more)`;
+  return first.doubt === undefined
+    ? { verdict: "violated", detail, violation: toViolation(first) }
+    : { verdict: "unknown", detail: `${detail}; ${describeDoubt(first.doubt)}` };
+}
+
+/** An observation as a finding. The unexplained event supplies the fields that the observation leaves out. */
+export function toFinding(observation: BrokenGuarantee): Finding {
+  const at = observation.at && eventOf(observation.at);
+  const { kind, details, doubt, path = "", zxid = at?.zxid ?? 0, session = at?.session } = observation;
+  return {
+    kind,
+    severity: doubt === undefined ? "violation" : "undecided",
+    blame: observation.blame ?? blameAll([at?.server]),
+    ...(at === undefined ? {} : { timeNs: at.time }),
+    ...(zxid > 0 ? { zxid } : {}),
+    ...(path === "" ? {} : { path }),
+    ...(session === undefined ? {} : { session }),
+    events: involved(observation).map(({ index }) => index),
+    details: doubt === undefined ? details : { ...details, doubt },
+  };
+}
+
+/** An observation with its events, as reports show it. */
+export function toViolation(observation: BrokenGuarantee): Violation {
+  const { at } = observation;
+  const violation = {
+    summary: describeBriefly(observation),
+    isInDetail: true,
+    events: involved(observation).map(eventOf),
+  };
+  return at === undefined ? violation : { ...violation, earliest: eventOf(at) };
+}
+
+function eventOf(witness: EventOrReference): Event {
+  return witness instanceof EventReference ? witness.read() : witness;
+}
+
+function involved({ at, with: others = [] }: BrokenGuarantee): EventOrReference[] {
+  const all = new Map<number, EventOrReference>();
+  for (const event of [at, ...others]) if (event !== undefined) all.set(event.index, event);
+  return [...all.values()].sort((a, b) => a.index - b.index);
+}

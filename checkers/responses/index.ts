@@ -1,0 +1,3 @@
+export { checkResponses, type ResponsesInput } from "./check.ts";
+
+export type { ForeignClients } from "./foreign-clients.ts";

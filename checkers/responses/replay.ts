@@ -1,0 +1,369 @@
+import { type Event, isResponse } from "../../model/history/index.ts";
+import { fieldsOf } from "../../model/json.ts";
+import {
+  type ClientRequest,
+  type ServerTraits,
+  type WatchEvent,
+  type ZnodeResponse,
+  type ZnodeResult,
+  ZnodeServer,
+  digestVersion,
+  isWrite,
+  parseWatchEvent,
+} from "../../model/sequential/znodes/index.ts";
+import type { LoggedTransaction } from "../../model/server-disk.ts";
+import { type Zxid, counterOf } from "../../model/zxid.ts";
+import { unknownBlame } from "../blame.ts";
+import { groupBy } from "../group-by.ts";
+import type { BrokenGuarantee } from "../guarantee-check.ts";
+import { noticeOf, type ValueDifference, type ReportWithout, completed } from "../sentences/index.ts";
+import type { CommittedLog } from "../transaction-logs/index.ts";
+import { differenceOf } from "./difference.ts";
+import {
+  type ConnectionState,
+  type Exchange,
+  referTo,
+  superuser,
+  writesByHeader,
+  isNamed,
+  writesByZxid,
+  pathOf,
+} from "./exchanges.ts";
+import { type ForeignClients, RestrictedPaths, circumstantialErrors, comparable } from "./foreign-clients.ts";
+import { Quotas } from "./quotas.ts";
+import { TransactionChecker, sessionErrors } from "./transactions.ts";
+
+export type ProgramUnderTest = "transactions" | "responses" | "watch-events";
+
+/** Something that the model does differently. */
+export type Mismatch = BrokenGuarantee & {
+  readonly subject: ProgramUnderTest;
+  /** Equal for the same transaction or answer in every replay. */
+  readonly key: number;
+};
+
+/** What is wrong with a response, apart from which one it is. */
+type WrongResponse = ReportWithout<"answered">;
+
+export interface Replayed {
+  readonly mismatches: readonly Mismatch[];
+  readonly checked: Readonly<Record<ProgramUnderTest, number>>;
+  /** The number of cases that were left out, by reason. */
+  readonly skipped: Readonly<Record<ProgramUnderTest, ReadonlyMap<string, number>>>;
+}
+
+const purged = "their part of the logs was purged";
+
+/** Applies a log, and lets the model answer each request at the zxid of its reply. O(n log n). */
+export function replay(
+  log: CommittedLog,
+  exchanges: readonly Exchange[],
+  traits: ServerTraits,
+  foreign?: ForeignClients,
+): Replayed {
+  return new LogReplay(log, traits, foreign).run(exchanges);
+}
+
+class LogReplay implements Replayed {
+  readonly mismatches: Mismatch[] = [];
+  readonly checked = { transactions: 0, responses: 0, "watch-events": 0 };
+  readonly skipped = { transactions: new Map(), responses: new Map(), "watch-events": new Map() };
+  readonly #log: CommittedLog;
+  readonly #traits: ServerTraits;
+  readonly #server: ZnodeServer<ConnectionState>;
+  readonly #quotas: Quotas;
+  readonly #transactions: TransactionChecker;
+  /** False while the tree may have effects of later transactions. */
+  #isExact: boolean;
+  readonly #foreign: ForeignClients | undefined;
+  readonly #restricted: RestrictedPaths | undefined;
+  /** The last transaction's request, and its response. That is unknown if the tree may have had the transaction's effect before. */
+  #applied: readonly [Exchange | undefined, ZnodeResponse | undefined] | undefined;
+  /** The transaction that is being applied; -1 between them. */
+  #cause: Zxid = -1;
+
+  constructor(log: CommittedLog, traits: ServerTraits, foreign: ForeignClients | undefined) {
+    this.#foreign = foreign;
+    this.#restricted = foreign && new RestrictedPaths(log.start);
+    this.#log = log;
+    this.#traits = traits;
+    this.#isExact = log.start.lastProcessedZxid === 0;
+    this.#server = new ZnodeServer<ConnectionState>({
+      features: traits.features,
+      tree: log.start,
+      deliver: ({ due }, event) => due.push({ event, cause: this.#cause }),
+      identities: ({ identities }) => (traits.checksAcls ? identities : [...identities, ...superuser]),
+      session: ({ session }) => session,
+    });
+    this.#quotas = new Quotas(this.#server.tree);
+    this.#transactions = new TransactionChecker(this.#server.tree, traits, this.#quotas, foreign);
+  }
+
+  run(exchanges: readonly Exchange[]): Replayed {
+    const requestOf = (this.#foreign === undefined ? writesByHeader : writesByZxid)(exchanges);
+    const zxidOf = ({ completion }: Exchange): Zxid => completion.zxid ?? 0;
+    const answered = exchanges
+      .filter(({ completion }) => isResponse(completion))
+      .toSorted((a, b) => zxidOf(a) - zxidOf(b));
+    let next = 0;
+    for (const record of this.#log.records) {
+      const { header } = record.transaction;
+      while (next < answered.length && zxidOf(answered[next]!) < header.zxid) this.#respond(answered[next++]!);
+      this.#apply(record, requestOf(header));
+    }
+    const end = this.#server.tree.lastProcessedZxid;
+    for (const exchange of answered.slice(next))
+      if (this.#foreign !== undefined && zxidOf(exchange) > end)
+        this.#skip("responses", "the log ends before them");
+      else this.#respond(exchange);
+    return this;
+  }
+
+  #apply({ transaction, digest }: LoggedTransaction, exchange: Exchange | undefined): void {
+    const { header, body } = transaction;
+    const analysis = this.#transactions.evaluate(transaction, exchange);
+    if (!this.#isExact) this.#skip("transactions", purged);
+    else if (analysis === "undecided")
+      this.#skip(
+        "transactions",
+        "the leader may not have applied a change of an ACL, a quota or a session yet",
+      );
+    else if (analysis !== undefined) this.checked.transactions++;
+    if (this.#isExact && typeof analysis === "object") {
+      const cause = exchange === undefined ? body.type : referTo(exchange);
+      this.mismatches.push({
+        subject: "transactions",
+        key: header.zxid,
+        ...completed("logged", { cause, zxid: header.zxid }, analysis),
+        at: exchange?.completion,
+        with: [exchange?.invocation],
+        blame: unknownBlame,
+        path: pathOf(exchange?.request ?? body),
+        zxid: header.zxid,
+      });
+    }
+    this.#restricted?.note(body);
+    this.#cause = header.zxid;
+    const response = this.#server.apply(header, body);
+    this.#applied = [exchange, this.#isExact ? response : undefined];
+    this.#cause = -1;
+    const { tree } = this.#server;
+    // The digest does not cover ACLs, and the snapshot may be that of a server which has lost one.
+    this.#isExact ||=
+      digest?.version === digestVersion &&
+      Number(digest.value) === tree.digest &&
+      [...tree.entries()].every(([, { acl }]) => acl.length > 0);
+  }
+
+  #respond(exchange: Exchange): void {
+    const { connectionState, completion, invocation } = exchange;
+    connectionState.identities = exchange.identities;
+    const [written, applied] = this.#applied ?? [];
+    if (this.#isExact && (written !== exchange || applied !== undefined)) {
+      const quirk = this.#quirkOf(exchange);
+      const deviation = this.#deviationOf(exchange) ?? quirk;
+      if (deviation !== undefined)
+        this.mismatches.push({
+          subject: "responses",
+          key: completion.index,
+          ...completed("answered", referTo(exchange), deviation),
+          at: completion,
+          with: [invocation],
+          path: pathOf(exchange.request),
+        });
+    } else {
+      connectionState.isWhole = false;
+      this.#skip("responses", purged);
+    }
+    if (!connectionState.isWhole)
+      this.#skip("watch-events", "the beginning of their connection is missing", exchange.events.length);
+    else this.#compareEvents(exchange);
+    connectionState.due = [];
+    if (connectionState.last === exchange) this.#server.disconnect(connectionState);
+  }
+
+  /** The model imitates some defects of old releases, so that it can check what follows. They are findings all the same. */
+  #quirkOf({ request, completion, connectionState }: Exchange): WrongResponse | undefined {
+    const { eventsNeedRead, watchModesCoexist } = this.#traits.features;
+    if (completion.type !== "ok") return undefined;
+    if (
+      request.op === "exists" &&
+      !eventsNeedRead &&
+      this.#server.respond({ op: "getData", path: request.path }, connectionState).error === "NoAuth"
+    )
+      return { kind: "exists-without-permission", details: {} };
+    if (
+      request.op === "removeWatches" &&
+      request.kind !== "any" &&
+      !watchModesCoexist &&
+      this.#server.hasPersistentWatch(request.path, connectionState)
+    )
+      return { kind: "half-removed-watch", details: { removed: request.kind } };
+    return undefined;
+  }
+
+  /** The rule that a wrong result breaks. */
+  #kindOf({ request, completion }: Exchange): "foreign-watch" | "wrong-write-result" | "wrong-read" {
+    const { persistentWatches, watchModesCoexist } = this.#traits.features;
+    if (request.op === "checkWatches" && completion.type === "ok" && persistentWatches && !watchModesCoexist)
+      return "foreign-watch";
+    return isWrite(request) ? "wrong-write-result" : "wrong-read";
+  }
+
+  #deviationOf(exchange: Exchange): WrongResponse | undefined {
+    const { request, completion, connectionState } = exchange;
+    const { zxid = 0, error = "ok" } = completion;
+    if (sessionErrors.has(error)) return undefined;
+    if (
+      this.#foreign !== undefined &&
+      (circumstantialErrors.has(error) ||
+        request.op === "whoAmI" ||
+        (request.op === "getEphemerals" && !isNamed(connectionState)))
+    ) {
+      this.#skip("responses", "they depend on who the client is");
+      return undefined;
+    }
+    if (counterOf(zxid) > 0 && zxid !== this.#server.tree.lastProcessedZxid)
+      return { kind: "uncommitted-zxid", details: {} };
+    if (completion.f === "ping") return undefined;
+    if (/^(check|remove)Watches$/.test(request.op) && !connectionState.isWhole) return undefined;
+    const [written, applied] = this.#applied ?? [];
+    const expected = !isWrite(request)
+      ? this.#server.respond(request, connectionState)
+      : written === exchange
+        ? applied
+        : undefined;
+    // `acknowledged-on-disk` finds a successful write that the log lacks.
+    if (expected === undefined)
+      return error === "ok" ? undefined : { kind: "unlogged-refusal", details: { error } };
+    return this.#compareResult(exchange, expected);
+  }
+
+  #compareResult(exchange: Exchange, expected: ZnodeResponse): WrongResponse | undefined {
+    const { request, completion } = exchange;
+    const found = { ...fieldsOf(completion.value), outcome: completion.error ?? "ok" };
+    const deviation = (difference: ValueDifference | undefined): WrongResponse | undefined =>
+      difference && { kind: this.#kindOf(exchange), details: { difference } };
+    // Servers write below /zookeeper without a transaction.
+    if ("path" in request && request.path.startsWith("/zookeeper"))
+      return deviation(this.#differenceOfCounters(exchange));
+    this.checked.responses++;
+    if (expected.error !== null) {
+      const results = request.op === "multi" ? expected.results : undefined;
+      return deviation(differenceOf({ outcome: expected.error, results }, found));
+    }
+    const guaranteed = { outcome: "ok", ...this.#guaranteed(request, expected.result) };
+    if (this.#foreign !== undefined) {
+      const visible = withStatsOf(comparable(guaranteed, this.#foreign, true), found);
+      return deviation(differenceOf(visible, comparable(found, this.#foreign, false)));
+    }
+    const wrong = differenceOf(guaranteed, withoutAddresses(found));
+    if (wrong === undefined || request.op !== "multi") return deviation(wrong);
+    return (
+      deviation(differenceOf(withStatsOf(guaranteed, found), found)) ?? {
+        kind: "multi-without-stat",
+        details: { difference: wrong },
+      }
+    );
+  }
+
+  #differenceOfCounters({ request, completion }: Exchange): ValueDifference | undefined {
+    const isCounted =
+      request.op === "getData" && completion.type === "ok" && this.#traits.quotas !== "ignored";
+    const data = isCounted ? this.#quotas.countersOf(request.path) : undefined;
+    if (data === undefined) return undefined;
+    this.checked.responses++;
+    return differenceOf(
+      { data },
+      { data: /^count=-?\d+,bytes=-?\d+/.exec(String(fieldsOf(completion.value)["data"]))?.[0] },
+    );
+  }
+
+  /** The parts of the model's result that this request gets from this release. */
+  #guaranteed({ op }: ClientRequest, result: ZnodeResult): object {
+    if (op === "check") return {};
+    if (this.#traits.features.extendedOperations) return withoutAddresses(result);
+    const results = result.results?.map((each) =>
+      each.op === "create" ? { ...each, stat: undefined } : each,
+    );
+    return op === "create" ? { path: result.path } : { ...result, results };
+  }
+
+  #compareEvents(exchange: Exchange): void {
+    const { completion } = exchange;
+    const isChecked = (path: string): boolean => this.#restricted?.has(path) !== true;
+    const due = exchange.connectionState.due.filter(({ event }) => isChecked(event.path));
+    const events = exchange.events.filter((event) => isChecked(parseWatchEvent(event)!.path));
+    if (events.length < exchange.events.length)
+      this.#skip("watch-events", "an ACL may hide them", exchange.events.length - events.length);
+    this.checked["watch-events"] += Math.max(due.length, events.length);
+    const difference = differenceOfEvents(due, events);
+    if (difference === undefined) return;
+    const isAboutDeletions =
+      this.#traits.optimizedWatches &&
+      differenceOfEvents(
+        due.filter(({ event }) => event.type !== "NodeDeleted"),
+        events.filter(({ f }) => f !== "NodeDeleted"),
+      ) === undefined;
+    const { missed, sent } = difference;
+    const kind = missed === undefined ? "unexpected-watch-event" : "missed-watch-event";
+    this.mismatches.push({
+      subject: "watch-events",
+      key: completion.index,
+      kind: isAboutDeletions ? "wrong-child-watch" : kind,
+      details: {
+        case: "events-differ",
+        before: referTo(exchange),
+        missed: missed && noticeOf(missed),
+        sent: sent && noticeOf(sent),
+      },
+      at: completion,
+      with: [sent?.event],
+      path: (missed ?? sent)?.path,
+    });
+  }
+
+  #skip(subject: ProgramUnderTest, reason: string, count: number = 1): void {
+    const counts = this.skipped[subject];
+    counts.set(reason, (counts.get(reason) ?? 0) + count);
+  }
+}
+
+/** What a server did instead of sending the due events. Those of one transaction may come in any order. */
+function differenceOfEvents(
+  due: ConnectionState["due"],
+  events: readonly Event[],
+):
+  | { readonly missed?: WatchEvent; readonly sent: (WatchEvent & { readonly event: Event }) | undefined }
+  | undefined {
+  const left = events.map((event) => ({ ...parseWatchEvent(event)!, event }));
+  for (const group of groupBy(due, ({ cause }) => String(cause)).values()) {
+    const sent = left.splice(0, group.length);
+    for (const { event } of group) {
+      const at = sent.findIndex(
+        ({ type, path, zxid }) => type === event.type && path === event.path && zxid === event.zxid,
+      );
+      if (at === -1) return { missed: event, sent: sent[0] };
+      sent.splice(at, 1);
+    }
+  }
+  const [surplus] = left;
+  return surplus && { sent: surplus };
+}
+
+function withoutAddresses(result: object): object {
+  const { identities } = result as ZnodeResult;
+  return identities === undefined
+    ? result
+    : { ...result, identities: identities.filter(({ scheme }) => scheme === "digest") };
+}
+
+/** A client may send a create or a getChildren of the older kind, whose response has no Stat. */
+function withStatsOf(expected: object, found: object): object {
+  const [wanted, given] = [expected as ZnodeResult, found as ZnodeResult];
+  const results = wanted.results?.map((each, i) =>
+    each.op === "create" ? withStatsOf(each, given.results?.[i] ?? {}) : each,
+  );
+  const isOptional = "path" in wanted || "children" in wanted;
+  return { ...wanted, results, stat: isOptional && given.stat === undefined ? undefined : wanted.stat };
+}

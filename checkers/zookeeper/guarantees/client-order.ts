@@ -1,0 +1,102 @@
+import type { Zxid } from "../../../model/zxid.ts";
+import { firstAtLeast } from "../../ascending.ts";
+import { blameAll, unknownBlame } from "../../blame.ts";
+import { GuaranteeCheck } from "../../guarantee-check.ts";
+import type { See } from "../history/show-steps.ts";
+import { isUnknownSession, type Step } from "../history/steps.ts";
+import type { UnansweredWrite } from "../replay/unanswered-writes.ts";
+import { referTo } from "./describe.ts";
+
+/** An unanswered write that took effect, with its zxid. */
+export interface Happened {
+  readonly candidate: UnansweredWrite;
+  readonly zxid: Zxid;
+}
+
+/**
+ * The writes of one client take effect in the order in which it sent them. That includes unanswered writes: if one
+ * took effect, it did so before every later write of its session.
+ */
+export class ClientOrderCheck {
+  readonly guarantee: GuaranteeCheck = new GuaranteeCheck(
+    "client-order",
+    "The writes of one client take effect in the order in which it sent them.",
+  );
+  readonly #last = new Map<string, Step>();
+  /** The acknowledged writes of sessions in which an unanswered write took effect. */
+  readonly #bySession: ReadonlyMap<string, Step[]>;
+  readonly #happened: readonly Happened[];
+
+  constructor(happened: readonly Happened[]) {
+    this.#happened = happened;
+    this.#bySession = new Map(happened.map(({ candidate }) => [candidate.step.session, []]));
+  }
+
+  /** Receives the steps of `positioned`, in the order of their invocations. */
+  readonly see: See = (step) => {
+    if (isUnknownSession(step.session)) return;
+    this.#bySession.get(step.session)?.push(step);
+    const before = this.#last.get(step.session);
+    if (before !== undefined) this.guarantee.checked();
+    if (before !== undefined && before.zxid >= step.zxid) {
+      this.guarantee.broken({
+        kind: "reordered-writes",
+        details: { session: step.session, first: referTo(before), second: referTo(step) },
+        at: step.reply,
+        with: [before.invocation, before.completion, step.invocation],
+        blame: unknownBlame,
+      });
+    }
+    this.#last.set(step.session, step);
+  };
+
+  /** Call it after all steps have been seen. */
+  checkUnanswered(): void {
+    const byOwner = new Map<string, OwnWrites>();
+    for (const { candidate, zxid } of this.#happened) {
+      const { session, invokedAt } = candidate.step;
+      this.guarantee.checked();
+      let own = byOwner.get(session);
+      if (own === undefined) byOwner.set(session, (own = new OwnWrites(this.#bySession.get(session) ?? [])));
+      const early = own.overtaken(invokedAt, zxid);
+      if (early === undefined) continue;
+      this.guarantee.broken({
+        kind: "late-write",
+        details: {
+          case: "overtaken-write",
+          session,
+          write: referTo(candidate.step),
+          zxid,
+          by: referTo(early),
+        },
+        at: early.reply,
+        with: [candidate.step.invocation, early.invocation],
+        blame: blameAll([candidate.step.server]),
+        zxid,
+      });
+    }
+  }
+}
+
+/** The acknowledged writes of one session, in the order in which it sent them. */
+class OwnWrites {
+  readonly #writes: readonly Step[];
+  readonly #invoked: readonly number[];
+  /** For each write: the least zxid among it and all later ones. */
+  readonly #least: Float64Array;
+
+  constructor(writes: readonly Step[]) {
+    this.#writes = writes;
+    this.#invoked = writes.map((step) => step.invokedAt);
+    this.#least = new Float64Array(writes.length + 1).fill(Infinity);
+    for (let i = writes.length - 1; i >= 0; i--)
+      this.#least[i] = Math.min(this.#least[i + 1] as number, (writes[i] as Step).zxid);
+  }
+
+  /** The first write that was sent after an event but took effect at or before a zxid. */
+  overtaken(index: number, zxid: Zxid): Step | undefined {
+    const next = firstAtLeast(this.#invoked, index);
+    if ((this.#least[next] as number) > zxid) return undefined;
+    return this.#writes.find((step, i) => i >= next && step.zxid <= zxid);
+  }
+}

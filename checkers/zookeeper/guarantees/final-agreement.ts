@@ -1,0 +1,73 @@
+import type { Stat } from "../../../model/index.ts";
+import { blameFor } from "../../blame.ts";
+import type { Divergence } from "../../sentences/index.ts";
+import type { Verdict } from "../../verdict.ts";
+import type { Step } from "../history/steps.ts";
+import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
+import { referTo } from "./describe.ts";
+import { GuaranteeCheck } from "../../guarantee-check.ts";
+
+/**
+ * When faults are undone and nobody writes, all servers show the same. For each path, the last final reads of all
+ * servers must have the same response. Does not use zxids.
+ */
+export function checkFinalReads(history: ZookeeperHistory): Verdict {
+  const guarantee = new GuaranteeCheck(
+    "final-agreement",
+    "When all faults are undone and nobody writes, all servers show the same.",
+  );
+  const last = new Map<string, Map<string, Step>>();
+  const lastWrite = history.steps.findLastIndex((step) => step.isWrite && step.op !== "closeSession");
+  for (const step of history.steps.slice(Math.max(0, lastWrite))) {
+    if (!step.isFinal || !step.isAnswered || step.server === "") continue;
+    const key = `${step.op} ${step.path}`;
+    const servers = last.get(key);
+    if (servers === undefined) last.set(key, new Map([[step.server, step]]));
+    else servers.set(step.server, step);
+  }
+  for (const servers of last.values()) {
+    const [first, ...others] = servers.values();
+    if (first === undefined) continue;
+    for (const other of others) {
+      guarantee.checked();
+      const difference = differenceOf(first, other);
+      if (difference === undefined) continue;
+      guarantee.broken({
+        kind: "replicas-diverge",
+        details: { first: referTo(first), second: referTo(other), difference },
+        at: other.reply,
+        with: [first.invocation, first.completion, other.invocation],
+        blame: blameFor(other, first),
+        path: other.path,
+      });
+    }
+  }
+  return guarantee.verdict("all servers show the same at the end", "pairs of final reads");
+}
+
+/** The fields of a Stat that have to agree. The counts of children are left out, because sessions may still end. */
+const fields = ["czxid", "mzxid", "version", "aversion", "ctime", "mtime"] as const;
+
+/** How the second response differs from the first; undefined if they agree. */
+function differenceOf(first: Step, other: Step): Divergence | undefined {
+  if (first.error !== other.error) return { errors: [first.error ?? null, other.error ?? null] };
+  const children = listDifference(first.children ?? [], other.children ?? []);
+  if (children !== undefined) return children;
+  const [one, two] = [first.dataRead ?? null, other.dataRead ?? null];
+  if (one !== two) return { data: [one, two] };
+  return statDifference(first.stat, other.stat);
+}
+
+function listDifference(first: readonly string[], other: readonly string[]): Divergence | undefined {
+  const [expected, found] = [new Set(first), new Set(other)];
+  const lacks = first.filter((name) => !found.has(name)).toSorted();
+  const besides = other.filter((name) => !expected.has(name)).toSorted();
+  return lacks.length + besides.length === 0 ? undefined : { lacks, besides };
+}
+
+function statDifference(first: Stat | undefined, other: Stat | undefined): Divergence | undefined {
+  if (first === undefined || other === undefined) return first === other ? undefined : { lacksStat: true };
+  const differing = fields.filter((field) => first[field] !== other[field]);
+  if (differing.length === 0) return undefined;
+  return { stats: differing.map((field) => ({ field, values: [first[field], other[field]] })) };
+}

@@ -1,0 +1,184 @@
+import type { Stat } from "../../../model/history/index.ts";
+import { childPath, countFrom } from "../../../model/sequential/znodes/index.ts";
+import type { Zxid } from "../../../model/zxid.ts";
+import type { Step } from "../history/steps.ts";
+import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
+import { eachSighting } from "../replay/implied-transactions.ts";
+import type { KnownWrite, KnownWrites } from "../replay/known-writes.ts";
+import type { ReplayResult } from "../replay/replay.ts";
+import type { CandidateKind } from "../replay/unanswered-writes.ts";
+
+/** An acknowledged write that is missing from answers that should show it. */
+export interface LostWrite {
+  readonly write: KnownWrite;
+  /** The first response that lacks the write. */
+  readonly first: Step;
+  /** For each server: its first response without the write after the last one that shows it. */
+  readonly missing: ReadonlyMap<string, Step>;
+  /** The servers that have answered a read without the write, at any time. */
+  readonly lacking: ReadonlySet<string>;
+  /** Servers whose last response shows the write. */
+  readonly showing: readonly string[];
+  /** True if a later write made the same version. Then the leader itself had lost this one. */
+  readonly isReplaced: boolean;
+}
+
+/** The limit of children to look for in lists. By then, each lost write was found many times. */
+const lookupsMax = 50_000_000;
+
+/**
+ * The lost writes, by zxid. The search starts from answers that the replay cannot explain. A response at a zxid has to
+ * show every write up to that zxid. A write is missing from it if
+ * - the node's mzxid, or its czxid after a deletion, is older than the write;
+ * - a later write of the same node made the same version, or an older one;
+ * - the node is gone, or exists again, and no other write can have done that, answered or not.
+ */
+export function findLostWrites(
+  history: ZookeeperHistory,
+  replay: ReplayResult,
+  writes: KnownWrites,
+): readonly LostWrite[] {
+  return new LostWritesSearch(history, replay, writes).run();
+}
+
+interface Found {
+  readonly first: Step;
+  readonly missing: Map<string, Step>;
+  readonly lacking: Set<string>;
+  readonly showing: Set<string>;
+  isReplaced: boolean;
+}
+
+class LostWritesSearch {
+  readonly #history: ZookeeperHistory;
+  readonly #replay: ReplayResult;
+  readonly #writes: KnownWrites;
+  readonly #used: ReadonlySet<Step>;
+  /** Nodes with an unexplained response, and nodes whose lists of children may show them. */
+  readonly #paths = new Set<string>();
+  readonly #parents = new Set<string>();
+  readonly #found = new Map<KnownWrite, Found>();
+  readonly #rising = new Map<string, readonly number[]>();
+  #lookups = 0;
+
+  constructor(history: ZookeeperHistory, replay: ReplayResult, writes: KnownWrites) {
+    this.#history = history;
+    this.#replay = replay;
+    this.#writes = writes;
+    this.#used = new Set(replay.happened.map(({ candidate }) => candidate.step));
+    for (const { step, path } of replay.contradictions) {
+      this.#paths.add(path);
+      if (path !== step.path && step.op === "getChildren") this.#parents.add(step.path);
+    }
+  }
+
+  run(): readonly LostWrite[] {
+    for (const parent of this.#parents)
+      for (const name of this.#writes.namesBelow(parent)) this.#paths.add(childPath(parent, name));
+    this.#history.answered.forEach((step) => this.#look(step));
+    const lost = [...this.#found].map(([write, found]) => ({ write, ...found, showing: [...found.showing] }));
+    return lost.sort((a, b) => a.write.zxid - b.write.zxid);
+  }
+
+  #look(step: Step): void {
+    const { op, path, zxid, error, children } = step;
+    if (zxid <= 0) return;
+    eachSighting(step, this.#seeStat);
+    if (error === "NoNode" && op !== "create" && op !== "multi" && this.#paths.has(path))
+      this.#seeNone(path, step);
+    if (error === "NodeExists" && this.#paths.has(path)) this.#seeNode(path, step);
+    if (children === undefined || !this.#parents.has(path) || this.#lookups > lookupsMax) return;
+    const listed = new Set(children);
+    const names = this.#writes.namesBelow(path);
+    this.#lookups += names.length;
+    for (const name of names)
+      if (listed.has(name)) this.#seeNode(childPath(path, name), step);
+      else this.#seeNone(childPath(path, name), step);
+  }
+
+  readonly #seeStat = (path: string, { czxid, mzxid, version }: Stat, step: Step): void => {
+    if (!this.#paths.has(path)) return;
+    // It did not exist before it was created.
+    this.#seeNone(path, step, czxid - 0.75);
+    const writes = this.#writes.of(path);
+    for (let at = this.#writes.countOf(path, step.zxid) - 1; at >= 0; at--) {
+      const write = writes[at]!;
+      if (write.zxid < czxid && write.zxid < mzxid) break;
+      if (!write.exact) continue;
+      const isReplaced =
+        write.zxid < mzxid &&
+        write.czxid === czxid &&
+        write.version !== undefined &&
+        write.kind === "setData" &&
+        countFrom(version, write.version) >= 0;
+      if (write.kind === "delete" ? write.zxid > czxid : write.zxid > mzxid || isReplaced)
+        this.#misses(write, step, isReplaced);
+      else if (write.zxid === mzxid) this.#shows(write, step);
+      // If this version was not replaced, then neither were the lower ones before it.
+      else if (write.kind === "setData") at = this.#risingSince(path)[at]!;
+    }
+  };
+
+  /** For each write of a path: where its series of setData with consecutive versions begins. */
+  #risingSince(path: string): readonly number[] {
+    const known = this.#rising.get(path);
+    if (known !== undefined) return known;
+    const writes = this.#writes.of(path);
+    const since: number[] = [];
+    for (const [at, { czxid, version = Number.NaN }] of writes.entries()) {
+      const before = writes[at - 1];
+      const rises = before?.kind === "setData" && before.czxid === czxid && before.version === version - 1;
+      since.push(rises ? since[at - 1]! : at);
+    }
+    this.#rising.set(path, since);
+    return since;
+  }
+
+  /** The node exists. Nothing more is known. */
+  #seeNode(path: string, step: Step): void {
+    const last = this.#writes.lastOf(path, step.zxid);
+    if (last === undefined) return;
+    if (last.kind !== "delete") this.#shows(last, step);
+    else if (!this.#mayHave("create", path, step, last.zxid)) this.#misses(last, step);
+  }
+
+  /** The node does not exist. */
+  #seeNone(path: string, step: Step, upTo: Zxid = step.zxid): void {
+    const writes = this.#writes.of(path);
+    const last = this.#writes.countOf(path, upTo) - 1;
+    if (last === -1) return;
+    if (writes[last]?.kind === "delete") return this.#shows(writes[last], step);
+    const created = writes.findLastIndex(({ kind }, i) => i <= last && kind === "create");
+    const since = writes.slice(Math.max(0, created), last + 1);
+    const [first] = since as [KnownWrite];
+    // A node that is older than the history may disappear by itself.
+    if (first.kind !== "create" || first.isMortal || this.#mayHave("delete", path, step, first.zxid)) return;
+    for (const write of since) this.#misses(write, step);
+  }
+
+  /** True if an unanswered write may have done it since a zxid, and was not found to have taken effect elsewhere. */
+  #mayHave(kind: CandidateKind, path: string, step: Step, since: Zxid): boolean {
+    const candidates = this.#replay.unanswered.find(kind, path, step.zxid, step.completedAt);
+    return candidates.some((candidate) => !this.#used.has(candidate.step) && candidate.below > since);
+  }
+
+  #misses(write: KnownWrite, step: Step, isReplaced = false): void {
+    let found = this.#found.get(write);
+    if (found === undefined)
+      this.#found.set(
+        write,
+        (found = { first: step, missing: new Map(), lacking: new Set(), showing: new Set(), isReplaced }),
+      );
+    found.isReplaced ||= isReplaced;
+    if (!found.missing.has(step.server)) found.missing.set(step.server, step);
+    if (!step.isWrite) found.lacking.add(step.server);
+    found.showing.delete(step.server);
+  }
+
+  #shows(write: KnownWrite, step: Step): void {
+    const found = this.#found.get(write);
+    if (found === undefined) return;
+    found.missing.delete(step.server);
+    found.showing.add(step.server);
+  }
+}

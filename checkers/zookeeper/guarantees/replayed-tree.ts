@@ -1,0 +1,143 @@
+import type { Zxid } from "../../../model/zxid.ts";
+import { blameOneOf, unknownBlame } from "../../blame.ts";
+import type { BrokenGuarantee, GuaranteeCheck } from "../../guarantee-check.ts";
+import { EventReference } from "../../recorded-events.ts";
+import { asKind } from "../../sentences/index.ts";
+import type { Step } from "../history/steps.ts";
+import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
+import { type Contradiction, isPredictable, isServersOwn } from "../replay/attempt.ts";
+import { eachSighting } from "../replay/implied-transactions.ts";
+import type { KnownWrites } from "../replay/known-writes.ts";
+import type { ReplayResult } from "../replay/replay.ts";
+import { SuspectServers } from "../replay/suspects.ts";
+import type { WritesByZxid } from "../replay/writes-by-zxid.ts";
+import { referTo } from "./describe.ts";
+import { describeUnwritten, findUnwrittenData, type UnwrittenData } from "./unwritten-data.ts";
+
+/** Reports everything that the replay could not explain. */
+export function reportReplay(
+  history: ZookeeperHistory,
+  replay: ReplayResult,
+  known: KnownWrites,
+  guarantees: TreeGuarantees,
+): void {
+  const { contradictions, fromNowhere, attempts } = replay;
+  if (contradictions.length === 0 && fromNowhere.length === 0) return;
+  const shown = partsShown(history.steps, replay.acknowledged);
+  const keyOf = ({ step, path }: UnwrittenData): string => `${step.invokedAt} ${path}`;
+  const unwritten = new Map(findUnwrittenData(history).map((each) => [keyOf(each), each]));
+  const suspects = new SuspectServers();
+  for (const found of contradictions) {
+    const { step, path, witness, isDoubtful } = found;
+    const contradiction = { ...found, because: found.because ?? lastWriteOf(found, known, history) };
+    const witnesses = witness === -1 ? [] : [history.events.at(witness).server];
+    const observation: BrokenGuarantee = unwritten.delete(keyOf(found))
+      ? asKind("unwritten-data", evidenceOf(contradiction))
+      : {
+          ...evidenceOf(contradiction),
+          blame: step.isWrite ? unknownBlame : blameOneOf([step.server, ...witnesses, ...suspects.of(path)]),
+          doubt: isDoubtful ? { attempts } : undefined,
+        };
+    for (const guarantee of guaranteesOf(contradiction, guarantees, shown)) guarantee.broken(observation);
+    suspects.add(found);
+  }
+  // The tree has adopted the first of several equal wrong responses, so the others do not contradict it.
+  for (const each of unwritten.values()) guarantees.reads.broken(describeUnwritten(each));
+  for (const { mention, isDoubtful } of fromNowhere) {
+    const { path, zxid, type, seenAt } = mention;
+    const at = new EventReference(history.events, seenAt);
+    guarantees.reads.broken({
+      kind: "unrequested-change",
+      details: { shownBy: at.place, zxid, path, type },
+      at,
+      blame: blameOneOf([at.read().server, ...suspects.of(path)]),
+      path,
+      zxid,
+      doubt: isDoubtful ? { attempts } : undefined,
+    });
+  }
+}
+
+/** Counts a step for the guarantees that it exercises. Transactions below `floor` may be older than the history. */
+export function countCases(
+  step: Step,
+  floor: Zxid,
+  { reads, writes, multi, ephemerals }: TreeGuarantees,
+): void {
+  if (step.readsTree && step.isAnswered) {
+    if (isServersOwn(step.path))
+      reads.count("compared with their own Stat only, as servers write them without a transaction");
+    if (step.zxid >= floor) reads.checked();
+    else if (step.zxid > 0) reads.count("older than the first write");
+    else reads.notChecked("their replies have no zxid");
+  }
+  if (step.op === "multi" && step.hasPosition) multi.checked();
+  if (step.hasPosition && !isPredictable(step)) writes.notChecked("a quota or a setting has refused them");
+  if (step.outcome !== "ok") return;
+  if (step.createsEphemeral) ephemerals.checked();
+  else if (step.op === "multi")
+    ephemerals.checked(
+      step.operations.filter((part) => part.op === "create" && part.mode.startsWith("ephemeral")).length,
+    );
+}
+
+/** The write that a response contradicts if its node is gone: the deletion, or the end of the session. */
+function lastWriteOf(
+  { step, path, ephemeralOwner }: Contradiction,
+  known: KnownWrites,
+  { closings }: ZookeeperHistory,
+): Step | undefined {
+  const last = known.lastOf(path, step.zxid)?.step;
+  const closing = closings.find(({ session, outcome }) => session === ephemeralOwner && outcome === "ok");
+  return closing !== undefined && closing.zxid > (last?.zxid ?? 0) ? closing : last;
+}
+
+/** The guarantees that the replay checks. */
+export interface TreeGuarantees {
+  readonly writes: GuaranteeCheck;
+  readonly reads: GuaranteeCheck;
+  readonly multi: GuaranteeCheck;
+  readonly ephemerals: GuaranteeCheck;
+}
+
+/** For each multi, by its zxid: the paths that reads have shown as the multi left them. */
+function partsShown(
+  steps: readonly Step[],
+  acknowledged: WritesByZxid,
+): ReadonlyMap<Zxid, ReadonlySet<string>> {
+  const shown = new Map<Zxid, Set<string>>();
+  for (const step of steps) {
+    if (step.isWrite || step.outcome !== "ok") continue;
+    eachSighting(step, (path, stat) => {
+      if (acknowledged.at(stat.mzxid)?.op !== "multi") return;
+      const paths = shown.get(stat.mzxid);
+      if (paths === undefined) shown.set(stat.mzxid, new Set([path]));
+      else paths.add(path);
+    });
+  }
+  return shown;
+}
+
+/** The guarantees that an unexplained response breaks: that of its operation, and that of its subject. */
+function guaranteesOf(
+  { step, path, because, ephemeralOwner }: Contradiction,
+  all: TreeGuarantees,
+  shown: ReadonlyMap<Zxid, ReadonlySet<string>>,
+): GuaranteeCheck[] {
+  const broken = [step.isWrite ? all.writes : all.reads];
+  const others = because?.op === "multi" ? [...(shown.get(because.zxid) ?? [])] : [];
+  if (step.op === "multi" || others.some((other) => other !== path)) broken.push(all.multi);
+  if (ephemeralOwner !== undefined) broken.push(all.ephemerals);
+  return broken;
+}
+
+function evidenceOf({ kind, step, path, expected, found, because }: Contradiction): BrokenGuarantee {
+  const given = because === undefined || because === step ? undefined : referTo(because);
+  return {
+    kind,
+    details: { case: "contradiction", operation: referTo(step), path, expected, found, given },
+    at: step.reply,
+    with: [step.invocation, because?.invocation, because?.completion],
+    path,
+  };
+}

@@ -1,0 +1,133 @@
+import {
+  countFrom,
+  countMax,
+  isSequential,
+  parentPath,
+  sequenceNumber,
+} from "../../../model/sequential/znodes/index.ts";
+import { unknownBlame } from "../../blame.ts";
+import { GuaranteeCheck } from "../../guarantee-check.ts";
+import type { Verdict } from "../../verdict.ts";
+import type { Step } from "../history/steps.ts";
+import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
+import { referTo } from "./describe.ts";
+
+/** A sequential node with its number. */
+interface Numbered {
+  readonly step: Step;
+  readonly path: string;
+  readonly number: number;
+}
+
+/**
+ * The numbers of sequential nodes are unique for each parent and grow with the zxid. Without zxids, they must grow if
+ * one create was acknowledged before the other began. Numbers are 32-bit integers: -2147483648 follows 2147483647.
+ */
+export function checkSequentialNodes(history: ZookeeperHistory): Verdict {
+  const guarantee = new GuaranteeCheck(
+    "sequential-nodes",
+    "Each sequential znode gets a greater number than its siblings before it.",
+  );
+  const byParent = new Map<string, Numbered[]>();
+  const created = (step: Step, requested: string, path: string): void => {
+    const parent = parentPath(path);
+    // A parent that was deleted and created again starts from 0 again.
+    if (history.deletedPaths.has(parent)) return;
+    guarantee.checked();
+    const number = sequenceNumber(path, requested);
+    if (number === undefined) {
+      guarantee.broken({
+        kind: "missing-sequence-number",
+        details: { create: referTo(step), path },
+        at: step.reply,
+        with: [step.invocation],
+        blame: unknownBlame,
+        path,
+      });
+      return;
+    }
+    const siblings = byParent.get(parent);
+    if (siblings === undefined) byParent.set(parent, [{ step, path, number }]);
+    else siblings.push({ step, path, number });
+  };
+  history.steps.forEach((step) => {
+    if (step.outcome !== "ok") return;
+    if (step.createsSequential) created(step, step.path, step.created);
+    step.results?.forEach((result, i) => {
+      const request = step.operations[i];
+      if (result.op === "create" && request?.op === "create" && isSequential(request.mode))
+        created(step, request.path, result.path);
+    });
+  });
+  for (const siblings of byParent.values()) {
+    checkUnique(siblings, guarantee);
+    checkGrowing(siblings, guarantee);
+    checkGrowingInTime(siblings, guarantee);
+  }
+  return guarantee.verdict("the numbers of sequential nodes are unique and increase", "sequential nodes");
+}
+
+function checkUnique(siblings: readonly Numbered[], guarantee: GuaranteeCheck): void {
+  const first = new Map<number, Step>();
+  for (const { step, path, number } of siblings) {
+    const other = first.get(number);
+    if (other === undefined) {
+      first.set(number, step);
+      continue;
+    }
+    guarantee.broken({
+      kind: "repeated-sequence-number",
+      details: { first: referTo(other), second: referTo(step), number, isAtLimit: number === countMax },
+      at: step.reply,
+      with: [other.invocation, other.completion, step.invocation],
+      blame: unknownBlame,
+      path,
+    });
+  }
+}
+
+function checkGrowing(siblings: readonly Numbered[], guarantee: GuaranteeCheck): void {
+  const known = siblings.filter(({ step }) => step.zxid > 0).sort((a, b) => a.step.zxid - b.step.zxid);
+  known.forEach(({ step, path, number }, i) => {
+    const before = known[i - 1];
+    if (before === undefined || countFrom(before.number, number) >= 0 || before.step.zxid === step.zxid)
+      return;
+    guarantee.broken({
+      kind: "falling-sequence-number",
+      details: { first: referTo(before.step), second: referTo(step), numbers: [before.number, number] },
+      at: step.reply,
+      with: [before.step.invocation, before.step.completion, step.invocation],
+      blame: unknownBlame,
+      path,
+    });
+  });
+}
+
+function checkGrowingInTime(siblings: readonly Numbered[], guarantee: GuaranteeCheck): void {
+  const byCompletion = [...siblings].sort((a, b) => a.step.completedAt - b.step.completedAt);
+  let greatest: Numbered | undefined;
+  let next = 0;
+  for (const { step, path, number } of siblings) {
+    for (; next < byCompletion.length; next++) {
+      const other = byCompletion[next] as Numbered;
+      if (other.step.completedAt > step.invokedAt) break;
+      if (greatest === undefined || countFrom(greatest.number, other.number) > 0) greatest = other;
+    }
+    if (greatest === undefined || countFrom(greatest.number, number) >= 0) continue;
+    // `checkGrowing` reports the pairs whose zxids show the same order.
+    if (greatest.step.zxid > 0 && greatest.step.zxid < step.zxid) continue;
+    guarantee.broken({
+      kind: "falling-sequence-number",
+      details: {
+        case: "number-against-real-time",
+        first: referTo(greatest.step),
+        second: referTo(step),
+        numbers: [greatest.number, number],
+      },
+      at: step.reply,
+      with: [greatest.step.invocation, greatest.step.completion, step.invocation],
+      blame: unknownBlame,
+      path,
+    });
+  }
+}

@@ -1,0 +1,112 @@
+import { countFrom } from "../../../model/sequential/znodes/index.ts";
+import { blameFor } from "../../blame.ts";
+import { GuaranteeCheck } from "../../guarantee-check.ts";
+import type { Verdict } from "../../verdict.ts";
+import type { See } from "../history/show-steps.ts";
+import { isUnknownSession, type Step } from "../history/steps.ts";
+import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
+import { referTo } from "./describe.ts";
+
+/**
+ * A session never sees older data than before: the zxids of its replies never decrease, and each of its writes has a
+ * greater zxid than all replies before. If the session has moved in between, this is the guarantee of a single system
+ * image.
+ */
+export class SessionOrderCheck {
+  readonly sameServer: GuaranteeCheck = new GuaranteeCheck(
+    "session-order",
+    "A session never sees older data than before.",
+  );
+  readonly acrossServers: GuaranteeCheck = new GuaranteeCheck(
+    "single-system-image",
+    "A session never sees older data than before, even after it moves to another server.",
+  );
+  readonly #newest = new Map<string, Step>();
+
+  /** Receives all steps in the order of their invocations. */
+  readonly see: See = (step) => {
+    if (!step.isAnswered || step.op === "addAuth") return;
+    // Recordings erase this zxid if the session may be local.
+    if (step.op === "closeSession" && step.zxid === 0) return;
+    const isKnown = step.zxid > 0 && !isUnknownSession(step.session);
+    if (!isKnown) this.sameServer.notChecked("the history does not record their sessions and zxids");
+    if (!isKnown || (step.isWrite && !step.hasPosition)) return;
+    const last = this.#newest.get(step.session);
+    if (last !== undefined) {
+      const moved = last.server !== step.server && last.server !== "" && step.server !== "";
+      const guarantee = moved ? this.acrossServers : this.sameServer;
+      guarantee.checked();
+      const back = step.hasPosition ? step.zxid <= last.zxid : step.zxid < last.zxid;
+      if (back) {
+        guarantee.broken({
+          kind: moved ? "stale-after-move" : "session-goes-back",
+          details: { session: step.session, earlier: referTo(last), later: referTo(step) },
+          at: step.reply,
+          with: [last.invocation, last.completion, step.invocation],
+          blame: blameFor(step),
+        });
+        // The older state is the session's current one. The next reply is still compared with the newest.
+        return;
+      }
+    }
+    this.#newest.set(step.session, step);
+  };
+}
+
+/**
+ * Like `SessionOrderCheck`, without zxids. On a znode that nobody deletes, the versions that a session sees never
+ * decrease. After its own setData, they are at least the version that it made.
+ */
+export class VersionOrderCheck {
+  readonly guarantee: GuaranteeCheck = new GuaranteeCheck(
+    "session-order-by-version",
+    "The version of a znode never falls while one session looks at it.",
+  );
+  readonly #mortalPaths: ReadonlySet<string>;
+  /** By session and path. */
+  readonly #newest = new Map<string, Map<string, Step>>();
+
+  constructor({ mortalPaths }: Pick<ZookeeperHistory, "mortalPaths">) {
+    this.#mortalPaths = mortalPaths;
+  }
+
+  /** Receives all steps in the order of their invocations. */
+  readonly see: See = (step) => {
+    const { stat, session, path } = step;
+    if (
+      stat === undefined ||
+      isUnknownSession(session) ||
+      step.op === "create" ||
+      this.#mortalPaths.has(path)
+    )
+      return;
+    let seen = this.#newest.get(session);
+    if (seen === undefined) this.#newest.set(session, (seen = new Map()));
+    const last = seen.get(path);
+    if (last !== undefined) {
+      this.guarantee.checked();
+      const version = last.stat?.version ?? 0;
+      if (countFrom(version, stat.version) < 0) {
+        this.guarantee.broken({
+          kind: "version-goes-back",
+          details: {
+            session,
+            earlier: referTo(last),
+            later: referTo(step),
+            versions: [version, stat.version],
+          },
+          at: step.reply,
+          with: [last.invocation, last.completion, step.invocation],
+          blame: blameFor(step, last),
+          path,
+        });
+        return;
+      }
+    }
+    seen.set(path, step);
+  };
+
+  verdict(): Verdict {
+    return this.guarantee.verdict("the versions that a session sees never decrease", "pairs of responses");
+  }
+}

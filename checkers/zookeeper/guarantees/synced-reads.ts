@@ -1,0 +1,90 @@
+import type { Finding } from "../../../model/index.ts";
+import { epochOf } from "../../../model/zxid.ts";
+import { blameFor } from "../../blame.ts";
+import { groupBy } from "../../group-by.ts";
+import { GuaranteeCheck, toFinding } from "../../guarantee-check.ts";
+import type { Verdict } from "../../verdict.ts";
+import type { Step } from "../history/steps.ts";
+import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
+import { referTo } from "./describe.ts";
+
+/**
+ * Checks reads after a sync that miss writes acknowledged before the sync began. Sync does not ask a quorum, so a server
+ * of a deposed leader may miss the writes of a later epoch. A leader may also answer before it has applied what it has told
+ * its followers to commit. Nothing excuses a follower that misses a write of its own epoch. The history does not say who led,
+ * but of two servers in one epoch, one is a follower.
+ */
+export function checkSyncedReads({
+  synced: reads,
+  knowledge,
+}: Pick<ZookeeperHistory, "synced" | "knowledge">): Verdict {
+  const guarantee = new GuaranteeCheck(
+    "synced-reads",
+    "A read after a sync shows all that was written before, unless its leader was deposed.",
+  );
+  const checked = reads.filter(
+    (step) => step.isAnswered && !step.isWrite && step.zxid > 0 && step.op !== "sync",
+  );
+  guarantee.checked(checked.length);
+  const stale = checked.flatMap((step): StaleRead[] => {
+    const missed = knowledge.writes.before(step.syncedSince!);
+    return missed !== undefined && missed.zxid > step.zxid ? [{ step, missed }] : [];
+  });
+  const inEpoch = stale.filter((read) => !isDeposed(read) && read.step.server !== "");
+  for (const own of groupBy(inEpoch, ({ step }) => String(epochOf(step.zxid))).values())
+    checkEpoch(own, guarantee);
+  const verdict = guarantee.verdict("reads after a sync are current", "reads");
+  return {
+    ...verdict,
+    detail: verdict.verdict === "holds" ? describeLegal(checked.length, stale) : verdict.detail,
+    findings: [...verdict.findings!, ...stale.filter(isDeposed).map(warningAbout)],
+    counts: { synced: checked.length, "stale-sync": stale.length },
+  };
+}
+
+/** A read, and the newest write that was acknowledged before its sync began. */
+interface StaleRead {
+  readonly step: Step;
+  readonly missed: Step;
+}
+
+function isDeposed({ step, missed }: StaleRead): boolean {
+  return epochOf(missed.zxid) > epochOf(step.zxid);
+}
+
+/** Reports the stale reads of one epoch, unless one server has answered all of them. */
+function checkEpoch(stale: readonly StaleRead[], guarantee: GuaranteeCheck): void {
+  const oneOfEach = [...new Map(stale.map(({ step }) => [step.server, step])).values()];
+  for (const { step, missed } of stale) {
+    const other = oneOfEach.find(({ server }) => server !== step.server);
+    if (other === undefined) return;
+    guarantee.broken({
+      kind: "stale-sync-in-epoch",
+      details: { read: referTo(step), missed: referTo(missed), otherServer: other.server },
+      at: step.reply,
+      with: [missed.reply, step.invocation, other.reply],
+      blame: blameFor(step, other),
+    });
+  }
+}
+
+function warningAbout({ step, missed }: StaleRead): Finding {
+  const finding = toFinding({
+    kind: "stale-sync",
+    details: { read: referTo(step), missed: referTo(missed) },
+    at: step.reply,
+    with: [missed.reply, step.invocation],
+  });
+  return { ...finding, severity: "warning" };
+}
+
+function describeLegal(synced: number, stale: readonly StaleRead[]): string {
+  if (synced === 0) return "no read followed a sync";
+  const [first] = stale;
+  if (first === undefined)
+    return `each of ${synced} reads after a sync shows every write acknowledged before the sync began`;
+  return (
+    `${stale.length} of ${synced} reads after a sync are stale (class stale-sync, which ZooKeeper does not rule out); ` +
+    `the first is ${first.step.invocation.name}, which misses the write of ${first.missed.invocation.name}`
+  );
+}

@@ -1,0 +1,94 @@
+import {
+  childPath,
+  isSequential,
+  requestedNames,
+  type SubRequest,
+} from "../../../model/sequential/znodes/index.ts";
+import { groupBy } from "../../group-by.ts";
+import { type BrokenGuarantee, GuaranteeCheck } from "../../guarantee-check.ts";
+import type { Verdict } from "../../verdict.ts";
+import type { Step } from "../history/steps.ts";
+import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
+import { requestsOf } from "../replay/unanswered-writes.ts";
+import { referTo } from "./describe.ts";
+
+/** A read that shows what no client tried to write. */
+export interface UnwrittenData {
+  readonly step: Step;
+  /** The znode with the wrong data, or the child that nobody tried to create. */
+  readonly path: string;
+}
+
+/**
+ * Finds reads of data, or of names of children, that no request has for that znode, whatever its outcome. No lost or
+ * uncommitted transaction explains them. The history must have all writes since its first one. O(n).
+ */
+export function findUnwrittenData({
+  steps,
+  creates,
+  positioned,
+  floor,
+}: ZookeeperHistory): readonly UnwrittenData[] {
+  const written = new WrittenData(steps.flatMap(requestsOf));
+  const createdAt = new Map(creates.map(({ created, zxid }) => [created, zxid]));
+  const acknowledged = groupBy(
+    positioned.filter(({ outcome }) => outcome === "ok"),
+    ({ zxid }) => zxid,
+  );
+  return steps.flatMap((step) => {
+    const { path, stat, dataRead, children = [] } = step;
+    // Servers write below /zookeeper themselves, and older znodes have writes from before the history.
+    const since = dataRead === undefined ? stat?.czxid : stat?.mzxid;
+    const isCovered = since === undefined ? (createdAt.get(path) ?? Infinity) <= step.zxid : since >= floor;
+    if (!isCovered || path.startsWith("/zookeeper/")) return [];
+    if (dataRead !== undefined) {
+      // A server sets data and mzxid together, so the transaction that the Stat names must have these data.
+      const named = new WrittenData(acknowledged.get(stat?.mzxid ?? -1)?.flatMap(requestsOf) ?? []).at(path);
+      const candidates = named.length > 0 ? named : written.at(path);
+      return candidates.some((data) => data.has(dataRead ?? "")) ? [] : [{ step, path }];
+    }
+    return children
+      .map((name) => ({ step, path: childPath(path, name) }))
+      .filter((child) => written.at(child.path).length === 0);
+  });
+}
+
+/** Reports these reads, for a history with all writes that neither the replay nor a log can check. */
+export function checkWrittenData(history: ZookeeperHistory): Verdict {
+  const guarantee = new GuaranteeCheck("written-data", "A read shows only what some client has tried to write.");
+  guarantee.checked(
+    history.steps.filter(({ dataRead, children }) => dataRead !== undefined || children !== undefined).length,
+  );
+  for (const each of findUnwrittenData(history)) guarantee.broken(describeUnwritten(each));
+  return guarantee.verdict("reads show only what clients have sent", "reads");
+}
+
+export function describeUnwritten({ step, path }: UnwrittenData): BrokenGuarantee {
+  return {
+    kind: "unwritten-data",
+    details: { read: referTo(step), path, data: step.dataRead },
+    at: step.reply,
+    with: [step.invocation],
+    path,
+  };
+}
+
+class WrittenData {
+  readonly #byPath = new Map<string, Set<string>>();
+  /** For sequential creates: by the path without its number. */
+  readonly #byPrefix = new Map<string, Set<string>>();
+
+  constructor(requests: readonly SubRequest[]) {
+    for (const request of requests) {
+      if (request.op !== "create" && request.op !== "setData") continue;
+      const index = request.op === "create" && isSequential(request.mode) ? this.#byPrefix : this.#byPath;
+      index.set(request.path, (index.get(request.path) ?? new Set<string>()).add(request.data ?? ""));
+    }
+  }
+
+  /** The data of the requests that can have written this znode. */
+  at(path: string): readonly ReadonlySet<string>[] {
+    const numbered = requestedNames(path).map((prefix) => this.#byPrefix.get(prefix));
+    return [this.#byPath.get(path), ...numbered].filter((data) => data !== undefined);
+  }
+}

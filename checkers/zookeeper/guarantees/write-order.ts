@@ -1,0 +1,42 @@
+import { unknownBlame } from "../../blame.ts";
+import type { GuaranteeCheck } from "../../guarantee-check.ts";
+import type { See } from "../history/show-steps.ts";
+import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
+import type { WritesByZxid } from "../replay/writes-by-zxid.ts";
+import { referTo } from "./describe.ts";
+
+/**
+ * Writes take effect in real-time order: a write that began after another was acknowledged has a greater zxid, and no
+ * two writes have the same one. Receives the steps of `positioned` in the order of their invocations.
+ */
+export function writeOrder(
+  { knowledge }: Pick<ZookeeperHistory, "knowledge">,
+  acknowledged: WritesByZxid,
+  guarantee: GuaranteeCheck,
+): See {
+  const newestBefore = knowledge.writes.along();
+  return (step) => {
+    guarantee.checked();
+    const before = newestBefore(step.invokedAt);
+    if (before !== undefined && before.zxid >= step.zxid) {
+      guarantee.broken({
+        kind: "write-against-real-time",
+        details: { write: referTo(step), earlier: referTo(before) },
+        at: step.reply,
+        with: [before.invocation, before.completion, step.invocation],
+        blame: unknownBlame,
+      });
+    }
+    const other = acknowledged.at(step.zxid);
+    if (other !== undefined && other !== step) {
+      // Of two writes at one zxid, `acknowledged` has the one that was answered later.
+      guarantee.broken({
+        kind: "repeated-zxid",
+        details: { write: referTo(step), other: referTo(other) },
+        at: other.reply,
+        with: [step.invocation, other.invocation, step.reply],
+        blame: unknownBlame,
+      });
+    }
+  };
+}

@@ -1,0 +1,98 @@
+import { OperationError } from "../../../model/index.ts";
+import { refuseDamage, refuseDamageOf, refuseSharedDisk } from "../../disk-rules.ts";
+import type { LogDamage } from "../../../model/fault.ts";
+import type { ServerName } from "../../../model/server-names.ts";
+import { bufferSource, readLog } from "../../protocol/index.ts";
+import type { DockerServer } from "../docker-server.ts";
+import { type DockerEnsemble, type FaultEntry } from "./effect.ts";
+import { restart, servingMsMax, startDead } from "./repair.ts";
+
+/** The original files of each server. */
+const copies = new WeakMap<DockerServer, Readonly<Record<string, Buffer>>>();
+
+export const damage: FaultEntry = {
+  how: "the log's file is changed while its server is stopped",
+  mechanisms: [],
+  misfit: ({ voters }) => refuseDamageOf(voters),
+
+  async refuse(fault, ensemble) {
+    if (fault.kind !== "corrupt-log") return undefined;
+    return (
+      refuseDamage(fault, ensemble.voters, ensemble.inForce(), await ensemble.roles()) ??
+      refuseSharedDisk(fault, ensemble.unfinished())
+    );
+  },
+
+  async strike(fault, ensemble) {
+    if (fault.kind !== "corrupt-log") return;
+    for (const server of fault.servers) {
+      await restart(server, ensemble, { meanwhile: (member) => damageLog(member, fault.damage) });
+    }
+    for (const server of fault.servers) await ensemble.awaitServing(server, servingMsMax);
+  },
+
+  /** Does not touch a server that is running with its damaged log. A server that has exited gets its old log back. */
+  async mend(fault, ensemble) {
+    for (const server of "servers" in fault ? fault.servers : []) {
+      await ensemble.inTurn(() => mendLog(server, ensemble));
+    }
+  },
+};
+
+async function damageLog(member: DockerServer, damage: LogDamage): Promise<void> {
+  const logs = await member.readFiles(member.logFolder, (name) => /\/version-2\/log\.[0-9a-f]+$/.test(name));
+  const newestFirst = Object.keys(logs).toSorted((a, b) => firstZxid(b) - firstZxid(a));
+  for (const name of newestFirst) {
+    const damaged = damagedLog(logs[name]!, damage);
+    if (damaged === undefined) continue;
+    copies.set(member, { [name]: logs[name]! });
+    await member.writeFiles({ [name]: damaged });
+    return;
+  }
+  throw new OperationError("fault", `${member.name} has logged nothing yet`, "let the workload write first");
+}
+
+async function mendLog(server: ServerName, ensemble: DockerEnsemble): Promise<void> {
+  const member = ensemble.member(server);
+  const copy = copies.get(member);
+  copies.delete(member);
+  if ((await member.state()).running) return;
+  if (copy !== undefined) await member.writeFiles(copy);
+  await startDead(member, ensemble);
+}
+
+function firstZxid(name: string): number {
+  return Number.parseInt(name.slice(name.lastIndexOf(".") + 1), 16);
+}
+
+/**
+ * Truncates a log in the middle of its last record, or flips one bit in the middle record; undefined if there are no
+ * records.
+ */
+export function damagedLog(log: Buffer, damage: LogDamage): Buffer | undefined {
+  const offsets = recordOffsets(log);
+  const last = offsets.at(-1);
+  if (last === undefined) return undefined;
+  if (damage === "torn") return log.subarray(0, last + Math.ceil(recordBytes(log, last) / 2));
+  const damaged = Buffer.from(log);
+  const middle = offsets[Math.floor(offsets.length / 2)]!;
+  const at = middle + recordHeaderBytes + Math.floor(payloadBytes(log, middle) / 2);
+  damaged[at] = damaged[at]! ^ 1;
+  return damaged;
+}
+
+const recordHeaderBytes = 12;
+
+function payloadBytes(log: Buffer, offset: number): number {
+  return log.readInt32BE(offset + 8);
+}
+
+function recordBytes(log: Buffer, offset: number): number {
+  return recordHeaderBytes + payloadBytes(log, offset) + 1;
+}
+
+function recordOffsets(log: Buffer): readonly number[] {
+  const offsets: number[] = [];
+  for (const { offset } of readLog(bufferSource(log))) offsets.push(offset);
+  return offsets;
+}

@@ -1,0 +1,133 @@
+import { latestFeatures, hexZxid } from "../../model/index.ts";
+import type { EmbeddedServer } from "../embedded/server.ts";
+import type { ClientSocket } from "./client-socket.ts";
+
+/** What the four-letter words report about one server. */
+export interface WordContext {
+  readonly server: EmbeddedServer;
+  readonly port: number;
+  readonly clients: ReadonlySet<ClientSocket>;
+}
+
+const version = `${latestFeatures.version}-zabcheck`;
+
+/**
+ * ZooKeeper's responses to four-letter words, by word. Differs: latencies are not measured and shown as 0, and `mntr` has only
+ * the values that mean something here.
+ */
+const responses: { readonly [word: string]: (context: WordContext) => string } = {
+  ruok: () => "imok",
+  isro: () => "rw",
+  srvr: (context) => serving(context, () => status(context)),
+  stat: (context) => serving(context, () => status(context, `Clients:\n${connections(context)}\n`)),
+  cons: (context) => serving(context, () => `${connections(context)}\n`),
+  conf: (context) => serving(context, () => configuration(context)),
+  envi: () => `Environment:\nzookeeper.version=${version}\nhost.name=localhost\n`,
+  mntr: (context) => serving(context, () => monitored(context)),
+  dump: (context) => serving(context, () => sessions(context)),
+  wchs: (context) => serving(context, () => `Total watches:${context.server.tree.watchCount}\n`),
+};
+
+export const wordBytes = 4;
+
+export function isWord(text: string): boolean {
+  return Object.hasOwn(responses, text);
+}
+
+export function responseWord(word: string, context: WordContext): string {
+  return responses[word]?.(context) ?? "";
+}
+
+function serving(context: WordContext, respond: () => string): string {
+  return context.server.role === "none"
+    ? "This ZooKeeper instance is not currently serving requests\n"
+    : respond();
+}
+
+function status(context: WordContext, clients = ""): string {
+  const { server } = context;
+  const lines = [
+    "Latency min/avg/max: 0/0.0/0",
+    `Received: ${total(context, "received")}`,
+    `Sent: ${total(context, "sent")}`,
+    `Connections: ${context.clients.size}`,
+    `Outstanding: ${total(context, "queued")}`,
+    `Zxid: ${hexZxid(server.tree.tree.lastProcessedZxid)}`,
+    `Mode: ${server.role}`,
+    `Node count: ${nodeCount(server)}`,
+  ];
+  return `Zookeeper version: ${version}\n${clients}${lines.join("\n")}\n`;
+}
+
+function connections({ clients }: WordContext): string {
+  return [...clients]
+    .map(
+      ({ address, session, timeoutMs, queued, received, sent }) =>
+        ` /${address}[1](queued=${queued},recved=${received},sent=${sent}` +
+        `${session === "" ? "" : `,sid=${session},to=${timeoutMs}`})\n`,
+    )
+    .join("");
+}
+
+function configuration({ server, port }: WordContext): string {
+  const { tickMs, maxSessionTimeoutMs, initLimitTicks, syncLimitTicks } = server.timing;
+  return [
+    `clientPort=${port}`,
+    `tickTime=${tickMs}`,
+    `minSessionTimeout=${2 * tickMs}`,
+    `maxSessionTimeout=${maxSessionTimeoutMs}`,
+    `serverId=${server.id + 1}`,
+    `initLimit=${initLimitTicks}`,
+    `syncLimit=${syncLimitTicks}`,
+    "",
+  ].join("\n");
+}
+
+function monitored(context: WordContext): string {
+  const { server, clients } = context;
+  const { tree } = server.tree;
+  const ephemerals = [...tree.sessions.keys()].reduce((sum, each) => sum + tree.ephemeralsOf(each).size, 0);
+  const values = {
+    version,
+    server_state: server.role,
+    ephemerals_count: ephemerals,
+    num_alive_connections: clients.size,
+    outstanding_requests: total(context, "queued"),
+    znode_count: nodeCount(server),
+    global_sessions: tree.sessions.size,
+    packets_received: total(context, "received"),
+    packets_sent: total(context, "sent"),
+    watch_count: server.tree.watchCount,
+    uptime: Math.floor(server.now() / 1e6),
+  };
+  return Object.entries(values)
+    .map(([name, value]) => `zk_${name}\t${value}\n`)
+    .join("");
+}
+
+function sessions({ server }: WordContext): string {
+  const { tree } = server.tree;
+  const owners = [...tree.sessions.keys()].filter((session) => tree.ephemeralsOf(session).size > 0);
+  const lines = owners.flatMap((owner) => [
+    `${owner}:`,
+    ...[...tree.ephemeralsOf(owner)].map((path) => `\t${path}`),
+  ]);
+  return [
+    "SessionTracker dump:",
+    `Global Sessions(${tree.sessions.size}):`,
+    ...[...tree.sessions].map(([session, timeoutMs]) => `${session}\t${timeoutMs}ms`),
+    "ephemeral nodes dump:",
+    `Sessions with Ephemerals (${owners.length}):`,
+    ...lines,
+    "",
+  ].join("\n");
+}
+
+/** ZooKeeper counts the root twice. */
+function nodeCount(server: EmbeddedServer): number {
+  return server.tree.tree.size + 1;
+}
+
+function total({ clients }: WordContext, what: "received" | "sent" | "queued"): number {
+  return [...clients].reduce((sum, client) => sum + client[what], 0);
+}

@@ -1,0 +1,128 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { type Verdict, attribute } from "../../checkers/index.ts";
+import { logRecord } from "../../clusters/index.ts";
+import { logFile } from "../../clusters/protocol/disk/testing/index.ts";
+import { faultsProcess } from "../../model/history/index.ts";
+import { type Event, type Transaction, ensembleTraits } from "../../model/index.ts";
+import { type DiskInput, compareDisks, summarizeDisks, withCommonLog } from "./analyze-disks.ts";
+import { Missing, present } from "./missing.ts";
+import { writeReadableLogs } from "./readable-log.ts";
+
+let folder = "";
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "zabcheck-disks-"));
+});
+afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+const session = "0x1000012ab340000";
+const voters = ["s1", "s2", "s3"];
+const transactions = [1, 2, 3, 4].map((counter): Transaction => {
+  const header = { session, cxid: counter, zxid: 0x1_0000_0000 + counter, timeMs: counter };
+  if (counter > 1)
+    return { header, body: { type: "setData", path: "/a", data: `${counter}`, version: counter } };
+  const body = {
+    type: "create",
+    path: "/a",
+    data: "",
+    acl: [],
+    ephemeral: false,
+    parentCversion: 1,
+  } as const;
+  return { header, body };
+});
+const events = transactions.slice(1).flatMap(({ header }, at): Event[] => {
+  const request = { process: 1, f: "setData", value: { path: "/a", data: `${header.cxid}`, version: -1 } };
+  return [
+    { index: 2 * at, time: 2 * at, type: "invoke", ...request },
+    {
+      index: 2 * at + 1,
+      time: 2 * at + 1,
+      type: "ok",
+      ...request,
+      zxid: header.zxid,
+      session,
+      xid: header.cxid,
+    },
+  ];
+});
+
+function put(server: string, log: Buffer): void {
+  const data = join(folder, server, "data", "version-2");
+  mkdirSync(data, { recursive: true });
+  for (const epoch of ["currentEpoch", "acceptedEpoch"]) writeFileSync(join(data, epoch), "1");
+  writeFileSync(join(data, "log.100000001"), log);
+}
+
+function analyzeDisks(input: DiskInput): readonly Verdict[] {
+  return attribute(summarizeDisks(present(compareDisks(input))!));
+}
+
+test("gives one verdict for disks that agree, with the amount of compared data", () => {
+  for (const server of voters) put(server, logFile(transactions));
+  expect(analyzeDisks({ folder, events, voters })).toMatchObject([
+    { name: "disks", verdict: "holds", counts: { servers: 3, transactions: 4, acknowledged: 3 } },
+  ]);
+});
+
+test("reports missing transactions with their consequences", () => {
+  for (const server of voters.slice(1)) put(server, logFile(transactions));
+  put("s1", logFile([transactions[0]!, transactions[3]!]));
+  const verdicts = analyzeDisks({ folder, events, voters });
+  expect(verdicts.map(({ name, sameCauseAs }) => [name, sameCauseAs])).toEqual([
+    ["prefixes-agree", "nothing-missing"],
+    ["nothing-missing", undefined],
+    ["acknowledged-on-disk", "nothing-missing"],
+  ]);
+  expect(verdicts[1]?.findings).toMatchObject([
+    { blame: { all: ["s1"] }, zxid: 0x1_0000_0002, lastZxid: 0x1_0000_0003 },
+  ]);
+  const traits = ensembleTraits("zookeeper 3.9.6");
+  expect(withCommonLog(compareDisks({ folder, events, voters }), { traits })).toBeInstanceOf(Missing);
+});
+
+test("does not blame a server for a log that a fault has damaged", () => {
+  for (const server of voters.slice(1)) put(server, logFile(transactions));
+  const flipped = Buffer.from(logRecord(transactions[3]!));
+  flipped[20]! ^= 1;
+  put("s1", logFile([...transactions.slice(0, 3), flipped]));
+  expect(analyzeDisks({ folder, events, voters })).toMatchObject([
+    { name: "logs-readable", verdict: "violated" },
+  ]);
+  const fault = { kind: "corrupt-log", servers: ["s1"], damage: "flipped" };
+  const damage: Event = {
+    index: 99,
+    time: 99,
+    process: faultsProcess,
+    type: "info",
+    f: "corrupt-log",
+    value: { id: 1, action: "apply", fault },
+  };
+  expect(analyzeDisks({ folder, events: [...events, damage], voters })).toMatchObject([{ verdict: "holds" }]);
+});
+
+test("the evidence is missing if the disks were not collected or are empty", () => {
+  expect(compareDisks({ folder, events, voters })).toBeInstanceOf(Missing);
+  mkdirSync(join(folder, "s1"));
+  expect(compareDisks({ folder, events, voters })).toMatchObject({
+    reason: expect.stringMatching(/found no version-2 folder/),
+  });
+});
+
+test("checks a single server by its responses", () => {
+  put("s1", logFile(transactions));
+  expect(analyzeDisks({ folder, events, voters: ["s1"] })).toMatchObject([{ verdict: "holds" }]);
+});
+
+test("the page gets each server's log up to its first gap", () => {
+  put("s1", logFile(transactions.toSpliced(1, 1)));
+  put("s2", logFile(transactions.toSpliced(2, 1)));
+  writeReadableLogs(folder, present(compareDisks({ folder, events, voters }))!.disks);
+  const texts = ["s1", "s2"].map((name) => readFileSync(join(folder, name, "log.jsonl"), "utf8"));
+  expect(texts.map((text) => text.match(/0x1\d{8}\b/g))).toEqual([
+    ["0x100000001"],
+    ["0x100000001", "0x100000002"],
+  ]);
+});

@@ -1,0 +1,79 @@
+import { existsSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { checkTransactionLogs, type Verdict, type ResponsesInput, committedLog } from "../../checkers/index.ts";
+import { readServerDisks } from "../../clusters/protocol/index.ts";
+import { type Event, type ServerDisk, messageOf, type ServerName, faultEvents } from "../../model/index.ts";
+import { Missing } from "./missing.ts";
+
+/** The disks of a run's servers, and the clients' history. */
+export interface DiskInput {
+  /** The folder that `Cluster.collect` filled, with one sub-folder for each server. */
+  readonly folder: string;
+  readonly events: readonly Event[];
+  readonly voters: readonly ServerName[];
+}
+
+/** Decoded disks, and a verdict for each of their properties. */
+export interface ComparedDisks {
+  readonly disks: readonly ServerDisk[];
+  readonly verdicts: readonly Verdict[];
+}
+
+const named = {
+  name: "disks",
+  meaning: "The servers' transaction logs and snapshots agree, and hold every acknowledged write.",
+};
+
+/** Compares the transaction logs and snapshots of a run's servers with each other and with its history, like `diagnose`. */
+export function compareDisks({ folder, events, voters }: DiskInput): ComparedDisks | Missing {
+  const directories = existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : [];
+  if (directories.length === 0) return new Missing("The servers' disks could not be collected.");
+  try {
+    const disks = readServerDisks(directories);
+    const damaged = damagedOnPurpose(events);
+    return { disks, verdicts: checkTransactionLogs(disks, { history: events, voters, damaged }) };
+  } catch (error) {
+    // An error here must not hide the other verdicts.
+    return new Missing(`The disks could not be compared: ${messageOf(error)}.`);
+  }
+}
+
+/** The verdicts that do not hold. If all hold, one verdict named `disks` stands for them. */
+export function summarizeDisks({ disks, verdicts }: ComparedDisks): readonly Verdict[] {
+  const wrong = verdicts.filter(({ verdict }) => verdict !== "holds");
+  return wrong.length === 0 ? [agreement(verdicts, disks.length)] : wrong;
+}
+
+/** What `checkResponses` needs, if the disks agree on one log. */
+export function withCommonLog(
+  compared: ComparedDisks | Missing,
+  rest: Pick<ResponsesInput, "traits" | "foreign">,
+): Omit<ResponsesInput, "events"> | Missing {
+  if (compared instanceof Missing) return compared;
+  const { disks, verdicts } = compared;
+  if (verdicts.some(({ findings = [] }) => findings.some(({ severity }) => severity === "violation")))
+    return new Missing("The disks disagree.");
+  if (committedLog(disks) === undefined)
+    return new Missing("The disks do not have an unbroken log that begins at a snapshot.");
+  return { disks, ...rest };
+}
+
+/** Servers whose logs a fault has damaged. They cannot read what they wrote, which is not their fault. */
+export function damagedOnPurpose(events: readonly Event[]): readonly ServerName[] {
+  return faultEvents(events).flatMap(({ fault }) => (fault?.kind === "corrupt-log" ? fault.servers : []));
+}
+
+function agreement(verdicts: readonly Verdict[], servers: number): Verdict {
+  const count = (check: string, figure: string): number =>
+    verdicts.find(({ name }) => name === check)?.counts?.[figure] ?? 0;
+  const transactions = count("nothing-missing", "transactions");
+  const acknowledged = count("acknowledged-on-disk", "acknowledged");
+  return {
+    ...named,
+    verdict: "holds",
+    detail: `The disks of ${servers} servers agree on ${transactions} transactions, and ${acknowledged} acknowledged writes are on a quorum.`,
+    ...(transactions === 0 ? { vacuous: true } : {}),
+    coverage: { examined: transactions, skipped: 0 },
+    counts: { servers, transactions, acknowledged },
+  };
+}

@@ -1,0 +1,122 @@
+import { existsSync, readFileSync } from "node:fs";
+import {
+  checkConformance,
+  type RecordEnd,
+  type RecordedDiskEvent,
+  checkSyncedAcks,
+} from "../../checkers/conformance/index.ts";
+import type { Verdict } from "../../checkers/index.ts";
+import { readMessageRecord } from "../../clusters/interposer/index.ts";
+import {
+  InputError,
+  type Event,
+  type Fault,
+  type MessageEvent,
+  faultEvents,
+  serversOf,
+  positionOf,
+} from "../../model/index.ts";
+
+/** The record of what a run's servers sent each other. */
+export interface MessageInput {
+  readonly path: string;
+  /** The record of `--disk-events`, which need not exist. */
+  readonly disks?: string;
+  /** The history of the run, with its faults. */
+  readonly events: readonly Event[];
+  /** The servers that a repair has given an empty disk. */
+  readonly emptied?: readonly string[];
+  /** The releases whose choice of DIFF, TRUNC or SNAP the leaders must make. */
+  readonly releases?: readonly string[];
+  readonly voters: number;
+  /** The myid of s1; 1 by default. */
+  readonly firstId?: number;
+  /** The history's time 0 on the clock of the messages, in ms. */
+  readonly zeroMs: number;
+}
+
+/** Checks whether the servers followed Zab. */
+export function analyzeMessages(input: MessageInput): readonly Verdict[] {
+  const { path, disks, events, emptied = [], releases, voters, firstId = 1, zeroMs } = input;
+  try {
+    const messages = readMessageRecord(path).map((message) => byPosition(message, firstId));
+    const ends = [
+      ...endsByFaults(events, zeroMs),
+      ...emptied.flatMap((server) => emptyReturn(server, messages)),
+    ];
+    const [end] = ends.toSorted((one, other) => one.timeMs - other.timeMs);
+    return [
+      checkConformance(messages, { voters, zeroMs, releases, ...(end === undefined ? {} : { end }) }),
+      ...(disks !== undefined && existsSync(disks)
+        ? [checkSyncedAcks(messages, readDiskRecord(disks), zeroMs)]
+        : []),
+    ];
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    return [{ name: "follows-zab", verdict: "unknown", detail: `${path}: ${error.message}` }];
+  }
+}
+
+/** The record names servers by their position, but a vote names its leader by myid. */
+function byPosition(message: MessageEvent, firstId: number): MessageEvent {
+  const { details } = message;
+  return details?.["leader"] === undefined
+    ? message
+    : { ...message, details: { ...details, leader: String(Number(details["leader"]) - firstId + 1) } };
+}
+
+function readDiskRecord(path: string): readonly RecordedDiskEvent[] {
+  return [...readFileSync(path, "utf8").matchAll(/^([\d.]+) (\S+) (.+)$/gm)].map(
+    ([, timeMs, server = "", what = ""]) => ({
+      timeMs: Number(timeMs),
+      server: positionOf(server),
+      what,
+    }),
+  );
+}
+
+/** For each kind of fault: the reason why the model of Zab does not cover it. */
+const beyondModel: { readonly [kind in Fault["kind"]]?: string } = {
+  reconfig: "the members of the ensemble changed",
+  "corrupt-log": "a transaction log was damaged on purpose",
+};
+
+/** A server that a disk fault left with a known defect may be given an empty disk. */
+const repaired = "a server was repaired after a fault of its disk";
+
+/**
+ * The first message of a server after its disk was emptied: it has accepted an epoch before, and now votes with nothing. The
+ * history lacks a repair that no timed fault follows, such as one in the final healing.
+ */
+function emptyReturn(server: string, messages: readonly MessageEvent[]): readonly RecordEnd[] {
+  const position = positionOf(server);
+  const own = messages.filter(({ from }) => from === position);
+  const hasEpoch = own.findIndex(({ type }) => type === "ACKEPOCH" || type === "LEADERINFO");
+  const empty = own.find(
+    ({ type, zxid, details }, at) =>
+      at > hasEpoch && zxid === "0" && (type === "FOLLOWERINFO" || details?.["state"] === "LOOKING"),
+  );
+  return empty === undefined ? [] : [{ timeMs: empty.timeMs, reason: `${server} was given an empty disk` }];
+}
+
+function endsByFaults(events: readonly Event[], zeroMs: number): readonly RecordEnd[] {
+  const undone = new Map<number, number>();
+  /** By server: the last fault that could harm its disk. */
+  const harmed = new Map<string, number>();
+  const ends: RecordEnd[] = [];
+  for (const { id, action, fault, repair, time } of faultEvents(events)) {
+    const timeMs = zeroMs + time / 1e6;
+    // These restart their servers while they are applied.
+    const restarts = fault?.kind === "rolling-restart" || fault?.kind === "upgrade";
+    if ((action === "undo" || restarts) && !undone.has(id)) undone.set(id, timeMs);
+    const reason = fault === undefined ? undefined : beyondModel[fault.kind];
+    if (action === "apply" && reason !== undefined) ends.push({ timeMs, reason });
+    if (fault !== undefined && /^disk-|^power-cut$/.test(fault.kind))
+      for (const server of serversOf(fault)) harmed.set(server, id);
+    if (action !== "finding") continue;
+    // A finding is recorded with whichever fault ends next. The repair began when the fault that caused it ended.
+    const begins = [id, harmed.get(repair?.server ?? "") ?? id].map((each) => undone.get(each) ?? timeMs);
+    ends.push({ timeMs: Math.min(...begins), reason: repaired });
+  }
+  return ends;
+}

@@ -1,0 +1,237 @@
+import { join } from "node:path";
+import {
+  type ElectionOptions,
+  type Observation,
+  type Outcome,
+  type Verdict,
+  attribute,
+  observe,
+  readEvents,
+  readHistory,
+  storedVerdict,
+  worst,
+} from "../../checkers/index.ts";
+import { type Event, InputError, type ServerDisk, messageOf } from "../../model/index.ts";
+import { programOf } from "../../model/recipes/index.ts";
+import {
+  type RunDirectory,
+  type RunEvidence,
+  type RunManifest,
+  readRunManifest,
+  runFiles,
+} from "../../results/index.ts";
+import { scheduleOfRun } from "../faults/schedule.ts";
+import { isModule } from "../terminal/names.ts";
+import { type Progress, noProgress } from "../terminal/progress.ts";
+import { loadWorkload } from "../workloads/index.ts";
+import type { Check, Workload } from "../workloads/workload.ts";
+import { checksFor } from "./check-table.ts";
+import {
+  type AvailableEvidence,
+  type StoredRun,
+  causeEvidenceIn,
+  evidenceInRun,
+  readLogsOfRun,
+} from "./evidence.ts";
+import { present } from "./missing.ts";
+import { runEvidence } from "./run-evidence.ts";
+import { testedVerdict } from "./tested.ts";
+import { longestWriteGap } from "../clients/write-gap.ts";
+
+/** The result of checking a run. */
+export interface RunAnalysis {
+  readonly outcome: Outcome;
+  readonly verdicts: readonly Verdict[];
+  readonly operations: number;
+  /** What the run has exercised; absent for other systems, because it counts what happens to ZooKeeper. */
+  readonly evidence?: RunEvidence;
+  readonly observations?: readonly Observation[];
+  /** What was not checked now, and why. */
+  readonly warnings: readonly string[];
+}
+
+/** Shortcuts for a caller that already has some of what the directory holds, or wants some of it. */
+export interface CheckingOptions {
+  /** The events of its history. */
+  readonly events?: readonly Event[];
+  /** Its workload. Only a built-in one is found by the name in the manifest. */
+  readonly workload?: Workload | undefined;
+  /** For an application: these replace the run's own options. */
+  readonly election?: string | undefined;
+  readonly guards?: readonly string[] | undefined;
+  readonly progress?: Progress;
+  /** Receives the decoded disks with the run's verdicts. */
+  readonly onDisks?: (disks: readonly ServerDisk[], verdicts: readonly Verdict[]) => void;
+}
+
+/**
+ * Checks a run from its directory alone: history, disks, messages and logs. A run calls this at its end, and `zabcheck check`
+ * at any later time, so both give the same verdicts. A run that was killed can be violated, but cannot hold. Writes nothing.
+ * Throws InputError if the directory does not hold a run.
+ */
+export async function analyzeRun(directory: string, options: CheckingOptions = {}): Promise<RunAnalysis> {
+  const { progress = noProgress } = options;
+  const run = await readRun(directory, options.events);
+  const { manifest, events, schedule, stoppedNs } = run;
+  const { workload, problem } = await findWorkload(run, options.workload);
+  const operations = countOperations(events);
+
+  progress.stage("comparing the servers' disks");
+  const logs = await readLogsOfRun(run);
+  const election = electionOf(manifest, options);
+  const evidence = { ...evidenceInRun(run, workload, logs ?? []), election };
+  const disks = present(evidence.disks);
+
+  progress.stage(`checking ${operations} operations`);
+  const byCheck = await runChecks(checksFor(evidence), events, progress);
+  const now = [checkTested(run, evidence, byCheck), ...[...byCheck.values()].flat()];
+  const kept = problem === undefined ? [] : keptVerdicts(manifest, now, problem);
+  const causes = {
+    ...causeEvidenceIn(manifest),
+    events,
+    logs: present(evidence.serverLogs)?.logs,
+    disks: disks?.disks,
+  };
+  const verdicts = [...attribute(now, causes).map(storedVerdict), ...kept];
+
+  if (disks !== undefined) options.onDisks?.(disks.disks, verdicts);
+  const zeroMs = manifest.logsZeroMs ?? 0;
+  return {
+    outcome: worst(verdicts.map(({ verdict }) => verdict)),
+    verdicts,
+    operations,
+    ...(evidence.application && { observations: observe(readEvents(events), election?.election) }),
+    ...(logs && {
+      evidence: runEvidence({
+        events,
+        schedule,
+        verdicts,
+        logs,
+        zeroMs,
+        stoppedNs,
+        failpoints: manifest.failpoints,
+      }),
+    }),
+    warnings: problem === undefined ? [] : [`${notRunAgain}: ${problem}`],
+  };
+}
+
+function electionOf({ spec }: RunManifest, given: CheckingOptions): ElectionOptions | undefined {
+  const { election, guards } = given.election === undefined ? spec : given;
+  if (typeof election !== "string") return undefined;
+  return {
+    election,
+    guards: Array.isArray(guards) ? guards.map(String) : [],
+    hasAllRequests: true,
+    clockErrorMs: 0,
+  };
+}
+
+const notRunAgain = "the workload's own checks did not run again";
+
+/** Stores the verdicts in the run's manifest. A run that never reached its end counts as interrupted from now on. */
+export function saveAnalysis(directory: RunDirectory, analysis: RunAnalysis): void {
+  const { warnings: _, ...stored } = analysis;
+  const { status, endedAt } = directory.manifest;
+  directory.update({
+    ...stored,
+    status: status === "running" ? "interrupted" : status === "checking" ? "complete" : status,
+    endedAt: endedAt ?? new Date().toISOString(),
+  });
+}
+
+async function readRun(directory: string, given: readonly Event[] | undefined): Promise<StoredRun> {
+  const manifest = readRunManifest(directory);
+  const events = given ?? (await readHistory(join(directory, runFiles.history), "zabcheck")).events;
+  const stoppedNs = manifest.stoppedNs ?? events.at(-1)?.time ?? 0;
+  return { directory, manifest, events, schedule: scheduleOfRun(manifest, directory), stoppedNs };
+}
+
+/** The run's workload, or why it cannot be loaded. */
+async function findWorkload(
+  { directory, manifest: { spec, origin } }: StoredRun,
+  given: Workload | undefined,
+): Promise<{ readonly workload?: Workload; readonly problem?: string }> {
+  if (given === undefined && isModule(spec.workload))
+    return { problem: `the run names the module ${spec.workload}; if you trust it, give it with --workload` };
+  try {
+    if (given === undefined && origin?.kind === "trace") {
+      const { readTrace, traceWorkload } = await import("../traces/trace-workload.ts");
+      return { workload: await traceWorkload(readTrace(join(directory, runFiles.trace))) };
+    }
+    return { workload: given ?? (await loadWorkload(spec.workload)) };
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    return { problem: error.message };
+  }
+}
+
+type VerdictsByCheck = ReadonlyMap<Check, readonly Verdict[]>;
+
+/** A check that fails with an error gives `unknown`, with the reason. */
+async function runChecks(
+  checks: readonly Check[],
+  events: readonly Event[],
+  progress: Progress,
+): Promise<VerdictsByCheck> {
+  const found = new Map<Check, readonly Verdict[]>();
+  for (const check of checks) {
+    const { name } = check;
+    progress.update(found.size / checks.length, name);
+    try {
+      found.set(check, [await check.run(events)].flat());
+    } catch (error) {
+      found.set(check, [{ name, verdict: "unknown", detail: `The checker failed: ${messageOf(error)}` }]);
+    }
+  }
+  return found;
+}
+
+function checkTested(run: StoredRun, evidence: AvailableEvidence, byCheck: VerdictsByCheck): Verdict {
+  const { manifest, events, schedule, stoppedNs } = run;
+  const { clients, requestedFaults, machineLimits, durationMs } = manifest;
+  const isSteady = evidence.steadyWrites !== undefined && schedule.steps.length === 0;
+  // These two have no recipe. They are there to test ZooKeeper's responses.
+  const isAboutResponses = (evidence.opaqueWrites ?? evidence.application) !== undefined;
+  const isOwn = (check: Check): boolean =>
+    isAboutResponses
+      ? check.name === (present(evidence.commonLog) === undefined ? "zookeeper" : "responses")
+      : check === present(evidence.workload)?.[0];
+  return testedVerdict({
+    events,
+    clients,
+    schedule,
+    requestedFaults,
+    machineLimits,
+    durationMs,
+    search: manifest.search,
+    isViolated: [...byCheck.values()].flat().some(({ verdict }) => verdict === "violated"),
+    workedMs: stoppedNs / 1e6,
+    interrupted: manifest.status === "interrupted" || manifest.recovery === undefined,
+    writeGap: isSteady ? longestWriteGap(events, stoppedNs) : undefined,
+    own: [...byCheck].flatMap(([check, verdicts]) => (isOwn(check) ? verdicts : [])),
+  });
+}
+
+/** Stands for the checks that cannot run again. Their failures stay, but a stored pass proves nothing. */
+function keptVerdicts(
+  { verdicts }: RunManifest,
+  now: readonly Verdict[],
+  problem: string,
+): readonly Verdict[] {
+  const missing: Verdict = {
+    name: "workload",
+    verdict: "unknown",
+    detail: `Its own checks did not run: ${problem}`,
+  };
+  const checked = new Set([missing, ...now].map(({ name }) => name));
+  return [missing, ...verdicts.filter(({ name, verdict }) => verdict !== "holds" && !checked.has(name))];
+}
+
+/** The requests of programs are not visible, so their operations count instead. */
+function countOperations(events: readonly Event[]): number {
+  const hasPrograms = programOf(events) !== undefined;
+  return events.filter(
+    ({ type, process }) => type === "invoke" && typeof process === (hasPrograms ? "string" : "number"),
+  ).length;
+}

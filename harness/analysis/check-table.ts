@@ -1,0 +1,149 @@
+import {
+  type Verdict,
+  checkResponses,
+  checkAvailability,
+  checkElection,
+  checkLiveSessions,
+  checkOrderOfReplies,
+  checkPartial,
+  checkReadOnlyMode,
+  checkRepairs,
+  checkSessionPasswords,
+  checkRestores,
+  checkWireProtocol,
+  checkWrittenData,
+  checkZookeeper,
+  analyzeServerLogs,
+  readEvents,
+} from "../../checkers/index.ts";
+import { readRestoreResult } from "../../clusters/index.ts";
+import type { Event } from "../../model/index.ts";
+import { applicationProcess } from "../programs/application.ts";
+import type { Check } from "../workloads/workload.ts";
+import type { AvailableEvidence, EvidenceKinds } from "./evidence.ts";
+import { summarizeDisks } from "./analyze-disks.ts";
+import { analyzeMessages } from "./analyze-messages.ts";
+import { checkWatchLists } from "./analyze-watch-lists.ts";
+import { Missing, present } from "./missing.ts";
+
+type Kind = keyof EvidenceKinds;
+type Checker<Needed extends Kind> = (
+  events: readonly Event[],
+  evidence: Pick<EvidenceKinds, Needed>,
+) => Verdict | readonly Verdict[];
+
+interface Row {
+  /** The verdict's name if the check cannot run. */
+  readonly name: string;
+  readonly needs: readonly Kind[];
+  readonly evaluate: Checker<Kind>;
+  /** Takes over if some of the evidence is missing. Without it, the verdict is `unknown`. */
+  readonly otherwise?: (events: readonly Event[], missing: Missing) => Verdict | readonly Verdict[];
+}
+
+/** The compiler lets a check use only the evidence that its row names. */
+function row<Needed extends Kind>(name: string, needs: readonly Needed[], evaluate: Checker<Needed>): Row {
+  return { name, needs, evaluate };
+}
+
+/** What a busy machine may add to an election. */
+const busyMachineMs = 10_000;
+
+/**
+ * Every check of a run besides its workload's own, with the evidence that it needs. There are three checkers of responses: by a
+ * replay of the history, by the servers' log, and by the facts that any part of a history shows. The last one needs the least.
+ */
+const table: readonly Row[] = [
+  row("OneLeader", ["election"], (events, { election }) => checkElection(readEvents(events), election)),
+  row("zookeeper", ["inferableWrites"], (events) => checkZookeeper(events)),
+  {
+    ...row("zookeeper", ["opaqueWrites", "commonLog"], (events) => checkOrderOfReplies(events)),
+    otherwise: (events) => [...checkByFacts(events), checkWrittenData(readEvents(events))],
+  },
+  // An application that learns the servers' own addresses can bypass the recording.
+  row("zookeeper", ["application"], checkByFacts),
+  row("application", ["application"], checkApplication),
+  row("live-sessions", ["allFaults"], checkLiveSessions),
+  row("read-only-mode", ["allFaults"], checkReadOnlyMode),
+  row("session-passwords", ["requests"], checkSessionPasswords),
+  row("wire-protocol", ["wire"], checkWireProtocol),
+  row("availability", ["steadyWrites"], (events, { steadyWrites: { voters, electionMs, untilNs } }) =>
+    checkAvailability(events, { voters, boundMs: electionMs + busyMachineMs, untilNs }),
+  ),
+  row("disks", ["disks"], (_, { disks }) => summarizeDisks(disks)),
+  row("restores", ["disks", "restores"], (_, { disks, restores }) =>
+    checkRestores(disks.disks, (plan) => readRestoreResult(restores, plan)),
+  ),
+  row("repairs", ["repairs"], (_, { repairs }) => checkRepairs(repairs)),
+  {
+    ...row("responses", ["requests", "commonLog"], (events, { commonLog }) =>
+      checkResponses({ events, ...commonLog }),
+    ),
+    otherwise: leftToHistory,
+  },
+  row("watch-leaks", ["watchLists"], (events, { watchLists: { folder, servers } }) =>
+    checkWatchLists(folder, servers, events),
+  ),
+  row("follows-zab", ["messages"], (_, { messages }) => analyzeMessages(messages)),
+  row("server-logs", ["serverLogs"], (events, { serverLogs: { logs, zeroMs, unread } }) =>
+    analyzeServerLogs(logs, { events, zeroMs, unread }),
+  ),
+];
+
+const recovery = row("recovery", ["recovery"], (_, evidence) => evidence.recovery);
+
+/** The checks that apply to this evidence, in the order in which people read their verdicts. */
+export function checksFor(evidence: AvailableEvidence): readonly Check[] {
+  const own = present(evidence.workload) ?? [];
+  return [
+    ...asCheck(recovery, evidence),
+    ...own.filter(({ isCrossCheck }) => isCrossCheck !== true),
+    ...table.flatMap((each) => asCheck(each, evidence)),
+    ...own.filter(({ isCrossCheck }) => isCrossCheck === true),
+  ];
+}
+
+function asCheck({ name, needs, evaluate, otherwise }: Row, evidence: AvailableEvidence): readonly Check[] {
+  if (hasAll(evidence, needs)) return [{ name, run: (events) => evaluate(events, evidence) }];
+  const given = needs.map((kind) => evidence[kind]);
+  const missing = given.find((each) => each instanceof Missing);
+  if (missing === undefined || given.includes(undefined)) return [];
+  const unknown: Verdict = { name, verdict: "unknown", detail: missing.reason };
+  return [{ name, run: (events) => otherwise?.(events, missing) ?? unknown }];
+}
+
+function hasAll<Needed extends Kind>(
+  evidence: AvailableEvidence,
+  needs: readonly Needed[],
+): evidence is AvailableEvidence & Pick<EvidenceKinds, Needed> {
+  return needs.every((kind) => present<unknown>(evidence[kind]) !== undefined);
+}
+
+function checkByFacts(events: readonly Event[]): readonly Verdict[] {
+  return checkPartial(events, { hasOneClock: true });
+}
+
+/** Every history with requests has one of the other two checks. */
+function leftToHistory(events: readonly Event[], { reason }: Missing): Verdict {
+  return {
+    name: "responses",
+    meaning: "Transactions, responses and watch events are those of the znode model.",
+    verdict: "holds",
+    vacuous: true,
+    detail: `${reason} So the responses were checked by the history alone.`,
+    coverage: { examined: 0, skipped: events.filter(({ zxid }) => zxid !== undefined).length },
+  };
+}
+
+/** An application that fails under faults has not shown a defect of the servers, but the rest of the run lacks it. */
+function checkApplication(events: readonly Event[]): Verdict {
+  const named = {
+    name: "application",
+    meaning: "The application does not fail during the run.",
+    coverage: { examined: 1, skipped: 0 },
+  };
+  const end = events.find(({ process, value }) => process === applicationProcess && value !== "exit code 0");
+  if (end === undefined) return { ...named, verdict: "holds", detail: "It did not fail." };
+  const detail = `It ended with ${String(end.value)} at ${(end.time / 1e9).toFixed(1)} s; see app.log.`;
+  return { ...named, verdict: "unknown", detail };
+}

@@ -1,0 +1,224 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import type {
+  ResponsesInput,
+  CauseEvidence,
+  ElectionOptions,
+  ReadServerLog,
+  Verdict,
+} from "../../checkers/index.ts";
+import { timingOf } from "../../clusters/index.ts";
+import {
+  type Event,
+  type Repair,
+  type ServerName,
+  ensembleTraits,
+  faultEvents,
+  knownRelease,
+  defectIdsIn,
+} from "../../model/index.ts";
+import { programOf } from "../../model/recipes/index.ts";
+import { type RunManifest, runFiles } from "../../results/index.ts";
+import { type Schedule, scriptedClientsIn } from "../faults/schedule.ts";
+import { findCheckers } from "../workloads/checks.ts";
+import type { Check, Workload } from "../workloads/workload.ts";
+import { type ComparedDisks, compareDisks, withCommonLog } from "./analyze-disks.ts";
+import type { MessageInput } from "./analyze-messages.ts";
+import { compilePatterns, readLogPatterns } from "./log-patterns.ts";
+import { Missing } from "./missing.ts";
+import { readServerLogs } from "./server-logs.ts";
+
+/** Everything that a check can need besides the history. `true` says that the history has this property. */
+export interface EvidenceKinds {
+  /** The workload's own checks. */
+  readonly workload: readonly Check[];
+  /** The history has the requests that clients sent to ZooKeeper. Programs do not reveal theirs. */
+  readonly requests: true;
+  /** It has all writes, and later responses show what the unanswered ones did. */
+  readonly inferableWrites: true;
+  /** It has all writes, but only a transaction log can tell what the unanswered ones did. */
+  readonly opaqueWrites: true;
+  /** It has every fault that the servers met. */
+  readonly allFaults: true;
+  /** Its clients spoke ZooKeeper's wire protocol. */
+  readonly wire: true;
+  /** It is the traffic of an application. */
+  readonly application: true;
+  /** The user has named the application's election. */
+  readonly election: ElectionOptions;
+  /** A client tried to write through each server all the time. */
+  readonly steadyWrites: {
+    readonly voters: readonly ServerName[];
+    readonly electionMs: number;
+    readonly untilNs: number;
+  };
+  /** What the run saw when it waited for the servers at its end. */
+  readonly recovery: Verdict;
+  readonly repairs: readonly Repair[];
+  readonly disks: ComparedDisks;
+  /** The folder with what the build has restored from the snapshots on them. */
+  readonly restores: string;
+  /** Disks that agree on one unbroken log. */
+  readonly commonLog: Omit<ResponsesInput, "events">;
+  readonly watchLists: { readonly folder: string; readonly servers: readonly ServerName[] };
+  readonly messages: MessageInput;
+  /** The text logs of ZooKeeper's own servers, and the number of those that could not be read. */
+  readonly serverLogs: {
+    readonly logs: readonly ReadServerLog[];
+    readonly zeroMs: number;
+    readonly unread: number;
+  };
+}
+
+/** A kind is undefined if such a run never has it, and `Missing` if this one should have had it. */
+export type AvailableEvidence = { readonly events: readonly Event[] } & {
+  readonly [kind in keyof EvidenceKinds]?: EvidenceKinds[kind] | Missing | undefined;
+};
+
+/** What a history offers by itself. */
+export function evidenceInHistory(
+  events: readonly Event[],
+  workload: Workload | undefined,
+): AvailableEvidence {
+  const own = { events, workload: workload && findCheckers(workload, events).checks };
+  if (programOf(events) !== undefined) return own;
+  if (workload?.needsLogs !== true) return { ...own, requests: true, inferableWrites: true };
+  const commonLog = new Missing("The servers' transaction logs were not given.");
+  return workload.isForeign === true
+    ? { ...own, requests: true, application: true, commonLog }
+    : { ...own, requests: true, opaqueWrites: true, commonLog };
+}
+
+/** What each kind of cluster lets a run collect. With `control`, the servers are ZooKeeper's own, and only we disturb them. */
+const collects: {
+  readonly [kind in RunManifest["cluster"]["kind"]]: {
+    readonly disks?: true;
+    readonly wire?: true;
+    readonly control?: true;
+    readonly logs?: "embedded" | "zookeeper";
+  };
+} = {
+  embedded: { disks: true, logs: "embedded" },
+  docker: { disks: true, wire: true, control: true, logs: "zookeeper" },
+  connected: { wire: true, logs: "zookeeper" },
+  system: {},
+};
+
+/** A run's directory, and what has been read from it. */
+export interface StoredRun {
+  readonly directory: string;
+  readonly manifest: RunManifest;
+  readonly events: readonly Event[];
+  readonly schedule: Schedule;
+  /** The end of the workload. */
+  readonly stoppedNs: number;
+}
+
+/** The text logs of a run's servers; undefined for other systems than ZooKeeper. */
+export async function readLogsOfRun({
+  directory,
+  manifest,
+  events,
+}: StoredRun): Promise<readonly ReadServerLog[] | undefined> {
+  const { cluster, spec, logsZeroMs: zeroMs = 0 } = manifest;
+  const kind = collects[cluster.kind].logs;
+  const patterns = compilePatterns(readLogPatterns(spec["logPatterns"] ?? []));
+  return (
+    kind &&
+    (await readServerLogs({ folder: join(directory, runFiles.servers), kind, events, zeroMs, patterns }))
+  );
+}
+
+/** What a run's directory offers. It reads and compares the disks. */
+export function evidenceInRun(
+  run: StoredRun,
+  workload: Workload | undefined,
+  logs: readonly ReadServerLog[],
+): AvailableEvidence {
+  const { directory, manifest, events } = run;
+  const { cluster, build, logsZeroMs: zeroMs = 0 } = manifest;
+  const { disks: hasDisks, wire, control } = collects[cluster.kind];
+  const folder = join(directory, runFiles.servers);
+  const restores = join(directory, runFiles.restores);
+  const history = evidenceInHistory(events, workload);
+  const disks = hasDisks && compareDisks({ folder, events, voters: cluster.voters });
+  // Embedded servers are made of the znode model, so a comparison with it tells little.
+  const isCompared = history.requests !== undefined && (control ?? history.commonLog) !== undefined;
+  const foreign = history.application && ({ isRelayed: true } as const);
+  const unread = cluster.servers.filter((name) => !logs.some(({ server }) => server === name)).length;
+  return {
+    ...history,
+    wire,
+    allFaults: control,
+    steadyWrites: workload?.isScripted ? undefined : control && steadyWrites(run),
+    recovery: manifest.recovery ?? neverEnded(manifest),
+    repairs: manifest.repairs ?? faultEvents(events).flatMap(({ repair }) => repair ?? []),
+    disks,
+    restores: existsSync(restores) ? restores : undefined,
+    commonLog:
+      disks !== undefined && isCompared
+        ? withCommonLog(disks, { traits: ensembleTraits(cluster.version, build), foreign })
+        : history.commonLog,
+    watchLists: control && { folder, servers: cluster.servers },
+    messages: recordedMessages(run, logs),
+    serverLogs: control && { logs, zeroMs, unread },
+  };
+}
+
+function steadyWrites({
+  manifest: { cluster, build },
+  schedule,
+  stoppedNs,
+}: StoredRun): AvailableEvidence["steadyWrites"] {
+  const isScenario = schedule.steps.some((step) => step.do === "program");
+  if (build === undefined || isScenario || scriptedClientsIn(schedule) > 0) return undefined;
+  return { voters: cluster.voters, electionMs: timingOf(build.settings).electionMs, untilNs: stoppedNs };
+}
+
+function neverEnded({ error }: RunManifest): Missing {
+  const why = error === null ? "It was killed, or is still running" : `It failed: ${error}`;
+  return new Missing(`The run did not reach its end. ${why}.`);
+}
+
+function recordedMessages(
+  { directory, manifest, events }: StoredRun,
+  logs: readonly ReadServerLog[],
+): AvailableEvidence["messages"] {
+  const { cluster, spec, messagesZeroMs: zeroMs } = manifest;
+  if (zeroMs === undefined) return undefined;
+  const emptied = (manifest.repairs ?? []).filter(({ isEmptied }) => isEmptied).map(({ server }) => server);
+  const path = join(directory, runFiles.messages);
+  if (!existsSync(path))
+    return new Missing(`The run recorded the servers' messages, but ${runFiles.messages} is gone.`);
+  const firstId = Number(spec["firstId"] ?? 1);
+  const releases = new Set(logs.flatMap((log) => log.releases).flatMap((each) => knownRelease(each) ?? []));
+  // The model of ZooKeeper lacks this switch, which can be a setting or a flag of the JVM.
+  const forcesSnap = JSON.stringify(manifest.build ?? {}).includes("forceSnapshotSync");
+  return {
+    path,
+    disks: join(directory, runFiles.disks),
+    events,
+    emptied,
+    releases: forcesSnap ? [] : [...releases],
+    voters: cluster.voters.length,
+    firstId,
+    zeroMs,
+  };
+}
+
+/** What only a run's manifest can tell about causes. */
+export function causeEvidenceIn({
+  cluster,
+  build,
+  logsZeroMs,
+  spec: { fixed },
+}: RunManifest): Pick<CauseEvidence, "fixed" | "zeroMs" | "relayed" | "isEmbedded"> {
+  const hasObserverMasters = build?.settings["observerMasterPort"] !== undefined;
+  const observers = cluster.servers.filter((each) => !cluster.voters.includes(each));
+  return {
+    zeroMs: logsZeroMs,
+    fixed: typeof fixed === "string" ? defectIdsIn(fixed) : [],
+    relayed: hasObserverMasters ? observers : [],
+    isEmbedded: cluster.kind === "embedded",
+  };
+}

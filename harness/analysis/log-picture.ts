@@ -1,0 +1,142 @@
+import { diskViolationsOf, runsOf, type Verdict } from "../../checkers/index.ts";
+import {
+  type Event,
+  type PictureItem,
+  type PicturePart,
+  type ServerDisk,
+  type Zxid,
+  blamedServers,
+  fieldsOf,
+  formatZxid,
+} from "../../model/index.ts";
+import { fromTheWorst, lettersIn, type MarkedPicture, type ModelPicture } from "../../results/index.ts";
+
+/** More columns would not fit into one line. */
+const columnsMax = 6;
+const writes: ReadonlySet<string> = new Set(["create", "setData", "setACL", "delete", "multi"]);
+
+/** Transactions that each server either has or lacks as a whole. */
+interface Column {
+  readonly from: Zxid;
+  to: Zxid;
+  /** For each server. */
+  readonly states: readonly ("on disk" | "lost" | undefined)[];
+}
+
+/**
+ * The transaction logs of real servers in the form of a model's picture. A write that was acknowledged or read is lost on a
+ * server that has logged later ones without it, unless a snapshot stands in for it. If none is lost, the picture shows and
+ * marks the transaction of the worst violation in `verdicts`.
+ */
+export function pictureOfLogs(
+  disks: readonly ServerDisk[],
+  events: readonly Event[],
+  verdicts: readonly Verdict[] = [],
+): MarkedPicture {
+  const all = columnsOf(disks, events);
+  const firstLost = all.findIndex(({ states }) => states.includes("lost"));
+  const [found] = fromTheWorst(verdicts).flatMap(diskViolationsOf);
+  const wrong = found?.zxid;
+  const blamed = found === undefined ? [] : blamedServers(found.blame);
+  const focus =
+    firstLost === -1
+      ? all.findIndex(({ from, to }) => from <= Number(wrong) && Number(wrong) <= to)
+      : firstLost;
+  const start = Math.max(0, Math.min(all.length - columnsMax, focus === -1 ? Infinity : focus - 1));
+  const columns = all.slice(start, start + columnsMax);
+  const isCut = columns.length < all.length;
+  const label = isCut ? "part of log" : "log";
+  const picture = disks.map(({ name, currentEpoch, acceptedEpoch, snapshots }, server): PicturePart => {
+    const items = columns.flatMap((column): readonly PictureItem[] => {
+      const state = column.states[server];
+      return state === undefined ? [] : [{ text: textOf(column), state }];
+    });
+    const snapshot = snapshots.findLast(({ invalid, zxid }) => invalid === undefined && zxid > 0);
+    const isAhead = acceptedEpoch !== undefined && acceptedEpoch.epoch !== currentEpoch?.epoch;
+    return {
+      name,
+      ...(currentEpoch === undefined ? {} : { epoch: currentEpoch.epoch }),
+      facts: isAhead ? [`accepted epoch ${acceptedEpoch.epoch}`] : [],
+      rows: [
+        { label, items },
+        ...(snapshot === undefined
+          ? []
+          : [{ label: "snapshot", items: [{ text: `at ${formatZxid(snapshot.zxid)}` }] }]),
+      ],
+    };
+  });
+  if (focus !== firstLost) return { picture, marked: [textOf(all[focus]!), ...blamed] };
+  const lost = columns.filter(({ states }) => states.includes("lost"));
+  const losers = disks.filter((_, server) => lost.some(({ states }) => states[server] === "lost"));
+  return { picture, marked: [...lost.map(textOf), ...losers.map(({ name }) => name)] };
+}
+
+/** The model's picture with the names of the real servers that played its parts, and in their order. */
+export function withRealNames(
+  model: ModelPicture,
+  servers: readonly string[],
+  events: readonly Event[],
+): ModelPicture {
+  const letters = [...lettersIn(events, servers)];
+  const players = new Map(letters.map(([letter, server]) => [model.cast[letter], server]));
+  const rename = (text: string): string => text.replaceAll(/\bs\d+\b/g, (name) => players.get(name) ?? name);
+  const picture = model.picture.map(({ name, facts = [], ...rest }) => ({
+    ...rest,
+    name: rename(name),
+    facts: facts.map(rename),
+  }));
+  return {
+    picture: picture.toSorted((one, other) => one.name.localeCompare(other.name)),
+    marked: model.marked.map(rename),
+    sentence: rename(model.sentence),
+    cast: Object.fromEntries(letters),
+  };
+}
+
+function columnsOf(disks: readonly ServerDisk[], events: readonly Event[]): readonly Column[] {
+  const logs = disks.map((disk) => runsOf(disk).flatMap(({ runs }) => runs));
+  const has = (server: number, zxid: Zxid): boolean =>
+    logs[server]!.some(({ from, to }) => from <= zxid && zxid <= to);
+  const hasLost = (server: number, zxid: Zxid): boolean => {
+    const next = logs[server]!.reduce(
+      (first, { from }) => (from > zxid ? Math.min(first, from) : first),
+      Infinity,
+    );
+    // Before its first log, a server may have purged both the logs and their snapshots.
+    const isAfterStart = logs[server]!.some(({ from }) => from < zxid);
+    return (
+      isAfterStart &&
+      next < Infinity &&
+      !disks[server]!.snapshots.some((each) => zxid <= each.zxid && each.zxid < next)
+    );
+  };
+  const known = new Set(events.flatMap(writesKnownBy));
+  const lost = new Set(
+    [...known].filter((zxid) => disks.some((_, server) => !has(server, zxid) && hasLost(server, zxid))),
+  );
+  const edges = [...logs.flat(), ...[...lost].map((zxid) => ({ from: zxid, to: zxid }))].flatMap(
+    ({ from, to }) => [from, to + 1],
+  );
+  const sorted = [...new Set(edges)].toSorted((a, b) => a - b);
+  const columns: Column[] = [];
+  for (const [at, from] of sorted.slice(0, -1).entries()) {
+    const states = disks.map((_, server) =>
+      has(server, from) ? "on disk" : lost.has(from) && hasLost(server, from) ? "lost" : undefined,
+    );
+    if (states.every((state) => state === undefined)) continue;
+    const [last, to] = [columns.at(-1), sorted[at + 1]! - 1];
+    if (last?.states.join() === states.join()) last.to = to;
+    else columns.push({ from, to, states });
+  }
+  return columns;
+}
+
+/** The write that a response acknowledges, or whose data it shows. */
+function writesKnownBy({ type, f, zxid, value }: Event): readonly Zxid[] {
+  const written = writes.has(f) ? zxid : fieldsOf(fieldsOf(value)["stat"])["mzxid"];
+  return type === "ok" && typeof written === "number" ? [written] : [];
+}
+
+function textOf({ from, to }: Column): string {
+  return from === to ? formatZxid(from) : `${formatZxid(from)}–${formatZxid(to)}`;
+}

@@ -1,0 +1,44 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { analyzeServerLogs } from "../../checkers/index.ts";
+import { type Event, HistoryBuilder } from "../../model/index.ts";
+import { readServerLogs } from "./server-logs.ts";
+
+/** s1 logs three unknown errors, and then a forbidden one. s2 logs the forbidden one earlier. */
+async function violationWith(events: readonly Event[]) {
+  const logs = mkdtempSync(join(tmpdir(), "zabcheck-servers-"));
+  onTestFinished(() => rmSync(logs, { recursive: true }));
+  const errors = { s1: { 1: "one", 2: "two", 3: "three", 9: "forbidden" }, s2: { 7: "forbidden" } };
+  for (const [server, bySecond] of Object.entries(errors)) {
+    const lines = Object.entries(bySecond).map(
+      ([second, text]) => `2026-01-01 00:00:0${second},000 [main] ERROR Leader - ${text}\n`,
+    );
+    mkdirSync(join(logs, server));
+    writeFileSync(join(logs, server, "server.log"), lines.join(""));
+  }
+  const patterns = [{ pattern: /forbidden/, verdict: "violated", summary: "It is forbidden." }] as const;
+  const zeroMs = Date.UTC(2026, 0, 1);
+  const read = await readServerLogs({ events, kind: "zookeeper", folder: logs, zeroMs, patterns });
+  return analyzeServerLogs(read, { events, zeroMs }).violation;
+}
+
+test("a violation in the logs begins with the earliest of the worst errors, and has its time", async () => {
+  expect(await violationWith([])).toMatchObject({
+    summary: expect.stringMatching(/^s2 at 7\.0 s: It is forbidden\. s1 at 9\.0 s/),
+    time: 7e9,
+  });
+});
+
+test("it has no time if a fault changed the servers' clocks", async () => {
+  const fault = { kind: "clock", servers: ["s1", "s2"], offsetMs: 5000 };
+  const value = { id: 0, action: "apply", plan: {}, fault };
+  const history = new HistoryBuilder();
+  history.add({ process: "faults", type: "info", f: "clock", value });
+  expect(await violationWith(history.events)).toEqual({
+    summary: expect.any(String),
+    isInDetail: true,
+    events: [],
+  });
+});

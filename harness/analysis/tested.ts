@@ -1,0 +1,222 @@
+import type { Verdict } from "../../checkers/index.ts";
+import { plural, type Event } from "../../model/index.ts";
+import { programOf } from "../../model/recipes/index.ts";
+import type { RunManifest, WriteGap } from "../../results/index.ts";
+import { describeMachineLimits, describeSearch } from "../../results/text/index.ts";
+import { type Responses, HistoryTally } from "../clients/tally.ts";
+import { failpointFamily } from "../faults/families/failpoints.ts";
+import { type Schedule, faultsIn, stepFamily } from "../faults/schedule.ts";
+import { formatStep } from "../faults/step-text.ts";
+import { type ScheduleStep, kindOfStep } from "../faults/step.ts";
+import { duration } from "../terminal/progress.ts";
+import { outcomesOf, type FaultResult } from "./fault-effects.ts";
+
+/** What a run was asked to do, and what happened. */
+export interface RunToTest {
+  readonly events: readonly Event[];
+  readonly clients: number;
+  readonly schedule: Schedule;
+  readonly requestedFaults: RunManifest["requestedFaults"];
+  readonly machineLimits?: RunManifest["machineLimits"];
+  readonly search?: RunManifest["search"];
+  /** A search ends at its first violation. */
+  readonly isViolated?: boolean;
+  readonly durationMs: number;
+  /** How long the clients really worked, if that is known. */
+  readonly workedMs?: number;
+  readonly interrupted: boolean;
+  /** The longest time without a write, if the run has tried to write all the time. */
+  readonly writeGap?: WriteGap | undefined;
+  /** The verdicts of the workload's own check. */
+  readonly own: readonly Verdict[];
+}
+
+/** This many operations of one kind can all stay unanswered by chance. */
+const unluckyMax = 10;
+
+/**
+ * Checks whether a run tested what it was asked to test. If nothing was answered, or if no fault had an effect, a
+ * pass would say nothing about the servers.
+ */
+export function testedVerdict(run: RunToTest): Verdict {
+  const operations = countOperations(run);
+  const faults = outcomesOf(run.events);
+  const planned = faultsIn(run.schedule);
+  const applied = planned.filter(({ id }) => faults.get(id)?.outcome === "applied").length;
+  const reasons = [
+    ...missingResponses(operations),
+    ...missingWork(run),
+    ...missingTrials(run),
+    ...missingByMachine(run),
+    ...missingFaults(run, faults),
+    ...missingStrikes(run.schedule, faults),
+    ...missingOwnProperties(run),
+  ];
+  const [invoked, answered] = [total(operations, "invoked"), total(operations, "answered")];
+  const named = {
+    name: "tested",
+    meaning: "The run tried what it was asked to try.",
+    coverage: { examined: invoked, skipped: run.machineLimits?.length ?? 0 },
+  };
+  const counts = { operations: invoked, answered, faults: planned.length, applied };
+  const limits = describeMachineLimits([run]);
+  const hasFound = run.search !== undefined && run.isViolated === true;
+  if (reasons.length > 0 && !hasFound)
+    return { ...named, verdict: "unknown", detail: [...reasons, ...limits].join(" "), counts };
+  if (run.search !== undefined)
+    return { ...named, verdict: "holds", detail: describeSearch(run.search), counts };
+  const struck =
+    planned.length === 0 ? "" : `, and ${applied} of ${plural(planned.length, "fault")} took effect`;
+  return {
+    ...named,
+    verdict: "holds",
+    detail: `${answered.toLocaleString("en")} of ${plural(invoked, "operation")} ${invoked === 1 ? "was" : "were"} answered${struck}${limits.length === 0 ? "" : `. ${limits.join(" ")}`}`,
+    counts,
+  };
+}
+
+/** The first single faults of a search are those that differ most. With a smaller share, whole kinds are missing. */
+const singlesShareMin = 0.2;
+
+function missingTrials({ search }: RunToTest): readonly string[] {
+  if (search === undefined) return [];
+  const { scenarios, singles, unconfirmed } = search;
+  if (unconfirmed > 0)
+    return [
+      `${plural(unconfirmed, "trial")} failed, but not again with fresh copies: see the folder unconfirmed-1 beside the report.`,
+    ];
+  const isTooLittle = scenarios.tried < scenarios.of || singles.tried < singlesShareMin * singles.of;
+  return isTooLittle ? [`Only ${describeSearch(search)} were tried: increase --time.`] : [];
+}
+
+function countOperations({ events, clients }: RunToTest): ReadonlyMap<string, Responses> {
+  const tally = new HistoryTally(clients, programOf(events) !== undefined);
+  for (const event of events) tally.add(event);
+  return tally.operations;
+}
+
+function total(counts: ReadonlyMap<string, Responses>, what: keyof Responses): number {
+  return [...counts.values()].reduce((sum, count) => sum + count[what], 0);
+}
+
+/** True if the workers have received too few responses so far for the run to count as a test. */
+export function lacksResponses({ operations }: HistoryTally): boolean {
+  return missingResponses(operations).length > 0;
+}
+
+function missingResponses(counts: ReadonlyMap<string, Responses>): readonly string[] {
+  if (total(counts, "answered") === 0) return ["No operation was answered."];
+  return [...counts].flatMap(([f, { invoked, answered }]) =>
+    answered === 0 && invoked > unluckyMax ? [`None of ${invoked} ${f} operations was answered.`] : [],
+  );
+}
+
+/** The share of a run that one outage may take. Shorter runs can consist of a single fault. */
+export const outage: { readonly shareMax: number; readonly fromRunMs: number } = {
+  shareMax: 0.8,
+  fromRunMs: 20_000,
+};
+
+function missingWork({ writeGap, durationMs, workedMs = 0 }: RunToTest): readonly string[] {
+  if (writeGap === undefined || durationMs < outage.fromRunMs) return [];
+  const ranMs = Math.max(durationMs, workedMs, writeGap.fromMs + writeGap.ms);
+  return writeGap.ms > outage.shareMax * ranMs
+    ? [`The run hardly worked: no write was acknowledged for ${duration(writeGap.ms)} of ${duration(ranMs)}.`]
+    : [];
+}
+
+/** The name of the limit that has ended a run before its time. */
+export const wholeRun = "the whole run";
+
+/** A run can do without other faults. Without partitions, it says little about a replicated service. */
+function missingByMachine({ machineLimits = [] }: RunToTest): readonly string[] {
+  const isGrave = machineLimits.some(({ name }) => name === "partition" || name === wholeRun);
+  return isGrave ? ["The run tested too little."] : [];
+}
+
+function missingFaults(run: RunToTest, faults: ReadonlyMap<number, FaultResult>): readonly string[] {
+  const { requestedFaults, interrupted, durationMs } = run;
+  const { faults: timed, steps } = run.schedule;
+  const ofSteps = missingSteps(run.schedule, faults);
+  if (ofSteps.length > 0) return ofSteps;
+  const wanted = requestedFaults === "any" ? [] : requestedFaults;
+  const wantsFaults = requestedFaults === "any" || wanted.length > 0;
+  const struck = new Set([
+    ...timed.flatMap(({ family }, id) => (faults.get(id)?.outcome === "applied" ? [family] : [])),
+    ...steps.map(() => stepFamily),
+  ]);
+  if (!wantsFaults || (struck.size > 0 && wanted.every((family) => struck.has(family)))) return [];
+  if (struck.size === 0 && interrupted && faults.size === 0)
+    return ["The run was ended before its first fault."];
+  if (timed.length === 0 && run.machineLimits !== undefined) return ["The run had no faults."];
+  if (timed.length === 0 && wanted.includes(failpointFamily.name))
+    return ["No thread of the servers reported a failpoint: Byteman may not work with their Java."];
+  if (timed.length === 0)
+    return [
+      `No fault that works here fits into ${duration(durationMs)}: increase --time, or see zabcheck docker faults.`,
+    ];
+  if (wanted.length === 0 && struck.size === 0)
+    return [`No fault took effect: ${reasonOf([...timed.keys()], faults)}`];
+  return wanted
+    .filter((family) => !struck.has(family))
+    .map((family) => {
+      const ids = timed.flatMap((entry, id) => (entry.family === family ? [id] : []));
+      return ids.length === 0
+        ? `${family} was requested but had no turn: increase --time.`
+        : `${family} was requested but never took effect: ${reasonOf(ids, faults)}`;
+    });
+}
+
+/** A schedule may hold only because no thread came to one of its failpoints. */
+function missingStrikes(
+  { faults: timed }: Schedule,
+  faults: ReadonlyMap<number, FaultResult>,
+): readonly string[] {
+  const strikes = timed.flatMap(({ family }, id) => (family === failpointFamily.name ? id : []));
+  const missed = strikes.filter((id) => faults.get(id)?.outcome !== "applied");
+  if (missed.length === 0 || missed.length === strikes.length) return [];
+  return [
+    `${missed.length} of ${plural(strikes.length, "failpoint")} never took effect: ${reasonOf(missed, faults)}`,
+  ];
+}
+
+/** The steps that never fired, and the first one that was not taken. */
+function missingSteps(
+  { faults: timed, steps }: Schedule,
+  faults: ReadonlyMap<number, FaultResult>,
+): readonly string[] {
+  const isApplied = (id: number): boolean => faults.get(id)?.outcome === "applied";
+  const hasStruck =
+    timed.some((_, id) => isApplied(id)) ||
+    steps.some((step, i) => kindOfStep(step) !== undefined && isApplied(timed.length + i));
+  const reasons: string[] = [];
+  for (const [i, step] of steps.entries()) {
+    const id = timed.length + i;
+    if (isApplied(id)) continue;
+    const named = `Step ${i + 1} of the schedule, '${formatStep(step)}',`;
+    if (faults.get(id)?.outcome !== "unfired")
+      return [...reasons, `${named} was not taken: ${reasonOf([id], faults)}`];
+    if (!hasStruck || !isBarrier(step)) reasons.push(`${named} never took effect: ${reasonOf([id], faults)}`);
+  }
+  return reasons;
+}
+
+/** Beside other faults, a plain `hold` only asks that no such message passes. That is also true if none is sent. */
+function isBarrier(step: ScheduleStep): boolean {
+  return step.do === "hold" && step.instead === undefined;
+}
+
+/** The reason why the first of these faults had no effect. */
+function reasonOf(ids: readonly number[], faults: ReadonlyMap<number, FaultResult>): string {
+  const reason = ids.map((id) => faults.get(id)?.reason).find((each) => each !== undefined);
+  return `${reason ?? "the run ended before"}.`;
+}
+
+function missingOwnProperties({ own }: RunToTest): readonly string[] {
+  const isIdle =
+    own.length > 0 && own.every(({ verdict, vacuous }) => verdict === "holds" && vacuous === true);
+  if (!isIdle) return [];
+  return [
+    `Nothing tested the workload's own properties: ${own.map(({ name }) => name).join(", ")} had nothing to check.`,
+  ];
+}

@@ -1,0 +1,105 @@
+import {
+  type ForeignClients,
+  type Verdict,
+  type ZookeeperHistory,
+  checkResponses,
+  checkElection,
+  analyzePartial,
+  observe,
+  unbrokenLog,
+} from "../../../checkers/index.ts";
+import { readServerDisks } from "../../../clusters/index.ts";
+import {
+  type Event,
+  InputError,
+  type Partiality,
+  type ServerDisk,
+  type ServerTraits,
+  type Transaction,
+  defaultRelease,
+  fieldsOf,
+  previousRelease,
+  serverTraits,
+} from "../../../model/index.ts";
+import type { CheckFlags } from "./flags.ts";
+import type { HistoryAnalysis } from "./check-object.ts";
+
+/** A history that may lack writes. Only `--logs` needs its events. */
+export interface PartialHistory extends Partiality {
+  readonly steps: ZookeeperHistory;
+  readonly events?: readonly Event[];
+}
+
+/** The options for a partial history. */
+export interface PartialFlags extends Pick<CheckFlags, "election" | "guards" | "logs" | "clockError"> {
+  /** What has replaced the data of a capture. */
+  readonly disguise?: ((data: string) => string) | undefined;
+}
+
+/** Like `verdictsByFacts`, with observations. */
+export function checkWithFacts(history: PartialHistory, flags: PartialFlags): HistoryAnalysis {
+  return { verdicts: verdictsByFacts(history, flags), observations: observe(history.steps, flags.election) };
+}
+
+/** Checks a partial history by its facts. With `--logs`, the znode model also answers each request. Throws InputError. */
+export function verdictsByFacts(
+  { steps, events = [], hasOneClock }: PartialHistory,
+  { logs, clockError, disguise, election, guards }: PartialFlags,
+): readonly Verdict[] {
+  if (logs !== undefined && events.some(({ value }) => /\/#[\w-]{16}#/.test(JSON.stringify(value))))
+    throw new InputError("--logs: hashed paths do not match a log", "check the capture without --hash-paths");
+  const disks = logs === undefined ? undefined : readServerDisks(logs);
+  const logged = disks && loggedBeside(steps, disks, logs!.join(", "));
+  return [
+    ...(election === undefined
+      ? []
+      : checkElection(steps, { election, guards, clockErrorMs: hasOneClock ? 0 : clockError })),
+    ...analyzePartial(steps, { hasOneClock, logged, clockErrorMs: clockError, reportsSuspicions: true }),
+    ...(disks === undefined
+      ? []
+      : checkResponses({
+          events,
+          disks,
+          traits: likelyTraits(steps),
+          foreign: { disguise: disguise ?? lostDisguise(events) },
+        })),
+  ];
+}
+
+/** The log up to the last zxid in it that a client has seen. What follows may never have been committed. */
+function loggedBeside(
+  { answered, positioned }: ZookeeperHistory,
+  disks: readonly ServerDisk[],
+  folders: string,
+): readonly Transaction[] {
+  const all = unbrokenLog(disks).records.map(({ transaction }) => transaction);
+  if (all.length === 0)
+    throw new InputError(
+      `--logs: ${folders} has no transactions`,
+      "give the dataLogDir of a server, which holds version-2/log.*",
+    );
+  const sessions = new Map(all.map(({ header }) => [header.zxid, header.session]));
+  const end = answered.reduce((most, { zxid }) => (sessions.has(zxid) ? Math.max(most, zxid) : most), 0);
+  const named = positioned.filter(({ zxid, session }) => session.startsWith("0x") && sessions.has(zxid));
+  if (end === 0 || (named.length > 1 && named.every(({ zxid, session }) => sessions.get(zxid) !== session)))
+    throw new InputError(
+      `--logs: ${folders} has none of the history's transactions`,
+      "copy the data of a server of this ensemble after the capture has ended",
+    );
+  return all.filter(({ header }) => header.zxid <= end);
+}
+
+/** Traffic does not name the release. The one difference that matters here came with the zxids in watch events. */
+function likelyTraits({ watches }: ZookeeperHistory): readonly [ServerTraits, ...ServerTraits[]] {
+  const of = (release: string): ServerTraits => ({ ...serverTraits(release), localSessions: true });
+  return watches.some(({ zxid }) => zxid > 0)
+    ? [of(defaultRelease)]
+    : [of(previousRelease), of(defaultRelease)];
+}
+
+/** A history file does not have the key of its hashes. */
+function lostDisguise(events: readonly Event[]): ForeignClients["disguise"] {
+  return events.some(({ value }) => /"data":"#[\w-]{16}"/.test(JSON.stringify(fieldsOf(value))))
+    ? "unknown"
+    : undefined;
+}

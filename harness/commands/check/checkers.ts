@@ -1,0 +1,149 @@
+import { dirname } from "node:path";
+import type { FileHistory, NamedCheck, Verdict } from "../../../checkers/index.ts";
+import { EventError, InputError } from "../../../model/errors.ts";
+import type { Event, Partiality } from "../../../model/index.ts";
+import { hintOfNames, isModule } from "../../terminal/names.ts";
+import { loadWorkload, workloadNames } from "../../workloads/index.ts";
+import { type CheckFlags, electionOptions, searchOptions } from "./flags.ts";
+import { historyTypes } from "./history-types.ts";
+import type { HistoryAnalysis } from "./check-object.ts";
+import { leftOut, notChecked } from "./not-checked.ts";
+import { workloadOfRun } from "./run-beside.ts";
+import { doubted } from "./uncertain.ts";
+
+/**
+ * Checks a history by the type in `--as`: a workload of a run, an object, or one of the checks of recipes and
+ * ZooKeeper. Throws InputError with file and line if the history has another type.
+ */
+export async function evaluate(history: FileHistory, flags: CheckFlags): Promise<HistoryAnalysis> {
+  if (flags.initial === "unknown") {
+    const { initial: _, ...others } = flags;
+    return evaluate({ ...history, isExcerpt: true }, others);
+  }
+  if (history.partial?.hasOneClock !== false)
+    flags.given.refuse(["--clock-error"], "a history with one clock");
+  if (history.partial !== undefined) {
+    flags.given.refuse([...searchOptions, "--initial"], "a capture or a partial history");
+    return analyzePartial(history, history.partial, flags);
+  }
+  flags.given.refuse(electionOptions, "a history that is not a capture");
+  if (flags.logs !== undefined)
+    throw new InputError(
+      `--logs: ${history.file} has all writes`,
+      "to compare it with the servers' disks, use zabcheck diagnose",
+    );
+  const declared = flags.as === undefined ? history.declared : undefined;
+  const name =
+    flags.as ??
+    declared?.as ??
+    (history.format === "etcd-report" ? "etcd" : workloadOfRun(dirname(history.file)));
+  if (name === undefined) {
+    throw new InputError(
+      `${history.file}: the type of this history is unknown`,
+      "set it with --as, for example --as cas-register",
+    );
+  }
+  if (flags.as === undefined && isModule(name))
+    throw new InputError(
+      `${history.file}: it names the module ${name}`,
+      "if you trust that code, give it with --as",
+    );
+  const check = await checkNamed(name, history.events);
+  if (check === undefined) {
+    const { checkObject } = await import("./check-object.ts");
+    if (declared?.initial === undefined) return checkObject(history, name, flags);
+    return checkObject(history, name, { initial: JSON.stringify(declared.initial), ...flags });
+  }
+  if (flags.initial !== undefined)
+    throw new InputError(`--initial: ${name} has no initial value`, "leave --initial out");
+  flags.given.refuse(searchOptions, `a history of the type ${name}`);
+  const verdicts = await inFile(history, () => check.check(history.events, history));
+  return {
+    verdicts: history.isExcerpt ? verdicts.map(doubted) : verdicts,
+    warnings: notChecked(
+      history.file,
+      leftOut(history.events, (f) => check.checkers(f)),
+    ),
+  };
+}
+
+async function analyzePartial(
+  history: FileHistory,
+  partial: Partiality,
+  flags: CheckFlags,
+): Promise<HistoryAnalysis> {
+  if (flags.as !== undefined && flags.as !== "zookeeper" && flags.as !== "znodes")
+    throw new InputError(
+      `${history.file}:1: a partial history cannot be checked as ${flags.as}`,
+      "use --as zookeeper",
+    );
+  const { readEvents } = await import("../../../checkers/index.ts");
+  const { checkWithFacts } = await import("./check-partial.ts");
+  const steps = await inFile(history, () => readEvents(history.events));
+  return {
+    ...checkWithFacts({ ...partial, steps, events: history.events }, flags),
+    warnings: notChecked(history.file, steps.others),
+  };
+}
+
+interface Checks extends Pick<NamedCheck, "checkers"> {
+  check(
+    events: readonly Event[],
+    history: Pick<FileHistory, "isExcerpt">,
+  ): readonly Verdict[] | Promise<readonly Verdict[]>;
+}
+
+/** The checks of a workload, or of a recipe; undefined for an object, which is checked by its specification. */
+async function checkNamed(name: string, events: readonly Event[]): Promise<Checks | undefined> {
+  if (name === "election") return checksOf("leader-election", events);
+  if (workloadNames.includes(name) && events.some(({ f }) => calls.has(f) || f === "program"))
+    return checksOf(name, events);
+  const { namedSpecifications } = await import("../../../model/sequential/data-types/index.ts");
+  const isObject = namedSpecifications.some((each) => each.name === name);
+  if (isObject) return undefined;
+  const { namedChecks } = await import("../../../checkers/index.ts");
+  const found = namedChecks.find((each) => each.name === (name === "znodes" ? "zookeeper" : name));
+  if (found !== undefined) return found;
+  if (workloadNames.includes(name) || isModule(name)) return checksOf(name, events);
+  const names = [...new Set([...historyTypes.map((type) => type.name), ...workloadNames])];
+  throw new InputError(`unknown type '${name}' for --as`, hintOfNames(name, names));
+}
+
+/**
+ * Operations of ZooKeeper's clients. Some workloads have the names of objects, and these operations distinguish their
+ * histories.
+ */
+const calls: ReadonlySet<string> = new Set([
+  ...["create", "delete", "setData", "multi", "getData", "exists", "getChildren", "connect"],
+  ...["sync+getData", "sync+exists", "sync+getChildren"],
+]);
+
+async function checksOf(name: string, all: readonly Event[]): Promise<Checks> {
+  const { findCheckers } = await import("../../workloads/checks.ts");
+  const { checksFor } = await import("../../analysis/check-table.ts");
+  const { evidenceInHistory } = await import("../../analysis/evidence.ts");
+  const { checksRequest } = await import("../../../checkers/index.ts");
+  const workload = await loadWorkload(name);
+  const { functions } = findCheckers(workload, all);
+  const check = async (events: readonly Event[]): Promise<readonly Verdict[]> => {
+    const verdicts: Verdict[] = [];
+    for (const each of checksFor(evidenceInHistory(events, workload)))
+      verdicts.push(...[await each.run(events)].flat());
+    return verdicts;
+  };
+  return { check, checkers: (f) => checksRequest(f) || functions.includes(f) };
+}
+
+/** Adds file and line to the errors of checks, which know only an event's index. */
+async function inFile<Result>(history: FileHistory, run: () => Result | Promise<Result>): Promise<Result> {
+  try {
+    return await run();
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    const message =
+      error instanceof EventError
+        ? `${history.locate(error)}: ${error.problem}`
+        : `${history.file}: ${error.message}`;
+    throw new InputError(message, error.hint, error);
+  }
+}

@@ -1,0 +1,24 @@
+import { bystanders, type Event } from "../../../model/history/index.ts";
+
+/** How many times each operation that no check covers was invoked, by name. */
+export function leftOut(
+  events: readonly Event[],
+  checkers: (f: string) => boolean,
+): ReadonlyMap<string, number> {
+  const counts = new Map<string, number>();
+  for (const { type, process, f } of events) {
+    if (type !== "invoke" || checkers(f) || bystanders.has(process)) continue;
+    counts.set(f, (counts.get(f) ?? 0) + 1);
+  }
+  return counts;
+}
+
+/** "a.jsonl: 3 operations were not checked: getEphemerals (2), whoAmI (1)" */
+export function notChecked(file: string, counts: ReadonlyMap<string, number>): readonly string[] {
+  if (counts.size === 0) return [];
+  const total = [...counts.values()].reduce((sum, count) => sum + count, 0);
+  const names = [...counts].map(([f, count]) => `${f} (${String(count)})`).join(", ");
+  return [
+    `${file}: ${total === 1 ? "1 operation was" : `${String(total)} operations were`} not checked: ${names}`,
+  ];
+}

@@ -1,0 +1,189 @@
+import {
+  describeBounds,
+  describeKind,
+  detailsOf,
+  findingOf,
+  pathRows,
+  type Counterexample,
+  type ExplorationResult,
+} from "../../../checkers/exploration/index.ts";
+import { groupByCause } from "../../../checkers/same-cause.ts";
+import { worst, type Outcome, type Verdict } from "../../../checkers/verdict.ts";
+import { isMeasuring, plural, type Model, type ModelDefinition } from "../../../model/index.ts";
+import { briefVerdictLines, marked, namesLine } from "../../terminal/brief-verdicts.ts";
+import {
+  commandLines,
+  commandOf,
+  fileLine,
+  shortPath,
+  type TerminalSummary,
+  wrap,
+  wrapList,
+} from "../../terminal/summary.ts";
+import type { ShownExploration } from "./histories.ts";
+import { joinSteps } from "./joined-steps.ts";
+import { type DefectChoice, defectLines } from "./known-defects.ts";
+import { counterexamplesOf, linesOf, pathHeading, type ShownDetails, whyLines } from "./text.ts";
+
+/** An exploration, and all that is needed to tell it. */
+export interface ToldExploration {
+  readonly definition: ModelDefinition;
+  readonly model: Model<unknown>;
+  readonly explored: ShownExploration;
+  readonly shown: ShownDetails;
+  /** True if the user asked for changes or watched values. */
+  readonly wantsValues: boolean;
+  /** Lines about the files that were written. */
+  readonly written: readonly string[];
+  /** Where it is kept. */
+  readonly directory: string | null;
+  /** The arguments after `zabcheck explore`. */
+  readonly words: readonly string[];
+  /** For the model `zookeeper`. */
+  readonly choice: DefectChoice | undefined;
+}
+
+/** What an exploration tells at its end. */
+export function explorationTerminalSummary(told: ToldExploration): TerminalSummary {
+  const { explored, shown, written, directory, words, choice } = told;
+  const { result } = explored;
+  const { counterexample, distinct, seconds, ending } = result;
+  const states = `${ending === "complete" ? "all " : ""}${plural(distinct, "state")} in ${seconds.toFixed(1)} s`;
+  const next =
+    counterexample === null
+      ? commandOf("explore", words[0]!, "--help")
+      : directory === null
+        ? commandOf("explore", ...words.filter((word) => word !== "--verbose" && word !== "-v"), "--verbose")
+        : commandOf("serve", shortPath(directory), "--open");
+  const defects = (isBrief: boolean): readonly string[] =>
+    choice === undefined ? [] : defectLines(choice, result, isBrief);
+  const outcome = worst(result.verdicts.map(({ verdict }) => verdict));
+  const isHarmless = result.variant !== null && outcome === "holds";
+  const subject = isHarmless ? `the variant ${result.variant} does no harm` : result.model;
+  return {
+    brief: () => briefLines(told, [...defects(true), ...written]),
+    full: () => [...linesOf(explored, shown, directory), ...defects(false), ...written],
+    outcome,
+    about:
+      counterexample === null
+        ? `${subject} within these bounds; explored ${states}`
+        : `${describeKind(counterexample)}; ${plural(counterexample.steps.length, "step")}; explored ${states}`,
+    next: [
+      ...(directory === null ? [] : [fileLine("report", `${directory}/report.html`)]),
+      ...commandLines(next),
+    ],
+  };
+}
+
+function briefLines(told: ToldExploration, last: readonly string[]): readonly string[] {
+  const { result } = told.explored;
+  const { variant, whyOf } = told.shown;
+  const paths = counterexamplesOf(result);
+  const verdicts = result.verdicts.map((verdict) => briefly(verdict, told));
+  // Models that have sentences for their steps need no expressions.
+  const why = ({ name }: Verdict): readonly string[] => {
+    const path = paths.find(({ property }) => property === name);
+    const { step, explanation } = told.model.presentation ?? {};
+    if (path === undefined || (step ?? explanation) !== undefined) return [];
+    return whyLines(whyOf(path)).flatMap((line) => wrap(`     ${/^ */.exec(line)![0]}`, line, 2));
+  };
+  const bounds = `${result.model}: `;
+  const head = [
+    // Bounds limit a pass, but say little about a counterexample.
+    ...(paths.length === 0 ? wrapList(bounds, boundsOf(told)) : wrap(bounds, boundsOf(told), 1)),
+    ...(variant === undefined ? [] : wrap(`variant ${result.variant}: `, variant, 2)),
+  ];
+  const violated = verdicts.filter(({ verdict }) => verdict === "violated");
+  const tail = [
+    ...(paths.length === 0 ? coverageLines(told) : []),
+    ...[...new Set(result.notChecked.map(({ reason }) => reason))].flatMap((reason) =>
+      namesLine(
+        "skipped",
+        `${reason}: `,
+        result.notChecked.filter((each) => each.reason === reason),
+      ),
+    ),
+    ...(violated.length === 0
+      ? briefVerdictLines(verdicts)
+      : [...othersLine(verdicts, result), ...briefVerdictLines(violated, why)]),
+    ...last,
+  ];
+  return [
+    ...head,
+    ...paths.flatMap((path, index) => [
+      ...(index === 0 ? [] : [""]),
+      ...(paths.length > 1 || path.kind === "witness" ? wrap("", pathHeading(path, result.mode)) : []),
+      ...briefPath(path, told),
+    ]),
+    ...tail,
+  ];
+}
+
+/** Beside a violation, the other properties are only counted. */
+function othersLine(verdicts: readonly Verdict[], { ending }: ExplorationResult): readonly string[] {
+  const count = (outcome: Outcome): number => verdicts.filter(({ verdict }) => verdict === outcome).length;
+  const { untested } = groupByCause(verdicts);
+  const holding = count("holds") - untested.filter(({ verdict }) => verdict === "holds").length;
+  const parts = [
+    [holding, holding === 1 ? "holds" : "hold"],
+    [untested.length, "not tested"],
+    [count("unknown"), `not decided${ending === "violation" ? "; --continue checks them" : ""}`],
+  ].filter(([number]) => number !== 0);
+  return parts.length === 0 ? [] : marked("others", parts.map((part) => part.join(" ")).join(", "));
+}
+
+/** The bounds, without the switches that are off as usual. The variant has a line of its own. */
+function boundsOf({ definition, explored: { result }, choice }: ToldExploration): string {
+  // A bound of 0 limits a pass, but says nothing about a counterexample.
+  const off: readonly unknown[] = result.counterexample === null ? [false] : [false, 0, "none"];
+  const parameters = Object.entries(result.parameters)
+    .filter(([name, value]) => !off.includes(value) || definition.parameters[name]?.default !== value)
+    // The lines about other defects stand for this long list.
+    .filter(([name]) => name !== "with" || choice?.chosen === undefined);
+  return describeBounds({ ...result, parameters: Object.fromEntries(parameters), variant: null });
+}
+
+/** The first line has the bounds, so a verdict need not repeat them. A model may have a sentence for what broke. */
+function briefly(verdict: Verdict, { model, explored: { result } }: ToldExploration): Verdict {
+  const { name, violation } = verdict;
+  const detail = verdict.brief ?? verdict.detail;
+  if (violation === undefined) return { ...verdict, detail };
+  const path = counterexamplesOf(result).find(({ property }) => property === name);
+  const found = path && findingOf(model, path);
+  const sentence = found?.isGeneric === true ? undefined : found?.sentence;
+  const summary = sentence ?? verdict.brief ?? violation.summary;
+  const { meaning: _, ...withoutMeaning } = verdict;
+  return {
+    // The description of a known defect takes the place of the property's meaning.
+    ...((verdict.issues ?? []).length > 0 ? withoutMeaning : verdict),
+    detail,
+    violation: { ...violation, summary },
+  };
+}
+
+/** What the search never met. After a violation that says little, because the search has ended early. */
+function coverageLines({ explored: { result }, shown: { measures } }: ToldExploration): readonly string[] {
+  const unseen = result.witnesses.filter(({ name, seen }) => !seen && !isMeasuring(measures, name));
+  const idle = result.actions.filter(({ generated }) => generated === 0);
+  return [
+    ...measures.flatMap(({ name, greatest }) => marked("measured", `${name}: ${greatest} at most`)),
+    ...namesLine("NOT SEEN", "", unseen),
+    ...namesLine("NOT SEEN", "steps: ", idle),
+  ];
+}
+
+/** A sentence for each step. None is left out: a shortest path needs every one of them. */
+function briefPath(path: Counterexample, { model, shown, wantsValues }: ToldExploration): readonly string[] {
+  const words = shown.wordsOf(path);
+  const details = detailsOf(model, path);
+  const sentences = details.steps.map(({ explanation }, index) => explanation ?? words[index] ?? null);
+  const all = pathRows(path, sentences, { ...shown, isCompact: !wantsValues }, shown.departureOf(path));
+  // An explanation is a full sentence, and a step without words has its changes beside it.
+  const actorOf = (step: number): string | undefined =>
+    wantsValues || details.steps[step - 1]?.explanation !== null || sentences[step - 1] === null
+      ? undefined
+      : JSON.stringify(path.steps[step - 1]!.parameters[0]);
+  // The changes that stand in for a missing sentence can fill a screen.
+  const linesMax = wantsValues || sentences.every((each) => each !== null) ? Infinity : 2;
+  return joinSteps(all, actorOf).flatMap(([head, text]) => wrap(head, text, linesMax));
+}

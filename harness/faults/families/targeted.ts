@@ -1,0 +1,243 @@
+import fc, { type Arbitrary } from "fast-check";
+import * as step from "../build-steps.ts";
+import { parseMessageTypes, parseStep } from "../step-text.ts";
+import type { ScheduleStep } from "../step.ts";
+import { numberOf, type TargetedFamily, type FaultPlan } from "./fault-family.ts";
+
+/**
+ * Families that aim at a specific moment in the protocol. Each is a few kills at random intervals, in an order in which
+ * ZooKeeper defects have been seen to lose data. Their waits time out, because other faults may overlap.
+ */
+export const targetedFamilies: readonly TargetedFamily[] = [
+  {
+    name: "left-behind",
+    summary: "kills one server, restarts another, then kills the leader and brings the first one back",
+    // Scripts see the messages between the servers.
+    needs: "hold",
+    lastsMs: 8000,
+    plans: ofThree({
+      aloneMs: fc.integer({ min: 50, max: 1500 }),
+      deathMs: fc.integer({ min: 50, max: 600 }),
+      restMs: fc.integer({ min: 0, max: 1500 }),
+    }),
+    steps(plan) {
+      const [one, other] = followers(plan);
+      return [
+        step.kill(one),
+        wait(plan, "aloneMs"),
+        step.kill(other),
+        wait(plan, "deathMs"),
+        step.start(other),
+        step.awaitRole(other, "serves", 5000),
+        wait(plan, "restMs"),
+        step.kill("L"),
+        step.start(one),
+        step.awaitRole(one, "serves", 8000),
+        wait(plan, "restMs"),
+      ];
+    },
+  },
+  {
+    name: "mid-join",
+    summary: "strikes the leader or a server that joins it, between two messages of the synchronization",
+    needs: "hold",
+    lastsMs: 8000,
+    plans: ofThree({
+      at: fc.constantFrom("LEADERINFO", "DIFF,TRUNC,SNAP", "NEWLEADER", "ACK", "UPTODATE"),
+      strike: fc.constantFrom("kill L", "kill L", "reset L", "kill joining", "kill all"),
+      awayMs: fc.integer({ min: 50, max: 1500 }),
+      restMs: fc.integer({ min: 0, max: 1000 }),
+    }),
+    steps(plan) {
+      const [one, other] = followers(plan);
+      const types = parseMessageTypes(textOf(plan, "at", "NEWLEADER"));
+      const [from, to] = types[0] === "ACK" ? [one, "L"] : ["L", one];
+      const strike = textOf(plan, "strike", "kill L").replace("joining", one);
+      const strikes = strike === "kill all" ? ["L", one, other].map(step.kill) : [parseStep(strike)];
+      return [
+        step.kill(one),
+        wait(plan, "awayMs"),
+        step.hold(types, from, to),
+        step.start(one),
+        step.awaitMessage(types, from, to, 5000),
+        ...strikes,
+        step.releaseAll,
+        wait(plan, "restMs"),
+        step.start(one),
+        step.start(other),
+        step.awaitRole(one, "serves", 6000),
+        wait(plan, "restMs"),
+      ];
+    },
+  },
+  {
+    name: "lone-log",
+    summary:
+      "has the leader log writes alone; all die, it returns with one other, and both die while that one joins",
+    needs: "hold",
+    lastsMs: 12_000,
+    plans: ofThree({
+      at: fc.constantFrom("DIFF,TRUNC,SNAP", "LEADERINFO", "UPTODATE", "UPTODATE"),
+      servesMs: fc.integer({ min: 0, max: 1000 }),
+      restMs: fc.integer({ min: 0, max: 1000 }),
+    }),
+    steps(plan) {
+      const [one, other] = followers(plan);
+      const types = parseMessageTypes(textOf(plan, "at", "UPTODATE"));
+      return [
+        step.hold(["PROPOSAL"], "L", "all"),
+        step.awaitMessage(["PROPOSAL"], "L", one, 2000),
+        step.sleep(100),
+        step.kill("L"),
+        step.kill(one),
+        step.kill(other),
+        step.releaseAll,
+        step.hold(types, "L", one),
+        step.start("L"),
+        step.start(one),
+        step.awaitMessage(types, "L", one, 6000),
+        wait(plan, "servesMs"),
+        step.kill("L"),
+        step.kill(one),
+        step.releaseAll,
+        step.start(one),
+        step.start(other),
+        step.awaitRole(one, "serves", 6000),
+        wait(plan, "restMs"),
+      ];
+    },
+  },
+  {
+    name: "deposed-leader",
+    summary:
+      "deposes a leader with writes that only it has, and lets it join the next one in the same process",
+    needs: "hold",
+    lastsMs: 8000,
+    plans: ofThree({
+      awayMs: fc.integer({ min: 500, max: 2000 }),
+      restMs: fc.integer({ min: 0, max: 1000 }),
+    }),
+    steps(plan) {
+      return [
+        step.hold(["PROPOSAL"], "L", "all"),
+        step.awaitMessage(["PROPOSAL"], "L", "A", 2000),
+        step.sleep(100),
+        step.fault("reset", "L"),
+        step.awaitRole("L", "is down", 3000),
+        step.releaseAll,
+        wait(plan, "awayMs"),
+        step.undo("reset", "L"),
+        step.awaitRole("L", "follows", 6000),
+        wait(plan, "restMs"),
+        step.kill("L"),
+        step.sleep(200),
+        step.start("L"),
+        step.awaitRole("L", "serves", 4000),
+      ];
+    },
+  },
+  {
+    name: "truncation",
+    summary: "has the leader log writes alone, and lets it join the next one before that commits any",
+    needs: "hold",
+    lastsMs: 6000,
+    plans: ofThree({ restarts: fc.boolean(), restMs: fc.integer({ min: 200, max: 1000 }) }),
+    steps(plan) {
+      // A leader that has committed a transaction of its own epoch sends a snapshot instead.
+      return [
+        step.hold(["PROPOSAL"], "all", "all"),
+        step.awaitMessage(["PROPOSAL"], "L", "A", 2000),
+        step.sleep(200),
+        step.fault("reset", "L"),
+        plan["restarts"] === true ? step.kill("L") : step.awaitRole("L", "is down", 3000),
+        step.awaitMessage(["UPTODATE"], "all", "all", 4000),
+        step.undo("reset", "L"),
+        step.start("L"),
+        step.awaitMessage(["TRUNC", "DIFF", "SNAP"], "all", "L", 6000),
+        step.releaseAll,
+        step.awaitRole("L", "serves", 4000),
+        wait(plan, "restMs"),
+      ];
+    },
+  },
+  {
+    name: "restarts",
+    summary: "kills all servers under load, twice, so that each must rebuild its tree from its own disk",
+    needs: "hold",
+    lastsMs: 8000,
+    plans: ofThree({ restMs: fc.integer({ min: 300, max: 1500 }) }),
+    steps(plan) {
+      const once = [
+        step.kill("all"),
+        step.start("all"),
+        step.awaitRole("all", "serves", 10_000),
+        wait(plan, "restMs"),
+      ];
+      return [...once, ...once];
+    },
+  },
+  {
+    name: "slow-power-cut",
+    summary: "slows down all disks, and then cuts the power of all servers",
+    needs: "hold",
+    alsoNeeds: ["slow-disk", "power-cut"],
+    lastsMs: 8000,
+    plans: ofThree({
+      delayMs: fc.integer({ min: 200, max: 900 }),
+      slowMs: fc.integer({ min: 1000, max: 2500 }),
+    }),
+    steps(plan) {
+      return [
+        step.fault("slow-disk", "all", Math.round(numberOf(plan, "delayMs", 500, [1, 60_000]))),
+        wait(plan, "slowMs"),
+        step.fault("power-cut", "all"),
+        step.undo("slow-disk", "all"),
+        step.start("all"),
+        step.awaitRole("all", "serves", 10_000),
+      ];
+    },
+  },
+  {
+    name: "late-requests",
+    summary: "delays the requests that a follower forwards, while its clients move to other servers",
+    needs: "hold",
+    lastsMs: 5000,
+    plans: ofThree({
+      firstMs: fc.integer({ min: 1400, max: 1900 }),
+      secondMs: fc.integer({ min: 1400, max: 2400 }),
+    }),
+    steps(plan) {
+      const [one, other] = followers(plan);
+      return [
+        step.hold(["REQUEST"], one, "L"),
+        wait(plan, "firstMs"),
+        step.releaseAll,
+        step.sleep(500),
+        step.hold(["REQUEST"], other, "L"),
+        wait(plan, "secondMs"),
+      ];
+    },
+  },
+];
+
+/** With fewer than three servers there are not enough left to continue. */
+function ofThree(
+  parts: Readonly<Record<string, Arbitrary<string | number | boolean>>>,
+): (voters: number) => Arbitrary<FaultPlan> | undefined {
+  return (voters) => (voters < 3 ? undefined : fc.record({ ...parts, swapped: fc.boolean() }));
+}
+
+/** Two followers, in either order. */
+function followers({ swapped }: FaultPlan): readonly [string, string] {
+  return swapped === true ? ["B", "A"] : ["A", "B"];
+}
+
+function wait(plan: FaultPlan, name: string): ScheduleStep {
+  return step.sleep(Math.round(numberOf(plan, name, 500, [1, 60_000])));
+}
+
+/** A word of a plan, which may come from a file. */
+function textOf(plan: FaultPlan, name: string, usual: string): string {
+  const value = plan[name];
+  return typeof value === "string" ? value : usual;
+}

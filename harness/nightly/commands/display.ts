@@ -1,0 +1,117 @@
+import { redact } from "../../../model/secrets.ts";
+import type { JobResult } from "../../../results/nightly/index.ts";
+import { duration } from "../../terminal/progress.ts";
+import type { Verbosity } from "../../terminal/summary.ts";
+import { verdictMarks } from "../../terminal/verdicts.ts";
+import type { Job } from "../plan/job.ts";
+import type { JobListener } from "../scheduler/job-scheduler.ts";
+
+/** Shows a plan's progress on standard error. */
+export interface Display extends JobListener {
+  done(): void;
+}
+
+/**
+ * Bars on a terminal, plain lines elsewhere. `total` is the number of jobs, `already` how many an earlier session
+ * did.
+ */
+export async function makeDisplay(total: number, already: number, { quiet }: Verbosity): Promise<Display> {
+  const stream = process.stderr;
+  if (quiet === true) return plainDisplay(total, already, () => {});
+  if (stream.isTTY && process.env["TERM"] !== "dumb") return barDisplay(total, already, stream);
+  return plainDisplay(total, already, (line) => stream.write(`${redact(line)}\n`));
+}
+
+function plainDisplay(total: number, already: number, write: (line: string) => void): Display {
+  let ended = already;
+  return {
+    started: () => {},
+    postponed: (job, reason) => write(`${job.id} could not start and will be tried again: ${reason}`),
+    ended: (job, result) => write(`[${++ended}/${total}] ${lineOf(job, result)}`),
+    note: write,
+    done: () => {},
+  };
+}
+
+/** "holds     register-embedded-kill-7, 4.2 s". */
+export function lineOf(job: Job, { verdict, seconds, status, detail }: JobResult): string {
+  const mark = verdictMarks[verdict];
+  const more =
+    status === "done" ? "" : `: ${status}${detail === "" || detail === status ? "" : `, ${detail}`}`;
+  return `${mark}  ${job.id}, ${duration(1000 * seconds)}${more}`;
+}
+
+const frameMs = 500;
+/** The largest share of a job's expected time that the bar shows, because the job may take longer. */
+const almost = 0.99;
+
+async function barDisplay(total: number, already: number, stream: NodeJS.WriteStream): Promise<Display> {
+  const { MultiBar } = (await import("cli-progress")).default;
+  const bars = new MultiBar({
+    stream,
+    format: "{bar} {percentage}%  {text}",
+    barCompleteChar: "█",
+    barIncompleteChar: "░",
+    barsize: 20,
+    hideCursor: true,
+    clearOnComplete: true,
+    gracefulExit: false,
+    fps: 4,
+  });
+  const startMs = Date.now();
+  const counts = { holds: 0, violated: 0, "known-defect": 0, unknown: 0 };
+  let ended = already;
+  const whole = bars.create(total, already, { text: "" });
+  const running = new Map<string, { bar: typeof whole; job: Job; startMs: number }>();
+  const draw = (): void => {
+    const now = Date.now();
+    for (const { bar, job, startMs: since } of running.values()) {
+      const share = Math.min(almost, (now - since) / job.expectedMs);
+      bar.update(Math.round(1000 * share), { text: `${job.id}  ${duration(now - since)}` });
+    }
+    const told = Object.entries(counts).filter(([, count]) => count > 0);
+    const doneNow = ended - already;
+    const left =
+      doneNow === 0 ? "" : `, about ${duration(((now - startMs) / doneNow) * (total - ended))} left`;
+    const text = [`${ended} of ${total}`, ...told.map(([verdict, count]) => `${count} ${verdict}`)].join(
+      ", ",
+    );
+    whole.update(ended, { text: `${text}${left}` });
+  };
+  const timer = setInterval(draw, frameMs);
+  timer.unref();
+  const log = (line: string): void => {
+    bars.log(`${redact(line)}\n`);
+    draw();
+  };
+  return {
+    started(job) {
+      // A job starts a second time if its worker was lost.
+      forget(job);
+      running.set(job.id, { bar: bars.create(1000, 0, { text: job.id }), job, startMs: Date.now() });
+    },
+    postponed(job, reason) {
+      forget(job);
+      log(`${job.id} could not start and will be tried again: ${reason}`);
+    },
+    ended(job, result) {
+      forget(job);
+      ended++;
+      counts[result.verdict]++;
+      if (result.verdict === "holds") draw();
+      else log(lineOf(job, result));
+    },
+    note: log,
+    done() {
+      clearInterval(timer);
+      bars.stop();
+    },
+  };
+
+  function forget(job: Job): void {
+    const entry = running.get(job.id);
+    if (entry === undefined) return;
+    running.delete(job.id);
+    bars.remove(entry.bar);
+  }
+}

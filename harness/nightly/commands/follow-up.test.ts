@@ -1,0 +1,32 @@
+import { expect, test } from "vitest";
+import { parseRunSpec } from "../../run/parse-spec.ts";
+import { runJob } from "../plan/jobs-of-plan.ts";
+import { notRun } from "../scheduler/job-result.ts";
+import { onBaseline } from "./follow-up.ts";
+
+const spec = parseRunSpec("api", { cluster: "docker", image: "my/zookeeper", vary: true, seed: 7 });
+
+/** The stock release breaks these properties, one in each run. */
+async function compared(broken: readonly string[]): Promise<readonly [string, readonly string[]]> {
+  const commands: string[] = [];
+  const sentence = await onBaseline(runJob("api", spec), spec, "3.9.6", "responses", async (job) => {
+    const name = broken[commands.push(job.words.join(" ")) - 1];
+    const failed = name === undefined ? [] : [{ name, verdict: "violated" as const, summary: "" }];
+    return { ...notRun(job, ""), status: "done", failed };
+  });
+  return [sentence, commands];
+}
+
+test("the baseline repeats the job with its seed on the stock release", async () => {
+  const [sentence, commands] = await compared([]);
+  expect(sentence).toMatch(/^Only your build/);
+  expect(commands).toHaveLength(3);
+  expect(commands[0]).toMatch(/--seed 7 .*--vary .*--release 3\.9\.6$/);
+  expect(commands[0]).not.toContain("--image");
+});
+
+test("only the same property counts as the same failure", async () => {
+  expect((await compared(["watch-events", "responses"]))[0]).toBe(
+    "Stock too: 3.9.6 breaks it in run 2 of the same job.",
+  );
+});

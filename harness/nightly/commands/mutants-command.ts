@@ -1,0 +1,71 @@
+import { availableParallelism } from "node:os";
+import { defaultRelease, plural } from "../../../model/index.ts";
+import { print, printJson } from "../../terminal/command-line.ts";
+import { exitCodeOf } from "../../terminal/exit-codes.ts";
+import { withInterruption } from "../../terminal/interruption.ts";
+import { ownCommand } from "../../terminal/own-command.ts";
+import { duration } from "../../terminal/progress.ts";
+import { shortPath, printSummary } from "../../terminal/summary.ts";
+import { type MutantScore, findMutants, mutantName, scoreMutants } from "../mutants/score.ts";
+import { openScoreSheet } from "../mutants/score-sheet.ts";
+import { linesOfScore, mutantsTerminalSummary } from "../mutants/summary.ts";
+import { trialsIn } from "../mutants/trial.ts";
+import { jobsOf } from "../plan/jobs-of-plan.ts";
+import { formatPlan, parsePlan } from "../plan/plan.ts";
+import { shippedPlans } from "../plan/shipped.ts";
+
+interface MutantsFlags {
+  readonly mutants?: string;
+  /** For each mutant, in ms. */
+  readonly time?: number;
+  readonly seed?: number;
+  readonly processors?: number;
+  readonly fresh?: boolean;
+  readonly print?: boolean;
+  readonly json?: boolean;
+  readonly quiet?: boolean;
+  readonly results: string;
+}
+
+const usualMs = 15 * 60_000;
+
+/**
+ * `zabcheck nightly mutants`: runs the plan `docker` against the mutants, and prints which ones it caught. The exit code is 0
+ * if it caught all, and 2 otherwise. Throws InputError and OperationError.
+ */
+export async function mutantsCommand(flags: MutantsFlags): Promise<void> {
+  const { time = usualMs, processors = availableParallelism() } = flags;
+  const mutants = findMutants(flags.mutants);
+  // A model cannot catch a mutant of the servers.
+  const { explorations: _, ...written } = await shippedPlans["docker"]!(time, 1, [defaultRelease]);
+  if (flags.print === true) return print(formatPlan(written));
+  const { results, fresh = false } = flags;
+  const sheet = openScoreSheet({ results, name: "mutants", written, seed: flags.seed, fresh }, mutants);
+  const { directory, seed, scores } = sheet;
+  const jobs = jobsOf(await parsePlan(written, "docker"), seed);
+  const note = (line: string): void => void process.stderr.write(`${line}\n`);
+  const show = (score: MutantScore): void => {
+    if (flags.quiet !== true)
+      for (const line of linesOfScore(score)) (flags.json === true ? note : print)(line);
+  };
+  note(`${scores.length === 0 ? "night" : "resuming"} ${shortPath(directory)}`);
+  note(`seed ${seed}, ${plural(mutants.length, "mutant")}, at most ${duration(time)} each`);
+  scores.forEach(show);
+  await withInterruption(async (stop) => {
+    const waiting = mutants.filter((rules) => scores.every(({ mutant }) => mutant !== mutantName(rules)));
+    await scoreMutants(waiting, jobs, {
+      timeMs: time,
+      parallel: Math.max(1, Math.floor(processors / 2)),
+      stop,
+      tryMutants: trialsIn({ directory, command: ownCommand() }, stop),
+      onScore(score) {
+        sheet.add(score);
+        show(score);
+      },
+    });
+  }, note);
+  const summary = mutantsTerminalSummary(scores, mutants.length, directory);
+  if (flags.json === true) printJson({ verdict: summary.outcome, checks: [], directory, scores });
+  else printSummary(summary, flags);
+  process.exitCode = exitCodeOf(summary.outcome);
+}

@@ -1,0 +1,323 @@
+import { existsSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import { machineMemory } from "../../../checkers/machine-memory.ts";
+import {
+  InputError,
+  type Json,
+  type JsonObject,
+  defaultRelease,
+  fieldsOf,
+  plural,
+  redactData,
+} from "../../../model/index.ts";
+import { verdictsOf, type NightlySummary } from "../../../results/nightly/index.ts";
+import { reproductionsForBuilds } from "../../defects/reproductions.ts";
+import { readLogPatterns } from "../../analysis/log-patterns.ts";
+import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
+import { print, printJson, printNote } from "../../terminal/command-line.ts";
+import type { GivenOptions } from "../../terminal/given-options.ts";
+import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
+import { withInterruption } from "../../terminal/interruption.ts";
+import type { KnownDefects } from "../../terminal/known-defects.ts";
+import { hintOfNames } from "../../terminal/names.ts";
+import { ownCommand } from "../../terminal/own-command.ts";
+import { printSummary, type Verbosity } from "../../terminal/summary.ts";
+import { parsePlan, formatPlan, readPlan, type NightlyPlan, type WrittenPlan } from "../plan/plan.ts";
+import { shippedPlans } from "../plan/shipped.ts";
+import type { QueueAddress } from "../queue/address.ts";
+import { localExecutor, type JobExecutor } from "../scheduler/job-executor.ts";
+import { runJobs } from "../scheduler/job-scheduler.ts";
+import { type Capacity, memoryShare } from "../scheduler/next-job.ts";
+import { openNightlyRun, type NightlyRun } from "../scheduler/nightly.ts";
+import { retain } from "../scheduler/retention.ts";
+import { earlierSummaries } from "../summary/earlier-runs.ts";
+import { nightlyTerminalSummary } from "../summary/text.ts";
+import { writeSummary } from "../summary/write-summary.ts";
+import { makeDisplay, type Display } from "./display.ts";
+import { followUp } from "./follow-up.ts";
+import { requirePartitions } from "./require-partitions.ts";
+import { decidingOutcome, summarize } from "./summarize.ts";
+
+/** The options of `zabcheck nightly`. */
+export interface NightlyFlags extends Verbosity {
+  readonly print?: boolean;
+  readonly time?: number;
+  /** The releases for the plan `docker`, separated by commas. */
+  readonly release?: string;
+  readonly memory?: number;
+  readonly processors?: number;
+  readonly seed?: number;
+  readonly fresh?: boolean;
+  readonly record?: boolean;
+  readonly queue?: QueueAddress;
+  readonly baseline?: string;
+  readonly mutants?: string;
+  readonly logPatterns?: string;
+  readonly knownDefects?: KnownDefects;
+  readonly results: string;
+  readonly json?: boolean;
+}
+
+/**
+ * Runs `zabcheck nightly PLAN`. The exit code is 0 if all jobs hold, 1 after a violation, 3 after a known defect
+ * with `--known-defects fail`, 2
+ * if something is unknown or did not run, 64 for an invalid plan, and 70 if nothing could start or the disk is full.
+ */
+export async function nightlyCommand(
+  word: string,
+  flags: NightlyFlags,
+  build: RunOptions,
+  given: GivenOptions,
+): Promise<void> {
+  if (flags.print === true)
+    given.refuse(
+      ["--seed", "--fresh", "--queue", "--baseline", "--known-defects", "--memory", "--mutants"],
+      "--print",
+    );
+  refuseBoth(flags);
+  if (word === "mutants" && !existsSync(word)) {
+    given.allowOnly(optionsOfMutants, "the plan 'mutants'");
+    return (await import("./mutants-command.ts")).mutantsCommand(flags);
+  }
+  if (flags.mutants !== undefined)
+    throw new InputError("--mutants needs the plan 'mutants'", "use: zabcheck nightly mutants");
+  const { name, written: plan } = withBuild(withPatterns(await planOf(word, flags, build), flags), build);
+  const written = flags.record === true ? { ...plan, record: true } : plan;
+  const parsed = await parsePlan(written, name);
+  refuseIgnored(given, parsed, name);
+  if (flags.print === true) {
+    print(formatPlan(redactData(written)));
+    return;
+  }
+  // Checks this before it creates a nightly run that nobody could work on.
+  if (flags.queue !== undefined) await (await import("../queue/address.ts")).tryRedis(flags.queue);
+  else await requirePartitions(parsed, flags.quiet === true ? () => {} : printNote);
+  const { results, seed, fresh } = flags;
+  const { nightlyRun, state } = await openNightlyRun({ results, name, written, seed, fresh: fresh === true });
+  const display = await makeDisplay(nightlyRun.jobs.length, state?.results.size ?? 0, flags);
+  display.note(
+    state === undefined
+      ? `nightly run ${nightlyRun.directory}, seed ${nightlyRun.seed}, ${plural(nightlyRun.jobs.length, "job")}`
+      : `resuming ${nightlyRun.directory}: ${state.results.size} of ${nightlyRun.jobs.length} jobs are done`,
+  );
+  const summary = await carryOut(nightlyRun, state, display, word, flags);
+  if (flags.json === true)
+    printJson({
+      verdict: summary.verdict,
+      checks: verdictsOf(summary),
+      directory: nightlyRun.directory,
+      summary,
+    });
+  else printSummary(nightlyTerminalSummary(summary, nightlyRun.directory), flags);
+  process.exitCode = exitCodeOfNightlyRun(summary);
+}
+
+const optionsOfMutants = [
+  "--mutants",
+  "--time",
+  "--seed",
+  "--processors",
+  "--fresh",
+  "--print",
+  "--results",
+  "--json",
+  "--verbose",
+  "--quiet",
+];
+
+/** Throws InputError for an option that no job of the plan would use, and for settings that some real servers would not have. */
+function refuseIgnored(
+  given: GivenOptions,
+  { runs, reproductions, reproduceOn }: NightlyPlan,
+  name: string,
+): void {
+  const ofBuild = reproduceOn === undefined ? ["--distribution", "--image", "--fixed"] : [];
+  const ofSettings = ["--config", "--set", "--jvm"];
+  if (reproductions.length === 0)
+    given.refuse(["--record"], `the plan '${name}', which has no reproductions`);
+  else
+    given.refuse(
+      ofSettings,
+      `the reproductions of the plan '${name}', which have their own settings`,
+      "use a plan without them",
+    );
+  if (
+    !runs.some(({ combinations }) => combinations.some(({ options }) => clusterKindOf(options) === "docker"))
+  )
+    given.refuse(
+      [...ofBuild, ...ofSettings, "--baseline", "--log-patterns"],
+      `the plan '${name}', which has no runs on ZooKeeper in Docker`,
+      "use the plan docker",
+    );
+}
+
+interface NamedPlan {
+  readonly name: string;
+  readonly written: WrittenPlan;
+}
+
+/** Gives the user's build and settings to all runs on ZooKeeper in Docker, and the build to the reproductions. */
+function withBuild({ name, written }: NamedPlan, build: RunOptions): NamedPlan {
+  if (Object.keys(build).length === 0) return { name, written };
+  const runs = Array.isArray(written["runs"]) ? written["runs"].map(fieldsOf) : [];
+  const isInDocker = (run: RunOptions): boolean => clusterKindOf(run) === "docker";
+  const replaced =
+    (build.image ?? build.distribution) === undefined ? [] : ["release", "releases", "image", "distribution"];
+  const changed = (run: JsonObject): JsonObject => ({
+    ...Object.fromEntries(Object.entries(run).filter(([key]) => !replaced.includes(key))),
+    ...(build as JsonObject),
+    // These add to those of the plan.
+    ...(build.set === undefined ? {} : { set: { ...fieldsOf(run["set"]), ...fieldsOf(build.set) } }),
+    ...(build.jvm === undefined ? {} : { jvm: [run["jvm"] ?? [], build.jvm as Json].flat() }),
+  });
+  const plan = { ...written, runs: runs.map((run) => (isInDocker(run) ? changed(run) : run)) };
+  const reproduceOn = Object.fromEntries(
+    Object.entries(build as JsonObject).filter(([key]) => ["distribution", "image", "fixed"].includes(key)),
+  );
+  const hasReproductions = [written["reproductions"] ?? []].flat().length > 0;
+  return { name, written: hasReproductions && replaced.length > 0 ? { ...plan, reproduceOn } : plan };
+}
+
+/** The patterns become part of the plan, so that a resumed nightly run uses the same ones. */
+function withPatterns({ name, written }: NamedPlan, { logPatterns }: NightlyFlags): NamedPlan {
+  if (logPatterns === undefined) return { name, written };
+  const patterns = readLogPatterns(logPatterns) as unknown as readonly Json[];
+  return { name, written: { ...written, logPatterns: patterns } };
+}
+
+/** A built-in plan depends on `--time` and on how many jobs the machine can run at once. */
+async function planOf(
+  word: string,
+  flags: NightlyFlags,
+  { image, distribution }: RunOptions,
+): Promise<NamedPlan> {
+  const make = existsSync(word) ? undefined : shippedPlans[word];
+  if (make === undefined && /^[\w-]+$/.test(word) && !existsSync(word)) {
+    const names = [...Object.keys(shippedPlans), "mutants"];
+    throw new InputError(`unknown plan '${word}'`, `${hintOfNames(word, names)}; or a file: ./my-plan.json`);
+  }
+  const releases = flags.release?.split(",").map((each) => each.trim());
+  if (releases !== undefined && (make === undefined || word !== "docker"))
+    throw new InputError(
+      `--release: the plan '${word}' has releases of its own`,
+      "use it with the plan docker",
+    );
+  const isOwnBuild = (image ?? distribution) !== undefined;
+  if (isOwnBuild && releases !== undefined)
+    throw new InputError("--release excludes --image and --distribution", "give one of them");
+  if (make === undefined) return readPlan(word);
+  const { processors } = capacityOf({}, flags);
+  const written = await make(
+    flags.time,
+    Math.max(1, Math.floor(processors / 2)),
+    isOwnBuild ? [defaultRelease] : releases,
+  );
+  // The defects of other products say nothing about a build.
+  const isNarrowed = isOwnBuild && word === "defects";
+  return {
+    name: word,
+    written: isNarrowed
+      ? { ...written, reproductions: reproductionsForBuilds.map(({ name }) => name) }
+      : written,
+  };
+}
+
+async function carryOut(
+  nightlyRun: NightlyRun,
+  state: Parameters<typeof runJobs>[0]["state"],
+  display: Display,
+  word: string,
+  flags: NightlyFlags,
+): Promise<NightlySummary> {
+  const { plan, directory, name } = nightlyRun;
+  const { results } = flags;
+  const makeRoom = (): void => {
+    // Deletes everything that may be deleted.
+    const { runs } = retain(results, name, { size: 0 }, Date.now(), (run) => run.startsWith(directory));
+    if (runs > 0)
+      display.note(`the disk is nearly full: ${runs} passing runs of earlier nightly runs were deleted`);
+  };
+  const { executor, capacity, close } = await chooseExecutor(nightlyRun, flags, display);
+  try {
+    const earlier = earlierSummaries(results, nightlyRun, display.note);
+    const budgetMs = flags.time ?? plan.time;
+    const deadlineMs = performance.now() + (budgetMs ?? 0);
+    const outcome = await withInterruption(
+      (interruption) =>
+        runJobs({
+          ...{ nightlyRun, state, interruption, makeRoom, executor, capacity },
+          budgetMs,
+          observer: display,
+        }),
+      display.note,
+    );
+    let summary = summarize(nightlyRun, outcome, earlier, word, flags.knownDefects);
+    writeSummary(directory, summary);
+    if (outcome.ending === "finished" || outcome.ending === "out of time") {
+      const options = {
+        baseline: flags.baseline,
+        leftMs: deadlineMs - performance.now(),
+        note: display.note,
+      };
+      const failures = await withInterruption(
+        (stop) => followUp(nightlyRun, summary.failures, { ...options, stop }),
+        display.note,
+      );
+      summary = { ...summary, failures };
+      writeSummary(directory, summary);
+    }
+    const { runs } = retain(results, name, plan.keep, Date.now());
+    if (runs > 0) display.note(`${runs} old passing runs were deleted`);
+    return summary;
+  } finally {
+    display.done();
+    await close();
+  }
+}
+
+function refuseBoth({ queue, memory, processors }: NightlyFlags): void {
+  if (queue === undefined || (memory === undefined && processors === undefined)) return;
+  throw new InputError(
+    "--memory and --processors limit this machine, which runs no jobs with --queue",
+    "use them with zabcheck worker",
+  );
+}
+
+interface Execution {
+  readonly executor: JobExecutor;
+  readonly capacity: Capacity;
+  readonly close: () => Promise<void>;
+}
+
+/**
+ * Jobs run on this machine, or on workers that take them from the queue. A job that is too large for one worker waits
+ * for another.
+ */
+async function chooseExecutor(nightlyRun: NightlyRun, flags: NightlyFlags, display: Display): Promise<Execution> {
+  if (flags.queue === undefined) {
+    const executor = localExecutor({ directory: nightlyRun.directory, command: ownCommand() });
+    return { executor, capacity: capacityOf(nightlyRun.plan, flags), close: async () => undefined };
+  }
+  const { openQueue } = await import("../queue/queue-executor.ts");
+  const executor = await openQueue(flags.queue, nightlyRun, display.note);
+  const boundless = { memoryBytes: Number.POSITIVE_INFINITY, processors: Number.POSITIVE_INFINITY };
+  return { executor, capacity: boundless, close: () => executor.close() };
+}
+
+function capacityOf(
+  plan: Pick<NightlyPlan, "memory" | "processors">,
+  { memory, processors }: NightlyFlags,
+): Capacity {
+  return {
+    memoryBytes: memory ?? plan.memory ?? memoryShare * machineMemory(),
+    processors: processors ?? plan.processors ?? availableParallelism(),
+  };
+}
+
+function exitCodeOfNightlyRun(summary: NightlySummary): number {
+  const { ending, jobs } = summary;
+  const verdict = decidingOutcome(summary);
+  if (verdict === "violated") return exitCodes.violated;
+  const nothingStarted = jobs.every(({ status }) => status === "could not start");
+  return ending === "the disk is full" || nothingStarted ? exitCodes.internal : exitCodeOf(verdict);
+}

@@ -1,0 +1,244 @@
+import { expect, test } from "vitest";
+import { type FaultEvidence, type RunEvidence } from "../../../results/index.ts";
+import {
+  headline,
+  nightlySummarySchema,
+  type NightlySummary,
+  type JobResult,
+} from "../../../results/nightly/index.ts";
+import { job as jobNamed } from "../testing/jobs.ts";
+import type { Job } from "../plan/job.ts";
+import { notRun } from "../scheduler/job-result.ts";
+import type { NightlyRun } from "../scheduler/nightly.ts";
+import { summarize } from "./summarize.ts";
+
+const fault: FaultEvidence = {
+  ...{ id: 0, family: "kill", label: "kill leader", outcome: "applied" },
+  ...{ operationsInFlight: 3, watchesPending: 2, effects: { disconnections: 4 } },
+};
+
+const evidence: RunEvidence = {
+  ...{ elections: 2, deposedLeaders: 1, synchronizations: { DIFF: 3, TRUNC: 1, SNAP: 0 } },
+  ...{ disconnections: 4, movedSessions: 3, expiredSessions: 0, unanswered: 1, staleReads: 5 },
+  ...{ staleSyncedReads: null, faults: [fault] },
+};
+
+function job(id: string, workload = "register", where = "embedded", faults = "kill"): Job {
+  return { ...jobNamed(id, []), topic: { kind: "run", name: workload, where, faults, seed: 7 } };
+}
+
+function done(change: Partial<JobResult> = {}): JobResult {
+  return {
+    ...notRun(job("x"), ""),
+    ...{ status: "done", verdict: "holds", held: ["order"], operations: 10, evidence },
+    ...change,
+  };
+}
+
+const broken = (name: string): Partial<JobResult> => ({
+  verdict: "violated",
+  failed: [{ name, verdict: "violated", summary: `${name} ran back` }],
+  held: [],
+});
+
+let nightlyRuns = 0;
+function nightlyRun(
+  results: readonly (readonly [Job, JobResult])[],
+  earlier: readonly NightlySummary[] = [],
+  ending: NightlySummary["ending"] = "finished",
+  knownDefects: NightlySummary["knownDefects"] = "fail",
+): NightlySummary {
+  const startedAt = new Date(Date.UTC(2026, 0, 1 + nightlyRuns++)).toISOString();
+  const of: NightlyRun = {
+    ...{ directory: "/night", name: "test", written: {}, seed: 1, startedAt, zabcheck: "0" },
+    plan: { attempts: 3, keep: {}, runs: [], explorations: [], reproductions: [] },
+    jobs: results.map(([each]) => each),
+  };
+  const outcome = {
+    ending,
+    results: new Map(results.map(([each, result]) => [each.id, result])),
+    starts: new Map(results.map(([each]) => [each.id, 1])),
+  };
+  const summary = summarize(of, outcome, earlier, "plan.json", knownDefects);
+  expect(nightlySummarySchema.safeParse(summary).error).toBeUndefined();
+  return summary;
+}
+
+test("groups failures of the same property in the same place, whatever their seeds and faults", () => {
+  const { failures, verdict } = nightlyRun([
+    [job("a"), done(broken("order"))],
+    [job("b", "register", "embedded", "pause"), done(broken("order"))],
+    [job("c", "register", "zookeeper 3.9.5"), done(broken("order"))],
+    [job("d"), done(broken("watches"))],
+    [job("e"), done()],
+  ]);
+  expect(failures.map(({ property, where, jobs }) => [property, where, jobs.map(({ id }) => id)])).toEqual([
+    ["order", "register on embedded", ["a", "b"]],
+    ["order", "register on zookeeper 3.9.5", ["c"]],
+    ["watches", "register on embedded", ["d"]],
+  ]);
+  expect(verdict).toBe("violated");
+});
+
+test("a failure is new in its first nightly run, then known since that nightly run, and gone when it does not occur again", () => {
+  const first = nightlyRun([[job("a"), done(broken("order"))]]);
+  expect(first.failures[0]).toMatchObject({ isNew: true, since: first.startedAt });
+  expect([first.comparedWith, first.gone]).toEqual([null, []]);
+  const second = nightlyRun(
+    [
+      [job("a"), done(broken("order"))],
+      [job("b"), done(broken("watches"))],
+    ],
+    [first],
+  );
+  expect(second.failures.map(({ property, isNew, since }) => [property, isNew, since])).toEqual([
+    ["watches", true, second.startedAt],
+    ["order", false, first.startedAt],
+  ]);
+  const third = nightlyRun([[job("a"), done(broken("order"))]], [first, second]);
+  expect(third.failures[0]).toMatchObject({ property: "order", isNew: false, since: first.startedAt });
+  expect(third.gone.map(({ property, since }) => [property, since])).toEqual([["watches", second.startedAt]]);
+  const fourth = nightlyRun([[job("a"), done()]], [first, second, third]);
+  expect([fourth.failures, fourth.gone.length, fourth.verdict]).toEqual([[], 1, "holds"]);
+});
+
+test("the headline calls a known defect a new failure only if it fails the nightly run", () => {
+  const failed = [{ name: "ZOOKEEPER-4882", verdict: "known-defect", summary: "a hole" }] as const;
+  const met = [[job("a"), done({ verdict: "known-defect", failed })]] as const;
+  const before = [nightlyRun([[job("a"), done()]])];
+  expect(headline(nightlyRun(met, before, "finished", "fail"))).toContain("1 failure is new");
+  expect(headline(nightlyRun(met, before, "finished", "report"))).toBe("0 of 1 job holds, 1 met a known defect.");
+});
+
+test("a failure is not gone if the nightly run did not look for it", () => {
+  const first = nightlyRun([[job("a"), done(broken("order"))]]);
+  expect(nightlyRun([[job("a", "leader-election"), done()]], [first]).gone).toEqual([]);
+  expect(nightlyRun([[job("a"), notRun(job("a"), "no time")]], [first]).gone).toEqual([]);
+  expect(nightlyRun([[job("a"), done()]], [first]).gone).toHaveLength(1);
+});
+
+test("an interrupted nightly run counts its unfinished jobs neither as new failures nor as gone ones", () => {
+  const first = nightlyRun([[job("a"), done(broken("order"))]]);
+  const open = done({
+    ...{ status: "ended early", verdict: "unknown" },
+    failed: [{ name: "tested", verdict: "unknown", summary: "ended before its first fault" }],
+  });
+  const unfinished = [
+    [job("a"), notRun(job("a"), "ended early")],
+    [job("b"), open],
+    [job("c"), done()],
+  ] as const;
+  const second = nightlyRun(unfinished, [first], "ended early");
+  expect([second.failures, second.gone, second.verdict]).toEqual([[], [], "unknown"]);
+  // Its violations count, and those that the nightly run before also found are not new.
+  const found = nightlyRun([[job("b"), { ...open, ...broken("watches") }]], [first], "ended early");
+  expect(found.failures.map(({ property }) => property)).toEqual(["watches"]);
+  const third = nightlyRun([[job("a"), done(broken("order"))]], [first, second]);
+  expect(third.failures[0]).toMatchObject({ isNew: false, since: first.startedAt });
+});
+
+test("a nightly run that only reports known defects is unknown if that is what fails it", () => {
+  const defect = { name: "ZOOKEEPER-4882", verdict: "known-defect", summary: "s2: a hole" } as const;
+  const known = [job("d"), done({ verdict: "known-defect", failed: [defect] })] as const;
+  const open = [job("u"), done({ verdict: "unknown" })] as const;
+  expect(nightlyRun([known], [], "finished", "report").verdict).toBe("known-defect");
+  expect(nightlyRun([known, open], [], "finished", "report").verdict).toBe("unknown");
+});
+
+test("a known defect is a failure of its own, listed after what is unknown", () => {
+  const defect = { name: "ZOOKEEPER-4882", verdict: "known-defect", summary: "s2: a hole" } as const;
+  const { failures, verdict } = nightlyRun([
+    [job("h"), { ...notRun(job("h"), "it did not end"), status: "hung" }],
+    [job("d"), done({ verdict: "known-defect", failed: [defect] })],
+  ]);
+  expect(verdict).toBe("known-defect");
+  expect(failures.map(({ property, verdict: each }) => [property, each])).toEqual([
+    ["hung", "unknown"],
+    ["ZOOKEEPER-4882", "known-defect"],
+  ]);
+});
+
+test("jobs without verdicts are unknown, grouped by how they ended, after violations", () => {
+  const hung: JobResult = { ...notRun(job("h"), "it did not end within 5 s"), status: "hung" };
+  const { failures, verdict } = nightlyRun([
+    [job("h"), hung],
+    [job("i"), hung],
+    [job("n"), notRun(job("n"), "there was no time left")],
+    [
+      job("u"),
+      done({ verdict: "unknown", failed: [{ name: "order", verdict: "unknown", summary: "no time" }] }),
+    ],
+  ]);
+  expect(verdict).toBe("unknown");
+  expect(failures.map(({ property, jobs }) => [property, jobs.length])).toEqual([
+    ["hung", 2],
+    ["not run", 1],
+    ["order", 1],
+  ]);
+  const mixed = nightlyRun([
+    [job("h"), hung],
+    [job("b"), done(broken("order"))],
+  ]);
+  expect(mixed.failures.map(({ verdict: each }) => each)).toEqual(["violated", "unknown"]);
+});
+
+test("sums up what runs exercised, by workload and fault, and by workload and server", () => {
+  const idle = { ...fault, effects: {} };
+  const skipped = { ...fault, outcome: "skipped" as const, effects: {} };
+  const { coverage } = nightlyRun([
+    [job("a"), done()],
+    [job("b"), done({ evidence: { ...evidence, faults: [fault, idle, skipped] } })],
+    [
+      job("c", "leader-election"),
+      done({ evidence: { ...evidence, elections: null, synchronizations: null } }),
+    ],
+    [job("d"), notRun(job("d"), "no time")],
+  ]);
+  expect(coverage.cells).toEqual([
+    { workload: "leader-election", fault: "kill", runs: 1, applied: 1, effective: 1 },
+    { workload: "register", fault: "kill", runs: 2, applied: 3, effective: 2 },
+  ]);
+  expect(coverage.figures.find(({ workload }) => workload === "register")).toMatchObject({
+    ...{ runs: 2, operations: 20, elections: 4, deposedLeaders: 2, staleReads: 10 },
+    ...{ synchronizations: { DIFF: 6, TRUNC: 2, SNAP: 0 }, operationsInFlight: 3, watchesPending: 2 },
+  });
+  expect(coverage.figures.find(({ workload }) => workload === "leader-election")?.elections).toBe(0);
+});
+
+test("names exactly what no nightly run has exercised", () => {
+  const lazy = { ...evidence, elections: 1, deposedLeaders: 0, faults: [{ ...fault, effects: {} }] };
+  const vacuous = { vacuous: ["multi"], held: ["order"] };
+  const first = nightlyRun([
+    [job("a", "register", "embedded", "kill,pause"), done({ evidence: lazy, ...vacuous })],
+  ]);
+  expect(first.coverage.never).toEqual([
+    "kill with an effect: in register",
+    "pause with an effect: in register",
+    "embedded: an election after the first",
+    "embedded: a deposed leader",
+    "embedded: a synchronization by SNAP",
+    "the property multi",
+  ]);
+  const second = nightlyRun([[job("a", "register", "embedded", "kill,pause"), done(vacuous)]], [first]);
+  expect(second.coverage.never).toEqual([
+    "pause with an effect: in register",
+    "embedded: a synchronization by SNAP",
+    "the property multi",
+  ]);
+  // What an earlier nightly run has exercised is not missing now.
+  const third = nightlyRun(
+    [[job("a", "register", "embedded", "kill,pause"), done({ evidence: lazy, held: ["order", "multi"] })]],
+    [first, second],
+  );
+  expect(third.coverage.never).toEqual([
+    "pause with an effect: in register",
+    "embedded: a synchronization by SNAP",
+  ]);
+});
+
+test("names workloads and faults that the plan leaves out", () => {
+  const { unplanned } = nightlyRun([[job("a"), done()]]).coverage;
+  expect(unplanned).toContain("the workload leader-election");
+  expect(unplanned).toContain("the fault pause");
+  expect(unplanned).not.toContain("the fault kill");
+});

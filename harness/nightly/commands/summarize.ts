@@ -1,0 +1,66 @@
+import { type Outcome, worst } from "../../../checkers/index.ts";
+import {
+  failuresOf,
+  goneSince,
+  nightlyRunBefore,
+  type JobSummary,
+  type NightlySummary,
+} from "../../../results/nightly/index.ts";
+import { quoted } from "../../terminal/command-line.ts";
+import { counted, type KnownDefects } from "../../terminal/known-defects.ts";
+import { version } from "../../terminal/version.ts";
+import type { NightlyRunOutcome } from "../scheduler/job-scheduler.ts";
+import type { NightlyRun } from "../scheduler/nightly.ts";
+import { coverageOf } from "../summary/coverage.ts";
+
+/** Summarises a nightly run and compares it with earlier nightly runs. */
+export function summarize(
+  nightlyRun: NightlyRun,
+  outcome: NightlyRunOutcome,
+  earlier: readonly NightlySummary[],
+  planWord: string,
+  knownDefects: KnownDefects = "fail",
+): NightlySummary {
+  const { jobs, startedAt, name, seed } = nightlyRun;
+  const { results, starts, ending } = outcome;
+  const before = nightlyRunBefore(earlier);
+  const failures = failuresOf(jobs, results, startedAt, before, ending);
+  const summaries = jobs.flatMap(({ id, topic }): readonly JobSummary[] => {
+    const result = results.get(id);
+    if (result === undefined) return [];
+    const { evidence: _, ...rest } = result;
+    return [{ id, topic, ...rest, starts: starts.get(id) ?? 0 }];
+  });
+  const deciding = decidingOutcome({ jobs: summaries, knownDefects });
+  return {
+    format: "zabcheck-night-summary",
+    formatVersion: 2,
+    zabcheck: version(),
+    plan: name,
+    seed,
+    startedAt,
+    endedAt: new Date().toISOString(),
+    ending,
+    // A known defect that passes must not stand before what fails the nightly run.
+    verdict: deciding === "holds" ? worst(summaries.map(({ verdict }) => verdict)) : deciding,
+    knownDefects,
+    failures,
+    gone: goneSince(before, failures, jobs, results),
+    comparedWith: before?.startedAt ?? null,
+    jobs: summaries,
+    coverage: coverageOf(jobs, results, earlier),
+    command: `zabcheck nightly ${quoted(planWord)} --fresh --seed ${seed}`,
+  };
+}
+
+/** The outcome that decides a nightly run's exit code. */
+export function decidingOutcome({
+  jobs,
+  knownDefects,
+}: Pick<NightlySummary, "jobs" | "knownDefects">): Outcome {
+  const outcomes = jobs.flatMap(({ verdict, failed, status }) => [
+    ...[verdict, ...failed.map((each) => each.verdict)],
+    ...(status === "done" ? [] : ["unknown" as const]),
+  ]);
+  return worst(counted(outcomes, knownDefects));
+}

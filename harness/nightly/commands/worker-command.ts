@@ -1,0 +1,238 @@
+import { availableParallelism } from "node:os";
+import { machineMemory } from "../../../checkers/machine-memory.ts";
+import { WaitingError, Worker, type Job as Entry } from "bullmq";
+import type { Redis } from "ioredis";
+import { OperationError } from "../../../model/index.ts";
+import { printNote } from "../../terminal/command-line.ts";
+import { withInterruption } from "../../terminal/interruption.ts";
+import { ownCommand } from "../../terminal/own-command.ts";
+import { version } from "../../terminal/version.ts";
+import { connectRedis, type QueueAddress } from "../queue/address.ts";
+import { ArchiveTooLarge, sendFolder } from "../queue/archive.ts";
+import { keepForGood, makeJobFolder, removeJobFolder, sweepJobFolders } from "../queue/job-folders.ts";
+import {
+  archiveKey,
+  queueName,
+  readOrder,
+  stopKey,
+  thisHost,
+  type JobDelivery,
+  type Order,
+} from "../queue/orders.ts";
+import { doJob } from "../scheduler/do-job.ts";
+import type { JobOutcome } from "../scheduler/job-result.ts";
+import { nextJob, type Capacity, memoryShare } from "../scheduler/next-job.ts";
+import { lineOf } from "./display.ts";
+
+/** If a job has lost this many workers, it is probably killing them, and is abandoned. */
+const lostMax = 2;
+/** How often to check whether a plan wants to end its jobs. */
+const lookMs = 1000;
+
+/**
+ * Runs `zabcheck worker`: takes jobs from a queue, as many at a time as memory and processors allow, until it is
+ * interrupted. Then its running jobs go back to the queue. The exit code is 0, or 70 if no Redis server answers or if
+ * a plan has another version.
+ */
+export async function workerCommand(flags: WorkerFlags): Promise<void> {
+  const tell = printNote;
+  const redis = await connectRedis(flags.queue, tell);
+  sweepJobFolders(flags.results);
+  const host = new Host(redis, flags, tell);
+  try {
+    tell(`${thisHost()}, zabcheck ${version()}, takes jobs from ${flags.queue.shown}`);
+    await withInterruption((interruption) => host.serve(interruption), tell);
+  } finally {
+    redis.disconnect();
+  }
+}
+
+interface UnderWay {
+  readonly order: Order;
+  /** Ends the job. */
+  readonly stop: AbortController;
+  /** True if the plan stopped the job. Then its results are delivered; otherwise the job goes back to the queue. */
+  byPlan: boolean;
+  /** True if another worker may have the job. */
+  isLost: boolean;
+}
+
+class Host {
+  readonly #redis: Redis;
+  readonly #worker: Worker;
+  readonly #capacity: Capacity;
+  readonly #results: string;
+  readonly #tell: (line: string) => void;
+  readonly #underWay = new Map<string, UnderWay>();
+  #refusal: OperationError | undefined;
+  #leave: () => void = () => undefined;
+  #done = 0;
+
+  constructor(redis: Redis, flags: WorkerFlags, tell: (line: string) => void) {
+    this.#redis = redis;
+    this.#results = flags.results;
+    this.#tell = tell;
+    const processors = flags.processors ?? availableParallelism();
+    this.#capacity = { processors, memoryBytes: flags.memory ?? memoryShare * machineMemory() };
+    this.#worker = new Worker(
+      queueName,
+      (entry, token, signal) => this.#process(entry, token ?? "", signal),
+      {
+        connection: redis,
+        autorun: false,
+        name: `zabcheck-${version()}`,
+        concurrency: processors,
+        lockDuration: flags.lock,
+        stalledInterval: Math.max(500, flags.lock / 2),
+        maxStalledCount: lostMax,
+      },
+    );
+    // The connection that was made first reports errors, and the next event reports a lost lock.
+    this.#worker.on("error", () => undefined);
+    this.#worker.on("lockRenewalFailed", (ids) => {
+      for (const id of ids) this.#lost(id);
+    });
+  }
+
+  /**
+   * Resolves when it was interrupted and all running jobs have ended. Throws OperationError for plans of another
+   * version.
+   */
+  async serve(interruption: AbortSignal): Promise<void> {
+    const left = new Promise<void>((resolve) => (this.#leave = resolve));
+    const end = (): void => {
+      this.#leave();
+      for (const { stop } of this.#underWay.values()) stop.abort();
+    };
+    interruption.addEventListener("abort", end);
+    if (interruption.aborted) end();
+    const timer = setInterval(() => void this.#lookForStops().catch(() => undefined), lookMs);
+    void this.#worker.run();
+    try {
+      await left;
+      await this.#worker.close();
+    } finally {
+      clearInterval(timer);
+      interruption.removeEventListener("abort", end);
+    }
+    if (this.#refusal !== undefined) throw this.#refusal;
+    this.#tell(`${this.#done} jobs ran here`);
+  }
+
+  async #process(entry: Entry, token: string, signal?: AbortSignal): Promise<JobDelivery> {
+    const order = readOrder(entry.data);
+    const { job } = order;
+    if (order.zabcheck !== version()) {
+      this.#refuse(order);
+      return giveBack(entry, token);
+    }
+    if (this.#refusal !== undefined) return giveBack(entry, token);
+    const running = [...this.#underWay.values()].map(({ order: { job: each } }) => each);
+    if (nextJob([job], running, this.#capacity) === undefined) {
+      // Another host may have room for it. This one takes no job until one of its own has ended.
+      await this.#worker.pause(true);
+      return giveBack(entry, token);
+    }
+    const underWay: UnderWay = { order, stop: new AbortController(), byPlan: false, isLost: false };
+    signal?.addEventListener("abort", () => underWay.stop.abort());
+    this.#underWay.set(entry.id ?? "", underWay);
+    try {
+      await this.#lookForStops();
+      return await this.#do(entry, token, underWay);
+    } finally {
+      this.#underWay.delete(entry.id ?? "");
+      if (this.#worker.isPaused()) await this.#worker.resume();
+    }
+  }
+
+  async #do(entry: Entry, token: string, underWay: UnderWay): Promise<JobDelivery> {
+    const { order, stop } = underWay;
+    const { job } = order;
+    await entry.updateProgress(thisHost());
+    const directory = makeJobFolder(this.#results);
+    try {
+      const outcome = await doJob(job, { directory, command: ownCommand() }, stop.signal);
+      const { result } = outcome;
+      // The queue ignores this job's outcome.
+      if (underWay.isLost) throw new Error(`${job.id} is another worker's`);
+      const isHalf = result.status === "ended early" && result.verdict !== "violated";
+      if (isHalf && !underWay.byPlan) {
+        this.#tell(`${job.id} goes back to the queue`);
+        return await giveBack(entry, token);
+      }
+      const delivery = await this.#deliver(order, outcome, directory, token);
+      this.#done++;
+      this.#tell(lineOf(job, delivery.outcome.result));
+      return delivery;
+    } finally {
+      removeJobFolder(directory);
+    }
+  }
+
+  async #deliver(
+    { nightlyRun, job }: Order,
+    outcome: JobOutcome,
+    directory: string,
+    token: string,
+  ): Promise<JobDelivery> {
+    const host = thisHost();
+    try {
+      const key = archiveKey(`${nightlyRun}.${job.id}`, token.replaceAll(/[^\w-]/g, ""));
+      return { outcome, host, archive: await sendFolder(this.#redis, key, directory) };
+    } catch (error) {
+      if (!(error instanceof ArchiveTooLarge)) throw error;
+      const kept = keepForGood(directory, job.id);
+      const detail = `its files are too large to send, and are kept on ${host} in ${kept}`;
+      const { result } = outcome;
+      const told = { ...result, directory: null, detail: [result.detail, detail].filter(Boolean).join("; ") };
+      return { outcome: { ...outcome, result: told }, host, archive: null };
+    }
+  }
+
+  /** Another worker may have the job by now. */
+  #lost(id: string): void {
+    const underWay = this.#underWay.get(id);
+    if (underWay === undefined || underWay.stop.signal.aborted) return;
+    this.#tell(
+      `${underWay.order.job.id} was given to another worker, because the queue did not hear from this one`,
+    );
+    underWay.isLost = true;
+    underWay.stop.abort();
+  }
+
+  async #lookForStops(): Promise<void> {
+    const underWay = [...this.#underWay.values()].filter(({ stop }) => !stop.signal.aborted);
+    if (underWay.length === 0) return;
+    const stops = await this.#redis.mget(underWay.map(({ order }) => stopKey(order.nightlyRun)));
+    for (const [i, each] of underWay.entries()) {
+      if (stops[i] === null || stops[i] === undefined) continue;
+      each.byPlan = true;
+      each.stop.abort();
+    }
+  }
+
+  /** Two versions may interpret the same arguments differently. */
+  #refuse({ zabcheck, nightlyRun }: Order): void {
+    this.#refusal ??= new OperationError(
+      "queue",
+      `the plan ${nightlyRun} needs zabcheck ${zabcheck}, this worker runs ${version()}`,
+      "install the same version on both sides",
+    );
+    this.#leave();
+  }
+}
+
+/** Returns the job as if it had never been taken. */
+async function giveBack(entry: Entry, token: string): Promise<never> {
+  await entry.moveToWait(token);
+  throw new WaitingError();
+}
+
+/** The options of `zabcheck worker`. */
+export interface WorkerFlags {
+  readonly queue: QueueAddress;
+  readonly memory?: number;
+  readonly processors?: number;
+  readonly lock: number;
+  readonly results: string;
+}

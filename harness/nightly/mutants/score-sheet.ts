@@ -1,0 +1,101 @@
+import { createHash, randomBytes } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { z } from "zod";
+import { type Owner, ownerSchema, thisOwner } from "../../../clusters/index.ts";
+import { writeAtomically } from "../../../results/index.ts";
+import { makeNightlyDirectory, nightlyFolderOf } from "../../../results/nightly/index.ts";
+import { type NightlyRequest, refuseIfAlive } from "../scheduler/nightly.ts";
+import type { MutantScore } from "./score.ts";
+
+/** The scores of one nightly run of the plan `mutants`, as far as it has come. */
+export interface ScoreSheet {
+  readonly directory: string;
+  readonly seed: number;
+  readonly scores: readonly MutantScore[];
+  /** Adds a score, and stores it at once. */
+  add(score: MutantScore): void;
+}
+
+/** The file in the nightly run's directory. */
+export const scoresFile = "mutants.json";
+
+interface Stored {
+  readonly seed: number;
+  /** A hash of the plan and the rules. */
+  readonly inputs: string;
+  readonly owner: Owner;
+  readonly scores: readonly MutantScore[];
+}
+
+const names = z.array(z.string());
+const storedSchema: z.ZodType<Stored> = z.object({
+  seed: z.int().nonnegative(),
+  inputs: z.string(),
+  owner: ownerSchema,
+  scores: z.array(
+    z.object({
+      mutant: z.string(),
+      tookEffect: z.boolean(),
+      caughtBy: names,
+      blamedOn: names,
+      excusedBy: names,
+      seconds: z.number(),
+      runs: z.int(),
+      directory: z.string().nullable(),
+    }),
+  ),
+});
+
+/**
+ * Continues the last nightly run if it is unfinished and has the same plan and rules; otherwise begins a new one. `rules` are files.
+ * Throws OperationError if another process works on that nightly run.
+ */
+export function openScoreSheet(request: NightlyRequest, rules: readonly string[]): ScoreSheet {
+  const { results, name, written, fresh } = request;
+  const inputs = createHash("sha256")
+    .update(JSON.stringify([written, rules, rules.map((path) => readFileSync(path, "utf8"))]))
+    .digest("hex");
+  const last = fresh ? undefined : nightlyFolderOf(results, name).at(-1);
+  const begun = last === undefined ? undefined : readStored(last);
+  if (
+    last !== undefined &&
+    begun?.inputs === inputs &&
+    begun.seed === (request.seed ?? begun.seed) &&
+    begun.scores.length < rules.length
+  ) {
+    refuseIfAlive({ directory: last, name }, begun);
+    return sheetIn(last, begun);
+  }
+  const seed = request.seed ?? randomBytes(4).readUInt32BE();
+  return sheetIn(makeNightlyDirectory(results, name, new Date().toISOString(), seed), {
+    seed,
+    inputs,
+    scores: [],
+  });
+}
+
+function sheetIn(directory: string, begun: Omit<Stored, "owner">): ScoreSheet {
+  const stored = { ...begun, owner: thisOwner(), scores: [...begun.scores] };
+  const save = (): void =>
+    writeAtomically(join(directory, scoresFile), `${JSON.stringify(stored, null, 1)}\n`);
+  save();
+  return {
+    directory,
+    seed: stored.seed,
+    scores: stored.scores,
+    add(score) {
+      stored.scores.push(score);
+      save();
+    },
+  };
+}
+
+/** Undefined for a nightly run that cannot be continued. Its files stay. */
+function readStored(directory: string): Stored | undefined {
+  try {
+    return storedSchema.parse(JSON.parse(readFileSync(join(directory, scoresFile), "utf8")));
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,171 @@
+import { readdirSync, statSync } from "node:fs";
+import { basename, resolve } from "node:path";
+import { packagePath } from "../../../clusters/index.ts";
+import { InputError } from "../../../model/index.ts";
+import type { Job } from "../plan/job.ts";
+
+/** How the ordinary nightly run fared against one mutant. */
+export interface MutantScore {
+  readonly mutant: string;
+  /** True if a server printed that the seeded defect has changed what it does. */
+  readonly tookEffect: boolean;
+  /** The violated properties of the run that caught it; empty if none did. */
+  readonly caughtBy: readonly string[];
+  /** The known defects that these violations name. */
+  readonly blamedOn: readonly string[];
+  /** The known defects that excused other violations in runs in which it took effect. The mutant may be their real cause. */
+  readonly excusedBy: readonly string[];
+  readonly seconds: number;
+  readonly runs: number;
+  /** The run that caught it, relative to the nightly run's directory. */
+  readonly directory: string | null;
+}
+
+/** The files of rules that a list names: files, folders, or the beginnings of built-in names. Throws InputError. */
+export function findMutants(list: string | undefined): readonly string[] {
+  const rulesIn = (folder: string): readonly string[] =>
+    readdirSync(folder)
+      .filter((name) => name.endsWith(".btm"))
+      .toSorted()
+      .map((name) => resolve(folder, name));
+  const builtIn = rulesIn(packagePath("harness/nightly/mutants/rules"));
+  const files = (list?.split(",") ?? [""]).flatMap((word) => {
+    const given = statSync(word, { throwIfNoEntry: false });
+    const found =
+      given === undefined
+        ? builtIn.filter((path) => basename(path).startsWith(word))
+        : given.isDirectory()
+          ? rulesIn(word)
+          : [resolve(word)];
+    if (found.length === 0)
+      throw new InputError(
+        `--mutants: '${word}' names no rules`,
+        "expected a .btm file, a folder of them, or a built-in one such as m07",
+      );
+    return found;
+  });
+  const unique = [...new Set(files)];
+  const twice = unique.map(mutantName).find((name, at, all) => all.indexOf(name) < at);
+  if (twice !== undefined)
+    throw new InputError(`--mutants: two files have the name '${twice}'`, "rename one of them");
+  return unique;
+}
+
+/** A mutant is named after its file. */
+export function mutantName(rules: string): string {
+  return basename(rules, ".btm");
+}
+
+/** What a job did with some mutants in its servers. */
+export interface MutantTrial extends Pick<
+  MutantScore,
+  "caughtBy" | "blamedOn" | "excusedBy" | "seconds" | "directory"
+> {
+  /** The files of the mutants that took effect. */
+  readonly fired: readonly string[];
+  /** True if the job was violated, or could not do its work. One mutant may then have hidden another. */
+  readonly hasFailed: boolean;
+  /** The job that repeats this run's faults, if the seed does not. */
+  readonly replay?: Job | undefined;
+}
+
+/** Mutants that wait to be tried together. */
+interface Attempt {
+  readonly job: Job;
+  readonly group: readonly string[];
+}
+
+/** Runs a job with the mutants of these files, for at most `timeMs`. */
+export type TryMutants = (job: Job, mutants: readonly string[], timeMs: number) => Promise<MutantTrial>;
+
+export interface ScoringOptions {
+  /** The length of the nightly run that each mutant gets. */
+  readonly timeMs: number;
+  /** How many jobs may run at once. */
+  readonly parallel: number;
+  readonly stop: AbortSignal;
+  readonly tryMutants: TryMutants;
+  /** Gets each score when it is final. */
+  onScore(score: MutantScore): void;
+}
+
+/**
+ * Runs a nightly run's jobs, each with all mutants that are still at large. If a job fails, it runs again with smaller groups (group
+ * testing; Dorfman, 1943). A mutant is caught only by a run in which no other took effect.
+ */
+export async function scoreMutants(
+  mutants: readonly string[],
+  jobs: readonly Job[],
+  options: ScoringOptions,
+): Promise<void> {
+  const { timeMs, parallel, stop, tryMutants, onScore } = options;
+  const atLarge = new Map(mutants.map((file) => [file, untried(file)]));
+  // A failed run of a group counts for no score, but shows which mutants take effect.
+  const fired = new Set<string>();
+  const leftMs = (file: string): number => timeMs - 1000 * atLarge.get(file)!.seconds;
+  const tryGroup = async ({ job, group }: Attempt): Promise<readonly Attempt[]> => {
+    const trial = await tryMutants(job, group, Math.min(...group.map(leftMs)));
+    if (stop.aborted) return [];
+    for (const file of trial.fired) fired.add(file);
+    const { settled, again } = divide(group, trial, (file) => atLarge.get(file)!.tookEffect);
+    for (const file of settled) {
+      const score = withTrial(atLarge.get(file)!, trial, trial.fired.includes(file));
+      atLarge.set(file, score);
+      if (score.caughtBy.length > 0 && atLarge.delete(file)) onScore(score);
+    }
+    return again.map((part) => ({ job: trial.replay ?? job, group: part }));
+  };
+  for (const job of jobs) {
+    const inTime = [...atLarge.keys()].filter((file) => job.expectedMs <= leftMs(file));
+    const waiting: Attempt[] = inTime.length === 0 ? [] : [{ job, group: inTime }];
+    while (waiting.length > 0 && !stop.aborted) {
+      const more = await Promise.all(waiting.splice(0, parallel).map(tryGroup));
+      waiting.push(...more.flat());
+    }
+  }
+  if (!stop.aborted) for (const [file, score] of atLarge) onScore({ ...score, tookEffect: fired.has(file) });
+}
+
+/** The mutants of a group for which a trial counts, and the smaller groups that need the job again. */
+function divide(
+  group: readonly string[],
+  { hasFailed, fired }: MutantTrial,
+  hasPassedBefore: (file: string) => boolean,
+): { readonly settled: readonly string[]; readonly again: readonly (readonly string[])[] } {
+  if (!hasFailed || group.length === 1) return { settled: group, again: [] };
+  const suspects = fired.length === 0 ? group : fired;
+  const without = (some: readonly string[]): readonly string[] =>
+    group.filter((file) => !some.includes(file));
+  if (suspects.length === 1) return { settled: suspects, again: [without(suspects)] };
+  // Most mutants are caught when they first take effect, so halving those would only add runs.
+  const singles = fired.filter((file) => !hasPassedBefore(file)).map((file) => [file]);
+  const parts = singles.length > 0 ? singles : [suspects.slice(0, suspects.length / 2)];
+  return { settled: [], again: [...parts, without(parts.flat())].filter((part) => part.length > 0) };
+}
+
+function untried(file: string): MutantScore {
+  return {
+    mutant: mutantName(file),
+    tookEffect: false,
+    caughtBy: [],
+    blamedOn: [],
+    excusedBy: [],
+    seconds: 0,
+    runs: 0,
+    directory: null,
+  };
+}
+
+function withTrial(score: MutantScore, trial: MutantTrial, hasFired: boolean): MutantScore {
+  const spent = { ...score, seconds: score.seconds + trial.seconds, runs: score.runs + 1 };
+  // A violation in a run in which the mutant did nothing has another cause.
+  if (!hasFired) return spent;
+  return {
+    ...spent,
+    tookEffect: true,
+    caughtBy: trial.caughtBy,
+    blamedOn: trial.blamedOn,
+    excusedBy: [...new Set([...score.excusedBy, ...trial.excusedBy])],
+    directory: trial.caughtBy.length === 0 ? null : trial.directory,
+  };
+}

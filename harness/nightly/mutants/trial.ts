@@ -1,0 +1,78 @@
+import { createHash } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { filesBelow } from "../../../clusters/index.ts";
+import { OperationError } from "../../../model/index.ts";
+import { writeAtomically } from "../../../results/index.ts";
+import { parseSchedule } from "../../faults/schedule.ts";
+import type { Job } from "../plan/job.ts";
+import { jobId } from "../plan/jobs-of-plan.ts";
+import { type JobEnvironment, doJob } from "../scheduler/do-job.ts";
+import { type KeptRun, newestRun } from "../scheduler/job-result.ts";
+import { type TryMutants, mutantName } from "./score.ts";
+
+/** Runs jobs in this place. A trial throws OperationError if the servers do not start with a single mutant. */
+export function trialsIn(place: JobEnvironment, stop: AbortSignal): TryMutants {
+  return async (ordinary, mutants, timeMs) => {
+    const rules = mutants.length === 1 ? mutants[0]! : writeGroup(mutants, place.directory);
+    const name = mutantName(rules);
+    const job = { ...ordinary, id: jobId(name, ordinary.id), words: [...ordinary.words, "--mutant", rules] };
+    // As in a nightly run, a job ends when the time is up, and what it has done is checked.
+    const end = AbortSignal.any([stop, AbortSignal.timeout(Math.ceil(timeMs))]);
+    const { kind, result } = await doJob(job, place, end);
+    const run = newestRun(place.directory, job);
+    const isRefused = run === undefined && (kind === "could not start" || result.status === "refused");
+    if (isRefused && mutants.length === 1 && !end.aborted)
+      throw new OperationError(
+        "server-died",
+        `the servers did not start with ${name}: ${result.detail}`,
+        "see docs/mutants.md",
+      );
+    const verdicts = run?.manifest.verdicts ?? [];
+    // A defect of recovery may take effect only where the snapshots are restored.
+    const logs =
+      run === undefined ? [] : filesBelow(run.directory).filter((path) => /\.log$|output\.txt$/.test(path));
+    const printed = new Set(logs.flatMap(markersIn));
+    const caughtBy = result.failed.filter(({ verdict }) => verdict === "violated").map((each) => each.name);
+    const named = verdicts
+      .filter((each) => caughtBy.includes(each.name))
+      .flatMap(({ issues = [] }) => issues);
+    const fired = mutants.filter((file) => markersIn(file).some((marker) => printed.has(marker)));
+    return {
+      fired,
+      hasFailed: (caughtBy.length > 0 && fired.length > 0) || run === undefined,
+      replay: run && replayOf(ordinary, run),
+      caughtBy,
+      blamedOn: [...new Set(named.map(({ issue }) => issue))],
+      excusedBy: verdicts.flatMap(({ causedBy }) => causedBy ?? []),
+      seconds: result.seconds,
+      directory: result.directory,
+    };
+  };
+}
+
+/**
+ * The job that replays a search for failpoints. A new search would avoid the strikes of this one.
+ * A search with only delays gets no replay, because a new one also strikes over a hundred times.
+ */
+function replayOf(job: Job, { manifest, directory }: KeptRun): Job | undefined {
+  if (manifest.kind !== "run" || manifest.failpoints === undefined) return undefined;
+  const { faults } = parseSchedule(manifest.schedule, directory);
+  if (faults.every(({ plan }) => plan["action"] === "delay")) return undefined;
+  return { ...job, words: [...job.words, "--schedule", directory] };
+}
+
+/** Writes the rules of all into one file, and returns its path. Byteman refuses two rules with the same name. */
+function writeGroup(mutants: readonly string[], directory: string): string {
+  const text = mutants
+    .map((file, at) => readFileSync(file, "utf8").replaceAll(/^\s*RULE /gm, `$&${at} `))
+    .join("\n");
+  const hash = createHash("sha256").update(text).digest("hex").slice(0, 8);
+  const path = join(directory, `${mutants.length}-mutants-${hash}.btm`);
+  writeAtomically(path, text);
+  return path;
+}
+
+function markersIn(path: string): readonly string[] {
+  return readFileSync(path, "latin1").match(/MUTANT \S+ fired/g) ?? [];
+}

@@ -1,0 +1,25 @@
+import { redact } from "../../../model/secrets.ts";
+import type { PlannedJob } from "../../../results/nightly/index.ts";
+import { quoted } from "../../terminal/command-line.ts";
+
+/** One run, exploration or reproduction of a plan. It is plain JSON, so that it can be stored and sent. */
+export interface Job extends PlannedJob {
+  /** The arguments of `zabcheck`, without the option for the results. */
+  readonly words: readonly string[];
+  /** The job is ended if it takes longer than this. */
+  readonly limitMs: number;
+  /** How long it may take to end after it was asked to. */
+  readonly graceMs: number;
+  /** The memory of the job and its servers. */
+  readonly memoryBytes: number;
+  /** The part of `memoryBytes` for its own process, which is ended if it uses more. */
+  readonly processBytes: number;
+  readonly processors: number;
+  /** True if it leaves containers behind when it is killed. */
+  readonly usesDocker: boolean;
+}
+
+/** The command that runs a job by itself. */
+export function commandOfJob({ words }: Job): string {
+  return ["zabcheck", ...words.map(redact)].map(quoted).join(" ");
+}

@@ -1,0 +1,408 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { recipeModels } from "../../../model/registry.ts";
+import { defaultRelease } from "../../../model/releases.ts";
+import { repairs } from "../../../model/zookeeper/index.ts";
+import type { NightlySummary } from "../../../results/nightly/index.ts";
+import { reproductions } from "../../defects/reproductions.ts";
+import { families } from "../../faults/families/index.ts";
+import { makeProgram } from "../../main.ts";
+import { workloadNames } from "../../workloads/index.ts";
+import { exercisedIn } from "../summary/coverage.ts";
+import { commandOfJob } from "./job.ts";
+import { jobsOf } from "./jobs-of-plan.ts";
+import { parsePlan, formatPlan, readPlan, type NightlyPlan, planJsonSchema } from "./plan.ts";
+import { shippedPlans } from "./shipped.ts";
+import fc from "fast-check";
+
+let folder = "";
+beforeAll(() => (folder = mkdtempSync(join(tmpdir(), "zabcheck-plan-"))));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const run = { workloads: ["register"], faults: ["kill"] };
+
+/** The message and hint of the error for an invalid plan. */
+async function refusal(plan: unknown): Promise<string> {
+  try {
+    await parsePlan(plan, "plan.json");
+  } catch (error) {
+    const { name, message, hint } = error as { name: string; message: string; hint: string };
+    return `${name}: ${message} (${hint})`;
+  }
+  return "accepted";
+}
+
+const wrong: readonly (readonly [name: string, plan: unknown, message: RegExp])[] = [
+  ["a list", [], /plan\.json: Invalid input: expected object/],
+  ["an empty one", {}, /the plan has no runs, explorations/],
+  ["an unknown key", { rnus: [run] }, /unknown key 'rnus'; did you mean 'runs'\?/],
+  [
+    "an unknown key of a run",
+    { runs: [run, { ...run, fautls: [] }] },
+    /runs\[1\]: unknown key 'fautls'; did you mean 'faults'/,
+  ],
+  [
+    "an unknown workload",
+    { runs: [{ ...run, workloads: ["register", "registr"] }] },
+    /runs\[0\]: unknown workload 'registr' \(did you mean 'register'/,
+  ],
+  [
+    "workloads that are none",
+    { runs: [{ ...run, workloads: 7 }] },
+    /runs\[0\]\.workloads: expected a list such as/,
+  ],
+  [
+    "an unknown fault",
+    { runs: [{ ...run, faults: ["kill", "kill,flood"] }] },
+    /runs\[0\]: unknown fault 'flood'/,
+  ],
+  [
+    "faults that are no list",
+    { runs: [{ ...run, faults: 3 }] },
+    /runs\[0\]\.faults: expected a list such as/,
+  ],
+  [
+    "both seed and seeds",
+    { runs: [{ workloads: "all", seed: 1, seeds: 2 }] },
+    /seed and seeds exclude each other/,
+  ],
+  [
+    "a time without a unit",
+    { runs: [{ ...run, time: "60" }] },
+    /runs\[0\]: time: expected a duration such as/,
+  ],
+  ["a size that is none", { memory: "lots", runs: [run] }, /memory: expected a size such as/],
+  [
+    "too many servers",
+    { runs: [{ ...run, servers: 99 }] },
+    /runs\[0\]: servers: expected a whole number from 1 to 9/,
+  ],
+  [
+    "seeds that are none",
+    { runs: [{ ...run, seeds: "x" }] },
+    /runs\[0\]\.seeds: expected a number of new seeds for each night, or a list/,
+  ],
+  [
+    "an upgrade of an embedded ensemble",
+    { runs: [{ ...run, faults: ["upgrade"], upgradeTo: "3.9.5" }] },
+    /runs\[0\]: upgradeTo does not apply to the embedded ensemble/,
+  ],
+  [
+    "a release to upgrade to, and no upgrade",
+    { runs: [{ ...run, cluster: "docker", upgradeTo: "3.9.5" }] },
+    /runs\[0\]: upgradeTo: needs the fault "upgrade"/,
+  ],
+  [
+    "releases of an embedded ensemble",
+    { runs: [{ ...run, releases: ["3.9.5"] }] },
+    /runs\[0\]: release does not apply to the embedded ensemble \(.* cluster docker/,
+  ],
+  [
+    "an invalid release",
+    { runs: [{ ...run, cluster: "docker", releases: ["3.9; rm"] }] },
+    /runs\[0\]: release: expected one release/,
+  ],
+  [
+    "a defect of real servers",
+    { runs: [{ ...run, cluster: "docker", variant: "reused-epoch" }] },
+    /runs\[0\]: real servers have no variant/,
+  ],
+  [
+    "a workload's option that it does not know",
+    { runs: [{ ...run, options: { kees: 3 } }] },
+    /runs\[0\]: workload register: .*kees.*its options are: keys/,
+  ],
+  [
+    "an unknown model",
+    { explorations: [{ model: "zap" }] },
+    /explorations\[0\]\.model: unknown model 'zap' \(did you mean 'zab'/,
+  ],
+  [
+    "a model's parameter that it does not know",
+    { explorations: [{ model: "zab", options: { serves: 3 } }] },
+    /explorations\[0\]\.options: unknown option '--serves' \(did you mean --servers\? see: zabcheck explore zab --help\)/,
+  ],
+  [
+    "a model's parameter out of bounds",
+    { explorations: [{ model: "zab", options: { servers: 99 } }] },
+    /explorations\[0\]\.options: .*--servers.*99/,
+  ],
+  [
+    "a name that is a path",
+    { name: "../x", runs: [run] },
+    /name: expected letters, digits, dots and hyphens/,
+  ],
+  ["no attempts", { attempts: 0, runs: [run] }, /attempts: Too small/],
+];
+
+for (const [name, plan, message] of wrong) {
+  test(`a plan with ${name} is refused with its place and what was expected`, async () => {
+    const told = await refusal(plan);
+    expect(told).toMatch(message);
+    expect(told).toMatch(/^InputError: plan\.json: .* \(.+\)$/s);
+    expect(told).not.toContain("\n");
+  });
+}
+
+test("refuses invalid JSON with line and column, and names a plan after its file", async () => {
+  const path = join(folder, "My plan.json");
+  writeFileSync(path, '{\n  "runs": [}\n');
+  await expect(readPlan(path)).rejects.toThrow(/My plan\.json:2:12: is not valid JSON/);
+  writeFileSync(path, JSON.stringify({ runs: [run] }));
+  expect((await readPlan(path)).name).toBe("My-plan");
+  writeFileSync(path, JSON.stringify({ name: "other", runs: [run] }));
+  expect((await readPlan(path)).name).toBe("other");
+  await expect(readPlan(join(folder, "missing.json"))).rejects.toThrow(/missing\.json: cannot be read/);
+});
+
+async function jobs(written: unknown, seed = 1): Promise<ReturnType<typeof jobsOf>> {
+  return jobsOf(await parsePlan(written, "plan.json"), seed);
+}
+
+test("a plan is every combination of workloads, releases, faults and seeds, a round of them before the next seed", async () => {
+  const expanded = await jobs({
+    explorations: [{ model: "zab", options: { servers: 2, symmetry: true }, time: "5s", memory: "1g" }],
+    runs: [
+      {
+        workloads: ["register", "leader-election"],
+        cluster: "docker",
+        releases: ["3.9.5", "3.8.6+3.9.5"],
+        faults: ["kill", "pause,partition"],
+        seeds: [7, 8],
+        options: {},
+      },
+    ],
+  });
+  expect(expanded).toHaveLength(1 + 2 * 2 * 2 * 2);
+  expect(expanded[0]).toMatchObject({
+    id: "explore-zab-servers-2-symmetry",
+    words: ["explore", "zab", "--servers", "2", "--symmetry", "--time", "5s", "--memory", "1024m"],
+  });
+  expect(expanded.slice(1).map(({ topic }) => topic.seed)).toEqual([
+    ...Array(8).fill(7),
+    ...Array(8).fill(8),
+  ]);
+  expect(expanded[2]?.id).toBe("register-3.9.5-pause+partition-7");
+  expect(commandOfJob(expanded[1]!)).toBe(
+    "zabcheck run register --faults kill --time 60s --seed 7 --clients 10 --rate 2000 --session-timeout 2s --cluster docker --servers 3 --release 3.9.5",
+  );
+});
+
+test("what earlier nightly runs have exercised least comes first in each round", async () => {
+  const plan = await parsePlan(
+    {
+      runs: [{ workloads: ["register", "lock"], faults: ["kill,pause", "targeted"], seeds: [1, 2], time: "9s" }],
+    },
+    "plan.json",
+  );
+  const cell = (workload: string, fault: string) => ({ workload, fault, runs: 1, applied: 1, effective: 1 });
+  const cells = [cell("register", "kill"), cell("register", "pause"), cell("lock", "pause")];
+  const nightlyRun = { coverage: { cells } } as unknown as NightlySummary;
+  const order = jobsOf(plan, 1, exercisedIn([nightlyRun])).map(({ topic }) => `${topic.name} ${topic.faults}`);
+  const round = ["register targeted", "lock targeted", "lock kill,pause", "register kill,pause"];
+  expect(order).toEqual([...round, ...round]);
+});
+
+test("each run has its own faults, and a nightly run for one release alternates between targeted faults and all others", async () => {
+  const plan = await parsePlan(await shippedPlans["docker"]!(1_800_000, 1, ["3.8.4"]), "shipped");
+  const expanded = jobsOf(plan, 1);
+  const seeds = new Set(expanded.map(({ topic }) => topic.seed));
+  expect(seeds.size).toBe(expanded.length);
+  expect(new Set(expanded.map(({ topic }) => topic.where))).toEqual(new Set(["zookeeper 3.8.4"]));
+  expect(expanded[0]?.topic.faults).toBe("none");
+  const targeted = expanded
+    .filter(({ topic }) => topic.faults !== "none")
+    .map(({ topic }) => topic.faults === "targeted");
+  const half = targeted.slice(0, targeted.length / 2).filter(Boolean).length;
+  expect(Math.abs(half - targeted.filter(Boolean).length / 2)).toBeLessThanOrEqual(1);
+});
+
+test("every job has a unique and stable name that is valid for a file", async () => {
+  const names = fc.record({
+    workloads: fc.constantFrom("all", ["register"]),
+    faults: fc.uniqueArray(fc.constantFrom("all", "none", "kill", "kill,pause"), { minLength: 1 }),
+    seeds: fc.oneof(fc.integer({ min: 1, max: 4 }), fc.constant([1, 2])),
+    servers: fc.constantFrom(1, 3, 5),
+    clients: fc.constantFrom(3, 4),
+  });
+  await fc.assert(
+    fc.asyncProperty(fc.array(names, { minLength: 1, maxLength: 4 }), fc.nat(), async (runs, seed) => {
+      const ids = (await jobs({ runs }, seed)).map(({ id }) => id);
+      expect(new Set(ids).size).toBe(ids.length);
+      for (const id of ids) expect(id).toMatch(/^[\w.+~-]+$/);
+      expect((await jobs({ runs }, seed)).map(({ id }) => id)).toEqual(ids);
+    }),
+    { numRuns: 12 },
+  );
+});
+
+test("new seeds depend on the nightly run's seed, and differ between nightly runs and runs", async () => {
+  const written = {
+    runs: [
+      { ...run, seeds: 3 },
+      { ...run, seeds: 3 },
+    ],
+  };
+  const seedsOf = async (nightlyRun: number): Promise<readonly (number | null)[]> =>
+    (await jobs(written, nightlyRun)).map(({ topic }) => topic.seed);
+  const [first, second] = [await seedsOf(1), await seedsOf(2)];
+  expect(new Set([...first, ...second]).size).toBe(12);
+  expect(await seedsOf(1)).toEqual(first);
+});
+
+/** Parses the words as the command line does. Throws if it would refuse them. */
+async function accepted(words: readonly string[]): Promise<void> {
+  const program = await makeProgram();
+  for (const command of program.commands) command.action(() => undefined);
+  program.parse([...words], { from: "user" });
+}
+
+test("a job's arguments are valid on the command line", async () => {
+  const everything = {
+    runs: [
+      {
+        ...run,
+        servers: 5,
+        clients: 3,
+        rate: 0,
+        sessionTimeout: "1500ms",
+        options: { keys: 3 },
+        variant: "ack-before-log",
+      },
+      { ...run, cluster: "docker", releases: ["3.6.4"] },
+      { ...run, cluster: "docker", image: "some/image:1" },
+    ],
+  };
+  for (const { words } of await jobs(everything)) await accepted(words);
+  await expect(accepted(["run", "register", "--no-such"])).rejects.toThrow();
+});
+
+test("a job's memory depends on its operations, and its time limit is far above the expected duration", async () => {
+  const [short, long] = await jobs({ runs: [run, { ...run, time: "30m" }] });
+  expect(long!.processBytes).toBeGreaterThan(4 * short!.processBytes);
+  for (const job of [short!, long!]) expect(job.limitMs).toBeGreaterThan(2 * job.expectedMs);
+  const [limited] = await jobs({ runs: [{ ...run, limit: "7s" }] });
+  expect(limited?.limitMs).toBe(7000);
+});
+
+test("the embedded plan is twenty runs that use every workload, and every fault that the ensemble knows", async () => {
+  const written = await shippedPlans["embedded"]!(undefined, 1);
+  const expanded = await jobs(written);
+  expect(expanded).toHaveLength(20);
+  const used = new Set(expanded.map(({ topic }) => topic.name));
+  expect([...used].toSorted()).toEqual(workloadNames.toSorted());
+  const faults = new Set(expanded.flatMap(({ topic }) => topic.faults.split(",")));
+  for (const basic of ["partition", "kill", "pause"]) expect(faults).toContain(basic);
+  for (const fault of faults) expect(families.map(({ name }) => name)).toContain(fault);
+  expect(await parsePlan(JSON.parse(formatPlan(written)), "printed")).toEqual(
+    await parsePlan(written, "shipped"),
+  );
+});
+
+test("a nightly run of 15 minutes has an observer, even if its seed draws none", async () => {
+  const plan = await parsePlan(await shippedPlans["docker"]!(900_000, 1, ["3.9.6"]), "shipped");
+  const early = jobsOf(plan, 46).slice(0, 5);
+  expect(early.map(commandOfJob).join("\n")).toContain("--observers 1");
+});
+
+test("searches for failpoints have three voters, whatever their seeds draw", async () => {
+  const plan = await parsePlan(await shippedPlans["docker"]!(3_600_000, 1), "shipped");
+  const searches = jobsOf(plan, 1).filter(({ topic }) => topic.faults === "failpoints");
+  expect(searches.length).toBeGreaterThan(10);
+  for (const search of searches) expect(commandOfJob(search)).toContain("--servers 3");
+});
+
+test("the docker plan is three releases with every workload and every fault, as many rounds as its time has room for", async () => {
+  const of = async (hours: number, parallel = 1): Promise<NightlyPlan> =>
+    parsePlan(await shippedPlans["docker"]!(hours * 3_600_000, parallel), "shipped");
+  const total = (plan: NightlyPlan): number =>
+    jobsOf(plan, 1).reduce((sum, { expectedMs }) => sum + expectedMs, 0) / 3_600_000;
+  for (const hours of [1, 5, 8]) {
+    const plan = await of(hours);
+    const expanded = jobsOf(plan, 1).filter(({ topic }) => topic.kind === "run");
+    const pairs = new Set(expanded.map(({ topic }) => `${topic.name} ${topic.where}`));
+    if (hours > 1) expect(pairs.size).toBe(3 * workloadNames.length);
+    expect(new Set(expanded.map(({ topic }) => topic.faults))).toEqual(
+      new Set(["none", "all-but-disk", "disks", "failpoints", "targeted"]),
+    );
+    expect(total(plan)).toBeLessThanOrEqual(hours);
+    expect(total(plan)).toBeGreaterThan(0.5 * hours);
+    expect(plan.time).toBe(hours * 3_600_000);
+  }
+  expect(jobsOf(await of(8, 2), 1).length).toBeGreaterThan(1.8 * jobsOf(await of(8), 1).length);
+  // A short nightly run takes as many workloads as fit, and the next one takes others.
+  const short = await of(5 / 60);
+  expect(total(short)).toBeLessThanOrEqual(5 / 60);
+  const first = jobsOf(short, 1).map(({ topic }) => topic.name);
+  const next = jobsOf(short, 2, ({ name }) => Number(first.includes(name))).map(({ topic }) => topic.name);
+  expect(next.filter((name) => !first.includes(name)).length).toBeGreaterThan(0);
+});
+
+test("a longer nightly run explores more models, and begins with walks of a ZooKeeper without known defects", async () => {
+  const of = async (minutes: number): Promise<NightlyPlan> =>
+    parsePlan(await shippedPlans["embedded"]!(minutes * 60_000, 1), "shipped");
+  expect((await of(5)).explorations).toEqual([]);
+  const short = await of(8);
+  expect(short.explorations).toMatchObject([
+    { model: "zookeeper", options: { simulate: true, with: repairs(defaultRelease) } },
+  ]);
+  // The id is the name of a folder.
+  expect(jobsOf(short, 1)[0]!.id.length).toBeLessThan(100);
+  const explored = (await of(480)).explorations.map(({ model }) => model);
+  for (const { name } of recipeModels) expect(explored).toContain(name);
+});
+
+test("the plan defects makes the harness find every known defect again", async () => {
+  const plan = await parsePlan(await shippedPlans["defects"]!(undefined, 1), "shipped");
+  const expanded = jobsOf(plan, 1);
+  expect(expanded.map(({ words }) => words.join(" "))).toEqual(
+    reproductions.map(({ name }) => `reproduce ${name}`),
+  );
+  expect(expanded.length).toBeGreaterThan(9);
+  await expect(parsePlan({ reproductions: ["4924"] }, "plan.json")).rejects.toThrow(
+    /reproductions\[0\]: unknown defect/,
+  );
+});
+
+test("a plan can name where upgrades lead, and the job's command and name say so", async () => {
+  const upgrades = {
+    cluster: "docker",
+    releases: ["3.8.6"],
+    upgradeTo: "3.9.5",
+    faults: ["upgrade"],
+    seeds: [1],
+  };
+  const plan = await parsePlan({ runs: [{ workloads: ["register"], ...upgrades }] }, "plan.json");
+  const [job] = jobsOf(plan, 0);
+  expect(job?.words.join(" ")).toContain("--release 3.8.6 --upgrade-to 3.9.5");
+  expect(job?.topic.where).toBe("zookeeper 3.8.6 to 3.9.5");
+});
+
+test("the JSON Schema of plans is up to date", async () => {
+  await expect(
+    `${JSON.stringify(planJsonSchema(), null, 2)}\n`,
+    "run: npx vitest run plan -u",
+  ).toMatchFileSnapshot("../../../results/schemas/plan.schema.json");
+});
+
+test("random walks take the nightly run's seed, unless the plan gives one", async () => {
+  const explorations = [{ simulate: true }, { simulate: true, seed: 5 }, {}].map((options) => ({
+    model: "zookeeper",
+    options,
+  }));
+  const jobs = jobsOf(await parsePlan({ explorations }, "plan.json"), 77);
+  const seeds = jobs.map(({ words }) => words.filter((_, at) => words[at - 1] === "--seed"));
+  expect(seeds).toEqual([["77"], ["5"], []]);
+});
+
+test("reproductions run on the plan's build, or the plan is refused", async () => {
+  const plan = { reproductions: ["4925"], reproduceOn: { image: "mine", fixed: "4882" } };
+  const [job] = jobsOf(await parsePlan(plan, "plan.json"), 1);
+  expect(job?.words.join(" ")).toMatch(/^reproduce 4925 --image[ =]mine --fixed[ =]4882$/);
+  await expect(parsePlan({ ...plan, record: true }, "plan.json")).rejects.toThrow("only for stock");
+  await expect(parsePlan({ ...plan, reproductions: ["kazoo-lock"] }, "plan.json")).rejects.toThrow(
+    "not of a build",
+  );
+});

@@ -1,0 +1,188 @@
+import { EmbeddedCluster, type Cluster } from "../../../clusters/index.ts";
+import { defaultRelease, previousRelease } from "../../../model/index.ts";
+import { reproductions } from "../../defects/reproductions.ts";
+import { families } from "../../faults/families/index.ts";
+import { formatDuration } from "../../terminal/command-line.ts";
+import { workloadNames } from "../../workloads/index.ts";
+import { dockerOverheadMs } from "./jobs-of-plan.ts";
+import type { WrittenPlan } from "./plan.ts";
+import { explorationsWithin } from "./shipped-explorations.ts";
+
+/** Makes a built-in plan. `parallel` is the number of Docker runs at a time; `docker` takes releases. */
+type PlanMaker = (
+  timeMs: number | undefined,
+  parallel: number,
+  releases?: readonly string[],
+) => Promise<WrittenPlan>;
+
+/** The built-in plans, for all workloads and faults. */
+export const shippedPlans: { readonly [name: string]: PlanMaker } = {
+  embedded: embeddedPlan,
+  docker: dockerPlan,
+  defects: defectsPlan,
+};
+
+const embeddedRuns = 20;
+/** Long enough that each kind of fault has its turn. The rate limits the work. */
+const embedded = { time: "24s", rate: 500 };
+/** The number of kinds of faults in one run. */
+const kindsTogether = 3;
+
+/**
+ * Twenty runs of the embedded ensemble, which together take less than a minute on two processors. They cover every
+ * workload and every fault that the ensemble supports. Each run has three kinds of faults, so that each kind meets
+ * several workloads. If the plan is given a time, up to half of it goes to models.
+ */
+async function embeddedPlan(timeMs: number | undefined): Promise<WrittenPlan> {
+  const cluster: Cluster = new EmbeddedCluster({ seed: 0 });
+  const known: string[] = [];
+  for (const { name, needs } of families) if ((await cluster.supports(needs)).supported) known.push(name);
+  const runs = Array.from({ length: embeddedRuns }, (_, i) => ({
+    workloads: [workloadNames[i % workloadNames.length]!],
+    faults: [kindsOf(known, i).join(",")],
+    seeds: 1,
+    ...embedded,
+  }));
+  const { explorations } = explorationsWithin((timeMs ?? 0) / 2);
+  return { name: "embedded", ...budget(timeMs), keep: { days: 30, size: "4g" }, runs, explorations };
+}
+
+/** This run's kinds of faults. Each run begins at a different kind, and each round has a different order. */
+function kindsOf(known: readonly string[], run: number): readonly string[] {
+  const around = Math.floor((run * kindsTogether) / known.length);
+  const first = run * kindsTogether + around;
+  const count = Math.min(kindsTogether, known.length);
+  return [...new Set(Array.from({ length: count }, (_, k) => known[(first + k) % known.length]!))];
+}
+
+/** The two newest lines, and an old one that is still widely used. */
+const usualReleases = [defaultRelease, previousRelease, "3.6.4"];
+const dockerTimeMs = 3_600_000;
+/** Short runs with different settings find more than long ones. */
+const runMs = 40_000;
+/** Long enough that each targeted fault has its turn, and that failpoints strike in several recoveries. */
+const longerMs: { readonly [faults: string]: number } = { targeted: 90_000, failpoints: 60_000 };
+const quietMs = 6000;
+/** The share of the time for runs without faults. */
+const quietShare = 0.2;
+/** Runs with faults send the same requests, so a longer nightly run needs no more of these. */
+const quietRunsMax = 8;
+/** The largest share of the time for models. It comes out of `quietShare`, so that no workload loses its runs with faults. */
+const modelShare = 0.1;
+
+/** Each of these gets one run without faults. */
+const specialRuns = [
+  // Watching the disks slows the servers down.
+  { diskEvents: true },
+  // A standalone server has code of its own.
+  { servers: 1 },
+  // A session's id begins with that of its server, so it is negative from 128 on.
+  // This run also has an observer, because the seeds of a short nightly run may draw none.
+  { firstId: 201, observers: 1 },
+  // A check outside a multi corrupts the logs of older releases.
+  { options: { loneCheck: 1 } },
+];
+
+/** Five voters slow the clients down, and need more faults to lose a quorum. Other jobs may draw five. */
+const servers = 3;
+
+/**
+ * The parts of the plan `docker`, with their shares of its time. The first ones find the most.
+ */
+const dockerParts = [
+  // Snapshots are frequent, so that failpoints meet them. A drawn setting overrides this flag.
+  {
+    share: 0.45,
+    workloads: ["api"],
+    faults: ["failpoints"],
+    servers,
+    rate: 400,
+    jvm: ["-Dzookeeper.snapCount=100"],
+  },
+  { share: 0.15, workloads: ["api"], faults: ["targeted"], servers, rate: 600 },
+  // These show every loss of a write or of a session, and few enough writes allow a DIFF.
+  { share: 0.15, workloads: ["register", "set", "sessions"], faults: ["targeted"] },
+  {
+    share: 0.2,
+    workloads: workloadNames,
+    faults: ["all-but-disk"],
+    rate: 1000,
+  },
+  // Every release has open defects that these faults provoke.
+  { share: 0.05, workloads: ["register", "set"], faults: ["disks"], rate: 1000 },
+];
+
+/**
+ * As many runs as fit into the time (an hour by default), each with drawn settings. Together, the nightly runs of a plan cover every
+ * release, every workload, and every fault that works on this machine.
+ */
+async function dockerPlan(
+  timeMs: number = dockerTimeMs,
+  parallel: number,
+  releases: readonly string[] = usualReleases,
+): Promise<WrittenPlan> {
+  const common = { releases, cluster: "docker", vary: true };
+  const { explorations, totalMs } = explorationsWithin(modelShare * timeMs);
+  // Most defects need no fault, and a busy machine does not hide them in a run without one.
+  const allQuietMs = quietShare * timeMs * parallel - totalMs;
+  const quietRuns = Math.min(
+    quietRunsMax,
+    Math.max(1, Math.floor(allQuietMs / (quietMs + dockerOverheadMs))),
+  );
+  const quiet = {
+    workloads: ["api"],
+    faults: ["none"],
+    servers,
+    ...common,
+    time: formatDuration(quietMs),
+  };
+  const special = specialRuns.slice(0, quietRuns - 1);
+  const quietParts = [
+    { ...quiet, seeds: seedsFor(quietRuns, releases.length), runsMax: quietRuns - special.length },
+    ...special.map((options) => ({ ...quiet, ...options, seeds: 1, runsMax: 1 })),
+  ];
+  const leftMs = timeMs - totalMs / parallel - (quietRuns / parallel) * (quietMs + dockerOverheadMs);
+  let [dueMs, plannedMs] = [0, 0];
+  const runs = dockerParts.flatMap(({ share, ...part }) => {
+    const time = longerMs[part.faults[0]!] ?? runMs;
+    const eachMs = time + dockerOverheadMs;
+    dueMs += share * leftMs;
+    const rounds = Math.max(
+      0,
+      Math.min(
+        Math.max(1, Math.round((dueMs - plannedMs) / eachMs)),
+        Math.floor((leftMs - plannedMs) / eachMs),
+      ),
+    );
+    plannedMs += rounds * eachMs;
+    const runsMax = rounds * parallel;
+    const seeds = seedsFor(runsMax, releases.length * part.workloads.length);
+    return runsMax === 0 ? [] : [{ ...part, ...common, time: formatDuration(time), seeds, runsMax }];
+  });
+  return {
+    name: "docker",
+    ...budget(timeMs),
+    fillsTime: true,
+    keep: { days: 30, size: "40g" },
+    runs: [...quietParts, ...runs],
+    explorations,
+  };
+}
+
+function seedsFor(runs: number, combinations: number): number {
+  return Math.min(1000, Math.ceil(runs / combinations));
+}
+
+/** Guards the harness: it must still find the defects that it has found before. */
+async function defectsPlan(timeMs: number | undefined): Promise<WrittenPlan> {
+  return {
+    name: "defects",
+    ...budget(timeMs),
+    keep: { days: 30, size: "10g" },
+    reproductions: reproductions.map(({ name }) => name),
+  };
+}
+
+function budget(timeMs: number | undefined): { readonly time?: string } {
+  return timeMs === undefined ? {} : { time: formatDuration(timeMs) };
+}

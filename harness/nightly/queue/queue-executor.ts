@@ -1,0 +1,247 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { Queue, QueueEvents, type Job as Entry } from "bullmq";
+import type { Redis } from "ioredis";
+import { version } from "../../terminal/version.ts";
+import type { Job } from "../plan/job.ts";
+import type { JobEvents, JobExecutor } from "../scheduler/job-executor.ts";
+import { notRun, type JobOutcome } from "../scheduler/job-result.ts";
+import type { NightlyRun } from "../scheduler/nightly.ts";
+import { connectRedis, type QueueAddress } from "./address.ts";
+import { takeArchive } from "./archive.ts";
+import {
+  entryId,
+  keptSeconds,
+  nightlyId,
+  queueName,
+  readDelivery,
+  stopKey,
+  type JobDelivery,
+  type Order,
+} from "./orders.ts";
+
+/** The interval between checks of the queue. Events trigger a check at once, but they can be lost with a connection. */
+const lookMs = 3000;
+/** When a worker is asked to end a job, it gets the job's grace time and this time to send the results. */
+const sendMs = 120_000;
+/** The time limit for the last commands, because Redis may not be available. */
+const goodbyeMs = 10_000;
+/** A warning is shown if there is no worker for this long. */
+const lonelyMs = 10_000;
+
+interface Waiting {
+  readonly job: Job;
+  readonly events: JobEvents;
+  readonly resolve: (outcome: JobOutcome | undefined) => void;
+  readonly reject: (error: unknown) => void;
+  /** True while a check is in progress. */
+  looking: boolean;
+}
+
+/**
+ * Runs the jobs of a nightly run on workers that take them from a queue in Redis (BullMQ). Each job is added once, so that
+ * a resumed nightly run finds what was done in the meantime. If a worker falls silent, another one gets its job, and the
+ * first one's results are ignored.
+ */
+class QueueExecutor implements JobExecutor {
+  readonly #redis: Redis;
+  readonly #nightlyRun: Pick<NightlyRun, "directory" | "name">;
+  readonly #id: string;
+  readonly #queue: Queue;
+  readonly #events: QueueEvents;
+  readonly #waiting = new Map<string, Waiting>();
+  readonly #tell: (line: string) => void;
+  readonly #timer: NodeJS.Timeout;
+  #lonelySinceMs: number | undefined;
+
+  constructor(redis: Redis, nightlyRun: Pick<NightlyRun, "directory" | "name">, tell: (line: string) => void) {
+    this.#redis = redis;
+    this.#nightlyRun = nightlyRun;
+    this.#id = nightlyId(nightlyRun);
+    this.#tell = tell;
+    this.#queue = new Queue(queueName, { connection: redis });
+    this.#events = new QueueEvents(queueName, { connection: redis.duplicate() });
+    // The connection that was made first reports errors.
+    this.#queue.on("error", () => undefined);
+    this.#events.on("error", () => undefined);
+    this.#events.on("progress", ({ jobId, data }) => {
+      const waiting = this.#waiting.get(jobId);
+      if (waiting === undefined) return;
+      waiting.events.started();
+      this.#tell(`${waiting.job.id} was taken by ${String(data)}`);
+    });
+    this.#events.on("stalled", ({ jobId }) => {
+      const waiting = this.#waiting.get(jobId);
+      if (waiting !== undefined)
+        this.#tell(`${waiting.job.id}: its worker is silent, and another one takes the job`);
+    });
+    for (const event of ["completed", "failed"] as const)
+      this.#events.on(event, ({ jobId }: { jobId: string }) => void this.#look(jobId));
+    this.#timer = setInterval(() => void this.#lookAtAll(), lookMs);
+  }
+
+  /** If the last session of this nightly run stopped its jobs, they may run again. */
+  async open(): Promise<void> {
+    await this.#events.waitUntilReady();
+    await this.#redis.del(stopKey(this.#id));
+  }
+
+  async perform(job: Job, stop: AbortSignal, events: JobEvents): Promise<JobOutcome | undefined> {
+    const entry = entryId(this.#id, job);
+    const done = new Promise<JobOutcome | undefined>((resolve, reject) => {
+      this.#waiting.set(entry, { job, events, resolve, reject, looking: false });
+    });
+    const onStop = (): void => void this.#stop(entry);
+    stop.addEventListener("abort", onStop, { once: true });
+    try {
+      await this.#put(job);
+      if (stop.aborted) onStop();
+      // The job may have ended while nobody was waiting for it.
+      await this.#look(entry);
+      return await done;
+    } finally {
+      stop.removeEventListener("abort", onStop);
+      this.#waiting.delete(entry);
+    }
+  }
+
+  async settled(job: Job): Promise<void> {
+    await inTime(this.#forget(entryId(this.#id, job)));
+  }
+
+  async close(): Promise<void> {
+    clearInterval(this.#timer);
+    await inTime(Promise.all([this.#events.close(), this.#queue.close()]));
+    this.#redis.disconnect();
+  }
+
+  /** Does nothing if the job is already in the queue. */
+  async #put(job: Job): Promise<void> {
+    const order: Order = { zabcheck: version(), nightlyRun: this.#id, job };
+    const keep = { age: keptSeconds };
+    await this.#queue.add(job.id, order, {
+      jobId: entryId(this.#id, job),
+      removeOnComplete: keep,
+      removeOnFail: keep,
+    });
+  }
+
+  async #lookAtAll(): Promise<void> {
+    if (this.#redis.status !== "ready" || this.#waiting.size === 0) return;
+    for (const entry of this.#waiting.keys()) await this.#look(entry);
+    await this.#lookForWorkers().catch(() => undefined);
+  }
+
+  async #lookForWorkers(): Promise<void> {
+    if ((await this.#queue.getWorkersCount()) > 0) {
+      this.#lonelySinceMs = undefined;
+      return;
+    }
+    const nowMs = performance.now();
+    this.#lonelySinceMs ??= nowMs;
+    if (nowMs - this.#lonelySinceMs < lonelyMs) return;
+    this.#tell("no worker takes jobs from the queue; start one with: zabcheck worker --queue URL");
+    // Shows no further warning until another worker has come and gone.
+    this.#lonelySinceMs = Number.POSITIVE_INFINITY;
+  }
+
+  /** Resolves the job if it has ended. */
+  async #look(id: string): Promise<void> {
+    const waiting = this.#waiting.get(id);
+    if (waiting === undefined || waiting.looking) return;
+    waiting.looking = true;
+    try {
+      const entry = (await this.#queue.getJob(id)) as Entry | undefined;
+      // Redis was restarted and has lost its data.
+      if (entry === undefined) await this.#put(waiting.job);
+      else if (entry.finishedOn !== undefined) waiting.resolve(await this.#outcomeOfJob(waiting.job, entry));
+    } catch (error) {
+      waiting.reject(error);
+    } finally {
+      waiting.looking = false;
+    }
+  }
+
+  async #outcomeOfJob(job: Job, entry: Entry): Promise<JobOutcome> {
+    const crashed = (detail: string): JobOutcome => ({
+      kind: "ended",
+      result: { ...notRun(job, detail), status: "crashed" },
+    });
+    if (entry.failedReason) {
+      const isLost = entry.failedReason.includes("stalled more than");
+      return crashed(
+        isLost ? `${entry.stalledCounter} workers were lost while they ran it` : entry.failedReason,
+      );
+    }
+    const delivery = readDelivery(entry.returnvalue);
+    if (delivery === undefined) return crashed("its worker sent an invalid result");
+    return this.#take(job, delivery);
+  }
+
+  async #take(job: Job, { outcome, archive, host }: JobDelivery): Promise<JobOutcome> {
+    if (archive === null) return outcome;
+    if (await takeArchive(this.#redis, archive, this.#nightlyRun.directory)) return outcome;
+    const detail = `its files on ${host} did not arrive`;
+    return {
+      kind: "could not start",
+      result: { ...notRun(job, detail), status: "could not start" },
+    };
+  }
+
+  /** Removes a waiting job. A running one is asked to end and gets some time for that. */
+  async #stop(id: string): Promise<void> {
+    const waiting = this.#waiting.get(id);
+    if (waiting === undefined) return;
+    const deadlineMs = performance.now() + waiting.job.graceMs + sendMs;
+    // Repeated, because its worker may be gone.
+    while (this.#waiting.get(id) === waiting && performance.now() < deadlineMs) {
+      if ((await inTime(this.#withdraw(id))) !== false) break;
+      await sleep(lookMs, undefined, { ref: false });
+    }
+    waiting.resolve(undefined);
+  }
+
+  /** Returns false if a live worker has the job, or if it has ended. */
+  async #withdraw(id: string): Promise<boolean> {
+    await this.#redis.set(stopKey(this.#id), "1", "EX", keptSeconds);
+    const entry = (await this.#queue.getJob(id)) as Entry | undefined;
+    if (entry === undefined) return true;
+    if (entry.finishedOn !== undefined) return false;
+    return entry.remove().then(
+      () => true,
+      // The worker that runs the job holds its lock.
+      () => false,
+    );
+  }
+
+  async #forget(id: string): Promise<void> {
+    const entry = (await this.#queue.getJob(id)) as Entry | undefined;
+    const key = readDelivery(entry?.returnvalue)?.archive?.key;
+    if (key !== undefined) await this.#redis.del(key);
+    // If a worker still has the job, it is deleted a week after its end.
+    await entry?.remove().catch(() => undefined);
+  }
+}
+
+/** Throws OperationError if no Redis server answers. */
+export async function openQueue(
+  address: QueueAddress,
+  nightlyRun: Pick<NightlyRun, "directory" | "name">,
+  tell: (line: string) => void,
+): Promise<QueueExecutor> {
+  const executor = new QueueExecutor(await connectRedis(address, tell), nightlyRun, tell);
+  await executor.open();
+  return executor;
+}
+
+/** The result of a command; undefined if Redis failed or took too long. */
+async function inTime<T>(asked: Promise<T>): Promise<T | undefined> {
+  const over = new AbortController();
+  const late = sleep(goodbyeMs, undefined, { signal: over.signal }).catch(() => undefined);
+  try {
+    return await Promise.race([asked, late]);
+  } catch {
+    return undefined;
+  } finally {
+    over.abort();
+  }
+}

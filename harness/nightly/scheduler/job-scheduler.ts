@@ -1,0 +1,288 @@
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { livenessOf, thisOwner, type Owner } from "../../../clusters/index.ts";
+import { OperationError, messageOf } from "../../../model/index.ts";
+import { nightlyFiles, type NightlyEnding, type JobResult } from "../../../results/nightly/index.ts";
+import type { Job } from "../plan/job.ts";
+import { killGroup } from "./child.ts";
+import { freeBytes, freeBytesMin, Reserve } from "./disk-space.ts";
+import type { JobExecutor } from "./job-executor.ts";
+import { notRun, resultLeft, type JobOutcome } from "./job-result.ts";
+import { Journal, type OwnedJournalLine, type OwnedNightlyState } from "./journal.ts";
+import { nextJob, type Capacity } from "./next-job.ts";
+import type { NightlyRun } from "./nightly.ts";
+
+/** Receives notifications about jobs, for the display. */
+export interface JobListener {
+  started(job: Job): void;
+  postponed(job: Job, reason: string): void;
+  ended(job: Job, result: JobResult): void;
+  note(line: string): void;
+}
+
+export interface JobSchedulerOptions {
+  readonly nightlyRun: NightlyRun;
+  /** The results of earlier sessions; undefined for a new nightly run. */
+  readonly state: OwnedNightlyState | undefined;
+  readonly executor: JobExecutor;
+  readonly capacity: Capacity;
+  /** The time limit of the whole nightly run, in ms. Undefined for no limit. */
+  readonly budgetMs: number | undefined;
+  readonly interruption: AbortSignal;
+  readonly observer: JobListener;
+  /** Deletes runs. Called when disk space runs out. */
+  readonly makeRoom: () => void;
+  /** For tests: returns the free space. */
+  readonly free?: (folder: string) => number;
+  readonly freeBytesMin?: number;
+  readonly backoffMs?: number;
+}
+
+export interface NightlyRunOutcome {
+  readonly ending: NightlyEnding;
+  /** The result of every job of the nightly run. */
+  readonly results: ReadonlyMap<string, JobResult>;
+  readonly starts: ReadonlyMap<string, number>;
+}
+
+/** The delay before a job that could not start is started again. It doubles each time. */
+const backoffUsualMs = 2000;
+const backoffMsMax = 60_000;
+const idleMs = 1000;
+/** The maximum delay of setTimeout: three and a half weeks. */
+const timerMsMax = 2 ** 31 - 1;
+
+/**
+ * Runs a nightly run's jobs, as many at a time as memory and processors allow. Each step is written to the journal before it is
+ * taken. Each job has its own process, so a failure affects only that job. The nightly run ends early if it is interrupted, if its
+ * time is up, or if the disk is full. Then running jobs are asked to end, and their results are kept.
+ */
+export async function runJobs(options: JobSchedulerOptions): Promise<NightlyRunOutcome> {
+  const scheduler = new JobScheduler(options);
+  return scheduler.run();
+}
+
+class JobScheduler {
+  readonly #options: JobSchedulerOptions;
+  readonly #journal: Journal;
+  readonly #reserve: Reserve;
+  readonly #results: Map<string, JobResult>;
+  readonly #starts: Map<string, number>;
+  readonly #postponed: Map<string, number>;
+  readonly #running = new Map<Job, Promise<void>>();
+  readonly #stop = new AbortController();
+  #waiting: { readonly job: Job; readonly notBeforeMs: number }[] = [];
+  #ending: NightlyEnding | undefined;
+  #deadlineMs = Number.POSITIVE_INFINITY;
+
+  constructor(options: JobSchedulerOptions) {
+    const { nightlyRun, state } = options;
+    this.#options = options;
+    this.#reserve = new Reserve(nightlyRun.directory);
+    this.#journal = new Journal(join(nightlyRun.directory, nightlyFiles.journal));
+    this.#results = new Map(state?.results);
+    this.#starts = new Map(state?.starts);
+    this.#postponed = new Map(state?.postponed);
+  }
+
+  async run(): Promise<NightlyRunOutcome> {
+    const { nightlyRun, state, interruption, budgetMs } = this.#options;
+    this.#write({ event: "session", at: now(), owner: thisOwner() });
+    this.#reserve.take();
+    const interrupted = (): void => this.#end("ended early");
+    interruption.addEventListener("abort", interrupted);
+    if (interruption.aborted) interrupted();
+    const leftMs = budgetMs === undefined ? undefined : Math.max(0, budgetMs - (state?.activeMs ?? 0));
+    if (leftMs !== undefined) this.#deadlineMs = performance.now() + leftMs;
+    const timer =
+      // A job that only fills the time may run over, because half a run proves nothing.
+      leftMs === undefined || nightlyRun.plan.fillsTime === true
+        ? undefined
+        : setTimeout(() => this.#end("out of time"), Math.min(timerMsMax, leftMs));
+    try {
+      await this.#takeUp(state);
+      this.#waiting = nightlyRun.jobs
+        .filter(({ id }) => !this.#results.has(id))
+        .map((job) => ({ job, notBeforeMs: 0 }));
+      await this.#work();
+      return this.#close();
+    } finally {
+      clearTimeout(timer);
+      interruption.removeEventListener("abort", interrupted);
+      this.#reserve.release();
+      this.#journal.close();
+    }
+  }
+
+  /** Ends the processes that an earlier session left running, and uses their results. */
+  async #takeUp(state: OwnedNightlyState | undefined): Promise<void> {
+    const { nightlyRun, observer } = this.#options;
+    await Promise.all(
+      [...(state?.underWay ?? [])].map(async ([id, owner]) => {
+        const job = nightlyRun.jobs.find((each) => each.id === id);
+        if (job === undefined) return;
+        if (owner !== null) await endOrphan(owner, job.graceMs);
+        const result = resultLeft(job, nightlyRun.directory);
+        if (result === undefined) observer.note(`${id} was interrupted and runs again`);
+        else this.#record(job, result);
+      }),
+    );
+  }
+
+  async #work(): Promise<void> {
+    for (;;) {
+      while (this.#ending === undefined && this.#startNext());
+      const waits = this.#waiting.length > 0 && this.#ending === undefined;
+      if (this.#running.size === 0 && !waits) return;
+      await Promise.race([...this.#running.values(), ...(waits ? [sleep(idleMs)] : [])]);
+    }
+  }
+
+  /** Starts the next job. Returns false if none can start now. A job that would not end in time is not started. */
+  #startNext(): boolean {
+    const { capacity } = this.#options;
+    const nowMs = performance.now();
+    const slowness = this.#slowness();
+    const inTime = this.#waiting.filter(({ job }) => nowMs + slowness * job.expectedMs <= this.#deadlineMs);
+    if (inTime.length === 0 && this.#waiting.length > 0 && this.#running.size === 0) this.#end("out of time");
+    const ready = inTime.filter(({ notBeforeMs }) => notBeforeMs <= nowMs).map(({ job }) => job);
+    const job = nextJob(ready, [...this.#running.keys()], capacity);
+    if (job === undefined || !this.#hasRoom()) return false;
+    this.#waiting = this.#waiting.filter((each) => each.job !== job);
+    this.#running.set(job, this.#do(job));
+    return true;
+  }
+
+  /** How many times longer than expected the jobs so far have taken; at least 1. */
+  #slowness(): number {
+    const { jobs, plan } = this.#options.nightlyRun;
+    const done = plan.fillsTime === true ? jobs.filter(({ id }) => this.#results.has(id)) : [];
+    const tookMs = done.reduce((sum, { id }) => sum + 1000 * this.#results.get(id)!.seconds, 0);
+    return Math.max(
+      1,
+      tookMs /
+        Math.max(
+          1,
+          done.reduce((sum, { expectedMs }) => sum + expectedMs, 0),
+        ),
+    );
+  }
+
+  async #do(job: Job): Promise<void> {
+    const { executor, observer } = this.#options;
+    const started = (): void => {
+      this.#write({ event: "started", at: now(), job: job.id });
+      this.#starts.set(job.id, (this.#starts.get(job.id) ?? 0) + 1);
+      observer.started(job);
+    };
+    const running = (pid: number): void =>
+      this.#write({ event: "running", at: now(), job: job.id, owner: thisOwner(pid) });
+    try {
+      const done = executor.perform(job, this.#stop.signal, { started, running });
+      const outcome = await done.catch((error: unknown) => failed(job, error));
+      if (outcome !== undefined) this.#settle(job, outcome);
+      await executor.settled(job);
+    } finally {
+      this.#running.delete(job);
+    }
+  }
+
+  /** If the disk is full, this uses the reserved space. */
+  #write(line: OwnedJournalLine): void {
+    try {
+      this.#journal.write(line);
+    } catch (error) {
+      if (!(error instanceof OperationError)) throw error;
+      this.#reserve.release();
+      this.#end("the disk is full");
+      this.#journal.write(line);
+    }
+  }
+
+  #settle(job: Job, outcome: JobOutcome): void {
+    const { nightlyRun, observer, backoffMs = backoffUsualMs } = this.#options;
+    const { kind, result } = outcome;
+    // A failure on a full disk does not count. The job runs again when there is space.
+    if (result.status !== "done" && result.verdict !== "violated" && !this.#hasRoom()) return;
+    if (result.status === "ended early" && result.verdict !== "violated" && this.#goesOn()) return;
+    if (kind === "ended") return this.#record(job, result);
+    const failures = (this.#postponed.get(job.id) ?? 0) + 1;
+    this.#postponed.set(job.id, failures);
+    if (failures >= nightlyRun.plan.attempts) return this.#record(job, result);
+    this.#write({ event: "postponed", at: now(), job: job.id, reason: result.detail });
+    observer.postponed(job, result.detail);
+    const waitMs = Math.min(backoffMsMax, backoffMs * 2 ** (failures - 1));
+    this.#waiting.push({ job, notBeforeMs: performance.now() + waitMs });
+  }
+
+  #record(job: Job, result: JobResult): void {
+    this.#write({ event: "ended", at: now(), job: job.id, result });
+    this.#results.set(job.id, result);
+    this.#options.observer.ended(job, result);
+  }
+
+  /** True if the nightly run can be resumed later, including the jobs that were ended now. */
+  #goesOn(): boolean {
+    return this.#ending === "ended early" || this.#ending === "the disk is full";
+  }
+
+  #hasRoom(): boolean {
+    const { nightlyRun, makeRoom, free = freeBytes, freeBytesMin: min = freeBytesMin } = this.#options;
+    if (free(nightlyRun.directory) >= min) return true;
+    makeRoom();
+    if (free(nightlyRun.directory) >= min) return true;
+    this.#reserve.release();
+    this.#end("the disk is full");
+    return false;
+  }
+
+  #end(ending: NightlyEnding): void {
+    if (this.#ending !== undefined) return;
+    this.#ending = ending;
+    this.#stop.abort();
+  }
+
+  #close(): NightlyRunOutcome {
+    const { nightlyRun } = this.#options;
+    const ending = this.#ending ?? "finished";
+    if (!this.#goesOn()) this.#write({ event: "finished", at: now() });
+    const results = new Map(this.#results);
+    const reason = ending === "out of time" ? "there was no time left" : ending;
+    if (ending === "out of time" && nightlyRun.plan.fillsTime === true && 2 * results.size >= nightlyRun.jobs.length) {
+      this.#options.observer.note(`this machine had time for ${results.size} of ${nightlyRun.jobs.length} jobs`);
+      return { ending: "finished", results, starts: this.#starts };
+    }
+    for (const job of nightlyRun.jobs) {
+      if (!results.has(job.id)) results.set(job.id, notRun(job, reason));
+    }
+    return { ending, results, starts: this.#starts };
+  }
+}
+
+/** An error while handling a job counts as the job's failure. */
+function failed(job: Job, error: unknown): JobOutcome {
+  const reason = messageOf(error);
+  return { kind: "ended", result: { ...notRun(job, reason), status: "crashed" } };
+}
+
+const lookMs = 200;
+
+/**
+ * A process that has lost its supervisor ends itself. If it does not, it is killed, provided that it is certainly the
+ * same process.
+ */
+async function endOrphan(owner: Owner, graceMs: number): Promise<void> {
+  const isOurs = owner.start !== "";
+  const deadline = performance.now() + graceMs;
+  while (isOurs && livenessOf(owner) === "alive") {
+    if (performance.now() > deadline) {
+      killGroup(owner.pid);
+      return;
+    }
+    await sleep(lookMs);
+  }
+}
+
+function now(): string {
+  return new Date().toISOString();
+}

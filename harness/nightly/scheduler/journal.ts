@@ -1,0 +1,101 @@
+import { closeSync, fsyncSync, openSync, readFileSync, writeSync } from "node:fs";
+import { z } from "zod";
+import { type Owner, ownerSchema } from "../../../clusters/index.ts";
+import { redactData } from "../../../model/secrets.ts";
+import {
+  machineLimitsSchema,
+  outcomeSchema,
+  runEvidenceSchema,
+  whileWriting,
+} from "../../../results/index.ts";
+import {
+  jobStatuses,
+  journalLines,
+  stateOfNightlyRun,
+  type JobResult,
+  type JournalLine as Line,
+  type NightlyState as State,
+} from "../../../results/nightly/index.ts";
+
+export type OwnedJournalLine = Line<Owner>;
+export type OwnedNightlyState = State<Owner>;
+
+export const resultSchema: z.ZodType<JobResult> = z.object({
+  status: z.enum(jobStatuses),
+  verdict: outcomeSchema,
+  detail: z.string(),
+  directory: z.string().nullable(),
+  command: z.string(),
+  failed: z.array(
+    z.object({
+      name: z.string(),
+      verdict: z.enum(["violated", "known-defect", "unknown"]),
+      summary: z.string(),
+      meaning: z.string().exactOptional(),
+    }),
+  ),
+  held: z.array(z.string()),
+  vacuous: z.array(z.string()),
+  machineLimits: machineLimitsSchema.exactOptional(),
+  operations: z.int().nonnegative(),
+  seconds: z.number().nonnegative(),
+  evidence: runEvidenceSchema.nullable(),
+});
+
+const at = z.iso.datetime();
+const lineSchema: z.ZodType<OwnedJournalLine> = z.discriminatedUnion("event", [
+  z.object({ event: z.literal("session"), at, owner: ownerSchema }),
+  z.object({ event: z.literal("started"), at, job: z.string() }),
+  z.object({ event: z.literal("running"), at, job: z.string(), owner: ownerSchema }),
+  z.object({ event: z.literal("postponed"), at, job: z.string(), reason: z.string() }),
+  z.object({ event: z.literal("ended"), at, job: z.string(), result: resultSchema }),
+  z.object({ event: z.literal("finished"), at }),
+]);
+
+/**
+ * Appends to a nightly run's journal. It reserves space for the last lines, so that they can be written when the disk is
+ * full.
+ */
+export class Journal {
+  readonly #path: string;
+  readonly #descriptor: number;
+
+  /** Ends a line that a kill has torn. Throws OperationError if the file cannot be opened. */
+  constructor(path: string) {
+    this.#path = path;
+    this.#descriptor = this.#attempt(() => openSync(path, "a"));
+    const text = this.#attempt(() => readFileSync(path, "utf8"));
+    if (text !== "" && !text.endsWith("\n")) this.#attempt(() => writeSync(this.#descriptor, "\n"));
+  }
+
+  write(line: OwnedJournalLine): void {
+    this.#attempt(() => {
+      writeSync(this.#descriptor, `${JSON.stringify(redactData(line))}\n`);
+      fsyncSync(this.#descriptor);
+    });
+  }
+
+  close(): void {
+    closeSync(this.#descriptor);
+  }
+
+  #attempt<T>(step: () => T): T {
+    return whileWriting(this.#path, "free disk space; run the same command again to resume the nightly run", step);
+  }
+}
+
+/** Reads a journal. Leaves out lines that a kill has torn, because the steps that they announce were not taken. */
+export function readJournal(path: string): OwnedNightlyState {
+  let text: string;
+  try {
+    text = readFileSync(path, "utf8");
+  } catch {
+    text = "";
+  }
+  return stateOfNightlyRun(
+    journalLines(text).flatMap((line) => {
+      const parsed = lineSchema.safeParse(line);
+      return parsed.success ? [parsed.data] : [];
+    }),
+  );
+}

@@ -1,0 +1,37 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { readRunManifest, runFiles } from "../../../results/index.ts";
+import type { JobResult } from "../../../results/nightly/index.ts";
+import type { Job } from "../plan/job.ts";
+import { runTool } from "./child.ts";
+import { failedProperty, newestRun } from "./job-result.ts";
+
+/**
+ * Checks a run that ended before its verdicts. A violation in it counts. Without a violation the result does not change,
+ * because an incomplete run cannot pass. `command` starts zabcheck.
+ */
+export async function checkedResult(
+  job: Job,
+  result: JobResult,
+  nightlyRun: string,
+  command: readonly string[],
+): Promise<JobResult> {
+  const run = newestRun(nightlyRun, job);
+  if (run?.manifest.kind !== "run" || run.manifest.outcome !== null) return result;
+  if (!existsSync(join(run.directory, runFiles.history))) return result;
+  // The plan has named the workload, so `check` may execute it.
+  const workload = job.words[0] === "run" ? ["--workload", job.words[1]!] : [];
+  await runTool(command, ["check", run.directory, "--save", ...workload]);
+  const { outcome, verdicts, operations } = readRunManifest(run.directory);
+  if (outcome === null) return { ...result, detail: `${result.detail}; its history could not be checked` };
+  const violated = verdicts.filter(({ verdict }) => verdict === "violated");
+  const found =
+    violated.length === 0 ? "nothing in what it recorded is violated" : "what it recorded is violated";
+  return {
+    ...result,
+    detail: `${result.detail}; ${found}`,
+    verdict: violated.length === 0 ? result.verdict : "violated",
+    failed: [...result.failed, ...violated.flatMap(failedProperty)],
+    operations,
+  };
+}

@@ -1,0 +1,149 @@
+import { randomBytes } from "node:crypto";
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { z } from "zod";
+import { livenessOf } from "../../../clusters/index.ts";
+import { OperationError, redactData, redactionMark } from "../../../model/index.ts";
+import { writeAtomically } from "../../../results/index.ts";
+import { makeNightlyDirectory, nightlyFiles, nightlyFolderOf, topicSchema } from "../../../results/nightly/index.ts";
+import { wordsOfRun } from "../../run/parse-spec.ts";
+import { version } from "../../terminal/version.ts";
+import type { Job } from "../plan/job.ts";
+import { jobsOf, specOfJob } from "../plan/jobs-of-plan.ts";
+import { parsePlan, type NightlyPlan, type WrittenPlan } from "../plan/plan.ts";
+import { exercisedIn } from "../summary/coverage.ts";
+import { earlierSummaries } from "../summary/earlier-runs.ts";
+import { readJournal, type OwnedNightlyState } from "./journal.ts";
+
+/** A nightly run on disk: one execution of a plan. */
+export interface NightlyRun {
+  readonly directory: string;
+  readonly name: string;
+  readonly written: WrittenPlan;
+  readonly plan: NightlyPlan;
+  readonly seed: number;
+  readonly startedAt: string;
+  readonly jobs: readonly Job[];
+  readonly zabcheck: string;
+}
+
+export const jobSchema: z.ZodType<Job> = z.object({
+  id: z.string().regex(/^[\w.+~-]+$/),
+  topic: topicSchema,
+  words: z.array(z.string()),
+  expectedMs: z.number(),
+  limitMs: z.number(),
+  graceMs: z.number(),
+  memoryBytes: z.number(),
+  processBytes: z.number(),
+  processors: z.number(),
+  usesDocker: z.boolean(),
+});
+
+const nightlySchema = z.object({
+  format: z.literal("zabcheck-night"),
+  formatVersion: z.literal(2),
+  zabcheck: z.string(),
+  name: z.string(),
+  seed: z.int().nonnegative(),
+  startedAt: z.iso.datetime(),
+  plan: z.record(z.string(), z.json()),
+  jobs: z.array(jobSchema),
+});
+
+export interface NightlyRequest {
+  readonly results: string;
+  readonly name: string;
+  readonly written: WrittenPlan;
+  /** The nightly run's seed. By default a new one, or that of the nightly run that is resumed. */
+  readonly seed: number | undefined;
+  /** Start a new nightly run even if the last one was not finished. */
+  readonly fresh: boolean;
+}
+
+/**
+ * Opens the nightly run to work on: the last one of this plan if it was not finished, otherwise a new one. The jobs are
+ * stored before any of them runs, so that a later version of zabcheck continues with the same ones. Throws
+ * OperationError if another process works on the nightly run.
+ */
+export async function openNightlyRun(
+  request: NightlyRequest,
+): Promise<{ readonly nightlyRun: NightlyRun; readonly state: OwnedNightlyState | undefined }> {
+  const { results, name, written, fresh } = request;
+  const last = nightlyFolderOf(results, name).at(-1);
+  const plan = await parsePlan(written, "the plan");
+  const begun = last === undefined || fresh ? undefined : readNightlyRun(last);
+  if (begun !== undefined && isDeepStrictEqual(begun.written, redactData(written))) {
+    const nightlyRun = { ...begun, plan, jobs: begun.jobs.map((job) => withSecrets(job, plan)) };
+    const state = readJournal(join(nightlyRun.directory, nightlyFiles.journal));
+    const sameSeed = request.seed === undefined || request.seed === nightlyRun.seed;
+    if (!state.finished && sameSeed) {
+      refuseIfAlive(nightlyRun, state);
+      return { nightlyRun, state };
+    }
+  }
+  return { nightlyRun: makeNightlyRun(request, plan), state: undefined };
+}
+
+/** A job whose secrets the plan does not have any more keeps its marks, and refuses to run. */
+function withSecrets(job: Job, plan: NightlyPlan): Job {
+  const spec = job.words.some((word) => word.includes(redactionMark)) ? specOfJob(plan, job) : undefined;
+  return spec === undefined ? job : { ...job, words: wordsOfRun(spec) };
+}
+
+function makeNightlyRun({ results, name, written, seed: given }: NightlyRequest, plan: NightlyPlan): NightlyRun {
+  const seed = given ?? randomBytes(4).readUInt32BE();
+  const startedAt = new Date().toISOString();
+  const directory = makeNightlyDirectory(results, name, startedAt, seed);
+  // A summary that cannot be read is mentioned when the nightly runs are compared.
+  const earlier = earlierSummaries(results, { name, directory, startedAt }, () => undefined);
+  const jobs = jobsOf(plan, seed, exercisedIn(earlier));
+  const nightlyRun = { directory, name, written, plan, seed, startedAt, jobs, zabcheck: version() };
+  writeNightlyRun(nightlyRun);
+  return nightlyRun;
+}
+
+/** Throws OperationError. */
+function writeNightlyRun({ directory, zabcheck, name, seed, startedAt, written, jobs }: NightlyRun): void {
+  const content = {
+    format: "zabcheck-night",
+    formatVersion: 2,
+    zabcheck,
+    name,
+    seed,
+    startedAt,
+    plan: written,
+    jobs,
+  };
+  writeAtomically(join(directory, nightlyFiles.nightlyRun), `${JSON.stringify(redactData(content), null, 1)}\n`);
+}
+
+/** Reads a nightly run; undefined if it was killed before it was stored. */
+function readNightlyRun(directory: string): Omit<NightlyRun, "plan"> | undefined {
+  const path = join(directory, nightlyFiles.nightlyRun);
+  if (!existsSync(path)) return undefined;
+  let data: unknown;
+  try {
+    data = JSON.parse(readFileSync(path, "utf8"));
+  } catch {
+    return undefined;
+  }
+  const parsed = nightlySchema.safeParse(data);
+  if (!parsed.success) return undefined;
+  const { name, seed, startedAt, jobs, zabcheck, plan } = parsed.data;
+  return { directory, name, written: plan as WrittenPlan, seed, startedAt, jobs, zabcheck };
+}
+
+/** Throws OperationError if another process still works on the nightly run. */
+export function refuseIfAlive(
+  { directory, name }: Pick<NightlyRun, "directory" | "name">,
+  { owner }: Pick<OwnedNightlyState, "owner">,
+): void {
+  if (owner === undefined || owner.pid === process.pid || livenessOf(owner) !== "alive") return;
+  throw new OperationError(
+    "night-in-use",
+    `process ${owner.pid} is running the plan '${name}' (${directory})`,
+    "wait for it, end it, or start another nightly run with --fresh",
+  );
+}

@@ -1,0 +1,221 @@
+import { execFileSync } from "node:child_process";
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { type Verdict, attribute, readHistory, storedVerdict, worst } from "../../checkers/index.ts";
+import { type Event, type JsonObject, fieldsOf, shortId } from "../../model/index.ts";
+import { readRunManifest, runFiles } from "../../results/index.ts";
+import { findReproduction } from "../defects/reproductions.ts";
+import { symptomIn } from "../defects/symptom.ts";
+import { scheduleOfRun } from "../faults/schedule.ts";
+import { checksFor } from "../analysis/check-table.ts";
+import { causeEvidenceIn, evidenceInRun, readLogsOfRun } from "../analysis/evidence.ts";
+import { analyzeRun } from "../analysis/analyze-run.ts";
+import { present } from "../analysis/missing.ts";
+import { asNews } from "../terminal/known-defects.ts";
+import { loadWorkload } from "../workloads/index.ts";
+import fc from "fast-check";
+
+/* Runs that `zabcheck reproduce` has recorded on stock servers, with the defect that explains all their findings. */
+const explained = {
+  "torn-record": "torn-record",
+  "sync-disk-error": "sync-disk-error",
+  "4882-disk-full": "4882",
+  "4712": "4712",
+  "2846": "2846",
+  "1549": "1549",
+  "5094": "5094",
+  "kept-ack": "kept-ack",
+  "truncated-commit": "truncated-commit",
+};
+
+const scratch = mkdtempSync(join(tmpdir(), "zabcheck-stored-runs-"));
+afterAll(() => rmSync(scratch, { recursive: true }));
+
+function unpack(name: string): string {
+  const directory = mkdtempSync(join(scratch, "run-"));
+  execFileSync("tar", [
+    "-xzf",
+    join(import.meta.dirname, "../analysis/testing/runs", `${name}.tar.gz`),
+    "-C",
+    directory,
+  ]);
+  return directory;
+}
+
+async function eventsIn(directory: string): Promise<readonly Event[]> {
+  return (await readHistory(join(directory, runFiles.history), "zabcheck")).events;
+}
+
+const nightlyOutcome = (verdicts: readonly Verdict[]): string =>
+  worst(asNews(verdicts).map(({ verdict }) => verdict));
+
+const sentences: ReadonlySet<string> = new Set([
+  "summary",
+  "detail",
+  "meaning",
+  "because",
+  "text",
+  "reason",
+  "quote",
+]);
+
+function withoutSentences<Value>(value: Value): Value {
+  const text = JSON.stringify(value, function (this: { type?: string }, key, field: unknown) {
+    // The error of a request without a response is our sentence. Other errors are ZooKeeper's codes.
+    const isSentence = sentences.has(key) || (key === "error" && this.type === "info");
+    return isSentence && typeof field === "string" ? "x" : field;
+  });
+  return JSON.parse(text) as Value;
+}
+
+/** The steps of `analyzeRun`, with `change` applied to what each of them hands to the next. Returns all that gets decided. */
+async function decisions(name: string, directory: string, change: typeof withoutSentences): Promise<object> {
+  const [manifest, events] = change([readRunManifest(directory), await eventsIn(directory)] as const);
+  const run = {
+    directory,
+    manifest,
+    events,
+    schedule: scheduleOfRun(manifest, directory),
+    stoppedNs: manifest.stoppedNs!,
+  };
+  const logs = (await readLogsOfRun(run))!.map((log) => ({ ...log, complaints: change(log.complaints) }));
+  const evidence = evidenceInRun(run, await loadWorkload(manifest.spec.workload), logs);
+  const found = await Promise.all(checksFor(evidence).map(async (check) => check.run(events)));
+  const causes = { ...causeEvidenceIn(manifest), events, logs, disks: present(evidence.disks)?.disks };
+  const checked = found.flat();
+  // The verdict on the recovery comes from the manifest.
+  const fresh = checked.filter((verdict) => verdict.name !== "recovery");
+  expect(fresh.flatMap(({ findings = [] }) => findings).filter((each) => "summary" in each)).toEqual([]);
+  // Findings get their sentences when they are stored, and nightly runs and reproductions read them in that form.
+  const verdicts = change(attribute(change(checked), causes).map(storedVerdict));
+  // In one recording, the steps of torn-record-disk-full happened to show ZOOKEEPER-4882.
+  const [shown, steps] = name === "4882-disk-full" ? ["4882", "torn-record-disk-full"] : [name, name];
+  const { defect } = findReproduction(shown);
+  const { reproduction } = findReproduction(steps);
+  return {
+    verdicts: withoutSentences(verdicts),
+    nightly: withoutSentences(asNews(verdicts)),
+    isReproduced: symptomIn({ directory, verdicts }, defect.id, reproduction) !== undefined,
+  };
+}
+
+test.each([...Object.keys(explained), "1653"])(
+  'in %s, replacing every sentence by "x" changes no outcome, cause or reproduction',
+  async (name) => {
+    const directory = unpack(name);
+    const plain = await decisions(name, directory, (value) => value);
+    expect(plain).toMatchObject({ isReproduced: true });
+    expect(await decisions(name, directory, withoutSentences)).toEqual(plain);
+  },
+);
+
+interface Plant {
+  readonly fits: (event: Event) => boolean;
+  readonly change: (value: JsonObject, stat: JsonObject) => Partial<Event>;
+}
+
+const isRead = ({ f }: Event): boolean => f.endsWith("getData");
+
+/** Violations that no lost or surplus transaction explains, on whichever server and at whichever time. */
+const plants: { readonly [what: string]: Plant } = {
+  "data that nobody wrote": {
+    fits: isRead,
+    change: (value) => ({ value: { ...value, data: "?".repeat(String(value["data"]).length) } }),
+  },
+  "a Stat that contradicts itself": {
+    fits: isRead,
+    change: (value, stat) => ({ value: { ...value, stat: { ...stat, numChildren: 1 } } }),
+  },
+  "a write against real time": {
+    fits: ({ f }) => f === "setData" || f === "closeSession",
+    change: () => ({ zxid: 0x1_0000_0002 }),
+  },
+};
+
+describe.each(Object.entries(explained))("a run of %s", (name, defect) => {
+  const directory = unpack(name);
+
+  test("is blamed on that defect alone, and each of its checks counts what it examined", async () => {
+    const { verdicts } = await analyzeRun(directory);
+    const failed = asNews(verdicts).filter(({ verdict }) => verdict !== "holds");
+    expect(failed.map((each) => `${shortId(each.name)} ${each.verdict}`)).toEqual([`${defect} known-defect`]);
+    expect(verdicts.filter(({ coverage, name }) => coverage === undefined && name !== "recovery")).toEqual(
+      [],
+    );
+  });
+
+  test.each(Object.entries(plants))("fails a nightly run with %s", async (_, { fits, change }) => {
+    const events = await eventsIn(directory);
+    const statOf = ({ value }: Event): JsonObject => fieldsOf(fieldsOf(value)["stat"]);
+    const places = events.filter((event) => event.type === "ok" && fits(event));
+    const property = fc.asyncProperty(fc.constantFrom(...places), async (event) => {
+      const planted = events.with(event.index, { ...event, ...change(fieldsOf(event.value), statOf(event)) });
+      expect(nightlyOutcome((await analyzeRun(directory, { events: planted })).verdicts)).toBe("violated");
+    });
+    await fc.assert(property, { numRuns: Number(process.env["ZABCHECK_PLANTS"] ?? 3) });
+  });
+
+  test.each(["s1", "s2", "s3"])(
+    "fails a nightly run if %s refuses to start for another reason",
+    async (server) => {
+      const own = unpack(name);
+      const line =
+        "2030-01-01 00:00:00,000 [main] ERROR X - The accepted epoch, 1 is less than the current epoch";
+      appendFileSync(join(own, runFiles.servers, server, "server.log"), `${line}\n`);
+      expect(nightlyOutcome((await analyzeRun(own)).verdicts)).toBe("violated");
+    },
+  );
+});
+
+test("a defect that the build has fixed fails a nightly run", async () => {
+  const directory = unpack("4882-disk-full");
+  const manifest = readRunManifest(directory);
+  writeFileSync(
+    join(directory, runFiles.manifest),
+    JSON.stringify({ ...manifest, spec: { ...manifest.spec, fixed: "4882" } }),
+  );
+  expect(nightlyOutcome((await analyzeRun(directory)).verdicts)).toBe("violated");
+});
+
+test("a hole on one server does not explain a lost write on another one", async () => {
+  const directory = unpack("4882-disk-full");
+  const events = await eventsIn(directory);
+  const reads = events.filter((event) => event.type === "ok" && isRead(event));
+  for (const server of ["s2", "s3"]) {
+    const last = reads.findLast((event) => event.server === server)!;
+    const first = reads.find(({ value }) => fieldsOf(value)["path"] === fieldsOf(last.value)["path"])!;
+    const { verdicts } = await analyzeRun(directory, {
+      events: events.with(last.index, { ...last, value: first.value }),
+    });
+    expect(nightlyOutcome(verdicts)).toBe("violated");
+  }
+});
+
+test("without the trigger in the server's log, the same symptoms only resemble the defect", async () => {
+  const directory = unpack("torn-record");
+  const log = join(directory, runFiles.servers, "s1", "server.log");
+  writeFileSync(log, readFileSync(log, "utf8").replaceAll("No space left on device", "Broken pipe"));
+  const { verdicts } = await analyzeRun(directory);
+  expect(nightlyOutcome(verdicts)).toBe("violated");
+  expect(verdicts.flatMap(({ issues = [] }) => issues)).toEqual([]);
+  expect(verdicts.find(({ name }) => name === "logs-readable")?.resembles).toMatchObject([
+    { issue: "padded-log" },
+    { issue: "torn-record" },
+  ]);
+});
+
+test.each([
+  [runFiles.messages, ["follows-zab"]],
+  [runFiles.servers, ["disks", "server-logs"]],
+])(
+  "without %s, the checks that need it are unknown, and the history still shows the loss",
+  async (file, names) => {
+    const directory = unpack("kept-ack");
+    rmSync(join(directory, file), { recursive: true });
+    const { verdicts, outcome } = await analyzeRun(directory);
+    expect(verdicts.filter(({ verdict }) => verdict === "unknown").map(({ name }) => name)).toEqual(names);
+    expect(outcome).toBe("violated");
+  },
+);

@@ -1,0 +1,82 @@
+import { markup, type Html } from "../../../results/text/index.ts";
+import { headline, type JobSummary, type NightlySummary } from "../../../results/nightly/index.ts";
+import { describeMachineLimits } from "../../../results/text/index.ts";
+
+/** An alias, so that the formatter does not treat the XML as HTML. */
+const xml = markup;
+
+/**
+ * A nightly run as JUnit XML for CI systems, with a test case for each job. A violation is a failure, and so is a known
+ * defect unless known defects are only reported. An undecided job is an error, and a job that did not run is skipped.
+ * (The escapes of `markup` are also valid in XML.)
+ */
+export function junitOf(summary: NightlySummary): string {
+  const { plan, startedAt, knownDefects = "fail" } = summary;
+  const jobs = summary.jobs.map((job): Case => ({ job, result: resultOf(job, knownDefects) }));
+  const suites = new Map<string, Case[]>();
+  for (const each of jobs) {
+    const suite = `${each.job.topic.name} on ${each.job.topic.where}`;
+    suites.set(suite, [...(suites.get(suite) ?? []), each]);
+  }
+  const document = xml`<testsuites name="zabcheck nightly ${plan}" ${totals(jobs)} time="${total(jobs)}">
+${[...suites].map(
+  ([name, cases]) =>
+    xml`  <testsuite name="${name}" ${totals(cases)} time="${total(cases)}" timestamp="${startedAt.slice(0, 19)}">
+${cases.map((each) => testcase(each, name))}  </testsuite>
+`,
+)}  <system-out>${[headline(summary), ...describeMachineLimits(summary.jobs)].join("\n")}</system-out>
+</testsuites>`;
+  return `<?xml version="1.0" encoding="UTF-8"?>\n${allowed(document.text)}\n`;
+}
+
+type Result = "passed" | "failure" | "error" | "skipped";
+
+interface Case {
+  readonly job: JobSummary;
+  readonly result: Result;
+}
+
+function resultOf({ status, verdict, failed }: JobSummary, knownDefects: "fail" | "report"): Result {
+  if (status === "not run") return "skipped";
+  if (verdict === "violated") return "failure";
+  if (verdict !== "known-defect") return verdict === "holds" ? "passed" : "error";
+  if (knownDefects === "fail") return "failure";
+  const isOpen = status !== "done" || failed.some((each) => each.verdict === "unknown");
+  return isOpen ? "error" : "passed";
+}
+
+function totals(cases: readonly Case[]): Html {
+  const of = (wanted: Result): number => cases.filter(({ result }) => result === wanted).length;
+  return xml`tests="${cases.length}" failures="${of("failure")}" errors="${of("error")}" skipped="${of("skipped")}"`;
+}
+
+function total(cases: readonly Case[]): string {
+  return cases.reduce((sum, { job }) => sum + job.seconds, 0).toFixed(3);
+}
+
+function testcase({ job, result }: Case, suite: string): Html {
+  const seconds = job.seconds.toFixed(3);
+  return xml`    <testcase name="${job.id}" classname="${suite}" time="${seconds}">${outcome(job, result)}</testcase>
+`;
+}
+
+function outcome({ status, detail, failed, command }: JobSummary, result: Result): Html {
+  if (result === "skipped") return xml`<skipped message="${detail}" />`;
+  const worst = result === "failure" ? failed.find(({ verdict }) => verdict !== "unknown") : undefined;
+  const first = worst ?? failed[0];
+  const lines = failed.map(({ name, verdict: each, summary }) => `${name} (${each}): ${summary}`);
+  if (result === "passed")
+    return lines.length === 0 ? xml`` : xml`<system-out>${lines.join("\n")}</system-out>`;
+  const message = first === undefined ? `${status}: ${detail}` : `${first.name}: ${first.summary}`;
+  const text = [...lines, ...(status === "done" ? [] : [`${status}: ${detail}`]), `reproduce: ${command}`];
+  const type = first?.name ?? status;
+  return result === "failure"
+    ? xml`<failure type="${type}" message="${message}">${text.join("\n")}</failure>`
+    : xml`<error type="${type}" message="${message}">${text.join("\n")}</error>`;
+}
+
+/** Removes characters that XML does not allow. A server's message may contain any character. */
+function allowed(text: string): string {
+  // eslint-disable-next-line no-control-regex
+  return text.replaceAll(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]/g, "�");
+}

@@ -1,0 +1,88 @@
+import { join } from "node:path";
+import { plural } from "../../../model/index.ts";
+import {
+  causesOf,
+  describeFailpoints,
+  endingSentence,
+  type FailureGroup,
+  headline,
+  nightlyFiles,
+  type NightlySummary,
+} from "../../../results/nightly/index.ts";
+import { marked, namesLine } from "../../terminal/brief-verdicts.ts";
+import { commandLines, commandOf, fileLine, shortPath, type TerminalSummary } from "../../terminal/summary.ts";
+import { verdictMarks } from "../../terminal/verdicts.ts";
+import { describeMachineLimits } from "../../../results/text/index.ts";
+
+/** The number of causes that are spelled out without `--verbose`. The page has all of them. */
+const causesMax = 3;
+
+/** What a nightly run tells at its end. */
+export function nightlyTerminalSummary(summary: NightlySummary, directory: string): TerminalSummary {
+  const { failures, gone, coverage, verdict, plan } = summary;
+  const [first] = failures;
+  return {
+    brief: () => briefLines(summary),
+    full: () => [
+      ...failures.flatMap((failure) => [
+        `${verdictMarks[failure.verdict]}  ${titleOf(failure)}`,
+        `          ${failure.summary}`,
+        ...(failure.baseline === undefined ? [] : [`          ${failure.baseline}`]),
+        `          reproduce: ${commandFor(failure)}`,
+      ]),
+      ...describeFailpoints(coverage),
+      ...describeMachineLimits(summary.jobs),
+      ...gone.map(({ property, where }) => `gone      ${property}, ${where}`),
+      ...[...coverage.never, ...coverage.unplanned].map((words) => `not covered yet: ${words}`),
+    ],
+    outcome: verdict,
+    about: `nightly ${plan}: ${headline(summary)}${endingSentence(summary)}`,
+    next: [
+      fileLine("report", join(directory, nightlyFiles.page)),
+      ...commandLines(
+        first === undefined
+          ? commandOf("serve", "--open", "--results", shortPath(join(directory, "../..")))
+          : commandFor(first),
+      ),
+    ],
+  };
+}
+
+function briefLines({ failures, gone, coverage, jobs }: NightlySummary): readonly string[] {
+  const causes = causesOf(failures).map(({ groups, ...cause }) => ({ ...groups[0]!, ...cause }));
+  const named = (groups: readonly { readonly property: string; readonly where: string }[]) =>
+    groups.map(({ property, where }) => ({ name: `${property} (${where})` }));
+  const held = new Set(jobs.flatMap((job) => job.held));
+  const tested = new Set([...held, ...jobs.flatMap(({ failed }) => failed.map(({ name }) => name))]);
+  const untested = new Set(jobs.flatMap(({ vacuous }) => vacuous).filter((name) => !tested.has(name)));
+  const holding = jobs.filter(({ verdict }) => verdict === "holds").map(({ topic }) => topic.name);
+  const names = (all: Iterable<string>) => [...new Set(all)].map((name) => ({ name }));
+  const later = causes.slice(causesMax);
+  return [
+    ...describeFailpoints(coverage),
+    ...namesLine("holds", `${plural(holding.length, "job")}: `, names(holding)),
+    ...namesLine("vacuous", "not tested by any job: ", names(untested)),
+    ...describeMachineLimits(jobs).flatMap((sentence) => marked("skipped", sentence)),
+    ...namesLine("skipped", "not covered yet: ", names([...coverage.never, ...coverage.unplanned])),
+    ...namesLine("gone", "", named(gone)),
+    ...causes
+      .slice(0, causesMax)
+      .flatMap((root) => [
+        ...marked(verdictMarks[root.verdict], titleOf(root)),
+        ...marked("", root.summary, 2),
+        ...(root.baseline === undefined ? [] : marked("", root.baseline, 1)),
+        ...namesLine("", "the same jobs also: ", names(root.others)),
+      ]),
+    ...(["violated", "unknown", "known-defect"] as const).flatMap((outcome) =>
+      namesLine(verdictMarks[outcome], "also: ", named(later.filter(({ verdict }) => verdict === outcome))),
+    ),
+  ];
+}
+
+function titleOf({ property, where, jobs, isNew, since }: FailureGroup): string {
+  return `${property}, ${where}: ${plural(jobs.length, "job")}, ${isNew ? "new" : `since ${since.slice(0, 10)}`}`;
+}
+
+function commandFor({ shrunk, jobs }: FailureGroup): string {
+  return shrunk ?? jobs[0]?.command ?? "";
+}

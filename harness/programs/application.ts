@@ -1,0 +1,100 @@
+import { createWriteStream, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { ConnectionDecoder, Recording } from "../../clusters/index.ts";
+import { OperationError, redact } from "../../model/index.ts";
+import type { RunContext } from "../clients/run-context.ts";
+import { type Body, type BodyOptions, startBody } from "./body.ts";
+import { ClientNetwork } from "./client-network.ts";
+import { readWholeLines } from "./whole-lines.ts";
+
+/** How long an application may take to get its first response. */
+const startMs = 180_000;
+/** How long it may take to end after SIGTERM. */
+const farewellMs = 10_000;
+const pollMs = 50;
+
+/** The process of the event that says how an application ended by itself. */
+export const applicationProcess = "application";
+
+/** A command line, and the image in which it runs if it is not a process of this machine. */
+export type ApplicationCommand = Pick<BodyOptions, "command" | "image">;
+
+/** An unmodified application as the only client of a run. It reaches each server through a relay, which records its traffic. */
+export class Application {
+  readonly #program: ApplicationCommand;
+  readonly #context: RunContext;
+  readonly #log: string;
+  #network: ClientNetwork | undefined;
+  #body: Body | undefined;
+  #hasResponses = false;
+  #ending: string | undefined;
+  #isOver = false;
+
+  constructor(program: ApplicationCommand, context: RunContext) {
+    this.#program = program;
+    this.#context = context;
+    this.#log = join(dirname(context.recorder.path), "app.log");
+  }
+
+  async start(): Promise<void> {
+    const context = this.#context;
+    const recording = new Recording({
+      record: (event) => {
+        this.#hasResponses ||= event.zxid !== undefined;
+        context.record(event);
+      },
+      processes: { first: 0, step: context.options.workers + 1 },
+    });
+    this.#network = await ClientNetwork.open(
+      context.cluster.endpoints?.() ?? new Map(),
+      (server) => new ConnectionDecoder(recording, "the application", server, true),
+    );
+    const environment = { ZABCHECK_SERVERS: this.#network.addresses, ZABCHECK_FOLDER: dirname(this.#log) };
+    const body = (this.#body = await startBody({
+      ...this.#program,
+      environment,
+      ports: this.#network.ports,
+    }));
+    const log = createWriteStream(this.#log).on("error", () => undefined);
+    for (const output of [body.stdout, body.stderr])
+      readWholeLines(output, (lines) => log.write(redact(lines)));
+    void body.ended.then((how) => {
+      log.end(() => (this.#ending = how));
+      if (!this.#isOver)
+        context.record({ process: applicationProcess, type: "info", f: "ended", value: how });
+      return how;
+    });
+  }
+
+  /** Resolves after its first response. Throws OperationError if it fails, or does not connect. */
+  async begun(): Promise<void> {
+    for (let waitedMs = 0; !this.#hasResponses && !this.#context.stopping; waitedMs += pollMs) {
+      // A script may leave its programs running, and end.
+      const hasFailed = this.#ending !== undefined && this.#ending !== "exit code 0";
+      if (hasFailed || waitedMs > (this.#ending === undefined ? startMs : farewellMs)) {
+        const last = readFileSync(this.#log, "utf8").trim().split("\n").at(-1)!.slice(0, 200);
+        const what =
+          this.#ending === undefined
+            ? `got no response in ${startMs / 1000} s`
+            : `ended with ${this.#ending} before it got a response`;
+        throw new OperationError(
+          "program",
+          `'${this.#program.command}' ${what}${last === "" ? "" : `; it last wrote ${JSON.stringify(last)}`}`,
+          `let it connect to $ZABCHECK_SERVERS; all that it wrote is in ${this.#log}`,
+        );
+      }
+      await this.#context.sleep(pollMs);
+    }
+  }
+
+  /** Asks it to end, so that it can close its sessions, and then kills what is left. Idempotent. */
+  async stop(): Promise<void> {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#body?.terminate();
+    await Promise.race([this.#body?.ended, delay(farewellMs, undefined, { ref: false })]);
+    this.#body?.kill();
+    await this.#network?.close();
+  }
+}

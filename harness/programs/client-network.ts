@@ -1,0 +1,190 @@
+import { createServer, connect, type Server, type Socket } from "node:net";
+import type { ConnectionDecoder } from "../../clusters/capture/index.ts";
+import type { Endpoint, SessionCredentials } from "../../clusters/cluster.ts";
+import {
+  type ClientPacket,
+  PacketSplitter,
+  type Piece,
+  grantedSession,
+} from "../../clusters/protocol/index.ts";
+import type { ServerName } from "../../model/index.ts";
+
+type Side = "client" | "server";
+const sides = ["client", "server"] as const;
+
+/** A client's connection, and the connection that forwards it to the server. */
+interface Link {
+  readonly client: Socket;
+  readonly server: Socket;
+  /** Both are absent for other protocols than ZooKeeper's. */
+  readonly decoder: ConnectionDecoder | undefined;
+  readonly splitter: PacketSplitter | undefined;
+  /** By sender: a delayed packet, and all that came after it. */
+  readonly held: { readonly [from in Side]: Piece[] };
+  state: "new" | "in session" | "without session";
+}
+
+/** What happens to a packet. TCP loses one only together with its connection. A delay lasts until `resume`. */
+export type Fate = "pass" | "lose" | "delay";
+
+/**
+ * The network of one client. The client connects to one loopback port per server, and its bytes are forwarded to that
+ * server. This cuts off one client, without privileges, and leaves the others connected.
+ */
+export class ClientNetwork {
+  readonly #listeners: Server[] = [];
+  readonly #ports: number[] = [];
+  readonly #links = new Set<Link>();
+  /** Called with the id of each session that a server grants. */
+  onSession: ((session: string) => void) | undefined;
+  /** They decide about each packet of a recorded connection. */
+  readonly interceptors: Set<(packet: ClientPacket) => Fate> = new Set();
+  /** Of the session that was granted last. */
+  credentials: SessionCredentials | undefined;
+  #isCut = false;
+  #isRefusing = false;
+
+  /** `record` makes the dialogue that records a new connection. */
+  static async open(
+    endpoints: ReadonlyMap<ServerName, Endpoint>,
+    record?: (server: ServerName) => ConnectionDecoder,
+  ): Promise<ClientNetwork> {
+    const network = new ClientNetwork();
+    for (const [server, endpoint] of endpoints) {
+      const listener = createServer((client) => network.#forward(client, endpoint, record?.(server)));
+      network.#listeners.push(listener);
+      network.#ports.push(await listen(listener));
+    }
+    return network;
+  }
+
+  get ports(): readonly number[] {
+    return this.#ports;
+  }
+
+  /** The servers as this client sees them: "127.0.0.1:40001,127.0.0.1:40002". */
+  get addresses(): string {
+    return this.#ports.map((port) => `127.0.0.1:${port}`).join(",");
+  }
+
+  get isConnected(): boolean {
+    return [...this.#links].some(({ state }) => state === "in session");
+  }
+
+  /** True if the client has lost its connection, or waits for a reply. */
+  get isWaiting(): boolean {
+    if (this.credentials === undefined) return false;
+    return !this.isConnected || [...this.#links].some(({ splitter }) => splitter?.awaitsReply);
+  }
+
+  get isRefusing(): boolean {
+    return this.#isRefusing;
+  }
+
+  /** True if something waits for `resume`. */
+  get isHindered(): boolean {
+    return (
+      this.#isRefusing || [...this.#links].some(({ held }) => held.client.length + held.server.length > 0)
+    );
+  }
+
+  /** From now on no byte passes. Connections stay open, as they do when a cable is pulled. */
+  cut(): void {
+    this.#isCut = true;
+    for (const link of this.#links) for (const side of sides) link[side].pause();
+  }
+
+  /** Lets bytes pass again, including those that were held, and notifies each end if the other one has closed. */
+  mend(): void {
+    this.#isCut = false;
+    for (const link of this.#links) {
+      if (sides.some((side) => link[side].destroyed)) this.#end(link);
+      else for (const side of sides) link[side].resume();
+    }
+  }
+
+  /** Closes the client's connections, and each new one until `resume`. */
+  disconnect(): void {
+    this.#isRefusing = true;
+    for (const link of this.#links) this.#end(link);
+  }
+
+  /** Accepts connections again, and delivers what was delayed. */
+  resume(): void {
+    this.#isRefusing = false;
+    for (const link of this.#links)
+      for (const from of sides) {
+        const [delayed, ...later] = link.held[from].splice(0);
+        if (delayed !== undefined) this.#deliver(link, from, delayed.bytes);
+        for (const piece of later) this.#route(link, from, piece);
+      }
+  }
+
+  async close(): Promise<void> {
+    this.disconnect();
+    await Promise.all(this.#listeners.map((listener) => new Promise((resolve) => listener.close(resolve))));
+  }
+
+  #forward(client: Socket, { host, port }: Endpoint, decoder: ConnectionDecoder | undefined): void {
+    if (this.#isRefusing) return void client.destroy();
+    const [server, splitter] = [connect({ host, port }), decoder && new PacketSplitter()];
+    const link: Link = { client, server, decoder, splitter, held: { client: [], server: [] }, state: "new" };
+    this.#links.add(link);
+    for (const side of sides) {
+      const [from, to] = side === "client" ? [client, server] : [server, client];
+      from.setNoDelay(true);
+      from.on("data", (bytes: Buffer) => {
+        // A request is in the history before a server has it.
+        if (side === "client") decoder?.fromClient(bytes);
+        for (const piece of splitter?.split(side, bytes) ?? [{ bytes }]) this.#route(link, side, piece);
+      });
+      to.on("drain", () => {
+        if (!this.#isCut) from.resume();
+      });
+      from.on("error", () => from.destroy());
+      from.on("close", () => {
+        if (this.#isCut) decoder?.end(closed);
+        else this.#end(link);
+      });
+      if (this.#isCut) from.pause();
+    }
+  }
+
+  #route(link: Link, from: Side, piece: Piece): void {
+    if (!this.#links.has(link)) return;
+    if (link.held[from].length > 0) return void link.held[from].push(piece);
+    const fates = [...this.interceptors].map((intercept) => piece.packet && intercept(piece.packet));
+    if (fates.includes("lose")) this.#end(link);
+    else if (fates.includes("delay")) link.held[from].push(piece);
+    else this.#deliver(link, from, piece.bytes);
+  }
+
+  #deliver(link: Link, from: Side, bytes: Buffer): void {
+    if (from === "server" && link.state === "new") {
+      const granted = grantedSession(bytes);
+      link.state = granted === undefined ? "without session" : "in session";
+      this.credentials = granted ?? this.credentials;
+      if (granted !== undefined) this.onSession?.(granted.session);
+    }
+    if (from === "server") link.decoder?.fromServer(bytes);
+    if (!link[from === "client" ? "server" : "client"].write(bytes)) link[from].pause();
+  }
+
+  #end(link: Link): void {
+    this.#links.delete(link);
+    link.decoder?.end(closed);
+    for (const side of sides) link[side].destroy();
+  }
+}
+
+const closed = "the connection was closed";
+
+async function listen(server: Server): Promise<number> {
+  await new Promise<void>((resolve, reject) => {
+    server.once("error", reject);
+    server.listen(0, "127.0.0.1", resolve);
+  });
+  const address = server.address();
+  if (address === null || typeof address === "string") throw new Error("a listener without a port");
+  return address.port;
+}

@@ -1,0 +1,398 @@
+import { dirname, join } from "node:path";
+import { ConnectionDecoder, Recording } from "../../clusters/capture/index.ts";
+import type { Endpoint } from "../../clusters/cluster.ts";
+import { OperationError, type Json, type ServerName, nameOfClient } from "../../model/index.ts";
+import { type ProgramEvent, programProcess } from "../../model/recipes/index.ts";
+import { ClientOperations } from "../clients/client-operations.ts";
+import type { Worker } from "../clients/worker.ts";
+import { ClientNetwork } from "./client-network.ts";
+import { type ResponseShape, type ProgramResponse, shaped } from "./lines.ts";
+import { ProgramClaim } from "./program-claim.ts";
+import { ProgramProcess } from "./program.ts";
+
+export interface ProgramClientOptions {
+  /** The command line that starts the program. */
+  readonly command: string;
+  /** By default, it runs as a process of this machine. */
+  readonly image?: string;
+  /** The system that it is a client of, if zabcheck supplies the program, and the settings chosen for it. */
+  readonly system?: { readonly name: string; readonly settings: Readonly<Record<string, string>> };
+  /** The znode below which the program keeps everything. */
+  readonly path: string;
+  readonly endpoints: ReadonlyMap<ServerName, Endpoint>;
+  /** How long a client holds an exclusive resource, or stays a candidate; 0 for a random time. */
+  readonly keepMs: number;
+}
+
+/** How long a program may take to connect for the first time. A JVM on a busy machine needs a while. */
+const startMs = 60_000;
+/** How often to check whether the run is over. */
+const sliceMs = 20;
+/** How long a client may have stale data after changes have stopped, in session timeouts, and how often to ask. */
+const catchUpTimeouts = 5;
+const catchUpPauseMs = 100;
+
+/** A program's response to a completed operation. */
+export interface Done {
+  readonly value: Json;
+}
+
+/** One client of a run, played by a copy of the program under test. After its program has died, another one takes its place. */
+export class ProgramClient {
+  readonly #worker: Worker;
+  readonly #options: ProgramClientOptions;
+  readonly #operations: ClientOperations;
+  readonly network: ClientNetwork;
+  #program: ProgramProcess | undefined;
+  /** The response that the current operation waits for. */
+  #response: Promise<ProgramResponse | undefined> | undefined;
+  /** Undefined if the value in the response means nothing. Then the history repeats the value of the request. */
+  #shape: ResponseShape | undefined;
+  readonly #claim = new ProgramClaim((isHeld, token) =>
+    this.tell(isHeld ? "believes" : "believes-no-more", token === undefined ? null : { token }),
+  );
+  /** True between `lead` and `leave`, even while another client leads. */
+  #isCandidate = false;
+  /** True between `acquire` and `release`, even if the program has said that it lost the lock. */
+  #hasAcquired = false;
+  #counted = 0;
+  #copy = 0;
+  #done = 0;
+  #hasStarted = false;
+  /** When the first start must have succeeded, in ns of the run. */
+  #startDueNs: number | undefined;
+  #failure: OperationError | undefined;
+
+  private constructor(worker: Worker, options: ProgramClientOptions, network: ClientNetwork) {
+    this.#worker = worker;
+    this.#options = options;
+    this.network = network;
+    network.onSession = (session) => this.tell("session", session);
+    this.#operations = new ClientOperations(worker);
+  }
+
+  static async open(worker: Worker, options: ProgramClientOptions): Promise<ProgramClient> {
+    const { context, number } = worker;
+    const recording = new Recording({
+      record: (event) => context.record(event),
+      processes: { first: number, step: context.options.workers + 1 },
+    });
+    const record = (server: ServerName): ConnectionDecoder =>
+      new ConnectionDecoder(recording, nameOfClient(number), server, true);
+    const network = await ClientNetwork.open(
+      options.endpoints,
+      context.cluster.kind === "system" ? undefined : record,
+    );
+    return new ProgramClient(worker, options, network);
+  }
+
+  /** The operation that waits for its response. `start` does not count, because nobody requested it. */
+  get operation(): string | undefined {
+    return this.#operations.open === "start" ? undefined : this.#operations.open;
+  }
+
+  /** Its process in the history: "client-0". */
+  get name(): string {
+    return this.#operations.process;
+  }
+
+  get hasStarted(): boolean {
+    return this.#hasStarted;
+  }
+
+  get isRunning(): boolean {
+    return this.#program !== undefined;
+  }
+
+  get isReady(): boolean {
+    return this.isRunning && this.#operations.open !== "start";
+  }
+
+  get believes(): boolean {
+    return this.#claim.isHeld;
+  }
+
+  get isCandidate(): boolean {
+    return this.#isCandidate;
+  }
+
+  get keepMs(): number {
+    return this.#options.keepMs;
+  }
+
+  get hasAcquired(): boolean {
+    return this.#hasAcquired;
+  }
+
+  /** Increases each time. */
+  count(): number {
+    return this.#counted++;
+  }
+
+  /** A name that no other client of the run uses. */
+  uniqueName(): string {
+    return `${this.#worker.number}.${this.count()}`;
+  }
+
+  /** The number of the current copy of the program; changes when it dies. */
+  get copy(): number {
+    return this.#copy;
+  }
+
+  /**
+   * Performs an operation and returns the program's response. Returns undefined if the operation failed, its outcome is
+   * unknown, or the run ends first. In the last case `finish` waits for it later, and no other operation begins until then.
+   */
+  perform(op: string, value: Json = null, shape?: ResponseShape): Promise<Done | undefined> {
+    return this.#perform(op, value, shape, (program) =>
+      op === "lead"
+        ? this.#lead(program, () => false)
+        : program.request(op, value, ({ ok, token }) => {
+            if (op === "acquire" && ok === true) this.#claim.report(true, token);
+            if (op === "leave") this.#claim.endLeaving();
+          }),
+    );
+  }
+
+  /** Takes part in an election, and leaves it if it `givesUp` before it leads. */
+  leadUnless(givesUp: () => boolean): Promise<Done | undefined> {
+    return this.#perform("lead", null, undefined, (program) => this.#lead(program, givesUp));
+  }
+
+  /** Starts a copy unless one is ready, and tries again until the run ends. */
+  async start(): Promise<void> {
+    while (!this.#worker.context.stopping && (await this.#running()) === undefined)
+      await this.pause(catchUpPauseMs);
+  }
+
+  async #perform(
+    op: string,
+    value: Json,
+    shape: ResponseShape | undefined,
+    ask: (program: ProgramProcess) => Promise<ProgramResponse | undefined>,
+  ): Promise<Done | undefined> {
+    const program = this.operation === undefined ? await this.#running() : undefined;
+    if (program === undefined) return undefined;
+    this.#shape = shape;
+    return this.#begin(op, value, ask(program));
+  }
+
+  /** Waits for the response to the current operation, if there is one. */
+  async finish(): Promise<Done | undefined> {
+    if (this.#response === undefined) return undefined;
+    const response = await this.#unlessOver(this.#response);
+    if (response === "over") return undefined;
+    this.#response = undefined;
+    if (response?.ok === true) {
+      const value = shaped(this.#options.command, this.#operations.open ?? "", response, this.#shape);
+      const op = this.#operations.open;
+      if (op === "acquire" || op === "release") this.#hasAcquired = op === "acquire" && this.isRunning;
+      if (op === "lead" || op === "leave") this.#isCandidate = op === "lead" && this.isRunning;
+      this.#operations.ok(this.#nextSession(), value);
+      return { value: value ?? null };
+    }
+    if (response?.ok === false) this.#operations.fail(response.error ?? "the program says so");
+    else this.#operations.info(response?.error ?? "the program died");
+    return undefined;
+  }
+
+  /**
+   * Asks repeatedly until the response is right, for as long as it may take to hear that a session has expired. The history
+   * shows one operation `catch-up` with the last response.
+   */
+  async catchUp(op: string, shape: ResponseShape, isRight: (value: Json) => boolean): Promise<void> {
+    const { context } = this.#worker;
+    const untilNs = context.cluster.clock.now() + catchUpTimeouts * context.options.sessionTimeoutMs * 1e6;
+    while (!context.stopping) {
+      const program = await this.#running();
+      if (program === undefined) {
+        await this.pause(catchUpPauseMs);
+        continue;
+      }
+      if (this.#operations.open === undefined) this.#operations.invoke("catch-up");
+      const response = await this.#unlessOver(program.request(op));
+      if (response === "over") return;
+      if (response === undefined) this.#operations.info("the program died");
+      if (response?.ok === true) {
+        const value = shaped(this.#options.command, op, response, shape);
+        if (isRight(value ?? null) || context.cluster.clock.now() > untilNs)
+          return this.#operations.ok(this.#nextSession(), value);
+      }
+      await this.pause(catchUpPauseMs);
+    }
+  }
+
+  /** Sleeps, but not beyond the end of the run. */
+  async pause(ms: number, isOver: () => boolean = () => false): Promise<void> {
+    const { context } = this.#worker;
+    const untilNs = context.cluster.clock.now() + ms * 1e6;
+    for (
+      let leftMs = ms;
+      leftMs > 0 && !context.stopping && !isOver();
+      leftMs = (untilNs - context.cluster.clock.now()) / 1e6
+    )
+      await context.sleep(Math.min(leftMs, 100));
+  }
+
+  /** Releases the lock, or leaves the election. Returns what `perform` does. */
+  giveUp(op: "release" | "leave"): Promise<Done | undefined> {
+    if (op === "release") this.#claim.release();
+    else this.#claim.beginLeaving();
+    return this.perform(op);
+  }
+
+  /** Ends the program, as a supervisor does with one that is stuck waiting. The next operation starts another copy. */
+  async restart(): Promise<void> {
+    const program = this.#program;
+    this.#gone();
+    await program?.kill();
+  }
+
+  /** Stops its process for this time, or until the end of the run. */
+  async freeze(ms: number): Promise<void> {
+    const program = this.#program;
+    program?.freeze();
+    this.tell("frozen");
+    await this.pause(ms);
+    this.tell("awake");
+    program?.thaw();
+  }
+
+  /** Records the request that the program has not answered, if there is one. */
+  noteUnanswered(): void {
+    const line = this.#program?.unanswered;
+    if (line !== undefined) this.tell("unanswered", line);
+  }
+
+  /** Ends the program and its network. Idempotent. */
+  async close(): Promise<void> {
+    const program = this.#program;
+    this.#program = undefined;
+    await program?.close();
+    await this.network.close();
+  }
+
+  /** The program has died. */
+  #gone(): void {
+    if (this.#program === undefined) return;
+    this.#program = undefined;
+    this.#copy++;
+    this.#claim.forget();
+    this.#isCandidate = false;
+    this.#hasAcquired = false;
+    this.tell("killed");
+  }
+
+  /** The running program; starts one if there is none. Undefined if the run ends before it is ready. */
+  async #running(): Promise<ProgramProcess | undefined> {
+    if (this.#failure !== undefined) throw this.#failure;
+    if (this.#operations.open === "start" && (await this.finish()) === undefined) return this.#notStarted();
+    if (this.#program !== undefined) return this.#program;
+    const { context, number } = this.#worker;
+    const { command, image, path, system, endpoints } = this.#options;
+    const addresses = [...endpoints.values()].map(({ host, address = host }) => address);
+    const own = system === undefined ? {} : { ZABCHECK_SYSTEM: JSON.stringify({ ...system, addresses }) };
+    const sessionMs = context.options.sessionTimeoutMs;
+    const copy = this.#copy;
+    const program = await ProgramProcess.start({
+      command,
+      ...(image === undefined ? {} : { image, ports: this.network.ports }),
+      environment: {
+        ZABCHECK_SERVERS: this.network.addresses,
+        ZABCHECK_PATH: path,
+        ZABCHECK_CLIENT: nameOfClient(number),
+        ZABCHECK_SESSION_MS: String(sessionMs),
+        ...own,
+      },
+      transcript: join(dirname(context.recorder.path), `${nameOfClient(number)}.txt`),
+      now: () => context.now(),
+      onEvent: ({ value, token }) => this.#claim.report(value, token),
+      onFailure: (error, hasEnded) => {
+        // A program may end when it has lost its session. It is started again, as a supervisor would.
+        if (!hasEnded || !this.#hasStarted) this.#failure ??= error;
+        if (this.#copy === copy) this.#gone();
+      },
+    });
+    this.#program = program;
+    this.tell("program", { command, sessionMs, ...(system === undefined ? {} : { system: system.name }) });
+    this.#shape = undefined;
+    const response = this.#hasStarted ? program.request("start") : this.#firstResponse(program);
+    return (await this.#begin("start", null, response)) === undefined ? this.#notStarted() : program;
+  }
+
+  /** A copy that could not start is replaced later. One that is still starting gets more time. */
+  async #notStarted(): Promise<undefined> {
+    if (this.#operations.open !== "start") await this.restart();
+  }
+
+  /** A program that has never started within this time does not keep its contract. */
+  async #firstResponse(program: ProgramProcess): Promise<ProgramResponse | undefined> {
+    let isOver = false;
+    const first = program.request("start").finally(() => (isOver = true));
+    const { context } = this.#worker;
+    const dueNs = (this.#startDueNs ??= context.now() + startMs * 1e6);
+    do await context.sleep(sliceMs);
+    while (!isOver && context.now() < dueNs);
+    const response = isOver ? await first : undefined;
+    if (response?.ok === true) this.#hasStarted = true;
+    else if (context.now() >= dueNs) {
+      const what = response === undefined ? "has not answered" : `answered ${JSON.stringify(response)}`;
+      this.#failure ??= new OperationError(
+        "program",
+        `'${this.#options.command}' ${what} after ${startMs / 1000} s, when it was sent {"id": 1, "op": "start"}`,
+        "see docs/programs.md",
+      );
+    }
+    return response;
+  }
+
+  async #begin(
+    op: string,
+    value: Json,
+    response: Promise<ProgramResponse | undefined>,
+  ): Promise<Done | undefined> {
+    this.#operations.invoke(op, value);
+    this.#response = response;
+    return this.finish();
+  }
+
+  /** A candidate joins immediately. It leads once it says so. */
+  async #lead(program: ProgramProcess, givesUp: () => boolean): Promise<ProgramResponse | undefined> {
+    const joined = this.#isCandidate ? { id: 0, ok: true } : await program.request("join");
+    if (joined?.ok !== true) return joined;
+    while (!this.believes && this.#program === program) {
+      await this.#worker.context.sleep(sliceMs);
+      if (this.believes || !givesUp() || this.#worker.context.stopping) continue;
+      const left = await program.request("leave");
+      this.#claim.endWaiting();
+      this.#isCandidate = left !== undefined && left.ok !== true;
+      return left?.ok === true ? { id: 0, ok: false, error: "did not wait any longer" } : left;
+    }
+    return this.#program === program ? joined : undefined;
+  }
+
+  tell(f: ProgramEvent, value: Json = null): void {
+    const { number, context } = this.#worker;
+    context.record({ process: programProcess(number), type: "info", f, value });
+  }
+
+  /** Resolves to "over" if the run ends first. Throws if the program broke its contract. */
+  async #unlessOver<Result>(promise: Promise<Result>): Promise<Result | "over"> {
+    let isOver = false;
+    const over = async (): Promise<"over"> => {
+      while (!isOver && !this.#worker.context.stopping) await this.pause(sliceMs);
+      return "over";
+    };
+    const result = await Promise.race([promise, over()]);
+    isOver = true;
+    if (this.#failure !== undefined) throw this.#failure;
+    return result;
+  }
+
+  /**
+   * The session behind an operation is not visible, and a new session may have older data. So each operation gets its own.
+   */
+  #nextSession(): string {
+    return `${this.#operations.process}.${this.#done++}`;
+  }
+}

@@ -1,0 +1,73 @@
+/** Records that a claim begins, gets its fencing token, or ends. */
+type RecordClaim = (isHeld: boolean, token?: number) => void;
+
+/**
+ * Whether one client's program claims to lead, or to hold a lock.
+ *
+ * Many libraries report no loss of the lead when their user leaves, so such a claim ends with the request. A program that has
+ * always reported it is taken at its word. That shows a leader that deletes its znode before it steps down.
+ */
+export class ProgramClaim {
+  readonly #record: RecordClaim;
+  #isHeld = false;
+  /** Undefined unless it is leaving. A leader owes the report that it has stepped down. */
+  #leaving: "owes a report" | "owes nothing" | undefined;
+  #hasSteppedDown = false;
+  #hasLeftSilently = false;
+
+  constructor(record: RecordClaim) {
+    this.#record = record;
+  }
+
+  get isHeld(): boolean {
+    return this.#isHeld;
+  }
+
+  /** The program says that it has the role, or has lost it. */
+  report(isHeld: boolean, token?: number): void {
+    if (this.#leaving !== undefined && !isHeld) {
+      this.#hasSteppedDown = true;
+      this.#leaving = "owes nothing";
+    }
+    this.#set(isHeld, token);
+  }
+
+  /** It is asked to release its lock, so the critical section is over. */
+  release(): void {
+    this.#set(false);
+  }
+
+  /** It is asked to leave the election. */
+  beginLeaving(): void {
+    this.#leaving = this.#isHeld ? "owes a report" : "owes nothing";
+    if (!this.#hasSteppedDown || this.#hasLeftSilently) this.#set(false);
+  }
+
+  /** It has answered that request. */
+  endLeaving(): void {
+    if (this.#leaving === "owes a report") {
+      this.#hasLeftSilently = true;
+      this.#set(false);
+    }
+    this.#leaving = undefined;
+  }
+
+  /** It has left while it waited, and may have become the leader just before. */
+  endWaiting(): void {
+    if (!this.#hasSteppedDown) this.#set(false);
+  }
+
+  /** Its process has ended. The event `killed` ends the claim in the history. */
+  forget(): void {
+    this.#isHeld = false;
+    this.#leaving = undefined;
+  }
+
+  #set(isHeld: boolean, token?: number): void {
+    // A lock may be announced first, and get its token with the response.
+    const bringsToken = isHeld && token !== undefined;
+    if (isHeld === this.#isHeld && !bringsToken) return;
+    this.#isHeld = isHeld;
+    this.#record(isHeld, token);
+  }
+}

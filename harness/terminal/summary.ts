@@ -1,0 +1,105 @@
+import { relative, resolve } from "node:path";
+import { type Command, Option } from "commander";
+import type { Outcome } from "../../checkers/index.ts";
+import { print, quoted } from "./command-line.ts";
+
+/** What a command tells at its end, in this order: what happened, the verdict, and what to do next. */
+export interface TerminalSummary {
+  /** About a dozen lines that fit the screen. They name everything that was not examined. */
+  readonly brief: () => readonly string[];
+  /** Everything, for `--verbose`. Lines are not wrapped, so that grep finds them whole. */
+  readonly full: () => readonly string[];
+  readonly outcome: Outcome;
+  /** What the outcome is about: "register on embedded, seed 7". */
+  readonly about: string;
+  /** Lines of `fileLine` and `commandLines`. */
+  readonly next: readonly string[];
+}
+
+/** How much a command tells. */
+export interface Verbosity {
+  readonly verbose?: boolean;
+  readonly quiet?: boolean;
+}
+
+/** Adds `--verbose` and `--quiet`. */
+export function addVerbosity(command: Command): Command {
+  return command
+    .option("-v, --verbose", "print every property, every step and all figures")
+    .addOption(new Option("-q, --quiet", "print only the verdict, and no progress").conflicts("verbose"));
+}
+
+/** Prints a story to standard output. */
+export function printSummary({ brief, full, outcome, about, next }: TerminalSummary, { verbose, quiet }: Verbosity): void {
+  const verdict = `${outcome}: ${about}`;
+  if (quiet === true) return print(verdict);
+  const lines =
+    verbose === true ? [...full(), "", verdict] : [...brief(), "", ...wrap(`${outcome}: `, about)];
+  for (const line of [...lines, ...next]) print(line);
+}
+
+/** The width of the screen. */
+export const columnsMax = 100;
+
+/**
+ * Breaks a text into lines that fit the screen. The first begins with `head`, and the others are indented as far. Text
+ * beyond `linesMax` is replaced by "…". A word that is longer than a line, such as a path, stays whole. Control characters
+ * are data, and must not reach the terminal.
+ */
+export function wrap(head: string, text: string, linesMax: number = Infinity): readonly string[] {
+  const room = columnsMax - head.length;
+  const words = text.trim().replaceAll(/[^\P{Cc}\s]/gu, "?");
+  const lines = fill(words.replaceAll(/[^\S ]/g, " ").split(" "), room).map((line) => line.trim());
+  const kept = lines.slice(0, linesMax);
+  if (lines.length > linesMax) kept.push(`${fill(kept.pop()!.split(" "), room - 2)[0]} …`);
+  return kept.map((line, index) => (index === 0 ? head : " ".repeat(head.length)) + line);
+}
+
+/** Like `wrap`, for a list with commas: it breaks only between items. */
+export function wrapList(head: string, list: string): readonly string[] {
+  return fill(list.split(/(?<=,) /), columnsMax - head.length).flatMap((line, index) =>
+    wrap(index === 0 ? head : " ".repeat(head.length), line),
+  );
+}
+
+function fill(words: readonly string[], room: number): readonly string[] {
+  const lines: string[] = [];
+  for (const word of words) {
+    const last = lines.at(-1);
+    if (last === undefined || last.length + 1 + word.length > room) lines.push(word);
+    else lines[lines.length - 1] = `${last} ${word}`;
+  }
+  return lines;
+}
+
+/** A path as short as it can be typed here. */
+export function shortPath(path: string): string {
+  const inside = relative(".", path);
+  return inside === "" ? "." : inside.startsWith("..") ? resolve(path) : inside;
+}
+
+/** "report: zabcheck-results/…/report.html" */
+export function fileLine(label: string, path: string): string {
+  return `${`${label}:`.padEnd(7)} ${shortPath(path)}`;
+}
+
+/** `zabcheck` with these arguments, for a shell. */
+export function commandOf(...words: readonly string[]): string {
+  return ["zabcheck", ...words].map(quoted).join(" ");
+}
+
+/** A command after `head`. A long one is continued with backslashes, so that it can still be pasted. */
+export function commandLines(command: string, head: string = "next:   "): readonly string[] {
+  if (head.length + command.length <= columnsMax) return [head + command];
+  const words = command.match(/(?:'[^']*'|\\.|\S)+/g) ?? [];
+  // An option stays beside its value.
+  const parts = words.flatMap((word, at) => {
+    const takesValue = (index: number): boolean =>
+      words[index]?.startsWith("-") === true && words[index + 1]?.startsWith("-") === false;
+    return takesValue(at - 1) ? [] : [takesValue(at) ? `${word} ${words[at + 1]}` : word];
+  });
+  return fill(parts, columnsMax - head.length - 4).map(
+    (line, index, all) =>
+      `${index === 0 ? head : " ".repeat(head.length + 2)}${line}${index + 1 < all.length ? " \\" : ""}`,
+  );
+}

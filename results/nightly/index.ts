@@ -1,0 +1,5 @@
+export { causesOf, failuresOf, goneSince, nightlyRunBefore } from "./failures.ts";
+export * from "./journal.ts";
+export * from "./nightly-directory.ts";
+export * from "./summary.ts";
+export { countsOf, endingSentence, headline, headlineSoFar } from "./summary-words.ts";

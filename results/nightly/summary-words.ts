@@ -1,0 +1,62 @@
+import type { Outcome } from "../../checkers/verdict.ts";
+import type { NightlyState } from "./journal.ts";
+import type { NightlySummary } from "./summary.ts";
+
+/** Sentences that all forms of a summary share. */
+
+/** "16 of 20 jobs hold, 1 violated, 1 met a known defect, 2 unknown". */
+export function countsOf({ jobs }: Pick<NightlySummary, "jobs">): string {
+  const holding = jobs.filter(({ verdict }) => verdict === "holds").length;
+  return [
+    `${holding} of ${jobs.length} ${jobs.length === 1 ? "job holds" : "jobs hold"}`,
+    ...failedCounts(jobs),
+  ].join(", ");
+}
+
+/** "2 violated", "1 met a known defect", "3 unknown": only those that occur. */
+function failedCounts(jobs: readonly { readonly verdict: Outcome }[]): readonly string[] {
+  const words = { violated: "violated", "known-defect": "met a known defect", unknown: "unknown" } as const;
+  return Object.entries(words).flatMap(([verdict, word]) => {
+    const count = jobs.filter((job) => job.verdict === verdict).length;
+    return count === 0 ? [] : [`${count} ${word}`];
+  });
+}
+
+/** "12 of 20 jobs are done, 1 violated; 2 are running." for a nightly run without a summary. */
+export function headlineSoFar(total: number, { results, underWay }: NightlyState, isAlive: boolean): string {
+  const done = `${results.size} of ${total} ${total === 1 ? "job is" : "jobs are"} done`;
+  const counts = [done, ...failedCounts([...results.values()])].join(", ");
+  if (isAlive) return `${counts}; ${underWay.size} ${underWay.size === 1 ? "is" : "are"} running.`;
+  return `The nightly run was killed: ${counts}. Run the same command again to resume it.`;
+}
+
+/** False for an outcome that leaves the exit code at 0. */
+export function failsNightlyRun(outcome: Outcome, { knownDefects }: Pick<NightlySummary, "knownDefects">): boolean {
+  return outcome === "known-defect" ? knownDefects !== "report" : outcome !== "holds";
+}
+
+export function headline(summary: NightlySummary): string {
+  const { failures, comparedWith, gone } = summary;
+  const fresh = failures.filter(({ isNew, verdict }) => isNew && failsNightlyRun(verdict, summary)).length;
+  const news =
+    comparedWith === null || fresh + gone.length === 0
+      ? ""
+      : `; ${fresh} ${fresh === 1 ? "failure is" : "failures are"} new, ${gone.length} gone since the previous nightly run`;
+  return `${countsOf(summary)}${news}.`;
+}
+
+/** The reason why a nightly run did not run all of its jobs; "" if it did. */
+export function endingSentence({ ending, jobs }: NightlySummary): string {
+  const left = jobs.filter(({ status }) => status === "not run").length;
+  const jobsLeft = `${left} ${left === 1 ? "job was" : "jobs were"} not run`;
+  switch (ending) {
+    case "finished":
+      return "";
+    case "out of time":
+      return ` The plan's time was up: ${jobsLeft}.`;
+    case "ended early":
+      return ` It was ended early: ${jobsLeft}. Run the same command again to resume it.`;
+    case "the disk is full":
+      return ` The disk is full: ${jobsLeft}. Free some space and run the same command again to resume it.`;
+  }
+}

@@ -1,0 +1,316 @@
+import { z } from "zod";
+import type { Outcome, Verdict } from "../../checkers/index.ts";
+import { type MachineLimit, machineLimitsSchema } from "../schemas/machine-limits.ts";
+import { outcomeSchema } from "../schemas/verdict.ts";
+import type { SynchronizationCounts } from "../store/index.ts";
+
+/**
+ * The results of a nightly run: the content of `summary.json`, from which all other forms are made. A nightly run is one
+ * execution of a plan. Its jobs are the plan's runs, explorations and reproductions.
+ */
+export interface NightlySummary {
+  readonly format: "zabcheck-night-summary";
+  readonly formatVersion: 2;
+  readonly zabcheck: string;
+  /** The plan's name. */
+  readonly plan: string;
+  /** The nightly run's seed, from which the seeds of its runs are drawn. */
+  readonly seed: number;
+  /** ISO 8601. */
+  readonly startedAt: string;
+  readonly endedAt: string;
+  /** "finished", or the reason why it ended early. Such a nightly run resumes when the command runs again. */
+  readonly ending: NightlyEnding;
+  readonly verdict: Outcome;
+  /** "report" if known defects of servers do not count as failures for the exit code and for CI systems. */
+  readonly knownDefects?: "fail" | "report";
+  /** The worst first. */
+  readonly failures: readonly FailureGroup[];
+  /** Failures of the previous nightly run that this nightly run looked for and did not find. */
+  readonly gone: readonly GoneFailure[];
+  /** The beginning of the previous nightly run; null if there is none. */
+  readonly comparedWith: string | null;
+  readonly jobs: readonly JobSummary[];
+  readonly coverage: NightlyCoverage;
+  /** The command that runs the plan again with the same seeds. */
+  readonly command: string;
+}
+
+export type NightlyEnding = "finished" | "out of time" | "ended early" | "the disk is full";
+
+/**
+ * How a job ended.
+ * - `done`: it has verdicts.
+ * - `hung`: it exceeded its time limit and was killed.
+ * - `out of memory`: it used too much memory and was killed.
+ * - `crashed`: it exited without verdicts.
+ * - `could not start`: it failed before its first operation, as often as the plan allows.
+ * - `refused`: its arguments were not valid.
+ * - `not run`: it never started.
+ */
+export const jobStatuses = [
+  "done",
+  "hung",
+  "out of memory",
+  "crashed",
+  "ended early",
+  "could not start",
+  "refused",
+  "not run",
+] as const;
+
+export type JobStatus = (typeof jobStatuses)[number];
+
+export interface JobSummary {
+  readonly id: string;
+  readonly topic: JobTopic;
+  readonly status: JobStatus;
+  /** `unknown` for jobs that are not `done`, unless they found a violation. */
+  readonly verdict: Outcome;
+  /** Information besides the verdicts. */
+  readonly detail: string;
+  /** Relative to the nightly run's directory; null if nothing was kept. */
+  readonly directory: string | null;
+  readonly command: string;
+  /** Properties that do not hold. */
+  readonly failed: readonly FailedProperty[];
+  /** Properties that hold, and those that nothing exercised. */
+  readonly held: readonly string[];
+  readonly vacuous: readonly string[];
+  readonly machineLimits?: readonly MachineLimit[];
+  readonly operations: number;
+  readonly seconds: number;
+  readonly starts: number;
+}
+
+/** What a job tests. */
+export interface JobTopic {
+  readonly kind: "run" | "exploration" | "reproduction";
+  /** The workload, the model with its variant, or the reproduction's name. */
+  readonly name: string;
+  /** "embedded", "zookeeper 3.9.5", "model", "stock servers". */
+  readonly where: string;
+  /** As the plan names them; "" for explorations and reproductions. */
+  readonly faults: string;
+  readonly seed: number | null;
+}
+
+export interface FailedProperty {
+  readonly name: string;
+  readonly verdict: Exclude<Outcome, "holds">;
+  /** One sentence: what cannot be explained, or what was left undone. */
+  readonly summary: string;
+  /** What a violated property guarantees. */
+  readonly meaning?: string;
+}
+
+/** Failures of the same property in the same place. */
+export interface FailureGroup {
+  /** Identifies the group in all nights. */
+  readonly key: string;
+  readonly property: string;
+  readonly where: string;
+  /** The two parts of `where`, if it names a workload. */
+  readonly run?: { readonly workload: string; readonly ensemble: string };
+  readonly verdict: Exclude<Outcome, "holds">;
+  /** The summary of the first of its jobs. */
+  readonly summary: string;
+  /** What a violated property guarantees. */
+  readonly meaning?: string;
+  /** The start of the first nightly run in the current streak of this failure; for a new failure, the start of this nightly run. */
+  readonly since: string;
+  readonly isNew: boolean;
+  readonly jobs: readonly FailedJob[];
+  /** What a stock release did with the first job, in one sentence; absent without `--baseline`. */
+  readonly baseline?: string;
+  /** The command of a smaller run that fails in the same way, if the nightly run had time to find one. */
+  readonly shrunk?: string;
+}
+
+export interface FailedJob {
+  readonly id: string;
+  readonly faults: string;
+  readonly seed: number | null;
+  readonly directory: string | null;
+  readonly command: string;
+}
+
+export interface GoneFailure {
+  readonly key: string;
+  readonly property: string;
+  readonly where: string;
+  readonly since: string;
+}
+
+/** What the nightly run has exercised. */
+export interface NightlyCoverage {
+  readonly cells: readonly CoverageCell[];
+  readonly figures: readonly CoverageFigures[];
+  /** What no nightly run of this plan has exercised yet, in words. */
+  readonly never: readonly string[];
+  /** For each build: the failpoints that all its runs so far have seen and struck. */
+  readonly failpoints?: readonly { readonly where: string; readonly struck: number; readonly seen: number }[];
+  /** Rare things that real servers have logged. */
+  readonly milestones?: readonly string[];
+  /** For each run in which a server restarted: its drawn settings. */
+  readonly restartedWith?: readonly (readonly string[])[];
+  /** Workloads and faults that the plan does not contain. */
+  readonly unplanned: readonly string[];
+}
+
+/** One workload with one fault. */
+export interface CoverageCell {
+  readonly workload: string;
+  readonly fault: string;
+  readonly runs: number;
+  readonly applied: number;
+  /** The number of applied faults with a visible effect. */
+  readonly effective: number;
+}
+
+/** One workload on one kind of server. */
+export interface CoverageFigures {
+  readonly workload: string;
+  readonly where: string;
+  readonly runs: number;
+  readonly operations: number;
+  readonly elections: number;
+  readonly deposedLeaders: number;
+  readonly synchronizations: SynchronizationCounts;
+  readonly disconnections: number;
+  readonly movedSessions: number;
+  readonly expiredSessions: number;
+  readonly unanswered: number;
+  readonly staleReads: number;
+  /** The maximum over all faults. */
+  readonly operationsInFlight: number;
+  readonly watchesPending: number;
+  /** Properties that at least one of these runs exercised, and those that none did. */
+  readonly exercised: readonly string[];
+  readonly vacuous: readonly string[];
+}
+
+export const topicSchema: z.ZodType<JobTopic> = z.object({
+  kind: z.enum(["run", "exploration", "reproduction"]),
+  name: z.string(),
+  where: z.string(),
+  faults: z.string(),
+  seed: z.int().nullable(),
+});
+
+const count = z.int().nonnegative();
+const meaning = z.string().exactOptional().describe("what a violated property guarantees");
+const failedOutcome = z.enum(["violated", "known-defect", "unknown"]);
+
+const failedJobSchema = z.object({
+  id: z.string(),
+  faults: z.string(),
+  seed: z.int().nullable(),
+  directory: z.string().nullable().describe("relative to the nightly run's directory"),
+  command: z.string().describe("the command that reproduces it"),
+});
+
+export const nightlySummarySchema: z.ZodType<NightlySummary> = z.object({
+  format: z.literal("zabcheck-night-summary"),
+  formatVersion: z.literal(2),
+  zabcheck: z.string(),
+  plan: z.string(),
+  seed: z.int().nonnegative(),
+  startedAt: z.iso.datetime(),
+  endedAt: z.iso.datetime(),
+  ending: z.enum(["finished", "out of time", "ended early", "the disk is full"]),
+  verdict: outcomeSchema,
+  knownDefects: z
+    .enum(["fail", "report"])
+    .exactOptional()
+    .describe("whether known defects count as failures"),
+  failures: z.array(
+    z.object({
+      key: z.string().describe("the same in every night"),
+      property: z.string(),
+      where: z.string(),
+      run: z.object({ workload: z.string(), ensemble: z.string() }).exactOptional(),
+      verdict: failedOutcome,
+      summary: z.string(),
+      meaning,
+      since: z.iso.datetime().describe("beginning of the first of the consecutive nightly runs with this failure"),
+      isNew: z.boolean(),
+      jobs: z.array(failedJobSchema),
+      baseline: z.string().exactOptional().describe("what a stock release did with the first job"),
+      shrunk: z.string().exactOptional().describe("the command of a smaller run that fails in the same way"),
+    }),
+  ),
+  gone: z.array(
+    z.object({ key: z.string(), property: z.string(), where: z.string(), since: z.iso.datetime() }),
+  ),
+  comparedWith: z.iso.datetime().nullable().describe("beginning of the previous nightly run"),
+  jobs: z.array(
+    z.object({
+      id: z.string(),
+      topic: topicSchema,
+      status: z.enum(jobStatuses),
+      verdict: outcomeSchema,
+      detail: z.string(),
+      directory: z.string().nullable(),
+      command: z.string(),
+      failed: z.array(z.object({ name: z.string(), verdict: failedOutcome, summary: z.string(), meaning })),
+      held: z.array(z.string()),
+      vacuous: z.array(z.string()).describe("properties that nothing exercised"),
+      machineLimits: machineLimitsSchema.exactOptional(),
+      operations: count,
+      seconds: z.number().nonnegative(),
+      starts: count,
+    }),
+  ),
+  coverage: z.object({
+    cells: z.array(
+      z.object({ workload: z.string(), fault: z.string(), runs: count, applied: count, effective: count }),
+    ),
+    figures: z.array(
+      z.object({
+        workload: z.string(),
+        where: z.string(),
+        runs: count,
+        operations: count,
+        elections: count,
+        deposedLeaders: count,
+        synchronizations: z.object({ DIFF: count, TRUNC: count, SNAP: count }),
+        disconnections: count,
+        movedSessions: count,
+        expiredSessions: count,
+        unanswered: count,
+        staleReads: count,
+        operationsInFlight: count.describe("the maximum over all faults"),
+        watchesPending: count,
+        exercised: z.array(z.string()).describe("properties that at least one run exercised"),
+        vacuous: z.array(z.string()),
+      }),
+    ),
+    never: z.array(z.string()).describe("what no nightly run of this plan has exercised yet"),
+    failpoints: z.array(z.object({ where: z.string(), struck: count, seen: count })).exactOptional(),
+    milestones: z.array(z.string()).exactOptional().describe("rare things that real servers have logged"),
+    restartedWith: z
+      .array(z.array(z.string()))
+      .exactOptional()
+      .describe("the drawn settings of runs with a restart"),
+    unplanned: z.array(z.string()),
+  }),
+  command: z.string(),
+}) as z.ZodType<NightlySummary>;
+
+/** The failures of a nightly run as verdicts, for `--json`. */
+export function verdictsOf({ failures }: NightlySummary): readonly Verdict[] {
+  return failures.map(({ property, where, verdict, summary }) => ({
+    name: property,
+    verdict,
+    detail: `${where}: ${summary}`,
+    ...(verdict === "violated" ? { violation: { summary, events: [] } } : {}),
+  }));
+}
+
+/** One sentence for each build with failpoints. */
+export function describeFailpoints({ failpoints = [] }: NightlyCoverage): readonly string[] {
+  return failpoints.map(
+    ({ where, struck, seen }) => `The runs on ${where} have struck ${struck} of ${seen} failpoints so far.`,
+  );
+}

@@ -1,0 +1,150 @@
+import type { ComponentChild } from "preact";
+import { plural } from "../../../model/plural.ts";
+import { causesOf, type FailureCause } from "../../nightly/failures.ts";
+import { failsNightlyRun } from "../../nightly/summary-words.ts";
+import type { FailureGroup } from "../../nightly/summary.ts";
+import { CommandLine } from "../common/command.tsx";
+import type { Listing } from "../common/data.ts";
+import { Badge } from "../common/entry.tsx";
+import { moment } from "../common/format.ts";
+import { Data } from "../common/text.tsx";
+import { JobLinks } from "./jobs.tsx";
+import type { ShownNightlyRun } from "./nightly.ts";
+
+/** One entry for each cause, the worst first; and what is gone since the nightly run before. */
+export function Causes({
+  nightlyRun: { failures, gone, comparedWith, summary },
+  listing,
+}: {
+  readonly nightlyRun: ShownNightlyRun;
+  readonly listing: Listing;
+}): ComponentChild {
+  const causes = causesOf(failures);
+  const failing = causes.filter(({ groups }) => failsNightlyRun(groups[0]!.verdict, summary ?? {})).length;
+  return (
+    <section id="causes">
+      <h2>
+        {titleOf(failing, causes.length - failing)}{" "}
+        <span class="note">
+          {comparedWith === null
+            ? "no earlier nightly run to compare with"
+            : `compared with the nightly run of ${comparedWith.slice(0, 10)}`}
+        </span>
+      </h2>
+      {causes.map((cause) => (
+        <Entry
+          key={cause.groups[0]!.key}
+          cause={cause}
+          listing={listing}
+          isCompared={comparedWith !== null}
+        />
+      ))}
+      {gone.map(({ key, property, where, since }) => (
+        <p key={key} class="failure">
+          <span class="badge holds">gone</span> <Data text={`${property}, ${where}`} />{" "}
+          <span class="note">seen since {moment(since)}</span>
+        </p>
+      ))}
+    </section>
+  );
+}
+
+function titleOf(failing: number, known: number): string {
+  const defects = plural(known, "known defect");
+  if (failing === 0) return known === 0 ? "Nothing has failed" : `${defects}, and nothing else`;
+  return `What failed: ${plural(failing, "cause")}${known === 0 ? "" : `, besides ${defects}`}`;
+}
+
+function Entry({
+  cause: { groups, jobs, isNew, where, others },
+  listing,
+  isCompared,
+}: {
+  readonly cause: FailureCause;
+  readonly listing: Listing;
+  readonly isCompared: boolean;
+}): ComponentChild {
+  const { verdict, property, since, summary, meaning, baseline, shrunk } = groups[0]!;
+  const [first] = jobs;
+  const faults = [...new Set(jobs.map((job) => job.faults).filter((each) => each !== ""))];
+  const command = shrunk ?? first?.command ?? "";
+  return (
+    <div class="failure">
+      <div class="failure-head">
+        <Badge outcome={verdict} />
+        {isNew && isCompared ? <span class="badge new">new</span> : null}
+        <b>
+          <Data text={property} />
+        </b>
+        <span class="note">
+          <Data
+            text={`${plural(jobs.length, "job")}${faults.length === 0 ? "" : `, faults: ${faults.join("; ")}`}`}
+          />
+          {isNew ? "" : `, since ${since.slice(0, 10)}`}
+        </span>
+        <span class="links">
+          {first === undefined ? null : <JobLinks job={{ ...first, isDone: true }} listing={listing} />}
+        </span>
+      </div>
+      <p class="note">
+        <Data text={where} />
+      </p>
+      <p class={verdict === "violated" ? "what" : ""}>
+        <Data text={summary} max={400} isSentence />
+      </p>
+      {meaning === undefined ? null : (
+        <p>
+          <span class="note">Expected:</span> <Data text={meaning} />
+        </p>
+      )}
+      {baseline === undefined ? null : (
+        <p>
+          <Data text={baseline} max={600} isSentence />
+        </p>
+      )}
+      {others.length === 0 ? null : (
+        <p class="note">
+          Some of these jobs also fail <Data text={others.join(", ")} />.
+        </p>
+      )}
+      {verdict === "violated" ? <CommandLine command={command} /> : null}
+      <details>
+        <summary>
+          {shrunk === undefined
+            ? "Every job, with its command"
+            : "That is a smaller run. The jobs themselves"}
+        </summary>
+        {groups.map((group) => (
+          <Commands key={group.key} group={group} listing={listing} />
+        ))}
+      </details>
+    </div>
+  );
+}
+
+function Commands({
+  group: { where, summary, jobs },
+  listing,
+}: {
+  readonly group: FailureGroup;
+  readonly listing: Listing;
+}): ComponentChild {
+  return (
+    <ul class="commands">
+      <li>
+        <Data text={`${where}: ${summary}`} max={600} isSentence />
+      </li>
+      {jobs.map((job) => (
+        <li key={job.id}>
+          <span>
+            {job.seed === null ? "" : `seed ${job.seed}`}{" "}
+            <JobLinks job={{ ...job, isDone: true }} listing={listing} />
+          </span>
+          <code>
+            <Data text={job.command} max={1000} />
+          </code>
+        </li>
+      ))}
+    </ul>
+  );
+}

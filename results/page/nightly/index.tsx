@@ -1,0 +1,152 @@
+import type { ComponentChild } from "preact";
+import { plural } from "../../../model/plural.ts";
+import { countsOf } from "../../nightly/summary-words.ts";
+import type { NightlyCoverage } from "../../nightly/summary.ts";
+import { describeMachineLimits } from "../../text/machine-limits.ts";
+import { CommandLine } from "../common/command.tsx";
+import type { Listing } from "../common/data.ts";
+import { EntryHead, EntryPage, Files } from "../common/entry.tsx";
+import { Show, useLoaded } from "../common/loading.tsx";
+import { Tabs } from "../common/tabs.tsx";
+import { Data } from "../common/text.tsx";
+import type { ViewProps } from "../common/view.ts";
+import { Coverage } from "./coverage.tsx";
+import { Causes } from "./failures.tsx";
+import { Jobs } from "./jobs.tsx";
+import { Matrices } from "./matrix.tsx";
+import "./nightly.css";
+import { loadNightlyRun, type ShownNightlyRun } from "./nightly.ts";
+
+/** One execution of a test plan. */
+export function NightlyRun({ path, parameters }: ViewProps): ComponentChild {
+  return (
+    <EntryPage id={path}>
+      {(listing) => (
+        <>
+          <EntryHead entry={listing.entry} />
+          {listing.entry.state === "unreadable" ? (
+            <Files listing={listing} />
+          ) : (
+            <Loaded listing={listing} parameters={parameters} />
+          )}
+        </>
+      )}
+    </EntryPage>
+  );
+}
+
+interface DetailsProps {
+  readonly listing: Listing;
+  readonly parameters: URLSearchParams;
+}
+
+function Loaded(props: DetailsProps): ComponentChild {
+  // The listing is a new object whenever the nightly run changes.
+  const loaded = useLoaded(() => loadNightlyRun(props.listing), [props.listing]);
+  return (
+    <Show loaded={loaded} what="the nightly run">
+      {(nightlyRun) => <Details {...props} nightlyRun={nightlyRun} />}
+    </Show>
+  );
+}
+
+function Details({
+  listing,
+  parameters,
+  nightlyRun,
+}: DetailsProps & { readonly nightlyRun: ShownNightlyRun }): ComponentChild {
+  const { jobs, summary, seed, zabcheck } = nightlyRun;
+  const running = jobs.filter(({ state }) => state === "running");
+  const overview = (): ComponentChild => (
+    <div class="night-overview">
+      <div>
+        <Matrices nightlyRun={nightlyRun} listing={listing} chosen={parameters.get("cell")} />
+      </div>
+      <div>
+        {running.length === 0 ? null : (
+          <section id="running">
+            <h2>{listing.entry.state === "going on" ? "Running now" : "Interrupted"}</h2>
+            <Jobs jobs={running} listing={listing} />
+          </section>
+        )}
+        {describeMachineLimits(jobs.flatMap(({ result }) => result ?? [])).map((sentence) => (
+          <p key={sentence}>
+            <Data text={sentence} max={600} isSentence />
+          </p>
+        ))}
+        <Causes nightlyRun={nightlyRun} listing={listing} />
+        {summary === null ? null : <NotCovered coverage={summary.coverage} />}
+      </div>
+    </div>
+  );
+  const everyJob = (): ComponentChild => (
+    <section id="jobs">
+      <h2>{countsOf({ jobs: jobs.flatMap(({ result }) => result ?? []) })}</h2>
+      <Jobs jobs={jobs} listing={listing} />
+    </section>
+  );
+  const again = (): ComponentChild => (
+    <>
+      <section id="again">
+        <h2>
+          How to run it again{" "}
+          <span class="note">
+            seed {seed}, zabcheck {zabcheck}
+          </span>
+        </h2>
+        {summary === null ? (
+          <p>The same command resumes a nightly run that has not ended.</p>
+        ) : (
+          <CommandLine command={summary.command} />
+        )}
+      </section>
+      <Files listing={listing} />
+    </>
+  );
+  return (
+    <div class="night">
+      <Tabs
+        parameters={parameters}
+        tabs={[
+          { name: "overview", title: "Overview", content: overview },
+          { name: "jobs", title: "Every job", content: everyJob },
+          summary !== null && {
+            name: "exercised",
+            title: "What it exercised",
+            content: () => (
+              <section id="exercised">
+                <Coverage coverage={summary.coverage} />
+              </section>
+            ),
+          },
+          { name: "again", title: "Repeat and files", content: again },
+        ]}
+      />
+    </div>
+  );
+}
+
+function NotCovered({
+  coverage: { never, unplanned },
+}: {
+  readonly coverage: NightlyCoverage;
+}): ComponentChild {
+  if (never.length + unplanned.length === 0) return null;
+  return (
+    <section id="never">
+      <details>
+        <summary>Not covered yet: {plural(never.length + unplanned.length, "case")}</summary>
+        <ul>
+          {never.map((words) => (
+            <li key={words}>
+              <Data text={words} />
+            </li>
+          ))}
+        </ul>
+        {unplanned.length === 0 ? null : (
+          <p class="note">The plan does not ask for {unplanned.join(", ")}.</p>
+        )}
+      </details>
+    </section>
+  );
+}

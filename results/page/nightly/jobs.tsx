@@ -1,0 +1,109 @@
+import type { ComponentChild } from "preact";
+import { byWeight } from "../../../checkers/verdict.ts";
+import type { Listing } from "../common/data.ts";
+import { Badge, EntryLink, FileLink } from "../common/entry.tsx";
+import { count } from "../common/format.ts";
+import { Data } from "../common/text.tsx";
+import type { ShownJob } from "./nightly.ts";
+
+/** A line for each job: running jobs first, then the worst. */
+export function Jobs({
+  jobs,
+  listing,
+}: {
+  readonly jobs: readonly ShownJob[];
+  readonly listing: Listing;
+}): ComponentChild {
+  const rank = ({ state, result }: ShownJob): number =>
+    state === "running" ? -1 : result === null ? byWeight.length : byWeight.indexOf(result.verdict);
+  return (
+    <div class="scroll" tabIndex={0}>
+      <table>
+        <thead>
+          <tr>
+            <th>verdict</th>
+            <th>job</th>
+            <th>on</th>
+            <th>faults</th>
+            <th class="number">seed</th>
+            <th class="number">operations</th>
+            <th class="number">seconds</th>
+            <th />
+          </tr>
+        </thead>
+        <tbody>
+          {jobs
+            .toSorted((a, b) => rank(a) - rank(b))
+            .map((job) => (
+              <Row key={job.id} job={job} listing={listing} />
+            ))}
+        </tbody>
+      </table>
+    </div>
+  );
+}
+
+function Row({ job, listing }: { readonly job: ShownJob; readonly listing: Listing }): ComponentChild {
+  const { id, topic, state, result } = job;
+  const { status = "done", detail = "" } = result ?? {};
+  const how = status === "done" ? "" : detail === "" || detail === status ? status : `${status}: ${detail}`;
+  return (
+    <tr>
+      <td>
+        {result === null ? <span class="badge plain">{state}</span> : <Badge outcome={result.verdict} />}
+      </td>
+      <td>
+        {topic.name}
+        {how === "" ? null : (
+          <div class="note">
+            <Data text={how} />
+          </div>
+        )}
+      </td>
+      <td class="short">{topic.where}</td>
+      <td>{topic.faults}</td>
+      <td class="number">{topic.seed}</td>
+      <td class="number">{topic.kind === "run" && result !== null ? count(result.operations) : ""}</td>
+      <td class="number">{result?.seconds.toFixed(1)}</td>
+      <td class="short">
+        <JobLinks
+          job={{ id, directory: result?.directory ?? null, isDone: status === "done" }}
+          listing={listing}
+        />
+      </td>
+    </tr>
+  );
+}
+
+/** Links to a job's run, and to the output of its process if it did not end as it should. */
+export function JobLinks({
+  job: { id, directory, isDone },
+  listing: { entry, inner, files },
+}: {
+  readonly job: { readonly id: string; readonly directory: string | null; readonly isDone: boolean };
+  readonly listing: Listing;
+}): ComponentChild {
+  // While a job is running, only its folder is known.
+  const run = inner.find((each) =>
+    directory === null
+      ? each.id.startsWith(`${entry.id}/runs/${id}/`)
+      : each.id === `${entry.id}/${directory}`,
+  );
+  const log = files.find(({ path }) => path === `logs/${id}.log`);
+  return (
+    <>
+      {run === undefined ? (
+        directory === null ? null : (
+          <span class="note">deleted</span>
+        )
+      ) : (
+        <EntryLink entry={run}>report</EntryLink>
+      )}{" "}
+      {isDone || log === undefined ? null : (
+        <FileLink id={entry.id} path={log.path}>
+          log
+        </FileLink>
+      )}
+    </>
+  );
+}

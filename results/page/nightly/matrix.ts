@@ -1,0 +1,85 @@
+import { worst, type Outcome } from "../../../checkers/verdict.ts";
+import type { JobTopic, JobSummary } from "../../nightly/summary.ts";
+import type { EarlierNightlyRun, ShownJob } from "./nightly.ts";
+
+/** All jobs with the same topic, apart from their seeds. */
+export interface Cell {
+  /** Identifies the cell in all nights and in the page's address. */
+  readonly key: string;
+  readonly topic: JobTopic;
+  readonly jobs: readonly ShownJob[];
+  /** The worst of its jobs; null if none has ended. */
+  readonly outcome: Outcome | null;
+  /** The same cell in earlier nightly runs, the oldest first. */
+  readonly history: readonly PastCell[];
+}
+
+export interface PastCell {
+  readonly nightlyRun: EarlierNightlyRun["entry"];
+  /** Null if that nightly run did not have it. */
+  readonly outcome: Outcome | null;
+}
+
+/** Cells of one kind: a column for each release, a row for each workload with its faults. */
+export interface Matrix {
+  readonly kind: JobTopic["kind"];
+  readonly columns: readonly string[];
+  readonly rows: readonly {
+    readonly name: string;
+    readonly faults: string;
+    readonly cells: readonly (Cell | undefined)[];
+  }[];
+}
+
+/** Arranges a nightly run's jobs: first runs, then explorations, then reproductions. */
+export function matricesOf(jobs: readonly ShownJob[], earlier: readonly EarlierNightlyRun[]): readonly Matrix[] {
+  const past = earlier.map(({ entry, summary }) => ({
+    nightlyRun: entry,
+    cells: Map.groupBy(summary.jobs, ({ topic }) => keyOf(topic)),
+  }));
+  const cells = new Map(
+    [...Map.groupBy(jobs, ({ topic }) => keyOf(topic))].map(([key, same]): [string, Cell] => [
+      key,
+      {
+        key,
+        topic: same[0]!.topic,
+        jobs: same,
+        outcome: outcomeOf(same.flatMap(({ result }) => result ?? [])),
+        history: past.map(({ nightlyRun, cells }) => ({ nightlyRun, outcome: outcomeOf(cells.get(key) ?? []) })),
+      },
+    ]),
+  );
+  const kinds = ["run", "exploration", "reproduction"] as const;
+  return kinds.flatMap((kind) => {
+    const topics = [...cells.values()].map(({ topic }) => topic).filter((each) => each.kind === kind);
+    if (topics.length === 0) return [];
+    const columns = [...new Set(topics.map(({ where }) => where))].toSorted(byNumbers);
+    const rows = new Map(topics.map((topic) => [keyOf({ ...topic, where: "" }), topic]));
+    return {
+      kind,
+      columns,
+      rows: [...rows.values()]
+        .toSorted((a, b) => byNumbers(a.name, b.name) || byNumbers(a.faults, b.faults))
+        .map((topic) => ({
+          name: topic.name,
+          faults: topic.faults,
+          cells: columns.map((where) => cells.get(keyOf({ ...topic, where }))),
+        })),
+    };
+  });
+}
+
+function keyOf({ kind, name, where, faults }: JobTopic): string {
+  return [kind, name, where, faults].join(" | ");
+}
+
+/** The worst outcome; null if no job ran. */
+function outcomeOf(jobs: readonly JobSummary[]): Outcome | null {
+  const ran = jobs.filter(({ status }) => status !== "not run");
+  return ran.length === 0 ? null : worst(ran.map(({ verdict }) => verdict));
+}
+
+/** "3.10" comes after "3.9". */
+function byNumbers(a: string, b: string): number {
+  return a.localeCompare(b, "en", { numeric: true });
+}

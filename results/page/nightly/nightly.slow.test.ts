@@ -1,0 +1,108 @@
+import { readdirSync, utimesSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { expect } from "vitest";
+import type { NightlySummary } from "../../nightly/index.ts";
+import { beginNightlyRun, topics, type WrittenNightlyRun } from "../testing/nightly.ts";
+import { pageTests } from "../testing/index.ts";
+
+const { store, served, inlined, test } = pageTests();
+
+const hostile = `</script><script>document.title = "owned"</script>\u202Egnp`;
+const idOf = ({ directory }: WrittenNightlyRun): string => `nightly-release/${basename(directory)}`;
+
+/** Five nightly runs: a defect that comes back, and one that the last nightly run is the first to see. */
+function writeNightlyRuns(): WrittenNightlyRun {
+  let before: NightlySummary | undefined;
+  let last: WrittenNightlyRun | undefined;
+  for (let day = 1; day <= 5; day++) {
+    const nightlyRun = beginNightlyRun(store, `2026-01-0${day}T22:00:00.000Z`);
+    for (const { id, topic } of nightlyRun.plan.jobs) {
+      const isOld = topic.name === "lock" && topic.where === "zookeeper 3.6.4" && day % 2 === 1;
+      const isNew = topic.name === "register" && topic.faults === "targeted" && day === 5;
+      if (isOld) nightlyRun.end(id, "known-defect", "ZOOKEEPER-4685: an acknowledgement came too early");
+      else if (isNew) nightlyRun.end(id, "violated", `a session saw older data than before ${hostile}`);
+      else nightlyRun.end(id, topic.name === "queue" && day === 3 ? "unknown" : "holds");
+    }
+    before = nightlyRun.finish(before);
+    last = nightlyRun;
+  }
+  return last!;
+}
+
+test("a nightly run shows its matrix, what broke, what is new, and each cell's history", async () => {
+  const nightlyRun = writeNightlyRuns();
+  await served({}, async ({ page, text, flaws }) => {
+    await page.getByRole("link", { name: 'nightly run of the plan "release"' }).first().click();
+    const all = await text("What failed");
+    for (const words of [
+      "failures are new",
+      `a session saw older data than before ${hostile.replace("\u202E", "<U+202E>")}`.trim(),
+      "Not covered yet",
+      "targeted: faults that hit",
+    ]) {
+      expect(all).toContain(words);
+    }
+    expect(await page.locator(".badge.new").count()).toBe(2);
+    expect(await flaws(".matrix", ".failure")).toEqual([]);
+    await page.getByText("Not covered yet").click();
+    await text("The plan does not ask for the fault damage.");
+    await page.getByRole("tab", { name: "What it exercised" }).click();
+    expect(await text("7/9")).toContain("0/4");
+    await page.getByRole("tab", { name: "Repeat and files" }).click();
+    await text("zabcheck nightly release --fresh --seed 3");
+    await page.getByRole("tab", { name: "Overview" }).click();
+    await text("What failed");
+    const cells = page.locator("#matrix-run button.cell");
+    expect(await cells.count()).toBe(topics.length - 1);
+    await page
+      .getByRole("button", { name: /^known defect/ })
+      .first()
+      .focus();
+    await page.keyboard.press("Enter");
+    await text("lock on zookeeper 3.6.4, faults: targeted");
+    expect(new URL(page.url()).hash).toContain("cell=");
+    expect(await page.locator(".nights").innerText()).toMatch(
+      /2026-01-04[^]*holds[^]*2026-01-03[^]*known-defect[^]*2026-01-02[^]*holds/,
+    );
+    await page.locator(".nights a").nth(1).click();
+    await text("2026-01-03 22:00:00 UTC");
+    await text("lock on zookeeper 3.6.4, faults: targeted");
+    await page.getByRole("link", { name: "report" }).first().click();
+    await text("All 2 properties that this run tested hold.");
+  });
+  await inlined(idOf(nightlyRun), {}, async ({ page, text }) => {
+    await text("What failed");
+    expect(await page.title()).toBe('nightly run of the plan "release": violated');
+    const report = await page.getByRole("link", { name: "report" }).first().getAttribute("href");
+    expect(report).toMatch(/^runs\/register.*\/report\.html/);
+    expect(readdirSync(nightlyRun.directory)).toContain("runs");
+  });
+});
+
+test("a nightly run is followed while it runs, and after its command was stopped", async () => {
+  const nightlyRun = beginNightlyRun(store, "2026-02-01T22:00:00.000Z");
+  const [first, second] = nightlyRun.plan.jobs;
+  const at = new Date().toISOString();
+  await served({ hash: `#/night/${idOf(nightlyRun)}` }, async ({ page, text }) => {
+    await text("0 of 25 jobs are done; 0 are running.");
+    nightlyRun.note({ event: "started", at, job: first!.id });
+    await text("Running now");
+    nightlyRun.end(first!.id, "violated");
+    nightlyRun.note({ event: "started", at, job: second!.id });
+    await text("1 of 25 jobs are done, 1 violated; 1 is running.");
+    await text("What failed");
+    // A line that a kill has torn.
+    const journal = join(nightlyRun.directory, "journal.jsonl");
+    writeFileSync(journal, '{"event":"ended","at"\n', { flag: "a" });
+    const longAgo = new Date(Date.now() - 3_600_000);
+    utimesSync(journal, longAgo, longAgo);
+    await text("The nightly run was killed: 1 of 25 jobs are done, 1 violated.");
+    // The same command again.
+    nightlyRun.note({ event: "session", at: new Date().toISOString(), owner: { pid: process.pid } });
+    await text("1 of 25 jobs are done, 1 violated; ");
+    for (const { id } of nightlyRun.plan.jobs.slice(1)) nightlyRun.end(id, "holds");
+    nightlyRun.finish();
+    await text("24 of 25 jobs hold, 1 violated");
+    expect(await page.getByText("Running now").count()).toBe(0);
+  });
+});

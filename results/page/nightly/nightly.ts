@@ -1,0 +1,89 @@
+import { failuresOf, nightlyRunBefore } from "../../nightly/failures.ts";
+import { journalLines, stateOfNightlyRun, type PlannedNightlyRun } from "../../nightly/journal.ts";
+import type { JobTopic, JobSummary, NightlySummary } from "../../nightly/summary.ts";
+import { nightlyRunsBefore, type Entry, type Listing } from "../common/data.ts";
+import { store } from "../common/store.ts";
+
+/** A job of a nightly run, with its result if it has one. */
+export interface ShownJob {
+  readonly id: string;
+  readonly topic: JobTopic;
+  readonly state: "done" | "running" | "waiting";
+  readonly result: JobSummary | null;
+}
+
+/** An earlier nightly run of the same plan. */
+export interface EarlierNightlyRun {
+  readonly entry: Entry;
+  readonly summary: NightlySummary;
+}
+
+/** A nightly run, whether it has ended or not. */
+export interface ShownNightlyRun extends Pick<NightlySummary, "failures" | "gone" | "comparedWith"> {
+  readonly seed: number;
+  readonly zabcheck: string;
+  readonly jobs: readonly ShownJob[];
+  /** Null before the nightly run has ended. */
+  readonly summary: NightlySummary | null;
+  /** The oldest first. */
+  readonly earlier: readonly EarlierNightlyRun[];
+}
+
+/** Loads a nightly run and those before it. */
+export async function loadNightlyRun({ entry }: Listing): Promise<ShownNightlyRun> {
+  const earlier = await earlierNightlyRuns(entry);
+  const hasSummary = entry.state === "ended" || entry.state === "interrupted";
+  if (!hasSummary) return loadJournal(entry, earlier);
+  const summary = await store.json<NightlySummary>(entry.id, "summary.json");
+  const { failures, gone, comparedWith, seed, zabcheck } = summary;
+  const jobs = summary.jobs.map((result): ShownJob => ({
+    id: result.id,
+    topic: result.topic,
+    state: "done",
+    result,
+  }));
+  return { failures, gone, comparedWith, seed, zabcheck, jobs, summary, earlier };
+}
+
+/** A nightly run without a summary: its plan, and what its journal says so far. */
+async function loadJournal({ id, startedAt }: Entry, earlier: readonly EarlierNightlyRun[]): Promise<ShownNightlyRun> {
+  const [planned, journal] = await Promise.all([
+    store.json<PlannedNightlyRun>(id, "night.json"),
+    store.text(id, "journal.jsonl"),
+  ]);
+  const { results, underWay, starts } = stateOfNightlyRun(journalLines(journal));
+  const before = nightlyRunBefore(earlier.map(({ summary }) => summary));
+  const jobs = planned.jobs.map(({ id, topic }): ShownJob => {
+    const result = results.get(id);
+    if (result === undefined) {
+      return { id, topic, state: underWay.has(id) ? "running" : "waiting", result: null };
+    }
+    return { id, topic, state: "done", result: { id, topic, ...result, starts: starts.get(id) ?? 0 } };
+  });
+  return {
+    failures: failuresOf(planned.jobs, results, startedAt, before, "ended early"),
+    // A failure is gone only when all of its jobs have looked for it.
+    gone: [],
+    comparedWith: before?.startedAt ?? null,
+    seed: planned.seed,
+    zabcheck: planned.zabcheck,
+    jobs,
+    summary: null,
+    earlier,
+  };
+}
+
+async function earlierNightlyRuns(nightlyRun: Entry): Promise<readonly EarlierNightlyRun[]> {
+  const before = nightlyRunsBefore(await store.index(), nightlyRun).toReversed();
+  const loaded = await Promise.all(
+    before.map(async (entry): Promise<readonly EarlierNightlyRun[]> => {
+      try {
+        return [{ entry, summary: await store.json<NightlySummary>(entry.id, "summary.json") }];
+      } catch {
+        // Nightly runs that were killed have no summary.
+        return [];
+      }
+    }),
+  );
+  return loaded.flat();
+}
