@@ -48,7 +48,12 @@ const config: ViteUserConfigFnObject = defineConfig(({ mode }) => ({
       // Three files share the processors, so the limit only has to catch a hang.
       {
         ...project(mode),
-        test: { name: "slow", include: [`${moduleNames}/${slow}`], testTimeout: 400_000, hookTimeout: 400_000 },
+        test: {
+          name: "slow",
+          include: [`${moduleNames}/${slow}`],
+          testTimeout: 400_000,
+          hookTimeout: 400_000,
+        },
       },
     ],
     exclude: ["**/node_modules/**", "dist/**", "**/*.large.test.ts"],

@@ -50,7 +50,9 @@ test.each(Object.entries(below))("%s/ sees only the doors of the modules below i
   const inside = (other: string): string[] =>
     ["public.ts", "part/thing.ts", "part/inner/thing.ts"].map((file) => `../../${other}/${file}`);
   const own = ["./sibling.ts", "../other-part/thing.ts"];
-  expect(refused(moduleName, [...own, ...others.flatMap((other) => [...doors(other), ...inside(other)])])).toEqual(
+  expect(
+    refused(moduleName, [...own, ...others.flatMap((other) => [...doors(other), ...inside(other)])]),
+  ).toEqual(
     others.flatMap((other) => (seen.includes(other) ? inside(other) : [...doors(other), ...inside(other)])),
   );
 });
@@ -68,7 +70,9 @@ test("the page runs in a browser", () => {
 });
 
 test("a run does not know that nightly runs exist", () => {
-  expect(refused("harness", ["../nights/index.ts", "../../harness/nightly/nightly/plan.ts"])).toHaveLength(2);
+  expect(refused("harness", ["../nightly/index.ts", "../../harness/nightly/nightly/plan.ts"])).toHaveLength(
+    2,
+  );
 });
 
 test("no file may import itself through others, not even for a type", () => {

@@ -33,7 +33,8 @@ const publicNames: { readonly [entry: string]: { readonly values: string; readon
   },
   results: { values: "findRun readManifest renderRun", types: "Manifest RunManifest" },
   harness: {
-    values: "ClientOperations GuaranteeCheck createIfAbsent analyzeRun option pairOperations run startEnsemble",
+    values:
+      "ClientOperations GuaranteeCheck createIfAbsent analyzeRun option pairOperations run startEnsemble",
     types: `Check EnsembleOptions Event Operation Outcome Performed RunAnalysis RunOptions RunReport RunRequest Session Settle
       TestEnsemble Verdict Worker Workload`,
   },

@@ -11,7 +11,8 @@ test("an exported type's name has one meaning in all modules", () => {
   const places = new Map<string, string[]>();
   for (const moduleName of moduleNames) {
     for (const path of readdirSync(join(repository, moduleName), { recursive: true, encoding: "utf8" })) {
-      if (!path.endsWith(".ts") || path.endsWith(".test.ts") || ownWords.test(join(moduleName, path))) continue;
+      if (!path.endsWith(".ts") || path.endsWith(".test.ts") || ownWords.test(join(moduleName, path)))
+        continue;
       const text = readFileSync(join(repository, moduleName, path), "utf8");
       for (const [, name = ""] of text.matchAll(/^export (?:abstract )?(?:interface|type|class) (\w+)/gm))
         places.set(name, [...(places.get(name) ?? []), join(moduleName, path)]);

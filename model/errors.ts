@@ -27,7 +27,7 @@ export type OperationErrorCode =
   | "locked"
   | "memory"
   | "messages"
-  | "night-in-use"
+  | "nightly-in-use"
   | "no-docker"
   | "no-tool"
   | "not-started"

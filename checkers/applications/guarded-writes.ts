@@ -37,7 +37,8 @@ export function checkGuardedWrites(
     const mayOwn =
       isFirst || lowest?.sessions.size === 0 || !(isId(step.session) || competitors.has(step.session));
     if (isFirst && isPlaced) guarantee.checked();
-    else if (preparesLayout(step)) guarantee.notChecked("a candidate may create empty znodes before it joins");
+    else if (preparesLayout(step))
+      guarantee.notChecked("a candidate may create empty znodes before it joins");
     else if (isSetup) guarantee.notChecked("anybody may create the guarded znode");
     else if (!isProven && mayOwn)
       guarantee.notChecked("the traffic does not show whether the writer was the owner");

@@ -89,7 +89,9 @@ describe("keys", () => {
   });
 
   test("one read tests something, whichever key it has", () => {
-    expect(evaluate([write(["a", 1]), readKey("b", null)], { independentKeys: true }).vacuous).toBeUndefined();
+    expect(
+      evaluate([write(["a", 1]), readKey("b", null)], { independentKeys: true }).vacuous,
+    ).toBeUndefined();
   });
 
   test("pairs are keys only on request", () => {

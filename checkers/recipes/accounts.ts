@@ -39,7 +39,7 @@ export function checkAccounts(events: readonly Event[], { prefix, initial }: Acc
       refused.checked();
       if (completion.type === "ok")
         refused.broken({
-          kind: "accepted-forgery",
+          kind: "accepted-failing-multi",
           details: {},
           at: completion,
           with: [invocation],

@@ -37,5 +37,8 @@ export function checkCurrentMembers(events: readonly Event[], leaseMs: number): 
       });
     }
   }
-  return withOldestResponse(guarantee.verdict("lists show the members that joined before", "entries"), oldestNs);
+  return withOldestResponse(
+    guarantee.verdict("lists show the members that joined before", "entries"),
+    oldestNs,
+  );
 }

@@ -18,7 +18,10 @@ interface Standing {
  * O(n).
  */
 export function checkFinalMembers(events: readonly Event[]): Verdict {
-  const guarantee = new GuaranteeCheck("final-members", "In the end each list of members shows who is there.");
+  const guarantee = new GuaranteeCheck(
+    "final-members",
+    "In the end each list of members shows who is there.",
+  );
   const begin = events.find((event) => isSettling(event, "settling"));
   const hindrance = hindranceOf(events);
   const before = new Map<string, Standing>();

@@ -30,7 +30,10 @@ export function checkLeadership(events: readonly Event[], options: LeadershipOpt
     wants: (path) => path === parent || parentPath(path) === parent,
   });
   const candidacies = candidaciesBelow(parent, changes);
-  const lowest = new GuaranteeCheck("one-lowest-candidate", "At any time one candidate has the lowest number.");
+  const lowest = new GuaranteeCheck(
+    "one-lowest-candidate",
+    "At any time one candidate has the lowest number.",
+  );
   const born = allBorn(candidacies, history, parent);
   lowest.checked(born.length);
   const endings = (changes.get(parent) ?? []).filter(({ type }) => type === "deleted");

@@ -216,7 +216,13 @@ describe("unique ids", () => {
   );
   const moves = fc
     .tuple(fc.nat(2), ids, endings)
-    .map(([process, response, ends]): ScriptedCall => ({ process, f: "generate", value: null, response, ends }));
+    .map(([process, response, ends]): ScriptedCall => ({
+      process,
+      f: "generate",
+      value: null,
+      response,
+      ends,
+    }));
   const numberOf = (value: Json | undefined): number =>
     typeof value === "number" ? value : Number(String(value).slice(3));
 

@@ -21,7 +21,9 @@ export interface ResponsesInput {
   readonly traits: readonly [ServerTraits, ...ServerTraits[]];
 }
 
-const meanings: { readonly [subject in ProgramUnderTest]: readonly [meaning: string, held: string, unit: string] } = {
+const meanings: {
+  readonly [subject in ProgramUnderTest]: readonly [meaning: string, held: string, unit: string];
+} = {
   transactions: [
     "The leader logs for each request the transaction that the znode model prepares.",
     "the znode model prepares the same transactions",

@@ -108,7 +108,8 @@ class LogReplay implements Replayed {
     let next = 0;
     for (const record of this.#log.records) {
       const { header } = record.transaction;
-      while (next < answered.length && zxidOf(answered[next]!) < header.zxid) this.#respond(answered[next++]!);
+      while (next < answered.length && zxidOf(answered[next]!) < header.zxid)
+        this.#respond(answered[next++]!);
       this.#apply(record, requestOf(header));
     }
     const end = this.#server.tree.lastProcessedZxid;

@@ -85,7 +85,11 @@ function kindOf({ exchange, zxid, after }: LateWrite, passesForLocal: boolean, e
 }
 
 /** True if the session contacted the server of its unanswered write again, before anybody had seen that write's zxid. */
-function hasReturned({ completion, connectionState }: Exchange, zxid: Zxid, events: readonly Event[]): boolean {
+function hasReturned(
+  { completion, connectionState }: Exchange,
+  zxid: Zxid,
+  events: readonly Event[],
+): boolean {
   if (isResponse(completion)) return false;
   for (let at = completion.index; at < events.length; at++) {
     const event = events[at]!;

@@ -5,7 +5,7 @@ import { type Sentences, type Pair, shortSeconds } from "./words.ts";
 
 /** The details of findings about queues, ids, groups, lists, accounts and registers. */
 export interface CollectionDetails {
-  "accepted-forgery": Record<never, never>;
+  "accepted-failing-multi": Record<never, never>;
   "wrong-final-balance": { path: string; balance: number; least: number; most: number };
   "wrong-sum": { balances: readonly number[]; sum: number; due: number };
   "negative-balance": { balances: readonly number[] };
@@ -41,7 +41,7 @@ export interface CollectionDetails {
 
 /** Their sentences. */
 export const collectionSentences: Sentences<CollectionDetails> = {
-  "accepted-forgery": () => "a multi with a check that fails was answered with ok",
+  "accepted-failing-multi": () => "a multi with a check that fails was answered with ok",
   "wrong-final-balance": ({ path, balance, least, most }) =>
     `${path} holds ${balance} in the end, and ${least === most ? least : `${least} to ${most}`} is due`,
   "wrong-sum": ({ balances, sum, due }) => `the balances ${balances.join(", ")} are ${sum}, not ${due}`,

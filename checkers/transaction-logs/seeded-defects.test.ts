@@ -172,7 +172,9 @@ describe("seeded defects", () => {
         if (others.length === 0) return;
         found.content += 1;
         expect(
-          evaluate(records.map((each, position) => (position === at3 ? { ...each, content: "other" } : each))),
+          evaluate(
+            records.map((each, position) => (position === at3 ? { ...each, content: "other" } : each)),
+          ),
         ).toContain("same-transaction");
       }),
       { numRuns: 500 },

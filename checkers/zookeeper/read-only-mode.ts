@@ -10,7 +10,10 @@ import type { Verdict } from "../verdict.ts";
  * had seen a zxid, and a server with a leader resumed it later, which shows that it had not ended.
  */
 export function checkReadOnlyMode(events: readonly Event[]): readonly Verdict[] {
-  const guarantee = new GuaranteeCheck("read-only-mode", "A server without a leader accepts no global session.");
+  const guarantee = new GuaranteeCheck(
+    "read-only-mode",
+    "A server without a leader accepts no global session.",
+  );
   const suspects = new Map<string, readonly { readonly server: string; readonly event: Event }[]>();
   let accepted = 0;
   for (const event of events) {

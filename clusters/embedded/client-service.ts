@@ -217,7 +217,11 @@ export class ClientService implements Clients {
   }
 
   #respond(connection: ClientConnection, xid: number, request: LocalRequest): void {
-    connection.toClient.send({ type: "reply", xid, response: this.#server.tree.respond(request, connection) });
+    connection.toClient.send({
+      type: "reply",
+      xid,
+      response: this.#server.tree.respond(request, connection),
+    });
   }
 
   #authenticate(

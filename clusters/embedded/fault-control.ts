@@ -129,7 +129,7 @@ export class EmbeddedFaults {
       const hits = (kind: FaultKind): boolean => hitting(server.name, inForce, kind).length > 0;
       server.setConditions(conditions(server.name, inForce));
       const starved = starvedNs(server.name, inForce);
-      if (starved !== server.host.eventNs) clock.starve(server.host, starved);
+      if (starved !== server.host.eventNs) clock.throttle(server.host, starved);
       const [killed, unpowered] = [hits("kill"), hits("power-cut")];
       if (killed || unpowered) server.crash(unpowered ? "power" : "killed");
       if (hits("pause")) server.host.paused = true;

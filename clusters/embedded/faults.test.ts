@@ -207,7 +207,11 @@ describe("faults of the embedded ensemble", () => {
   it("refuses damage if there is another fault, or if half of the voters would lose data", async () => {
     const cluster = await started();
     const follower = await followerOf(cluster);
-    const torn = (servers: readonly ServerName[]): Fault => ({ kind: "corrupt-log", servers, damage: "torn" });
+    const torn = (servers: readonly ServerName[]): Fault => ({
+      kind: "corrupt-log",
+      servers,
+      damage: "torn",
+    });
     await expect(cluster.apply(torn(cluster.servers.slice(0, 2)))).rejects.toThrow(/less than half/);
     const pause = await cluster.apply({ kind: "pause", servers: [follower] });
     await expect(cluster.apply(torn([follower]))).rejects.toThrow(/another fault/);

@@ -110,7 +110,7 @@ export class VirtualClock implements Clock {
   }
 
   /** From now on, the host takes this long for each event; 0 ends the starvation. */
-  starve(host: Host, eventNs: number): void {
+  throttle(host: Host, eventNs: number): void {
     host.eventNs = eventNs;
     if (!host.paused) this.#release(host);
   }

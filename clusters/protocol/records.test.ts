@@ -51,31 +51,36 @@ describe("jute records", () => {
 
   test("a response that is cut or changed at any byte gives a response or a ProtocolError", () => {
     fc.assert(
-      fc.property(requestsWithResponses, fc.nat(), fc.nat({ max: 255 }), ({ request, response }, at, byte) => {
-        const type = requestType(request, "3.6");
-        const bytes = bytesOf((writer) =>
-          writeResponse(
-            writer,
-            7,
-            type === opCode.multi && request.op === "check" ? opCode.delete : type,
-            response,
-          ),
-        );
-        const changed = Buffer.from(bytes);
-        changed[at % bytes.length] = byte;
-        for (const candidate of [
-          changed,
-          bytes.subarray(0, at % bytes.length),
-          Buffer.concat([bytes, changed]),
-        ]) {
-          try {
-            const reader = new JuteReader(candidate);
-            readResponse(reader, request, type, readReplyHeader(reader));
-          } catch (error) {
-            expect(error).toBeInstanceOf(ProtocolError);
+      fc.property(
+        requestsWithResponses,
+        fc.nat(),
+        fc.nat({ max: 255 }),
+        ({ request, response }, at, byte) => {
+          const type = requestType(request, "3.6");
+          const bytes = bytesOf((writer) =>
+            writeResponse(
+              writer,
+              7,
+              type === opCode.multi && request.op === "check" ? opCode.delete : type,
+              response,
+            ),
+          );
+          const changed = Buffer.from(bytes);
+          changed[at % bytes.length] = byte;
+          for (const candidate of [
+            changed,
+            bytes.subarray(0, at % bytes.length),
+            Buffer.concat([bytes, changed]),
+          ]) {
+            try {
+              const reader = new JuteReader(candidate);
+              readResponse(reader, request, type, readReplyHeader(reader));
+            } catch (error) {
+              expect(error).toBeInstanceOf(ProtocolError);
+            }
           }
-        }
-      }),
+        },
+      ),
       { numRuns: 1000 },
     );
   });

@@ -134,7 +134,8 @@ export function writeResponse(
 ): void {
   const isMulti = type === opCode.multi;
   const results = response.error === null ? response.result.results : response.results;
-  const error = response.error === null || (isMulti && results !== undefined) ? 0 : errorNumbers[response.error];
+  const error =
+    response.error === null || (isMulti && results !== undefined) ? 0 : errorNumbers[response.error];
   writeReplyHeader(writer, { xid, zxid: response.zxid, error });
   if (isMulti && results !== undefined) writeSubResults(writer, results, partTypes);
   else if (response.error === null) writeResult(writer, type, response.result);

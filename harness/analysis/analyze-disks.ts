@@ -1,6 +1,11 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { checkTransactionLogs, type Verdict, type ResponsesInput, committedLog } from "../../checkers/index.ts";
+import {
+  checkTransactionLogs,
+  type Verdict,
+  type ResponsesInput,
+  committedLog,
+} from "../../checkers/index.ts";
 import { readServerDisks } from "../../clusters/protocol/index.ts";
 import { type Event, type ServerDisk, messageOf, type ServerName, faultEvents } from "../../model/index.ts";
 import { Missing } from "./missing.ts";

@@ -76,7 +76,10 @@ test("a repair began when the disk fault ended, even if its finding is recorded 
     time: seconds * 1e9,
     ...faultEventDraft(event),
   }));
-  const [[whole], [part]] = [analyzeMessages({ ...input, path }), analyzeMessages({ ...input, path, events })];
+  const [[whole], [part]] = [
+    analyzeMessages({ ...input, path }),
+    analyzeMessages({ ...input, path, events }),
+  ];
   expect(part?.detail).toContain("when a server was repaired");
   // The record ends at 4446 s, so only the earlier time cuts it short.
   expect(part?.counts?.["messages"]).toBeLessThan(whole?.counts?.["messages"] ?? 0);

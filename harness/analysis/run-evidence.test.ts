@@ -85,7 +85,10 @@ function log(server: string, ...notes: readonly string[]): void {
 
 /** A fault from 10 s to 20 s, and events during that time. */
 function during(what: (summary: TerminalSummary) => void): TerminalSummary {
-  const summary = new TerminalSummary().quiet(0, 10_000).fault(10_000, 0, "apply").fault(10_001, 0, "applied");
+  const summary = new TerminalSummary()
+    .quiet(0, 10_000)
+    .fault(10_000, 0, "apply")
+    .fault(10_001, 0, "applied");
   what(summary);
   return summary.fault(20_000, 0, "undone").quiet(40_000, 45_000);
 }
@@ -102,7 +105,9 @@ test("names a fault without an effect", async () => {
 });
 
 test("counts a lost connection as an effect, but not one that its client closed", async () => {
-  const lost = await evidenceOf(during((summary) => summary.ends(12_000, "the server closed the connection")));
+  const lost = await evidenceOf(
+    during((summary) => summary.ends(12_000, "the server closed the connection")),
+  );
   expect([lost.disconnections, lost.faults[0]?.effects]).toEqual([1, { disconnections: 1 }]);
   const left = await evidenceOf(during((summary) => summary.ends(12_000, "moves to another server")));
   expect([left.disconnections, left.faults[0]?.effects]).toEqual([0, {}]);
@@ -167,7 +172,10 @@ test("says that elections are unknown without logs", async () => {
 });
 
 test("counts operations in flight and pending watches at the beginning of a fault", async () => {
-  const summary = new TerminalSummary().connects(0, "s1").read(1000, 1001, "ok", true).read(2000, 2001, "ok", true);
+  const summary = new TerminalSummary()
+    .connects(0, "s1")
+    .read(1000, 1001, "ok", true)
+    .read(2000, 2001, "ok", true);
   summary.add(9_000, {
     process: 3,
     type: "invoke",
@@ -200,17 +208,26 @@ test("counts a session that continues on another server as moved, but not one th
 });
 
 test("counts what happens shortly after a fault as its effect, until the next one begins", async () => {
-  const after = new TerminalSummary().fault(10_000, 0, "apply").fault(10_001, 0, "applied").fault(20_000, 0, "undone");
+  const after = new TerminalSummary()
+    .fault(10_000, 0, "apply")
+    .fault(10_001, 0, "applied")
+    .fault(20_000, 0, "undone");
   after.ends(21_000, "lost");
   expect((await evidenceOf(after)).faults[0]?.effects).toEqual({ disconnections: 1 });
-  const next = new TerminalSummary().fault(10_000, 0, "apply").fault(10_001, 0, "applied").fault(20_000, 0, "undone");
+  const next = new TerminalSummary()
+    .fault(10_000, 0, "apply")
+    .fault(10_001, 0, "applied")
+    .fault(20_000, 0, "undone");
   next.fault(20_500, 1, "apply").fault(20_501, 1, "applied").ends(21_000, "lost").fault(30_000, 1, "undone");
   const { faults } = await evidenceOf(next, [pause, pause]);
   expect(faults.map(({ effects }) => effects)).toEqual([{}, { disconnections: 1 }]);
 });
 
 test("distinguishes skipped, failed and unreached faults from those without an effect", async () => {
-  const summary = new TerminalSummary().fault(1000, 0, "skipped").fault(2000, 1, "apply").fault(2001, 1, "failed");
+  const summary = new TerminalSummary()
+    .fault(1000, 0, "skipped")
+    .fault(2000, 1, "apply")
+    .fault(2001, 1, "failed");
   const evidence = await evidenceOf(summary, [pause, pause, pause]);
   expect(notApplied(evidence).map(({ outcome }) => outcome)).toEqual(["skipped", "failed", "not reached"]);
   expect(withoutEffect(evidence)).toEqual([]);

@@ -37,7 +37,9 @@ describe("run", () => {
     ["returns nothing", () => []],
     ["returns true", () => true as never],
   ])("does not pass if a check %s", async (_, checker) => {
-    expect((await run({ ...short, workload: reading({ name: "own", run: checker }) })).verdict).toBe("unknown");
+    expect((await run({ ...short, workload: reading({ name: "own", run: checker }) })).verdict).toBe(
+      "unknown",
+    );
   });
 
   test("names an option that is wrong as the program wrote it", async () => {

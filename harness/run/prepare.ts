@@ -130,7 +130,11 @@ export async function prepareRun(
     };
     const ofServers =
       given ??
-      (spec.faults === "targeted" ? drawTargetedSchedule : drawSchedule)(spec.seed, isSearch ? [] : usable, bounds);
+      (spec.faults === "targeted" ? drawTargetedSchedule : drawSchedule)(
+        spec.seed,
+        isSearch ? [] : usable,
+        bounds,
+      );
     const kept = withKeptSessions(spec, cluster, progress);
     // A run that is repeated has them in its schedule.
     const drawsForClients = hasPrograms(spec) && overrides.schedule === undefined;

@@ -277,7 +277,8 @@ async function workOvertime(context: RunContext, durationMs: number): Promise<vo
   if (durationMs >= outage.fromRunMs && gapMs > 0.7 * durationMs)
     await timeUp(context, cluster.clock.now() + 0.6e6 * gapMs);
   const untilNs = cluster.clock.now() + 1e6 * slowStartMs;
-  while (!context.stopping && cluster.clock.now() < untilNs && lacksResponses(tally)) await context.sleep(1000);
+  while (!context.stopping && cluster.clock.now() < untilNs && lacksResponses(tally))
+    await context.sleep(1000);
 }
 
 /** The run as its faults see it. It can end for them before it ends for the clients. */

@@ -30,7 +30,10 @@ export function addVerbosity(command: Command): Command {
 }
 
 /** Prints a story to standard output. */
-export function printSummary({ brief, full, outcome, about, next }: TerminalSummary, { verbose, quiet }: Verbosity): void {
+export function printSummary(
+  { brief, full, outcome, about, next }: TerminalSummary,
+  { verbose, quiet }: Verbosity,
+): void {
   const verdict = `${outcome}: ${about}`;
   if (quiet === true) return print(verdict);
   const lines =

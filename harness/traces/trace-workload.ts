@@ -46,7 +46,10 @@ export async function traceWorkload(trace: Trace): Promise<Workload & { readonly
       const same = compareWithModel(await modelHistory(script), history);
       if (!isBroken || same.verdict !== "holds") return same;
       const { counterexample } = trace;
-      return [same, checker ? await sameVerdict(counterexample, checker, history) : modelVerdict(counterexample)];
+      return [
+        same,
+        checker ? await sameVerdict(counterexample, checker, history) : modelVerdict(counterexample),
+      ];
     },
   };
   return {

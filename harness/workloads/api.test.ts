@@ -111,7 +111,9 @@ describe("the log shows", () => {
 
   test("a response at a zxid that was never committed", () => {
     const change = planted(respond("exists"), (event) => [{ ...event, zxid: event.zxid! + 1_000_000 }]);
-    expect(violations(change).find(({ name }) => name === "responses")?.detail).toContain("has not committed");
+    expect(violations(change).find(({ name }) => name === "responses")?.detail).toContain(
+      "has not committed",
+    );
   });
 
   test("a missing and a repeated event", () => {

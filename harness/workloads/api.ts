@@ -136,9 +136,16 @@ async function sendBurst(
 }
 
 /** A client that gives up early leaves writes behind, which may still reach the leader after its session has moved. */
-async function leaveIfSlow({ context }: Worker, session: Session, responses: Promise<unknown>): Promise<void> {
+async function leaveIfSlow(
+  { context }: Worker,
+  session: Session,
+  responses: Promise<unknown>,
+): Promise<void> {
   const server = session.connectedTo;
-  const isSlow = await Promise.race([responses.then(() => false), context.sleep(patienceMs).then(() => true)]);
+  const isSlow = await Promise.race([
+    responses.then(() => false),
+    context.sleep(patienceMs).then(() => true),
+  ]);
   if (isSlow && server !== undefined && session.connectedTo === server) session.move();
 }
 

@@ -30,7 +30,9 @@ test("finds two exchanges of one value, and a refusal of the correct one", () =>
   expect(checked(once())).toBe("holds");
   expect(checked(once().invoke("client-1", "cas", exchanged).ok("client-1"))).toBe("violated");
   expect(checked(once().invoke("client-1", "cas", exchanged).fail("client-1"))).toBe("holds");
-  expect(checked(new HistoryBuilder().invoke("client-0", "cas", exchanged).fail("client-0"))).toBe("violated");
+  expect(checked(new HistoryBuilder().invoke("client-0", "cas", exchanged).fail("client-0"))).toBe(
+    "violated",
+  );
 });
 
 test("an unanswered exchange may have happened, and a final read shows it", () => {

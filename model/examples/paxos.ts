@@ -139,7 +139,9 @@ function build(
 
   const chosen = ({ responses }: Now<Paxos>): readonly Client[] =>
     Value.members.filter((v) =>
-      Ballot.some((b) => Quorum.some((Q) => Q.every((a) => responses[a].has({ type: "2b", bal: b, val: v })))),
+      Ballot.some((b) =>
+        Quorum.some((Q) => Q.every((a) => responses[a].has({ type: "2b", bal: b, val: v }))),
+      ),
     );
 
   return {

@@ -68,7 +68,7 @@ export const recipeKinds = {
   /** An element stands behind one whose append began after its own had ended. */
   "list-against-real-time": "data",
   /** A multi succeeded although its check must fail. */
-  "accepted-forgery": "data",
+  "accepted-failing-multi": "data",
   /** Balances that were read at one time have the wrong sum. */
   "wrong-sum": "data",
   /** A balance is below zero. */

@@ -124,7 +124,7 @@ export interface TemporalProperty<State> extends Property {
   readonly operator: "eventually" | "always eventually" | "eventually always" | "leads to";
   /** As for an invariant. */
   readonly parameters: readonly (readonly Value[])[];
-  /** For "leads to": the states in which the temporal property is given. */
+  /** For "leads to": the states in which the temporal property is triggered. */
   readonly from?: (now: Now<State>, ...parameters: readonly Value[]) => boolean;
   /** The states that are guaranteed. */
   readonly to: (now: Now<State>, ...parameters: readonly Value[]) => boolean;
@@ -351,7 +351,10 @@ export function withProperties<State>(model: Model<State>, keep: (name: string) 
 }
 
 /** Evaluates an invariant on a state, for all its parameter lists. */
-export function checkundefinedtate<State>({ parameters, holds }: Invariant<State>, now: Now<State>): Analysis {
+export function checkundefinedtate<State>(
+  { parameters, holds }: Invariant<State>,
+  now: Now<State>,
+): Analysis {
   return forAll(parameters, (list) => holds(now, ...list));
 }
 

@@ -313,9 +313,9 @@ describe("the plain meaning of a model", () => {
     expect(checkundefinedtate(one as never, both as never)).toBe(false);
     const taken: Taken = { action: "Pass", parameters: [s1, s2] };
     expect(checkundefinedtep(told as never, initial as never, after as never, taken)).toBe(true);
-    expect(checkundefinedtep(told as never, initial as never, after as never, { ...taken, action: "Drop" })).toBe(
-      false,
-    );
+    expect(
+      checkundefinedtep(told as never, initial as never, after as never, { ...taken, action: "Drop" }),
+    ).toBe(false);
     expect(checkundefinedtep(told as never, initial as never, initial as never, taken)).toBe(vacuous);
   });
 });

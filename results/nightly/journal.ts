@@ -11,7 +11,7 @@ export interface PlannedJob {
   readonly expectedMs: number;
 }
 
-/** The parts of `night.json` that readers of results need. */
+/** The parts of `nightly.json` that readers of results need. */
 export interface PlannedNightlyRun {
   readonly formatVersion: 2;
   readonly zabcheck: string;

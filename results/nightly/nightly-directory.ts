@@ -9,7 +9,7 @@ import { nightlySummarySchema, topicSchema, type NightlySummary } from "./summar
 /** The files and folders in a nightly run's directory. */
 export const nightlyFiles = {
   /** The plan, its jobs and the nightly run's seed. Written before anything else. */
-  nightlyRun: "night.json",
+  nightlyRun: "nightly.json",
   /** The journal: JSON lines. */
   journal: "journal.jsonl",
   /** The runs, in one folder for each job. */
@@ -51,7 +51,7 @@ export function nightlyFolderOf(root: string, plan: string): readonly string[] {
     .map((name) => join(folder, name));
 }
 
-/** What readers of results need from `night.json`. */
+/** What readers of results need from `nightly.json`. */
 const plannedNightlySchema: z.ZodType<PlannedNightlyRun> = z.object({
   formatVersion: z.literal(2),
   zabcheck: z.string(),

@@ -31,7 +31,10 @@ export function headlineSoFar(total: number, { results, underWay }: NightlyState
 }
 
 /** False for an outcome that leaves the exit code at 0. */
-export function failsNightlyRun(outcome: Outcome, { knownDefects }: Pick<NightlySummary, "knownDefects">): boolean {
+export function failsNightlyRun(
+  outcome: Outcome,
+  { knownDefects }: Pick<NightlySummary, "knownDefects">,
+): boolean {
   return outcome === "known-defect" ? knownDefects !== "report" : outcome !== "holds";
 }
 

@@ -9,7 +9,7 @@ import type { SynchronizationCounts } from "../store/index.ts";
  * execution of a plan. Its jobs are the plan's runs, explorations and reproductions.
  */
 export interface NightlySummary {
-  readonly format: "zabcheck-night-summary";
+  readonly format: "zabcheck-nightly-summary";
   readonly formatVersion: 2;
   readonly zabcheck: string;
   /** The plan's name. */
@@ -106,7 +106,7 @@ export interface FailedProperty {
 
 /** Failures of the same property in the same place. */
 export interface FailureGroup {
-  /** Identifies the group in all nights. */
+  /** Identifies the group in all nightly runs. */
   readonly key: string;
   readonly property: string;
   readonly where: string;
@@ -211,7 +211,7 @@ const failedJobSchema = z.object({
 });
 
 export const nightlySummarySchema: z.ZodType<NightlySummary> = z.object({
-  format: z.literal("zabcheck-night-summary"),
+  format: z.literal("zabcheck-nightly-summary"),
   formatVersion: z.literal(2),
   zabcheck: z.string(),
   plan: z.string(),
@@ -226,14 +226,16 @@ export const nightlySummarySchema: z.ZodType<NightlySummary> = z.object({
     .describe("whether known defects count as failures"),
   failures: z.array(
     z.object({
-      key: z.string().describe("the same in every night"),
+      key: z.string().describe("the same in every nightly run"),
       property: z.string(),
       where: z.string(),
       run: z.object({ workload: z.string(), ensemble: z.string() }).exactOptional(),
       verdict: failedOutcome,
       summary: z.string(),
       meaning,
-      since: z.iso.datetime().describe("beginning of the first of the consecutive nightly runs with this failure"),
+      since: z.iso
+        .datetime()
+        .describe("beginning of the first of the consecutive nightly runs with this failure"),
       isNew: z.boolean(),
       jobs: z.array(failedJobSchema),
       baseline: z.string().exactOptional().describe("what a stock release did with the first job"),

@@ -11,7 +11,10 @@ import { explorationHeadline, headlineOf } from "../text/headline.ts";
 import { describeNightlyRun, type IsAlive } from "./nightly-entry.ts";
 
 /** The files that identify an entry. The first one exists from the start. */
-const headFiles = [[runFiles.manifest], [nightlyFiles.nightlyRun, nightlyFiles.journal, nightlyFiles.summary]] as const;
+const headFiles = [
+  [runFiles.manifest],
+  [nightlyFiles.nightlyRun, nightlyFiles.journal, nightlyFiles.summary],
+] as const;
 
 /** A text that changes with an entry's description; undefined if the directory holds no entry. */
 export function stampOfEntry(directory: string): string | undefined {
@@ -27,7 +30,7 @@ export function stampOfEntry(directory: string): string | undefined {
 /** Describes what a directory holds. It never throws: anything that cannot be read is described as unreadable. */
 export function describeEntry(directory: string, id: string, isAlive: IsAlive): Entry {
   const [kind, head, describe] = existsSync(join(directory, nightlyFiles.nightlyRun))
-    ? (["night", nightlyFiles.nightlyRun, describeNightlyRun] as const)
+    ? (["nightly", nightlyFiles.nightlyRun, describeNightlyRun] as const)
     : (["run", runFiles.manifest, describeRun] as const);
   try {
     for (const name of headFiles.flat()) refuseSpecialFiles(join(directory, name));

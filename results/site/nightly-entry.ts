@@ -26,7 +26,7 @@ export function describeNightlyRun(directory: string, id: string, isAlive: IsAli
   const state = stateOfNightlyRun(journalOf(directory));
   const common = {
     id,
-    kind: "night",
+    kind: "nightly",
     title: `nightly run of the plan "${nightlyRun.name}"`,
     startedAt: nightlyRun.startedAt,
   } as const;

@@ -27,8 +27,11 @@ export function inlineEntry(
   const index = reader.index();
   const { entry } = listing;
   const files = listing.files.filter(({ path }) => !leftOut.test(path));
-  const before = entry.kind === "night" ? nightlyRunsBefore(index, entry) : [];
-  const paths = [...partsOf({ ...listing, files }), ...before.map(({ id }) => `${id}/${nightlyFiles.summary}`)];
+  const before = entry.kind === "nightly" ? nightlyRunsBefore(index, entry) : [];
+  const paths = [
+    ...partsOf({ ...listing, files }),
+    ...before.map(({ id }) => `${id}/${nightlyFiles.summary}`),
+  ];
   const packed = paths.flatMap((path) => {
     const file = reader.file(path);
     if (file === undefined) return [];
@@ -50,5 +53,5 @@ function partsOf({ entry, files }: Listing): readonly string[] {
   const ofNightlyRun = paths.includes(nightlyFiles.summary)
     ? [nightlyFiles.summary]
     : [nightlyFiles.nightlyRun, nightlyFiles.journal];
-  return (entry.kind === "night" ? ofNightlyRun : paths).map((path) => `${entry.id}/${path}`);
+  return (entry.kind === "nightly" ? ofNightlyRun : paths).map((path) => `${entry.id}/${path}`);
 }

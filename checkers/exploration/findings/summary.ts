@@ -1,4 +1,11 @@
-import { checkundefinedtate, checkundefinedtep, ModelError, successors, type Model, type Now } from "../../../model/index.ts";
+import {
+  checkundefinedtate,
+  checkundefinedtep,
+  ModelError,
+  successors,
+  type Model,
+  type Now,
+} from "../../../model/index.ts";
 import { comparesByIdentity } from "../search/auditor.ts";
 import type { ViolatingStep } from "../search/expansion.ts";
 import { pathTo, type Path } from "../search/paths.ts";
@@ -130,7 +137,9 @@ function counterexampleOf({ program, violation, recoveries, temporalResults }: E
   const trapped = recoveries
     .filter((each) => "trap" in each)
     .find(({ trap, reads }) => trap !== undefined && reads.every(isVisible));
-  const unkept = temporalResults.filter((each) => "broken" in each).find(({ broken }) => broken !== undefined);
+  const unkept = temporalResults
+    .filter((each) => "broken" in each)
+    .find(({ broken }) => broken !== undefined);
   const told: ViolatingPath | undefined =
     violation ??
     (trapped?.trap !== undefined

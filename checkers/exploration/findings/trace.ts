@@ -130,7 +130,10 @@ export function replay(definition: ModelDefinition, trace: Trace): TraceReplay {
       };
 }
 
-function isGuaranteeBroken(model: Model<unknown>, { property, initial, steps, loop }: Counterexample): boolean {
+function isGuaranteeBroken(
+  model: Model<unknown>,
+  { property, initial, steps, loop }: Counterexample,
+): boolean {
   const broken = model.temporalProperties?.find(({ name }) => name === property);
   const states = [initial, ...steps.map(({ state }) => state)].map(decodeValue);
   return broken !== undefined && loop !== undefined && isBrokenBy(model, broken, states, loop.at);
@@ -152,7 +155,9 @@ function isBroken(
     case "step": {
       const broken = model.stepProperties?.find(({ name }) => name === property);
       const taken = { action, parameters: parameters.map(decodeValue) };
-      return broken !== undefined && checkundefinedtep(broken, before as never, after as never, taken) === false;
+      return (
+        broken !== undefined && checkundefinedtep(broken, before as never, after as never, taken) === false
+      );
     }
     case "invariant": {
       const broken = model.invariants?.find(({ name }) => name === property);

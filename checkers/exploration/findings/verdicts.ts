@@ -64,7 +64,9 @@ function checkProperties(
     else
       add(
         property,
-        unchecked.why === "incomplete" ? checker.incomplete(false) : unknown(`not checked: ${unchecked.reason}`),
+        unchecked.why === "incomplete"
+          ? checker.incomplete(false)
+          : unknown(`not checked: ${unchecked.reason}`),
       );
   };
   for (const [index, property] of invariants.entries()) addSearched(property, index);
@@ -178,7 +180,7 @@ class Checker {
     if (given === 0) return this.#vacuous("its premise is false", where);
     if (cutOff > 0)
       return unknown(
-        `these bounds are too small to tell: every behaviour leaves them from ${number(cutOff)} state${cutOff === 1 ? "" : "s"} in which the temporal property is still owed; widen the model's constraint; ${where}`,
+        `these bounds are too small to tell: every behaviour leaves them from ${number(cutOff)} state${cutOff === 1 ? "" : "s"} in which the temporal property is still pending; widen the model's constraint; ${where}`,
       );
     if (leaving === 0) return holds(`holds in every behaviour that fairness allows; ${where}`);
     return holds(
@@ -202,7 +204,8 @@ class Checker {
     const { components } = this.#ended.program.layout;
     const ghost = reads.map((component) => components[component]!.variable).find(({ isHidden }) => isHidden);
     return (
-      ghost && unknown(`not checked: it reads the ghost ${ghost.name}, which the view hides; leave out --view`)
+      ghost &&
+      unknown(`not checked: it reads the ghost ${ghost.name}, which the view hides; leave out --view`)
     );
   }
 }

@@ -14,7 +14,7 @@ import { outside, type StateGraph } from "./state-graph.ts";
 /** The result for one temporal property. */
 export interface Kept {
   readonly name: string;
-  /** The number of states in which the temporal property was given. */
+  /** The number of states in which the temporal property was triggered. */
   readonly given: number;
   /** The number of states in which it was not kept yet and from which a step leads out of the model's bounds. */
   readonly leaving: number;
@@ -101,7 +101,7 @@ function isInitial({ parents }: StateGraph): (state: number) => boolean {
   return (state) => parents[2 * state]! < 0;
 }
 
-/** The states in which a temporal property was given and is not kept yet. */
+/** The states in which a temporal property was triggered and is not kept yet. */
 class Open {
   readonly region: Uint8Array;
   /** The length of the shortest path on which the temporal property stays open, in steps from an initial state. */
@@ -109,7 +109,7 @@ class Open {
   /** The states from which a step leads out of the bounds. */
   readonly leaving: number[] = [];
   readonly #graph: StateGraph;
-  /** The step by which a state was met; -1 if the temporal property was given there. And the state before it. */
+  /** The step by which a state was met; -1 if the temporal property was triggered there. And the state before it. */
   readonly #metBy: Int32Array;
   readonly #metFrom: Int32Array;
 
@@ -138,7 +138,7 @@ class Open {
     let nextGiven = 0;
     for (let at = 0; at < queue.length || nextGiven < given.length;) {
       const start = given[nextGiven];
-      // States are visited in the order of their distance, whether the temporal property is given there or was given before.
+      // States are visited in the order of their distance, whether the temporal property is triggered there or was given before.
       if (start !== undefined && (at === queue.length || depth[start]! <= this.distance[queue[at]!]!)) {
         nextGiven++;
         meet(start, depth[start]!, -1, -1);

@@ -113,7 +113,7 @@ const fields = {
   measure: { name: "text", most: "integer", of: "function" } satisfies Fields<Measure<unknown>>,
   history: { variable: "text", guarantees: "list" } satisfies Fields<HistoryDeclaration<unknown>>,
   pathHistory: { as: "text", of: "function" } satisfies Fields<PathHistory<unknown>>,
-  operator: {
+  guarantee: {
     ...property,
     as: "text",
     verdict: "text?",
@@ -276,13 +276,14 @@ function checkProperties(model: Model<unknown>): void {
   check("recoverable property", model.recoverable, fields.recoverable);
   check("temporal property", temporalProperties, fields.temporal);
   check("measure", model.measures, fields.measure);
-  check("operator", model.history?.guarantees, fields.operator);
+  check("guarantee", model.history?.guarantees, fields.guarantee);
   for (const { name, parameters } of [...invariants, ...stepProperties, ...temporalProperties])
     checkLists(name, parameters);
   for (const { name, operator, from } of temporalProperties) {
-    if (!operators.includes(operator)) refuse(`${name}: its temporal property must be one of: ${operators.join(", ")}`);
+    if (!operators.includes(operator))
+      refuse(`${name}: its operator must be one of: ${operators.join(", ")}`);
     if ((operator === "leads to") !== (from !== undefined))
-      refuse(`${name}: a temporal property has a function 'from' exactly if its temporal property is "leads to"`);
+      refuse(`${name}: a temporal property has a function 'from' exactly if its operator is "leads to"`);
   }
 }
 

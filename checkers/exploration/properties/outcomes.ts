@@ -47,7 +47,12 @@ export class Outcomes {
   }
 
   /** Evaluates the condition in a state (see `Recorder.evaluate`), and returns the leaf. Throws as `Trie.insert` does. */
-  learn(recorder: Recorder, ids: Ids, seesGhosts: boolean, evaluate: (now: Now<unknown>) => Analysis): number {
+  learn(
+    recorder: Recorder,
+    ids: Ids,
+    seesGhosts: boolean,
+    evaluate: (now: Now<unknown>) => Analysis,
+  ): number {
     const analysis = analysisOf(recorder.evaluate(ids, seesGhosts, evaluate));
     const leaf = analysis === vacuous ? outcome.vacuous : analysis ? outcome.true : outcome.false;
     if (!this.isDirect) this.root = this.#trie.insert(this.root, recorder.reads, recorder.ids, leaf);

@@ -18,7 +18,10 @@ export const write = (value: Json): CallsRow => ["write", value, value];
 export const read = (value: Json): CallsRow => ["read", null, value];
 export const readKey = (key: Json, value: Json): CallsRow => ["read", [key, null], [key, value]];
 
-export function evaluate(rows: readonly CallsRow[], options?: LinearizabilityOptions): LinearizabilityVerdict {
+export function evaluate(
+  rows: readonly CallsRow[],
+  options?: LinearizabilityOptions,
+): LinearizabilityVerdict {
   const verdict = linearizable(calls(...rows).events, casRegister(), options);
   assertWellFormed(verdict);
   return verdict;

@@ -131,9 +131,9 @@ export const dataRules: Record<Extract<RecipeKind, `${string}${About}${string}`>
     ],
     ["an append that is still open", "ok 1,0", ending("open", a), b, list("b", "a"), call("read")],
   ],
-  "accepted-forgery": [
+  "accepted-failing-multi": [
     accounts,
-    ["accepted", "failed-multis: accepted-forgery 0,1", call("forge")],
+    ["accepted", "failed-multis: accepted-failing-multi 0,1", call("forge")],
     [
       "refused, or without a response",
       "ok 0,1,0",

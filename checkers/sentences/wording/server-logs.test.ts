@@ -4,8 +4,9 @@ import { closedAt, diskFull, hole, read } from "../../server-logs/testing/entrie
 
 test("a verdict has the numbers of errors, and lists routine causes before those of faults", async () => {
   const numbersIn = async (...entries: readonly string[]): Promise<readonly string[] | undefined> =>
-    analyzeServerLogs([await read(entries)], { zeroMs: 500 }).detail.match(/\b\d[\d.]*\b|disk|connections/g) ??
-    [];
+    analyzeServerLogs([await read(entries)], { zeroMs: 500 }).detail.match(
+      /\b\d[\d.]*\b|disk|connections/g,
+    ) ?? [];
   expect(await numbersIn("x", hole)).toEqual(["1.5"]);
   expect(await numbersIn("x", hole, hole, hole)).toEqual(["3", "1.5"]);
   expect(await numbersIn("!a", "!b", "!c", "!d", "!e")).toEqual(["0.5", "1.5", "2.5", "2"]);

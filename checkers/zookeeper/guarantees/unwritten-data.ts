@@ -55,7 +55,10 @@ export function findUnwrittenData({
 
 /** Reports these reads, for a history with all writes that neither the replay nor a log can check. */
 export function checkWrittenData(history: ZookeeperHistory): Verdict {
-  const guarantee = new GuaranteeCheck("written-data", "A read shows only what some client has tried to write.");
+  const guarantee = new GuaranteeCheck(
+    "written-data",
+    "A read shows only what some client has tried to write.",
+  );
   guarantee.checked(
     history.steps.filter(({ dataRead, children }) => dataRead !== undefined || children !== undefined).length,
   );

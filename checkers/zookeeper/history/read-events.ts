@@ -1,4 +1,10 @@
-import { byIndex, type EventHead, HistoryRules, type Event, isResponse } from "../../../model/history/index.ts";
+import {
+  byIndex,
+  type EventHead,
+  HistoryRules,
+  type Event,
+  isResponse,
+} from "../../../model/history/index.ts";
 import {
   authenticate,
   type AuthId,

@@ -36,7 +36,9 @@ export function checkEpochs(history: ZookeeperHistory, clockErrorMs: number | un
   const guarantee = new GuaranteeCheck("one-epoch", "Two epochs serve side by side only during a failover.");
   const timeOf = ({ index }: OtherResponse): number => history.events.timeAt(index);
   const eventOf = ({ index }: OtherResponse): EventReference => new EventReference(history.events, index);
-  const terms = [...groupBy(responsesIn(history), ({ server, zxid }) => `${server} ${epochOf(zxid)}`).values()];
+  const terms = [
+    ...groupBy(responsesIn(history), ({ server, zxid }) => `${server} ${epochOf(zxid)}`).values(),
+  ];
   // Until the first transaction of an epoch, its followers answer with a zxid of the epoch before.
   const starts = terms.flatMap((term) => term.find(({ zxid }) => counterOf(zxid) > 0) ?? []);
   starts.sort((a, b) => a.index - b.index);
@@ -58,5 +60,8 @@ export function checkEpochs(history: ZookeeperHistory, clockErrorMs: number | un
         doubt: "unknown-settings",
       });
   }
-  return guarantee.verdict("servers stop serving an epoch soon after the next one begins", "ends of an epoch");
+  return guarantee.verdict(
+    "servers stop serving an epoch soon after the next one begins",
+    "ends of an epoch",
+  );
 }

@@ -17,7 +17,10 @@ const shortestTimeoutMs = 4000;
 
 /** Finds sessions that had expired less than half their timeout after they were served. O(n log n). */
 export function checkBusyExpiries(history: ZookeeperHistory): Verdict {
-  const guarantee = new GuaranteeCheck("busy-sessions", "A session does not expire while it is being served.");
+  const guarantee = new GuaranteeCheck(
+    "busy-sessions",
+    "A session does not expire while it is being served.",
+  );
   const { events, closings } = history;
   const ended = new Set(closings.map(({ session }) => session));
   const timeouts = new Map<string, number>();

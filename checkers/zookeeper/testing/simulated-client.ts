@@ -29,7 +29,12 @@ export interface SimulatedClient {
   watches: ClientWatches;
   versions: Map<string, number>;
   open:
-    | { request: ZnodeRequest; options: { synced?: boolean }; executed: ZnodeResponse | undefined; xid: number }
+    | {
+        request: ZnodeRequest;
+        options: { synced?: boolean };
+        executed: ZnodeResponse | undefined;
+        xid: number;
+      }
     | undefined;
 }
 

@@ -251,7 +251,12 @@ class World {
     }
   }
 
-  #complete(process: number, session: string, request: ZnodeRequest, response: ZnodeResponse | undefined): void {
+  #complete(
+    process: number,
+    session: string,
+    request: ZnodeRequest,
+    response: ZnodeResponse | undefined,
+  ): void {
     const where = { session, server: "server" };
     const xid = ++this.#xid;
     const outcome =

@@ -102,7 +102,9 @@ class WatchCheck {
     }
     if (step.op === "setWatches" && step.outcome === "ok") this.#noteSettingAgain(step);
     else if (step.setsWatches && this.#facts.mayHide(step.path))
-      this.#guarantee.notChecked("their znodes have ACLs that may hide them, so a missing one proves nothing");
+      this.#guarantee.notChecked(
+        "their znodes have ACLs that may hide them, so a missing one proves nothing",
+      );
     this.#of(step.session, step.completedAt).answered(step);
   }
 

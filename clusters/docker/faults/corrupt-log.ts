@@ -10,7 +10,7 @@ import { restart, servingMsMax, startDead } from "./repair.ts";
 /** The original files of each server. */
 const copies = new WeakMap<DockerServer, Readonly<Record<string, Buffer>>>();
 
-export const damage: FaultEntry = {
+export const corruptLog: FaultEntry = {
   how: "the log's file is changed while its server is stopped",
   mechanisms: [],
   misfit: ({ voters }) => refuseDamageOf(voters),

@@ -2,7 +2,7 @@ import type { FaultKind } from "../../../model/fault.ts";
 import { breakpoint } from "./breakpoint.ts";
 import { clock, clockRate, wallClock } from "./clock.ts";
 import { command } from "./command.ts";
-import { damage } from "./corrupt-log.ts";
+import { corruptLog } from "./corrupt-log.ts";
 import { diskError, diskFull, powerCut, slowDisk } from "./disk-faults.ts";
 import { diskSpace } from "./disk-space.ts";
 import type { FaultEntry, Mechanism } from "./effect.ts";
@@ -35,11 +35,11 @@ export const entries: { readonly [kind in FaultKind]: FaultEntry } = {
   kill,
   pause,
   "power-cut": powerCut,
-  cpuThrottle,
+  "cpu-throttle": cpuThrottle,
   "disk-full": diskFull,
   "disk-error": diskError,
   "slow-disk": slowDisk,
-  damage,
+  "corrupt-log": corruptLog,
   clock,
   "clock-rate": clockRate,
   "rolling-restart": rollingRestart,

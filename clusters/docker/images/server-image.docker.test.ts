@@ -63,7 +63,9 @@ describe.skipIf(docker.reason !== undefined)(
         if (code === 0) return shell;
         await sleep(100);
       }
-      throw new Error(`no response: ${String(await container.logs({ stdout: true, stderr: true, tail: 20 }))}`);
+      throw new Error(
+        `no response: ${String(await container.logs({ stdout: true, stderr: true, tail: 20 }))}`,
+      );
     }
 
     test("reports the release of its jars", async () => {

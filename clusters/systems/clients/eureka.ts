@@ -19,14 +19,18 @@ export function eurekaClient({ servers, first, sessionMs, settings }: ClientOpti
 
   /** False if a peer does not know the instance. */
   async function write(method: string, path: string, body: string | null = null): Promise<boolean> {
-    const responses = peers.map((peer) => ifFound(peer.ask(`/eureka/apps/${path}`, { method, headers, body })));
+    const responses = peers.map((peer) =>
+      ifFound(peer.ask(`/eureka/apps/${path}`, { method, headers, body })),
+    );
     return !(await Promise.all(responses)).includes(undefined);
   }
 
   async function members(): Promise<readonly string[]> {
     const response = await ifFound(own.ask(`/eureka/apps/${app}`, { headers: json }));
     if (response === undefined) return [];
-    return (JSON.parse(response.text) as Application).application.instance.map(({ instanceId }) => instanceId);
+    return (JSON.parse(response.text) as Application).application.instance.map(
+      ({ instanceId }) => instanceId,
+    );
   }
 
   return {

@@ -61,7 +61,10 @@ export async function checkCaptures(files: readonly string[], flags: CheckFlags)
 
 function refuseOptions(files: readonly string[], flags: CheckFlags): void {
   if (flags.as !== undefined && !["zookeeper", "znodes"].includes(flags.as))
-    throw new InputError(`--as ${flags.as}: a capture is checked by ZooKeeper's guarantees`, "leave --as out");
+    throw new InputError(
+      `--as ${flags.as}: a capture is checked by ZooKeeper's guarantees`,
+      "leave --as out",
+    );
   flags.given.refuse(
     ["--memory", "--independent-keys", "--all-keys", "--initial", "--workload", "--save"],
     "a capture",

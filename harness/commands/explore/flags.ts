@@ -165,7 +165,11 @@ function addOptions(command: Command, definition: ModelDefinition): Command {
       ).choices(["sample", "all"]),
     )
     .option("--processors <n>", "number of threads that search", integerBetween(1, 64), 1)
-    .option("--memory <size>", "memory limit: 8g; the response is 'unknown' when it is reached", parseSizeBytes)
+    .option(
+      "--memory <size>",
+      "memory limit: 8g; the response is 'unknown' when it is reached",
+      parseSizeBytes,
+    )
     .option(
       "--spill <folder>",
       "continue on disk, in this folder, when the memory is full; 8 bytes per state stay in memory",

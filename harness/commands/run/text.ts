@@ -20,7 +20,14 @@ import {
 } from "../../terminal/brief-verdicts.ts";
 import { isModule } from "../../terminal/names.ts";
 import { duration } from "../../terminal/progress.ts";
-import { commandLines, commandOf, fileLine, shortPath, type TerminalSummary, wrap } from "../../terminal/summary.ts";
+import {
+  commandLines,
+  commandOf,
+  fileLine,
+  shortPath,
+  type TerminalSummary,
+  wrap,
+} from "../../terminal/summary.ts";
 import { allVerdictLines, observationLines } from "../../terminal/verdicts.ts";
 import { describeMachineLimits, describeSearch } from "../../../results/text/index.ts";
 

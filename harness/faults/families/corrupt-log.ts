@@ -6,7 +6,7 @@ import { targets, type FaultFamily, type FaultPlan } from "./fault-family.ts";
  * The newest log of a minority of the servers gets a torn last record or a flipped bit, while everything else is
  * healthy.
  */
-export const damage: FaultFamily = {
+export const corruptLog: FaultFamily = {
   name: "corrupt-log",
   summary: "tears the log of stopped voters, or flips a bit in it: the leader's or a minority's",
   needs: "corrupt-log",

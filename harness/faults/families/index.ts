@@ -3,7 +3,7 @@ import { targetedFamilies } from "./targeted.ts";
 import { clock } from "./clock.ts";
 import { clockRate } from "./clock-rate.ts";
 import { command } from "./command.ts";
-import { damage } from "./corrupt-log.ts";
+import { corruptLog } from "./corrupt-log.ts";
 import { delay } from "./delay.ts";
 import { diskError } from "./disk-error.ts";
 import { diskFull } from "./disk-full.ts";
@@ -33,7 +33,7 @@ export const families: readonly FaultFamily[] = [
   diskFull,
   diskError,
   slowDisk,
-  damage,
+  corruptLog,
   clock,
   clockRate,
   rollingRestart,

@@ -39,7 +39,9 @@ export async function followUp(
   for (const group of failures) {
     const job = nightlyRun.jobs.find(({ id }) => id === group.jobs[0]?.id);
     const run =
-      job?.topic.kind === "run" && group.verdict === "violated" ? newestRun(nightlyRun.directory, job) : undefined;
+      job?.topic.kind === "run" && group.verdict === "violated"
+        ? newestRun(nightlyRun.directory, job)
+        : undefined;
     if (job === undefined || run?.manifest.kind !== "run" || stop.aborted) {
       followed.push(group);
       continue;

@@ -48,7 +48,7 @@ export async function mutantsCommand(flags: MutantsFlags): Promise<void> {
     if (flags.quiet !== true)
       for (const line of linesOfScore(score)) (flags.json === true ? note : print)(line);
   };
-  note(`${scores.length === 0 ? "night" : "resuming"} ${shortPath(directory)}`);
+  note(`${scores.length === 0 ? "starting" : "resuming"} ${shortPath(directory)}`);
   note(`seed ${seed}, ${plural(mutants.length, "mutant")}, at most ${duration(time)} each`);
   scores.forEach(show);
   await withInterruption(async (stop) => {

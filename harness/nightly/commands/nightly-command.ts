@@ -293,7 +293,11 @@ interface Execution {
  * Jobs run on this machine, or on workers that take them from the queue. A job that is too large for one worker waits
  * for another.
  */
-async function chooseExecutor(nightlyRun: NightlyRun, flags: NightlyFlags, display: Display): Promise<Execution> {
+async function chooseExecutor(
+  nightlyRun: NightlyRun,
+  flags: NightlyFlags,
+  display: Display,
+): Promise<Execution> {
   if (flags.queue === undefined) {
     const executor = localExecutor({ directory: nightlyRun.directory, command: ownCommand() });
     return { executor, capacity: capacityOf(nightlyRun.plan, flags), close: async () => undefined };

@@ -107,7 +107,9 @@ test("the headline calls a known defect a new failure only if it fails the night
   const met = [[job("a"), done({ verdict: "known-defect", failed })]] as const;
   const before = [nightlyRun([[job("a"), done()]])];
   expect(headline(nightlyRun(met, before, "finished", "fail"))).toContain("1 failure is new");
-  expect(headline(nightlyRun(met, before, "finished", "report"))).toBe("0 of 1 job holds, 1 met a known defect.");
+  expect(headline(nightlyRun(met, before, "finished", "report"))).toBe(
+    "0 of 1 job holds, 1 met a known defect.",
+  );
 });
 
 test("a failure is not gone if the nightly run did not look for it", () => {

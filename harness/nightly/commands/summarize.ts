@@ -33,7 +33,7 @@ export function summarize(
   });
   const deciding = decidingOutcome({ jobs: summaries, knownDefects });
   return {
-    format: "zabcheck-night-summary",
+    format: "zabcheck-nightly-summary",
     formatVersion: 2,
     zabcheck: version(),
     plan: name,

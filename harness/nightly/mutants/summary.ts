@@ -19,7 +19,11 @@ export function linesOfScore(score: MutantScore): readonly string[] {
 }
 
 /** How a nightly run of `total` mutants ends. The scores themselves are printed as they come. */
-export function mutantsTerminalSummary(scores: readonly MutantScore[], total: number, directory: string): TerminalSummary {
+export function mutantsTerminalSummary(
+  scores: readonly MutantScore[],
+  total: number,
+  directory: string,
+): TerminalSummary {
   const caught = scores.filter(({ caughtBy }) => caughtBy.length > 0).length;
   const left = total - scores.length;
   const lines = (): readonly string[] =>

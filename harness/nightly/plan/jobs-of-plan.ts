@@ -172,7 +172,10 @@ export function jobId(...words: readonly string[]): string {
 const idLengthMax = 80;
 
 /** The job for an exploration. Random walks without a seed of their own take that of the nightly run. */
-function explorationJob({ model, options, time, memory, limit }: PlannedExploration, nightlySeed: number): Job {
+function explorationJob(
+  { model, options, time, memory, limit }: PlannedExploration,
+  nightlySeed: number,
+): Job {
   const words = wordsOfOptions(options);
   const { variant, processors, simulate, seed } = options;
   const seeding = simulate === true && seed === undefined ? ["--seed", String(nightlySeed)] : [];

@@ -82,7 +82,7 @@ const wrong: readonly (readonly [name: string, plan: unknown, message: RegExp])[
   [
     "seeds that are none",
     { runs: [{ ...run, seeds: "x" }] },
-    /runs\[0\]\.seeds: expected a number of new seeds for each night, or a list/,
+    /runs\[0\]\.seeds: expected a number of new seeds for each nightly run, or a list/,
   ],
   [
     "an upgrade of an embedded ensemble",
@@ -193,14 +193,18 @@ test("a plan is every combination of workloads, releases, faults and seeds, a ro
 test("what earlier nightly runs have exercised least comes first in each round", async () => {
   const plan = await parsePlan(
     {
-      runs: [{ workloads: ["register", "lock"], faults: ["kill,pause", "targeted"], seeds: [1, 2], time: "9s" }],
+      runs: [
+        { workloads: ["register", "lock"], faults: ["kill,pause", "targeted"], seeds: [1, 2], time: "9s" },
+      ],
     },
     "plan.json",
   );
   const cell = (workload: string, fault: string) => ({ workload, fault, runs: 1, applied: 1, effective: 1 });
   const cells = [cell("register", "kill"), cell("register", "pause"), cell("lock", "pause")];
   const nightlyRun = { coverage: { cells } } as unknown as NightlySummary;
-  const order = jobsOf(plan, 1, exercisedIn([nightlyRun])).map(({ topic }) => `${topic.name} ${topic.faults}`);
+  const order = jobsOf(plan, 1, exercisedIn([nightlyRun])).map(
+    ({ topic }) => `${topic.name} ${topic.faults}`,
+  );
   const round = ["register targeted", "lock targeted", "lock kill,pause", "register kill,pause"];
   expect(order).toEqual([...round, ...round]);
 });

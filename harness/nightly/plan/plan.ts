@@ -89,7 +89,7 @@ const seeds = z.union(
       .min(1),
   ],
   {
-    error: "expected a number of new seeds for each night, or a list of seeds",
+    error: "expected a number of new seeds for each nightly run, or a list of seeds",
   },
 );
 

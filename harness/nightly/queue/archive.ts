@@ -82,7 +82,11 @@ function filesBelow(folder: string): readonly string[] {
  * so that a run in the nightly run is always complete. A run with the same name is the same run: it arrived before, but
  * that was not recorded. Returns false if the archive does not exist any more.
  */
-export async function takeArchive(redis: Redis, { key, chunks }: Archive, nightlyRun: string): Promise<boolean> {
+export async function takeArchive(
+  redis: Redis,
+  { key, chunks }: Archive,
+  nightlyRun: string,
+): Promise<boolean> {
   if ((await redis.llen(key)) !== chunks) return false;
   const aside = join(nightlyRun, "incoming", key.replaceAll(/[^\w.+-]+/g, "-"));
   rmSync(aside, { recursive: true, force: true });

@@ -53,7 +53,11 @@ class QueueExecutor implements JobExecutor {
   readonly #timer: NodeJS.Timeout;
   #lonelySinceMs: number | undefined;
 
-  constructor(redis: Redis, nightlyRun: Pick<NightlyRun, "directory" | "name">, tell: (line: string) => void) {
+  constructor(
+    redis: Redis,
+    nightlyRun: Pick<NightlyRun, "directory" | "name">,
+    tell: (line: string) => void,
+  ) {
     this.#redis = redis;
     this.#nightlyRun = nightlyRun;
     this.#id = nightlyId(nightlyRun);

@@ -4,7 +4,7 @@ import { nightlyFiles } from "../../../results/nightly/index.ts";
 import type { Job } from "../plan/job.ts";
 import { runChild, type ChildEnd, runTool } from "./child.ts";
 import { outcomeOfJob, logOf, type JobOutcome } from "./job-result.ts";
-import { checkedResult } from "./judge-partial-run.ts";
+import { checkedResult } from "./analyze-partial-run.ts";
 
 /** Where and how jobs run. */
 export interface JobEnvironment {

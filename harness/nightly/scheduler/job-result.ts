@@ -31,7 +31,8 @@ export function resultLeft(job: Job, nightlyRun: string): JobResult | undefined 
   if (run === undefined) return undefined;
   const { manifest } = run;
   const ms = Date.parse(manifest.endedAt ?? manifest.startedAt) - Date.parse(manifest.startedAt);
-  if (manifest.status === "complete") return resultOf(job, nightlyRun, run, { status: "done", detail: "", ms });
+  if (manifest.status === "complete")
+    return resultOf(job, nightlyRun, run, { status: "done", detail: "", ms });
   // It ended early, together with its supervisor. Only violations count.
   if (manifest.outcome !== "violated") return undefined;
   return resultOf(job, nightlyRun, run, { status: "ended early", detail: "its supervisor died", ms });

@@ -29,7 +29,7 @@ const startMsMax = 10_000;
 let folder = "";
 let program: { readonly command: readonly string[]; readonly calls: string };
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "zabcheck-night-"));
+  folder = mkdtempSync(join(tmpdir(), "zabcheck-nightly-"));
   program = standIn(folder);
   for (const part of [nightlyFiles.runs, nightlyFiles.logs]) mkdirSync(join(folder, part));
 });
@@ -42,7 +42,10 @@ function nightlyRunOf(jobs: readonly Job[]): NightlyRun {
   return { directory: folder, name: "test", written: {}, plan, seed: 1, startedAt, jobs, zabcheck: "0" };
 }
 
-function nightlyRun(jobs: readonly Job[], more: Partial<JobSchedulerOptions> = {}): Promise<NightlyRunOutcome> {
+function nightlyRun(
+  jobs: readonly Job[],
+  more: Partial<JobSchedulerOptions> = {},
+): Promise<NightlyRunOutcome> {
   const journal = join(folder, nightlyFiles.journal);
   return runJobs({
     nightlyRun: nightlyRunOf(jobs),
@@ -232,7 +235,11 @@ test("a full disk ends the nightly run cleanly after old runs were deleted; the 
     { status: "not run", verdict: "unknown" },
   ]);
   free = 10;
-  const rest = await nightlyRun(jobs, { free: () => free, freeBytesMin: 50, makeRoom: () => void (free = 60) });
+  const rest = await nightlyRun(jobs, {
+    free: () => free,
+    freeBytesMin: 50,
+    makeRoom: () => void (free = 60),
+  });
   expect(rest.ending).toBe("finished");
   expect([callsOf("first"), callsOf("second")]).toEqual([1, 1]);
 });

@@ -248,8 +248,14 @@ class JobScheduler {
     if (!this.#goesOn()) this.#write({ event: "finished", at: now() });
     const results = new Map(this.#results);
     const reason = ending === "out of time" ? "there was no time left" : ending;
-    if (ending === "out of time" && nightlyRun.plan.fillsTime === true && 2 * results.size >= nightlyRun.jobs.length) {
-      this.#options.observer.note(`this machine had time for ${results.size} of ${nightlyRun.jobs.length} jobs`);
+    if (
+      ending === "out of time" &&
+      nightlyRun.plan.fillsTime === true &&
+      2 * results.size >= nightlyRun.jobs.length
+    ) {
+      this.#options.observer.note(
+        `this machine had time for ${results.size} of ${nightlyRun.jobs.length} jobs`,
+      );
       return { ending: "finished", results, starts: this.#starts };
     }
     for (const job of nightlyRun.jobs) {

@@ -80,7 +80,11 @@ export class Journal {
   }
 
   #attempt<T>(step: () => T): T {
-    return whileWriting(this.#path, "free disk space; run the same command again to resume the nightly run", step);
+    return whileWriting(
+      this.#path,
+      "free disk space; run the same command again to resume the nightly run",
+      step,
+    );
   }
 }
 

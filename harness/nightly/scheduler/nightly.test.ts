@@ -6,7 +6,7 @@ import { plantedIn } from "../../testing/planted.ts";
 import { openNightlyRun } from "./nightly.ts";
 
 test("a nightly run stores no secret, and resumes with those of its plan", async () => {
-  const results = mkdtempSync(join(tmpdir(), "zabcheck-night-"));
+  const results = mkdtempSync(join(tmpdir(), "zabcheck-nightly-"));
   onTestFinished(() => rmSync(results, { recursive: true }));
   const config = [`ssl.keyStore.password=it's "planted" 11`];
   const settings = { config, set: { "a.password": "planted" }, jvm: ["-Db.secret=planted-12"] };

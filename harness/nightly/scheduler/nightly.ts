@@ -6,7 +6,12 @@ import { z } from "zod";
 import { livenessOf } from "../../../clusters/index.ts";
 import { OperationError, redactData, redactionMark } from "../../../model/index.ts";
 import { writeAtomically } from "../../../results/index.ts";
-import { makeNightlyDirectory, nightlyFiles, nightlyFolderOf, topicSchema } from "../../../results/nightly/index.ts";
+import {
+  makeNightlyDirectory,
+  nightlyFiles,
+  nightlyFolderOf,
+  topicSchema,
+} from "../../../results/nightly/index.ts";
 import { wordsOfRun } from "../../run/parse-spec.ts";
 import { version } from "../../terminal/version.ts";
 import type { Job } from "../plan/job.ts";
@@ -42,7 +47,7 @@ export const jobSchema: z.ZodType<Job> = z.object({
 });
 
 const nightlySchema = z.object({
-  format: z.literal("zabcheck-night"),
+  format: z.literal("zabcheck-nightly"),
   formatVersion: z.literal(2),
   zabcheck: z.string(),
   name: z.string(),
@@ -92,7 +97,10 @@ function withSecrets(job: Job, plan: NightlyPlan): Job {
   return spec === undefined ? job : { ...job, words: wordsOfRun(spec) };
 }
 
-function makeNightlyRun({ results, name, written, seed: given }: NightlyRequest, plan: NightlyPlan): NightlyRun {
+function makeNightlyRun(
+  { results, name, written, seed: given }: NightlyRequest,
+  plan: NightlyPlan,
+): NightlyRun {
   const seed = given ?? randomBytes(4).readUInt32BE();
   const startedAt = new Date().toISOString();
   const directory = makeNightlyDirectory(results, name, startedAt, seed);
@@ -107,7 +115,7 @@ function makeNightlyRun({ results, name, written, seed: given }: NightlyRequest,
 /** Throws OperationError. */
 function writeNightlyRun({ directory, zabcheck, name, seed, startedAt, written, jobs }: NightlyRun): void {
   const content = {
-    format: "zabcheck-night",
+    format: "zabcheck-nightly",
     formatVersion: 2,
     zabcheck,
     name,
@@ -116,7 +124,10 @@ function writeNightlyRun({ directory, zabcheck, name, seed, startedAt, written, 
     plan: written,
     jobs,
   };
-  writeAtomically(join(directory, nightlyFiles.nightlyRun), `${JSON.stringify(redactData(content), null, 1)}\n`);
+  writeAtomically(
+    join(directory, nightlyFiles.nightlyRun),
+    `${JSON.stringify(redactData(content), null, 1)}\n`,
+  );
 }
 
 /** Reads a nightly run; undefined if it was killed before it was stored. */
@@ -142,7 +153,7 @@ export function refuseIfAlive(
 ): void {
   if (owner === undefined || owner.pid === process.pid || livenessOf(owner) !== "alive") return;
   throw new OperationError(
-    "night-in-use",
+    "nightly-in-use",
     `process ${owner.pid} is running the plan '${name}' (${directory})`,
     "wait for it, end it, or start another nightly run with --fresh",
   );

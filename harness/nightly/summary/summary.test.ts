@@ -55,7 +55,7 @@ const figures = {
 };
 
 const summary: NightlySummary = {
-  ...{ format: "zabcheck-night-summary", formatVersion: 2, zabcheck: "0.1.0", plan: "docker", seed: 3 },
+  ...{ format: "zabcheck-nightly-summary", formatVersion: 2, zabcheck: "0.1.0", plan: "docker", seed: 3 },
   ...{ startedAt: "2026-01-02T22:00:00.000Z", endedAt: "2026-01-03T06:00:00.000Z", ending: "out of time" },
   verdict: "violated",
   failures: [
@@ -170,7 +170,15 @@ test("reads back summaries, sorts nightly runs by time, and refuses invalid ones
     expect(nightlyFolderOf(results, "other")).toEqual([]);
     expect(readSummary(first!)).toBeUndefined();
     const { zabcheck, startedAt, seed, plan: name } = summary;
-    const nightlyRun = { format: "zabcheck-night", formatVersion: 2, zabcheck, name, seed, startedAt, jobs: [] };
+    const nightlyRun = {
+      format: "zabcheck-nightly",
+      formatVersion: 2,
+      zabcheck,
+      name,
+      seed,
+      startedAt,
+      jobs: [],
+    };
     writeFileSync(join(first!, nightlyFiles.nightlyRun), JSON.stringify(nightlyRun));
     writeSummary(first!, summary);
     expect(readSummary(first!)).toEqual(summary);

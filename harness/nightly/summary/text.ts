@@ -10,7 +10,13 @@ import {
   type NightlySummary,
 } from "../../../results/nightly/index.ts";
 import { marked, namesLine } from "../../terminal/brief-verdicts.ts";
-import { commandLines, commandOf, fileLine, shortPath, type TerminalSummary } from "../../terminal/summary.ts";
+import {
+  commandLines,
+  commandOf,
+  fileLine,
+  shortPath,
+  type TerminalSummary,
+} from "../../terminal/summary.ts";
 import { verdictMarks } from "../../terminal/verdicts.ts";
 import { describeMachineLimits } from "../../../results/text/index.ts";
 

@@ -53,7 +53,8 @@ export async function killRepeatedly(options: KillOptions): Promise<KillReport> 
     child.kill("SIGKILL");
     await ended;
     await allEnded(results, name, child);
-    for (const nightlyRun of nightlyFolderOf(results, name)) report.histories += await checkNightlyRun(nightlyRun);
+    for (const nightlyRun of nightlyFolderOf(results, name))
+      report.histories += await checkNightlyRun(nightlyRun);
     await options.afterEach?.();
   }
   return report;
@@ -70,7 +71,9 @@ function kill(pid: number): void {
 /** The process that was started last, if the journal does not say that it has ended. */
 function lastRun(results: string, name: string): Owner | undefined {
   const nightlyRun = nightlyFolderOf(results, name).at(-1);
-  return nightlyRun === undefined ? undefined : ownersIn(nightlyRun).findLast((owner) => livenessOf(owner) === "alive");
+  return nightlyRun === undefined
+    ? undefined
+    : ownersIn(nightlyRun).findLast((owner) => livenessOf(owner) === "alive");
 }
 
 function linesOf(nightlyRun: string): readonly { readonly [field: string]: unknown }[] {

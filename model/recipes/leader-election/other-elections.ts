@@ -59,7 +59,9 @@ export function singleNode(recipe: CandidateDecisions, path: string, ephemeral: 
           // The znode may belong to another client by now, so check before deleting again.
           if (event.type === "disconnected") return send(state, look(false));
           if (event.type !== "response") break;
-          return event.request.op === "getData" && event.response.error === null && event.response.data === guid
+          return event.request.op === "getData" &&
+            event.response.error === null &&
+            event.response.data === guid
             ? remove(guid)
             : rest(outOfElection);
       }

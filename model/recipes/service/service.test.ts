@@ -211,7 +211,10 @@ const call: fc.Arbitrary<Call> = fc.oneof(
 );
 
 /** The parts of a response that both provide: a znode's path, data, version and children, or the error. */
-function common(response: RecipeResponse | ZnodeResponse, request: RecipeWriteRequest | ReadRequest): unknown {
+function common(
+  response: RecipeResponse | ZnodeResponse,
+  request: RecipeWriteRequest | ReadRequest,
+): unknown {
   if (response.error !== null) return response.error;
   const whole = "result" in response ? response.result : undefined;
   const flat = "result" in response ? undefined : response;

@@ -135,7 +135,10 @@ function prepareCreate(
   return { transaction: [{ op: "create", node }], response: { ...done, path } };
 }
 
-function refused(error: RecipeError): { readonly transaction: TreeChanges; readonly response: RecipeResponse } {
+function refused(error: RecipeError): {
+  readonly transaction: TreeChanges;
+  readonly response: RecipeResponse;
+} {
   return { transaction: [], response: { error } };
 }
 

@@ -41,7 +41,8 @@ function takerDecisions(
     decide(state, event): Decision<TakerState> {
       if (event.type === "command") return send({ phase: "taking" }, ask);
       if (state.phase !== "taking") return rest(state);
-      const id = event.type === "response" && event.response.error === null ? idIn(event.response) : undefined;
+      const id =
+        event.type === "response" && event.response.error === null ? idIn(event.response) : undefined;
       return rest(id === undefined ? { phase: "idle" } : { phase: "given", id });
     },
   };

@@ -7,7 +7,7 @@ import type { Outcome, Verdict } from "../../../checkers/verdict.ts";
  * inside. Views get their data only from here, so each view works with all three.
  */
 
-export type EntryKind = "run" | "exploration" | "night";
+export type EntryKind = "run" | "exploration" | "nightly";
 
 /**
  * Whether and how an entry ended.
@@ -101,7 +101,7 @@ const nightlyRunsMax = 13;
 export function nightlyRunsBefore({ entries }: StoreIndex, { id, startedAt }: Entry): readonly Entry[] {
   const folder = id.slice(0, id.lastIndexOf("/") + 1);
   return entries
-    .filter((entry) => entry.kind === "night" && entry.id.startsWith(folder) && entry.startedAt < startedAt)
+    .filter((entry) => entry.kind === "nightly" && entry.id.startsWith(folder) && entry.startedAt < startedAt)
     .slice(0, nightlyRunsMax);
 }
 

@@ -58,7 +58,7 @@ function Details({
   const { jobs, summary, seed, zabcheck } = nightlyRun;
   const running = jobs.filter(({ state }) => state === "running");
   const overview = (): ComponentChild => (
-    <div class="night-overview">
+    <div class="nightly-overview">
       <div>
         <Matrices nightlyRun={nightlyRun} listing={listing} chosen={parameters.get("cell")} />
       </div>
@@ -104,7 +104,7 @@ function Details({
     </>
   );
   return (
-    <div class="night">
+    <div class="nightly">
       <Tabs
         parameters={parameters}
         tabs={[

@@ -4,7 +4,7 @@ import type { EarlierNightlyRun, ShownJob } from "./nightly.ts";
 
 /** All jobs with the same topic, apart from their seeds. */
 export interface Cell {
-  /** Identifies the cell in all nights and in the page's address. */
+  /** Identifies the cell in all nightly runs and in the page's address. */
   readonly key: string;
   readonly topic: JobTopic;
   readonly jobs: readonly ShownJob[];
@@ -32,7 +32,10 @@ export interface Matrix {
 }
 
 /** Arranges a nightly run's jobs: first runs, then explorations, then reproductions. */
-export function matricesOf(jobs: readonly ShownJob[], earlier: readonly EarlierNightlyRun[]): readonly Matrix[] {
+export function matricesOf(
+  jobs: readonly ShownJob[],
+  earlier: readonly EarlierNightlyRun[],
+): readonly Matrix[] {
   const past = earlier.map(({ entry, summary }) => ({
     nightlyRun: entry,
     cells: Map.groupBy(summary.jobs, ({ topic }) => keyOf(topic)),
@@ -45,7 +48,10 @@ export function matricesOf(jobs: readonly ShownJob[], earlier: readonly EarlierN
         topic: same[0]!.topic,
         jobs: same,
         outcome: outcomeOf(same.flatMap(({ result }) => result ?? [])),
-        history: past.map(({ nightlyRun, cells }) => ({ nightlyRun, outcome: outcomeOf(cells.get(key) ?? []) })),
+        history: past.map(({ nightlyRun, cells }) => ({
+          nightlyRun,
+          outcome: outcomeOf(cells.get(key) ?? []),
+        })),
       },
     ]),
   );

@@ -35,8 +35,8 @@ export function Matrices({
         <Legend matrix={matrix} />
         {earlier.length === 0 ? null : (
           <p class="note">
-            The bars are the {earlier.length} {earlier.length === 1 ? "night" : "nights"} before, the newest
-            on the right. The higher a bar, the worse.
+            The bars are the {earlier.length} {earlier.length === 1 ? "nightly run" : "nightly runs"} before,
+            the newest on the right. The higher a bar, the worse.
           </p>
         )}
         {shown === undefined ? null : <CellDetails cell={shown} listing={listing} />}

@@ -45,7 +45,7 @@ test("a nightly run shows its matrix, what broke, what is new, and each cell's h
     expect(await page.locator(".badge.new").count()).toBe(2);
     expect(await flaws(".matrix", ".failure")).toEqual([]);
     await page.getByText("Not covered yet").click();
-    await text("The plan does not ask for the fault damage.");
+    await text("The plan does not ask for the fault corrupt-log.");
     await page.getByRole("tab", { name: "What it exercised" }).click();
     expect(await text("7/9")).toContain("0/4");
     await page.getByRole("tab", { name: "Repeat and files" }).click();
@@ -83,7 +83,7 @@ test("a nightly run is followed while it runs, and after its command was stopped
   const nightlyRun = beginNightlyRun(store, "2026-02-01T22:00:00.000Z");
   const [first, second] = nightlyRun.plan.jobs;
   const at = new Date().toISOString();
-  await served({ hash: `#/night/${idOf(nightlyRun)}` }, async ({ page, text }) => {
+  await served({ hash: `#/nightly/${idOf(nightlyRun)}` }, async ({ page, text }) => {
     await text("0 of 25 jobs are done; 0 are running.");
     nightlyRun.note({ event: "started", at, job: first!.id });
     await text("Running now");

@@ -46,9 +46,12 @@ export async function loadNightlyRun({ entry }: Listing): Promise<ShownNightlyRu
 }
 
 /** A nightly run without a summary: its plan, and what its journal says so far. */
-async function loadJournal({ id, startedAt }: Entry, earlier: readonly EarlierNightlyRun[]): Promise<ShownNightlyRun> {
+async function loadJournal(
+  { id, startedAt }: Entry,
+  earlier: readonly EarlierNightlyRun[],
+): Promise<ShownNightlyRun> {
   const [planned, journal] = await Promise.all([
-    store.json<PlannedNightlyRun>(id, "night.json"),
+    store.json<PlannedNightlyRun>(id, "nightly.json"),
     store.text(id, "journal.jsonl"),
   ]);
   const { results, underWay, starts } = stateOfNightlyRun(journalLines(journal));

@@ -87,7 +87,7 @@ export function beginNightlyRun(store: string, startedAt: string): WrittenNightl
       note({ event: "finished", at: startedAt });
       const failures = failuresOf(jobs, results, startedAt, before, "finished");
       const summary: NightlySummary = {
-        ...{ format: "zabcheck-night-summary", formatVersion: 2, zabcheck: "0.1.0", plan: "release" },
+        ...{ format: "zabcheck-nightly-summary", formatVersion: 2, zabcheck: "0.1.0", plan: "release" },
         ...{ seed: 3, startedAt, endedAt: startedAt, ending: "finished", failures },
         verdict: worst([...results.values()].map(({ verdict }) => verdict)),
         gone: goneSince(before, failures, jobs, results),
@@ -105,7 +105,7 @@ export function beginNightlyRun(store: string, startedAt: string): WrittenNightl
             ...{ operationsInFlight: 10, watchesPending: 4, exercised: ["order"], vacuous: ["multi"] },
           })),
           never: ["pause with an effect: in register"],
-          unplanned: ["the fault damage"],
+          unplanned: ["the fault corrupt-log"],
         },
         command: "zabcheck nightly release --fresh --seed 3",
       };

@@ -147,7 +147,8 @@ export class ScriptedHistory {
     };
     if (is("held")) client.land = execute;
     else if (is("lost")) execute();
-    else if (!is("dropped") && !is("unsent")) outcome = { outcome: "answered", response: execute(), xid: step };
+    else if (!is("dropped") && !is("unsent"))
+      outcome = { outcome: "answered", response: execute(), xid: step };
     const correct = znodeCompletion(step, request, outcome, where, marks);
     const completion = withFields(correct, { ...responseFields(deviation), ...lacking });
 

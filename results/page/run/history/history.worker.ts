@@ -155,7 +155,10 @@ async function responseAfter(before: Promise<void>, question: Question): Promise
   const { number } = question;
   try {
     const response = await responseTo(question);
-    postMessage({ ...response, number }, { transfer: "history" in response ? buffersOf(response.history) : [] });
+    postMessage(
+      { ...response, number },
+      { transfer: "history" in response ? buffersOf(response.history) : [] },
+    );
   } catch (error) {
     const failure = messageOf(error);
     postMessage({ number, failure } satisfies Reply);
