@@ -92,7 +92,7 @@ export class GuaranteeCheck {
         detail: `${what}: ${this.#checked} ${unit}${skipped > 0 ? `; ${leftOut}` : ""}`,
       };
     if (skipped > 0) return { verdict: "unknown", detail: leftOut };
-    const detail = `no case: the history holds nothing to which "${what}" applies`;
+    const detail = `the history has no operation that exercises "${what}"`;
     return { verdict: "holds", vacuous: true, detail };
   }
 }

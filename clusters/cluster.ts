@@ -163,7 +163,7 @@ export interface Cluster {
   roles(): Promise<ReadonlyMap<ServerName, ServerRole>>;
   /**
    * Resolves when one leader serves, and every other server without a fault does, too. Throws OperationError
-   * "no-quorum" after the time limit, and "server-died" if a server ended by itself. If it is not the servers' fault,
+   * "no-quorum" after the time limit, and "server-died" if a server exited unexpectedly. If it is not the servers' fault,
    * the code is different: "hindered" by a fault that was not undone, or by something outside of the run.
    */
   awaitQuorum(timeoutMs: number): Promise<void>;

@@ -13,7 +13,7 @@ export function refuseDamage(
   inForce: readonly Fault[],
   roles: ReadonlyMap<ServerName, ServerRole>,
 ): string | undefined {
-  if (2 * servers.length >= voters.length) return "it is for less than half of the voters";
+  if (2 * servers.length >= voters.length) return "it may hit only a minority of the voters";
   if (inForce.length > 0) return "another fault is in force";
   const silent = [...roles].filter(([, role]) => role === "none").map(([server]) => server);
   return silent.length === 0 ? undefined : `${silent.join(", ")} does not serve`;
@@ -23,7 +23,7 @@ export function refuseDamage(
 export function refuseDamageOf(voters: number): string | undefined {
   return voters >= 3
     ? undefined
-    : `an ensemble of ${voters} has no minority that may lose its log: take 3 servers or more`;
+    : `an ensemble of ${voters} has no minority that may lose its log: use 3 servers or more`;
 }
 
 const destroying: readonly FaultKind[] = ["disk-full", "disk-error", "corrupt-log"];
@@ -42,7 +42,7 @@ export function refuseDiskFault(
   const hit = new Set(faults.flatMap(serversOf).filter((server) => voters.includes(server)));
   // With one server, there are no others that could be hit as well.
   if (2 * hit.size < voters.length || faults.length === 1) return undefined;
-  return "disks of half of the voters would have failed before any was well again";
+  return "disks of half of the voters would have failed before any had recovered";
 }
 
 /**

@@ -68,7 +68,7 @@ const commands: { readonly [name: string]: { readonly valid?: string; readonly b
   embedded: { bad: "embedded --servers 0" },
   demo: { bad: "demo --seed x" },
   reproduce: { valid: "reproduce", bad: "reproduce 4711" },
-  docker: { valid: "docker faults --cluster embedded", bad: "docker image --release tomorrow" },
+  docker: { valid: "faults --cluster embedded", bad: "docker image --release tomorrow" },
   defects: { valid: "defects", bad: "defects 3.9.x" },
 };
 

@@ -62,7 +62,7 @@ const commands: { readonly [heading: string]: readonly Row[] } = {
     ],
     [
       "defects",
-      "list what a release of ZooKeeper can lose, and what fixes it",
+      "list the known defects of a ZooKeeper release",
       async () => (await import("./commands/defects.ts")).defineDefects,
     ],
     [
@@ -88,10 +88,15 @@ const commands: { readonly [heading: string]: readonly Row[] } = {
       async () => (await import("./commands/serve.ts")).defineServe,
     ],
   ],
-  "Look after this machine:": [
+  "Maintain this machine:": [
+    [
+      "faults",
+      "list the faults, and test which of them work on this machine",
+      async () => (await import("./commands/faults.ts")).defineFaults,
+    ],
     [
       "docker",
-      "see which faults work, build an image, or clean up",
+      "build a server image, or remove leftover containers",
       async () => (await import("./commands/docker/docker.ts")).defineDocker,
     ],
   ],
@@ -113,7 +118,7 @@ async function run(argv: readonly string[]): Promise<void> {
     throw new InputError(`unknown command '${first}'`, hintOfNames(first, names));
   if (["--version", "-V"].includes(first) && rest.length > 0)
     throw new InputError(`${first} takes no arguments`, "a release of ZooKeeper is chosen with --release");
-  const isHelp = rest.includes("--help") || rest.includes("-h");
+  const isHelp = ["-h", "--help", "--help-all"].some((flag) => rest.includes(flag));
   await (await makeProgram([first], isHelp)).parseAsync(argv, { from: "user" });
 }
 

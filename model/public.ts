@@ -4,7 +4,7 @@
  */
 
 // Models: state, actions, properties.
-export { disabled, vacuous, type Analysis } from "./specification/returned.ts";
+export { disabled, vacuous, type PropertyResult } from "./specification/returned.ts";
 export {
   forAll,
   opaque,

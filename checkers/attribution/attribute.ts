@@ -78,7 +78,7 @@ class Causes {
       const isMet = met.some((each) => each.defect === defect);
       const issue = asIssue(defect);
       if (this.#facts.fixed.includes(defect.id))
-        return isMet ? { ...issue, because: "this build is said to have its fix" } : [];
+        return isMet ? { ...issue, because: "--fixed says that this build has its fix" } : [];
       if (isPossibleIn(releases, defect.id))
         return {
           ...issue,

@@ -74,7 +74,7 @@ export class WrongData {
     const { kind, blame, path, timeNs = Infinity } = finding;
     if (findingKinds[kind] !== "data" || timeNs < this.#fromNs) return false;
     if (this.#concerns?.(finding) === false) return false;
-    if (quorumLosses.has(kind) && this.defect.loses === "agreement") return false;
+    if (quorumLosses.has(kind) && this.defect.impact === "replicas diverge") return false;
     if (path !== undefined && !this.#isTouched(path)) return false;
     if (
       locating.has(kind) &&

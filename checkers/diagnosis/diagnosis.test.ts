@@ -117,7 +117,7 @@ const rules: { readonly [kind in keyof typeof ensembleKinds]: readonly [Row, Row
       { disk: s1([11], { snapshots: [0, { ...snap(12, []), invalid: "" }] }) },
     ],
     [
-      "it is behind the end of a log",
+      "it follows the end-of-log marker of a log",
       "",
       refusing,
       { disk: s1([11], { end: { kind: "clean", offset: 16, behind: { records: [at(12)], more: false } } }) },

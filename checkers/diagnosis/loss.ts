@@ -53,7 +53,7 @@ export function checkNothingForgotten(
     ...rest,
     findings: findings.map((each) => ({ ...each, severity: "undecided" })),
     verdict: "unknown",
-    detail: `${describeClaim(worst)}, and what was given ends at ${formatLoggedZxid(newest)}; another server may have the rest`,
+    detail: `${describeClaim(worst)}, and the given files end at ${formatLoggedZxid(newest)}; another server may have the rest`,
   };
 }
 

@@ -32,7 +32,7 @@ export function verdictOnProblems(
   if (findings.length > 0)
     return { ...common, verdict: "unknown", detail: findings.map(describeFinding).join("; ") };
   return coverage.examined === 0
-    ? { ...common, verdict: "holds", vacuous: true, detail: "nothing that was given shows it" }
+    ? { ...common, verdict: "holds", vacuous: true, detail: "the given files do not show it" }
     : { ...common, verdict: "holds", detail: held };
 }
 
@@ -157,6 +157,6 @@ export function checkOneEnsemble(servers: readonly ExaminedServer[]): Verdict {
     "The servers have different ids, the same members, and one leader.",
     problems,
     share(examined, servers),
-    `nothing sets the ${servers.length} servers apart`,
+    `no conflict of ids, members or leaders was found among the ${servers.length} servers`,
   );
 }

@@ -35,7 +35,7 @@ export const refusalKinds: { readonly [name in RefusalName]: RefusalKind } = {
     remedy: "Start it once with snapshot.trust.empty=true",
     isSafe: (disk) => hasLogsAfter(disk, 0),
     causes:
-      "an upgrade from 3.4, which writes no first snapshot (ZOOKEEPER-3056); deleted or cut snapshots; a power cut before the first one was synced",
+      "an upgrade from 3.4, which writes no first snapshot (ZOOKEEPER-3056); deleted or truncated snapshots; a power cut before the first one was synced",
   },
   "bad-snapshots": {
     logged: /Not able to find valid snapshots/,
@@ -63,7 +63,7 @@ export const refusalKinds: { readonly [name in RefusalName]: RefusalKind } = {
     logged: /Committed proposal cached out of order/,
     remedy: noRemedy,
     causes:
-      "a deleted or cut log file; an earlier disk error (ZOOKEEPER-4882) or synchronization (ZOOKEEPER-4925)",
+      "a deleted or truncated log file; an earlier disk error (ZOOKEEPER-4882) or synchronization (ZOOKEEPER-4925)",
   },
   replay: {
     logged: /Failed to fetch acls for/,

@@ -59,7 +59,7 @@ function rankOfDoubt({ name, findings = [] }: Verdict): number {
 function leadOf({ name, verdict, counts }: Verdict, isAboutAll: boolean): string {
   if (verdict === "known-defect") return "A server showed a known defect: ";
   if (name === "serves") return isAboutAll && verdict === "violated" ? "No server serves; " : "";
-  if (verdict === "unknown") return name === "warnings" ? "" : "It is unknown whether all is well: ";
+  if (verdict === "unknown") return name === "warnings" ? "" : "Inconclusive: ";
   const missing = counts?.["missing"] ?? 0;
   return missing === 0 ? "" : `${missing} ${missing === 1 ? "transaction is" : "transactions are"} missing: `;
 }
@@ -71,7 +71,7 @@ function describeHealth(checks: readonly Verdict[], servers: readonly GivenServe
       ? "Service was not examined: add the servers' logs, or their responses to srvr."
       : `${serving === servers.length ? "Every server" : `${serving} of ${servers.length} servers`} served when last seen.`;
   if (servers.every(({ disk }) => disk === undefined))
-    return `What was given shows nothing wrong, but no disk was given. ${service}`;
+    return `The given files show nothing wrong, but no disk was given. ${service}`;
   const transactions = checks.find(({ name }) => name === "nothing-missing")?.counts?.["transactions"] ?? 0;
   return `Nothing was found wrong in the ${transactions} transactions on the disks. ${service}`;
 }

@@ -111,7 +111,7 @@ export function checkWarnings(warnings: readonly EnsembleWarning[], logs: number
     );
   return verdictOnProblems(
     "warnings",
-    "Servers log only the warnings that a restart causes, too.",
+    "Servers log no warnings beyond those of a normal restart.",
     findings,
     { examined: logs, skipped: 0 },
     "no warning is unusual",

@@ -32,6 +32,13 @@ import { checkWholeGraph, type Explored } from "./whole-graph.ts";
 /**
  * Explores every state that a model can reach, breadth-first by default, and checks the model's properties. Throws
  * InputError if the parameters do not fit or the model cannot be evaluated.
+ *
+ * @example
+ * import { explore } from "zabcheck/checkers";
+ * import { models } from "zabcheck/model";
+ *
+ * const zab = models.find(({ name }) => name === "zab")!;
+ * const { verdicts, counterexample } = await explore(zab, { variant: "half-quorum" });
  */
 export async function explore(
   subject: ModelDefinition | Model<unknown>,

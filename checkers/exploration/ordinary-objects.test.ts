@@ -152,8 +152,8 @@ describe.each(Object.entries(questions))("%s", (_, asks) => {
   });
 
   it("works in a constraint and in a witness", async () => {
-    const analysis = await checked({ constraint: (now) => !asks(now), witnesses: [witness("Both", asks)] });
-    expect(analysis).toMatchObject({ distinct: 3, seen: true });
+    const evaluation = await checked({ constraint: (now) => !asks(now), witnesses: [witness("Both", asks)] });
+    expect(evaluation).toMatchObject({ distinct: 3, seen: true });
   });
 
   it("works in an action and in a list of parameters, on the state and on the draft", async () => {

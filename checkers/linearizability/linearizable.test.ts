@@ -168,7 +168,7 @@ describe("bad input", () => {
     [
       "an unknown call",
       history([0, 0, "invoke", "fly", null], [1, 0, "ok", "fly", null]),
-      "knows no such call",
+      "has no such operation",
     ],
     [
       "a malformed argument",

@@ -66,12 +66,19 @@ export interface LinearizabilityVerdict extends Verdict {
  *
  * const verdict = linearizable(events, tickets);
  * verdict.verdict; // "holds", "violated" or "unknown"
- * verdict.detail; // "2 operations, and no order explains them: take -> 1 (event 3) can't be explained"
+ * verdict.detail; // "2 operations, and not linearizable: no order explains them: take -> 1 (event 3) can't be explained"
  * ```
  *
  * `info` completions and missing ones may have happened at any later time or never, `fail` never happened; intervals
  * are closed, at equal times invocations come first. Throws InputError for an invalid history (see operationsOf)
  * and for calls that the specification refuses. `violation` and `explanation` are computed when first read.
+ *
+ * @example
+ * import { linearizable } from "zabcheck/checkers";
+ * import { HistoryBuilder, register } from "zabcheck/model";
+ *
+ * const { events } = new HistoryBuilder().invoke(0, "write", 1).ok(0).invoke(1, "read").ok(1, 1);
+ * const { verdict } = linearizable(events, register()); // "holds"
  */
 export function linearizable<State>(
   events: readonly Event[],
@@ -116,7 +123,7 @@ export function objectsOf<State>(
       : splitByIndependentKey(operations, options.independentKeys === "always");
   if (independent === undefined && options.independentKeys === "always")
     throw new InputError(
-      "--independent-keys: expected [key value] in every invocation and answer",
+      "--independent-keys: expected [key value] in every invocation and completion",
       "leave it out",
     );
   const useSpecialised = options.algorithm !== "search";
@@ -191,7 +198,7 @@ function refuseUnknownCalls<State>(
         ? operation.completion
         : undefined;
     throw new InputError(
-      `${locate(event ?? operation.invocation)}: ${specification.name} knows no such call: ${reason}`,
+      `${locate(event ?? operation.invocation)}: ${specification.name} has no such operation: ${reason}`,
       "Choose the data type that the history is about with --as.",
     );
   }
@@ -265,7 +272,7 @@ function objectVerdict<State>(
     ...common,
     verdict: "violated",
     algorithm,
-    detail: `no order explains ${operationsText(check.operations.length)}`,
+    detail: `not linearizable: no order explains ${operationsText(check.operations.length)}`,
   };
   return withLazy(verdict, "explanation", () => explain(check, finding));
 }
@@ -304,14 +311,15 @@ function verdictOf<State>(
   const named = (object: ObjectVerdict): string => (object.key === undefined ? "" : `key ${object.key}: `);
   const verdict: LinearizabilityVerdict = {
     name: "linearizable",
-    meaning: "Some order of the operations explains all responses, and respects real time.",
+    meaning:
+      "The history is linearizable: some order of the operations explains all responses, and respects real time.",
     verdict: outcome,
     detail:
       broken !== undefined
         ? `${specification.name}${independent === "" ? "" : `, ${keys}`}: ${named(broken)}${broken.detail}${others.length === 0 ? "" : `; also violated: ${others.length === 1 ? "key" : "keys"} ${others.slice(0, keysNamedMax).join(", ")}${others.length > keysNamedMax ? ` and ${others.length - keysNamedMax} more` : ""}`}`
         : undecided.length > 0
           ? `${specification.name}: ${String(undecided.length)} of ${independent === "" ? String(objects.length) : keys} undecided; ${named(undecided[0] as ObjectVerdict)}${undecided[0]?.detail ?? ""}`
-          : `${specification.name}: ${operationsText(operations)}${over} in one order each, found (${algorithms || "nothing to do"}) and verified`,
+          : `${specification.name}: ${operationsText(operations)}${over} are linearizable by key; each linearization was found (${algorithms || "nothing to do"}) and verified`,
     ...(outcome === "holds" ? untested : {}),
     findings: [],
     coverage: { examined: operationsIn(objects) - operationsIn(undecided), skipped: operationsIn(undecided) },

@@ -98,7 +98,7 @@ function inOrder(events: readonly Event[], locate: Locate): readonly Event[] {
     }
     if (event.time < last) {
       throw new InputError(
-        `${locate(event)}: the clock runs back from ${String(last)} to ${String(event.time)}`,
+        `${locate(event)}: time goes backwards from ${String(last)} to ${String(event.time)}`,
         "Events must be in the order of their times; a history merged from several machines needs one clock.",
       );
     }

@@ -26,7 +26,10 @@ function said({ result }: HistoryExploration): { readonly [name: string]: string
 
 function found({ examples }: HistoryExploration): { readonly [name: string]: number } {
   return Object.fromEntries(
-    examples.map(({ declared, kind, counterexample }) => [`${declared.name} ${kind}`, counterexample.length]),
+    examples.map(({ guarantee, kind, counterexample }) => [
+      `${guarantee.name} ${kind}`,
+      counterexample.length,
+    ]),
   );
 }
 

@@ -179,12 +179,12 @@ function describeCoverage(coverage: HistoryCoverage): string {
     case "every":
       return "every history was checked";
     case "one a state":
-      return "one history was checked for each state, that of the way on which it was found first; leave out --view";
+      return "one history was checked for each state, that of the first path to it; leave out --view";
     case "walks":
       return "those of random walks were checked";
     case "since a checkpoint":
       return "those before the checkpoint were not checked again; leave out --resume";
     case "some":
-      return "not all was explored";
+      return "the exploration is incomplete";
   }
 }

@@ -6,7 +6,7 @@ import {
   type Event,
   type HistoryGuarantee,
   type Invariant,
-  type Analysis,
+  type PropertyResult,
   type Model,
   type RecordedHistory,
   type Value,
@@ -125,7 +125,7 @@ export function recordedIn({ history }: Model<unknown>, state: unknown): Recorde
 function historyInvariant(
   model: Model<unknown>,
   name: string,
-  evaluate: (recorded: RecordedHistory) => Analysis,
+  evaluate: (recorded: RecordedHistory) => PropertyResult,
 ): Invariant<unknown> {
   return {
     name,

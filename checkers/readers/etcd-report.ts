@@ -99,7 +99,7 @@ export class EtcdReportReader implements HistoryReader {
     // The server refused the request, so nothing happened.
     if (!isOpen && textOrNone(response["ClientError"]) !== "") return;
     if (!isOpen && Number(end) < Number(call))
-      throw this.#broken(line, `the clock runs back: Return ${String(end)} is before Call ${String(call)}`);
+      throw this.#broken(line, `time goes backwards: Return ${String(end)} is before Call ${String(call)}`);
     this.#files.add(this.#file);
     this.#place(client, call, "invoke", f, withoutZeros(argument ?? null));
     if (!isOpen) this.#place(client, end, "ok", f, withoutZeros(response as Json));

@@ -128,7 +128,7 @@ export class EventList {
     if (count === 0) return;
     const more = count > 1 ? ` and ${String(count - 1)} times more` : "";
     warnings.push(
-      `${this.#file}:${String(line)}: the clock runs back here${more}; the events are taken in the order of their lines`,
+      `${this.#file}:${String(line)}: time goes backwards here${more}; the events are taken in the order of their lines`,
     );
   }
 

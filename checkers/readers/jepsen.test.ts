@@ -238,7 +238,7 @@ describe("clocks", () => {
 
   test("that go backwards cause a warning, and the order of the lines counts", () => {
     const history = at(10, 30, 20, 40);
-    expect(history.warnings).toEqual([expect.stringMatching(/^file:3: the clock runs back here;/)]);
+    expect(history.warnings).toEqual([expect.stringMatching(/^file:3: time goes backwards here;/)]);
     expect(times(history)).toEqual([10, 30, 31, 40]);
   });
 

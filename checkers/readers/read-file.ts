@@ -71,6 +71,11 @@ export function textBytesOf(path: string): number {
 /**
  * Reads a history, piece by piece, from a file that may be compressed by gzip, or from a directory: a run of zabcheck, a
  * test in Jepsen's store, or etcd's report. Throws InputError if the input can't be read or is not a history.
+ *
+ * @example
+ * import { readHistory } from "zabcheck/checkers";
+ *
+ * const { events } = await readHistory("store/etcd/latest");
  */
 export async function readHistory(path: string, format: Format | "auto" = "auto"): Promise<FileHistory> {
   if (!isDirectory(path)) return readFile(path, format);

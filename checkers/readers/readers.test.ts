@@ -38,7 +38,7 @@ describe("Jepsen's EDN", () => {
 
   test("a clock that goes backwards causes a warning, and the order of the lines counts", () => {
     const { events, warnings } = read("jepsen-edn", one.replace(":time 9", ":time 2"));
-    expect(warnings[0]).toContain("file:2: the clock runs back");
+    expect(warnings[0]).toContain("file:2: time goes backwards");
     expect(events[1]?.time).toBeGreaterThan(5);
   });
 

@@ -56,7 +56,7 @@ export async function* unpackChunks(
     }
   } catch (error) {
     if (!(error instanceof Error && "code" in error && String(error.code).startsWith("Z_"))) throw error;
-    const what = `the compressed data are damaged or cut off (${error.message})`;
+    const what = `the compressed data are corrupt or truncated (${error.message})`;
     throw new InputError(`${path}: ${what}`, "copy the file again", error);
   }
 }

@@ -21,7 +21,7 @@ interface Sight {
  * contain every acknowledged element. O(n log n).
  */
 export function checkAppendLists(events: readonly Event[]): Verdict[] {
-  const order = new GuaranteeCheck("list-order", "Everybody sees a list grow in the same order.");
+  const order = new GuaranteeCheck("list-order", "All clients see the appends to a list in the same order.");
   const kept = new GuaranteeCheck(
     "list-nothing-lost",
     "Every element whose append was acknowledged stays in its list.",
@@ -49,7 +49,7 @@ export function checkAppendLists(events: readonly Event[]): Verdict[] {
     if (longest !== undefined) checkRealTime(list, longest, appends, order);
   }
   return [
-    order.verdict("every read shows the beginning of one order, which respects real time", "reads"),
+    order.verdict("every read shows a prefix of one order, which respects real time", "reads"),
     kept.verdict("the final reads have every acknowledged element", "final reads"),
   ];
 }

@@ -21,10 +21,7 @@ const queueFunctions: ReadonlySet<string> = new Set(["enqueue", "dequeue", "drai
  * operation in progress. The linearizability checker verifies FIFO order. O(n log n) if the elements are distinct.
  */
 export function checkQueue(events: readonly Event[]): Verdict[] {
-  const guarantee = new GuaranteeCheck(
-    "queue-elements",
-    "Each element comes out of the queue once, and none is lost.",
-  );
+  const guarantee = new GuaranteeCheck("queue-elements", "Each element is dequeued once, and none is lost.");
   const queue = fifoQueue();
   const calls = operationsOf(events.filter(({ f }) => queueFunctions.has(f)));
   const operations = queue.interpret?.(calls) ?? calls;
@@ -33,11 +30,11 @@ export function checkQueue(events: readonly Event[]): Verdict[] {
   checkLost(operations, elements, guarantee);
   const order = linearizableOperations(operations, queue);
   return [
-    guarantee.verdict("each element comes out once, and none is lost", "elements"),
+    guarantee.verdict("each element is dequeued once, and none is lost", "elements"),
     {
       ...order,
       name: "queue-order",
-      meaning: "Elements come out in the order in which they were put in.",
+      meaning: "Elements are dequeued in FIFO order.",
       detail: order.detail,
     },
   ];
@@ -122,7 +119,7 @@ export interface UniqueIdsOptions {
  * id if the order is checked. O(n log n).
  */
 export function checkUniqueIds(events: readonly Event[], options: UniqueIdsOptions = {}): Verdict[] {
-  const unique = new GuaranteeCheck("unique-ids", "No id is given twice.");
+  const unique = new GuaranteeCheck("unique-ids", "No id is issued twice.");
   const increasing = new GuaranteeCheck("increasing-ids", "An id that is asked for later is greater.");
   const given = new Map<string, Operation>();
   const answered = pairOperations(events).filter(
@@ -145,7 +142,7 @@ export function checkUniqueIds(events: readonly Event[], options: UniqueIdsOptio
     given.set(id, operation);
   }
   if (options.increasing === true) checkIncreasing(answered, increasing, options.wraps === true);
-  const verdicts = [unique.verdict("no id is given twice", "ids")];
+  const verdicts = [unique.verdict("no id is issued twice", "ids")];
   if (options.increasing === true) verdicts.push(increasing.verdict("later ids are greater", "ids"));
   return verdicts;
 }

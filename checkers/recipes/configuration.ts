@@ -22,7 +22,7 @@ export function checkConfiguration(events: readonly Event[]): Verdict[] {
   );
   const last = new GuaranteeCheck(
     "configuration-last",
-    "In the end everybody has the configuration that was published last.",
+    "Every client eventually has the latest configuration.",
   );
   const written = new Map<number, Event>();
   const acknowledged: Event[] = [];

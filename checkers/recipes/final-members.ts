@@ -20,7 +20,7 @@ interface Standing {
 export function checkFinalMembers(events: readonly Event[]): Verdict {
   const guarantee = new GuaranteeCheck(
     "final-members",
-    "In the end each list of members shows who is there.",
+    "The final member lists contain exactly the live members.",
   );
   const begin = events.find((event) => isSettling(event, "settling"));
   const hindrance = hindranceOf(events);

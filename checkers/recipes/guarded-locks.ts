@@ -44,7 +44,7 @@ export function checkGuardWriters(events: readonly Event[], isGuard: (path: stri
       path: step.path,
     });
   }
-  return guarantee.verdict("those who have a lock write in turn", "guarded writes");
+  return guarantee.verdict("the writes of different lock holders do not interleave", "guarded writes");
 }
 
 /**

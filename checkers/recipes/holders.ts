@@ -70,7 +70,7 @@ export function checkOverlaps(
   guarantee.count("tolerated overlaps", tolerated);
   const verdict = guarantee.verdict("one at a time", "claims");
   if (verdict.verdict !== "holds" || tolerated === 0) return verdict;
-  const remark = `${tolerated} overlapped with a client that had expired unawares, for up to ${Math.ceil(longestMs)} ms`;
+  const remark = `${tolerated} overlapped with a client that did not know yet that its session had expired, for up to ${Math.ceil(longestMs)} ms`;
   return { ...verdict, detail: `${verdict.detail}; ${remark}: only a fencing token prevents harm then` };
 }
 

@@ -68,7 +68,7 @@ export function checkLocks(
   const { operations, valuesName, calls } = lockOperations(events);
   const guarantee = new GuaranteeCheck(
     "mutual-exclusion",
-    "No two clients hold a lock that excludes each other.",
+    "No two clients hold conflicting locks at the same time.",
   );
   const believed = holdsOf(operations, events);
   const certain = whileAlive(believed, events);
@@ -80,7 +80,7 @@ export function checkLocks(
   const kept = new Set(certain);
   const doubtful = believed.filter((hold) => !kept.has(hold)).length;
   if (doubtful > 0) guarantee.count("held beyond the last sign of life", doubtful);
-  const verdict = guarantee.verdict("no two clients hold a lock that excludes each other", "acquisitions");
+  const verdict = guarantee.verdict("no two clients hold conflicting locks at the same time", "acquisitions");
   return [verdict, ...checkFences(operations)];
 }
 

@@ -20,9 +20,7 @@ import { placeOfEvent } from "../event-names.ts";
  */
 export function checkMembership(events: readonly Event[]): Verdict[] {
   const check = new MembershipCheck(pairOperations(events));
-  return [
-    check.run().verdict("lists hold nobody who had not begun to join or was known to have left", "lists"),
-  ];
+  return [check.run().verdict("member lists have no client before it joined, or after it left", "lists")];
 }
 
 /** What a session has seen. */
@@ -156,7 +154,7 @@ function listOf({ value, index }: Event): ReadonlySet<string> {
   throw new EventError(
     index,
     `members answered ${JSON.stringify(value)}; expected a list`,
-    "The response to members is the list of those who are there.",
+    "The operation members must return the list of current members.",
   );
 }
 

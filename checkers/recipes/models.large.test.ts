@@ -89,7 +89,7 @@ describe("the service's reductions", () => {
           ...standingTwice(definition),
         };
         const said = await sayings(definition, variant, bounds);
-        expect(said).toEqual(await sayings(definition, variant, { ...bounds, plain: true }));
+        expect(said).toEqual(await sayings(definition, variant, { ...bounds, unreduced: true }));
       }
     },
   );

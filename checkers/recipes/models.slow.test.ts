@@ -160,7 +160,7 @@ describe("the service's reductions", () => {
     ] as const) {
       const bounds = { clients: 2, "sessions-expire": expiries, "connection-losses": losses };
       const said = await sayings(definition, undefined, bounds);
-      expect(said).toEqual(await sayings(definition, undefined, { ...bounds, plain: true }));
+      expect(said).toEqual(await sayings(definition, undefined, { ...bounds, unreduced: true }));
     }
   });
 });

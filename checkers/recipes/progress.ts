@@ -46,7 +46,7 @@ export function checkTurns(events: readonly Event[], { somebody, everybody }: Tu
         key === value && begin.index < index && index < (end?.index ?? Infinity),
     );
   return [
-    checkWaits(events, somebody, "once all faults are undone, somebody gets a turn", isDeadlock),
+    checkWaits(events, somebody, "once all faults are undone, some client makes progress", isDeadlock),
     checkWaits(events, everybody, nobodyWaits),
   ];
 }

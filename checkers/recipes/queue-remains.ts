@@ -11,7 +11,7 @@ import { GuaranteeCheck } from "../guarantee-check.ts";
 export function checkQueueRemains(events: readonly Event[], path: string): Verdict {
   const guarantee = new GuaranteeCheck(
     "queue-remains",
-    "What is left in the queue was put in and has not come out.",
+    "Every element left in the queue was enqueued, and not dequeued.",
   );
   const put = new Map<string, Event>();
   const acknowledged = new Map<string, Event>();
@@ -59,7 +59,7 @@ export function checkQueueRemains(events: readonly Event[], path: string): Verdi
         });
     }
   }
-  return guarantee.verdict("the remaining elements were put in and did not come out", "final lists");
+  return guarantee.verdict("the remaining elements were enqueued, and not dequeued", "final lists");
 }
 
 /**

@@ -214,15 +214,13 @@ describe("unique ids", () => {
     fc.integer({ min: -2, max: 12 }),
     fc.integer({ min: 0, max: 12 }).map((number) => `id-${number}`),
   );
-  const moves = fc
-    .tuple(fc.nat(2), ids, endings)
-    .map(([process, response, ends]): ScriptedCall => ({
-      process,
-      f: "generate",
-      value: null,
-      response,
-      ends,
-    }));
+  const moves = fc.tuple(fc.nat(2), ids, endings).map(([process, response, ends]): ScriptedCall => ({
+    process,
+    f: "generate",
+    value: null,
+    response,
+    ends,
+  }));
   const numberOf = (value: Json | undefined): number =>
     typeof value === "number" ? value : Number(String(value).slice(3));
 

@@ -8,7 +8,7 @@ import type { Verdict } from "../verdict.ts";
 import { findUnwrittenData, readEvents } from "../zookeeper/index.ts";
 import { exchangesOf } from "./exchanges.ts";
 import type { ForeignClients } from "./foreign-clients.ts";
-import { type Mismatch, type ProgramUnderTest, replay } from "./replay.ts";
+import { type Mismatch, type ResponseCheckName, replay } from "./replay.ts";
 import { checkRequestOrder, withGrowingXids } from "./request-order.ts";
 
 export interface ResponsesInput {
@@ -22,7 +22,7 @@ export interface ResponsesInput {
 }
 
 const meanings: {
-  readonly [subject in ProgramUnderTest]: readonly [meaning: string, held: string, unit: string];
+  readonly [subject in ResponseCheckName]: readonly [meaning: string, held: string, unit: string];
 } = {
   transactions: [
     "The leader logs for each request the transaction that the znode model prepares.",
@@ -30,7 +30,7 @@ const meanings: {
     "transactions",
   ],
   responses: [
-    "Every response has all that the znode model answers at its zxid, and nothing else.",
+    "Every response equals that of the znode model at its zxid.",
     "the znode model gives the same responses",
     "responses",
   ],
@@ -81,7 +81,7 @@ export function checkResponses({ events, disks, traits, foreign }: ResponsesInpu
   // Only the history of our own clients has every request.
   const reads = certain.length > 0 && foreign === undefined ? findUnwrittenData(readEvents(events)) : [];
   const unwritten = new Map(reads.map(({ step, path }) => [step.completedAt, path]));
-  const verdicts = (Object.keys(meanings) as ProgramUnderTest[]).map((subject) => {
+  const verdicts = (Object.keys(meanings) as ResponseCheckName[]).map((subject) => {
     const [meaning, held, unit] = meanings[subject];
     const guarantee = new GuaranteeCheck(subject, meaning);
     guarantee.checked(checked[subject]);

@@ -33,11 +33,11 @@ import { type ForeignClients, RestrictedPaths, circumstantialErrors, comparable 
 import { Quotas } from "./quotas.ts";
 import { TransactionChecker, sessionErrors } from "./transactions.ts";
 
-export type ProgramUnderTest = "transactions" | "responses" | "watch-events";
+export type ResponseCheckName = "transactions" | "responses" | "watch-events";
 
 /** Something that the model does differently. */
 export type Mismatch = BrokenGuarantee & {
-  readonly subject: ProgramUnderTest;
+  readonly subject: ResponseCheckName;
   /** Equal for the same transaction or answer in every replay. */
   readonly key: number;
 };
@@ -47,9 +47,9 @@ type WrongResponse = ReportWithout<"answered">;
 
 export interface Replayed {
   readonly mismatches: readonly Mismatch[];
-  readonly checked: Readonly<Record<ProgramUnderTest, number>>;
+  readonly checked: Readonly<Record<ResponseCheckName, number>>;
   /** The number of cases that were left out, by reason. */
-  readonly skipped: Readonly<Record<ProgramUnderTest, ReadonlyMap<string, number>>>;
+  readonly skipped: Readonly<Record<ResponseCheckName, ReadonlyMap<string, number>>>;
 }
 
 const purged = "their part of the logs was purged";
@@ -324,7 +324,7 @@ class LogReplay implements Replayed {
     });
   }
 
-  #skip(subject: ProgramUnderTest, reason: string, count: number = 1): void {
+  #skip(subject: ResponseCheckName, reason: string, count: number = 1): void {
     const counts = this.skipped[subject];
     counts.set(reason, (counts.get(reason) ?? 0) + count);
   }

@@ -82,7 +82,7 @@ export const agreementSentences: Sentences<AgreementDetails> = {
   "skipped-by-all": ({ server, range, next }) =>
     `${server} lacks ${zxidRange(range)}, which nobody logged, though it has ${formatZxid(next)} of the same epoch`,
   "uncommitted-kept": ({ server, range, others }) =>
-    `${server} keeps ${zxidRange(range)}, which no quorum logged and ${inWords(others)} went past in a later epoch`,
+    `${server} keeps ${zxidRange(range)}, which no quorum logged and ${inWords(others)} skipped in a later epoch`,
   "prefixes-differ": ({ having, without, shared, range }) =>
     `${having} and ${without} both have ${formatZxid(shared)}, but only ${having} has ${zxidRange(range)} before it`,
   "digest-unexplained": ({ server, record, witness }) =>
@@ -101,7 +101,7 @@ export const agreementSentences: Sentences<AgreementDetails> = {
     return `${server}: ${fileName(file)} does not hold the znodes that the log builds: ${how}`;
   },
   "trees-differ": ({ servers, zxid, difference }) =>
-    `${inWords(servers)} have different znodes behind ${formatZxid(zxid)}` +
+    `${inWords(servers)} have different znodes after ${formatZxid(zxid)}` +
     (difference === undefined ? "" : `: ${describeTreeDifference(difference)}`),
   "digests-differ": ({ servers, digests, record, file }) =>
     `${formatZxid(record.zxid)} leaves the tree with digest ${digests[0]} on ${servers[0]} (${placeOf(record)}), ` +

@@ -41,41 +41,42 @@ export interface CollectionDetails {
 
 /** Their sentences. */
 export const collectionSentences: Sentences<CollectionDetails> = {
-  "accepted-failing-multi": () => "a multi with a check that fails was answered with ok",
+  "accepted-failing-multi": () => "a multi succeeded, although its version check had to fail",
   "wrong-final-balance": ({ path, balance, least, most }) =>
-    `${path} holds ${balance} in the end, and ${least === most ? least : `${least} to ${most}`} is due`,
+    `the final balance of ${path} is ${balance}; expected ${least === most ? least : `${least} to ${most}`}`,
   "wrong-sum": ({ balances, sum, due }) => `the balances ${balances.join(", ")} are ${sum}, not ${due}`,
   "negative-balance": ({ balances }) => `a balance of ${balances.join(", ")} is negative`,
   "repeated-list-element": ({ element, list }) => `${element} is in ${list} twice`,
-  "unappended-element": ({ element, list }) => `${element} is in ${list}, and nobody had appended it`,
-  "refused-list-element": ({ element, list }) => `${element} is in ${list}, and was refused`,
+  "unappended-element": ({ element, list }) => `${element} is in ${list}, but no client appended it`,
+  "refused-list-element": ({ element, list }) => `${element} is in ${list}, although its append failed`,
   "lost-list-element": ({ element, list }) =>
-    `${element} was appended to ${list}, and is not there in the end`,
+    `${element} was appended to ${list}, but the final read lacks it`,
   "lists-diverge": ({ list, position, one, other }) =>
     `of ${list}, element ${position} is seen as ${one} and as ${other}`,
   "list-against-real-time": ({ element, list, behind }) =>
-    `${element} stands in ${list} behind ${behind}, which was begun later`,
-  "dequeued-before-enqueue": ({ element }) => `${element} came out of the queue and had not been put in`,
-  "repeated-dequeue": ({ element }) => `${element} came out of the queue more often than it had been put in`,
+    `${element} follows ${behind} in ${list}, although its append completed before the other began`,
+  "dequeued-before-enqueue": ({ element }) => `${element} was dequeued, but never enqueued`,
+  "repeated-dequeue": ({ element }) => `${element} was dequeued more often than it was enqueued`,
   "queue-found-empty": ({ element, put }) =>
-    `${element} was put in (${eventName(put)}) and never came out, and the queue was found empty`,
-  "repeated-id": ({ id }) => `${id} was given twice`,
-  "falling-id": ({ id, earlier }) => `${id} was given after ${earlier}`,
-  "lost-queue-element": ({ element }) => `${element} was put in, and is neither out nor left`,
-  "surviving-queue-element": ({ element }) => `${element} came out, and is still there`,
-  "unexpected-queue-element": ({ element }) => `${element} is left, and nobody put it in`,
-  "unwritten-configuration": ({ number }) => `${number} was read, and had not been written`,
+    `${element} was lost: it was enqueued (${eventName(put)}) and never dequeued, but the queue was found empty`,
+  "repeated-id": ({ id }) => `${id} was issued twice`,
+  "falling-id": ({ id, earlier }) => `${id} was issued after ${earlier}`,
+  "lost-queue-element": ({ element }) =>
+    `${element} was lost: it was enqueued and never dequeued, but is not in the final queue`,
+  "surviving-queue-element": ({ element }) => `${element} was dequeued, but is still in the queue`,
+  "unexpected-queue-element": ({ element }) => `${element} is in the final queue, but was never enqueued`,
+  "unwritten-configuration": ({ number }) => `${number} was read, but never written`,
   "configuration-out-of-order": ({ versions, numbers }) =>
     `version ${versions[0]} is ${numbers[0]}, and version ${versions[1]} is ${numbers[1]}`,
   "stale-configuration": ({ read, written }) =>
-    `${read} is the last that was read, after ${written} was written`,
+    `${read} is a client's final value, although ${written} was written`,
   "replaced-value": ({ value, by, staleNs }) =>
     `${value} was read ${shortSeconds(staleNs)} after ${by} had replaced it`,
   "stale-members": ({ member, reader }) =>
     `${JSON.stringify(member)} had joined, and is missing from the list that ${nameOfProcess(reader)} got`,
-  "missing-final-member": ({ member }) => `${member} belongs to the group, and is not listed in the end`,
-  "surviving-member": ({ member }) => `${member} is gone for good, and is listed in the end`,
-  "member-never-joined": ({ member }) => `${member} is listed as a member and had not begun to join`,
+  "missing-final-member": ({ member }) => `${member} is a member, but the final list lacks it`,
+  "surviving-member": ({ member }) => `${member} has left, but the final list still has it`,
+  "member-never-joined": ({ member }) => `${member} is listed as a member before it began to join`,
   "absent-member-listed": ({ member, why, shownBy }) =>
     `${member} is listed as a member and ${absences[why]} (${eventName(shownBy)})`,
   "member-returns": ({ member }) => `${member} is listed as a member again, and had not begun to join again`,

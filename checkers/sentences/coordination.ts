@@ -62,12 +62,13 @@ export interface CoordinationDetails {
 /** Their sentences. */
 export const coordinationSentences: Sentences<CoordinationDetails> = {
   "barrier-passed-early": ({ process, barrier, passed, there, size }) =>
-    `${nameOfProcess(process)} is through ${barrier} at ${eventName(passed)}, when ${there} of ${size} had begun`,
+    `${nameOfProcess(process)} passed ${barrier} at ${eventName(passed)}, when only ${there} of ${size} had arrived`,
   "overlapping-writers": ({ write, token, earlier }) =>
-    `${nameOf(write)} is by token ${token}, after a write by token ${earlier}: both had the lock`,
+    `${nameOf(write)} has fencing token ${token}, but follows a write with token ${earlier}: both clients held the lock`,
   "write-under-read-lock": ({ read, version, earlier }) =>
-    `${nameOf(read)} shows version ${version}, and before, under the same lock, ${earlier}`,
-  herd: ({ path, sessions }) => `the departure of ${path} woke two sessions, ${sessions.join(" and ")}`,
+    `${nameOf(read)} shows version ${version}, but an earlier read under the same read lock showed ${earlier}`,
+  herd: ({ path, sessions }) =>
+    `herd effect: the departure of ${path} woke two sessions, ${sessions.join(" and ")}`,
   "live-sessions": ({ overlap }) => `${both(overlap)}, and nothing shows that either session has ended`,
   "ignored-expiry": ({ overlap }) =>
     `${both(overlap)}: ${nameOfProcess(overlap.older)} was told that its session has ended, and does not step down`,
@@ -78,9 +79,9 @@ export const coordinationSentences: Sentences<CoordinationDetails> = {
     `${both(overlap)} for ${seconds(awakeMs)}${isEndless ? " and to the end" : ""}: ${nameOfProcess(overlap.older)} is awake, ` +
     `and does not step down after its timeout of ${seconds(sessionMs)}`,
   "repeated-token": ({ process, other, token }) =>
-    `${nameOfProcess(process)} and ${nameOfProcess(other)} have the token ${token}`,
+    `${nameOfProcess(process)} and ${nameOfProcess(other)} have the same fencing token ${token}`,
   "falling-token": ({ process, token, floor }) =>
-    `${nameOfProcess(process)} has the token ${token}, and asked after ${floor} was given`,
+    `${nameOfProcess(process)} got the fencing token ${token}, although it asked after ${floor} was issued`,
   "equal-candidates": ({ path, earlier }) =>
     `${path} and ${earlier} have the same number: both can be the lowest`,
   "falling-candidates": ({ path, earlier }) =>
@@ -95,7 +96,7 @@ export const coordinationSentences: Sentences<CoordinationDetails> = {
   "falling-fence": ({ process, token, other, earlier }) =>
     `${nameOfProcess(process)} was given the token ${token} after ${nameOfProcess(other)} was given ${earlier}`,
   "two-holders": ({ lock, process, given, holder, since, valuesName }) =>
-    `${nameOfProcess(process)} was given the lock${lock === "null" ? "" : ` ${lock}`} (${eventName(given)}) ` +
+    `${nameOfProcess(process)} acquired the lock${lock === "null" ? "" : ` ${lock}`} (${eventName(given)}) ` +
     `while ${nameOfProcess(holder)} held it since ${eventName(since)}` +
     (valuesName === "owner" ? "; the values name the owners, as each belongs to one process" : ""),
   "no-progress": ({ process, f, waitedNs, awaited, znodes }) =>

@@ -54,7 +54,7 @@ export const diskSentences: Sentences<DiskDetails> = {
   "unread-log": ({ server, file, reason }) => `${server}: ${fileName(file)} could not be read: ${reason}`,
   "torn-log": ({ server, file, offset, reason }) =>
     offset === 0
-      ? `${server}: ${fileName(file)} has no whole header, as after a full disk or a power cut: ${reason}; ` +
+      ? `${server}: ${fileName(file)} has an incomplete header, as after a full disk or a power cut: ${reason}; ` +
         "some releases do not start until it is deleted"
       : `${server}: ${fileName(file)} ends in a torn record at byte ${offset}: ${reason}`,
   "damaged-log": ({ server, file, offset, reason, isNeeded }) =>
@@ -62,7 +62,7 @@ export const diskSentences: Sentences<DiskDetails> = {
     (isNeeded ? "the server refuses to start from it" : "a snapshot covers it"),
   "records-behind-end": ({ server, file, offset, count, hasMore, lost }) => {
     const records = `${hasMore ? "at least " : ""}${count} whole record${count === 1 ? "" : "s"}`;
-    const place = `${server}: ${fileName(file)} has ${records} behind its end at byte ${offset}`;
+    const place = `${server}: ${fileName(file)} has ${records} after its end-of-log marker at byte ${offset}`;
     if (lost === undefined)
       return `${place}, none of which is lost: it logged them again, or a snapshot has them`;
     const first = `${formatZxid(lost.zxid)} at byte ${lost.offset} (${describeRecord(lost)})`;
@@ -86,7 +86,7 @@ export const diskSentences: Sentences<DiskDetails> = {
     const places = `(${placeOf(original)} and ${placeOf(copy)})`;
     return wentBack
       ? `${server} went back in its log, and logged ${plural(count, "transaction")} a second time, ${range} ` +
-          `${places}: had it stopped in the middle it would have gone back to older data`
+          `${places}: a crash in between would have rolled its data back`
       : `${server} logged ${range} twice, with the same content ${places}`;
   },
   "skimmed-end": ({ server, file, end, offset, reason }) =>

@@ -68,12 +68,12 @@ export const messageSentences: Sentences<MessageDetails> = {
     `${who(sender)} sends ${type} with ${show(zxid)}, which is not an epoch`,
   "accepted-epoch-forgotten": otherEpoch,
   "accepted-epoch-proposed": ({ sender, epoch, known }) =>
-    `${who(sender)} proposes epoch ${epoch}; by its own responses it has already accepted ${known}`,
+    `${who(sender)} proposes epoch ${epoch}; according to its own messages it has already accepted ${known}`,
   "accepted-epoch-invented": otherEpoch,
   "wrong-new-epoch": ({ sender, epoch, expected }) =>
     `${who(sender)} proposes epoch ${epoch}; the epochs that it heard of lead to ${expected}`,
   "history-changed": ({ sender, zxid, known }) =>
-    `${who(sender)} says that its history ends with ${show(zxid)}; by its own responses it ends with ${show(known)}`,
+    `${who(sender)} says that its history ends with ${show(zxid)}; according to its own messages it ends with ${show(known)}`,
   "wrong-leader-epoch": ({ sender, epoch, proposed }) =>
     `${who(sender)} is the leader of epoch ${epoch}; it proposed epoch ${proposed}`,
   "newleader-before-sync": ({ sender, learner }) =>
@@ -99,7 +99,7 @@ export const messageSentences: Sentences<MessageDetails> = {
     `${who(sender)} sends ${mode} ${show(zxid)} to ${serverName(learner)}, whose log ends with ${show(peerLastZxid)}; ` +
     `the model of its release sends ${expected === mode ? "another zxid" : expected}`,
   "wrong-current-epoch": ({ sender, epoch, expected }) =>
-    `${who(sender)} acknowledges with epoch ${epoch}; by its own responses that must be ${expected}`,
+    `${who(sender)} acknowledges with epoch ${epoch}; according to its own messages that must be ${expected}`,
   "phase-without-quorum": ({ sender, type, learner }) =>
     `${who(sender)} sends ${type} to ${serverName(learner)} without a quorum`,
 };
@@ -109,7 +109,7 @@ function who({ server, timeMs }: Sent): string {
 }
 
 function otherEpoch({ sender, accepted, known }: OtherEpoch): string {
-  return `${who(sender)} says that it has accepted epoch ${accepted}; by its own responses it has accepted ${known}`;
+  return `${who(sender)} says that it has accepted epoch ${accepted}; according to its own messages it has accepted ${known}`;
 }
 
 /** Every check loads this file, so it imports only types from the model. */

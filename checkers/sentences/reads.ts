@@ -83,7 +83,7 @@ export const readSentences: Sentences<ReadDetails> = {
       : `${nameOf(read)} shows ${path}, which no client tried to create`,
   "unrequested-change": ({ shownBy, zxid, path, type }) =>
     `${eventName(shownBy)} shows that at zxid ${formatZxid(zxid)} ${path} was ${changeNames[type]}, ` +
-    "which nobody asked for",
+    "which no client requested",
   contradiction: ({ operation, path, expected, found, given }) =>
     `${nameOf(operation)} at zxid ${formatZxid(operation.zxid)} answered ${showPart(found)}` +
     `${path === operation.path ? "" : ` on ${path}`}; expected ${showPart(expected)}` +
@@ -115,7 +115,7 @@ function showPart(part: ResponsePart): string {
     return `${part.outcome}${data}${part.version === undefined ? "" : ` in version ${part.version}`}`;
   }
   if ("field" in part) return showField(part.field, part.value) + (part.isBound === true ? " at most" : "");
-  if ("isSessionOver" in part) return "SessionExpired, as the session is over";
+  if ("isSessionOver" in part) return "SessionExpired, as the session has ended";
   if ("created" in part) return part.created;
   if ("data" in part) return JSON.stringify(part.data);
   if ("nodeVersion" in part) return `a node in version ${part.nodeVersion}`;

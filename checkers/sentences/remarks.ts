@@ -59,7 +59,7 @@ export function describeDoubt(doubt: Doubt): string {
   if ("hindrance" in doubt) return doubt.hindrance;
   if ("withoutSession" in doubt)
     return `the history does not record the session of ${nameOf(doubt.withoutSession)}, which may have changed what is watched`;
-  return `none of ${doubt.attempts} ways of working in unanswered writes explains it, others were left untried`;
+  return `none of ${doubt.attempts} placements of the indeterminate writes explains it; the search did not try all`;
 }
 
 /** "; it is setData /a ...", or nothing if the details have no example. */
@@ -68,6 +68,7 @@ export function describeExample(details: FindingDetails): string {
   if (example === undefined) return "";
   const { record, count, behindEnd } = example;
   const which = count === 1 ? "it is" : `the first of these ${count} is`;
-  const fate = behindEnd && `; it is behind the end of ${behindEnd.file}, at byte ${behindEnd.offset}`;
+  const fate =
+    behindEnd && `; it follows the end-of-log marker of ${behindEnd.file}, at byte ${behindEnd.offset}`;
   return `; ${which} ${describeRecord(record)} (${placeOf(record)})${fate ?? ""}`;
 }

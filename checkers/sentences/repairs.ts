@@ -19,7 +19,7 @@ export type LineageDetails = Record<
 /** Their sentences. */
 export const lineageSentences: Sentences<LineageDetails> = {
   "began-again": (held) =>
-    `${inWords(held.lacking)} began again from ${held.lacking.length === 1 ? "an empty disk" : "empty disks"}; ${describeHolder(held)}`,
+    `${inWords(held.lacking)} restarted from ${held.lacking.length === 1 ? "an empty disk" : "empty disks"}; ${describeHolder(held)}`,
   "stale-quorum": (held) =>
     `${inWords(held.lacking)} have empty or old disks, and are a quorum that can erase the data; ${describeHolder(held)}`,
   "znodes-lost": (held) => `${inWords(held.lacking)} continued without some writes; ${describeHolder(held)}`,

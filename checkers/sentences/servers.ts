@@ -93,7 +93,7 @@ export const serverSentences: Sentences<ServerDetails> = {
   "transactions-forgotten": ({ claim, newest }) =>
     `Transactions were lost: ${describeClaim(claim)}, and no server has more than ${formatLoggedZxid(newest)}`,
   "no-recovery": ({ isDown, waited, error, hint }) =>
-    `${isDown ? "A server is down" : `Not every server serves ${waited}`} after every fault was undone: ${error} (${hint})`,
+    `${isDown ? "A server is down" : `Some server is still unavailable ${waited}`} after every fault was undone: ${error} (${hint})`,
 };
 
 /** The number of distinct complaints that are kept for a server. */

@@ -46,8 +46,8 @@ export interface SessionDetails {
 /** Their sentences. */
 export const sessionSentences: Sentences<SessionDetails> = {
   "missing-ephemeral": ({ session, path, server }) =>
-    `session ${session} made ${path}, and does not find it at ${server ?? "a server"}`,
-  "surviving-ephemeral": ({ name }) => `${name} is there in the end, and its session is over`,
+    `session ${session} created ${path}, but does not find it at ${server ?? "a server"}`,
+  "surviving-ephemeral": ({ name }) => `${name} still exists at the end, although its session has ended`,
   "skipped-response": ({ server, answered, answeredXid, skipped, skippedXid }) =>
     `${server} answered ${answered ?? "a request"} (xid ${answeredXid}) ` +
     `before ${skipped ?? "another"} (xid ${skippedXid}), which the same session had sent first`,
@@ -59,7 +59,7 @@ export const sessionSentences: Sentences<SessionDetails> = {
     `session ${session} saw version ${versions[0]} of ${later.path} with ${nameOf(earlier)}, ` +
     `then version ${versions[1]} with ${nameOf(later)}`,
   "success-after-session-end": ({ session, end, operation }) =>
-    `session ${session} was over at ${eventName(end)}, and ${nameOf(operation)} succeeded`,
+    `session ${session} had ended at ${eventName(end)}, but ${nameOf(operation)} succeeded`,
   "early-expiry": ({ session, timeoutMs, afterMs }) =>
     `session ${session} with a timeout of ${timeoutMs} ms was expired ${afterMs.toFixed(0)} ms after it was opened`,
   unavailable: ({ server, waitedMs, boundMs }) =>
@@ -76,7 +76,7 @@ export const sessionSentences: Sentences<SessionDetails> = {
   "busy-session-expired": ({ session, afterMs, server }) =>
     `session ${session} had expired ${seconds(afterMs)} after a request that ${server} answered`,
   "two-epochs": ({ servers, epochs, overlapMs }) =>
-    `two epochs side by side: ${servers[0]} still served epoch ${epochs[0]}, ${seconds(overlapMs)} after ${servers[1]} served epoch ${epochs[1]}`,
+    `split brain: ${servers[0]} still served epoch ${epochs[0]}, ${seconds(overlapMs)} after ${servers[1]} served epoch ${epochs[1]}`,
   "unguarded-write": ({ write, session, guarded, election, owner }) =>
     `session ${session} wrote ${guarded} at ${formatZxid(write.zxid)} without owning ${election}` +
     (owner === undefined ? "" : `; the last known owner was session ${owner}`),

@@ -30,31 +30,31 @@ export const watchSentences: Sentences<WatchDetails> = {
     `${server} keeps the watches of ended connections: session ${firstOf(sessions, 1)}`,
   "missed-watch-event": ({ watch, setBy, event, shownBy }) =>
     `the ${watch.kind} watch on ${watch.path}, set by ${nameOf(setBy)} at zxid ${formatZxid(watch.zxid)}, ` +
-    `did not tell the change at zxid ${formatZxid(event.zxid)}${event.path === watch.path ? "" : ` of ${event.path}`} ` +
+    `did not fire for the change at zxid ${formatZxid(event.zxid)}${event.path === watch.path ? "" : ` of ${event.path}`} ` +
     `before ${eventName(shownBy)} showed it: ${event.type} is missing`,
   "late-watch-event": ({ event, reply }) =>
     `the event ${nameOfEvent(event)} came after the reply to ${nameOf(reply)}, ` +
     `which shows zxid ${formatZxid(reply.zxid)}`,
   "reordered-watch-events": ({ session, earlier, toldAt, event }) =>
-    `session ${session} was told of zxid ${formatZxid(earlier)} at ${eventName(toldAt)}, then of ${nameOfEvent(event)}`,
+    `session ${session} got a watch event for zxid ${formatZxid(earlier)} at ${eventName(toldAt)}, and then one for ${nameOfEvent(event)}`,
   "response-behind-watch-event": ({ operation, told, toldAt }) =>
     `${nameOf(operation)} was answered at zxid ${formatZxid(operation.zxid)}, ` +
     `after an event of zxid ${formatZxid(told)} (${eventName(toldAt)})`,
   "missed-change-on-reconnect": ({ setBy, list, path, since }) =>
     `${nameOf(setBy)} set the ${list === "children" ? "children" : "data"} watch on ${path} again, ` +
-    `and what had changed since zxid ${formatZxid(since)} was not told`,
+    `but got no event for the change since zxid ${formatZxid(since)}`,
   "unexpected-watch-event": wasTold(
-    "for which it had no watch: it was never set, or has fired before, or had something else to tell first",
+    "for which it had no watch: it was never set, had already fired, or had to fire for an earlier change",
   ),
-  "watch-event-without-change": wasTold("which is no change that this transaction made"),
-  "repeated-watch-event": wasTold("once more than the change was made"),
+  "watch-event-without-change": wasTold("but that transaction made no such change"),
+  "repeated-watch-event": wasTold("which duplicates an earlier event"),
   "watch-event-without-zxid": wasTold(
-    "although its server tells zxids, and it was not setting watches again that had missed this",
+    "although its server sends zxids, and no setWatches explains the event",
   ),
 };
 
 function wasTold(why: string): (details: WrongNotice) => string {
-  return ({ session, event }) => `session ${session} was told ${nameOfEvent(event)}, ${why}`;
+  return ({ session, event }) => `session ${session} got the watch event ${nameOfEvent(event)}, ${why}`;
 }
 
 function nameOfEvent({ type, path, zxid }: Notice): string {

@@ -77,9 +77,9 @@ export const writeSentences: Sentences<WriteDetails> = {
   "repeated-write": ({ write, zxid }) =>
     `${nameOf(write)} took effect at ${formatZxid(zxid)}, for the second time`,
   "missing-sequence-number": ({ create, path }) =>
-    `${nameOf(create)} was answered ${path}, not its path with a number`,
+    `${nameOf(create)} was answered ${path}, which is not its path with a sequence number`,
   "repeated-sequence-number": ({ first, second, number, isAtLimit }) =>
-    `${nameOf(first)} and ${nameOf(second)} were both given the number ${number}` +
+    `${nameOf(first)} and ${nameOf(second)} both got the sequence number ${number}` +
     (isAtLimit ? ", at which releases from 3.6.0 on stop counting" : ""),
   "falling-sequence-number": ({ first, second, numbers }) =>
     `${nameOf(first)} was given ${numbers[0]} at zxid ${formatZxid(first.zxid)}, ` +
@@ -140,12 +140,13 @@ export function describeLosses(
   return `${count} ${fate}: ${describeWrite(write)}, ${known}, missing ${where} ${when}${rest}${elsewhere}`;
 }
 
-/** "the creation of `/a` with `x`". */
+/** Longer data are left out of a sentence. */
+const shownDataLengthMax = 60;
+
+/** A write with its path and data: `setData /a "x"`. */
 export function describeWrite({ kind, path, data }: WriteLoss["write"]): string {
-  if (kind === "delete") return `the deletion of \`${path}\``;
-  const written = data !== null && data !== "" && data.length <= 60 ? `\`${data}\`` : "data";
-  if (kind === "setData") return `${written} to \`${path}\``;
-  return written === "data" ? `the creation of \`${path}\`` : `the creation of \`${path}\` with ${written}`;
+  const isShown = kind !== "delete" && data !== null && data !== "" && data.length <= shownDataLengthMax;
+  return isShown ? `${kind} ${path} ${JSON.stringify(data)}` : `${kind} ${path}`;
 }
 
 const shownMax = 8;

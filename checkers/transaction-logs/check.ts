@@ -106,7 +106,7 @@ function diskVerdicts(
       isVacuous: withEpochs.length === 0,
     }),
     verdictOf("zxid-order", findings, {
-      held: `zxids rise within every log of ${many}`,
+      held: `zxids increase within every log of ${many}`,
       coverage: { examined: records, skipped: 0 },
       counts: { records },
       isVacuous: records < 2,
@@ -125,7 +125,7 @@ function diskVerdicts(
     }),
     untested ? { ...missing, verdict: "unknown", detail: whyUntested(servers.length, withLogs) } : missing,
     verdictOf("nothing-kept", findings, {
-      held: `no server keeps one of ${transactions} transactions that a later epoch went past`,
+      held: `no server keeps one of ${transactions} transactions that a later epoch skipped`,
       coverage: ofAll,
       counts: { transactions },
       isVacuous: alone,

@@ -19,7 +19,7 @@ import { type CheckCoverage, type Verdict, outcomeOfSeverity } from "../verdict.
 /** The properties in the order in which they are reported, each with its guarantee. */
 export const logChecks = {
   "logs-readable": "Every server can read back what it wrote.",
-  epochs: "The epochs that a server noted are not older than what it logged.",
+  epochs: "A server's epoch files are not older than its logged transactions.",
   "zxid-order": "Every server logs transactions in the order of their zxids.",
   "same-transaction": "Servers that logged the same zxid logged the same transaction.",
   "prefixes-agree": "The logs of two servers are equal from their newest snapshots on, up to what both have.",

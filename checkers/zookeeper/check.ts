@@ -40,6 +40,12 @@ export interface ZookeeperOptions {
  * The check relies on the zxids of replies: a history that fits its zxids keeps the guarantees. `checkWritesBySearch`
  * does not need zxids. Guarantees that need them are `unknown` for a history without them. Throws InputError if the
  * history does not have the expected form.
+ *
+ * @example
+ * import { checkZookeeper, readHistory } from "zabcheck/checkers";
+ *
+ * const { events } = await readHistory("history.jsonl");
+ * const violated = checkZookeeper(events).filter(({ verdict }) => verdict === "violated");
  */
 export function checkZookeeper(events: readonly Event[], options: ZookeeperOptions = {}): Verdict[] {
   return analyzeZookeeper(readEvents(events), options);
@@ -203,7 +209,7 @@ function guaranteesOfReplay(): { readonly writes: GuaranteeCheck; readonly reads
   return {
     writes: new GuaranteeCheck(
       "writes-linearizable",
-      "All writes take effect one after the other, each between its request and its response.",
+      "Writes are linearizable: each takes effect at one point between its request and its response.",
     ),
     reads: new GuaranteeCheck(
       "reads-from-snapshot",

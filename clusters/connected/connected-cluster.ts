@@ -218,7 +218,7 @@ export class ConnectedCluster implements Cluster {
     if (!result.connected || digest === undefined) return result;
     const outcome = await result.client.request({ op: "addAuth", scheme: "digest", auth: digest });
     if (outcome.outcome === "answered" && outcome.response.error === null) return result;
-    return { connected: false, failure: "closed", reason: "the server did not take the name and password" };
+    return { connected: false, failure: "closed", reason: "the server rejected the user name or password" };
   }
 
   /** For servers that do not tell their release. A server hangs up on a request that it does not know, or calls it unimplemented. */

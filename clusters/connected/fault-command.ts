@@ -43,7 +43,7 @@ export class FaultCommand {
       throw new OperationError(
         "fault",
         `'${this.#command} ${word}' ended with ${String(code)}`,
-        "it should end with 0",
+        "it must exit with code 0",
       );
   }
 }

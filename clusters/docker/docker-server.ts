@@ -373,7 +373,7 @@ export class DockerServer {
       host: { Mounts: folders.map((folder) => mountOf(this.plan, folder)) },
     });
     if (code === 0) return;
-    throw new OperationError("disk", `the data of ${this.name} could not be emptied: ${output.trim()}`, "");
+    throw new OperationError("disk", `the data of ${this.name} could not be wiped: ${output.trim()}`, "");
   }
 
   /**

@@ -102,7 +102,7 @@ export function engineFailure(what: string, error: unknown): OperationError {
 const hints: readonly (readonly [RegExp, string])[] = [
   [
     /no command specified|executable file not found/i,
-    "is it an image of ZooKeeper by the official image's contract?",
+    "is the image compatible with the official ZooKeeper image?",
   ],
   [/no space left on device/i, "free disk space: `docker system df` shows what the Engine keeps"],
   [

@@ -65,7 +65,7 @@ export class Entrance {
     if (this.#container?.tunnel.isOpen === true) return this.#container.tunnel;
     throw new OperationError(
       "tunnel",
-      "no connection leads through the Docker Engine to the servers any more",
+      "the tunnel through the Docker Engine to the servers has closed",
       "did the Engine or the network to it go away, or did somebody remove the containers?",
     );
   }

@@ -113,7 +113,7 @@ async function assertAlive(watched: Watched, starting: boolean): Promise<void> {
     const lines = await member.lastLogLines();
     throw new OperationError(
       "server-died",
-      `${member.name} (${member.image}) ended by itself${starting ? " at its start" : ""}, ${why}; ${starting ? await member.startFailure() : `its log ends: ${lines}`}`,
+      `${member.name} (${member.image}) exited unexpectedly${starting ? " at its start" : ""}, ${why}; ${starting ? await member.startFailure() : `its log ends: ${lines}`}`,
       starting
         ? "is a setting wrong, or does the image not keep the official image's contract (/conf/zoo.cfg, /data/myid)?"
         : "its whole log is in the run's folder",

@@ -61,7 +61,7 @@ export async function tryOut(
       | { StatusCode: number }
       | undefined;
     const output = (await logOf(container)).slice(-outputCharsMax);
-    if (ended === undefined) return { code: -1, output: `no end within ${timeoutMs} ms: ${output}` };
+    if (ended === undefined) return { code: -1, output: `timed out after ${timeoutMs} ms: ${output}` };
     await trial.afterwards?.(container);
     if (ended.StatusCode === 0 && copy !== undefined)
       await extractFiles(await container.getArchive({ path: copy.from }), copy.into);

@@ -55,7 +55,7 @@ export abstract class Learner {
   tick(): void {
     const { timing } = this.server;
     const limit = this.isSynchronized ? timing.syncLimitTicks : timing.initLimitTicks;
-    if (++this.#silentTicks > limit) this.shutdown("no word from the leader");
+    if (++this.#silentTicks > limit) this.shutdown("the leader timed out");
   }
 
   /** Returns to the election. */

@@ -90,7 +90,7 @@ class Handshake {
       throw new ProtocolError(`timeOut: expected 0 or more, found ${response.timeoutMs}`);
     }
     if (response.timeoutMs === 0 || response.session === "0x0") {
-      this.#fail("expired", "the server does not know the session, or no longer");
+      this.#fail("expired", "the session is unknown or has expired");
       return;
     }
     const request = this.#sasl?.next(reply);

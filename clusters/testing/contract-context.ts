@@ -123,7 +123,7 @@ export class ContractContext {
         value = `${prefix} ${attempt}`;
         const outcome = await result.client.request(setData(path, value));
         result.client.disconnect();
-        return outcome.outcome === "answered" && outcome.answer.error === null;
+        return outcome.outcome === "answered" && outcome.response.error === null;
       },
       "an acknowledged write",
       { timeoutMs: this.options.electionMs + this.options.recoveryMs },
@@ -176,7 +176,7 @@ export async function answer(client: ClusterClient, request: ZnodeRequest): Prom
   if (outcome.outcome !== "answered") {
     throw new Error(`${request.op} at ${client.server}: ${outcome.outcome}: ${outcome.reason}`);
   }
-  return outcome.answer;
+  return outcome.response;
 }
 
 export async function ok(

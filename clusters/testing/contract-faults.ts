@@ -19,7 +19,7 @@ export function declarePartitions(test: Declare): void {
     const others = context.cluster.servers.filter((server) => server !== leader);
     const written = await context.writeSomewhere(others, path, "majority");
     const outcome = await open;
-    if (outcome.outcome === "answered") expect(outcome.answer.error).not.toBeNull();
+    if (outcome.outcome === "answered") expect(outcome.response.error).not.toBeNull();
     await context.recover();
     // The write with the unknown outcome may have happened before the acknowledged one, but not after it.
     for (const server of context.cluster.servers) expect(await context.read(server, path)).toBe(written);

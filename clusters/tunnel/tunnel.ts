@@ -57,7 +57,7 @@ export class Tunnel {
       const hint = "a proxy in front of the Engine must let `docker exec --interactive` pass";
       throw new OperationError(
         "tunnel",
-        `no connection leads through the Docker Engine: ${said || "no response"}`,
+        `cannot open a tunnel through the Docker Engine: ${said || "no response"}`,
         hint,
         error,
       );

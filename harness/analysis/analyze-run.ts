@@ -35,8 +35,8 @@ import {
 } from "./evidence.ts";
 import { present } from "./missing.ts";
 import { runEvidence } from "./run-evidence.ts";
-import { testedVerdict } from "./tested.ts";
-import { longestWriteGap } from "../clients/write-gap.ts";
+import { checkRunCoverage } from "./run-coverage.ts";
+import { longestOutage } from "../clients/outages.ts";
 
 /** The result of checking a run. */
 export interface RunAnalysis {
@@ -68,6 +68,11 @@ export interface CheckingOptions {
  * Checks a run from its directory alone: history, disks, messages and logs. A run calls this at its end, and `zabcheck check`
  * at any later time, so both give the same verdicts. A run that was killed can be violated, but cannot hold. Writes nothing.
  * Throws InputError if the directory does not hold a run.
+ *
+ * @example
+ * import { analyzeRun } from "zabcheck/harness";
+ *
+ * const { outcome, verdicts } = await analyzeRun("zabcheck-results/register/latest");
  */
 export async function analyzeRun(directory: string, options: CheckingOptions = {}): Promise<RunAnalysis> {
   const { progress = noProgress } = options;
@@ -197,7 +202,7 @@ function checkTested(run: StoredRun, evidence: AvailableEvidence, byCheck: Verdi
     isAboutResponses
       ? check.name === (present(evidence.commonLog) === undefined ? "zookeeper" : "responses")
       : check === present(evidence.workload)?.[0];
-  return testedVerdict({
+  return checkRunCoverage({
     events,
     clients,
     schedule,
@@ -208,7 +213,7 @@ function checkTested(run: StoredRun, evidence: AvailableEvidence, byCheck: Verdi
     isViolated: [...byCheck.values()].flat().some(({ verdict }) => verdict === "violated"),
     workedMs: stoppedNs / 1e6,
     interrupted: manifest.status === "interrupted" || manifest.recovery === undefined,
-    writeGap: isSteady ? longestWriteGap(events, stoppedNs) : undefined,
+    longestOutage: isSteady ? longestOutage(events, stoppedNs) : undefined,
     own: [...byCheck].flatMap(([check, verdicts]) => (isOwn(check) ? verdicts : [])),
   });
 }

@@ -17,7 +17,7 @@ import {
   type FaultInterval,
   type FaultOutcome,
 } from "../../results/index.ts";
-import { isOwnDeparture } from "../clients/session.ts";
+import { isOwnDeparture } from "../clients/departures.ts";
 import { type Schedule, faultsIn } from "../faults/schedule.ts";
 
 /** A server's event, with its time on the history's clock. */

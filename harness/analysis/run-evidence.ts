@@ -4,7 +4,7 @@ import { programOf } from "../../model/recipes/index.ts";
 import type { RunEvidence } from "../../results/index.ts";
 import type { Schedule } from "../faults/schedule.ts";
 import { faultEvidence, isInvoluntaryEnd, isUnanswered, type PlacedServerEvent } from "./fault-effects.ts";
-import { longestWriteGap } from "../clients/write-gap.ts";
+import { longestOutage } from "../clients/outages.ts";
 
 /** What a run has left behind. */
 export interface EvidenceInput {
@@ -32,7 +32,7 @@ export function runEvidence(input: EvidenceInput): RunEvidence {
   const milestones = [...new Set(logs.flatMap((log) => log.milestones ?? []))].toSorted();
   const sessions = countSessions(events);
   // The writes of programs are not seen.
-  const writeGap = programOf(events) === undefined ? longestWriteGap(events, input.stoppedNs) : undefined;
+  const outage = programOf(events) === undefined ? longestOutage(events, input.stoppedNs) : undefined;
   return {
     elections: servers === undefined ? null : total("leads"),
     deposedLeaders: servers === undefined ? null : total("is deposed"),
@@ -40,7 +40,7 @@ export function runEvidence(input: EvidenceInput): RunEvidence {
       servers === undefined ? null : { DIFF: total("DIFF"), TRUNC: total("TRUNC"), SNAP: total("SNAP") },
     ...sessions,
     unanswered: events.filter(isUnanswered).length,
-    ...(writeGap === undefined ? {} : { longestWriteGap: writeGap }),
+    ...(outage && { longestOutage: outage }),
     staleReads: countOf(verdicts, "staleness", "stale"),
     staleSyncedReads: countOf(verdicts, "synced-reads", "stale-sync"),
     ...(logs.some((log) => log.milestones !== undefined) ? { milestones } : {}),

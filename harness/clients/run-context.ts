@@ -64,6 +64,7 @@ export class RunContext {
 
   stop(): void {
     if (!this.#stopping) this.#stoppedNs = this.now();
+    this.tally.outages.stopAt(this.#stoppedNs);
     this.#stopping = true;
   }
 

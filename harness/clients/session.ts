@@ -16,6 +16,7 @@ import {
 } from "../../model/index.ts";
 import type { Random } from "../../model/random.ts";
 import { ClientWatches } from "./client-watches.ts";
+import { departures } from "./departures.ts";
 import type { RunContext } from "./run-context.ts";
 
 /**
@@ -70,20 +71,6 @@ const uncertainErrors: ReadonlySet<string> = new Set([
   "OperationTimeout",
   "RequestTimeout",
 ]);
-
-/** The reasons why a client leaves a server by itself, as in its `disconnect` events. */
-const departures = {
-  move: "moves to another server",
-  crash: "the client crashed",
-  close: "closed",
-  /** Both kinds of clients give this reason after a closeSession was answered. */
-  closed: "the session was closed",
-} as const;
-
-/** True if a `disconnect` with this reason was the client's own decision. */
-export function isOwnDeparture(reason: string): boolean {
-  return Object.values<string>(departures).includes(reason);
-}
 
 interface Connection {
   readonly client: ClusterClient;

@@ -1,7 +1,7 @@
 import { faultsProcess, workerOf } from "../../model/history/index.ts";
 import { type Event, isResponse, parseFaultEvent, watchesProcess } from "../../model/index.ts";
 import { clientProcess } from "../../model/recipes/index.ts";
-import { WriteGaps } from "./write-gap.ts";
+import { OutageMeter } from "./outages.ts";
 
 /** How many operations of one kind were begun, and how many were answered. */
 export interface Responses {
@@ -13,7 +13,7 @@ export interface Responses {
 export class HistoryTally {
   /** By operation, for workers only. The setup and the final reads test nothing. */
   readonly operations: Map<string, Responses> = new Map();
-  readonly writeGaps: WriteGaps = new WriteGaps();
+  readonly outages: OutageMeter = new OutageMeter();
   /** The responses to all processes. */
   responses = 0;
   hasWatchEvents = false;
@@ -29,7 +29,7 @@ export class HistoryTally {
 
   add(event: Event): void {
     const { process, f, type } = event;
-    this.writeGaps.add(event);
+    this.outages.add(event);
     if (isResponse(event)) this.responses++;
     this.hasWatchEvents ||= process === watchesProcess;
     this.hasClockFaults ||= process === faultsProcess && parseFaultEvent(event)?.fault?.kind === "clock";

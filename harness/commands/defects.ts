@@ -4,6 +4,7 @@ import {
   defaultRelease,
   releaseLine,
   releases,
+  serverDefectNamed,
   describeSubstitution,
   knownRelease,
 } from "../../model/index.ts";
@@ -13,7 +14,6 @@ import { printJson, print } from "../terminal/command-line.ts";
 import { hintOfNames } from "../terminal/names.ts";
 
 interface DefectsFlags {
-  readonly release?: string;
   readonly json?: boolean;
 }
 
@@ -24,18 +24,20 @@ export function defineDefects(command: Command): void {
       "[release...]",
       "one release lists its defects (default: the newest); two, such as 3.8.4 3.9.6, compare them",
     )
-    .option("--release <list>", "the same, separated by commas")
     .option("--json", "print one JSON object")
     .action(defectsCommand);
 }
 
 /** Throws InputError for a text that is not a release, and for a release before those of the table. */
 function defectsCommand(given: readonly string[], flags: DefectsFlags): void {
-  const asked = [...given, ...(flags.release === undefined ? [] : [flags.release])].flatMap((list) =>
-    list.split(","),
-  );
+  const asked = given.flatMap((list) => list.split(","));
   const unknown = asked.find((release) => knownRelease(release) === undefined);
   if (unknown !== undefined) {
+    if (serverDefectNamed(unknown) !== undefined)
+      throw new InputError(
+        `'${unknown}' is a defect, not a release`,
+        `did you mean: zabcheck reproduce ${unknown}?`,
+      );
     const inLine = releases.filter((release) => releaseLine(release) === releaseLine(unknown));
     throw new InputError(
       `unknown release '${unknown}'`,

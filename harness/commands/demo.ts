@@ -279,7 +279,7 @@ function linesOf(verdicts: readonly Verdict[], where: string): readonly string[]
   const untested = verdicts.filter(({ vacuous }) => vacuous === true);
   return [
     ...marked("holds", `${plural(verdicts.length - untested.length, "property", "properties")}, ${where}`),
-    ...namesLine("vacuous", "not tested: ", untested),
+    ...namesLine("skipped", "not exercised: ", untested),
   ];
 }
 

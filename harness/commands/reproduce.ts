@@ -1,6 +1,5 @@
 import { type Command, Option } from "commander";
-import { describeFix } from "../../checkers/index.ts";
-import { type Defect, InputError, asIssue, defects, isServerDefect } from "../../model/index.ts";
+import { InputError, isServerDefect } from "../../model/index.ts";
 import { defectFile } from "../../results/index.ts";
 import { reproduce } from "../defects/reproduce.ts";
 import {
@@ -11,12 +10,12 @@ import {
   reproductions,
   variantOf,
 } from "../defects/reproductions.ts";
-import { describeTally, openTrackRecord, talliesOf } from "../defects/track-record.ts";
+import { openTrackRecord, talliesOf } from "../defects/track-record.ts";
 import { exitWith, integerBetween, printJson, resultsOption, print } from "../terminal/command-line.ts";
 import { GivenOptions } from "../terminal/given-options.ts";
 import { withInterruption } from "../terminal/interruption.ts";
 import { makeProgress } from "../terminal/progress.ts";
-import { fileLine, wrap } from "../terminal/summary.ts";
+import { fileLine, wrap, wrapList } from "../terminal/summary.ts";
 import { type BuildFlags, buildCommand } from "./reproduce-on-build.ts";
 import { addRunFlags } from "./run/flags.ts";
 
@@ -75,7 +74,7 @@ async function reproduceCommand(
   if (name === undefined) {
     given.allowOnly(["--json", "--results"], "the list of defects", "name a defect");
     if (isJson) printJson({ reproductions: reproductions.map(described) });
-    else for (const line of defects.flatMap(linesOf)) print(line);
+    else for (const line of listLines()) print(line);
     return;
   }
   if (nameOfBuild(build) !== undefined) {
@@ -135,20 +134,18 @@ function described(chosen: NamedReproduction): object {
   };
 }
 
-function linesOf(defect: Defect): readonly string[] {
-  const own = reproductions.filter((each) => each.defect === defect);
-  if (own.length === 0) return [];
+/** The names of all reproductions, by product. */
+function listLines(): readonly string[] {
+  const productOf = ({ defect }: NamedReproduction): string =>
+    isServerDefect(defect) ? "ZooKeeper" : defect.product;
+  const lines = [...new Set(reproductions.map(productOf))].flatMap((product) => {
+    const names = reproductions.filter((each) => productOf(each) === product).map(({ name }) => name);
+    return wrapList(`${product}: `, names.join(", "));
+  });
   return [
-    defect.id,
-    ...wrap("    ", defect.summary),
-    ...(isServerDefect(defect) ? [`    loses ${defect.loses}; ${describeFix(asIssue(defect))}`] : []),
-    ...own.flatMap((chosen) => {
-      const how = chosen.reproduction.steps === "from the model" ? "  (the model's counterexample)" : "";
-      const tallies = talliesOf(chosen).map((tally) => describeTally(chosen, tally));
-      return [
-        `    zabcheck reproduce ${chosen.name}${how}`,
-        ...(tallies.length === 0 ? ["not measured yet"] : tallies).flatMap((line) => wrap("        ", line)),
-      ];
-    }),
+    ...lines,
+    "",
+    "to run one:          zabcheck reproduce NAME",
+    "what each one does:  zabcheck defects [RELEASE]",
   ];
 }

@@ -21,7 +21,7 @@ export function defectsPage(): string {
   const rows = worstFirst(serverDefects.map((defect) => rowOf(defect)));
   const measured = rowsOf("defect", rows);
   const harmless = rowsOf("harmless", rows);
-  const suspected = rowsOf("suspicion", rows);
+  const suspected = rowsOf("unconfirmed", rows);
   return [
     "# What ZooKeeper's releases can lose",
     "",
@@ -33,7 +33,7 @@ export function defectsPage(): string {
     "releases count as affected. The last column says on which release the defect was measured. Its section marks an end of a",
     "range as measured if runs showed the defect there, and showed nothing on the release beyond it, if its line has one.",
     "",
-    ...matrix(measured, "loses", "runs that show it"),
+    ...matrix(measured, "impact", "runs that show it"),
     "",
     "The runs count only if they show the defect's own symptom. `zabcheck reproduce NAME --record` stores them in",
     "`harness/defects/track-record`. This file is generated from that folder and from `model/defects/records`:",
@@ -42,28 +42,28 @@ export function defectsPage(): string {
     ...measured.flatMap(sectionOf),
     "# Harmless behaviour",
     "",
-    "Runs can meet these, so they have names. They are not counted as defects.",
+    "Runs can hit these, so they have names. They are not counted as defects.",
     "",
-    ...matrix(harmless, "loses", "runs that show it"),
+    ...matrix(harmless, "impact", "runs that show it"),
     "",
     ...harmless.flatMap(sectionOf),
-    "# Suspicions",
+    "# Unconfirmed defects",
     "",
     "No command reproduces these on unmodified servers.",
     "",
-    ...matrix(suspected, "would lose", "known from"),
+    ...matrix(suspected, "expected impact", "known from"),
     "",
     ...suspected.flatMap(sectionOf),
   ].join("\n");
 }
 
-function matrix(rows: readonly DefectRow[], loses: string, evidence: string): readonly string[] {
+function matrix(rows: readonly DefectRow[], impact: string, evidence: string): readonly string[] {
   const lines = [...new Set(releases.map(releaseLine))];
   return markdownTable([
-    ["defect", loses, ...lines, evidence],
+    ["defect", impact, ...lines, evidence],
     ...rows.map((row) => [
       `[${row.issue}](#${row.issue.toLowerCase()})`,
-      row.loses,
+      row.impact,
       ...lines.map((line) => affectedIn(line, serverDefect(row.issue)!)),
       evidenceOfRow(row),
     ]),
@@ -83,7 +83,7 @@ function affectedIn(line: string, defect: ServerDefect): string {
 }
 
 function sectionOf(row: DefectRow): readonly string[] {
-  const { issue, loses, mayLose, isConfirmed } = row;
+  const { issue, impact, suspectedImpact, isConfirmed } = row;
   const defect = serverDefect(issue)!;
   const { summary, needs, method, explorations, tried, seenOn, harmless, proposal, reportedAs } = defect;
   const tracked =
@@ -99,8 +99,8 @@ function sectionOf(row: DefectRow): readonly string[] {
     "",
     summary,
     "",
-    `- It ${isConfirmed ? "loses" : "would lose"} ${loses}.${mayLose === undefined ? "" : ` We suspect that it can also lose ${mayLose}.`}`,
-    `- It needs ${needs}.`,
+    `- ${isConfirmed ? "Impact" : "Expected impact"}: ${impact}.${suspectedImpact === undefined ? "" : ` We also suspect: ${suspectedImpact}.`}`,
+    `- Trigger: ${needs}.`,
     `- It is in \`${method}\`, and is ${describeFix(asIssue(defect))}${tracked}.`,
     `- Releases: ${describeRanges(defect)}.`,
     ...(harmless === undefined ? [] : [`- It is harmless: ${harmless}.`]),

@@ -6,8 +6,8 @@ import { findServerReproduction } from "./reproductions.ts";
 
 type Run = readonly Verdict[];
 
-const clean: Run = [{ name: "tested", verdict: "holds", detail: "" }];
-const unfired: Run = [{ name: "tested", verdict: "unknown", detail: "Step 3 never took effect." }];
+const clean: Run = [{ name: "run-coverage", verdict: "holds", detail: "" }];
+const unfired: Run = [{ name: "run-coverage", verdict: "unknown", detail: "Step 3 never took effect." }];
 
 function finds(kind: FindingKind, more: Partial<StoredFinding> = {}): Run {
   const finding: StoredFinding = {

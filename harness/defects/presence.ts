@@ -25,7 +25,7 @@ export interface MeasuredPresence {
 
 /**
  * A defect is present if one run has its symptom. It is absent if `cleanMin` runs took every step and passed every check, and no run
- * broke anything. The check `tested` holds only if each awaited message came and each breakpoint was reached.
+ * broke anything. The check `run-coverage` holds only if each awaited message came and each breakpoint was reached.
  */
 export function presenceIn(
   chosen: ServerReproduction,
@@ -68,7 +68,7 @@ export function presenceIn(
 
 /** True if the run took every step, and passed every check. */
 export function isClean({ verdicts }: AnalyzedRun): boolean {
-  return verdicts.some(({ name }) => name === "tested") && verdicts.every(hasPassed);
+  return verdicts.some(({ name }) => name === "run-coverage") && verdicts.every(hasPassed);
 }
 
 /** Another known defect may show in something that is legal. */

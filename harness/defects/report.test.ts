@@ -17,7 +17,7 @@ test.each(rows)(
   },
 );
 
-test("docs/findings has no file about a suspicion", () => {
+test("docs/findings has no file about an unconfirmed defect", () => {
   const files = readdirSync(new URL("../../docs/findings", import.meta.url));
   expect(rows.map(({ issue }) => `${issue}.md`)).toEqual(expect.arrayContaining(files));
 });

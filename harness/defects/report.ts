@@ -68,7 +68,7 @@ export function reportOf({ defect, reproduction }: NamedReproduction, seen: Repr
     .filter((step) => /^(break|fail) /.test(step))
     .map((step) => `\`${step.replace("  (decisive)", "")}\``);
   const facts = [
-    ...factsOf(defect, reproduction.loses, finding),
+    ...factsOf(defect, reproduction.impact, finding),
     ...(injected.length === 0
       ? []
       : [
@@ -90,7 +90,7 @@ export function reportOf({ defect, reproduction }: NamedReproduction, seen: Repr
 
 function factsOf(
   defect: Defect,
-  loses: string | undefined,
+  impact: string | undefined,
   finding: DefectFinding | undefined,
 ): DefectReport["facts"] {
   if (!isServerDefect(defect)) return [["Product", defect.product]];
@@ -100,7 +100,7 @@ function factsOf(
     "no issue found. We searched the commits and pull requests of apache/zookeeper, but could not search its tracker.";
   const hasRemedy = defect.fixedIn.length === 0 && (defect.proposal ?? finding) !== undefined;
   return [
-    ["Loses", loses ?? defect.loses],
+    ["Impact", impact ?? defect.impact],
     ["Needs", defect.needs],
     ["Releases", `${describeFix(asIssue(defect))}; ${describeRanges(defect)}`],
     ["Method", `\`${defect.method}\``],

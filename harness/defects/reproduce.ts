@@ -215,7 +215,7 @@ async function tryOn(
     const { verdicts, stoppedAt } = run.manifest;
     const symptom = symptomIn({ directory: run.directory, verdicts }, defect.id, reproduction);
     const broken = verdicts.filter(({ verdict }) => verdict === "violated").map((each) => each.name);
-    const untested = verdicts.find((each) => each.name === "tested" && each.verdict === "unknown");
+    const untested = verdicts.find((each) => each.name === "run-coverage" && each.verdict === "unknown");
     if (symptom !== undefined || (!isAffected && broken.length > 0)) shown.push(broken);
     else if (untested !== undefined && (expectedStop === undefined || stoppedAt !== expectedStop))
       unfinished.push(untested.detail);
@@ -281,7 +281,7 @@ function describeResult(
       ? "which has the defect"
       : "which does not have it";
   const missed =
-    unfinished.length === 0 ? "." : `; ${unfinished.length} did not get to the end: ${unfinished[0]}`;
+    unfinished.length === 0 ? "." : `; ${unfinished.length} did not finish the schedule: ${unfinished[0]}`;
   const others =
     otherViolations.length === 0 ? "" : ` Runs without its symptom violated ${inWords(otherViolations)}.`;
   return `${on}, ${expected}: ${shown} of ${runs} runs showed ${isAffected ? defect.id : "a defect"}${missed}${others}`;

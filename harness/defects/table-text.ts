@@ -10,7 +10,7 @@ export function releaseLines(release: string, rows: readonly DefectRow[]): reado
   return [
     ...section(`Defects of ${release}`, rows, "defect"),
     ...section(`Harmless behaviour of ${release}, which is not counted`, rows, "harmless"),
-    ...section(`Suspicions about ${release}, which no command reproduces`, rows, "suspicion"),
+    ...section(`Unconfirmed defects of ${release}, which no command reproduces`, rows, "unconfirmed"),
     `${release} has ${measured(rows).length} reproduced defects. ${worstOf(rows)}`,
     ...inferenceLines(rows, [release]),
     "",
@@ -26,7 +26,7 @@ export function upgradeLines(from: string, to: string, upgrade: Upgrade): readon
   ] as const;
   const [fixed, added, remaining] = parts.map(([, rows]) => measured(rows).length);
   const [lossesGone, lossesNew, lossesLeft] = parts.map(
-    ([, rows]) => measured(rows).filter(({ loses }) => loses === "acknowledged writes").length,
+    ([, rows]) => measured(rows).filter(({ impact }) => impact === "lost writes").length,
   );
   return [
     ...parts.flatMap(([where, rows]) => section(`Defects ${where}`, rows, "defect")),
@@ -34,7 +34,7 @@ export function upgradeLines(from: string, to: string, upgrade: Upgrade): readon
       section(`Harmless behaviour ${where}, which is not counted`, rows, "harmless"),
     ),
     ...parts.flatMap(([where, rows]) =>
-      section(`Suspicions ${where}, which no command reproduces`, rows, "suspicion"),
+      section(`Unconfirmed defects ${where}, which no command reproduces`, rows, "unconfirmed"),
     ),
     `From ${from} to ${to}, of the reproduced defects: ${fixed} gone, ${added} new, ${remaining} remaining.`,
     `Of those that lose acknowledged writes: ${lossesGone} gone, ${lossesNew} new, ${lossesLeft} remaining.`,
@@ -65,20 +65,20 @@ function inferenceLines(rows: readonly DefectRow[], releases: readonly string[])
 function worstOf(rows: readonly DefectRow[]): string {
   const [worst] = measured(rows);
   if (worst === undefined) return "";
-  const count = measured(rows).filter(({ loses }) => loses === worst.loses).length;
-  return `${count} of them can lose ${worst.loses}.`;
+  const count = measured(rows).filter(({ impact }) => impact === worst.impact).length;
+  return `The worst impact, of ${count} of them: ${worst.impact}.`;
 }
 
 function section(title: string, all: readonly DefectRow[], standing: Standing): readonly string[] {
   const rows = rowsOf(standing, all);
   if (rows.length === 0) return [];
   const titles =
-    standing !== "suspicion"
-      ? ["", "loses", "when", "runs that show it"]
-      : ["", "would lose", "when", "known from"];
+    standing !== "unconfirmed"
+      ? ["", "impact", "trigger", "runs that show it"]
+      : ["", "expected impact", "trigger", "known from"];
   const cells = rows.map((row) => [
     row.issue,
-    row.loses,
+    row.impact,
     `${row.needs}${row.isByDesign === true ? " (by design)" : ""}`,
     evidenceOfRow(row),
   ]);

@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { expect, test } from "vitest";
-import { type Loss, releases, serverDefect } from "../../model/index.ts";
+import { type Impact, releases, serverDefect } from "../../model/index.ts";
 import { defectsPage } from "./matrix.ts";
 import { findReproduction, reproductions } from "./reproductions.ts";
 import { releaseLines, upgradeLines } from "./table-text.ts";
@@ -55,21 +55,28 @@ test("the tables fit in 100 columns, and no suspicion stands beside a measured r
   }
 });
 
-/** A run has not lost this unless it violated one of these checks. Milder losses break no guarantee that a check could name. */
-const checksOf: { readonly [loss in Loss]?: readonly string[] } = {
-  "acknowledged writes": ["acknowledged-on-disk", "acknowledged-writes"],
-  "writes that clients have read": ["acknowledged-writes"],
-  agreement: ["final-agreement", "digests", "restores", "prefixes-agree", "nothing-kept", "nothing-missing"],
-  "the order of a client's writes": ["client-order", "request-order"],
-  "the end of a session": ["progress"],
-  "watch events": ["watches", "watch-events"],
+/** A run has not had this impact unless it violated one of these checks. Milder impacts break no guarantee that a check could name. */
+const checksOf: { readonly [impact in Impact]?: readonly string[] } = {
+  "lost writes": ["acknowledged-on-disk", "acknowledged-writes"],
+  "dirty reads": ["acknowledged-writes"],
+  "replicas diverge": [
+    "final-agreement",
+    "digests",
+    "restores",
+    "prefixes-agree",
+    "nothing-kept",
+    "nothing-missing",
+  ],
+  "reordered writes": ["client-order", "request-order"],
+  "zombie session": ["progress"],
+  "missed watch events": ["watches", "watch-events"],
 };
 
 const allRows = new Map(releases.flatMap(defectsOf).map((row) => [JSON.stringify(row), row]));
 
 test.each([...allRows.values()].filter(({ isConfirmed }) => isConfirmed))(
   "the row of $issue claims no more than its stored measurement",
-  ({ issue, loses, confirmed }) => {
+  ({ issue, impact, confirmed }) => {
     const { name, on, shown, runs } = confirmed!;
     const { defect, reproduction } = findReproduction(name);
     const all = readTrackRecord(name).series;
@@ -81,7 +88,7 @@ test.each([...allRows.values()].filter(({ isConfirmed }) => isConfirmed))(
     expect(shown).toBe(series.reduce((sum, each) => sum + each.shown, 0));
     expect(runs).toBe(series.reduce((sum, each) => sum + each.runs, 0));
     // The same check reports a lost write that was never acknowledged.
-    if (loses === "acknowledged writes" && series.some((each) => each.isCopied !== true))
+    if (impact === "lost writes" && series.some((each) => each.isCopied !== true))
       expect(readTrackRecord(name).excerpt?.symptom.join(" ")).toContain("acknowledged");
     // A symptom that also appears without the decisive step is not the defect's own.
     expect(
@@ -89,8 +96,8 @@ test.each([...allRows.values()].filter(({ isConfirmed }) => isConfirmed))(
     ).toEqual([]);
     for (const { broke = [] } of series.filter((each) => each.shown > 0 && each.isCopied !== true))
       expect(
-        checksOf[loses]?.some((check) => broke.includes(check)) ?? true,
-        `${loses}: ${broke.join()}`,
+        checksOf[impact]?.some((check) => broke.includes(check)) ?? true,
+        `${impact}: ${broke.join()}`,
       ).toBe(true);
   },
 );

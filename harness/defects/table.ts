@@ -1,9 +1,9 @@
 import {
-  type Loss,
+  type Impact,
   type ServerDefect,
   compareReleases,
   hasDefect,
-  losses,
+  impacts,
   serverDefects,
 } from "../../model/index.ts";
 import { reproductions } from "./reproductions.ts";
@@ -16,11 +16,11 @@ export interface DefectRow extends Pick<
 > {
   /** "ZOOKEEPER-4925" */
   readonly issue: string;
-  /** What the measured runs lost. For a suspicion, what it would lose. */
-  readonly loses: Loss;
+  /** What the measured runs lost. For an unconfirmed defect, what it would lose. */
+  readonly impact: Impact;
   /** A worse loss, which no measured run has shown. */
-  readonly mayLose?: Loss;
-  /** True if a command has shown it on unmodified servers; false for a suspicion. */
+  readonly suspectedImpact?: Impact;
+  /** True if a command has shown it on unmodified servers; false for an unconfirmed defect. */
   readonly isConfirmed: boolean;
   /** The name for `zabcheck reproduce`, and the sum of its series on one release. */
   readonly confirmed?: {
@@ -29,17 +29,17 @@ export interface DefectRow extends Pick<
     readonly shown: number;
     readonly runs: number;
   };
-  /** What a suspicion rests on. */
+  /** What an unconfirmed defect rests on. */
   readonly suspectedFrom?: "its fix" | "a single run" | "the model" | "its issue";
 }
 
 /** The row of a defect. Among measurements of the same loss, it prefers one on this release, and then the newest release. */
 export function rowOf(defect: ServerDefect, release?: string): DefectRow {
-  const { id, summary, loses, needs, fixedIn, isByDesign, harmless } = defect;
+  const { id, summary, impact, needs, fixedIn, isByDesign, harmless } = defect;
   const facts = {
     issue: id,
     summary,
-    loses,
+    impact,
     needs,
     fixedIn,
     ...(isByDesign === undefined ? {} : { isByDesign }),
@@ -55,12 +55,12 @@ export function rowOf(defect: ServerDefect, release?: string): DefectRow {
           on,
           shown,
           runs,
-          lost: each.reproduction.loses ?? loses,
+          lost: each.reproduction.impact ?? impact,
         })),
     )
     .toSorted(
       (one, other) =>
-        losses.indexOf(one.lost) - losses.indexOf(other.lost) ||
+        impacts.indexOf(one.lost) - impacts.indexOf(other.lost) ||
         Number(other.on === release) - Number(one.on === release) ||
         compareReleases(other.on, one.on),
     );
@@ -68,8 +68,8 @@ export function rowOf(defect: ServerDefect, release?: string): DefectRow {
   const { lost, ...confirmed } = best;
   return {
     ...facts,
-    loses: lost,
-    ...(lost === loses ? {} : { mayLose: loses }),
+    impact: lost,
+    ...(lost === impact ? {} : { suspectedImpact: impact }),
     isConfirmed: true,
     confirmed,
   };
@@ -87,21 +87,21 @@ function groundOf({
 }
 
 /** The list in which a row stands. Only "defect" is counted. */
-export type Standing = "defect" | "harmless" | "suspicion";
+export type Standing = "defect" | "harmless" | "unconfirmed";
 
 /** The rows of one list. */
 export function rowsOf(standing: Standing, rows: readonly DefectRow[]): readonly DefectRow[] {
   return rows.filter(({ isConfirmed, harmless }) =>
-    isConfirmed ? standing === (harmless === undefined ? "defect" : "harmless") : standing === "suspicion",
+    isConfirmed ? standing === (harmless === undefined ? "defect" : "harmless") : standing === "unconfirmed",
   );
 }
 
-/** Measured rows before suspicions; then the worst loss first. */
+/** Measured rows before unconfirmed defects; then the worst loss first. */
 export function worstFirst(rows: readonly DefectRow[]): readonly DefectRow[] {
   return rows.toSorted(
     (one, other) =>
       Number(other.isConfirmed) - Number(one.isConfirmed) ||
-      losses.indexOf(one.loses) - losses.indexOf(other.loses),
+      impacts.indexOf(one.impact) - impacts.indexOf(other.impact),
   );
 }
 
@@ -131,7 +131,7 @@ export function compareDefects(from: string, to: string): Upgrade {
   };
 }
 
-/** "9 of 10 on 3.9.6", or what a suspicion rests on. */
+/** "9 of 10 on 3.9.6", or what an unconfirmed defect rests on. */
 export function evidenceOfRow({ confirmed, suspectedFrom }: DefectRow): string {
   if (confirmed === undefined) return suspectedFrom ?? "";
   return `${confirmed.shown} of ${confirmed.runs} on ${confirmed.on}`;

@@ -112,7 +112,7 @@ export function talliesOf(
 export function describeTally({ reproduction }: NamedReproduction, tally: RunTally): string {
   const { on, isControl, shown, runs, unfinished, date, commit } = tally;
   const without = isControl ? ` without ${decisiveOf(reproduction)}` : "";
-  const stopped = unfinished === 0 ? "" : `, of which ${unfinished} did not get to the end`;
+  const stopped = unfinished === 0 ? "" : `, of which ${unfinished} did not finish the schedule`;
   return `${shown} of ${runs} runs on ${on}${without}${stopped} (${date}, ${commit})`;
 }
 

@@ -375,10 +375,14 @@ export class Script {
       const found = await look();
       if (found !== undefined) return found;
       if (run.stopping || this.#context.isOver?.() === true)
-        throw new OperationError("step", `the run ended before ${what} came`, "");
+        throw new OperationError("step", `the run ended while waiting for ${what}`, "");
       if (run.cluster.clock.now() >= untilNs) {
         if (orMs !== undefined) return undefined;
-        throw new OperationError("step", `${what} did not come within ${awaitedMs / 1000} s`, "");
+        throw new OperationError(
+          "step",
+          `timed out after ${awaitedMs / 1000} s while waiting for ${what}`,
+          "",
+        );
       }
       await run.sleep(everyMs);
     }

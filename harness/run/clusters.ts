@@ -13,6 +13,7 @@ import {
   parseSettings,
 } from "../../clusters/index.ts";
 import { type Breakpoint, defaultRelease } from "../../model/index.ts";
+import { findMutant } from "../faults/mutant-files.ts";
 import { readTextFile } from "../input/json-file.ts";
 import { named } from "../terminal/named.ts";
 import { askBefore, parseServers, readCredentials } from "./connected.ts";
@@ -53,7 +54,9 @@ export async function makeCluster(
     breakpoints,
     failpoints,
     bytemanRules:
-      spec.mutant === undefined ? undefined : readTextFile(spec.mutant, "expected a file of Byteman rules"),
+      spec.mutant === undefined
+        ? undefined
+        : readTextFile(findMutant(spec.mutant), "expected a file of Byteman rules"),
     servers,
     observers,
     image,

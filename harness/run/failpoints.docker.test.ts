@@ -39,7 +39,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("failpoints"), () => {
     expect(readFileSync(join(directory, "servers/s1/server.log"), "utf8")).toMatch(
       /No space left on device(\s+at .*)*?\s+at \S*FileChannelImpl\.force/,
     );
-    expect(readRunManifest(directory).verdicts.find(({ name }) => name === "tested")).toMatchObject({
+    expect(readRunManifest(directory).verdicts.find(({ name }) => name === "run-coverage")).toMatchObject({
       verdict: "unknown",
       detail: expect.stringContaining("no thread reached FileTxnLog.renamed"),
     });

@@ -16,7 +16,7 @@ import {
   faultsMax,
   formatSchedule,
 } from "../faults/schedule.ts";
-import { wholeRun } from "../analysis/tested.ts";
+import { wholeRun } from "../analysis/run-coverage.ts";
 import type { RunSpec } from "./spec.ts";
 
 /** The share of the locks and hand-overs that a search with restarts has. */
@@ -90,7 +90,7 @@ const strikesMax = faultsMax - 100;
 
 function stopEarly(context: FaultContext, directory: RunDirectory): void {
   context.stop();
-  const reason = `it ended after ${strikesMax} strikes, because a schedule cannot hold more; use several shorter runs`;
+  const reason = `it ended after ${strikesMax} faults, because a schedule cannot hold more; use several shorter runs`;
   const { machineLimits = [] } = directory.manifest;
   directory.update({ machineLimits: [...machineLimits, { name: wholeRun, reason }] });
 }

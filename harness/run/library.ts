@@ -38,7 +38,9 @@ export interface RunReport {
  * violation is a verdict, not an error. Throws InputError for wrong options, and OperationError if the ensemble cannot run.
  *
  * @example
- * const { verdict } = await run({ workload: "register", faults: "partition,kill", time: "30s" });
+ * import { run } from "zabcheck/harness";
+ *
+ * const { verdict, directory } = await run({ workload: "register", faults: "partition,kill", time: "30s" });
  */
 export async function run({
   workload,

@@ -179,7 +179,7 @@ function requireScenarios(spec: RunSpec, { programs }: Workload): void {
       "run leader-election or lock with --program, and without --system and --connect",
     );
   if (spec.faults === "systematic" && spec.clients < 2)
-    throw new InputError("systematic faults need at least two copies", "leave --clients out");
+    throw new InputError("systematic faults need at least two clients", "leave --clients out");
 }
 
 /** The clients of a run: the workload's own, or copies of a program. Throws InputError if they do not fit the spec. */

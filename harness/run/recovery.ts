@@ -2,7 +2,7 @@ import type { Verdict } from "../../checkers/index.ts";
 import { describeFinding, type RuleReport } from "../../checkers/sentences/index.ts";
 import type { Cluster } from "../../clusters/index.ts";
 import { firstFinalProcess } from "../../model/history/index.ts";
-import { type Finding, type ServerName, plural, OperationError } from "../../model/index.ts";
+import { type Finding, type ServerName, OperationError } from "../../model/index.ts";
 import type { RunContext } from "../clients/run-context.ts";
 import { Session } from "../clients/session.ts";
 import type { FaultRunner } from "../faults/fault-runner.ts";
@@ -38,74 +38,95 @@ export async function recover(
   faults: FaultRunner,
   settles: readonly (Settle | void)[],
 ): Promise<Verdict> {
-  const { cluster, clients: workload, spec } = request;
-  const named = {
+  await faults.concludeSteps();
+  const conclusion = await healAndRead(request, context, settles);
+  const { applied, failed } = faults;
+  const planned = request.searchActions.length > 0 ? applied + failed : faultsIn(request.schedule).length;
+  const verdict = {
     name: "recovery",
     meaning: "Every server serves again once all faults are undone.",
-    coverage: { examined: cluster.servers.length, skipped: 0 },
+    coverage: { examined: request.cluster.servers.length, skipped: 0 },
+    counts: { planned, applied, failed },
+    ...conclusion,
   };
-  await faults.concludeSteps();
-  const vacuous = faults.applied === 0 ? { vacuous: true } : {};
-  const left = await undoAll(cluster);
-  const counts = {
-    planned:
-      request.searchActions.length > 0 ? faults.applied + faults.failed : faultsIn(request.schedule).length,
-    applied: faults.applied,
-    failed: faults.failed,
-  };
-  if (left !== undefined) {
-    const detail = `A fault could not be undone, so it is unknown whether the servers recover: ${left}`;
-    return { ...named, verdict: "unknown", detail, counts };
-  }
-  const healedNs = context.now();
+  return verdict.verdict === "holds" && applied === 0 ? { ...verdict, vacuous: true } : verdict;
+}
+
+type Conclusion = Pick<Verdict, "verdict" | "detail" | "findings" | "violation">;
+
+function inconclusive(detail: string): Conclusion {
+  return { verdict: "unknown", detail };
+}
+
+async function healAndRead(
+  request: PreparedRun,
+  context: RunContext,
+  settles: readonly (Settle | void)[],
+): Promise<Conclusion> {
+  const { cluster, clients: workload, spec } = request;
+  const problem = await undoAll(cluster);
+  if (problem !== undefined)
+    return inconclusive(
+      `A fault could not be undone, so it is unknown whether the servers recover: ${problem}`,
+    );
+  const failure = await awaitService(cluster, context.now());
+  if (failure !== undefined) return failure;
+
+  await settle(context, settles, workload.direct === undefined ? settleMs : settleDirectedMs);
+  const silent: ServerName[] = [];
+  for (const server of cluster.kind === "system" ? [] : cluster.servers)
+    if (!(await readThrough(server, request, context))) silent.push(server);
+  if (silent.length > 0)
+    return inconclusive(`No final read succeeded on ${silent.join(", ")}: see the server logs.`);
+
+  // A run holds back the packets of programs, so their waits say nothing about the servers.
+  const outageMs =
+    spec.program === undefined ? context.tally.outages.longestAfterFaultsMs(context.stoppedNs) : undefined;
+  const measured =
+    outageMs === undefined
+      ? ""
+      : ` After the last fault, the longest write outage was ${duration(outageMs)}.`;
+  return { verdict: "holds", detail: `Every server served at the end of the run.${measured}` };
+}
+
+/** Undefined if every server serves in time. */
+async function awaitService(cluster: Cluster, healedNs: number): Promise<Conclusion | undefined> {
   try {
     await cluster.awaitQuorum(recoveryMs);
+    return undefined;
   } catch (error) {
     if (!(error instanceof OperationError)) throw error;
-    if (!failuresOfServers.has(error.code)) {
-      const detail = `The ensemble did not recover, and the servers cannot be blamed: ${error.message}`;
-      return { ...named, verdict: "unknown", detail, counts };
-    }
+    if (!failuresOfServers.has(error.code))
+      return inconclusive(`The ensemble did not recover, and the servers cannot be blamed: ${error.message}`);
     const findings = await notRecovered(cluster, error, healedNs);
     const summary = describeFinding(findings[0]!);
-    return {
-      ...named,
-      verdict: "violated",
-      detail: summary,
-      findings,
-      violation: { summary, isInDetail: true, events: [], time: healedNs },
-      counts,
-    };
+    const violation = { summary, isInDetail: true, events: [], time: healedNs };
+    return { verdict: "violated", detail: summary, findings, violation };
   }
-  const tookMs = (context.now() - healedNs) / 1e6;
-  await settle(context, settles, workload.direct === undefined ? settleMs : settleDirectedMs);
-  const silent: string[] = [];
-  const readable = cluster.kind === "system" ? [] : cluster.servers;
-  for (const [i, server] of readable.entries()) {
-    const untilNs = cluster.clock.now() + recoveryMs * 1e6;
-    const session = new Session(context, {
-      process: firstFinalProcess(spec.clients) + i,
-      random: context.random(`read/${server}`),
-      only: server,
-      untilNs,
-    });
-    // A server can report its role for a while after it has lost its leader.
-    let isAnswered = false;
-    for (let attempt = 0; attempt < readsMax && !isAnswered && cluster.clock.now() < untilNs; attempt++) {
-      const before = context.tally.responses;
-      await workload.read(session, server);
-      isAnswered = context.tally.responses > before;
-    }
-    if (!isAnswered) silent.push(server);
-    await session.close();
+}
+
+/** Performs the workload's final reads on one server. Returns false if none gets a response. */
+async function readThrough(
+  server: ServerName,
+  { cluster, clients: workload, spec }: PreparedRun,
+  context: RunContext,
+): Promise<boolean> {
+  const untilNs = cluster.clock.now() + recoveryMs * 1e6;
+  const session = new Session(context, {
+    process: firstFinalProcess(spec.clients) + cluster.servers.indexOf(server),
+    random: context.random(`read/${server}`),
+    only: server,
+    untilNs,
+  });
+  // A server can report its role for a while after it has lost its leader.
+  let isAnswered = false;
+  for (let attempt = 0; attempt < readsMax && !isAnswered && cluster.clock.now() < untilNs; attempt++) {
+    const before = context.tally.responses;
+    await workload.read(session, server);
+    isAnswered = context.tally.responses > before;
   }
-  if (silent.length > 0) {
-    const detail = `No final read succeeded on ${silent.join(", ")}.`;
-    return { ...named, verdict: "unknown", detail, counts };
-  }
-  const done = `${faults.applied} of ${plural(counts.planned, "fault")} took effect`;
-  const detail = `Every server served ${duration(tookMs)} after the last fault was undone; ${done}.`;
-  return { ...named, verdict: "holds", detail, ...vacuous, counts };
+  await session.close();
+  return isAnswered;
 }
 
 /** One finding for each server that is down or does not serve. If all claim to serve, they do not agree on one leader. */

@@ -25,7 +25,7 @@ import { formatStep } from "../faults/step-text.ts";
 import { type CheckingOptions, analyzeRun, saveAnalysis } from "../analysis/analyze-run.ts";
 import { pictureOfLogs, withRealNames } from "../analysis/log-picture.ts";
 import { writeReadableLogs } from "../analysis/readable-log.ts";
-import { lacksResponses, outage, wholeRun } from "../analysis/tested.ts";
+import { lacksResponses, outage, wholeRun } from "../analysis/run-coverage.ts";
 import { quoted } from "../terminal/command-line.ts";
 import { hostOf } from "../terminal/host.ts";
 import { isModule } from "../terminal/names.ts";
@@ -273,7 +273,7 @@ const slowStartMs = 30_000;
  */
 async function workOvertime(context: RunContext, durationMs: number): Promise<void> {
   const { cluster, tally } = context;
-  const gapMs = tally.writeGaps.longest(context.now())?.ms ?? 0;
+  const gapMs = tally.outages.longest(context.now())?.ms ?? 0;
   if (durationMs >= outage.fromRunMs && gapMs > 0.7 * durationMs)
     await timeUp(context, cluster.clock.now() + 0.6e6 * gapMs);
   const untilNs = cluster.clock.now() + 1e6 * slowStartMs;

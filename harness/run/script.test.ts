@@ -32,7 +32,9 @@ test("a server whose proposals are held lags behind, and a leader can be killed 
     "start L",
     "wait until L follows",
   ]);
-  expect(result.manifest.verdicts.find(({ name }) => name === "tested")).toMatchObject({ verdict: "holds" });
+  expect(result.manifest.verdicts.find(({ name }) => name === "run-coverage")).toMatchObject({
+    verdict: "holds",
+  });
   const faults = await stepsOf(result);
   expect(faults.filter(({ value }) => (value as { action: string }).action === "applied")).toHaveLength(8);
 });
@@ -48,7 +50,7 @@ test("a targeted fault is one entry of the schedule, and its kills have their ow
   const result = await runSteps([{ startMs: 1000, holdMs: 15_000, family: "left-behind", plan }]);
   expect(result.manifest.outcome).toBe("holds");
   expect(result.manifest.evidence?.faults).toMatchObject([{ family: "left-behind", outcome: "applied" }]);
-  const tested = result.manifest.verdicts.find(({ name }) => name === "tested");
+  const tested = result.manifest.verdicts.find(({ name }) => name === "run-coverage");
   expect(tested?.detail).toMatch(/1 of 1 fault took effect/);
   const kills = (await stepsOf(result)).filter(({ f, value }) => f === "kill" && "fault" in Object(value));
   expect(new Set(kills.map(({ value }) => JSON.stringify(Object(value).fault.servers))).size).toBe(3);

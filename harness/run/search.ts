@@ -61,7 +61,7 @@ export async function runOrSearch(run: PreparedRun, environment: RunEnvironment)
 
 /**
  * Plays trials side by side, with copies that are used again and again. That only raises suspicions. The result is always an
- * ordinary run of one schedule with fresh copies and servers: the first that fails, or else the first scenario.
+ * ordinary run of one schedule with fresh processes of the program and servers: the first that fails, or else the first scenario.
  */
 class Search {
   readonly #run: PreparedRun;
@@ -211,7 +211,9 @@ class Search {
   async #confirm(trial: FaultTrial, steps: readonly ProgramStep[]): Promise<void> {
     this.#isConfirming = true;
     const what = [trial.scenario, ...trial.faults.map(formatProgramStep)].join("; ");
-    this.#environment.progress.note(`repeating a suspicious trial with fresh copies: ${what}`);
+    this.#environment.progress.note(
+      `repeating a suspicious trial with fresh processes of the program: ${what}`,
+    );
     const tried = this.#tried.map((count, faults) => count + Number(faults === trial.faults.length));
     const result = await this.#runAfresh(trial, steps, tried);
     if (result.manifest.outcome === "violated") this.#found = result;

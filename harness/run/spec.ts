@@ -55,11 +55,10 @@ export class RunOptionTable {
   readonly faults: RunOption<string> = {
     ...text("list"),
     group: "Faults",
-    help: "comma-separated faults (see zabcheck docker faults), all, disks, all-but-disk, targeted (at moments of the protocol), failpoints (at calls in the servers' code), systematic (at each request of a program), or none",
+    help: "such as partition,kill,pause, or all; see zabcheck faults",
     isHarmless: true,
     default: {
-      described:
-        "none; command with --fault-command; with --program, systematic for elections and locks, else lose-reply",
+      described: "none, except with --program or --fault-command",
       derive({ faultCommand, program, schedule, workload, clients }, kind) {
         if (schedule !== undefined) return "none";
         if (faultCommand !== undefined) return "command";
@@ -193,7 +192,7 @@ export class RunOptionTable {
   readonly servers: RunOption<number> = {
     ...whole(1, 9),
     group: "Servers",
-    help: "number of servers with a vote",
+    help: "number of voting servers",
     isHarmless: true,
     clusters: started,
     default: { described: "3", derive: ({ vary, seed }) => (vary === true ? drawEnsemble(seed).servers : 3) },
@@ -214,7 +213,7 @@ export class RunOptionTable {
     // With TTL znodes, ZooKeeper allows ids up to 254.
     ...whole(1, 236),
     group: "Servers",
-    help: "the myid of s1; the others count on from it",
+    help: "the myid of s1; the other servers get the following ids",
     isHarmless: true,
     clusters: zookeeperInDocker,
   };
@@ -229,7 +228,7 @@ export class RunOptionTable {
         ),
     ),
     group: "Servers",
-    help: `the ZooKeeper release; with ${previousRelease}+${defaultRelease}, the servers take these in turn`,
+    help: `the ZooKeeper release; with ${previousRelease}+${defaultRelease}, the ensemble mixes both`,
     isHarmless: true,
     clusters: zookeeperInDocker,
     default: {
@@ -256,7 +255,7 @@ export class RunOptionTable {
   readonly image: RunOption<string | undefined> = {
     ...text("name"),
     group: "Servers",
-    help: "an image with the official image's contract, instead of a release; its settings are kept",
+    help: "a Docker image compatible with the official one, instead of a release; its settings are kept",
     clusters: zookeeperInDocker,
   };
   readonly distribution: RunOption<string | undefined> = {
@@ -276,14 +275,14 @@ export class RunOptionTable {
         ),
     ),
     group: "Servers",
-    help: "comma-separated known defects that your build has fixed, so that they excuse nothing",
+    help: "comma-separated known defects that your build has fixed, so that their symptoms fail the run",
     isHarmless: true,
     clusters: zookeeperInDocker,
   };
   readonly config: RunOption<readonly string[] | undefined, readonly string[] | string> = {
     ...listOrFile(readConfiguration, (lines) => lines),
     group: "Servers",
-    help: "your zoo.cfg, instead of settings with short times",
+    help: "your zoo.cfg, instead of the default settings with short timeouts",
     mayHoldSecret: true,
     clusters: zookeeperInDocker,
   };
@@ -304,7 +303,7 @@ export class RunOptionTable {
   readonly mutant: RunOption<string | undefined> = {
     ...text("file"),
     group: "Servers",
-    help: "seed a defect into the servers: a file of Byteman rules (docs/mutants.md)",
+    help: "seed a defect into the servers: a name such as m04, or a file of Byteman rules (docs/mutants.md)",
     clusters: zookeeperInDocker,
   };
   readonly system: RunOption<string | undefined> = {

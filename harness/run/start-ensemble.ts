@@ -40,9 +40,12 @@ export interface TestEnsemble extends AsyncDisposable {
  * Starts an ensemble on free ports, and resolves when it serves. Throws InputError for wrong options.
  *
  * @example
+ * import { startEnsemble } from "zabcheck/harness";
+ *
  * await using zk = await startEnsemble();
- * const client = createClient(zk.connect);
+ * console.log(zk.connect); // the connect string for your client
  * await zk.fault("kill leader");
+ * const { verdict } = await zk.check();
  */
 export async function startEnsemble(options: EnsembleOptions = {}): Promise<TestEnsemble> {
   const allowed = ["servers", "observers", "seed", "variant"];
@@ -74,7 +77,7 @@ export async function startEnsemble(options: EnsembleOptions = {}): Promise<Test
       const ofOwn = await Promise.all(own.map((check) => runCheck(check, events)));
       const checks = [...attribute([...checkZookeeper(events), ...ofOwn.flat()], { events })];
       if (!events.some(isResponse))
-        checks.push({ name: "tested", verdict: "unknown", detail: "No operation was answered." });
+        checks.push({ name: "run-coverage", verdict: "unknown", detail: "No operation was answered." });
       return { verdict: worst(checks.map(({ verdict }) => verdict)), checks };
     },
     stop,

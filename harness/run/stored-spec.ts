@@ -41,7 +41,11 @@ export async function specOfRun(
     .map(([name]) => `${flagOfOption(name)} ${textOf(shown[name])}`);
   if (isModule(workload)) items.unshift(`the module ${workload}`);
   if (items.length > 0)
-    await requireConsent(`${where} names what zabcheck would execute, read or connect to`, items, given.yes);
+    await requireConsent(
+      `${where} contains commands, files or addresses that zabcheck would use`,
+      items,
+      given.yes,
+    );
   // The user has just allowed the connection.
   options["yes"] = "connect" in stored;
   return locatingErrors(`${where}: spec`, () => parseRunSpec(workload, options, String));

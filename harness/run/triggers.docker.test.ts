@@ -40,7 +40,7 @@ test.skipIf(docker.reason !== undefined)(
       ["kill B", "applied"],
       ["disk-error B", "unfired"],
     ]);
-    expect(manifest.verdicts.find(({ name }) => name === "tested")).toMatchObject({
+    expect(manifest.verdicts.find(({ name }) => name === "run-coverage")).toMatchObject({
       verdict: "unknown",
       detail: expect.stringContaining("no thread reached Learner.thereIsNoSuchMethod"),
     });

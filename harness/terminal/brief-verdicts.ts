@@ -29,7 +29,7 @@ export function briefVerdictLines(
       having("holds").toSorted((one, other) => Number(isPartial(other)) - Number(isPartial(one))),
       isFailure ? 0 : Math.max(reasonsMax, having("holds").filter(isPartial).length),
     ),
-    ...namesLine("vacuous", "not tested: ", untested),
+    ...namesLine("skipped", "not exercised: ", untested),
     ...byReason(having("unknown"), isFailure ? 1 : reasonsMax),
     ...byReason(defects, violated.length > 0 ? 1 : reasonsMax),
     ...(worst === undefined ? [] : [...violationLines(worst), ...evidence(worst)]),
@@ -53,7 +53,7 @@ function isPartial({ name, counts = {} }: Verdict): boolean {
   return name === "coverage" || left > 0 || recorded > messages;
 }
 
-/** A text after a word in the first column: "vacuous   not tested: multi". */
+/** A text after a word in the first column: "skipped   not exercised: multi". */
 export function marked(mark: string, text: string, linesMax: number = 3): readonly string[] {
   return wrap(`${mark.padEnd(8)}  `, text, linesMax);
 }

@@ -9,7 +9,7 @@ const styles: readonly (readonly [RegExp, Style])[] = [
   [/^(?:unknown(?:(?= {2})|:)|warning(?= {2}))/, ["bold", "yellow"]],
   [/^holds:/, ["bold", "green"]],
   [/^(?:holds|found)(?= {2})/, "green"],
-  [/^(?:vacuous|skipped|not checked|NOT SEEN)(?= {2})/, "yellow"],
+  [/^(?:skipped|not checked|coverage(?!  reached))(?= {2})/, "yellow"],
   [/^(?:report|open|next|again):/, "cyan"],
   [/^ {0,2}\d+\.(?= )/, "dim"],
 ];

@@ -4,10 +4,22 @@ import { InputError } from "../../model/errors.ts";
 import { redact, redactData } from "../../model/secrets.ts";
 import { coloured } from "./colour.ts";
 import { exitCodeOf } from "./exit-codes.ts";
-import { hintOfNames } from "./names.ts";
+import { hintOfNames, nearest } from "./names.ts";
 
-/** Options that people look for under another name. */
-const renamedOptions: ReadonlyMap<string, string> = new Map([
+/** Options that people look for under another name, such as that of Jepsen or TLC. */
+const synonyms: ReadonlyMap<string, string> = new Map([
+  ["--duration", "--time"],
+  ["--time-limit", "--time"],
+  ["--timeout", "--time"],
+  ["--nemesis", "--faults"],
+  ["--concurrency", "--clients"],
+  ["--nodes", "--servers"],
+  ["--model", "--as"],
+  ["--type", "--as"],
+  ["--output", "--results"],
+  ["--docker", "--cluster docker"],
+  ["--embedded", "--cluster embedded"],
+  ["--plain", "--unreduced"],
   ["--defect", "--variant"],
   ["--mistake", "--variant"],
   ["--version", "--release"],
@@ -21,19 +33,42 @@ const renamedOptions: ReadonlyMap<string, string> = new Map([
  */
 export function throwsWrongUsage(command: Command, words: string = command.name()): Command {
   const see = `see: ${words === "zabcheck" ? words : `zabcheck ${words}`} --help`;
+  command.showSuggestionAfterError(false);
   return command.configureOutput({ outputError: () => {} }).exitOverride((error) => {
     if (error.exitCode === 0) throw error;
     const text = error.message.replace(/^error: /, "");
     // "option '--servers <n>' argument '99' is invalid. expected ..."
     const [, value, expected] = /^([^]*? is invalid)(?: for argument '\w*')?\. ([^]*)$/.exec(text) ?? [];
     if (value !== undefined && expected !== undefined) throw new InputError(value, expected, error);
-    // "unknown option '--serverz'\n(Did you mean --servers?)"
-    const [, what = text, suggestion] = /^([^]*)\n\(Did ([^]*)\)$/.exec(text) ?? [];
-    const renamed = renamedOptions.get(/^unknown option '(--[\w-]+)/.exec(what)?.[1] ?? "");
-    if (renamed !== undefined && command.options.some(({ long }) => long === renamed))
-      throw new InputError(what, `use ${renamed}`, error);
-    throw new InputError(what, suggestion === undefined ? see : `did ${suggestion} ${see}`, error);
+    const unknown = /^unknown option '(--[\w-]+)/.exec(text)?.[1];
+    const hint = unknown === undefined ? undefined : suggestOption(command, unknown, see);
+    throw new InputError(text, hint ?? suggestList(command, error.code) ?? see, error);
   });
+}
+
+/** Commander's own suggestions would miss the options that only `--help-all` shows. */
+function suggestOption(command: Command, unknown: string, see: string): string | undefined {
+  const flags = command.options.flatMap(({ long, hidden }) => (hidden ? [] : (long ?? [])));
+  const synonym = synonyms.get(unknown);
+  if (synonym !== undefined && flags.includes(synonym.split(" ")[0]!)) return `use ${synonym}`;
+  const withoutDashes = (flag: string): string => flag.replace(/^--/, "");
+  const name = nearest(withoutDashes(unknown), flags.map(withoutDashes));
+  return name === undefined ? undefined : `did you mean --${name}? ${see}`;
+}
+
+/** For a list that was typed with spaces: `--faults partition kill`. */
+function suggestList(command: Command, errorCode: string): string | undefined {
+  if (errorCode !== "commander.excessArguments") return undefined;
+  const typed = command.parent?.args ?? [];
+  for (const { long = "", flags } of command.options) {
+    if (!flags.endsWith("<list>") || !typed.includes(long)) continue;
+    const following = typed.slice(typed.indexOf(long) + 1);
+    const end = following.findIndex((word) => word.startsWith("-"));
+    const items = end === -1 ? following : following.slice(0, end);
+    if (items.length > 1)
+      return `use commas without spaces: ${long} ${items.join(",").replaceAll(/,+/g, ",")}`;
+  }
+  return undefined;
 }
 
 /** An option whose default is written as a user would type it, so that `--help` shows valid input. */

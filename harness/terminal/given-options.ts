@@ -1,4 +1,4 @@
-import type { Command } from "commander";
+import { Command } from "commander";
 import { InputError } from "../../model/errors.ts";
 
 /**
@@ -7,9 +7,11 @@ import { InputError } from "../../model/errors.ts";
  */
 export class GivenOptions {
   readonly #flags: readonly string[];
+  readonly #command: Command;
 
   /** Call it after the command has parsed its arguments. */
   constructor(command: Command) {
+    this.#command = command;
     this.#flags = command.options.flatMap((option) => {
       const name = option.attributeName();
       // `--x` and `--no-x` share one value.
@@ -22,6 +24,22 @@ export class GivenOptions {
 
   has(flag: string): boolean {
     return this.#flags.includes(flag);
+  }
+
+  /** The options as they were typed, with their values, but without the flags in `except`. */
+  words(except: readonly string[]): string[] {
+    // The command has kept only parsed values, so a second parser reads the arguments again.
+    const parser = new Command();
+    const words: string[] = [];
+    for (const option of this.#command.options) {
+      parser.option(option.flags).on(`option:${option.name()}`, (value?: string) => {
+        if (option.long === undefined || except.includes(option.long)) return;
+        words.push(option.long);
+        if (typeof value === "string") words.push(value);
+      });
+    }
+    parser.parseOptions(this.#command.parent?.args ?? []);
+    return words;
   }
 
   /** Throws InputError if one of these flags was given: "--port does not apply to " and then `situation`. */

@@ -5,29 +5,39 @@ export function hintOfNames(name: string, names: readonly string[]): string {
   return close === undefined ? all : `did you mean '${close}'? ${all}`;
 }
 
-/** The name with the smallest edit distance, if it is close enough. */
+/** Shorter words are part of too many names. */
+const partLengthMin = 3;
+
+/** The name that the user most likely meant: one with a typo, then one that was shortened, then a similar one. */
 export function nearest(name: string, names: readonly string[]): string | undefined {
-  let best: string | undefined;
-  let bestDistance = Math.max(1, Math.floor(name.length / 2)) + 1;
-  for (const candidate of names) {
-    const distance = editDistance(name, candidate);
-    if (distance < bestDistance) [best, bestDistance] = [candidate, distance];
-  }
-  return best;
+  const typed = name.toLowerCase();
+  const ranked = names
+    .map((candidate) => ({ candidate, distance: editDistance(typed, candidate.toLowerCase()) }))
+    .toSorted((a, b) => a.distance - b.distance);
+  const best =
+    ranked.find(({ distance }) => distance <= 1) ??
+    ranked.find(
+      ({ candidate }) => typed.length >= partLengthMin && candidate.toLowerCase().includes(typed),
+    ) ??
+    ranked.find(({ distance }) => distance <= typed.length / 2);
+  return best?.candidate;
 }
 
-/** Levenshtein distance by rows (Wagner & Fischer 1974). */
+/** Levenshtein distance, in which a swap of two neighbours is one edit (optimal string alignment). */
 function editDistance(a: string, b: string): number {
-  let row = Array.from({ length: b.length + 1 }, (_, j) => j);
+  const rows = [Array.from({ length: b.length + 1 }, (_, j) => j)];
   for (let i = 1; i <= a.length; i++) {
-    const next = [i];
+    const above = rows[i - 1]!;
+    const row = [i];
     for (let j = 1; j <= b.length; j++) {
-      const substitution = row[j - 1]! + (a[i - 1] === b[j - 1] ? 0 : 1);
-      next.push(Math.min(substitution, row[j]! + 1, next[j - 1]! + 1));
+      const substitution = above[j - 1]! + (a[i - 1] === b[j - 1] ? 0 : 1);
+      const isSwap = a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
+      const swap = isSwap ? rows[i - 2]![j - 2]! + 1 : Infinity;
+      row.push(Math.min(substitution, swap, above[j]! + 1, row[j - 1]! + 1));
     }
-    row = next;
+    rows.push(row);
   }
-  return row[b.length]!;
+  return rows[a.length]![b.length]!;
 }
 
 /** Whether a word names a module, such as `./my-model.js`, rather than something built in. */

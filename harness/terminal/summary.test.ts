@@ -84,7 +84,7 @@ test("few lines still say what was not tested, not decided, or checked only in p
     "holds     promise-0  0 cases",
     "holds     promise-1  1 cases",
     "holds     also: promise-2, promise-3, promise-4, promise-5, promise-6, promise-7 and 22 more",
-    "vacuous   not tested: multi",
+    "skipped   not exercised: multi",
     "unknown   search  the time ran out",
   ]);
 });
@@ -96,7 +96,7 @@ test("of several violations, the cause is told, last, and the others are named",
   });
   const verdicts = [{ ...broken("effect"), sameCauseAs: "cause" }, broken("cause"), ...holding, ...open];
   expect(briefVerdictLines(verdicts).slice(1)).toEqual([
-    "vacuous   not tested: multi",
+    "skipped   not exercised: multi",
     "unknown   search  the time ran out",
     "VIOLATED  cause  1:2 is gone",
     "          expected: Nothing is lost.",

@@ -3,7 +3,7 @@ import { type Command, Option } from "commander";
 import type { Outcome } from "../../checkers/index.ts";
 import { print, quoted } from "./command-line.ts";
 
-/** What a command tells at its end, in this order: what happened, the verdict, and what to do next. */
+/** What a command prints at its end, in this order: what happened, the verdict, and what to do next. */
 export interface TerminalSummary {
   /** About a dozen lines that fit the screen. They name everything that was not examined. */
   readonly brief: () => readonly string[];
@@ -16,7 +16,7 @@ export interface TerminalSummary {
   readonly next: readonly string[];
 }
 
-/** How much a command tells. */
+/** How much a command prints. */
 export interface Verbosity {
   readonly verbose?: boolean;
   readonly quiet?: boolean;
@@ -29,7 +29,7 @@ export function addVerbosity(command: Command): Command {
     .addOption(new Option("-q, --quiet", "print only the verdict, and no progress").conflicts("verbose"));
 }
 
-/** Prints a story to standard output. */
+/** Prints a summary to standard output. */
 export function printSummary(
   { brief, full, outcome, about, next }: TerminalSummary,
   { verbose, quiet }: Verbosity,

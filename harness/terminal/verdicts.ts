@@ -17,7 +17,7 @@ export function allVerdictLines(verdicts: readonly Verdict[]): readonly string[]
       ...verdictLines(root, describe),
       ...(caused.length === 0 ? [] : [`          the same cause violates ${names(caused)}`]),
     ]),
-    ...(untested.length === 0 ? [] : [`vacuous   not tested: ${names(untested)}`]),
+    ...(untested.length === 0 ? [] : [`skipped   not exercised: ${names(untested)}`]),
   ];
 }
 
@@ -35,7 +35,7 @@ function verdictLines(
   describe: (issue: KnownIssue) => string = describeEachOnce(),
 ): readonly string[] {
   const mark = verdictMarks[verdict.verdict];
-  const vacuous = verdict.vacuous === true ? " (vacuous: not tested)" : "";
+  const vacuous = verdict.vacuous === true ? " (not exercised)" : "";
   const first = `${mark}  ${verdict.name.padEnd(24)} ${verdict.detail}${vacuous}`;
   const meaning = verdict.verdict === "holds" ? undefined : verdict.meaning;
   const notes = [

@@ -27,7 +27,7 @@ test.each(recipes)("%s: random paths give the model's history on the embedded en
 );
 
 test("so do paths of the plain service, with several candidacies", () =>
-  expectEqualPaths(cluster, "leader-election", sized(5, 200), { plain: true, candidacies: 3 }));
+  expectEqualPaths(cluster, "leader-election", sized(5, 200), { unreduced: true, candidacies: 3 }));
 
 test("random paths of every variant have a history", async () => {
   for (const [name, variant] of mistakes)

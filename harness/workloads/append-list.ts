@@ -29,7 +29,7 @@ const appendedLists: Check = { name: "append-list", run: (history) => checkAppen
  */
 export const appendList: Workload<AppendListOptions> = {
   name: "append-list",
-  summary: "lists that are read and written with one element more, by setData on the version read",
+  summary: "appends to lists by read-modify-write, with a conditional setData",
   options: {
     keys: count(5, 1, 1000),
     length: count(100, 1, 10_000),

@@ -135,7 +135,7 @@ async function exchange(
       operations.info(performed.reason);
       return undefined;
     case "none":
-      operations.info("no connection could be had");
+      operations.info("could not connect");
       return undefined;
   }
 }

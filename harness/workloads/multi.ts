@@ -162,7 +162,7 @@ class Teller {
   #end(performed: Performed): void {
     if (performed.type === "ok") this.#operations.ok(this.session.id);
     else if (performed.type === "fail") this.#operations.fail(performed.error);
-    else if (performed.type === "none") this.#operations.fail("no connection could be had");
+    else if (performed.type === "none") this.#operations.fail("could not connect");
     else this.#operations.info(performed.reason);
   }
 }

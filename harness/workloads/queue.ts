@@ -82,7 +82,7 @@ const task: ProgramTask = {
  */
 export const queue: Workload<QueueOptions> = {
   name: "queue",
-  summary: "the recipe's queue: elements are put in and taken out, each once and in order",
+  summary: "the recipe's queue: enqueue and dequeue, exactly once and in order",
   options: {
     delivery: choice("at-most-once", "at-least-once", "multi"),
     put: weight(40),
@@ -183,7 +183,7 @@ class Consumer {
       case "moving": {
         const element = elementOf(before.element);
         if (state.phase === "processing" || isDone) operations.ok(session, element);
-        else if (isAnswered) operations.fail("another was faster");
+        else if (isAnswered) operations.fail("another client was faster");
         else operations.info("not answered", element);
         return;
       }

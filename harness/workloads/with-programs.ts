@@ -48,7 +48,7 @@ export function withPrograms({ name, programs }: Workload, given: ProgramClients
   const command = own === undefined ? (given.command ?? "") : clientCommand(own);
   if (programs === undefined)
     throw new InputError(
-      `--program: no program can take part in '${name}'`,
+      `--program: the workload '${name}' does not support programs`,
       "docs/programs.md lists the workloads for programs",
     );
   const { task } = programs;

@@ -17,12 +17,12 @@ interface DefectRecord {
 /** A defect of ZooKeeper's servers. The facts come from the sources of the releases, and from stock servers where possible. */
 export interface ServerDefect extends DefectRecord {
   /** The worst that it is known to cause. */
-  readonly loses: Loss;
+  readonly impact: Impact;
   /** What triggers it, in a few words. */
   readonly needs: string;
-  /** Releases on whose unmodified servers somebody saw it. Only the track record makes it more than a suspicion. */
+  /** Releases on whose unmodified servers somebody saw it. Only the track record makes it more than an unconfirmed defect. */
   readonly seenOn?: readonly string[];
-  /** For a suspicion: what was tried to show it on unmodified servers, and what happened. */
+  /** For an unconfirmed defect: what was tried to show it on unmodified servers, and what happened. */
   readonly tried?: string;
   /** The Java method whose code differs. */
   readonly method: string;
@@ -54,20 +54,20 @@ export interface OtherDefect extends DefectRecord {
   readonly product: string;
 }
 
-/** From the worst to the mildest. Without `agreement`, one server has other data than the rest. */
-export const losses = [
-  "acknowledged writes",
-  "writes that clients have read",
-  "agreement",
-  "the order of a client's writes",
-  "watch events",
-  "the end of a session",
-  "a server",
-  "time",
-  "nothing that was guaranteed",
+/** From the worst to the mildest. A zombie session is one that acts after it has ended. */
+export const impacts = [
+  "lost writes",
+  "dirty reads",
+  "replicas diverge",
+  "reordered writes",
+  "missed watch events",
+  "zombie session",
+  "cannot restart",
+  "unavailable",
+  "none",
 ] as const;
 
-export type Loss = (typeof losses)[number];
+export type Impact = (typeof impacts)[number];
 
 /** A line of a server's log. Taken from the sources of 3.4.14 to 3.9.5, and from servers that had the defect. */
 export interface LogSignature {
@@ -109,8 +109,8 @@ export interface Reproduction {
   readonly shows: Sign | readonly Sign[];
   /** A line that a server logs on the way there. Reports quote it, and it decides nothing. */
   readonly quotes?: RegExp;
-  /** What these runs lose, if that is milder than the worst that the defect causes. */
-  readonly loses?: Loss;
+  /** The impact in these runs, if that is milder than the worst that the defect causes. */
+  readonly impact?: Impact;
   /** Options of the run, as in a plan. */
   readonly run?: JsonObject;
   /** A script in `examples/applications` that takes the place of the workload. */

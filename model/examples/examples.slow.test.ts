@@ -27,9 +27,9 @@ const rows: readonly Row[] = [
   [raft, { servers: 2, elections: 2, restarts: 0 }, "no symmetry", [3_277, 2_224, 28]],
   [fencingLock, {}, "no symmetry", [4_648, 1_867, 16]],
   [fencingLock, {}, "symmetry", [799, 321, 16]],
-  [fastLeaderElection, { servers: 2, plain: true }, "no symmetry", [2_408, 782, 26]],
-  [fastLeaderElection, { servers: 2, plain: true, notifications: 2 }, "no symmetry", [5_812, 1_825, 35]],
-  [fastLeaderElection, { servers: 2, plain: true, messages: 2 }, "no symmetry", [9_199, 2_947, 32]],
+  [fastLeaderElection, { servers: 2, unreduced: true }, "no symmetry", [2_408, 782, 26]],
+  [fastLeaderElection, { servers: 2, unreduced: true, notifications: 2 }, "no symmetry", [5_812, 1_825, 35]],
+  [fastLeaderElection, { servers: 2, unreduced: true, messages: 2 }, "no symmetry", [9_199, 2_947, 32]],
 ];
 
 it.each(

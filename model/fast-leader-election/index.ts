@@ -26,9 +26,9 @@ function build(parameters: Parameters, variant: string | undefined): Model<Fle> 
   const counting = countingOf(all, variant);
   const { members } = all;
   const election = [...lookForLeader(all, counting), workerReceiver(all)];
-  const isPlain = parameters["plain"] === true;
+  const isPlain = parameters["unreduced"] === true;
   if (!isPlain && bound["notifications"] !== 1)
-    throw new InputError("--notifications limits only the plain model", "add --plain");
+    throw new InputError("--notifications limits only the unreduced model", "add --unreduced");
 
   return {
     name: "fast-leader-election",
@@ -111,18 +111,18 @@ export const fastLeaderElection: ModelDefinition = {
     epochs: bound("epochs that leaders begin", 0, 9),
     transactions: bound("transactions in a history", 0, 9),
     notifications: bound(
-      "with --plain: notifications of one round that a server counts from another one",
+      "with --unreduced: notifications of one round that a server counts from another one",
       1,
       9,
     ),
     messages: bound(
-      "notifications under way from one server to another, and with --plain also waiting at a server",
+      "notifications under way from one server to another, and with --unreduced also waiting at a server",
       1,
       9,
     ),
-    plain: {
+    unreduced: {
       kind: "flag",
-      summary: "the published specification state for state, without reductions",
+      summary: "disable state reduction, which gives the published specification",
       default: false,
     },
   },

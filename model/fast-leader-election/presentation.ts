@@ -49,7 +49,7 @@ export function presentation(members: readonly Server[]): Presentation<Fle> {
 const doings: { readonly [action: string]: string } = {
   ReceiveNotmsg: "receives a vote",
   NotmsgTimeout: "waits for votes, and none comes",
-  HandleNotmsg: "handles what its wait has brought",
+  HandleNotmsg: "handles a received vote or a timeout",
   WaitNewNotmsg: "has a quorum, and waits for a better vote",
   ZabTimeout: "looks for a leader again",
   LeaderAdvanceEpoch: "begins a new epoch",

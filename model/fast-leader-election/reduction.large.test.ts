@@ -36,7 +36,7 @@ it.each<{ bounds: Parameters; notifications: number; variant?: string }>([
 ])(
   "the reduced election has the results of the plain one: %j",
   async ({ bounds, notifications, variant }) => {
-    const plain = await resultsOf({ ...bounds, notifications, plain: true }, variant);
+    const plain = await resultsOf({ ...bounds, notifications, unreduced: true }, variant);
     expect(await resultsOf(bounds, variant)).toEqual(plain);
   },
 );

@@ -30,7 +30,7 @@ export const diskKinds = {
   "hole-in-log": "data",
   /** A log lacks the last committed transactions of an epoch, and continues with a later epoch. */
   "epoch-end-missing": "data",
-  /** A log keeps a transaction that a later epoch went past. */
+  /** A log keeps a transaction that a later epoch skipped. */
   "uncommitted-kept": "data",
   /** A log does not build the tree whose digest the leader logged. */
   "digest-unexplained": "data",

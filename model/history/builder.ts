@@ -7,7 +7,9 @@ import { HistoryRules } from "./operations.ts";
  * InputError for an event that breaks a rule of histories.
  *
  * @example
- * new HistoryBuilder().invoke(0, "write", 1).invoke(1, "read").ok(1, 1).info(0).events
+ * import { HistoryBuilder } from "zabcheck/model";
+ *
+ * const { events } = new HistoryBuilder().invoke(0, "write", 1).invoke(1, "read").ok(1, 1).info(0);
  */
 export class HistoryBuilder {
   readonly #events: Event[] = [];

@@ -294,10 +294,10 @@ function parseOrUndefined(text: string): unknown {
 function validateEvent(value: unknown): string | undefined {
   if (!isRecord(value)) return `this is not an object; expected ${anEvent}`;
   const { index, time, process, type, f } = value;
-  if (!isCount(index)) return `index is ${show(index)}; expected an integer from 0 on`;
+  if (!isCount(index)) return `index is ${show(index)}; expected a non-negative integer`;
   if (!Number.isSafeInteger(time)) return `time is ${show(time)}; expected an integer, nanoseconds`;
   if (!(isCount(process) || (typeof process === "string" && process !== ""))) {
-    return `process is ${show(process)}; expected an integer from 0 on or a name`;
+    return `process is ${show(process)}; expected a non-negative integer or a name`;
   }
   if (!types.has(type)) return `type is ${show(type)}; expected invoke, ok, fail or info`;
   if (typeof f !== "string" || f === "") return `f is ${show(f)}; expected the operation's name`;
@@ -317,7 +317,7 @@ function faultOfEvidence(event: Readonly<Record<string, unknown>>): string | und
   }
   const stat = event["stat"];
   if (stat === undefined || isStat(stat)) return undefined;
-  return "stat is not whole; expected ephemeralOwner in hex and ten integers";
+  return "stat is incomplete; expected ephemeralOwner in hex and ten integers";
 }
 
 function isCount(value: unknown): boolean {

@@ -108,7 +108,7 @@ describe("history", () => {
     );
     expect(bad("")).toMatch(/^h.jsonl:4: this is not valid JSON/);
     expect(bad("[]")).toMatch(/not an object/);
-    expect(with_({ index: -1 })).toBe("h.jsonl:4: index is -1; expected an integer from 0 on");
+    expect(with_({ index: -1 })).toBe("h.jsonl:4: index is -1; expected a non-negative integer");
     expect(with_({ index: 1 })).toMatch(/^h.jsonl:4: index 1 follows index 1/);
     expect(with_({ time: 0 })).toMatch(/^h.jsonl:4: time runs back from 1 to 0/);
     expect(with_({ time: 1.5 })).toMatch(/time is 1.5; expected an integer/);
@@ -120,7 +120,7 @@ describe("history", () => {
     expect(with_({ f: 1 })).toMatch(/f is 1/);
     expect(with_({ value: undefined })).toMatch(/value is missing/);
     expect(with_({ zxid: "1" })).toMatch(/zxid is "1"; expected an integer/);
-    expect(with_({ stat: { czxid: 1 } })).toMatch(/stat is not whole/);
+    expect(with_({ stat: { czxid: 1 } })).toMatch(/stat is incomplete/);
   });
 
   test("refuses what is not a history", () => {

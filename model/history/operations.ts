@@ -50,7 +50,7 @@ export class HistoryRules<Item = Event, Head extends EventHead = Event> {
     if (event.time < this.#time) {
       throw this.#broken(
         event,
-        `time runs back from ${this.#time} to ${event.time}; expected no smaller one`,
+        `time goes backwards from ${this.#time} to ${event.time}; expected non-decreasing times`,
       );
     }
     this.#index = event.index;

@@ -7,7 +7,7 @@ import {
   type Client,
   type FiniteSet,
   type IdentitySet,
-  type Analysis,
+  type PropertyResult,
   type Measure,
   type Model,
   type Now,
@@ -42,9 +42,9 @@ export function serviceParameters(defaults: {
     "sessions-expire": integer("sessions that may expire", defaults.expiries, 0, 9),
     "connection-losses": integer("connections that may be lost", defaults.losses, 0, 9),
     lag: integer("transactions that a server may lag behind", 1, 0, 9),
-    plain: {
+    unreduced: {
       kind: "flag",
-      summary: "without what keeps the service's states few: it must say the same",
+      summary: "disable state reduction",
       default: false,
     },
   };
@@ -81,8 +81,8 @@ export const allowHerd: { readonly [name: string]: ParameterDeclaration } = {
 };
 
 /** What a recipe runs on: the service, or its plain twin. */
-export function serviceOf({ plain }: Parameters): ServiceKind {
-  return plain === true ? plainService : { initial: initialService, actions: serviceActions };
+export function serviceOf({ unreduced }: Parameters): ServiceKind {
+  return unreduced === true ? plainService : { initial: initialService, actions: serviceActions };
 }
 
 /** A recipe's variants: how each is declared, and what it changes in the model. The first is the recipe itself. */
@@ -177,7 +177,7 @@ export function wakesOne(
   before: Now<ServiceState>,
   after: Now<ServiceState>,
   counts: (path: string) => boolean = () => true,
-): Analysis {
+): PropertyResult {
   const gone = departed(before, after).filter(counts);
   if (gone.length === 0) return vacuous;
   return forAll(gone, (path) => wokenBy(before, path).length <= 1);

@@ -2,7 +2,7 @@ import type { KnownIssue } from "../defects/index.ts";
 import type { Identity, IdentitySet } from "./identity.ts";
 import type { Breach, BreachDescription, Picture } from "./picture.ts";
 import type { HistoryDeclaration, RecordedHistory } from "./recorded-history.ts";
-import { analysisOf, listsOf, vacuous, type disabled, type Analysis } from "./returned.ts";
+import { toPropertyResult, listsOf, vacuous, type disabled, type PropertyResult } from "./returned.ts";
 import type { FiniteSet, Value } from "./value.ts";
 
 /** A state as actions and properties read it. */
@@ -74,7 +74,7 @@ export interface Invariant<State> extends Property {
    * parameters.
    */
   readonly parameters: readonly (readonly Value[])[];
-  readonly holds: (now: Now<State>, ...parameters: readonly Value[]) => Analysis;
+  readonly holds: (now: Now<State>, ...parameters: readonly Value[]) => PropertyResult;
 }
 
 /** The action of a step. */
@@ -95,7 +95,7 @@ export interface StepProperty<State> extends Property {
     before: Now<State>,
     after: Now<State>,
     ...parameters: readonly [...Value[], Taken]
-  ) => Analysis;
+  ) => PropertyResult;
 }
 
 /**
@@ -354,7 +354,7 @@ export function withProperties<State>(model: Model<State>, keep: (name: string) 
 export function checkundefinedtate<State>(
   { parameters, holds }: Invariant<State>,
   now: Now<State>,
-): Analysis {
+): PropertyResult {
   return forAll(parameters, (list) => holds(now, ...list));
 }
 
@@ -364,17 +364,17 @@ export function checkundefinedtep<State>(
   before: Now<State>,
   after: Now<State>,
   taken: Taken,
-): Analysis {
+): PropertyResult {
   return forAll(parameters, (list) => holds(before, after, ...list, taken));
 }
 
 /** False if `holds` is false for any case, `vacuous` if it is vacuous for all of them, else true. */
-export function forAll<T>(cases: Iterable<T>, holds: (each: T) => Analysis): Analysis {
+export function forAll<T>(cases: Iterable<T>, holds: (each: T) => PropertyResult): PropertyResult {
   let exercised = false;
   for (const one of cases) {
-    const analysis = analysisOf(holds(one));
-    if (analysis === false) return false;
-    if (analysis === true) exercised = true;
+    const evaluation = toPropertyResult(holds(one));
+    if (evaluation === false) return false;
+    if (evaluation === true) exercised = true;
   }
   return exercised ? true : vacuous;
 }

@@ -1,6 +1,6 @@
 import { draft, successors } from "./interpret.ts";
 import type { Model, Now, StepProperty } from "./model.ts";
-import { vacuous, type Analysis } from "./returned.ts";
+import { vacuous, type PropertyResult } from "./returned.ts";
 import { ModelError } from "./model-error.ts";
 import { freeze } from "./freeze.ts";
 import { canonical, equal, fieldOrderOf, FiniteSet, type Value } from "./value.ts";
@@ -61,7 +61,7 @@ export function refinement<State>(
 
   const named =
     typeof name === "string" ? { name, meaning: `Every step is a step of ${abstract.name}.` } : name;
-  return vocabulary<State>().stepProperty(named, (before, after): Analysis => {
+  return vocabulary<State>().stepProperty(named, (before, after): PropertyResult => {
     if (!beginsThere) return false;
     const [from, to] = [seen(before), seen(after)];
     return equal(valuesOf(from), valuesOf(to)) ? vacuous : followers(from).has(valuesOf(to));

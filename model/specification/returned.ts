@@ -13,7 +13,7 @@ export const disabled: unique symbol = Symbol.for("zabcheck.disabled");
 export const vacuous: unique symbol = Symbol.for("zabcheck.vacuous");
 
 /** The result of a property on one state or step. */
-export type Analysis = boolean | typeof vacuous;
+export type PropertyResult = boolean | typeof vacuous;
 
 /** Whether an action was taken. Throws ModelError if its effect returned anything but `disabled` or nothing. */
 export function isTaken(returned: unknown): boolean {
@@ -31,7 +31,7 @@ export function isTaken(returned: unknown): boolean {
 }
 
 /** The result of a property. Throws ModelError for anything else. */
-export function analysisOf(returned: unknown): Analysis {
+export function toPropertyResult(returned: unknown): PropertyResult {
   if (returned === true || returned === false || returned === vacuous) return returned;
   throw new ModelError(`returned ${described(returned)}; expected true, false or \`vacuous\``);
 }

@@ -13,7 +13,7 @@ import type {
   Witness,
 } from "./model.ts";
 import { ModelError } from "./model-error.ts";
-import type { Analysis } from "./returned.ts";
+import type { PropertyResult } from "./returned.ts";
 import type { Value } from "./value.ts";
 
 /**
@@ -51,21 +51,25 @@ export interface Vocabulary<State> {
       readonly actor?: (...parameters: Given<P>) => Identity | undefined;
     },
   ): Action<State>;
-  invariant(name: Named, holds: (now: Now<State>) => Analysis): Invariant<State>;
+  invariant(name: Named, holds: (now: Now<State>) => PropertyResult): Invariant<State>;
   /** An invariant that must hold for each of these parameter lists: `\A i \in Server`. */
   invariant<P extends readonly Value[]>(
     name: Named,
     parameters: readonly P[],
-    holds: (now: Now<State>, ...parameters: Given<P>) => Analysis,
+    holds: (now: Now<State>, ...parameters: Given<P>) => PropertyResult,
   ): Invariant<State>;
   stepProperty(
     name: Named,
-    holds: (before: Now<State>, after: Now<State>, taken: Taken) => Analysis,
+    holds: (before: Now<State>, after: Now<State>, taken: Taken) => PropertyResult,
   ): StepProperty<State>;
   stepProperty<P extends readonly Value[]>(
     name: Named,
     parameters: readonly P[],
-    holds: (before: Now<State>, after: Now<State>, ...parameters: [...Given<P>, taken: Taken]) => Analysis,
+    holds: (
+      before: Now<State>,
+      after: Now<State>,
+      ...parameters: [...Given<P>, taken: Taken]
+    ) => PropertyResult,
   ): StepProperty<State>;
   witness(name: Named, seen: Witness<State>["seen"]): Witness<State>;
   /** Every behaviour reaches such a state: `<>P`. */
@@ -99,8 +103,13 @@ export interface Vocabulary<State> {
  * The vocabulary for one type of state.
  *
  * @example
- * const { action, invariant } = vocabulary<Jugs>();
- * const EmptyBig = action("EmptyBig", [[]], (now, next) => { next.big = 0; });
+ * import { vocabulary } from "zabcheck/model";
+ *
+ * const { action, invariant } = vocabulary<{ count: number }>();
+ * const Increment = action("Increment", [[]], (now, next) => {
+ *   next.count = (now.count + 1) % 3;
+ * });
+ * const Bounded = invariant("Bounded", (now) => now.count < 3);
  */
 export function vocabulary<State>(): Vocabulary<State> {
   return {

@@ -5,7 +5,7 @@ import {
   product,
   vacuous,
   type Invariant,
-  type Analysis,
+  type PropertyResult,
   type Server,
 } from "../specification/index.ts";
 import { zab, type Proposal, type Read, type Zab } from "./state.ts";
@@ -182,7 +182,7 @@ function position(txns: readonly Txn[], txn: Txn): number {
 }
 
 /** Whether b is absent, or a comes before it. */
-function precedes(txns: readonly Txn[], a: Txn, b: Txn): Analysis {
+function precedes(txns: readonly Txn[], a: Txn, b: Txn): PropertyResult {
   const atB = position(txns, b);
   if (atB === 0) return vacuous;
   const atA = position(txns, a);
@@ -190,7 +190,7 @@ function precedes(txns: readonly Txn[], a: Txn, b: Txn): Analysis {
 }
 
 /** Whether it holds for every a before b. */
-function inOrder(txns: readonly Txn[], holds: (a: Txn, b: Txn) => Analysis): Analysis {
+function inOrder(txns: readonly Txn[], holds: (a: Txn, b: Txn) => PropertyResult): PropertyResult {
   return forAll(
     txns.flatMap((a, index) => txns.slice(index + 1).map((b) => [a, b] as const)),
     ([a, b]) => holds(a, b),

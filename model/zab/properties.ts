@@ -1,4 +1,4 @@
-import { vacuous, type Analysis, type Server } from "../specification/index.ts";
+import { vacuous, type PropertyResult, type Server } from "../specification/index.ts";
 import { commonLength, isSameTransaction, type Log, type Transaction } from "./protocol/log.ts";
 import { deliveredBy, type Zab } from "./protocol/state.ts";
 
@@ -6,7 +6,7 @@ import { deliveredBy, type Zab } from "./protocol/state.ts";
 export interface Guarantee {
   readonly name: string;
   readonly meaning: string;
-  readonly holds: (zab: Zab, server: Server) => Analysis;
+  readonly holds: (zab: Zab, server: Server) => PropertyResult;
 }
 
 /**

@@ -1,4 +1,5 @@
 import { defects } from "../../model/defects/index.ts";
+import { describeStatus } from "./summary-words.ts";
 import type { JobResult, PlannedJob } from "./journal.ts";
 import type { FailureGroup, GoneFailure, NightlyEnding, NightlySummary } from "./summary.ts";
 
@@ -48,8 +49,10 @@ function failuresOfJob(job: PlannedJob, result: JobResult, isCutShort: boolean):
   // A violation always counts. What the job left undecided counts as left undecided by the nightly run.
   if (isCutShort && (result.status === "not run" || result.status === "ended early"))
     return properties.filter(({ verdict }) => verdict !== "unknown");
-  const how = result.detail === "" ? result.status : `${result.status}: ${result.detail}`;
-  return [...properties, { property: result.status, verdict: "unknown", summary: how, job, result }];
+  return [
+    ...properties,
+    { property: result.status, verdict: "unknown", summary: describeStatus(result), job, result },
+  ];
 }
 
 /** Without seeds and faults, because the same defect shows with several of them. */

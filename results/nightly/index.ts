@@ -2,4 +2,11 @@ export { causesOf, failuresOf, goneSince, nightlyRunBefore } from "./failures.ts
 export * from "./journal.ts";
 export * from "./nightly-directory.ts";
 export * from "./summary.ts";
-export { countsOf, endingSentence, headline, headlineSoFar } from "./summary-words.ts";
+export {
+  countsOf,
+  describeStatus,
+  notCovered,
+  endingSentence,
+  headline,
+  headlineSoFar,
+} from "./summary-words.ts";

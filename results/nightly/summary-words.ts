@@ -1,10 +1,10 @@
 import type { Outcome } from "../../checkers/verdict.ts";
 import type { NightlyState } from "./journal.ts";
-import type { NightlySummary } from "./summary.ts";
+import type { JobStatus, JobSummary, NightlyCoverage, NightlySummary } from "./summary.ts";
 
 /** Sentences that all forms of a summary share. */
 
-/** "16 of 20 jobs hold, 1 violated, 1 met a known defect, 2 unknown". */
+/** "16 of 20 jobs hold, 1 violated, 1 hit a known defect, 2 unknown". */
 export function countsOf({ jobs }: Pick<NightlySummary, "jobs">): string {
   const holding = jobs.filter(({ verdict }) => verdict === "holds").length;
   return [
@@ -13,9 +13,9 @@ export function countsOf({ jobs }: Pick<NightlySummary, "jobs">): string {
   ].join(", ");
 }
 
-/** "2 violated", "1 met a known defect", "3 unknown": only those that occur. */
+/** "2 violated", "1 hit a known defect", "3 unknown": only those that occur. */
 function failedCounts(jobs: readonly { readonly verdict: Outcome }[]): readonly string[] {
-  const words = { violated: "violated", "known-defect": "met a known defect", unknown: "unknown" } as const;
+  const words = { violated: "violated", "known-defect": "hit a known defect", unknown: "unknown" } as const;
   return Object.entries(words).flatMap(([verdict, word]) => {
     const count = jobs.filter((job) => job.verdict === verdict).length;
     return count === 0 ? [] : [`${count} ${word}`];
@@ -62,4 +62,26 @@ export function endingSentence({ ending, jobs }: NightlySummary): string {
     case "the disk is full":
       return ` The disk is full: ${jobsLeft}. Free some space and run the same command again to resume it.`;
   }
+}
+
+/** What a nightly run has not covered, whether or not its plan asks for it. */
+export function notCovered({ never, unplanned }: NightlyCoverage): readonly string[] {
+  return [...never, ...unplanned];
+}
+
+const adviceByStatus: Record<JobStatus, string> = {
+  done: "See its report.",
+  hung: "Raise its `limit` in the plan, or lower --processors.",
+  "out of memory": "Give it less `time`, a lower `rate` or smaller bounds in the plan.",
+  crashed: "See its file in the folder logs, and repeat its command.",
+  "ended early": "Run the plan again, with more --time if that was up.",
+  "could not start": "Remove that cause, and run the plan again.",
+  refused: "Correct its options in the plan.",
+  "not run": "Run the plan with more --time or --memory.",
+};
+
+/** Why a job has no verdict, and what to change. */
+export function describeStatus({ status, detail }: Pick<JobSummary, "status" | "detail">): string {
+  const reason = detail === "" ? status : `${status}: ${detail}`;
+  return `${reason}. ${adviceByStatus[status]}`;
 }

@@ -6,8 +6,8 @@ import { z } from "zod";
  */
 export type SynchronizationCounts = { readonly [kind in "DIFF" | "TRUNC" | "SNAP"]: number };
 
-/** A period in which clients wrote and no write was acknowledged, in ms of the run's time. */
-export interface WriteGap {
+/** A period in which a client waited and no write completed, in ms of the run's time. */
+export interface WriteOutage {
   readonly ms: number;
   readonly fromMs: number;
 }
@@ -40,8 +40,8 @@ export interface RunEvidence {
   readonly expiredSessions: number;
   /** Operations with an unknown outcome. */
   readonly unanswered: number;
-  /** The longest time without an acknowledged write; absent if there were no writes. */
-  readonly longestWriteGap?: WriteGap;
+  /** Absent if there were no writes. */
+  readonly longestOutage?: WriteOutage;
   /** Plain reads that missed an acknowledged write, as ZooKeeper allows; null if no checker counted them. */
   readonly staleReads: number | null;
   /** The same for reads after a sync (ZOOKEEPER-1675). */
@@ -105,10 +105,10 @@ export const runEvidenceSchema: z.ZodType<RunEvidence> = z.object({
   movedSessions: count,
   expiredSessions: count,
   unanswered: count.describe("operations with an unknown outcome"),
-  longestWriteGap: z
+  longestOutage: z
     .object({ ms: count, fromMs: count })
     .exactOptional()
-    .describe("the longest time without an acknowledged write"),
+    .describe("the longest time in which a client waited and no write completed"),
   staleReads: count.nullable(),
   staleSyncedReads: count.nullable(),
   milestones: z.array(z.string()).exactOptional().describe("rare things that a server has logged"),

@@ -90,7 +90,7 @@ export interface RunManifest extends ManifestBase {
   } & {
     /** Trials whose fault waited for a packet that did not come again. They do not count as tried. */
     readonly missed: number;
-    /** Trials that failed, but not with fresh copies. */
+    /** Trials that failed, but not with fresh processes of the program. */
     readonly unconfirmed: number;
     /** The scenario of this run, and the faults that were added to it. */
     readonly scenario: string;

@@ -23,7 +23,7 @@ export function headlineOf(verdicts: readonly Verdict[]): string {
     case "known-defect":
       return `No guarantee was broken, but the servers showed a known defect: ${worst.detail}`;
     case "unknown":
-      return `Nothing was found broken, but ${worst.name} is undecided: ${worst.detail}`;
+      return `Inconclusive (${worst.name}): ${worst.detail}`;
     case "holds": {
       const tested = verdicts.filter(({ vacuous }) => vacuous !== true).length;
       return tested === 0 ? "Nothing was tested." : `All ${tested} properties that this run tested hold.`;

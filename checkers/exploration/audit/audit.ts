@@ -253,7 +253,7 @@ export class Audit {
 function responseOf(
   question: AuditQuestion,
   run: PlainRun,
-  answer: AuditQuestion["response"] = question.answer,
+  answer: AuditQuestion["answer"] = question.answer,
 ): string {
   try {
     return run.call(() => answer(run));

@@ -3,7 +3,7 @@ import {
   checkundefinedtep,
   vacuous,
   type Action,
-  type Analysis,
+  type PropertyResult,
   type Model,
   type Now,
   type Value,
@@ -28,7 +28,7 @@ export interface Condition {
   readonly name: string;
   readonly author: unknown;
   readonly parameters: readonly (readonly Value[])[];
-  readonly test: (now: Now<unknown>, ...parameters: readonly Value[]) => Analysis;
+  readonly test: (now: Now<unknown>, ...parameters: readonly Value[]) => PropertyResult;
 }
 
 /** A step as the engine has found and checked it. */
@@ -42,14 +42,14 @@ export interface ClaimedStep extends PlainStep {
 /** What a condition says. `claimed` is the engine's result. */
 export function aboutCondition(
   { name, author, parameters, test }: Condition,
-  claimed?: Analysis,
+  claimed?: PropertyResult,
 ): AuditQuestion {
   const answer = ({ now }: PlainRun): string => wordFor(forAll(parameters, (list) => test(now, ...list)));
   return { name, author, answer, ...(claimed === undefined ? {} : { claim: () => wordFor(claimed) }) };
 }
 
-function wordFor(analysis: Analysis): string {
-  return analysis === vacuous ? "vacuous" : String(analysis);
+function wordFor(evaluation: PropertyResult): string {
+  return evaluation === vacuous ? "vacuous" : String(evaluation);
 }
 
 /** Which steps some actions take, which of them leave the constraint, and which break each step property. */

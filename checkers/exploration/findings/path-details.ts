@@ -1,8 +1,8 @@
 import {
-  analysisOf,
+  toPropertyResult,
   vacuous,
   type BreachDescription,
-  type Analysis,
+  type PropertyResult,
   type Model,
   type Picture,
   type Source,
@@ -73,13 +73,13 @@ export function detailsOf(model: Model<unknown>, path: Counterexample): PathDeta
   const ofStates = (
     { name, meaning }: { readonly name: string; readonly meaning?: string },
     kind: CheckedProperty["kind"],
-    evaluate: (step: number) => Analysis | BrokenFor,
+    evaluate: (step: number) => PropertyResult | BrokenFor,
   ): CheckedProperty => {
     const broken: { [step: number]: BrokenFor } = {};
     const values = states.map((_, step) => {
-      const analysis = unlessFailing(() => evaluate(step));
-      if (typeof analysis !== "object") return typeof analysis === "boolean" ? analysis : null;
-      broken[step] = analysis;
+      const evaluation = unlessFailing(() => evaluate(step));
+      if (typeof evaluation !== "object") return typeof evaluation === "boolean" ? evaluation : null;
+      broken[step] = evaluation;
       return false;
     });
     return { name, ...(meaning === undefined ? {} : { meaning }), kind, values, broken };
@@ -132,16 +132,16 @@ function checked(
   lists: Lists,
   states: readonly unknown[],
   taken: readonly unknown[],
-): Analysis | BrokenFor {
+): PropertyResult | BrokenFor {
   let isTested = false;
   for (const list of lists) {
     const given = [...states, ...list, ...taken];
-    const analysis = analysisOf(holds(...given));
-    if (analysis === false) {
+    const evaluation = toPropertyResult(holds(...given));
+    if (evaluation === false) {
       const of = list.map((value) => showValue(encodeValue(value))).join(", ");
       return { of, ...whyFalse(holds, given, states.length) };
     }
-    isTested ||= analysis === true;
+    isTested ||= evaluation === true;
   }
   return isTested ? true : vacuous;
 }

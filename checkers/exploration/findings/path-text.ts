@@ -80,8 +80,8 @@ function loopLines(loop: NonNullable<Counterexample["loop"]>, steps: number): re
     calls.length === 0 ? [] : [`${what}: ${calls.join(", ")}`];
   return [
     describeReturn(loop, steps),
-    ...line("always possible and never taken", loop.enabledAlways),
-    ...line("possible again and again and never taken", loop.enabledSometimes),
+    ...line("always enabled and never taken", loop.enabledAlways),
+    ...line("enabled infinitely often and never taken", loop.enabledSometimes),
   ];
 }
 

@@ -80,7 +80,7 @@ export function replay(definition: ModelDefinition, trace: Trace): TraceReplay {
     detail: `the model has changed: ${detail}`,
   });
   let state: unknown = model.initial.find((each) => same(each, counterexample.initial));
-  if (state === undefined) return changed("the initial state of the trace is none any more");
+  if (state === undefined) return changed("the trace's first state is no longer an initial state");
   let before: unknown = state;
   for (const [index, { action: name, parameters, state: recorded }] of counterexample.steps.entries()) {
     const at = `step ${index + 1}, ${name}`;
@@ -98,7 +98,9 @@ export function replay(definition: ModelDefinition, trace: Trace): TraceReplay {
     steps.push({ action: name, parameters, changes });
     if (!same(next, recorded)) {
       const first = changesBetween(layout, decodeValue(recorded), next)[0];
-      return changed(`${at}: it leads elsewhere, first in ${first?.entry ?? "the state's variables"}`);
+      return changed(
+        `${at}: it leads to a different state; the first difference is in ${first?.entry ?? "the state's variables"}`,
+      );
     }
     before = state;
     state = next;

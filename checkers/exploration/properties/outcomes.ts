@@ -1,4 +1,9 @@
-import { analysisOf, vacuous, type Analysis, type Now } from "../../../model/specification/index.ts";
+import {
+  toPropertyResult,
+  vacuous,
+  type PropertyResult,
+  type Now,
+} from "../../../model/specification/index.ts";
 import type { Ids } from "../states/packing.ts";
 import { Novelty } from "../steps/novelty.ts";
 import type { Recorder } from "../steps/read-recorder.ts";
@@ -51,10 +56,10 @@ export class Outcomes {
     recorder: Recorder,
     ids: Ids,
     seesGhosts: boolean,
-    evaluate: (now: Now<unknown>) => Analysis,
+    evaluate: (now: Now<unknown>) => PropertyResult,
   ): number {
-    const analysis = analysisOf(recorder.evaluate(ids, seesGhosts, evaluate));
-    const leaf = analysis === vacuous ? outcome.vacuous : analysis ? outcome.true : outcome.false;
+    const evaluation = toPropertyResult(recorder.evaluate(ids, seesGhosts, evaluate));
+    const leaf = evaluation === vacuous ? outcome.vacuous : evaluation ? outcome.true : outcome.false;
     if (!this.isDirect) this.root = this.#trie.insert(this.root, recorder.reads, recorder.ids, leaf);
     this.#noteReads(recorder.ids);
     return leaf;

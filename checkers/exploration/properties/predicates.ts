@@ -2,7 +2,7 @@ import {
   forAll,
   truthOf,
   vacuous,
-  type Analysis,
+  type PropertyResult,
   type Model,
   type Now,
 } from "../../../model/specification/index.ts";
@@ -23,7 +23,7 @@ import type { Knowledge } from "./property-knowledge.ts";
 export interface Predicate {
   readonly name: string;
   readonly kind: "invariant" | "witness" | "stuttering" | "observer" | "constraint";
-  readonly evaluate: (now: Now<unknown>) => Analysis;
+  readonly evaluate: (now: Now<unknown>) => PropertyResult;
   /** The function that the model's author wrote. */
   readonly author: unknown;
   /** The flag to set when the condition is true: for an invariant "exercised", for a witness "seen"; -1 if there is none. */
@@ -113,8 +113,8 @@ export class Predicates {
    * What the search has claimed about a state that it expands, whether it checked the state or skipped it: no invariant is false, the
    * constraint is true, and the flags know of every invariant that it exercises and every witness that it shows.
    */
-  claims(ids: Ids): (readonly [Condition, Analysis])[] {
-    return [...this.#firsts.keys()].flatMap((whole): (readonly [Condition, Analysis])[] => {
+  claims(ids: Ids): (readonly [Condition, PropertyResult])[] {
+    return [...this.#firsts.keys()].flatMap((whole): (readonly [Condition, PropertyResult])[] => {
       const parts = [...this.all.keys()].filter((p) => this.all[p]!.whole === whole);
       const { kind, trueFlag } = this.all[parts[0]!]!;
       if (kind === "constraint") return [[whole, true]];
@@ -238,7 +238,7 @@ export function statePredicates({ invariants = [], witnesses = [] }: Model<unkno
 
 /** A predicate that shows each state to a function, unless the function has seen the parts that it reads. */
 export function observerPredicate(observe: (now: Now<unknown>) => void): Predicate {
-  const evaluate = (now: Now<unknown>): Analysis => (observe(now), vacuous);
+  const evaluate = (now: Now<unknown>): PropertyResult => (observe(now), vacuous);
   return { name: "the observer", kind: "observer", evaluate, author: observe, trueFlag: -1, falseFlag: -1 };
 }
 

@@ -1,9 +1,9 @@
 import {
   fixedLists,
-  analysisOf,
+  toPropertyResult,
   parameterFunctions,
   vacuous,
-  type Analysis,
+  type PropertyResult,
   type Model,
   type Now,
   type StepProperty,
@@ -26,7 +26,7 @@ import { Trie } from "../steps/trie.ts";
 /** A step property with one of its parameter lists. */
 interface Part {
   readonly name: string;
-  readonly evaluate: (before: Now<unknown>, after: Now<unknown>, taken: Taken) => Analysis;
+  readonly evaluate: (before: Now<unknown>, after: Now<unknown>, taken: Taken) => PropertyResult;
   /** The function that the model's author wrote. */
   readonly author: unknown;
   /** True if the property takes the action as an argument. */
@@ -323,8 +323,8 @@ function stutteringOf(
     // With one object on both sides, `equal(before.votes, after.votes)` would read nothing.
     const after = recorder.another(0);
     try {
-      const analysis = together(actions.map((taken) => analysisOf(evaluate(now, after, taken))));
-      return !hasLooked && analysis;
+      const evaluation = together(actions.map((taken) => toPropertyResult(evaluate(now, after, taken))));
+      return !hasLooked && evaluation;
     } catch {
       return false;
     }
@@ -343,9 +343,9 @@ function trackedTaken(look: () => Taken): Taken {
   };
 }
 
-function together(analyses: readonly Analysis[]): Analysis {
-  if (analyses.includes(false)) return false;
-  return analyses.includes(true) ? true : vacuous;
+function together(evaluations: readonly PropertyResult[]): PropertyResult {
+  if (evaluations.includes(false)) return false;
+  return evaluations.includes(true) ? true : vacuous;
 }
 
 /** True if a property takes one more argument than the states and its parameters: the action of the step. */

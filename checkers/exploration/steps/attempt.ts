@@ -71,7 +71,7 @@ function reasonOf(error: unknown): string {
     return `structuredClone cannot copy a finite set, and need not, as sets never change (${error.message})`;
   }
   if (error instanceof RangeError && error.message.includes("call stack")) {
-    return "does not end: a value contains itself, or a function calls itself again and again";
+    return "does not end: a value contains itself, or a function recurses without end";
   }
   return error.message;
 }

@@ -109,9 +109,9 @@ class Naive {
       for (const property of this.#model.stepProperties ?? []) {
         const { name } = property;
         const before = path.step.state as Now<unknown>;
-        const analysis = checkundefinedtep(property, before, step.state as Now<unknown>, step);
-        if (analysis === true) this.#exercised.add(name);
-        if (analysis === false) this.#break(name, after);
+        const evaluation = checkundefinedtep(property, before, step.state as Now<unknown>, step);
+        if (evaluation === true) this.#exercised.add(name);
+        if (evaluation === false) this.#break(name, after);
       }
       this.#visit(after, next);
     }
@@ -137,9 +137,9 @@ class Naive {
     for (const { name, seen } of this.#model.witnesses ?? []) if (seen(state)) this.#exercised.add(name);
     for (const invariant of this.#model.invariants ?? []) {
       const { name } = invariant;
-      const analysis = checkundefinedtate(invariant, state);
-      if (analysis !== false && analysis !== vacuous) this.#exercised.add(name);
-      if (analysis !== false) continue;
+      const evaluation = checkundefinedtate(invariant, state);
+      if (evaluation !== false && evaluation !== vacuous) this.#exercised.add(name);
+      if (evaluation !== false) continue;
       this.#break(name, path);
       return;
     }

@@ -82,7 +82,7 @@ const parameterLists = [
 ];
 
 /** `$ALL` is every variable but the ghosts and the clock, so nearly any wrong state can change a verdict that hashes it. */
-const analyses = [
+const evaluations = [
   "$ONE !== $LIMIT",
   "$ONE + $OTHER <= $LIMIT",
   "$ONE === 0 ? vacuous : $OTHER < $LIMIT",
@@ -104,8 +104,8 @@ function plans(theme: Theme, isOdd: boolean): fc.Arbitrary<Plan> {
   const hasGhosts = theme.statements.some((text) => mentions(text, "ghost"));
   const observed = (readings: Text): Text =>
     hasGhosts ? fc.oneof(readings, fc.constantFrom("now.ghost", "now.trail[s]")) : readings;
-  const analysis = (readings: Text): Text =>
-    filled(fc.constantFrom(...analyses), {
+  const evaluation = (readings: Text): Text =>
+    filled(fc.constantFrom(...evaluations), {
       ONE: observed(readings),
       OTHER: observed(readings),
       LIMIT: fc.constantFrom("2", "1", "3", "4"),
@@ -127,8 +127,8 @@ function plans(theme: Theme, isOdd: boolean): fc.Arbitrary<Plan> {
     serverCount: sometimes(fc.constant(3), 2, 5),
     ticks: sometimes(fc.integer({ min: 50, max: 300 }), 0, isAboutSymmetry ? 3 : 6),
     actions: fc.array(action, { minLength: 2, maxLength: 4 }),
-    invariants: fc.array(analysis(ofNow), { minLength: 1, maxLength: 2 }),
-    stepProperties: sometimes(fc.array(analysis(ofBoth), { maxLength: 2 }), [], 3),
+    invariants: fc.array(evaluation(ofNow), { minLength: 1, maxLength: 2 }),
+    stepProperties: sometimes(fc.array(evaluation(ofBoth), { maxLength: 2 }), [], 3),
     witnesses: fc.array(observed(ofNow), { maxLength: 2 }),
     constraint: sometimes(test, "", 5),
     options: fc.record({ symmetry, view: coin(2), deadlock: coin(5) }),
@@ -157,9 +157,9 @@ function actionText({ lists, guard, statements, ending }: ActionPlan, index: num
   return `action("Act${index}", ${lists}, (now, next, s, t) => {\n    ${body}\n  })`;
 }
 
-function propertyText(kind: string, states: string, analysis: string, index: number): string {
-  const head = mentions(analysis, "s") ? `each(S), (${states}, s)` : `(${states})`;
-  return `${kind}("${kind}${index}", ${head} => ${analysis})`;
+function propertyText(kind: string, states: string, evaluation: string, index: number): string {
+  const head = mentions(evaluation, "s") ? `each(S), (${states}, s)` : `(${states})`;
+  return `${kind}("${kind}${index}", ${head} => ${evaluation})`;
 }
 
 function field(name: string, items: readonly string[]): string {

@@ -37,7 +37,16 @@ const seen = (version: number, number: number, f = "read"): RecipeScript =>
   call(f, null, { version, number });
 const read = (value: Json): RecipeScript => call("read", null, value);
 
-type About = "queue" | "-id" | "list-" | "lists-" | "forgery" | "sum" | "balance" | "configuration" | "value";
+type About =
+  | "queue"
+  | "-id"
+  | "list-"
+  | "lists-"
+  | "failing-multi"
+  | "sum"
+  | "balance"
+  | "configuration"
+  | "value";
 
 /** The rules of queues, ids, lists, accounts and registers. */
 export const dataRules: Record<Extract<RecipeKind, `${string}${About}${string}`>, RecipeRule> = {

@@ -66,12 +66,12 @@ const table = [
   [
     "watches",
     "c1 create /d; c2 addWatch /d persistent-recursive; c1 create /d/a; c2 exists /d",
-    "the recursive watch on /d, set by addWatch /d (event 4) at zxid 1:1, did not tell the change at zxid 1:2 of /d/a before event 9 showed it: NodeCreated is missing",
+    "the recursive watch on /d, set by addWatch /d (event 4) at zxid 1:1, did not fire for the change at zxid 1:2 of /d/a before event 9 showed it: NodeCreated is missing",
   ],
   [
     "watches",
     "c1 create /a; c2 gets NodeCreated /a",
-    "session 0x2 was told NodeCreated /a of zxid 1:1, for which it had no watch: it was never set, or has fired before, or had something else to tell first",
+    "session 0x2 was told NodeCreated /a of zxid 1:1, for which it had no watch: it was never set, had already fired, or had to fire for an earlier change",
   ],
   [
     "session-end",
@@ -127,12 +127,12 @@ const table = [
   [
     "sequential-nodes",
     "c1 create /a persistent-sequential; c1 create /b persistent-sequential -> path=/b0000000000",
-    "create /a (event 1) and create /b (event 3) were both given the number 0",
+    "create /a (event 1) and create /b (event 3) both got the sequence number 0",
   ],
   [
     "sequential-nodes",
     "c1 create /a persistent-sequential -> path=/a2147483647; c1 create /b persistent-sequential -> path=/b2147483647",
-    "create /a (event 1) and create /b (event 3) were both given the number 2147483647, at which releases from 3.6.0 on stop counting",
+    "create /a (event 1) and create /b (event 3) both got the sequence number 2147483647, at which releases from 3.6.0 on stop counting",
   ],
   [
     "session-order",
@@ -147,12 +147,12 @@ const table = [
   [
     "watches",
     "c1 create /a; c2 getData /a watch; c1 delete /a; c2 exists /a",
-    "the data watch on /a, set by getData /a (event 4) at zxid 1:1, did not tell the change at zxid 1:2 before event 9 showed it: NodeDeleted is missing",
+    "the data watch on /a, set by getData /a (event 4) at zxid 1:1, did not fire for the change at zxid 1:2 before event 9 showed it: NodeDeleted is missing",
   ],
   [
     "watches",
     "c1 create /a; c2 gets NodeCreated /a zxid=none",
-    "session 0x2 was told NodeCreated /a without a zxid, for which it had no watch: it was never set, or has fired before, or had something else to tell first",
+    "session 0x2 was told NodeCreated /a without a zxid, for which it had no watch: it was never set, had already fired, or had to fire for an earlier change",
   ],
   ["synced-reads", "c1 create /a", "no read followed a sync"],
   [

@@ -21,14 +21,14 @@ test.each<[readonly CallsRow[], unknown]>([
   [
     [write(1), read(null)],
     [
-      "cas-register: no order explains 2 operations",
+      "cas-register: not linearizable: no order explains 2 operations",
       "read -> null (process 1, events 2-3) can't be explained together with write 1 (process 0, events 0-1), starting from null",
     ],
   ],
   [
     [readKey("a", 1), readKey("b", 1)],
     [
-      'cas-register, 2 independent keys: key "a": no order explains 1 operation; also violated: key "b"',
+      'cas-register, 2 independent keys: key "a": not linearizable: no order explains 1 operation; also violated: key "b"',
       "read -> 1 (process 0, events 0-1) can't be explained whatever else happened, starting from null",
     ],
   ],

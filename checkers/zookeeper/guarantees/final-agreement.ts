@@ -14,7 +14,7 @@ import { GuaranteeCheck } from "../../guarantee-check.ts";
 export function checkFinalReads(history: ZookeeperHistory): Verdict {
   const guarantee = new GuaranteeCheck(
     "final-agreement",
-    "When all faults are undone and nobody writes, all servers show the same.",
+    "After all faults and writes have ended, all servers return the same data.",
   );
   const last = new Map<string, Map<string, Step>>();
   const lastWrite = history.steps.findLastIndex((step) => step.isWrite && step.op !== "closeSession");
@@ -42,7 +42,7 @@ export function checkFinalReads(history: ZookeeperHistory): Verdict {
       });
     }
   }
-  return guarantee.verdict("all servers show the same at the end", "pairs of final reads");
+  return guarantee.verdict("all servers return the same data at the end", "pairs of final reads");
 }
 
 /** The fields of a Stat that have to agree. The counts of children are left out, because sessions may still end. */

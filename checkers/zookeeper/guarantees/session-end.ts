@@ -9,7 +9,7 @@ import { referTo } from "./describe.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { placeOfEvent } from "../../event-names.ts";
 
-/** A session that ended by itself, according to the replay. */
+/** A session that exited unexpectedly, according to the replay. */
 export interface Expiry {
   readonly session: string;
   readonly zxid: Zxid;
@@ -37,7 +37,7 @@ export interface ExpiryOptions {
 export class SessionEndCheck {
   readonly guarantee: GuaranteeCheck = new GuaranteeCheck(
     "session-end",
-    "A session that has ended does nothing any more, and it does not end before its timeout.",
+    "No operation succeeds after its session has ended, and no session expires before its timeout.",
   );
   /** By session: the index of the event that reported its end. */
   readonly #ended = new Map<string, number>();

@@ -60,7 +60,7 @@ export class SessionOrderCheck {
 export class VersionOrderCheck {
   readonly guarantee: GuaranteeCheck = new GuaranteeCheck(
     "session-order-by-version",
-    "The version of a znode never falls while one session looks at it.",
+    "A session never sees the version of a znode decrease.",
   );
   readonly #mortalPaths: ReadonlySet<string>;
   /** By session and path. */

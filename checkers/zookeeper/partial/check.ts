@@ -48,7 +48,7 @@ export function analyzePartial(history: ZookeeperHistory, options: PartialOption
     checkKnownWatches(history, facts).verdict("watches report known changes, once and in time", "events"),
     ...[...ofOrder.values()].map((parts) => ({ ...together(parts), ...combinedFindings(parts) })),
     checkResumedSessions(history).verdict(
-      "a server has all that a client saw before it came",
+      "each server is at least as recent as the clients that it accepts",
       "resumed sessions",
     ),
     checkEpochs(history, clockErrorMs),
@@ -107,7 +107,7 @@ function coverageOf(
   };
   const share = Math.floor((100 * counts.written) / Math.max(1, counts.transactions));
   const detail = [
-    `The history is partial: ${counts.answered} answers of ${counts.servers} ${counts.servers === 1 ? "server" : "servers"}, with ${counts.gaps} ${counts.gaps === 1 ? "gap" : "gaps"}.`,
+    `The history is partial: ${counts.answered} responses of ${counts.servers} ${counts.servers === 1 ? "server" : "servers"}, with ${counts.gaps} ${counts.gaps === 1 ? "gap" : "gaps"}.`,
     `It has the requests of ${share} % of the ${counts.transactions} transactions in its time${logged === 0 ? "" : `, and the log has ${logged} transactions`}.`,
     ...(counts["not checked"] === 0 ? [] : [`${counts["not checked"]} operations are not checked.`]),
     ...(hasOneClock ? [] : ["Only zxids order what different servers did."]),

@@ -27,7 +27,7 @@ export function referToChange({ type, after, zxid, shownBy }: KnownChange): Chan
 export function checkFacts(facts: HistoryFacts, writes: readonly Step[]): GuaranteeCheck {
   const guarantee = new GuaranteeCheck(
     "consistent-facts",
-    "What answers and events show of a znode at a zxid never contradicts what others show.",
+    "All responses and watch events agree on the state of a znode at each zxid.",
   );
   for (const [path, own] of facts.byPath) {
     guarantee.checked(own.sightings.length + own.presences.length + own.lists.length);

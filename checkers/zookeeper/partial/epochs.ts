@@ -33,7 +33,10 @@ export function outlastsFailover(timesNs: readonly number[], sinceNs: number, cl
 
 /** Finds servers that keep serving an old epoch. That is `unknown`, because traffic does not show their settings. */
 export function checkEpochs(history: ZookeeperHistory, clockErrorMs: number | undefined): Verdict {
-  const guarantee = new GuaranteeCheck("one-epoch", "Two epochs serve side by side only during a failover.");
+  const guarantee = new GuaranteeCheck(
+    "one-epoch",
+    "Two epochs serve at the same time only during a failover.",
+  );
   const timeOf = ({ index }: OtherResponse): number => history.events.timeAt(index);
   const eventOf = ({ index }: OtherResponse): EventReference => new EventReference(history.events, index);
   const terms = [

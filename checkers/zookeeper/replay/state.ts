@@ -47,7 +47,7 @@ export interface Happening {
   readonly place: TransactionPlace;
 }
 
-/** A session that ended by itself, according to the replay. */
+/** A session that exited unexpectedly, according to the replay. */
 export interface SessionEnding {
   readonly session: string;
   readonly place: TransactionPlace;

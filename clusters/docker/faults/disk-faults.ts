@@ -10,7 +10,7 @@ import { logWrites, probeTrace } from "./log-writes.ts";
 import { repair, restartAndRepair } from "./repair.ts";
 
 export const powerCut: FaultEntry = {
-  how: "data on an ext4 of their own, which is cut off from its loop device",
+  how: "the server's ext4 file system is shut down without a flush",
   mechanisms: lifeMechanisms,
   needs: "disks",
   probe: probeDisks,
@@ -18,7 +18,7 @@ export const powerCut: FaultEntry = {
 };
 
 export const diskFull: FaultEntry = {
-  how: "data on an ext4 of their own, which is filled",
+  how: "the server's ext4 file system is filled",
   mechanisms: [diskSpace],
   needs: "disks",
   probe: probeDisks,

@@ -34,7 +34,7 @@ async function found(
   return (await hindranceIn(["s1"], ensemble))?.message;
 }
 
-test("blames servers that nothing hinders, including one that ended by itself", async () => {
+test("blames servers that nothing hinders, including one that exited unexpectedly", async () => {
   expect(await found({})).toBeUndefined();
   expect(await found({ running: false, exitCode: 1 })).toBeUndefined();
 });
@@ -48,7 +48,7 @@ test.each([
   [{ running: false, exitCode: 137 }, {}, "was killed by somebody else (SIGKILL)"],
   [{ running: false, exitCode: 143 }, {}, "was stopped by somebody else (SIGTERM)"],
   [{ paused: true }, {}, "is still frozen"],
-  [{ isLimited: true }, {}, "still has only a share of a processor"],
+  [{ isLimited: true }, {}, "is still CPU-throttled"],
   [{}, { killed: true }, "was stopped by a fault and could not be started again"],
   [{}, { isFiltered: () => Promise.resolve(true) }, "still has a packet filter"],
   [

@@ -5,7 +5,7 @@ import { probeTable } from "./packets.ts";
 
 /** The interposer beside the receiver holds messages of certain types. */
 export const hold: FaultEntry = {
-  how: "a process beside each server passes on what the others send it, and keeps single messages",
+  how: "a sidecar proxy relays each server's messages, and holds back single ones",
   // If zabcheck dies, the interposer lets everything pass.
   mechanisms: [],
   needs: "messages",

@@ -85,5 +85,5 @@ export async function probeTrace({
 strace -qq -o /tmp/trace -e inject=openat:error=EIO -p $! 2>/tmp/error
     grep -q INJECTED /tmp/trace || { cat /tmp/error; false; }`;
   const { code, output } = await tryOut(engine, labels, { image: toolsImage, script, host: traceHost });
-  return code === 0 ? undefined : `strace works in no container here: ${oneLine(output)}`;
+  return code === 0 ? undefined : `strace does not work in containers on this machine: ${oneLine(output)}`;
 }

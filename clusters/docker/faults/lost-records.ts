@@ -1,4 +1,4 @@
-import { type Repair, type Zxid, epochOf, formatZxid, makeZxid } from "../../../model/index.ts";
+import { type Repair, type Zxid, epochOf, formatZxid, plural, makeZxid } from "../../../model/index.ts";
 import { bufferSource, ProtocolError, readLog } from "../../protocol/index.ts";
 
 /**
@@ -21,7 +21,7 @@ export function lostRecords(
   const unread = [...behind].filter((zxid) => !readable.has(zxid));
   if (unread.length > 0) {
     const zxid = Math.min(...unread);
-    const summary = `${unread.length} records follow a torn record, from ${formatZxid(zxid)} on`;
+    const summary = `${plural(unread.length, "record follows", "records follow")} a torn record, from ${formatZxid(zxid)} on`;
     return { kind: "records-behind-end", zxid, lastZxid: Math.max(...unread), summary };
   }
   let before = newest;

@@ -22,12 +22,12 @@ export const packets: Mechanism = {
 const address = "192.0.2.255";
 const dropping: PacketFilter = { ...openFilter, dropFrom: [address] };
 
-export const partition: FaultEntry = entry("iptables beside the server drops what arrives", dropping);
+export const partition: FaultEntry = entry("iptables in a sidecar drops incoming packets", dropping);
 export const reset: FaultEntry = {
-  ...entry("iptables beside the server answers with resets", { ...openFilter, resetFrom: [address] }),
+  ...entry("iptables in a sidecar answers with resets", { ...openFilter, resetFrom: [address] }),
   mechanisms: [cuts, packets],
 };
-export const loss: FaultEntry = entry("iptables beside the server drops at random", {
+export const loss: FaultEntry = entry("iptables in a sidecar drops at random", {
   ...openFilter,
   loseFrom: [{ address, share: 0.5 }],
 });
@@ -58,5 +58,5 @@ export async function probeTable(place: ProbedEngine, table: string): Promise<st
   const { engine, labels, toolsImage } = place;
   const { code, output } = await tryOut(engine, labels, { image: toolsImage, script, host, env });
   if (code === 0) return undefined;
-  return `iptables works in no container here, neither by nftables nor by the old tables: ${oneLine(output)}`;
+  return `neither iptables-nft nor iptables-legacy works in containers on this machine: ${oneLine(output)}`;
 }

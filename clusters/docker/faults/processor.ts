@@ -17,15 +17,15 @@ export const processor: Mechanism = {
     else limits.set(member, share);
   },
   async hindrance(member) {
-    return (await member.state()).isLimited ? "still has only a share of a processor" : undefined;
+    return (await member.state()).isLimited ? "is still CPU-throttled" : undefined;
   },
 };
 
 export const cpuThrottle: FaultEntry = {
-  how: "the kernel's quota of processor time for the container",
+  how: "a CPU quota for the container",
   mechanisms: [processor],
   async probe({ engine }) {
     const { CpuCfsQuota } = (await engine.info()) as { CpuCfsQuota?: boolean };
-    return CpuCfsQuota === true ? undefined : "the Docker host's kernel knows no quotas of processor time";
+    return CpuCfsQuota === true ? undefined : "the Docker host's kernel does not support CPU quotas";
   },
 };

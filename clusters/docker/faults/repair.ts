@@ -152,7 +152,9 @@ async function repairLog(member: DockerServer, ensemble: DockerEnsemble): Promis
 }
 
 function outcome(emptied: boolean): string {
-  return emptied ? "Its data were emptied, and it got all of it from its leader." : "It was left as it is.";
+  return emptied
+    ? "Its data directory was wiped, and it resynchronized from the leader."
+    : "It was left as it is.";
 }
 
 /**

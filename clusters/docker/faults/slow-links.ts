@@ -68,7 +68,7 @@ async function start(member: DockerServer, words: string): Promise<string> {
 }
 
 export const delay: FaultEntry = {
-  how: "a process beside the server holds packets on a TUN device",
+  how: "a sidecar delays packets on a TUN device",
   // The process starts before the marks that route packets to it. When the fault is undone, the held packets are still sent.
   mechanisms: [slowLinks, packets],
   needs: "slow-links",

@@ -97,7 +97,7 @@ function releaseWanted(options: ImageOptions): string {
   if (options.release !== undefined) return requireRelease(options.release);
   const found = options.jars === undefined ? undefined : releaseOfJars(jarsIn(options.jars));
   if (found !== undefined) return found;
-  throw new InputError("an image of which release?", "give --release 3.9.4, or --jars DIR");
+  throw new InputError("no release was given for the image", "give --release 3.9.4, or --jars DIR");
 }
 
 async function gatherJars(

@@ -21,7 +21,10 @@ export async function checkRun(directory: string, flags: CheckFlags): Promise<Fi
     writer !== undefined &&
     livenessOf(writer) === "alive"
   )
-    throw new InputError(`${directory}: the run is still going on`, "wait for its end, or leave --save out");
+    throw new InputError(
+      `${directory}: the run is still in progress`,
+      "wait for its end, or leave --save out",
+    );
   const workload = flags.workload === undefined ? undefined : await loadWorkload(flags.workload);
   const began = performance.now();
   const history = await readHistory(run.file("history"), "zabcheck");

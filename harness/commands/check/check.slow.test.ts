@@ -158,7 +158,7 @@ describe("--as", () => {
   test("has a line in the help for every type", async () => {
     const known = [...namedSpecifications, ...namedChecks].map(({ name }) => name);
     expect(historyTypes.map(({ name }) => name).sort()).toEqual(known.sort());
-    expect(await main(["check", "--help"])).toBe(0);
+    expect(await main(["check", "--help-all"])).toBe(0);
     for (const format of formats) expect(stdout).toContain(format);
     for (const { name, operations, example } of historyTypes)
       expect(stdout).toContain(`\n  ${name.padEnd(20)}${operations}\n      ${example.join("\n      ")}\n`);
@@ -372,7 +372,7 @@ test.each([
     "wibble",
     "0 :invoke :wibble 1\n",
     "register",
-    "wibble:1: register knows no such call",
+    "wibble:1: register has no such operation",
   ],
   [
     "a value without end",

@@ -31,7 +31,7 @@ const pickedMax = 5;
 const lateWritesMax = 3;
 
 /**
- * Checks a register in an excerpt. If no order explains the responses, operations from before the excerpt may also have
+ * Checks a register in an excerpt. If not linearizable: no order explains the responses, operations from before the excerpt may also have
  * written each value that was seen. If that explains them, the violation is not certain.
  */
 export function decideRegister<State>(

@@ -10,6 +10,7 @@ import {
 } from "../../terminal/command-line.ts";
 import { GivenOptions } from "../../terminal/given-options.ts";
 import { knownDefectsOption } from "../../terminal/known-defects.ts";
+import { addShortHelp } from "../../terminal/short-help.ts";
 import { addVerbosity } from "../../terminal/summary.ts";
 import { workloadNames } from "../../workloads/index.ts";
 import type { CheckFlags } from "./flags.ts";
@@ -32,7 +33,10 @@ export function defineCheck(command: Command): void {
       "<file...>",
       "histories or packet captures, may be compressed with gzip, or a run: its directory, or latest; - is the standard input",
     )
-    .option("--as <type>", "the type of the history: one of the types below")
+    .option(
+      "--as <type>",
+      "the data type of the history, such as cas-register, set or queue; --help-all lists them",
+    )
     .option("--workload <module>", "for a run of your own workload: its file, which zabcheck executes")
     .option(
       "--format <format>",
@@ -100,18 +104,26 @@ export function defineCheck(command: Command): void {
     .addOption(resultsOption())
     .option("--json", "print one JSON object")
     .option("--report <file>", "write an HTML report about the (last) history");
-  addVerbosity(command)
-    .addHelpText("after", () => `\n${help()}`)
-    .action(async (files: readonly string[], flags: Omit<CheckFlags, "given">) => {
-      const { checkFiles } = await import("./check-command.ts");
-      const { endPipes } = await import("../../../checkers/readers/index.ts");
-      await checkFiles(
-        files.map((file) => (file === "-" ? "/dev/stdin" : file)),
-        { ...flags, given: new GivenOptions(command) },
-        command.parent?.args ?? [],
-      ).finally(endPipes);
-    });
+  addVerbosity(command);
+  addShortHelp(command, { common: commonFlags, short: () => shortHelp, full: () => `\n${help()}` });
+  command.action(async (files: readonly string[], flags: Omit<CheckFlags, "given">) => {
+    const { checkFiles } = await import("./check-command.ts");
+    const { endPipes } = await import("../../../checkers/readers/index.ts");
+    await checkFiles(
+      files.map((file) => (file === "-" ? "/dev/stdin" : file)),
+      { ...flags, given: new GivenOptions(command) },
+      command.parent?.args ?? [],
+    ).finally(endPipes);
+  });
 }
+
+const commonFlags = ["--as", "--initial", "--logs", "--election", "--report", "--json", "--verbose"];
+
+const shortHelp = `
+Examples:
+  zabcheck check latest
+  zabcheck check store/etcd/latest --as cas-register
+  zabcheck check zk1.pcap zk2.pcap zk3.pcap --logs zk1-data`;
 
 function parseServers(text: string): readonly string[] {
   const servers = text.split(",");

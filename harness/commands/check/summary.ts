@@ -23,7 +23,7 @@ import type { CheckFlags } from "./flags.ts";
 import { initialLine } from "./initial-value.ts";
 import { workloadOfRun } from "./run-beside.ts";
 
-/** What `zabcheck check` tells at its end. `words` are its arguments, from "check" on. */
+/** What `zabcheck check` prints at its end. `words` are its arguments, from "check" on. */
 export function checkTerminalSummary(
   checked: readonly FileOutcome[],
   flags: CheckFlags,

@@ -151,7 +151,7 @@ describe("diagnose", () => {
       "Nothing was found wrong in the 4 transactions on the disks. Service was not examined: add the servers' logs, or their responses to srvr.",
     );
     expect((await checkLogs(join(root, "s1"))).output.summary).toBe(
-      "It is unknown whether all is well: only one server was given, so there is nothing to compare.",
+      "Inconclusive: only one server was given, so there is nothing to compare.",
     );
   });
 
@@ -246,7 +246,7 @@ describe("disks of runs with known defects", () => {
     const checked = await checkLogs(join(cases, "12-torn-log-header"));
     expect(checked.code).toBe(2);
     expect(detailOf(checked, "logs-readable")).toMatch(
-      /warning: .*log.100000002 has no whole header.*the file ends 6 bytes into its header/,
+      /warning: .*log.100000002 has an incomplete header.*the file ends 6 bytes into its header/,
     );
   });
 });

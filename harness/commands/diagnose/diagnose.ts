@@ -51,7 +51,7 @@ export function defineDiagnose(command: Command): void {
     .option("--history <file>", "a history of the clients; every acknowledged write must be on a quorum")
     .option(
       "--voters <list>",
-      "the servers with a vote, such as s1,s2,s3 (default: from the configuration on the disks)",
+      "the voting servers, such as s1,s2,s3 (default: from the configuration on the disks)",
       (text: string) => text.split(",").filter((name) => name !== ""),
     )
     .option(
@@ -97,6 +97,11 @@ async function diagnoseCommand(
   const given = run === undefined ? paths : [join(run, runFiles.servers)];
   const flags = run === undefined ? asked : { history: join(run, runFiles.history), ...asked };
   const manifest = manifestOfRun(given);
+  if (manifest?.cluster.kind === "embedded")
+    throw new InputError(
+      `${only}: the servers of this run were simulated, so they left no snapshots or logs to diagnose`,
+      "use zabcheck check on the run, or repeat it with --cluster docker",
+    );
   const progress = await makeProgress(flags);
   const scratch = mkdtempSync(join(tmpdir(), "zabcheck-diagnose-"));
   try {

@@ -74,7 +74,7 @@ describe("broken ensembles", () => {
     ["04-clients-saw-more", 1, /^Transactions were lost: .* 7:81 \(0x700000051\)/],
     ["05-upgrade-without-snapshot", 1, /Possible causes: an upgrade from 3\.4.*ZOOKEEPER-3056/],
     ["06-epoch-above-2-million", 2, /^.*zabcheck cannot decode/],
-    ["07-logs-alone", 0, /^What was given shows nothing wrong, but no disk was given/],
+    ["07-logs-alone", 0, /^The given files show nothing wrong, but no disk was given/],
     ["08-without-version-2", 0, /^Nothing was found wrong/],
   ])("%s", async (name, code, text) => {
     expect(await main(["diagnose", "--verbose", join(cases, name)])).toBe(code);

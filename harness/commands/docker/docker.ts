@@ -3,14 +3,12 @@ import { InputError } from "../../../model/index.ts";
 import { throwsWrongUsage } from "../../terminal/command-line.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 import { defineClean } from "./clean.ts";
-import { defineFaults } from "./faults.ts";
 import { defineImage } from "./image.ts";
 
-/** `zabcheck docker faults|image|clean`: what this machine's Docker Engine can do, and what is in it. */
+/** `zabcheck docker image|clean`: maintains what zabcheck keeps in the Docker Engine. */
 export function defineDocker(command: Command): void {
   const add = (name: string, summary: string): Command =>
     throwsWrongUsage(command.command(name).description(summary), `docker ${name}`);
-  defineFaults(add("faults", "test which faults work on this machine"));
   defineImage(add("image", "build an image of a ZooKeeper release from its jars"));
   defineClean(
     add("clean", "remove the containers, networks, volumes and scratch folders that killed runs left"),
@@ -21,6 +19,7 @@ export function defineDocker(command: Command): void {
     .usage("<command> [options]")
     .action((name: string | undefined) => {
       if (name === undefined) return command.outputHelp();
+      if (name === "faults") throw new InputError(`unknown command 'docker ${name}'`, "use: zabcheck faults");
       throw new InputError(
         `unknown command 'docker ${name}'`,
         hintOfNames(

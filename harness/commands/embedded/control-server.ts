@@ -46,7 +46,11 @@ async function respond(
   // Requests from web pages have an origin, or name another host that resolves to this one. They must not break anything.
   const isLocal = /^(127\.0\.0\.1|localhost):\d+$/.test(request.headers.host ?? "");
   if (!isLocal || request.headers.origin !== undefined) {
-    return say(response, 403, new InputError("this server answers no web pages", "use curl or your test"));
+    return say(
+      response,
+      403,
+      new InputError("this server refuses requests from browsers", "use curl or your test"),
+    );
   }
   if (request.url !== "/faults") {
     return say(response, 404, new InputError(`there is no ${request.url}`, "there is /faults"));

@@ -38,11 +38,11 @@ export function defineEmbedded(command: Command): void {
       integerBetween(0, 65_535),
       0,
     )
-    .option("--servers <number>", "number of servers with a vote", integerBetween(1, 9), 3)
+    .option("--servers <number>", "number of voting servers", integerBetween(1, 9), 3)
     .option("--observers <number>", "number of observers", integerBetween(0, 9), 0)
     .option(
       "--faults <list>",
-      "apply random faults, such as partition,kill,lose-reply (see zabcheck docker faults --cluster embedded)",
+      "apply random faults, such as partition,kill,lose-reply (see zabcheck faults --cluster embedded)",
     )
     .option("--seed <number>", "seed of the random faults (default: a random one, printed)", parseSeed)
     .option("--record <file>", "write the history of all clients, for zabcheck check FILE --as zookeeper")

@@ -41,7 +41,7 @@ export async function seededFaults(options: SeededFaults): Promise<() => Promise
     if (!support.supported)
       throw new InputError(
         `no ${family.name} here: ${support.reason}`,
-        "see: zabcheck docker faults --cluster embedded",
+        "see: zabcheck faults --cluster embedded",
       );
   }
   const startNs = cluster.clock.now();

@@ -10,6 +10,7 @@ import {
 } from "../../terminal/command-line.ts";
 import { GivenOptions } from "../../terminal/given-options.ts";
 import { hintOfNames } from "../../terminal/names.ts";
+import { addShortHelp } from "../../terminal/short-help.ts";
 import { addVerbosity, type Verbosity, wrap } from "../../terminal/summary.ts";
 import { addParameters } from "./parameter-options.ts";
 
@@ -55,9 +56,18 @@ export function commandFor(name: string, definition: ModelDefinition): Command {
   const command = throwsWrongUsage(new Command(`zabcheck explore ${name}`), `explore ${name}`);
   command.description(definition.summary);
   addParameters(command, definition);
-  command.addHelpText("after", () => variantsHelp(definition));
+  const parameters = command.options.flatMap(({ long }) => long ?? []);
+  const variants = (): string => variantsHelp(definition);
   try {
-    return addVerbosity(addOptions(command, definition));
+    addModelOptions(command, definition);
+    addSearchOptions(command);
+    addOutputOptions(command);
+    addVerbosity(command);
+    return addShortHelp(command, {
+      common: [...parameters, ...commonFlags],
+      short: variants,
+      full: variants,
+    });
   } catch (error) {
     const [, option] = /conflicting flag '(.*?)'/.exec(String(error)) ?? [];
     if (option === undefined) throw error;
@@ -68,6 +78,8 @@ export function commandFor(name: string, definition: ModelDefinition): Command {
     );
   }
 }
+
+const commonFlags = ["--variant", "--defect", "--property", "--time", "--simulate", "--trace"];
 
 /** What each variant changes, and what comes of it. */
 function variantsHelp({ variants = {} }: ModelDefinition): string {
@@ -115,7 +127,7 @@ export function hasKnownDefects({ name, defects }: ModelDefinition): boolean {
   return name === "zookeeper" && defects !== undefined;
 }
 
-function addOptions(command: Command, definition: ModelDefinition): Command {
+function addModelOptions(command: Command, definition: ModelDefinition): void {
   const variants = Object.keys(definition.variants ?? {});
   command.optionsGroup("What to explore:");
   if (hasKnownDefects(definition))
@@ -123,7 +135,7 @@ function addOptions(command: Command, definition: ModelDefinition): Command {
       "--defect <id>",
       "show this known defect, such as 4925 (default: the release's worst, unless you give bounds)",
     );
-  return command
+  command
     .option(
       "--variant <name>",
       variants.length === 0 ? "a seeded defect; this model has none" : "one of the variants below",
@@ -133,7 +145,7 @@ function addOptions(command: Command, definition: ModelDefinition): Command {
       "--symmetry",
       `states that differ by a permutation of symmetric identities count as one${definition.exploration?.symmetry === true ? " (default)" : ""}`,
     )
-    .option("--no-symmetry", "all states count")
+    .option("--no-symmetry", "disable symmetry reduction")
     .option(
       "--view",
       "ignore ghost variables when comparing states; a property that reads one is then unknown at best",
@@ -156,7 +168,11 @@ function addOptions(command: Command, definition: ModelDefinition): Command {
         ? "continue after a violation, and show a shortest counterexample for each property"
         : "continue after a violation, and show a shortest counterexample for each known defect",
     )
-    .option("--show <witness>", "show a shortest path to a witness")
+    .option("--show <witness>", "show a shortest path to a witness");
+}
+
+function addSearchOptions(command: Command): void {
+  command
     .optionsGroup("How to explore:")
     .addOption(
       new Option(
@@ -167,7 +183,7 @@ function addOptions(command: Command, definition: ModelDefinition): Command {
     .option("--processors <n>", "number of threads that search", integerBetween(1, 64), 1)
     .option(
       "--memory <size>",
-      "memory limit: 8g; the response is 'unknown' when it is reached",
+      "memory limit: 8g; the verdict is 'unknown' when it is reached",
       parseSizeBytes,
     )
     .option(
@@ -187,7 +203,11 @@ function addOptions(command: Command, definition: ModelDefinition): Command {
       "how many random walks (default: 1000, or as many as fit into --time)",
       integerBetween(1, 1e9),
     )
-    .option("--seed <n>", "repeats the random walks", parseSeed, 0)
+    .option("--seed <n>", "repeats the random walks", parseSeed, 0);
+}
+
+function addOutputOptions(command: Command): void {
+  command
     .optionsGroup("What to print and to write:")
     .option("--changes", "show what each step changes, even if the model describes its steps")
     .option("--hide <variables>", "leave variables out of what steps change: a,b", namesIn)

@@ -8,7 +8,7 @@ import {
   compareReleases,
   defaultRelease,
   hasDefect,
-  losses,
+  impacts,
   plural,
   serverDefectNamed,
   serverDefects,
@@ -106,12 +106,12 @@ function explorationOn({ explorations = [] }: ServerDefect, release: string): De
   return explorations.findLast((each) => compareReleases(each.release, release) <= 0) ?? explorations[0]!;
 }
 
-/** By the loss. Among equals: first one that an upgrade fixes, then one whose path ends with that loss, then the shortest. */
+/** By the kind. Among equals: first one that an upgrade fixes, then one whose path ends with that kind, then the shortest. */
 function compareDefects(one: ServerDefect, other: ServerDefect, release: string): number {
   const rank = (defect: ServerDefect): readonly number[] => {
     const exploration = defect.explorations === undefined ? undefined : explorationOn(defect, release);
     return [
-      losses.indexOf(defect.loses),
+      impacts.indexOf(defect.impact),
       Number(defect.fixedIn.length === 0),
       Number(exploration?.breaks !== "AcknowledgedIsKept"),
       exploration?.states ?? Number.MAX_SAFE_INTEGER,
@@ -154,14 +154,14 @@ export function defectLines(
       : `These are the bounds of ${chosen.id}${present.includes(chosen) ? "" : ", which these servers do not have"}. All other defects were repaired. `;
   const lead =
     result.counterexample === null
-      ? "These known defects lie outside what was explored, by what they lose:"
-      : `${release} has more known defects, by what they lose:`;
+      ? "These known defects lie outside what was explored, by impact:"
+      : `${release} has more known defects, by impact:`;
   return [
     "",
     ...wrap("", `${about}${others.length === 0 ? "" : lead}`),
-    ...losses.flatMap((loss) => {
-      const names = namesOf(inModel.filter(({ loses }) => loses === loss));
-      return names === "" ? [] : wrapList(`  ${loss}: `, names);
+    ...impacts.flatMap((kind) => {
+      const names = namesOf(inModel.filter(({ impact }) => impact === kind));
+      return names === "" ? [] : wrapList(`  ${kind}: `, names);
     }),
     ...(outside.length === 0
       ? []

@@ -86,7 +86,7 @@ function shownWitness(result: ExplorationResult, name: string): ExplorationResul
   const far = ending === "complete" ? "in all" : "in the first";
   const detail = seen
     ? `seen after ${counterexample.length - 1} steps`
-    : `not seen ${far} ${distinct.toLocaleString("en")} states`;
+    : `not reached ${far} ${distinct.toLocaleString("en")} states`;
   const meaning = result.verdicts.find((each) => each.name === name)?.meaning;
   return {
     ...result,

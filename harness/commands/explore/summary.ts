@@ -43,7 +43,7 @@ export interface ToldExploration {
   readonly choice: DefectChoice | undefined;
 }
 
-/** What an exploration tells at its end. */
+/** What an exploration prints at its end. */
 export function explorationTerminalSummary(told: ToldExploration): TerminalSummary {
   const { explored, shown, written, directory, words, choice } = told;
   const { result } = explored;
@@ -126,7 +126,7 @@ function othersLine(verdicts: readonly Verdict[], { ending }: ExplorationResult)
   const holding = count("holds") - untested.filter(({ verdict }) => verdict === "holds").length;
   const parts = [
     [holding, holding === 1 ? "holds" : "hold"],
-    [untested.length, "not tested"],
+    [untested.length, "not exercised"],
     [count("unknown"), `not decided${ending === "violation" ? "; --continue checks them" : ""}`],
   ].filter(([number]) => number !== 0);
   return parts.length === 0 ? [] : marked("others", parts.map((part) => part.join(" ")).join(", "));
@@ -167,8 +167,8 @@ function coverageLines({ explored: { result }, shown: { measures } }: ToldExplor
   const idle = result.actions.filter(({ generated }) => generated === 0);
   return [
     ...measures.flatMap(({ name, greatest }) => marked("measured", `${name}: ${greatest} at most`)),
-    ...namesLine("NOT SEEN", "", unseen),
-    ...namesLine("NOT SEEN", "steps: ", idle),
+    ...namesLine("coverage", "not reached: ", unseen),
+    ...namesLine("coverage", "actions never enabled: ", idle),
   ];
 }
 

@@ -71,7 +71,9 @@ function witnessLines(
   const far = ending === "complete" && view.length === 0 ? "" : " in what was explored";
   return [
     ...others.map(({ name, meaning, seen }) =>
-      seen ? `seen      ${name}` : `NOT SEEN  ${name}${far}${meaning === undefined ? "" : `: ${meaning}`}`,
+      seen
+        ? `coverage  reached: ${name}`
+        : `coverage  not reached: ${name}${far}${meaning === undefined ? "" : `: ${meaning}`}`,
     ),
     ...measures.map((measure) => `measured  ${measure.name}: ${measure.greatest} at most${far}`),
   ];

@@ -82,7 +82,7 @@ test("never passes if the history differs, and says where and why", async () => 
     edit(directory, { zabcheck: "0.0.1" });
   });
   expect(await zabcheck("replay", strayed)).toBe(2);
-  expect(stdout).toMatch(/^ANOTHER HISTORY from event 99 on: zabcheck was 0\.0\.1 and is /m);
+  expect(stdout).toMatch(/^A DIFFERENT HISTORY from event 99 on: zabcheck was 0\.0\.1 and is /m);
 });
 
 test("compares the beginning of a run that was killed", async () => {

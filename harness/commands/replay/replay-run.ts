@@ -154,7 +154,7 @@ function historyLine(history: HistoryComparison, before: RunManifest, now: RunMa
     ...differing("zabcheck", before.zabcheck, now.zabcheck),
     ...differing("Node", before.host.node, now.host.node),
   ];
-  return `ANOTHER HISTORY from event ${events} on${versions.length === 0 ? "" : `: ${versions.join(", ")}`}`;
+  return `A DIFFERENT HISTORY from event ${events} on${versions.length === 0 ? "" : `: ${versions.join(", ")}`}`;
 }
 
 function differing(what: string, before: string, now: string): readonly string[] {

@@ -71,6 +71,6 @@ async function definitionOf(trace: Trace, path: string, yes?: boolean): Promise<
   if (!trace.module.startsWith("file:///"))
     throw new InputError(`${path}: names the module ${trace.module}`, "expected a file of this machine");
   const file = fileURLToPath(trace.module);
-  await requireConsent(`${path} names what zabcheck would execute`, [`the module ${file}`], yes);
+  await requireConsent(`${path} names code that zabcheck would execute`, [`the module ${file}`], yes);
   return (await loadModule(file, trace.model)).definition;
 }

@@ -14,8 +14,10 @@ import { GivenOptions } from "../../terminal/given-options.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
 import { type KnownDefects, knownDefectsOption, exitOutcome } from "../../terminal/known-defects.ts";
 import { makeProgress } from "../../terminal/progress.ts";
-import { addVerbosity, printSummary, type Verbosity } from "../../terminal/summary.ts";
+import { addShortHelp } from "../../terminal/short-help.ts";
+import { addVerbosity, printSummary, type Verbosity, wrapList } from "../../terminal/summary.ts";
 import { allWorkloads } from "../../workloads/index.ts";
+import type { Workload } from "../../workloads/workload.ts";
 import { addRunFlags } from "./flags.ts";
 import { runTerminalSummary } from "./text.ts";
 
@@ -30,40 +32,68 @@ interface RunFlags extends Verbosity {
 export async function defineRun(command: Command, isHelp: boolean): Promise<void> {
   const given = addRunFlags(command);
   command
-    .argument(
-      "[workload]",
-      "one of those below, a module of your own (./my-workload.ts), or a schedule (FILE.json) for register",
-    )
+    .argument("[workload]", "a name, ./my-workload.ts, or a schedule (FILE.json)")
     .optionsGroup("Output:")
     .option("--print-schedule", "print the schedule and do not run it")
     .addOption(knownDefectsOption())
     .addOption(resultsOption())
     .option("--json", "print one JSON object");
-  addVerbosity(command)
-    .helpOption("-h, --help", "show this help")
-    .addHelpText("after", isHelp ? await workloadsAndExamples() : "")
-    .action((workload: string | undefined, flags: RunFlags) => {
-      if (workload === undefined && given().app === undefined)
-        throw new InputError(
-          "missing required argument 'workload'",
-          "name one, such as register, or give --app; see zabcheck run --help",
-        );
-      const typed = new GivenOptions(command);
-      if (flags.printSchedule === true) typed.refuse(["--known-defects"], "--print-schedule");
-      const isSchedule = workload?.endsWith(".json") === true;
-      if (isSchedule) typed.refuse(["--schedule"], `${workload}, which is a schedule itself`);
-      return isSchedule
-        ? runCommand("register", { ...given(), schedule: workload }, flags)
-        : runCommand(workload ?? "app", given(), flags);
-    });
+  addVerbosity(command).helpOption("-h, --help", "show the common options");
+  const workloads = isHelp ? await allWorkloads() : [];
+  addShortHelp(command, {
+    common: commonFlags,
+    short: () => shortHelp(workloads),
+    full: () => fullHelp(workloads),
+  });
+  command.action((workload: string | undefined, flags: RunFlags) => {
+    if (workload === undefined && given().app === undefined)
+      throw new InputError(
+        "missing required argument 'workload'",
+        "name one, such as register, or give --app; see zabcheck run --help",
+      );
+    const typed = new GivenOptions(command);
+    if (flags.printSchedule === true) typed.refuse(["--known-defects"], "--print-schedule");
+    const isSchedule = workload?.endsWith(".json") === true;
+    if (isSchedule) typed.refuse(["--schedule"], `${workload}, which is a schedule itself`);
+    return isSchedule
+      ? runCommand("register", { ...given(), schedule: workload }, flags)
+      : runCommand(workload ?? "app", given(), flags);
+  });
 }
 
-async function workloadsAndExamples(): Promise<string> {
-  const workloads = await allWorkloads();
+const commonFlags = [
+  "--faults",
+  "--time",
+  "--seed",
+  "--clients",
+  "--program",
+  "--cluster",
+  "--servers",
+  "--release",
+];
+
+function shortHelp(workloads: readonly Workload[]): string {
+  return `
+${wrapList("Workloads: ", workloads.map(({ name }) => name).join(", ")).join("\n")}
+
+Example: zabcheck run register --cluster docker --faults partition,kill`;
+}
+
+function fullHelp(workloads: readonly Workload[]): string {
   const width = Math.max(...workloads.map(({ name }) => name.length));
   return `
 Workloads:
 ${workloads.map(({ name, summary }) => `  ${name.padEnd(width)}  ${summary}`).join("\n")}
+
+Groups for --faults (zabcheck faults lists the single ones):
+  all           every fault that works on this machine
+  disks         disk-full, disk-error and corrupt-log
+  all-but-disk  all except those three
+  targeted      faults at chosen moments of the protocol
+  failpoints    faults at calls in the servers' code
+  systematic    a fault at each request of a --program; the default for elections and locks,
+                while other programs get lose-reply
+With --fault-command, the default is the fault command.
 
 Examples:
   zabcheck run register --faults partition,kill,pause --time 60s --seed 7

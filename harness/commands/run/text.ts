@@ -5,7 +5,7 @@ import {
   withoutEffect,
   type FaultEvidence,
   type RunEvidence,
-  type WriteGap,
+  type WriteOutage,
   type RunManifest,
   titleOf,
   workSentence,
@@ -37,15 +37,15 @@ export function evidenceLines(evidence: RunEvidence): readonly string[] {
   const missing = notApplied(evidence);
   return [
     `exercised ${figures(evidence).join(", ")}`,
-    ...(evidence.longestWriteGap === undefined ? [] : [`writes    ${gapWords(evidence.longestWriteGap)}`]),
+    ...(evidence.longestOutage === undefined ? [] : [describeOutage(evidence.longestOutage)]),
     ...(idle.length === 0 ? [] : [`no effect ${idle.map(nameOf).join(", ")}`]),
     ...missing.map((fault) => `${fault.outcome}: ${nameOf(fault)}${reasonOf(fault)}`),
   ];
 }
 
-/** "the longest time without an acknowledged write was 3.4 s, from 12.3 s on" */
-function gapWords({ ms, fromMs }: WriteGap): string {
-  return `the longest time without an acknowledged write was ${duration(ms)}, from ${duration(fromMs)} on`;
+/** "The longest write outage was 3.4 s, from 12.3 s on." */
+function describeOutage({ ms, fromMs }: WriteOutage): string {
+  return `The longest write outage was ${duration(ms)}, from ${(fromMs / 1000).toFixed(1)} s on.`;
 }
 
 function figures(evidence: RunEvidence): readonly string[] {
@@ -53,22 +53,22 @@ function figures(evidence: RunEvidence): readonly string[] {
   const unknown = elections === null ? ["elections and synchronizations unknown (no log could be read)"] : [];
   return [
     ...unknown,
-    ...told(elections, "election", "elections"),
-    ...told(deposedLeaders, "deposed leader", "deposed leaders"),
+    ...countIfKnown(elections, "election", "elections"),
+    ...countIfKnown(deposedLeaders, "deposed leader", "deposed leaders"),
     ...Object.entries(synchronizations ?? {}).map(([kind, count]) => `${count} ${kind}`),
     ...(evidence.hasPrograms === true
       ? []
       : [
-          ...told(evidence.disconnections, "disconnection", "disconnections"),
-          ...told(evidence.movedSessions, "moved session", "moved sessions"),
-          ...told(evidence.expiredSessions, "expired session", "expired sessions"),
+          ...countIfKnown(evidence.disconnections, "disconnection", "disconnections"),
+          ...countIfKnown(evidence.movedSessions, "moved session", "moved sessions"),
+          ...countIfKnown(evidence.expiredSessions, "expired session", "expired sessions"),
         ]),
-    ...told(evidence.unanswered, "unanswered operation", "unanswered operations"),
-    ...told(staleReads, "stale read", "stale reads"),
+    ...countIfKnown(evidence.unanswered, "unanswered operation", "unanswered operations"),
+    ...countIfKnown(staleReads, "stale read", "stale reads"),
   ];
 }
 
-function told(count: number | null, one: string, many: string): readonly string[] {
+function countIfKnown(count: number | null, one: string, many: string): readonly string[] {
   return count === null ? [] : [plural(count, one, many)];
 }
 
@@ -80,7 +80,7 @@ function nameOf({ id, label }: FaultEvidence): string {
   return `${label} (fault ${id})`;
 }
 
-/** What a run tells at its end. */
+/** What a run prints at its end. */
 export function runTerminalSummary({ manifest, directory }: RunResult): TerminalSummary {
   const { verdicts, observations, seed, status, evidence, command, cluster, search } = manifest;
   const outcome = worst(verdicts.map(({ verdict }) => verdict));
@@ -89,7 +89,7 @@ export function runTerminalSummary({ manifest, directory }: RunResult): Terminal
   const canShrink = (outcome === "violated" || outcome === "known-defect") && cluster.kind !== "connected";
   const election = manifest.spec["election"] === undefined ? suggestedElection(observations) : undefined;
   // What the workload is about comes first.
-  const isOfRun = ({ name }: Verdict): number => Number(name === "tested" || name === "recovery");
+  const isOfRun = ({ name }: Verdict): number => Number(name === "run-coverage" || name === "recovery");
   return {
     brief: () => [
       ...(searchLines(manifest) ??
@@ -146,7 +146,9 @@ function searchLines({ search, schedule, outcome }: RunManifest): readonly strin
     ];
   const sentences = [
     `The program passed ${describeSearch(search)}.`,
-    ...(missed === 0 ? [] : [`In ${plural(missed, "other trial")}, the packet to strike did not come.`]),
+    ...(missed === 0
+      ? []
+      : [`In ${plural(missed, "other trial")}, the program did not send the packet that the fault targets.`]),
     ...(pairs.tried === 0 && singles.tried + missed < singles.of
       ? ["Increase --time to try every single fault."]
       : []),
@@ -159,11 +161,12 @@ function searchLines({ search, schedule, outcome }: RunManifest): readonly strin
 function faultSentences(evidence: RunEvidence | undefined): readonly string[] {
   if (evidence === undefined) return [];
   const applied = evidence.faults.filter(({ outcome }) => outcome === "applied");
+  const injected = `${plural(applied.length, "fault was", "faults were")} injected`;
   if (evidence.failpoints !== undefined) {
     const { run, build } = evidence.failpoints;
     return [
-      `They met ${plural(applied.length, "fault")}, which struck ${run.struck} of ${run.seen} failpoints.`,
-      `All runs on this build have struck ${build.struck} of ${build.seen}.`,
+      `${injected}, at ${run.struck} of ${run.seen} failpoints.`,
+      `All runs on this build have covered ${build.struck} of ${build.seen}.`,
     ];
   }
   const families = [...new Set(applied.map(({ family }) => family))].map((name) => ({ name }));
@@ -176,24 +179,22 @@ function faultSentences(evidence: RunEvidence | undefined): readonly string[] {
       60,
     );
   return [
-    applied.length === 0
-      ? "No fault was applied."
-      : `They met ${plural(applied.length, "fault")} (${namesWithin(families, 60)}).`,
+    applied.length === 0 ? "No fault was injected." : `${injected} (${namesWithin(families, 60)}).`,
     ...(idle.length === 0 ? [] : [`${idle.length} had no visible effect (${some(idle)}).`]),
     ...(missing.length === 0
       ? []
       : [
-          `${plural(missing.length, "fault was", "faults were")} planned and not applied (${some(missing)}).`,
+          `${plural(missing.length, "fault was", "faults were")} planned but not injected (${some(missing)}).`,
         ]),
   ];
 }
 
 function effectSentences(evidence: RunEvidence | undefined): readonly string[] {
   if (evidence === undefined) return [];
-  const { elections, longestWriteGap, staleSyncedReads } = evidence;
+  const { elections, longestOutage, staleSyncedReads } = evidence;
   return [
     ...(elections === null ? [] : [`The servers held ${plural(elections, "election")}.`]),
-    ...(longestWriteGap === undefined ? [] : [`Writes stopped for ${duration(longestWriteGap.ms)} at most.`]),
+    ...(longestOutage === undefined ? [] : [describeOutage(longestOutage)]),
     ...((staleSyncedReads ?? 0) === 0
       ? []
       : [`${plural(staleSyncedReads!, "read after a sync was", "reads after a sync were")} stale.`]),

@@ -33,7 +33,7 @@ export async function commandsPage(): Promise<string> {
   const modelLines = models.map(({ name, summary }) => `- \`${name}\`: ${summary}`);
   return `${[
     "# Commands",
-    `${notice("`--help`")} See also [commands by example](../cheat-sheet.md).`,
+    notice("`--help` and `--help-all`"),
     fenced("text", helpOf(program)),
     ...sections,
     "## Models",
@@ -57,28 +57,29 @@ function helpOf(command: Command): string {
     getOutHelpWidth: () => columnsMax,
     getOutHasColors: () => false,
   });
-  command.outputHelp();
+  command.setOptionValue("helpAll", true).outputHelp();
   return help;
 }
 
 /** docs/reference/library.md: every public name, as the declarations in the folder `dist` have it. */
 export function libraryPage(dist: string): string {
-  const rooms = ["harness", "model", "checkers", "clusters", "results"].flatMap((room) => {
-    const file = join(dist, room, "public.d.ts");
+  const modules = ["harness", "model", "checkers", "clusters", "results"].flatMap((moduleName) => {
+    const file = join(dist, moduleName, "public.d.ts");
     const names = [...readFileSync(file, "utf8").matchAll(/^export (?:type )?\{(.*?)\}/gm)].flatMap(
       ([, list]) => namesIn(list!),
     );
     return [
-      `## zabcheck/${room}`,
+      `## zabcheck/${moduleName}`,
       ...names.map((name) => {
         const declaration = declarationOf(name, file);
-        if (declaration === undefined) throw new Error(`${name} of zabcheck/${room} has no declaration`);
+        if (declaration === undefined)
+          throw new Error(`${name} of zabcheck/${moduleName} has no declaration`);
         return `### ${name}\n\n${fenced("ts", declaration)}`;
       }),
     ];
   });
   const head = `${notice("the package's type declarations")} [zabcheck as a library](../library.md) is the introduction.`;
-  return `${["# Library", head, ...rooms].join("\n\n")}\n`;
+  return `${["# Library", head, ...modules].join("\n\n")}\n`;
 }
 
 function namesIn(list: string): readonly string[] {

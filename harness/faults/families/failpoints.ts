@@ -5,7 +5,7 @@ import type { Family } from "./fault-family.ts";
 export const failpointFamily: Family = {
   name: "failpoints",
   summary:
-    "strikes where the servers' code writes, syncs, sends, locks or hands over, at the rarest places first",
+    "injects faults where the servers' code writes, syncs, sends, locks or enqueues, at the rarest failpoints first",
   needs: "breakpoint",
   plans: () => fc.constant({}),
 };

@@ -5,7 +5,7 @@ import { linkPlans, linksOfPlan } from "./link-plans.ts";
 /** Some packets between servers are lost. TCP sends them again, with growing delays. */
 export const loss: FaultFamily = {
   name: "loss",
-  summary: "loses 5 to 70 percent of the packets on some links",
+  summary: "drops 5 to 70 percent of the packets on some links",
   needs: "loss",
   plans(voters, observers): Arbitrary<FaultPlan> | undefined {
     if (voters + observers < 2) return undefined;

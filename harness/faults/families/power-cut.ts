@@ -7,7 +7,7 @@ import { targets, type FaultFamily, type FaultPlan } from "./fault-family.ts";
  */
 export const powerCut: FaultFamily = {
   name: "power-cut",
-  summary: "kills servers with their page cache: the leader, one, a minority, all",
+  summary: "kills servers and drops their unsynced writes: the leader, one, a minority, all",
   needs: "power-cut",
   plans(voters, observers): Arbitrary<FaultPlan> {
     return fc.record({

@@ -39,7 +39,7 @@ export const targetedFamilies: readonly TargetedFamily[] = [
   },
   {
     name: "mid-join",
-    summary: "strikes the leader or a server that joins it, between two messages of the synchronization",
+    summary: "hits the leader or a server that joins it, between two messages of the synchronization",
     needs: "hold",
     lastsMs: 8000,
     plans: ofThree({

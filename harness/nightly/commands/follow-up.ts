@@ -90,10 +90,10 @@ export async function onBaseline(
       id: jobId("baseline", job.id, String(run)),
     });
     if (failed.some(({ name, verdict }) => name === property && verdict === "violated"))
-      return `Stock too: ${release} breaks it in run ${run} of the same job.`;
+      return `The stock release fails too: ${release} violates it in run ${run} of the same job.`;
     if (status !== "done") return `The job did not run to its end on ${release}: ${detail}`;
   }
-  return `Only your build: ${release} does not break it in ${baselineRuns} runs of the same job.`;
+  return `Only your build fails: ${release} does not violate it in ${baselineRuns} runs of the same job.`;
 }
 
 /** The command of the smallest run that was found; undefined if none failed again. */

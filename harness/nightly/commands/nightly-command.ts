@@ -8,6 +8,7 @@ import {
   defaultRelease,
   fieldsOf,
   plural,
+  redact,
   redactData,
 } from "../../../model/index.ts";
 import { verdictsOf, type NightlySummary } from "../../../results/nightly/index.ts";
@@ -21,7 +22,7 @@ import { withInterruption } from "../../terminal/interruption.ts";
 import type { KnownDefects } from "../../terminal/known-defects.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 import { ownCommand } from "../../terminal/own-command.ts";
-import { printSummary, type Verbosity } from "../../terminal/summary.ts";
+import { commandOf, printSummary, type Verbosity } from "../../terminal/summary.ts";
 import { parsePlan, formatPlan, readPlan, type NightlyPlan, type WrittenPlan } from "../plan/plan.ts";
 import { shippedPlans } from "../plan/shipped.ts";
 import type { QueueAddress } from "../queue/address.ts";
@@ -100,7 +101,8 @@ export async function nightlyCommand(
       ? `nightly run ${nightlyRun.directory}, seed ${nightlyRun.seed}, ${plural(nightlyRun.jobs.length, "job")}`
       : `resuming ${nightlyRun.directory}: ${state.results.size} of ${nightlyRun.jobs.length} jobs are done`,
   );
-  const summary = await carryOut(nightlyRun, state, display, word, flags);
+  const command = repeatCommand(word, nightlyRun.seed, flags, given);
+  const summary = await carryOut(nightlyRun, state, display, command, flags);
   if (flags.json === true)
     printJson({
       verdict: summary.verdict,
@@ -110,6 +112,15 @@ export async function nightlyCommand(
     });
   else printSummary(nightlyTerminalSummary(summary, nightlyRun.directory), flags);
   process.exitCode = exitCodeOfNightlyRun(summary);
+}
+
+/** The command that runs the same jobs again. */
+function repeatCommand(word: string, seed: number, flags: NightlyFlags, given: GivenOptions): string {
+  const words = given.words(["--seed", "--fresh", "--record", "--json", "--verbose", "--quiet"]);
+  // The size of the plan `docker` depends on the machine.
+  if (word === "docker" && flags.processors === undefined && flags.queue === undefined)
+    words.push("--processors", String(availableParallelism()));
+  return commandOf("nightly", word, ...words.map(redact), "--fresh", "--seed", String(seed));
 }
 
 const optionsOfMutants = [
@@ -226,7 +237,7 @@ async function carryOut(
   nightlyRun: NightlyRun,
   state: Parameters<typeof runJobs>[0]["state"],
   display: Display,
-  word: string,
+  command: string,
   flags: NightlyFlags,
 ): Promise<NightlySummary> {
   const { plan, directory, name } = nightlyRun;
@@ -251,7 +262,7 @@ async function carryOut(
         }),
       display.note,
     );
-    let summary = summarize(nightlyRun, outcome, earlier, word, flags.knownDefects);
+    let summary = summarize(nightlyRun, outcome, earlier, command, flags.knownDefects);
     writeSummary(directory, summary);
     if (outcome.ending === "finished" || outcome.ending === "out of time") {
       const options = {

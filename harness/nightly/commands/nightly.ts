@@ -11,6 +11,7 @@ import {
 } from "../../terminal/command-line.ts";
 import { GivenOptions } from "../../terminal/given-options.ts";
 import { knownDefectsOption } from "../../terminal/known-defects.ts";
+import { addShortHelp } from "../../terminal/short-help.ts";
 import { addVerbosity } from "../../terminal/summary.ts";
 import { parseQueueAddress } from "../queue/address.ts";
 import type { NightlyFlags } from "./nightly-command.ts";
@@ -18,11 +19,22 @@ import type { NightlyFlags } from "./nightly-command.ts";
 /** `zabcheck nightly PLAN`: runs a test plan. */
 export function defineNightly(command: Command): void {
   const given = addRunFlags(command, ["distribution", "image", "fixed", "config", "set", "jvm"]);
+  command.argument(
+    "<plan>",
+    "a file, or a built-in plan: embedded (no Docker, a minute), docker, defects (known ones), mutants (seeded ones)",
+  );
+  addPlanOptions(command);
+  addExecutionOptions(command);
+  addVerbosity(command);
+  addShortHelp(command, { common: commonFlags, short: () => shortHelp, full: () => fullHelp });
+  command.action(async (plan: string, flags: NightlyFlags) => {
+    const { nightlyCommand } = await import("./nightly-command.ts");
+    await nightlyCommand(plan, flags, given(), new GivenOptions(command));
+  });
+}
+
+function addPlanOptions(command: Command): void {
   command
-    .argument(
-      "<plan>",
-      "a file, or a built-in plan: embedded (no Docker, a minute), docker, defects (known ones), mutants (seeded ones)",
-    )
     .option("--print", "print the plan without running it")
     .option(
       "--time <duration>",
@@ -60,7 +72,11 @@ export function defineNightly(command: Command): void {
     .option(
       "--record",
       "add the results of the plan's reproductions to the track record in zabcheck's Git checkout",
-    )
+    );
+}
+
+function addExecutionOptions(command: Command): void {
+  command
     .option("--fresh", "start a new nightly run even if the last one was not finished")
     .option(
       "--queue <url>",
@@ -74,24 +90,21 @@ export function defineNightly(command: Command): void {
     .addOption(knownDefectsOption().default("report"))
     .addOption(resultsOption("folder with the results"))
     .option("--json", "print one JSON object");
-  addVerbosity(command)
-    .addHelpText(
-      "after",
-      `
+}
+
+const commonFlags = ["--time", "--release", "--distribution", "--seed", "--print", "--fresh", "--results"];
+
+const shortHelp = `
 Run the same command again to resume an interrupted plan. Finished jobs are not repeated.
 
 Examples:
   zabcheck nightly embedded
-  zabcheck nightly docker --time 8h
+  zabcheck nightly docker --time 8h`;
+
+const fullHelp = `${shortHelp}
   zabcheck nightly docker --time 30m --release 3.9.3
   zabcheck nightly docker --time 8h --distribution apache-zookeeper-3.10.0-SNAPSHOT-bin.tar.gz --config zoo.cfg
   zabcheck nightly mutants --mutants m04,m14
   zabcheck nightly docker --print > plan.json      # a starting point
   zabcheck nightly plan.json
-  zabcheck nightly plan.json --queue redis://10.0.0.7    # on every host with: zabcheck worker --queue ...`,
-    )
-    .action(async (plan: string, flags: NightlyFlags) => {
-      const { nightlyCommand } = await import("./nightly-command.ts");
-      await nightlyCommand(plan, flags, given(), new GivenOptions(command));
-    });
-}
+  zabcheck nightly plan.json --queue redis://10.0.0.7    # on every host with: zabcheck worker --queue ...`;

@@ -22,7 +22,7 @@ export async function requirePartitions(
   throw new OperationError(
     "packet-filter",
     `the nightly run does not start, because this machine cannot partition servers: ${reason}`,
-    "use an Engine that grants NET_ADMIN, or a plan that names other faults; see zabcheck docker faults",
+    "use an Engine that grants NET_ADMIN, or a plan that names other faults; see zabcheck faults",
   );
 }
 

@@ -123,7 +123,7 @@ test("an interrupted nightly run counts its unfinished jobs neither as new failu
   const first = nightlyRun([[job("a"), done(broken("order"))]]);
   const open = done({
     ...{ status: "ended early", verdict: "unknown" },
-    failed: [{ name: "tested", verdict: "unknown", summary: "ended before its first fault" }],
+    failed: [{ name: "run-coverage", verdict: "unknown", summary: "ended before its first fault" }],
   });
   const unfinished = [
     [job("a"), notRun(job("a"), "ended early")],

@@ -6,19 +6,18 @@ import {
   type JobSummary,
   type NightlySummary,
 } from "../../../results/nightly/index.ts";
-import { quoted } from "../../terminal/command-line.ts";
 import { counted, type KnownDefects } from "../../terminal/known-defects.ts";
 import { version } from "../../terminal/version.ts";
 import type { NightlyRunOutcome } from "../scheduler/job-scheduler.ts";
 import type { NightlyRun } from "../scheduler/nightly.ts";
 import { coverageOf } from "../summary/coverage.ts";
 
-/** Summarises a nightly run and compares it with earlier nightly runs. */
+/** Summarises a nightly run and compares it with earlier ones. `command` repeats it. */
 export function summarize(
   nightlyRun: NightlyRun,
   outcome: NightlyRunOutcome,
   earlier: readonly NightlySummary[],
-  planWord: string,
+  command: string,
   knownDefects: KnownDefects = "fail",
 ): NightlySummary {
   const { jobs, startedAt, name, seed } = nightlyRun;
@@ -49,7 +48,7 @@ export function summarize(
     comparedWith: before?.startedAt ?? null,
     jobs: summaries,
     coverage: coverageOf(jobs, results, earlier),
-    command: `zabcheck nightly ${quoted(planWord)} --fresh --seed ${seed}`,
+    command,
   };
 }
 

@@ -9,7 +9,8 @@ import type { RunOptions } from "../../run/spec.ts";
 import { installed } from "../../testing/index.ts";
 import { runJob } from "../plan/jobs-of-plan.ts";
 import { doJob } from "../scheduler/do-job.ts";
-import { type MutantScore, findMutants, scoreMutants } from "./score.ts";
+import { findMutants } from "../../faults/mutant-files.ts";
+import { type MutantScore, scoreMutants } from "./score.ts";
 import { trialsIn } from "./trial.ts";
 
 const { zabcheck } = await installed();

@@ -3,7 +3,8 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { job, standIn } from "../testing/jobs.ts";
-import { type MutantScore, findMutants, scoreMutants } from "./score.ts";
+import { findMutants } from "../../faults/mutant-files.ts";
+import { type MutantScore, scoreMutants } from "./score.ts";
 import { trialsIn } from "./trial.ts";
 import { openScoreSheet } from "./score-sheet.ts";
 import { linesOfScore, mutantsTerminalSummary } from "./summary.ts";
@@ -81,7 +82,7 @@ test("a mutant that was not tried is neither caught nor missed", () => {
 test("says if a known defect may have hidden a mutant", () => {
   expect(linesOfScore({ ...caught, caughtBy: [], excusedBy: ["ZOOKEEPER-4882"] })).toEqual([
     "MISSED  a, after 40 s and 1 run",
-    "        it took effect, and broke no check; a run excused a violation as ZOOKEEPER-4882",
+    "        it took effect, and broke no check; a run attributed a violation to ZOOKEEPER-4882",
   ]);
 });
 

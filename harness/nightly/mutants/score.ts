@@ -1,7 +1,4 @@
-import { readdirSync, statSync } from "node:fs";
-import { basename, resolve } from "node:path";
-import { packagePath } from "../../../clusters/index.ts";
-import { InputError } from "../../../model/index.ts";
+import { mutantName } from "../../faults/mutant-files.ts";
 import type { Job } from "../plan/job.ts";
 
 /** How the ordinary nightly run fared against one mutant. */
@@ -19,41 +16,6 @@ export interface MutantScore {
   readonly runs: number;
   /** The run that caught it, relative to the nightly run's directory. */
   readonly directory: string | null;
-}
-
-/** The files of rules that a list names: files, folders, or the beginnings of built-in names. Throws InputError. */
-export function findMutants(list: string | undefined): readonly string[] {
-  const rulesIn = (folder: string): readonly string[] =>
-    readdirSync(folder)
-      .filter((name) => name.endsWith(".btm"))
-      .toSorted()
-      .map((name) => resolve(folder, name));
-  const builtIn = rulesIn(packagePath("harness/nightly/mutants/rules"));
-  const files = (list?.split(",") ?? [""]).flatMap((word) => {
-    const given = statSync(word, { throwIfNoEntry: false });
-    const found =
-      given === undefined
-        ? builtIn.filter((path) => basename(path).startsWith(word))
-        : given.isDirectory()
-          ? rulesIn(word)
-          : [resolve(word)];
-    if (found.length === 0)
-      throw new InputError(
-        `--mutants: '${word}' names no rules`,
-        "expected a .btm file, a folder of them, or a built-in one such as m07",
-      );
-    return found;
-  });
-  const unique = [...new Set(files)];
-  const twice = unique.map(mutantName).find((name, at, all) => all.indexOf(name) < at);
-  if (twice !== undefined)
-    throw new InputError(`--mutants: two files have the name '${twice}'`, "rename one of them");
-  return unique;
-}
-
-/** A mutant is named after its file. */
-export function mutantName(rules: string): string {
-  return basename(rules, ".btm");
 }
 
 /** What a job did with some mutants in its servers. */

@@ -12,7 +12,7 @@ export function linesOfScore(score: MutantScore): readonly string[] {
   const clauses = [
     tookEffect ? `it took effect, and broke ${caughtBy.join(", ") || "no check"}` : "it never took effect",
     ...(blamedOn.length === 0 ? [] : [`blamed on ${blamedOn.join(", ")}`]),
-    ...(excusedBy.length === 0 ? [] : [`a run excused a violation as ${excusedBy.join(", ")}`]),
+    ...(excusedBy.length === 0 ? [] : [`a run attributed a violation to ${excusedBy.join(", ")}`]),
   ];
   const mark = caughtBy.length > 0 ? "caught  " : "MISSED  ";
   return [...wrap(mark, `${mutant}, after ${spent}`), ...wrap(" ".repeat(mark.length), clauses.join("; "))];

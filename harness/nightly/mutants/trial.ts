@@ -9,7 +9,8 @@ import type { Job } from "../plan/job.ts";
 import { jobId } from "../plan/jobs-of-plan.ts";
 import { type JobEnvironment, doJob } from "../scheduler/do-job.ts";
 import { type KeptRun, newestRun } from "../scheduler/job-result.ts";
-import { type TryMutants, mutantName } from "./score.ts";
+import { mutantName } from "../../faults/mutant-files.ts";
+import { type TryMutants } from "./score.ts";
 
 /** Runs jobs in this place. A trial throws OperationError if the servers do not start with a single mutant. */
 export function trialsIn(place: JobEnvironment, stop: AbortSignal): TryMutants {

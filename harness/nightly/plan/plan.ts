@@ -132,7 +132,7 @@ const exploration = fields({
     .record(z.string(), z.union([z.string(), z.number(), z.boolean()]))
     .refine(
       (options) => !("time" in options || "memory" in options),
-      "time and memory stand beside the options",
+      "put time and memory next to options, not inside it",
     )
     .default({}),
   time: time.default(600_000),

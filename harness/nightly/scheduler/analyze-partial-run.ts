@@ -26,7 +26,7 @@ export async function checkedResult(
   if (outcome === null) return { ...result, detail: `${result.detail}; its history could not be checked` };
   const violated = verdicts.filter(({ verdict }) => verdict === "violated");
   const found =
-    violated.length === 0 ? "nothing in what it recorded is violated" : "what it recorded is violated";
+    violated.length === 0 ? "its partial history has no violation" : "its partial history has a violation";
   return {
     ...result,
     detail: `${result.detail}; ${found}`,

@@ -17,7 +17,7 @@ export type JobOutcome =
   /** It has done nothing yet and may be started again. */
   | { readonly kind: "could not start"; readonly result: JobResult };
 
-/** The outcome of a job whose process has ended, according to its files. `nightly run` is the nightly run's directory. */
+/** The outcome of a job whose process has ended, according to its files. `nightlyRun` is the nightly run's directory. */
 export function outcomeOfJob(job: Job, end: ChildEnd, nightlyRun: string): JobOutcome {
   const run = newestRun(nightlyRun, job);
   const { status, detail } = statusOf(job, end, run, lastLine(logOf(nightlyRun, job.id)));

@@ -119,7 +119,7 @@ test("every job gets its verdict, whatever the others do", async () => {
   const detail = (id: string): string => outcome.results.get(id)?.detail ?? "";
   expect(detail("hanging")).toBe("it did not end within 10 s");
   expect(detail("deaf")).toContain("and had to be killed");
-  expect(detail("killed")).toContain("killed by SIGKILL; nothing in what it recorded is violated");
+  expect(detail("killed")).toContain("killed by SIGKILL; its partial history has no violation");
   expect(detail("broken")).toContain("exit code 70: internal error");
   expect(detail("misspelt")).toContain("unknown fault 'flood'");
   expect(detail("missing")).toContain("no Docker Engine answers");

@@ -106,7 +106,9 @@ function makeNightlyRun(
   const directory = makeNightlyDirectory(results, name, startedAt, seed);
   // A summary that cannot be read is mentioned when the nightly runs are compared.
   const earlier = earlierSummaries(results, { name, directory, startedAt }, () => undefined);
-  const jobs = jobsOf(plan, seed, exercisedIn(earlier));
+  // Earlier coverage guides the choice of jobs. To repeat a seed, ignore all that came after its first use.
+  const firstUse = earlier.findIndex((summary) => summary.seed === seed);
+  const jobs = jobsOf(plan, seed, exercisedIn(firstUse === -1 ? earlier : earlier.slice(0, firstUse)));
   const nightlyRun = { directory, name, written, plan, seed, startedAt, jobs, zabcheck: version() };
   writeNightlyRun(nightlyRun);
   return nightlyRun;

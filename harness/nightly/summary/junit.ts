@@ -1,5 +1,10 @@
 import { markup, type Html } from "../../../results/text/index.ts";
-import { headline, type JobSummary, type NightlySummary } from "../../../results/nightly/index.ts";
+import {
+  describeStatus,
+  headline,
+  type JobSummary,
+  type NightlySummary,
+} from "../../../results/nightly/index.ts";
 import { describeMachineLimits } from "../../../results/text/index.ts";
 
 /** An alias, so that the formatter does not treat the XML as HTML. */
@@ -67,8 +72,13 @@ function outcome({ status, detail, failed, command }: JobSummary, result: Result
   const lines = failed.map(({ name, verdict: each, summary }) => `${name} (${each}): ${summary}`);
   if (result === "passed")
     return lines.length === 0 ? xml`` : xml`<system-out>${lines.join("\n")}</system-out>`;
-  const message = first === undefined ? `${status}: ${detail}` : `${first.name}: ${first.summary}`;
-  const text = [...lines, ...(status === "done" ? [] : [`${status}: ${detail}`]), `reproduce: ${command}`];
+  const message =
+    first === undefined ? describeStatus({ status, detail }) : `${first.name}: ${first.summary}`;
+  const text = [
+    ...lines,
+    ...(status === "done" ? [] : [describeStatus({ status, detail })]),
+    `reproduce: ${command}`,
+  ];
   const type = first?.name ?? status;
   return result === "failure"
     ? xml`<failure type="${type}" message="${message}">${text.join("\n")}</failure>`

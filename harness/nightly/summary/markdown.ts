@@ -3,6 +3,7 @@ import {
   endingSentence,
   type FailureGroup,
   headline,
+  notCovered,
   type NightlySummary,
 } from "../../../results/nightly/index.ts";
 import { describeMachineLimits } from "../../../results/text/index.ts";
@@ -23,16 +24,16 @@ export function markdownOf(summary: NightlySummary): string {
       ? []
       : [`**Gone:** ${gone.map(({ property, where }) => `${text(property)} (${text(where)})`).join(", ")}`]),
     ...coverageTable(summary),
-    ...(coverage.never.length === 0
-      ? []
-      : [
-          `<details><summary>Not covered yet (${coverage.never.length})</summary>\n\n${coverage.never
-            .map((words) => `- ${text(words)}`)
-            .join("\n")}\n\n</details>`,
-        ]),
+    ...notCoveredList(notCovered(coverage)),
     `<sub>${startedAt}, seed ${seed}, ${countsOf(summary)}. Reproduce: ${code(summary.command)}</sub>`,
     "",
   ].join("\n\n");
+}
+
+function notCoveredList(cases: readonly string[]): readonly string[] {
+  if (cases.length === 0) return [];
+  const items = cases.map((words) => `- ${text(words)}`).join("\n");
+  return [`<details><summary>Not covered yet (${cases.length})</summary>\n\n${items}\n\n</details>`];
 }
 
 function failure(group: FailureGroup): string {

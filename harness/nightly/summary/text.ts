@@ -7,6 +7,7 @@ import {
   type FailureGroup,
   headline,
   nightlyFiles,
+  notCovered,
   type NightlySummary,
 } from "../../../results/nightly/index.ts";
 import { marked, namesLine } from "../../terminal/brief-verdicts.ts";
@@ -23,7 +24,7 @@ import { describeMachineLimits } from "../../../results/text/index.ts";
 /** The number of causes that are spelled out without `--verbose`. The page has all of them. */
 const causesMax = 3;
 
-/** What a nightly run tells at its end. */
+/** What a nightly run prints at its end. */
 export function nightlyTerminalSummary(summary: NightlySummary, directory: string): TerminalSummary {
   const { failures, gone, coverage, verdict, plan } = summary;
   const [first] = failures;
@@ -39,7 +40,7 @@ export function nightlyTerminalSummary(summary: NightlySummary, directory: strin
       ...describeFailpoints(coverage),
       ...describeMachineLimits(summary.jobs),
       ...gone.map(({ property, where }) => `gone      ${property}, ${where}`),
-      ...[...coverage.never, ...coverage.unplanned].map((words) => `not covered yet: ${words}`),
+      ...notCovered(coverage).map((words) => `not covered yet: ${words}`),
     ],
     outcome: verdict,
     about: `nightly ${plan}: ${headline(summary)}${endingSentence(summary)}`,
@@ -67,9 +68,9 @@ function briefLines({ failures, gone, coverage, jobs }: NightlySummary): readonl
   return [
     ...describeFailpoints(coverage),
     ...namesLine("holds", `${plural(holding.length, "job")}: `, names(holding)),
-    ...namesLine("vacuous", "not tested by any job: ", names(untested)),
+    ...namesLine("skipped", "not exercised by any job: ", names(untested)),
     ...describeMachineLimits(jobs).flatMap((sentence) => marked("skipped", sentence)),
-    ...namesLine("skipped", "not covered yet: ", names([...coverage.never, ...coverage.unplanned])),
+    ...namesLine("skipped", "not covered yet: ", names(notCovered(coverage))),
     ...namesLine("gone", "", named(gone)),
     ...causes
       .slice(0, causesMax)

@@ -5,7 +5,7 @@ export const acceptedEpoch: ServerDefect = {
   id: "accepted-epoch",
   summary:
     "A server that accepted a newer epoch, which then got no leader, cannot follow the leader of an older one.",
-  loses: "a server",
+  impact: "cannot restart",
   needs: "two elections that fail",
   method: "Learner.registerWithLeader",
   fixedIn: [],

@@ -3,7 +3,7 @@ import type { ServerDefect } from "../defect.ts";
 export const expiredSession: ServerDefect = {
   id: "expired-session",
   summary: "A server in read-only mode refuses a live session, but accepts one that has expired.",
-  loses: "nothing that was guaranteed",
+  impact: "none",
   needs: "readonlymode.enabled without local sessions, which ZooKeeper's guide does not support",
   seenOn: ["3.9.6"],
   harmless: "ZooKeeper does not support this configuration",

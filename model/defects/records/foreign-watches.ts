@@ -4,7 +4,7 @@ import { selfEvident } from "../triggers.ts";
 export const foreignWatches: ServerDefect = {
   id: "foreign-watches",
   summary: "checkWatches tells a client that it has a watch if any client of that server watches the path.",
-  loses: "nothing that was guaranteed",
+  impact: "none",
   needs: "two clients of one server",
   seenOn: ["3.8.7"],
   method: "WatchManager.containsWatcher",

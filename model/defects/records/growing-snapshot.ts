@@ -4,7 +4,7 @@ export const growingSnapshot: ServerDefect = {
   id: "growing-snapshot",
   summary:
     "A snapshot that a thread still writes while its server looks for a leader gets transactions that were never committed.",
-  loses: "agreement",
+  impact: "replicas diverge",
   needs: "a leader is cut off while it takes a snapshot",
   method: "ZooKeeperServer.shutdown",
   // They came with the fix of ZOOKEEPER-2845, which adds the log to the database in memory.

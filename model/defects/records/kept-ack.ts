@@ -4,7 +4,7 @@ export const keptAck: ServerDefect = {
   id: "kept-ack",
   summary:
     "A leader counts a follower's acknowledgement of a write although it has since told that follower to truncate the write.",
-  loses: "acknowledged writes",
+  impact: "lost writes",
   needs: "a leader with a slow disk, a follower that reconnects, and the leader's death",
   method: "Leader.startForwarding",
   fixedIn: [],

@@ -4,7 +4,7 @@ export const lateProposal: ServerDefect = {
   id: "late-proposal",
   summary:
     "A leader that is elected again proposes a write of its last term, and never logs it. Its followers log that write and exit.",
-  loses: "agreement",
+  impact: "replicas diverge",
   needs: "a leader that is slow while it loses its quorum, and is elected again",
   method: "PrepRequestProcessor.shutdown",
   fixedIn: [],

@@ -4,7 +4,7 @@ export const leaderZxid: ServerDefect = {
   id: "leader-zxid",
   summary:
     "A new leader tells its clients the zxid at which its epoch starts, and its followers refuse these clients until the next write.",
-  loses: "time",
+  impact: "unavailable",
   needs: "an election, and no writes after it",
   harmless: "the client tries again",
   method: "Leader.startZkServer",

@@ -5,7 +5,7 @@ export const lostChild: ServerDefect = {
   id: "lost-child",
   summary:
     "If a znode is deleted and created again during a snapshot, a server that loads the snapshot loses the znode's new children.",
-  loses: "acknowledged writes",
+  impact: "lost writes",
   needs:
     "a znode that is deleted, created again and given a child during a snapshot, and a restart or a SNAP",
   method: "DataTree.createNode",
@@ -28,7 +28,7 @@ export const lostChild: ServerDefect = {
       affected: ["3.9.6", "3.8.7"],
       unaffected: ["3.9.3"],
       shows: [{ finds: ["restore-differs"] }, { causes: "violation" }],
-      loses: "agreement",
+      impact: "replicas diverge",
       run: frequentSnapshots,
       // The table of ACLs is written after the wait, which avoids ZOOKEEPER-4689.
       steps: [...slowSnapshots("DataTree.serialize", 8), "wait 1s", "end"],

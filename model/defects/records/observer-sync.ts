@@ -3,7 +3,7 @@ import type { ServerDefect } from "../defect.ts";
 export const observerSync: ServerDefect = {
   id: "observer-sync",
   summary: "An observer serves before it has applied the transactions of its synchronization.",
-  loses: "time",
+  impact: "unavailable",
   needs: "an observer that is slow while it joins",
   harmless: "stale reads are legal, and the observer refuses clients that have seen more",
   method: "Learner.syncWithLeader",

@@ -8,7 +8,7 @@ export const optimizedWatches: ServerDefect = {
   id: "optimized-watches",
   summary:
     "With WatchManagerOptimized, a child watch can miss the deletion of its znode, or report it a second time.",
-  loses: "watch events",
+  impact: "missed watch events",
   needs: "WatchManagerOptimized, and the deletion of a znode with both kinds of watches",
   method: "WatchManagerOptimized.triggerWatch",
   since: ["3.6.0"],

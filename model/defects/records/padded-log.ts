@@ -4,7 +4,7 @@ export const paddedLog: ServerDefect = {
   id: "padded-log",
   summary:
     "A server that preallocates its log can write a zero into a record, and then cannot start from that log.",
-  loses: "a server",
+  impact: "cannot restart",
   needs: "a record that is larger than preAllocSize, and another one before the next flush",
   method: "FileTxnLog.append",
   since: ["3.9.0"],

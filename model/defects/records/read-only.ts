@@ -3,7 +3,7 @@ import type { ServerDefect } from "../defect.ts";
 export const readOnly: ServerDefect = {
   id: "read-only",
   summary: "A server in read-only mode shows writes that were never committed, and are undone later.",
-  loses: "writes that clients have read",
+  impact: "dirty reads",
   needs: "readonlymode.enabled with local sessions, and a leader that is cut off",
   method: "ReadOnlyZooKeeperServer.startup",
   fixedIn: [],

@@ -12,7 +12,7 @@ export const sessionReturns: ServerDefect = {
   id: "session-returns",
   summary:
     "A write that a follower forwards late takes effect after a later write of its client, if the session has returned to that follower.",
-  loses: "the order of a client's writes",
+  impact: "reordered writes",
   needs: "a slow link from a follower, and a client that leaves it and returns",
   seenOn: ["3.8.6", "3.9.5"],
   method: "LearnerHandler.run",

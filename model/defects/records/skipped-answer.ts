@@ -4,7 +4,7 @@ export const skippedAnswer: ServerDefect = {
   id: "skipped-answer",
   summary:
     "A server drops the response to a request of a session that has moved. It may still answer later requests before it hangs up.",
-  loses: "nothing that was guaranteed",
+  impact: "none",
   needs: "a handshake that reaches the leader after its client has given up, and pipelined requests",
   harmless: "the connection closes anyway",
   method: "FinalRequestProcessor.processRequest",

@@ -6,7 +6,7 @@ export const snapshotInPlace: ServerDefect = {
   id: "snapshot-in-place",
   summary:
     "A new leader writes its snapshot over the one with the same zxid, so that a crash leaves neither, and what only the snapshot had is gone.",
-  loses: "acknowledged writes",
+  impact: "lost writes",
   needs: "crashes, one of them while a new leader writes its snapshot",
   seenOn: ["3.9.5"],
   method: "SnapStream.getOutputStream",

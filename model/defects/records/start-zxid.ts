@@ -4,7 +4,7 @@ export const startZxid: ServerDefect = {
   id: "start-zxid",
   summary:
     "A new leader takes the zxid of its first transaction, such as the end of a session, for the start of its epoch. It then believes that it has applied that transaction.",
-  loses: "agreement",
+  impact: "replicas diverge",
   needs: "a new leader that pauses until a session expires, and then loses its quorum",
   method: "Leader.startZkServer",
   fixedIn: [],

@@ -6,7 +6,7 @@ export const syncDiskError: ServerDefect = {
   id: "sync-disk-error",
   summary:
     "A follower that cannot write what it synchronized keeps it in memory, and then acknowledges a new leader without it on its disk.",
-  loses: "acknowledged writes",
+  impact: "lost writes",
   needs: "a disk that is full for a moment while a server joins, and crashes",
   method: "Learner.shutdown",
   // Since the fixes of ZOOKEEPER-4394 and 4785 it applies the transactions before it acknowledges the leader.

@@ -6,7 +6,7 @@ export const tornRecord: ServerDefect = {
   id: "torn-record",
   summary:
     "After a disk error that left a part of a record, a server appends behind it, where it never reads again.",
-  loses: "acknowledged writes",
+  impact: "lost writes",
   needs: "a disk that is full for a moment, and crashes",
   seenOn: ["3.4.14", "3.5.10", "3.8.6", "3.9.3", "3.9.5"],
   method: "FileTxnLog.append",
@@ -56,7 +56,7 @@ export const tornRecord: ServerDefect = {
     {
       name: "disk-full",
       shows: { causes: "anomaly" },
-      loses: "a server",
+      impact: "cannot restart",
       affected: ["3.9.5"],
       steps: [
         "kill A",

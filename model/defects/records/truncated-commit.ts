@@ -3,7 +3,7 @@ import type { ServerDefect } from "../defect.ts";
 export const truncatedCommit: ServerDefect = {
   id: "truncated-commit",
   summary: "A leader tells a follower to truncate a write that it has committed, but not yet applied.",
-  loses: "acknowledged writes",
+  impact: "lost writes",
   needs: "a leader that is slow to apply a write, a follower that reconnects, and the leader's death",
   method: "LearnerHandler.syncFollower",
   fixedIn: [],

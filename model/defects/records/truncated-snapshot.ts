@@ -5,7 +5,7 @@ export const truncatedSnapshot: ServerDefect = {
   id: "truncated-snapshot",
   summary:
     "A follower that got transactions by SNAP, and is later told to truncate some of them, exits because its log ends earlier.",
-  loses: "a server",
+  impact: "cannot restart",
   needs: "a crash between a SNAP and the new epoch, and a next leader that lacks the end of that snapshot",
   method: "FileTxnLog.truncate",
   fixedIn: [],

@@ -4,7 +4,7 @@ export const truncation: ServerDefect = {
   id: "truncation",
   summary:
     "A server that has to truncate its log to the start of an epoch keeps the first transaction of that epoch.",
-  loses: "agreement",
+  impact: "replicas diverge",
   needs: "crashes, and a server that is late for an election",
   method: "FileTxnLog.truncate",
   since: ["3.5.0"],

@@ -6,7 +6,7 @@ export const unlinkedLog: ServerDefect = {
   id: "unlinked-log",
   summary:
     "A server that could not write the header of a new log deletes the file, and continues to log into it.",
-  loses: "acknowledged writes",
+  impact: "lost writes",
   needs: "a disk that is full for a moment when a new log begins, and crashes",
   method: "FileTxnLog.FileTxnIterator.goToNextLog",
   since: ["3.9.3"],

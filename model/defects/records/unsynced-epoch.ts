@@ -4,7 +4,7 @@ export const unsyncedEpoch: ServerDefect = {
   id: "unsynced-epoch",
   summary:
     "A server renames the file with its new epoch, and does not sync the directory. After a power cut it votes with an older epoch.",
-  loses: "writes that clients have read",
+  impact: "dirty reads",
   needs: "a failed election, and a power cut within seconds after the next one",
   method: "AtomicFileOutputStream.close",
   fixedIn: [],

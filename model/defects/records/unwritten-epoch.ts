@@ -5,7 +5,7 @@ export const unwrittenEpoch: ServerDefect = {
   id: "unwritten-epoch",
   summary:
     "A leader that cannot write which epoch it accepts leads that epoch anyway, and can later lead it again with other writes.",
-  loses: "acknowledged writes",
+  impact: "lost writes",
   needs: "a disk error during an election of three servers, and another election",
   method: "Leader.getEpochToPropose",
   fixedIn: [],
@@ -37,7 +37,7 @@ export const unwrittenEpoch: ServerDefect = {
     {
       affected: ["3.9.6"],
       shows: [{ finds: ["missing-write"] }, { finds: ["repeated-zxid"] }],
-      loses: "agreement",
+      impact: "replicas diverge",
       // After the error nobody wakes the leader's main thread, so it waits for all of initLimit.
       run: { set: { initLimit: 50 } },
       steps: [

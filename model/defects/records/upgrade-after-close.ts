@@ -5,7 +5,7 @@ export const upgradeAfterClose: ServerDefect = {
   id: "upgrade-after-close",
   summary:
     "If a local session of the leader creates an ephemeral znode right behind its close, that session never expires.",
-  loses: "the end of a session",
+  impact: "zombie session",
   needs: "local sessions, and a client that sends a request after closeSession",
   method: "LeaderSessionTracker.removeSession",
   since: ["3.5.0"],

@@ -10,7 +10,7 @@ export const writeAfterEnd: ServerDefect = {
   id: "write-after-end",
   summary:
     "With local sessions, a write that a follower forwards late takes effect after the end of its session, and after later writes of its client.",
-  loses: "the order of a client's writes",
+  impact: "reordered writes",
   needs: "local sessions, a slow link from a follower, and a session that moves and then ends",
   method: "LeaderSessionTracker.checkSession",
   since: ["3.5.0"],

@@ -4,7 +4,7 @@ export const zeroedLog: ServerDefect = {
   id: "zeroed-log",
   summary:
     "A server that could not write the header of a new log fills the file with zeros, and then refuses to start.",
-  loses: "a server",
+  impact: "cannot restart",
   needs: "a full disk when a new log begins, and a restart",
   method: "FileTxnLog.append",
   fixedIn: [],

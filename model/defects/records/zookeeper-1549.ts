@@ -3,7 +3,7 @@ import type { ServerDefect } from "../defect.ts";
 export const zookeeper1549: ServerDefect = {
   id: "ZOOKEEPER-1549",
   summary: "A server that has to truncate its log keeps the truncated transactions in its snapshot.",
-  loses: "agreement",
+  impact: "replicas diverge",
   needs: "crashes",
   method: "ZKDatabase.truncateLog",
   // A new leader of 3.4 takes no snapshot (ZOOKEEPER-1558).

@@ -4,7 +4,7 @@ export const zookeeper1653: ServerDefect = {
   id: "ZOOKEEPER-1653",
   summary:
     "A server that ends after it logged transactions of a new epoch, and before it wrote the epoch, refuses to start.",
-  loses: "a server",
+  impact: "cannot restart",
   needs: "a crash while a server joins",
   method: "QuorumPeer.loadDataBase",
   since: ["3.5.0"],

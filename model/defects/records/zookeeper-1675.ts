@@ -5,7 +5,7 @@ export const zookeeper1675: ServerDefect = {
   id: "ZOOKEEPER-1675",
   summary:
     "Sync does not ask a quorum, so a leader that has been replaced without knowing it answers sync and read with old data.",
-  loses: "nothing that was guaranteed",
+  impact: "none",
   needs: "a leader is cut off",
   seenOn: ["3.9.5"],
   harmless: "it is documented behaviour",

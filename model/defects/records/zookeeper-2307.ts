@@ -4,7 +4,7 @@ export const zookeeper2307: ServerDefect = {
   id: "ZOOKEEPER-2307",
   summary:
     "A server has a new epoch in memory before it is on disk: after an error of the disk it forgets it, or refuses to start.",
-  loses: "a server",
+  impact: "cannot restart",
   needs: "a disk error during an election",
   method: "QuorumPeer.setAcceptedEpoch",
   fixedIn: ["3.5.8", "3.6.3", "3.7.0"],

@@ -6,7 +6,7 @@ export const zookeeper2310: ServerDefect = {
   id: "ZOOKEEPER-2310",
   summary:
     "A snapshot that is not synced to the disk is lost with the power, and so are the transactions that the log lacks.",
-  loses: "acknowledged writes",
+  impact: "lost writes",
   needs: "a power cut after an election",
   method: "FileTxnSnapLog.save",
   fixedIn: [],

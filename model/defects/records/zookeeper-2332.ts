@@ -3,7 +3,7 @@ import type { ServerDefect } from "../defect.ts";
 export const zookeeper2332: ServerDefect = {
   id: "ZOOKEEPER-2332",
   summary: "A server whose last transaction log is empty refuses to start.",
-  loses: "a server",
+  impact: "cannot restart",
   needs: "a full disk, or a crash, when a new log begins",
   seenOn: ["3.8.7"],
   method: "FileTxnLog.FileTxnIterator.goToNextLog",

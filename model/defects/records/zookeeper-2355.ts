@@ -4,7 +4,7 @@ export const zookeeper2355: ServerDefect = {
   id: "ZOOKEEPER-2355",
   summary:
     "A follower that loses its leader in the middle of DIFF believes that it has all of it, so that an ephemeral znode survives its session.",
-  loses: "acknowledged writes",
+  impact: "lost writes",
   needs: "a leader dies while it synchronizes a follower",
   seenOn: ["3.4.10", "3.5.3"],
   method: "Learner.syncWithLeader",
@@ -17,7 +17,7 @@ export const zookeeper2355: ServerDefect = {
   reproductions: [
     {
       shows: { violates: "final-agreement" },
-      loses: "agreement",
+      impact: "replicas diverge",
       affected: ["3.4.10"],
       unaffected: ["3.4.11"],
       steps: "from the model",

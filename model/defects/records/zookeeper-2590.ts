@@ -4,7 +4,7 @@ import { selfEvident } from "../triggers.ts";
 export const zookeeper2590: ServerDefect = {
   id: "ZOOKEEPER-2590",
   summary: "exists shows the Stat of a znode to a client that may not read the znode.",
-  loses: "nothing that was guaranteed",
+  impact: "none",
   needs: "an ACL that forbids reading",
   method: "FinalRequestProcessor.processRequest",
   fixedIn: ["3.8.4", "3.9.2"],

@@ -4,7 +4,7 @@ import { selfEvident } from "../triggers.ts";
 export const zookeeper2623: ServerDefect = {
   id: "ZOOKEEPER-2623",
   summary: "A check outside a multi is logged as a transaction that no server can read again.",
-  loses: "a server",
+  impact: "cannot restart",
   needs: "a client that sends a check alone",
   method: "Request.isValid",
   fixedIn: ["3.8.5", "3.9.3"],

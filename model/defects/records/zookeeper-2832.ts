@@ -4,7 +4,7 @@ export const zookeeper2832: ServerDefect = {
   id: "ZOOKEEPER-2832",
   summary:
     "A follower that receives a snapshot keeps newer transactions in its log, and applies them after a restart.",
-  loses: "agreement",
+  impact: "replicas diverge",
   needs: "crashes",
   method: "LearnerHandler.run",
   // The tracker has it open. 3.5 sends TRUNC instead of the snapshot.

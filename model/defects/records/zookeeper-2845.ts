@@ -4,7 +4,7 @@ import { surplusTransactions } from "../triggers.ts";
 export const zookeeper2845: ServerDefect = {
   id: "ZOOKEEPER-2845",
   summary: "A deposed leader keeps a transaction that was never committed, and serves it after a restart.",
-  loses: "agreement",
+  impact: "replicas diverge",
   needs: "a leader is cut off, and crashes later",
   seenOn: ["3.4.10", "3.4.11", "3.5.3"],
   method: "ZooKeeperServer.shutdown",

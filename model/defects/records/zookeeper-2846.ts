@@ -5,7 +5,7 @@ export const zookeeper2846: ServerDefect = {
   id: "ZOOKEEPER-2846",
   summary:
     "A leader that synchronizes a follower from its log files sends what was never committed, or leaves out what it got by a snapshot.",
-  loses: "acknowledged writes",
+  impact: "lost writes",
   needs: "elections, a slow connection, and crashes",
   seenOn: ["3.9.5"],
   method: "ZKDatabase.getProposalsFromTxnLog",
@@ -29,7 +29,7 @@ export const zookeeper2846: ServerDefect = {
       affected: ["3.9.6"],
       shows: [{ violates: "final-agreement" }, { violates: "acknowledged-writes" }],
       quotes: /Use txnlog and committedLog for peer sid: 4/,
-      loses: "agreement",
+      impact: "replicas diverge",
       run: { observers: 1 },
       steps: [
         // C is an observer. Of three servers, none could lack a write that L has only by SNAP.

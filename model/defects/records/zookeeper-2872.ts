@@ -3,7 +3,7 @@ import type { ServerDefect } from "../defect.ts";
 export const zookeeper2872: ServerDefect = {
   id: "ZOOKEEPER-2872",
   summary: "A follower that received a snapshot does not sync it to its disk, and loses it with the power.",
-  loses: "acknowledged writes",
+  impact: "lost writes",
   needs: "a power cut",
   method: "Learner.syncWithLeader",
   fixedIn: ["3.5.10", "3.6.0"],

@@ -4,7 +4,7 @@ import { selfEvident } from "../triggers.ts";
 export const zookeeper3023: ServerDefect = {
   id: "ZOOKEEPER-3023",
   summary: "A follower serves before it has applied the transactions of its synchronization.",
-  loses: "time",
+  impact: "unavailable",
   needs: "a server that is slow while it joins",
   seenOn: ["3.8.4", "3.9.2"],
   method: "Learner.syncWithLeader",

@@ -4,7 +4,7 @@ export const zookeeper3598: ServerDefect = {
   id: "ZOOKEEPER-3598",
   summary:
     "A commit that a follower was applying when it lost its leader is applied again later, over newer writes to the same znode.",
-  loses: "agreement",
+  impact: "replicas diverge",
   needs: "a server that is slow while it loses its leader",
   method: "CommitProcessor.shutdown",
   // The fix was merged and reverted in November 2019.

@@ -5,7 +5,7 @@ export const zookeeper3642: ServerDefect = {
   id: "ZOOKEEPER-3642",
   summary:
     "A follower that loses its leader after SNAP keeps the snapshot in memory and not on its disk, so that its log gets a hole.",
-  loses: "acknowledged writes",
+  impact: "lost writes",
   needs: "a leader dies while it sends a snapshot, and crashes",
   seenOn: ["3.6.2"],
   method: "Learner.shutdown",

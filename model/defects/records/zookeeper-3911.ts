@@ -6,7 +6,7 @@ export const zookeeper3911: ServerDefect = {
   id: "ZOOKEEPER-3911",
   summary:
     "A follower acknowledges a new leader before the synchronized transactions are on its disk, so that a crash loses them.",
-  loses: "acknowledged writes",
+  impact: "lost writes",
   needs: "crashes",
   seenOn: ["3.4.14", "3.5.8", "3.6.2"],
   method: "Learner.syncWithLeader",
@@ -32,7 +32,7 @@ export const zookeeper3911: ServerDefect = {
     },
     {
       name: "model",
-      loses: "writes that clients have read",
+      impact: "dirty reads",
       shows: { violates: "acknowledged-writes" },
       affected: ["3.6.2"],
       // 3.6.3 has ZOOKEEPER-4785, which the same steps show.

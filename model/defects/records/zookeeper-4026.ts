@@ -4,7 +4,7 @@ import { selfEvident } from "../triggers.ts";
 export const zookeeper4026: ServerDefect = {
   id: "ZOOKEEPER-4026",
   summary: "A create in a multi gets no Stat, although its client has asked for one.",
-  loses: "nothing that was guaranteed",
+  impact: "none",
   needs: "a multi with create2",
   method: "MultiOperationRecord.deserialize",
   since: ["3.5.3"],

@@ -6,7 +6,7 @@ export const zookeeper4394: ServerDefect = {
   id: "ZOOKEEPER-4394",
   summary:
     "A follower keeps synchronized transactions out of its memory until it serves: a commit then ends it with a NullPointerException, and it can lead without them.",
-  loses: "acknowledged writes",
+  impact: "lost writes",
   needs: "a write, or the leader's death, while a server joins",
   seenOn: ["3.5.10", "3.6.4", "3.7.2", "3.8.0", "3.8.4", "3.8.6", "3.9.1", "3.9.2"],
   method: "Learner.syncWithLeader",
@@ -33,7 +33,7 @@ export const zookeeper4394: ServerDefect = {
   reproductions: [
     {
       shows: { causes: "anomaly" },
-      loses: "time",
+      impact: "unavailable",
       affected: ["3.8.6"],
       unaffected: ["3.9.4"],
       steps: [
@@ -78,7 +78,7 @@ export const zookeeper4394: ServerDefect = {
     {
       name: "model",
       shows: { causes: "anomaly" },
-      loses: "time",
+      impact: "unavailable",
       affected: ["3.8.6"],
       unaffected: ["3.9.3"],
       steps: "from the model",

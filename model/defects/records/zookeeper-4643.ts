@@ -6,7 +6,7 @@ export const zookeeper4643: ServerDefect = {
   id: "ZOOKEEPER-4643",
   summary:
     "A follower writes the new epoch before the transactions of its synchronization, so that a crash lets it lead without them.",
-  loses: "acknowledged writes",
+  impact: "lost writes",
   needs: "crashes",
   seenOn: ["3.5.10", "3.6.4", "3.7.2", "3.8.0", "3.8.4", "3.9.1"],
   method: "Learner.syncWithLeader",

@@ -6,7 +6,7 @@ export const zookeeper4646: ServerDefect = {
   id: "ZOOKEEPER-4646",
   summary:
     "A follower acknowledges a new leader while the synchronized transactions still wait for the disk, so that a crash loses them.",
-  loses: "acknowledged writes",
+  impact: "lost writes",
   needs: "a slow disk, and crashes",
   seenOn: ["3.5.10", "3.6.4", "3.7.2", "3.8.0", "3.8.4", "3.9.1"],
   method: "Learner.syncWithLeader",
@@ -36,7 +36,7 @@ export const zookeeper4646: ServerDefect = {
     },
     {
       name: "model",
-      loses: "writes that clients have read",
+      impact: "dirty reads",
       shows: { violates: "acknowledged-writes" },
       affected: ["3.8.4"],
       unaffected: ["3.8.5"],

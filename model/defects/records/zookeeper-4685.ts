@@ -5,7 +5,7 @@ export const zookeeper4685: ServerDefect = {
   id: "ZOOKEEPER-4685",
   summary:
     "A follower acknowledges a proposal before it acknowledges NEWLEADER, so the leader gets no quorum and ends its term.",
-  loses: "time",
+  impact: "unavailable",
   needs: "an election while writes wait",
   method: "Learner.syncWithLeader",
   // They came with the fix of ZOOKEEPER-3911, as 4646 and 4394 did.

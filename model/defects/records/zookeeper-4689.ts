@@ -6,7 +6,7 @@ export const zookeeper4689: ServerDefect = {
   id: "ZOOKEEPER-4689",
   summary:
     "If the ACL of a znode is replaced during a snapshot, a server cannot start from that snapshot, or another znode loses its ACL.",
-  loses: "agreement",
+  impact: "replicas diverge",
   needs: "a znode whose ACL is replaced by a new one during a snapshot, and a restart or a SNAP",
   method: "ReferenceCountedACLCache.addUsage",
   fixedIn: [],
@@ -21,7 +21,7 @@ export const zookeeper4689: ServerDefect = {
     {
       affected: ["3.9.6", "3.8.7"],
       shows: [{ finds: ["restore-failed"] }, { causes: "violation" }],
-      loses: "a server",
+      impact: "cannot restart",
       run: frequentSnapshots,
       steps: [{ decisive: slowSnapshots("DataTree.serializeNodes", 10) }, "wait 3s", "end"],
     },

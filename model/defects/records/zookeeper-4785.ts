@@ -4,7 +4,7 @@ export const zookeeper4785: ServerDefect = {
   id: "ZOOKEEPER-4785",
   summary:
     "A follower acknowledges a new leader before the synchronized transactions are in its memory, and can later lead without them.",
-  loses: "writes that clients have read",
+  impact: "dirty reads",
   needs: "a leader dies while it synchronizes a follower",
   seenOn: ["3.8.6", "3.9.2"],
   method: "Learner.syncWithLeader",

@@ -4,7 +4,7 @@ export const zookeeper4846: ServerDefect = {
   id: "ZOOKEEPER-4846",
   summary:
     "After a restart from a fuzzy snapshot, a new znode has the ACL of another one, or none, and the server may fail.",
-  loses: "agreement",
+  impact: "replicas diverge",
   needs: "a new ACL during a snapshot, and a restart",
   method: "DataTree.createNode",
   fixedIn: ["3.8.5", "3.9.4"],

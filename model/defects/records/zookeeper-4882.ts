@@ -5,7 +5,7 @@ import { lostTransactions, repeatedTransactions } from "../triggers.ts";
 export const zookeeper4882: ServerDefect = {
   id: "ZOOKEEPER-4882",
   summary: "A disk error leaves a hole in the transaction log, and acknowledged writes are lost.",
-  loses: "acknowledged writes",
+  impact: "lost writes",
   needs: "a disk error",
   seenOn: ["3.4.14", "3.5.10", "3.7.2", "3.8.6", "3.9.3", "3.9.4", "3.9.5"],
   method: "ZKDatabase.fastForwardDataBase",

@@ -4,7 +4,7 @@ export const zookeeper4925: ServerDefect = {
   id: "ZOOKEEPER-4925",
   summary:
     "A server that was synchronized by DIFF leaves those transactions out when it later leads and synchronizes others.",
-  loses: "acknowledged writes",
+  impact: "lost writes",
   needs: "crashes",
   seenOn: ["3.9.3"],
   method: "ZooKeeperServer.processTxn",
@@ -43,7 +43,7 @@ export const zookeeper4925: ServerDefect = {
     },
     {
       name: "model",
-      loses: "agreement",
+      impact: "replicas diverge",
       shows: { violates: "final-agreement" },
       affected: ["3.9.3"],
       unaffected: ["3.9.4"],

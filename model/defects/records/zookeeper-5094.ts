@@ -6,7 +6,7 @@ export const zookeeper5094: ServerDefect = {
   id: "ZOOKEEPER-5094",
   summary:
     "A follower that loses its leader in the middle of TRUNC keeps transactions in memory that are not on its disk.",
-  loses: "acknowledged writes",
+  impact: "lost writes",
   needs: "a follower loses its leader twice while it synchronizes, and crashes",
   method: "Learner.shutdown",
   fixedIn: [],

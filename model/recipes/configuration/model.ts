@@ -99,7 +99,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
       invariant(
         {
           name: "LastValueSeen",
-          meaning: "A reader has the latest value as soon as nothing is on its way to it.",
+          meaning: "A reader has the latest value as soon as no message is in flight to it.",
         },
         readers.members.map((reader) => [reader] as const),
         (now, reader) => {

@@ -116,7 +116,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
         {
           name: "ListIsRight",
           meaning:
-            "As soon as nothing is on its way to the consumer, its list holds exactly the live members.",
+            "As soon as no message is in flight to the consumer, its list holds exactly the live members.",
         },
         (now) => {
           const list = settledList(now, consumer);
@@ -128,7 +128,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
         {
           name: "NoDeadMember",
           meaning:
-            "As soon as nothing is on its way to the consumer, its list holds no member whose session has expired.",
+            "As soon as no message is in flight to the consumer, its list holds no member whose session has expired.",
         },
         members.members.map((member) => [member] as const),
         (now, member) => {

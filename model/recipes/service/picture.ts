@@ -109,7 +109,7 @@ export function serviceFinding({
       const path = departed(before, now).find((each) => wokenBy(before, each).length > 1)!;
       const woken = wokenBy(before, path).map(nameOf);
       return {
-        sentence: `One znode goes, ${shortName(path)}, and that wakes ${inWords(woken)} at once`,
+        sentence: `The deletion of ${shortName(path)} wakes ${inWords(woken)} at once`,
         marked: [shortName(path), ...woken],
       };
     }

@@ -47,7 +47,7 @@ export function WithHistory({
   }
 }
 
-/** A run's operations on a time axis. Beside them: the chosen operation, or else the violation, or else `tested`. */
+/** A run's operations on a time axis. Beside them: the chosen operation, or else the violation, or else `run-coverage`. */
 export function RunHistory({
   history,
   verdicts,

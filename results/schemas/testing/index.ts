@@ -193,7 +193,7 @@ export const exploreOutput: z.ZodType = z.object({
     .optional(),
 });
 
-/** `zabcheck docker faults --json`. */
+/** `zabcheck faults --json`. */
 const faultsOutput: z.ZodType = z.object({
   cluster: z.string(),
   faults: z.array(

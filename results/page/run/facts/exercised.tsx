@@ -21,9 +21,9 @@ export function Exercised({ evidence }: { readonly evidence: RunEvidence }): Com
             {name} <b>{value === null ? "not known" : count(value)}</b>
           </span>
         ))}
-        {evidence.longestWriteGap === undefined ? null : (
+        {evidence.longestOutage === undefined ? null : (
           <span>
-            longest time without an acknowledged write <b>{duration(evidence.longestWriteGap.ms)}</b>
+            longest time without an acknowledged write <b>{duration(evidence.longestOutage.ms)}</b>
           </span>
         )}
       </div>

@@ -28,7 +28,7 @@ export function Figures({
   const hasLatencies = latencies !== undefined && latencies.length > 0;
   const { lost, checked = 0 } = lossesIn(verdicts);
   const evidence = manifest?.evidence;
-  const gap = evidence?.longestWriteGap;
+  const gap = evidence?.longestOutage;
   const applied = evidence?.faults.filter(({ outcome }) => outcome === "applied");
   const idle = evidence === undefined ? 0 : withoutEffect(evidence).length;
   const families = [

@@ -18,7 +18,7 @@ export function Tested({
     verdicts
       .filter((each) => each.verdict === outcome && !untested.includes(each))
       // It only says that the run has tested something.
-      .filter(({ name, verdict }) => name !== "tested" || verdict !== "holds")
+      .filter(({ name, verdict }) => name !== "run-coverage" || verdict !== "holds")
       .map(({ name }) => name)
       .join(", ");
   const manifest = facts !== undefined && "spec" in facts ? facts : undefined;

@@ -1,7 +1,7 @@
 import type { Verdict } from "../../checkers/index.ts";
 import { plural, type Event } from "../../model/index.ts";
 import { programOf } from "../../model/recipes/index.ts";
-import type { RunManifest, WriteGap } from "../../results/index.ts";
+import type { RunManifest, WriteOutage } from "../../results/index.ts";
 import { describeMachineLimits, describeSearch } from "../../results/text/index.ts";
 import { type Responses, HistoryTally } from "../clients/tally.ts";
 import { failpointFamily } from "../faults/families/failpoints.ts";
@@ -12,7 +12,7 @@ import { duration } from "../terminal/progress.ts";
 import { outcomesOf, type FaultResult } from "./fault-effects.ts";
 
 /** What a run was asked to do, and what happened. */
-export interface RunToTest {
+export interface RunCoverageInput {
   readonly events: readonly Event[];
   readonly clients: number;
   readonly schedule: Schedule;
@@ -25,11 +25,13 @@ export interface RunToTest {
   /** How long the clients really worked, if that is known. */
   readonly workedMs?: number;
   readonly interrupted: boolean;
-  /** The longest time without a write, if the run has tried to write all the time. */
-  readonly writeGap?: WriteGap | undefined;
+  /** The longest outage, if the run has tried to write all the time. */
+  readonly longestOutage?: WriteOutage | undefined;
   /** The verdicts of the workload's own check. */
   readonly own: readonly Verdict[];
 }
+
+const lessStress = "Increase --time, lower --rate, choose fewer --faults, or use a less busy machine.";
 
 /** This many operations of one kind can all stay unanswered by chance. */
 const unluckyMax = 10;
@@ -38,7 +40,7 @@ const unluckyMax = 10;
  * Checks whether a run tested what it was asked to test. If nothing was answered, or if no fault had an effect, a
  * pass would say nothing about the servers.
  */
-export function testedVerdict(run: RunToTest): Verdict {
+export function checkRunCoverage(run: RunCoverageInput): Verdict {
   const operations = countOperations(run);
   const faults = outcomesOf(run.events);
   const planned = faultsIn(run.schedule);
@@ -54,8 +56,8 @@ export function testedVerdict(run: RunToTest): Verdict {
   ];
   const [invoked, answered] = [total(operations, "invoked"), total(operations, "answered")];
   const named = {
-    name: "tested",
-    meaning: "The run tried what it was asked to try.",
+    name: "run-coverage",
+    meaning: "The run exercised the requested workload and faults.",
     coverage: { examined: invoked, skipped: run.machineLimits?.length ?? 0 },
   };
   const counts = { operations: invoked, answered, faults: planned.length, applied };
@@ -78,18 +80,18 @@ export function testedVerdict(run: RunToTest): Verdict {
 /** The first single faults of a search are those that differ most. With a smaller share, whole kinds are missing. */
 const singlesShareMin = 0.2;
 
-function missingTrials({ search }: RunToTest): readonly string[] {
+function missingTrials({ search }: RunCoverageInput): readonly string[] {
   if (search === undefined) return [];
   const { scenarios, singles, unconfirmed } = search;
   if (unconfirmed > 0)
     return [
-      `${plural(unconfirmed, "trial")} failed, but not again with fresh copies: see the folder unconfirmed-1 beside the report.`,
+      `${plural(unconfirmed, "trial")} failed, but not again with fresh processes of the program: see the folder unconfirmed-1 beside the report.`,
     ];
   const isTooLittle = scenarios.tried < scenarios.of || singles.tried < singlesShareMin * singles.of;
   return isTooLittle ? [`Only ${describeSearch(search)} were tried: increase --time.`] : [];
 }
 
-function countOperations({ events, clients }: RunToTest): ReadonlyMap<string, Responses> {
+function countOperations({ events, clients }: RunCoverageInput): ReadonlyMap<string, Responses> {
   const tally = new HistoryTally(clients, programOf(events) !== undefined);
   for (const event of events) tally.add(event);
   return tally.operations;
@@ -105,9 +107,11 @@ export function lacksResponses({ operations }: HistoryTally): boolean {
 }
 
 function missingResponses(counts: ReadonlyMap<string, Responses>): readonly string[] {
-  if (total(counts, "answered") === 0) return ["No operation was answered."];
+  if (total(counts, "answered") === 0) return [`No operation got a response. ${lessStress}`];
   return [...counts].flatMap(([f, { invoked, answered }]) =>
-    answered === 0 && invoked > unluckyMax ? [`None of ${invoked} ${f} operations was answered.`] : [],
+    answered === 0 && invoked > unluckyMax
+      ? [`None of ${invoked} ${f} operations got a response. ${lessStress}`]
+      : [],
   );
 }
 
@@ -117,11 +121,13 @@ export const outage: { readonly shareMax: number; readonly fromRunMs: number } =
   fromRunMs: 20_000,
 };
 
-function missingWork({ writeGap, durationMs, workedMs = 0 }: RunToTest): readonly string[] {
-  if (writeGap === undefined || durationMs < outage.fromRunMs) return [];
-  const ranMs = Math.max(durationMs, workedMs, writeGap.fromMs + writeGap.ms);
-  return writeGap.ms > outage.shareMax * ranMs
-    ? [`The run hardly worked: no write was acknowledged for ${duration(writeGap.ms)} of ${duration(ranMs)}.`]
+function missingWork({ longestOutage, durationMs, workedMs = 0 }: RunCoverageInput): readonly string[] {
+  if (longestOutage === undefined || durationMs < outage.fromRunMs) return [];
+  const ranMs = Math.max(durationMs, workedMs, longestOutage.fromMs + longestOutage.ms);
+  return longestOutage.ms > outage.shareMax * ranMs
+    ? [
+        `Too few operations succeeded: no write completed for ${duration(longestOutage.ms)} of ${duration(ranMs)}. ${lessStress}`,
+      ]
     : [];
 }
 
@@ -129,12 +135,14 @@ function missingWork({ writeGap, durationMs, workedMs = 0 }: RunToTest): readonl
 export const wholeRun = "the whole run";
 
 /** A run can do without other faults. Without partitions, it says little about a replicated service. */
-function missingByMachine({ machineLimits = [] }: RunToTest): readonly string[] {
+function missingByMachine({ machineLimits = [] }: RunCoverageInput): readonly string[] {
   const isGrave = machineLimits.some(({ name }) => name === "partition" || name === wholeRun);
-  return isGrave ? ["The run tested too little."] : [];
+  return isGrave
+    ? ["This machine cannot perform the run as requested: see zabcheck faults, or use another machine."]
+    : [];
 }
 
-function missingFaults(run: RunToTest, faults: ReadonlyMap<number, FaultResult>): readonly string[] {
+function missingFaults(run: RunCoverageInput, faults: ReadonlyMap<number, FaultResult>): readonly string[] {
   const { requestedFaults, interrupted, durationMs } = run;
   const { faults: timed, steps } = run.schedule;
   const ofSteps = missingSteps(run.schedule, faults);
@@ -147,13 +155,16 @@ function missingFaults(run: RunToTest, faults: ReadonlyMap<number, FaultResult>)
   ]);
   if (!wantsFaults || (struck.size > 0 && wanted.every((family) => struck.has(family)))) return [];
   if (struck.size === 0 && interrupted && faults.size === 0)
-    return ["The run was ended before its first fault."];
-  if (timed.length === 0 && run.machineLimits !== undefined) return ["The run had no faults."];
+    return ["The run was interrupted before its first fault: repeat it."];
+  if (timed.length === 0 && run.machineLimits !== undefined)
+    return ["None of the requested faults works on this machine: see zabcheck faults."];
   if (timed.length === 0 && wanted.includes(failpointFamily.name))
-    return ["No thread of the servers reported a failpoint: Byteman may not work with their Java."];
+    return [
+      "No thread of the servers reported a failpoint: Byteman may not work with their JVM. Try another --image.",
+    ];
   if (timed.length === 0)
     return [
-      `No fault that works here fits into ${duration(durationMs)}: increase --time, or see zabcheck docker faults.`,
+      `No fault that works here fits into ${duration(durationMs)}: increase --time, or see zabcheck faults.`,
     ];
   if (wanted.length === 0 && struck.size === 0)
     return [`No fault took effect: ${reasonOf([...timed.keys()], faults)}`];
@@ -162,7 +173,7 @@ function missingFaults(run: RunToTest, faults: ReadonlyMap<number, FaultResult>)
     .map((family) => {
       const ids = timed.flatMap((entry, id) => (entry.family === family ? [id] : []));
       return ids.length === 0
-        ? `${family} was requested but had no turn: increase --time.`
+        ? `${family} was requested but did not fit into the run: increase --time.`
         : `${family} was requested but never took effect: ${reasonOf(ids, faults)}`;
     });
 }
@@ -209,14 +220,15 @@ function isBarrier(step: ScheduleStep): boolean {
 /** The reason why the first of these faults had no effect. */
 function reasonOf(ids: readonly number[], faults: ReadonlyMap<number, FaultResult>): string {
   const reason = ids.map((id) => faults.get(id)?.reason).find((each) => each !== undefined);
-  return `${reason ?? "the run ended before"}.`;
+  const advice = reason === undefined ? "Increase --time." : "Try another --seed, or other faults.";
+  return `${reason ?? "the run ended first"}. ${advice}`;
 }
 
-function missingOwnProperties({ own }: RunToTest): readonly string[] {
+function missingOwnProperties({ own }: RunCoverageInput): readonly string[] {
   const isIdle =
     own.length > 0 && own.every(({ verdict, vacuous }) => verdict === "holds" && vacuous === true);
   if (!isIdle) return [];
   return [
-    `Nothing tested the workload's own properties: ${own.map(({ name }) => name).join(", ")} had nothing to check.`,
+    `No check of the workload was exercised (${own.map(({ name }) => name).join(", ")}): increase --time or --rate.`,
   ];
 }

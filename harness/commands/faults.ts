@@ -1,12 +1,12 @@
 import { type Command, Option } from "commander";
-import { tryFamilies } from "../../faults/choose-faults.ts";
-import { allFamilies } from "../../faults/families/index.ts";
-import { makeCluster, withReadyUpgrade } from "../../run/clusters.ts";
-import { parseRunSpec } from "../../run/parse-spec.ts";
-import { printJson, print, printNote } from "../../terminal/command-line.ts";
-import { addRunFlags, serverOptions } from "../run/flags.ts";
+import { tryFamilies } from "../faults/choose-faults.ts";
+import { allFamilies } from "../faults/families/index.ts";
+import { makeCluster, withReadyUpgrade } from "../run/clusters.ts";
+import { parseRunSpec } from "../run/parse-spec.ts";
+import { printJson, print, printNote } from "../terminal/command-line.ts";
+import { addRunFlags, serverOptions } from "./run/flags.ts";
 
-/** `zabcheck docker faults`: lists the names for `--faults`, and which of them work here. */
+/** `zabcheck faults`: lists the names for `--faults`, and which of them work here. */
 export function defineFaults(command: Command): void {
   const given = addRunFlags(
     command,

@@ -3,7 +3,7 @@ import { firstFinalProcess } from "../../model/history/index.ts";
 import { HistoryBuilder, type Event } from "../../model/index.ts";
 import { HistoryTally } from "../clients/tally.ts";
 import { type Schedule, type TimedFault, parseSchedule } from "../faults/schedule.ts";
-import { lacksResponses, testedVerdict, type RunToTest } from "./tested.ts";
+import { lacksResponses, checkRunCoverage, type RunCoverageInput } from "./run-coverage.ts";
 
 const clients = 2;
 const kill = { startMs: 1000, holdMs: 1000, family: "kill", plan: { target: "leader" } } as const;
@@ -16,7 +16,7 @@ function run(
   reads: number,
   how: "ok" | "info",
   faults: readonly (readonly [string, string?])[] = [],
-): RunToTest {
+): RunCoverageInput {
   const history = new HistoryBuilder();
   for (let i = 0; i < reads; i++) {
     history.invoke(0, "getData", { path: "/a" });
@@ -46,8 +46,8 @@ function run(
   };
 }
 
-const detailOf = (tested: RunToTest): string => {
-  const { verdict, detail } = testedVerdict(tested);
+const detailOf = (tested: RunCoverageInput): string => {
+  const { verdict, detail } = checkRunCoverage(tested);
   return `${verdict}: ${detail}`;
 };
 
@@ -124,7 +124,7 @@ test.each([
   ["hold ACK from A to L", "holds"],
 ])("if '%s' never fires after a kill, the verdict is %s", (step, verdict) => {
   const schedule = parseSchedule(["kill B", step], "test");
-  const after = (action: string) => testedVerdict({ ...run(3, "ok", [["applied"], [action]]), schedule });
+  const after = (action: string) => checkRunCoverage({ ...run(3, "ok", [["applied"], [action]]), schedule });
   expect(after("unfired")).toMatchObject({ verdict, counts: { applied: 1 } });
   expect(after("applied")).toMatchObject({ verdict: "holds", counts: { applied: 2 } });
 });
@@ -135,7 +135,7 @@ test.each([
   ["partition", "unknown"],
 ])("on a machine without %s, the verdict is %s and has the reason", (name, verdict) => {
   const struck = { ...run(5, "ok", [["applied"]]), schedule: of(kill), requestedFaults: "any" } as const;
-  expect(testedVerdict({ ...struck, machineLimits: [{ name, reason: "EPERM" }] })).toMatchObject({
+  expect(checkRunCoverage({ ...struck, machineLimits: [{ name, reason: "EPERM" }] })).toMatchObject({
     verdict,
     coverage: { skipped: 1 },
     detail: expect.stringContaining(`${name}: EPERM`),
