@@ -102,7 +102,7 @@ test.each([
   ["--version 3.8.4 run register", "takes no arguments"],
   ["run lock --schedule TRACE", "TRACE.json: is a trace of a model"],
   ["run register --faults kill --faults pause", "--faults is given twice"],
-  ["nightly WALKS", "beside the options"],
+  ["nightly WALKS", "next to options"],
 ])("`%s` is refused", expectRefusal);
 
 const { commands } = await makeProgram([]);

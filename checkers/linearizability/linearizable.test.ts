@@ -158,7 +158,7 @@ describe("bad input", () => {
     [
       "a clock that runs back",
       history([5, 0, "invoke", "read", null], [1, 0, "ok", "read", null]),
-      "runs back",
+      "goes backwards",
     ],
     [
       "another function",

@@ -319,7 +319,7 @@ function verdictOf<State>(
         ? `${specification.name}${independent === "" ? "" : `, ${keys}`}: ${named(broken)}${broken.detail}${others.length === 0 ? "" : `; also violated: ${others.length === 1 ? "key" : "keys"} ${others.slice(0, keysNamedMax).join(", ")}${others.length > keysNamedMax ? ` and ${others.length - keysNamedMax} more` : ""}`}`
         : undecided.length > 0
           ? `${specification.name}: ${String(undecided.length)} of ${independent === "" ? String(objects.length) : keys} undecided; ${named(undecided[0] as ObjectVerdict)}${undecided[0]?.detail ?? ""}`
-          : `${specification.name}: ${operationsText(operations)}${over} are linearizable by key; each linearization was found (${algorithms || "nothing to do"}) and verified`,
+          : `${specification.name}: ${operationsText(operations)}${over} can be linearized; the order was found (${algorithms || "nothing to do"}) and verified`,
     ...(outcome === "holds" ? untested : {}),
     findings: [],
     coverage: { examined: operationsIn(objects) - operationsIn(undecided), skipped: operationsIn(undecided) },

@@ -30,7 +30,7 @@ test("a doubt follows the sentence", () => {
     details: { id: "7" },
     doubt: { hindrance: "s1 was down" },
   });
-  expect(describeFinding(finding)).toBe("7 was given twice; s1 was down");
+  expect(describeFinding(finding)).toBe("7 was issued twice; s1 was down");
 });
 
 test("long data are cut", () => {

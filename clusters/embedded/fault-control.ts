@@ -85,7 +85,7 @@ export class EmbeddedFaults {
     const roles = new Map(servers.map(({ name, role }) => [name, role]));
     const reason = refuseDamage(fault, voters, [...this.#inForce], roles);
     if (reason === undefined) return;
-    throw new OperationError("fault", `no damage now: ${reason}`, "heal the faults first");
+    throw new OperationError("fault", `cannot corrupt a log now: ${reason}`, "heal the faults first");
   }
 
   #damage(fault: Extract<Fault, { kind: "corrupt-log" }>): void {

@@ -212,7 +212,7 @@ describe("faults of the embedded ensemble", () => {
       servers,
       damage: "torn",
     });
-    await expect(cluster.apply(torn(cluster.servers.slice(0, 2)))).rejects.toThrow(/less than half/);
+    await expect(cluster.apply(torn(cluster.servers.slice(0, 2)))).rejects.toThrow(/only a minority/);
     const pause = await cluster.apply({ kind: "pause", servers: [follower] });
     await expect(cluster.apply(torn([follower]))).rejects.toThrow(/another fault/);
     await pause.undo();

@@ -58,24 +58,24 @@ test("holds if operations were answered and faults took effect", () => {
 });
 
 test("is unknown if nothing was answered, apart from the setup and the final reads", () => {
-  expect(detailOf(run(3, "info"))).toBe("unknown: No operation was answered.");
+  expect(detailOf(run(3, "info"))).toBe("unknown: No operation got a response. Increase --time, lower --rate, choose fewer --faults, or use a less busy machine.");
   const others = new HistoryBuilder();
   for (const process of [clients, firstFinalProcess(clients)])
     others.invoke(process, "getData", {}).ok(process, {}, { zxid: 1 });
-  expect(detailOf({ ...run(0, "ok"), events: others.events })).toBe("unknown: No operation was answered.");
+  expect(detailOf({ ...run(0, "ok"), events: others.events })).toBe("unknown: No operation got a response. Increase --time, lower --rate, choose fewer --faults, or use a less busy machine.");
 });
 
 test("is unknown if one kind of operation was never answered", () => {
   const writes = new HistoryBuilder();
   for (let i = 0; i < 20; i++) writes.invoke(1, "setData", {}).info(1, {}, { error: "no response" });
   const tested = { ...run(3, "ok"), events: [...run(3, "ok").events, ...writes.events] };
-  expect(detailOf(tested)).toBe("unknown: None of 20 setData operations was answered.");
+  expect(detailOf(tested)).toBe("unknown: None of 20 setData operations got a response. Increase --time, lower --rate, choose fewer --faults, or use a less busy machine.");
 });
 
 test("is unknown with the reason if requested faults had no effect", () => {
   const asked = { schedule: of(kill, pause), requestedFaults: ["kill", "pause"] };
   expect(detailOf({ ...run(3, "ok", [["applied"], ["skipped", "no target"]]), ...asked })).toBe(
-    "unknown: pause was requested but never took effect: no target.",
+    "unknown: pause was requested but never took effect: no target. Try another --seed, or other faults.",
   );
   expect(detailOf({ ...run(3, "ok", [["applied"]]), ...asked, schedule: of(kill) })).toBe(
     "unknown: pause was requested but had no turn: increase --time.",
@@ -103,7 +103,7 @@ test("is unknown with the reason if requested faults had no effect", () => {
 test("is unknown if the workload's own check had nothing to check", () => {
   const idle = [{ name: "mutual-exclusion", verdict: "holds", vacuous: true, detail: "" }] as const;
   expect(detailOf({ ...run(3, "ok"), own: idle })).toBe(
-    "unknown: Nothing tested the workload's own properties: mutual-exclusion had nothing to check.",
+    "unknown: No check of the workload was exercised (mutual-exclusion): increase --time or --rate.",
   );
 });
 

@@ -47,7 +47,7 @@ test("the tables fit in 100 columns, and no suspicion stands beside a measured r
   const rows = [...defectsOf("3.4.10"), ...defectsOf("3.9.3")];
   for (const lines of tables) {
     expect(lines.filter((line) => line.length > 100)).toEqual([]);
-    const first = lines.findIndex((line) => line.startsWith("Suspicions"));
+    const first = lines.findIndex((line) => line.startsWith("Unconfirmed"));
     for (const [at, line] of lines.entries()) {
       const row = rows.find(({ issue }) => line.startsWith(`  ${issue} `));
       expect(row === undefined || row.isConfirmed === at < first, line).toBe(true);

@@ -19,7 +19,7 @@ export interface ProgramResponse {
 }
 
 /** What the program says without being asked: that it has become the leader, or has lost what it had. */
-export interface ProgramEvent {
+export interface ProgramNotification {
   readonly event: "leader" | "lock";
   readonly value: boolean;
   readonly token?: number;
@@ -42,7 +42,7 @@ const response: z.ZodType<ProgramResponse> = z.object({
   token: z.number().exactOptional(),
 });
 
-const event: z.ZodType<ProgramEvent> = z.object({
+const event: z.ZodType<ProgramNotification> = z.object({
   event: z.enum(["leader", "lock"]),
   value: z.boolean(),
   token: z.number().exactOptional(),
@@ -52,7 +52,7 @@ export const expectedLine: string =
   'a response such as {"id": 1, "ok": true}, or an event such as {"event": "leader", "value": true}';
 
 /** Reads a line that the program wrote; undefined if it is neither a response nor an event. */
-export function parseProgramLine(line: string): ProgramResponse | ProgramEvent | undefined {
+export function parseProgramLine(line: string): ProgramResponse | ProgramNotification | undefined {
   let value: unknown;
   try {
     value = JSON.parse(line);
@@ -62,7 +62,7 @@ export function parseProgramLine(line: string): ProgramResponse | ProgramEvent |
   return response.safeParse(value).data ?? event.safeParse(value).data;
 }
 
-export function isProgramEvent(line: ProgramResponse | ProgramEvent): line is ProgramEvent {
+export function isProgramNotification(line: ProgramResponse | ProgramNotification): line is ProgramNotification {
   return "event" in line;
 }
 

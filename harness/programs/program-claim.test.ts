@@ -9,7 +9,7 @@ const steps: Readonly<Record<string, (claim: ProgramClaim) => void>> = {
   respond: (claim) => claim.endLeaving(),
   gone: (claim) => claim.endWaiting(),
 };
-const [reported, silent] = ["true leave false answer", "true leave answer"];
+const [reported, silent] = ["true leave false respond", "true leave respond"];
 
 test.each([
   ["a lock that is being released", "true release false true release", false],
@@ -17,8 +17,8 @@ test.each([
   ["a program that reports when it steps down", `${reported} true leave`, true],
   ["the same, after its response", `${reported} ${silent}`, false],
   ["a program that reports only a lost connection", `${silent} ${reported} true leave`, false],
-  ["a loss before it left", "true false leave answer true leave", false],
-  ["a program that leads again while it leaves", "true leave false true answer", true],
+  ["a loss before it left", "true false leave respond true leave", false],
+  ["a program that leads again while it leaves", "true leave false true respond", true],
   ["a silent program that stops waiting too late", `${silent} true gone`, false],
   ["a reporting program that leads after it stopped waiting", `${reported} true gone`, true],
 ])("%s (%s): the claim lasts: %s", (_, script, expected) => {

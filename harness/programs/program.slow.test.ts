@@ -6,20 +6,20 @@ import { expect, test } from "vitest";
 import { connectEngine, imageOfRelease } from "../../clusters/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import type { OperationError } from "../../model/index.ts";
-import type { ProgramEvent } from "./lines.ts";
+import type { ProgramNotification } from "./lines.ts";
 import { guardOf } from "./body.ts";
 import { ProgramProcess } from "./program.ts";
 
 interface Started {
   readonly program: ProgramProcess;
-  readonly events: ProgramEvent[];
+  readonly events: ProgramNotification[];
   readonly failure: Promise<OperationError>;
   readonly transcript: string;
 }
 
 async function start(script: string, image?: string): Promise<Started> {
   const transcript = join(mkdtempSync(join(tmpdir(), "zabcheck-program-")), "c0.txt");
-  const events: ProgramEvent[] = [];
+  const events: ProgramNotification[] = [];
   let fail: (error: OperationError) => void;
   const failure = new Promise<OperationError>((resolve) => (fail = resolve));
   const program = await ProgramProcess.start({

@@ -3,10 +3,10 @@ import { OperationError, type Json, redact } from "../../model/index.ts";
 import { type Body, type BodyOptions, startBody } from "./body.ts";
 import {
   expectedLine,
-  isProgramEvent,
+  isProgramNotification,
   parseProgramLine,
   type ProgramResponse,
-  type ProgramEvent,
+  type ProgramNotification,
   type ProgramRequest,
 } from "./lines.ts";
 import { readWholeLines } from "./whole-lines.ts";
@@ -27,7 +27,7 @@ export interface ProgramProcessOptions extends BodyOptions {
   readonly transcript: string;
   /** The time of the history in ns, with which each line of the transcript begins. */
   readonly now: () => number;
-  readonly onEvent: (event: ProgramEvent) => void;
+  readonly onEvent: (event: ProgramNotification) => void;
   /** Called once if the program ends without being asked to, or breaks the contract. */
   readonly onFailure: (error: OperationError, hasEnded: boolean) => void;
 }
@@ -179,7 +179,7 @@ export class ProgramProcess {
       const shown = JSON.stringify(line.slice(0, shownMax));
       return this.#fail(`it wrote ${shown}, which is not a response`, expected);
     }
-    if (isProgramEvent(parsed)) return this.#options.onEvent(parsed);
+    if (isProgramNotification(parsed)) return this.#options.onEvent(parsed);
     const resolve = this.#waiting.get(parsed.id)?.resolve;
     if (resolve === undefined) {
       return this.#fail(

@@ -80,7 +80,7 @@ test("few lines still say what was not tested, not decided, or checked only in p
     counts: { "not checked": 2 },
   };
   expect(briefVerdictLines([...holding, partial, ...open])).toEqual([
-    "holds     answers    9 answers",
+    "holds     responses  9 answers",
     "holds     promise-0  0 cases",
     "holds     promise-1  1 cases",
     "holds     also: promise-2, promise-3, promise-4, promise-5, promise-6, promise-7 and 22 more",

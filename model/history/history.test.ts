@@ -110,7 +110,7 @@ describe("history", () => {
     expect(bad("[]")).toMatch(/not an object/);
     expect(with_({ index: -1 })).toBe("h.jsonl:4: index is -1; expected a non-negative integer");
     expect(with_({ index: 1 })).toMatch(/^h.jsonl:4: index 1 follows index 1/);
-    expect(with_({ time: 0 })).toMatch(/^h.jsonl:4: time runs back from 1 to 0/);
+    expect(with_({ time: 0 })).toMatch(/^h.jsonl:4: time goes backwards from 1 to 0/);
     expect(with_({ time: 1.5 })).toMatch(/time is 1.5; expected an integer/);
     expect(with_({ process: null })).toMatch(/process is null/);
     expect(with_({ process: 2 })).toMatch(/ok read of process 2 completes nothing; expected an invocation/);

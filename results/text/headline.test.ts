@@ -15,7 +15,7 @@ const violated: Verdict = {
 it("begins with the worst verdict, whatever their order", () => {
   expect(headlineOf([holds, unknown, defect, violated])).toBe("1 acknowledged write was lost");
   expect(headlineOf([holds, unknown, defect])).toContain("known defect: s1: a hole");
-  expect(headlineOf([holds, unknown])).toContain("recovery is undecided: no fault was applied");
+  expect(headlineOf([holds, unknown])).toContain("Inconclusive (recovery): no fault was applied");
 });
 
 it("counts only properties that were tested", () => {

@@ -11,27 +11,27 @@ const table = [
   [
     "acknowledged-writes",
     "c1 create /a x; c1 setData /a y; c2 getData /a -> without=2; c3 getData /a -> without=2",
-    "1 acknowledged write was lost: `y` to `/a`, acknowledged by s1 at 0.005 s, missing everywhere from 0.008 s on",
+    "1 acknowledged write was lost: setData /a \"y\", acknowledged by s1 at 0.005 s, missing everywhere from 0.008 s on",
   ],
   [
     "acknowledged-writes",
     "c1 create /a x; wait 1000; c2 exists /a -> NoNode; c2 exists /a",
-    "1 acknowledged write was missing on s2: the creation of `/a` with `x`, acknowledged by s1 at 0.003 s, missing on s2 at 1.0 s",
+    "1 acknowledged write was missing on s2: create /a \"x\", acknowledged by s1 at 0.003 s, missing on s2 at 1.0 s",
   ],
   [
     "acknowledged-writes",
     "c1 create /a; c1 delete /a; c2 exists /a -> at=1 zxid=2; c3 exists /a -> at=1 zxid=2; c1 exists /a",
-    "1 acknowledged write is missing on s2 and s3: the deletion of `/a`, acknowledged by s1 at 0.005 s, missing on s2 and s3 from 0.008 s on",
+    "1 acknowledged write is missing on s2 and s3: delete /a, acknowledged by s1 at 0.005 s, missing on s2 and s3 from 0.008 s on",
   ],
   [
     "acknowledged-writes",
     "c1 create /a -> no=server; c1 multi setData /a, setData /a x, setData /a y, setData /a z; c2 exists /a -> NoNode no=server; c1 exists /a",
-    "5 acknowledged writes are missing on a server: the creation of `/a`, acknowledged at 0.003 s, missing on a server from 0.008 s on; also data to `/a`, `x` to `/a`, `y` to `/a` and 1 more",
+    "5 acknowledged writes are missing on a server: create /a, acknowledged at 0.003 s, missing on a server from 0.008 s on; also setData /a, setData /a \"x\", setData /a \"y\" and 1 more",
   ],
   [
     "acknowledged-writes",
     "c1 create /b; c1 create /a -> lost; c1 setData /a; c2 exists /a -> NoNode; c3 exists /a -> NoNode; c2 exists /b -> NoNode",
-    "2 writes were lost: the creation of `/a`, sent at 0.004 s and seen at 0.007 s, missing everywhere from 0.010 s on; also data to `/a`; 1 more is missing on some servers",
+    "2 writes were lost: create /a, sent at 0.004 s and seen at 0.007 s, missing everywhere from 0.010 s on; also setData /a; 1 more is missing on some servers",
   ],
   [
     "reads-from-snapshot",
@@ -71,7 +71,7 @@ const table = [
   [
     "watches",
     "c1 create /a; c2 gets NodeCreated /a",
-    "session 0x2 was told NodeCreated /a of zxid 1:1, for which it had no watch: it was never set, had already fired, or had to fire for an earlier change",
+    "session 0x2 got the watch event NodeCreated /a of zxid 1:1, for which it had no watch: it was never set, had already fired, or had to fire for an earlier change",
   ],
   [
     "session-end",
@@ -91,7 +91,7 @@ const table = [
   [
     "coverage",
     "c1 create /a; unseen c1 create /b; c2 exists /b; c2 whoAmI",
-    "The history is partial: 2 answers of 2 servers, with 0 gaps. It has the requests of 50 % of the 2 transactions in its time. 1 operations are not checked. Only zxids order what different servers did.",
+    "The history is partial: 2 responses of 2 servers, with 0 gaps. It has the requests of 50 % of the 2 transactions in its time. 1 operations are not checked. Only zxids order what different servers did.",
   ],
   [
     "consistent-facts",
@@ -102,12 +102,12 @@ const table = [
   [
     "acknowledged-writes",
     "c1 multi create /a, setData /a x, setData /a y, setData /a data=null; c2 exists /a -> NoNode; c2 exists /a",
-    "4 acknowledged writes were missing on s2: the creation of `/a`, acknowledged by s1 at 0.003 s, missing on s2 at 0.006 s; also `x` to `/a`, `y` to `/a`, data to `/a`",
+    "4 acknowledged writes were missing on s2: create /a, acknowledged by s1 at 0.003 s, missing on s2 at 0.006 s; also setData /a \"x\", setData /a \"y\", setData /a",
   ],
   [
     "acknowledged-writes",
     "c1 create /a; c1 setData /a x; c2 setData /a y -> without=2",
-    "1 acknowledged write was lost: `x` to `/a`, acknowledged by s1 at 0.005 s, missing everywhere from 0.008 s on",
+    "1 acknowledged write was lost: setData /a \"x\", acknowledged by s1 at 0.005 s, missing everywhere from 0.008 s on",
   ],
   [
     "reads-from-snapshot",
@@ -152,7 +152,7 @@ const table = [
   [
     "watches",
     "c1 create /a; c2 gets NodeCreated /a zxid=none",
-    "session 0x2 was told NodeCreated /a without a zxid, for which it had no watch: it was never set, had already fired, or had to fire for an earlier change",
+    "session 0x2 got the watch event NodeCreated /a without a zxid, for which it had no watch: it was never set, had already fired, or had to fire for an earlier change",
   ],
   ["synced-reads", "c1 create /a", "no read followed a sync"],
   [
@@ -168,7 +168,7 @@ const table = [
   [
     "coverage",
     "c1 create /a",
-    "The history is partial: 1 answers of 1 server, with 0 gaps. It has the requests of 100 % of the 1 transactions in its time. Only zxids order what different servers did.",
+    "The history is partial: 1 responses of 1 server, with 0 gaps. It has the requests of 100 % of the 1 transactions in its time. Only zxids order what different servers did.",
   ],
 ] as const;
 

@@ -4,18 +4,18 @@ import { type CallsRow, evaluate, read, readKey, write } from "../../linearizabi
 test.each<[readonly CallsRow[], unknown]>([
   [
     [read(null)],
-    ["cas-register: 1 operation in one order each, found (distinct-values register) and verified"],
+    ["cas-register: 1 operation can be linearized; the order was found (distinct-values register) and verified"],
   ],
   [
     [readKey("a", null)],
     [
-      "cas-register: 1 operation on 1 independent key in one order each, found (distinct-values register) and verified",
+      "cas-register: 1 operation on 1 independent key can be linearized; the order was found (distinct-values register) and verified",
     ],
   ],
   [
     [readKey("a", null), readKey("b", null)],
     [
-      "cas-register: 2 operations on 2 independent keys in one order each, found (distinct-values register) and verified",
+      "cas-register: 2 operations on 2 independent keys can be linearized; the order was found (distinct-values register) and verified",
     ],
   ],
   [

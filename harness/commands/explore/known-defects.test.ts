@@ -47,7 +47,7 @@ test("refuses a defect that the model lacks, and a fix that the release has", ()
   expect(() => choose({ release: "3.9.4", with: "4925" })).toThrow("has the fix of ZOOKEEPER-4925 already");
 });
 
-test("a response names the defects that it has not shown", () => {
+test("a result names the defects that it has not shown", () => {
   const choice = choose({ release: "3.9.3", crashes: 0 });
   const told = (issues: readonly string[] | undefined): string => {
     const counterexample = issues === undefined ? null : { issues };
@@ -57,7 +57,7 @@ test("a response names the defects that it has not shown", () => {
       false,
     ).join("\n");
   };
-  expect(told(undefined)).toMatch(/lie outside what was explored.*\n {2}acknowledged writes: 4925, kept-ack/);
+  expect(told(undefined)).toMatch(/lie outside what was explored.*\n {2}lost writes: 4925, kept-ack/);
   expect(told(undefined)).toMatch(/without --defect.*optimized-watches/s);
   expect(told(["ZOOKEEPER-4925"])).not.toContain("4925");
   expect(told(["ZOOKEEPER-4925"])).toContain("zabcheck explore zookeeper --release 3.9.3 --defect kept-ack");

@@ -27,6 +27,6 @@ test("the baseline repeats the job with its seed on the stock release", async ()
 
 test("only the same property counts as the same failure", async () => {
   expect((await compared(["watch-events", "responses"]))[0]).toBe(
-    "Stock too: 3.9.6 breaks it in run 2 of the same job.",
+    "The stock release fails too: 3.9.6 violates it in run 2 of the same job.",
   );
 });

@@ -108,7 +108,7 @@ test("the headline calls a known defect a new failure only if it fails the night
   const before = [nightlyRun([[job("a"), done()]])];
   expect(headline(nightlyRun(met, before, "finished", "fail"))).toContain("1 failure is new");
   expect(headline(nightlyRun(met, before, "finished", "report"))).toBe(
-    "0 of 1 job holds, 1 met a known defect.",
+    "0 of 1 job holds, 1 hit a known defect.",
   );
 });
 

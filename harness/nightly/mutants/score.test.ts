@@ -23,7 +23,7 @@ test("finds mutants by the beginning of their names", () => {
     "m04-read-overtakes-write.btm",
     "m14-acl-not-checked.btm",
   ]);
-  expect(() => findMutants("m99")).toThrow("'m99' names no rules");
+  expect(() => findMutants("m99")).toThrow("unknown mutant 'm99'");
 });
 
 const caught: MutantScore = {
