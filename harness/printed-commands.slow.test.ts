@@ -52,7 +52,7 @@ test("a run that holds: `again` gives the same history, and `next` the same verd
 });
 
 test("a run that fails: `next` shrinks it, and the result fails again", async () => {
-  const first = await paste("zabcheck run lock --variant watch-all --time 1s --clients 4 --seed 1", 1);
+  const first = await paste("zabcheck run lock --variant watch-all --time 4s --clients 5 --seed 1", 1);
   const shrunk = await paste(after("next", first), 1);
   expect(await paste(after("again", shrunk), 1)).toContain("the same history, byte for byte");
 });

@@ -17,7 +17,7 @@ const publicNames: { readonly [entry: string]: { readonly values: string; readon
       disabled each encodeEvent encodeHeader equal fifoQueue forAll invoke keyValue models mutex nameOf opaque ownedMutex pairs
       priorityQueue product readWriteLock refinement register semaphore servers setOf setOfValues stack table uniqueIds
       update vacuous vocabulary`,
-    types: `Action Call Client Event FiniteSet IdentitySet Json Judgement Model ModelDefinition Now Parameters PerClient
+    types: `Action Call Client Event FiniteSet IdentitySet Json PropertyResult Model ModelDefinition Now Parameters PerClient
       PerPair PerServer RecordedHistory SequentialSpecification Server Value`,
   },
   checkers: {

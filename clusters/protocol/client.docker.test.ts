@@ -59,9 +59,13 @@ describe.skipIf(docker.reason !== undefined).each(sampled(releases, (_, at) => a
       await cluster?.stop();
     });
 
-    test.each(handshakeForms)("a handshake gets the embedded ensemble's reply: %s", async (_, hex, reply) => {
-      expect(await replyToHandshake(cluster.endpoints().get("s1")!, hex)).toBe(reply);
-    });
+    // The embedded ensemble imitates recent releases. A null password sends 3.4 into an endless loop.
+    test.each(newest ? handshakeForms : [])(
+      "a handshake gets the embedded ensemble's reply: %s",
+      async (_, hex, reply) => {
+        expect(await replyToHandshake(cluster.endpoints().get("s1")!, hex)).toBe(reply);
+      },
+    );
 
     test("creates nodes of every mode that the release has", async () => {
       expect(await ask({ op: "create", path: "/a", data: "hé", mode: "persistent" })).toMatchObject({

@@ -31,7 +31,7 @@ export async function replyToHandshake(
   at: { readonly host: string; readonly port: number },
   hex: string,
 ): Promise<string> {
-  const socket = connect(at.port, at.host);
+  const socket = connect({ ...at, signal: AbortSignal.timeout(30_000) });
   socket.write(Buffer.from((hex.length / 2).toString(16).padStart(8, "0") + hex, "hex"));
   let reply = Buffer.alloc(0);
   for await (const chunk of socket) {

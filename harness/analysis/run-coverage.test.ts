@@ -58,18 +58,24 @@ test("holds if operations were answered and faults took effect", () => {
 });
 
 test("is unknown if nothing was answered, apart from the setup and the final reads", () => {
-  expect(detailOf(run(3, "info"))).toBe("unknown: No operation got a response. Increase --time, lower --rate, choose fewer --faults, or use a less busy machine.");
+  expect(detailOf(run(3, "info"))).toBe(
+    "unknown: No operation got a response. Increase --time, lower --rate, choose fewer --faults, or use a less busy machine.",
+  );
   const others = new HistoryBuilder();
   for (const process of [clients, firstFinalProcess(clients)])
     others.invoke(process, "getData", {}).ok(process, {}, { zxid: 1 });
-  expect(detailOf({ ...run(0, "ok"), events: others.events })).toBe("unknown: No operation got a response. Increase --time, lower --rate, choose fewer --faults, or use a less busy machine.");
+  expect(detailOf({ ...run(0, "ok"), events: others.events })).toBe(
+    "unknown: No operation got a response. Increase --time, lower --rate, choose fewer --faults, or use a less busy machine.",
+  );
 });
 
 test("is unknown if one kind of operation was never answered", () => {
   const writes = new HistoryBuilder();
   for (let i = 0; i < 20; i++) writes.invoke(1, "setData", {}).info(1, {}, { error: "no response" });
   const tested = { ...run(3, "ok"), events: [...run(3, "ok").events, ...writes.events] };
-  expect(detailOf(tested)).toBe("unknown: None of 20 setData operations got a response. Increase --time, lower --rate, choose fewer --faults, or use a less busy machine.");
+  expect(detailOf(tested)).toBe(
+    "unknown: None of 20 setData operations got a response. Increase --time, lower --rate, choose fewer --faults, or use a less busy machine.",
+  );
 });
 
 test("is unknown with the reason if requested faults had no effect", () => {

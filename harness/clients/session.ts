@@ -331,26 +331,33 @@ export class Session {
     this.#connection = connection;
     this.#context.connections.add(this.#hangUp);
     this.#credentials = client.credentials;
-    const { session, timeoutMs } = client.credentials;
     const withoutLeader = isGlobal && client.isReadOnly === true;
-    this.#context.record(
-      sessionEventDraft({
-        f: "connect",
-        session,
-        process: this.process,
-        server,
-        resumed: resume !== undefined,
-        timeoutMs,
-        lastZxidSeen: resume?.lastZxidSeen ?? 0,
-        ...(withoutLeader ? { withoutLeader } : {}),
-      }),
-    );
+    this.#recordConnect(client, resume, withoutLeader);
     if (withoutLeader) {
       this.move();
       return "refused";
     }
     for (const event of early) this.#watchFired(connection, event);
     return undefined;
+  }
+
+  #recordConnect(
+    { server, credentials }: ClusterClient,
+    resume: SessionCredentials | undefined,
+    withoutLeader: boolean,
+  ): void {
+    this.#context.record(
+      sessionEventDraft({
+        f: "connect",
+        session: credentials.session,
+        process: this.process,
+        server,
+        resumed: resume !== undefined,
+        timeoutMs: credentials.timeoutMs,
+        lastZxidSeen: resume?.lastZxidSeen ?? 0,
+        ...(withoutLeader ? { withoutLeader } : {}),
+      }),
+    );
   }
 
   #givesUp(): boolean {

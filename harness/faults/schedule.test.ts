@@ -82,7 +82,7 @@ test("has many faults of every kind and shape in a minute", () => {
     "disk-full": small,
     "disk-error": small,
     "slow-disk": parts,
-    damage: ["leader", "minority"],
+    "corrupt-log": ["leader", "minority"],
     clock: parts,
     "clock-rate": parts,
     "rolling-restart": ["whole"],

@@ -133,6 +133,45 @@ export class Script {
         const { do: kind, from: _from, to: _to, ...which } = step;
         return this.#apply(id, { kind, links: await this.#links(step), ...which });
       }
+      case "hold thread": {
+        this.#seen.events = [];
+        const servers = await this.#servers(step.server);
+        return this.#apply(id, { kind: "hold-thread", servers, thread: step.thread });
+      }
+      case "break": {
+        this.#seen.events = [];
+        const servers = await this.#servers(step.server);
+        return this.#apply(id, { kind: "breakpoint", servers, ...step.breakpoint }, servers);
+      }
+      case "program":
+        return this.#context.direct?.(id, step);
+      case "pass":
+        return this.#pass(step);
+      case "expire":
+      case "disconnect":
+      case "lose-reply":
+        return this.#hitClients(step);
+      case "write":
+      case "overwrite":
+      case "connect":
+      case "send":
+      case "read":
+        this.#seen.events = [];
+        this.#context.scripted?.give({ do: step.do, server: await this.#server(step.server) });
+        return;
+      case "heal":
+        return this.heal();
+      case "sleep":
+        return run.sleep(step.ms);
+      case "end":
+        return run.stop();
+      default:
+        return step.do.startsWith("await") ? this.#waitFor(step) : this.#endFaults(step);
+    }
+  }
+
+  async #endFaults(step: ScheduleStep): Promise<void> {
+    switch (step.do) {
       case "undo": {
         this.#seen.events = [];
         const named = await this.#servers(step.server);
@@ -158,11 +197,6 @@ export class Script {
             fault.types.join() === step.types.join(),
         );
       }
-      case "hold thread": {
-        this.#seen.events = [];
-        const servers = await this.#servers(step.server);
-        return this.#apply(id, { kind: "hold-thread", servers, thread: step.thread });
-      }
       case "release thread": {
         const named = await this.#servers(step.server);
         return this.#undo(
@@ -172,13 +206,6 @@ export class Script {
             fault.servers.every((server) => named.includes(server)),
         );
       }
-      case "break": {
-        this.#seen.events = [];
-        const servers = await this.#servers(step.server);
-        return this.#apply(id, { kind: "breakpoint", servers, ...step.breakpoint }, servers);
-      }
-      case "await break":
-        return this.#awaitBreak(step);
       case "continue": {
         const named = await this.#servers(step.server);
         return this.#undo(
@@ -188,22 +215,16 @@ export class Script {
             hit.some((each) => named.includes(each)),
         );
       }
-      case "program":
-        return this.#context.direct?.(id, step);
-      case "pass":
-        return this.#pass(step);
-      case "expire":
-      case "disconnect":
-      case "lose-reply":
-        return this.#hitClients(step);
-      case "write":
-      case "overwrite":
-      case "connect":
-      case "send":
-      case "read":
-        this.#seen.events = [];
-        this.#context.scripted?.give({ do: step.do, server: await this.#server(step.server) });
-        return;
+      case "release all":
+        return this.#undo(({ fault }) => fault.kind === "hold" || fault.kind === "hold-thread");
+    }
+  }
+
+  async #waitFor(step: ScheduleStep): Promise<void> {
+    const { run } = this.#context;
+    switch (step.do) {
+      case "await break":
+        return this.#awaitBreak(step);
       case "await answer": {
         const isDone = async (): Promise<true | undefined> =>
           this.#context.scripted?.isDone(step.number) === true || undefined;
@@ -221,10 +242,6 @@ export class Script {
         await this.#awaited("the end of all writes", isQuiet, pollMs.messages, step.orMs);
         return;
       }
-      case "release all":
-        return this.#undo(({ fault }) => fault.kind === "hold" || fault.kind === "hold-thread");
-      case "heal":
-        return this.heal();
       case "await message":
         return this.#awaitMessage(step);
       case "await role": {
@@ -236,10 +253,6 @@ export class Script {
         await this.#awaited(`${named.join(", ")} ${step.role}`, hasRole, pollMs.roles, step.orMs);
         return;
       }
-      case "sleep":
-        return run.sleep(step.ms);
-      case "end":
-        return run.stop();
     }
   }
 

@@ -7,6 +7,9 @@ import type { Schedule } from "./schedule.ts";
 
 type Pace = Pick<ScheduleBounds, "holdMs" | "gapMs">;
 
+/** Another name would change what every recorded seed draws. */
+const streamName = "aimed";
+
 /** Between targeted faults, the ensemble gets time to synchronize all servers. */
 const usual: Pace = { holdMs: [0, 500], gapMs: [1000, 4000] };
 
@@ -28,7 +31,7 @@ export function drawTargetedSchedule(
   chosen: readonly Family[],
   bounds: Omit<ScheduleBounds, keyof Pace>,
 ): Schedule {
-  const random = new Random(seed).fork("targeted");
+  const random = new Random(seed).fork(streamName);
   const streams = besides.filter(() => random.chance(share));
   const faults = [{ families: chosen, ...usual }, ...streams]
     .flatMap(
@@ -48,7 +51,7 @@ export interface TargetedPace {
 }
 
 export function drawTargetedPace(seed: number): TargetedPace {
-  const random = new Random(seed).fork("targeted pace");
+  const random = new Random(seed).fork(`${streamName} pace`);
   const rate = random.pick([40, 80, 150, 300]);
   const keys = random.pick([5, 20, 100]);
   return { rate, keys };

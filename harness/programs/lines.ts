@@ -62,7 +62,9 @@ export function parseProgramLine(line: string): ProgramResponse | ProgramNotific
   return response.safeParse(value).data ?? event.safeParse(value).data;
 }
 
-export function isProgramNotification(line: ProgramResponse | ProgramNotification): line is ProgramNotification {
+export function isProgramNotification(
+  line: ProgramResponse | ProgramNotification,
+): line is ProgramNotification {
   return "event" in line;
 }
 

@@ -77,21 +77,15 @@ export async function prepareRun(
 ): Promise<PreparedRun> {
   const workload = overrides.workload ?? (await loadWorkload(asked.workload));
   const given = overrides.schedule ?? asked.schedule;
-  const { families, clientFaults, isOpen } = chooseFaults(asked.faults);
-  const fitted = given === undefined ? withTargetedKeys(asked, workload) : withScriptedClients(asked, given);
-  const drawsUpgrade =
-    given === undefined &&
-    ["all", "all-but-disk"].includes(asked.faults) &&
-    new Random(asked.seed).fork("upgrade").chance(upgradeShare);
   const copies = copiesIn(given?.steps.filter((step) => step.do === "program") ?? []);
-  const spec = {
-    ...(drawsUpgrade ? await withReadyUpgrade(fitted) : fitted),
-    schedule: asked.schedule && given,
-    clients: Math.max(fitted.clients, copies),
-  };
+  const fitted =
+    given === undefined ? await withDrawnOptions(asked, workload) : withScriptedClients(asked, given);
+  const spec = { ...fitted, schedule: asked.schedule && given, clients: Math.max(fitted.clients, copies) };
   const clients = prepareClients(spec, workload, copies > 0);
   if (copies > 0 || spec.faults === "systematic") requireScenarios(spec, workload);
   requireMemory(spec, given);
+  const choice = chooseFaults(spec.faults);
+
   if (spec.programImage !== undefined) await prepareProgramImage(spec.programImage, progress.note);
   const breakpoints = given?.steps.flatMap((step) => (step.do === "break" ? [step.breakpoint] : []));
   const cluster = await makeCluster(spec, progress.note, breakpoints, failpointsOf(spec, given));
@@ -102,70 +96,82 @@ export async function prepareRun(
     if (isMachineLimit === true) machineLimits.push({ name, reason });
   };
   try {
-    const chosen =
-      given === undefined
-        ? families
-        : allFamilies.filter(({ name }) => given.faults.some(({ family }) => family === name));
-    const usable = await prepareFaults(cluster, chosen, isOpen && given === undefined ? leaveOut : refuse);
-    await prepareSteps(cluster, given?.steps ?? []);
-    const strikes = given?.faults.filter(({ family }) => family === failpointFamily.name) ?? [];
-    await prepareActions(
-      cluster,
-      strikes.map(({ plan }) => parseStrike(plan).action),
-      refuse,
-    );
-    const isSearch = given === undefined && usable.includes(failpointFamily);
-    const searchActions = await prepareActions(
-      cluster,
-      isSearch ? drawActions(spec.seed, spec.servers) : [],
-      leaveOut,
-    );
-    const voters = cluster.voters.length;
-    const bounds = {
-      durationMs: spec.time,
-      servers: voters,
-      observers: cluster.servers.length - voters,
-      wholeRound: !isOpen,
-      ...paceOf(cluster),
-    };
-    const ofServers =
-      given ??
-      (spec.faults === "targeted" ? drawTargetedSchedule : drawSchedule)(
-        spec.seed,
-        isSearch ? [] : usable,
-        bounds,
-      );
-    const kept = withKeptSessions(spec, cluster, progress);
-    // A run that is repeated has them in its schedule.
-    const drawsForClients = hasPrograms(spec) && overrides.schedule === undefined;
-    const among = clientFaults.filter(
-      (name) => drawsForClients && (name !== "lose-reply" || spec.system === undefined),
-    );
-    const schedule = {
-      ...ofServers,
-      faults: [...ofServers.faults, ...drawClientFaults(among, kept)].toSorted(
-        (a, b) => a.startMs - b.startMs,
-      ),
-    };
-    // A run that is repeated or shrunk must try the families that remain in its schedule. A program may never write.
-    const names = [...chosen.map(({ name }) => name), ...among.filter((name) => name !== "lose-reply")];
-    const requestedFaults = isOpen && chosen.length > 0 ? "any" : names;
+    const serverFaults = await (given === undefined
+      ? drawServerFaults(cluster, spec, leaveOut)
+      : prepareSchedule(cluster, given));
+    const granted = withKeptSessions(spec, cluster, progress);
+    // A run that is repeated has the clients' faults in its schedule.
+    const clientFaults = hasPrograms(spec) && overrides.schedule === undefined ? choice.clientFaults : [];
+    const faults = withClientFaults(serverFaults, { ...choice, clientFaults }, granted);
     const recordsMessages = spec.messages && (await canRecordMessages(cluster, leaveOut));
-    return {
-      spec: kept,
-      workload,
-      clients,
-      cluster,
-      schedule,
-      searchActions,
-      requestedFaults,
-      machineLimits,
-      recordsMessages,
-    };
+    return { ...faults, spec: granted, workload, clients, cluster, machineLimits, recordsMessages };
   } catch (error) {
     await cluster.stop();
     throw error;
   }
+}
+
+/** Adds the options that the seed decides: the number of keys, and whether the servers are upgraded. */
+async function withDrawnOptions(asked: RunSpec, workload: Workload): Promise<RunSpec> {
+  const spec = withTargetedKeys(asked, workload);
+  const drawsUpgrade =
+    ["all", "all-but-disk"].includes(spec.faults) &&
+    new Random(spec.seed).fork("upgrade").chance(upgradeShare);
+  return drawsUpgrade ? withReadyUpgrade(spec) : spec;
+}
+
+/** The faults of a run that hit its servers. */
+interface ServerFaults extends Pick<PreparedRun, "schedule" | "searchActions"> {
+  /** The families that the run must try. */
+  readonly families: readonly Family[];
+}
+
+async function drawServerFaults(cluster: Cluster, spec: RunSpec, leaveOut: LeaveOut): Promise<ServerFaults> {
+  const { families, isOpen } = chooseFaults(spec.faults);
+  const usable = await prepareFaults(cluster, families, isOpen ? leaveOut : refuse);
+  const isSearch = usable.includes(failpointFamily);
+  const searchActions = await prepareActions(
+    cluster,
+    isSearch ? drawActions(spec.seed, spec.servers) : [],
+    leaveOut,
+  );
+  const bounds = {
+    durationMs: spec.time,
+    servers: cluster.voters.length,
+    observers: cluster.servers.length - cluster.voters.length,
+    wholeRound: !isOpen,
+    ...paceOf(cluster),
+  };
+  const draw = spec.faults === "targeted" ? drawTargetedSchedule : drawSchedule;
+  return { families, searchActions, schedule: draw(spec.seed, isSearch ? [] : usable, bounds) };
+}
+
+/** Throws InputError unless the cluster supports every fault and step of the schedule. */
+async function prepareSchedule(cluster: Cluster, schedule: Schedule): Promise<ServerFaults> {
+  const families = allFamilies.filter(({ name }) => schedule.faults.some(({ family }) => family === name));
+  await prepareFaults(cluster, families, refuse);
+  await prepareSteps(cluster, schedule.steps);
+  const failpoints = schedule.faults.filter(({ family }) => family === failpointFamily.name);
+  const actions = failpoints.map(({ plan }) => parseStrike(plan).action);
+  await prepareActions(cluster, actions, refuse);
+  return { families, schedule, searchActions: [] };
+}
+
+function withClientFaults(
+  { families, schedule, searchActions }: ServerFaults,
+  { clientFaults, isOpen }: ReturnType<typeof chooseFaults>,
+  spec: RunSpec,
+): Pick<PreparedRun, "schedule" | "searchActions" | "requestedFaults"> {
+  // A program may never write, so a run need not lose a reply. With other systems, it cannot.
+  const required = clientFaults.filter((name) => name !== "lose-reply");
+  const drawn = drawClientFaults(spec.system === undefined ? clientFaults : required, spec);
+  const faults = [...schedule.faults, ...drawn].toSorted((a, b) => a.startMs - b.startMs);
+  const names = [...families.map(({ name }) => name), ...required];
+  return {
+    schedule: { ...schedule, faults },
+    searchActions,
+    requestedFaults: isOpen && families.length > 0 ? "any" : names,
+  };
 }
 
 function requireScenarios(spec: RunSpec, { programs }: Workload): void {

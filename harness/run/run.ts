@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { readHistory, storedVerdict } from "../../checkers/index.ts";
 import { filesBelow, thisOwner, type Cluster } from "../../clusters/index.ts";
-import { plural, messageOf, redact, redactData } from "../../model/index.ts";
+import { messageOf, redact, redactData } from "../../model/index.ts";
 import {
   HistoryRecorder,
   RunDirectory,
@@ -12,33 +12,27 @@ import {
   type ModelPicture,
   writeAtomically,
 } from "../../results/index.ts";
-import { monitor, saveWatchLists } from "../clients/monitor.ts";
-import { RunContext, type FaultContext } from "../clients/run-context.ts";
+import { saveWatchLists } from "../clients/monitor.ts";
+import { RunContext } from "../clients/run-context.ts";
 import { ScriptedOperations } from "../clients/scripted-operations.ts";
 import { Session } from "../clients/session.ts";
-import { writeSteadily } from "../clients/steady-writes.ts";
-import { makeWorker } from "../clients/worker.ts";
-import { FaultRunner } from "../faults/fault-runner.ts";
 import { needsMessages, formatSchedule, scriptedClientsIn } from "../faults/schedule.ts";
 import { SeenMessages } from "../faults/seen-messages.ts";
 import { formatStep } from "../faults/step-text.ts";
 import { type CheckingOptions, analyzeRun, saveAnalysis } from "../analysis/analyze-run.ts";
 import { pictureOfLogs, withRealNames } from "../analysis/log-picture.ts";
 import { writeReadableLogs } from "../analysis/readable-log.ts";
-import { lacksResponses, outage, wholeRun } from "../analysis/run-coverage.ts";
 import { quoted } from "../terminal/command-line.ts";
 import { hostOf } from "../terminal/host.ts";
 import { isModule } from "../terminal/names.ts";
-import { duration, type Progress } from "../terminal/progress.ts";
+import { type Progress } from "../terminal/progress.ts";
 import { version } from "../terminal/version.ts";
 import { workloadNames } from "../workloads/index.ts";
-import type { Settle } from "../workloads/workload.ts";
-import { searchFailpoints } from "./failpoints.ts";
-import { isMemoryFull } from "./memory.ts";
 import { formatRunSpec, wordsOfRun } from "./parse-spec.ts";
 import type { PreparedRun } from "./prepare.ts";
 import { recover, recoveryMs } from "./recovery.ts";
 import { restoreCollected } from "./restore.ts";
+import { runWorkload } from "./run-workload.ts";
 import type { RunSpec } from "./spec.ts";
 
 export interface RunResult {
@@ -174,68 +168,13 @@ async function record(
   context: RunContext,
   seen: SeenMessages | undefined,
 ): Promise<void> {
-  const { cluster, spec, clients: workload } = request;
-  let isTimeUp = false;
-  const faultContext = endingWhen(context, () => isTimeUp);
-  const faults = new FaultRunner(faultContext, request.schedule, seen, {
-    scripted: context.options.scripted,
-    strike: workload.strike,
-    direct: workload.direct,
-  });
+  const { cluster, clients: workload } = request;
   const interrupted = (): void => context.stop();
   interruption.addEventListener("abort", interrupted);
   if (interruption.aborted) context.stop();
   try {
     await setUp(request, context);
-    progress.stage(
-      `running ${workload.name}${request.workload.isScripted ? "" : ` for ${duration(spec.time)}`}`,
-    );
-    let startNs = cluster.clock.now();
-    let settles: readonly (Settle | void)[] = [];
-    const telling = setInterval(() => {
-      const elapsedMs = (cluster.clock.now() - startNs) / 1e6;
-      progress.update(
-        elapsedMs / spec.time,
-        `${context.operations} operations, ${plural(faults.applied, "fault")}`,
-      );
-    }, 250);
-    try {
-      const workers = Array.from({ length: spec.clients }, (_, i) =>
-        workload.work(makeWorker(context, i, workload.variant)),
-      );
-      if (workload.begun !== undefined) {
-        await Promise.race([workload.begun(context), firstFailure(workers)]);
-        startNs = cluster.clock.now();
-      }
-      const { searchActions } = request;
-      const faulting = Promise.all([
-        faults.run(),
-        searchActions.length === 0
-          ? undefined
-          : searchFailpoints(searchActions, faultContext, faults.striker!, directory),
-      ]);
-      // In virtual time, every workload writes often enough. A user's own ensemble gets only the requested load, and a
-      // schedule may ask for silence.
-      const isSteady =
-        cluster.kind === "docker" &&
-        (context.options.scripted ?? workload.direct ?? request.workload.isScripted) === undefined;
-      const besides = isSteady ? [writeSteadily(context), ...(spec.vary ? [monitor(context)] : [])] : [];
-      const failure = firstFailure([...workers, ...besides, faulting]);
-      await Promise.race([
-        timeUp(context, startNs + spec.time * 1e6, () => stopIfMemoryIsFull(context, directory)),
-        failure,
-      ]);
-      isTimeUp = true;
-      // Real servers can take long to finish a restart or an upgrade. That tests nothing unless clients see it.
-      if (cluster.kind === "docker") await Promise.race([faulting, failure]);
-      if (isSteady) await Promise.race([workOvertime(context, spec.time), failure]);
-      context.stop();
-      await faulting;
-      settles = await Promise.all(workers);
-      await Promise.all(besides);
-    } finally {
-      clearInterval(telling);
-    }
+    const { faults, settles } = await runWorkload(request, context, { directory, progress, seen });
     progress.stage("healing, and reading from every server");
     const recovery = storedVerdict(await recover(request, context, faults, settles));
     if (cluster.kind === "docker" && recovery.verdict === "holds")
@@ -264,37 +203,6 @@ async function record(
   directory.update({ status: interruption.aborted ? "interrupted" : "checking" });
 }
 
-/** How much longer a run may wait for its first answers of each kind. */
-const slowStartMs = 30_000;
-
-/**
- * If overlapping faults have kept the ensemble down for most of a run, clients get time to test what came back. They also get
- * time if a busy machine has let a short run end before the servers were warm.
- */
-async function workOvertime(context: RunContext, durationMs: number): Promise<void> {
-  const { cluster, tally } = context;
-  const gapMs = tally.outages.longest(context.now())?.ms ?? 0;
-  if (durationMs >= outage.fromRunMs && gapMs > 0.7 * durationMs)
-    await timeUp(context, cluster.clock.now() + 0.6e6 * gapMs);
-  const untilNs = cluster.clock.now() + 1e6 * slowStartMs;
-  while (!context.stopping && cluster.clock.now() < untilNs && lacksResponses(tally))
-    await context.sleep(1000);
-}
-
-/** The run as its faults see it. It can end for them before it ends for the clients. */
-function endingWhen(context: RunContext, isOver: () => boolean): FaultContext {
-  return {
-    cluster: context.cluster,
-    get stopping() {
-      return context.stopping || isOver();
-    },
-    stop: () => context.stop(),
-    sleep: (ms) => context.sleep(ms),
-    now: () => context.now(),
-    record: (event) => context.record(event),
-  };
-}
-
 async function setUp(request: PreparedRun, context: RunContext): Promise<void> {
   const session = new Session(context, {
     process: request.spec.clients,
@@ -303,33 +211,6 @@ async function setUp(request: PreparedRun, context: RunContext): Promise<void> {
   });
   await request.clients.setup(session);
   await session.close();
-}
-
-const sliceMs = 100;
-
-/** A shorter run with a verdict is worth more than a long one without. */
-function stopIfMemoryIsFull(context: RunContext, directory: RunDirectory): void {
-  if (!isMemoryFull(directory)) return;
-  context.stop();
-  const reason = `it ended after ${duration(context.now() / 1e6)}, because the check of a longer one would not fit into memory`;
-  const { machineLimits = [] } = directory.manifest;
-  directory.update({ machineLimits: [...machineLimits, { name: wholeRun, reason }] });
-}
-
-async function timeUp(context: RunContext, atNs: number, meanwhile?: () => void): Promise<void> {
-  while (!context.stopping) {
-    const leftMs = (atNs - context.cluster.clock.now()) / 1e6;
-    if (leftMs <= 0) return;
-    meanwhile?.();
-    await context.sleep(Math.min(sliceMs, leftMs));
-  }
-}
-
-/** Rejects with the first failure among workers and faults. Never resolves if there is none. */
-function firstFailure(promises: readonly Promise<unknown>[]): Promise<never> {
-  return new Promise((_, reject) => {
-    for (const promise of promises) promise.catch(reject);
-  });
 }
 
 /** Logs are evidence, but a run is useful without them. */

@@ -102,27 +102,8 @@ export class ApiRequests {
 
   draw(): ClientRequest {
     const random = this.#random;
-    const { features, optimizedWatches } = this.#traits;
-    const given = (isThere: boolean, weight: number): number => (isThere ? weight : 0);
     const path = this.#path();
-    const choice = random.weighted({
-      write: 300,
-      multi: 60,
-      sureMulti: 20,
-      read: 300,
-      sync: 80,
-      getACL: 20,
-      setACL: 15,
-      queue: 70,
-      quota: 30,
-      large: 0.5,
-      lease: given(features.extendedOperations, 30),
-      removeWatches: given(features.extendedOperations, 30),
-      checkWatches: given(features.extendedOperations, 15),
-      addWatch: given(features.persistentWatches && !optimizedWatches, 15),
-      query: given(features.persistentWatches, 40),
-      whoAmI: given(features.hardQuotas, 2),
-    });
+    const choice = this.#drawKind();
     switch (choice) {
       case "write":
         return this.#write(path);
@@ -167,6 +148,30 @@ export class ApiRequests {
       case "whoAmI":
         return { op: choice };
     }
+  }
+
+  /** The numbers are relative frequencies. Requests that the servers do not support get none. */
+  #drawKind() {
+    const { features, optimizedWatches } = this.#traits;
+    const given = (isThere: boolean, weight: number): number => (isThere ? weight : 0);
+    return this.#random.weighted({
+      write: 300,
+      multi: 60,
+      sureMulti: 20,
+      read: 300,
+      sync: 80,
+      getACL: 20,
+      setACL: 15,
+      queue: 70,
+      quota: 30,
+      large: 0.5,
+      lease: given(features.extendedOperations, 30),
+      removeWatches: given(features.extendedOperations, 30),
+      checkWatches: given(features.extendedOperations, 15),
+      addWatch: given(features.persistentWatches && !optimizedWatches, 15),
+      query: given(features.persistentWatches, 40),
+      whoAmI: given(features.hardQuotas, 2),
+    });
   }
 
   /** One create of an ephemeral znode, or none. The end of the run checks that such znodes are gone. */

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { clientCommand, type System } from "../../clusters/index.ts";
 import { InputError } from "../../model/index.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
+import type { Session } from "../clients/session.ts";
 import { Stage } from "../scenarios/stage.ts";
 import { ProgramClient } from "../programs/client.ts";
 import { strike } from "../programs/strike.ts";
@@ -22,6 +23,7 @@ function optionsFor(system: System | undefined): { readonly keepMs: z.ZodType<nu
   return { ...Object.fromEntries(settings), keepMs: milliseconds(0) };
 }
 
+const path = `${root}/programs`;
 const pollMs = 50;
 /** The number of znodes that the final reads look at. */
 const listedMax = 50;
@@ -52,7 +54,6 @@ export function withPrograms({ name, programs }: Workload, given: ProgramClients
       "docs/programs.md lists the workloads for programs",
     );
   const { task } = programs;
-  const path = `${root}/programs`;
   const clients: ProgramClient[] = [];
   const turns = given.isDirected === true ? task.turns : undefined;
   let stage: Stage | undefined;
@@ -60,11 +61,7 @@ export function withPrograms({ name, programs }: Workload, given: ProgramClients
   const workload: Workload<ProgramOptions> = {
     name,
     options: optionsFor(own),
-    async setup(session) {
-      if (system !== undefined) return;
-      await createIfAbsent(session, root, "");
-      await createIfAbsent(session, path, "");
-    },
+    setup: async (session) => (system === undefined ? createFolder(session) : undefined),
     async work(worker, { keepMs, ...settings }) {
       const client = await ProgramClient.open(worker, {
         command,
@@ -82,15 +79,7 @@ export function withPrograms({ name, programs }: Workload, given: ProgramClients
         client.noteUnanswered();
       };
     },
-    async read(session) {
-      // A verdict about clients that wait forever shows these znodes.
-      const paths = [path];
-      for (const each of paths) {
-        const list = await session.perform({ op: "getChildren", path: each }, { synced: each === path });
-        const children = list.type === "ok" ? (list.response.result.children ?? []) : [];
-        paths.push(...children.slice(0, listedMax - paths.length).map((child) => `${each}/${child}`));
-      }
-    },
+    read: listZnodes,
   };
   return {
     ...prepareWorkload(workload, given.options),
@@ -113,4 +102,19 @@ export function withPrograms({ name, programs }: Workload, given: ProgramClients
       await Promise.all(clients.map((client) => client.close()));
     },
   };
+}
+
+async function createFolder(session: Session): Promise<void> {
+  await createIfAbsent(session, root, "");
+  await createIfAbsent(session, path, "");
+}
+
+async function listZnodes(session: Session): Promise<void> {
+  // A verdict about clients that wait forever shows these znodes.
+  const paths = [path];
+  for (const each of paths) {
+    const list = await session.perform({ op: "getChildren", path: each }, { synced: each === path });
+    const children = list.type === "ok" ? (list.response.result.children ?? []) : [];
+    paths.push(...children.slice(0, listedMax - paths.length).map((child) => `${each}/${child}`));
+  }
 }

@@ -11,12 +11,12 @@ const table = [
   [
     "acknowledged-writes",
     "c1 create /a x; c1 setData /a y; c2 getData /a -> without=2; c3 getData /a -> without=2",
-    "1 acknowledged write was lost: setData /a \"y\", acknowledged by s1 at 0.005 s, missing everywhere from 0.008 s on",
+    '1 acknowledged write was lost: setData /a "y", acknowledged by s1 at 0.005 s, missing everywhere from 0.008 s on',
   ],
   [
     "acknowledged-writes",
     "c1 create /a x; wait 1000; c2 exists /a -> NoNode; c2 exists /a",
-    "1 acknowledged write was missing on s2: create /a \"x\", acknowledged by s1 at 0.003 s, missing on s2 at 1.0 s",
+    '1 acknowledged write was missing on s2: create /a "x", acknowledged by s1 at 0.003 s, missing on s2 at 1.0 s',
   ],
   [
     "acknowledged-writes",
@@ -26,7 +26,7 @@ const table = [
   [
     "acknowledged-writes",
     "c1 create /a -> no=server; c1 multi setData /a, setData /a x, setData /a y, setData /a z; c2 exists /a -> NoNode no=server; c1 exists /a",
-    "5 acknowledged writes are missing on a server: create /a, acknowledged at 0.003 s, missing on a server from 0.008 s on; also setData /a, setData /a \"x\", setData /a \"y\" and 1 more",
+    '5 acknowledged writes are missing on a server: create /a, acknowledged at 0.003 s, missing on a server from 0.008 s on; also setData /a, setData /a "x", setData /a "y" and 1 more',
   ],
   [
     "acknowledged-writes",
@@ -102,12 +102,12 @@ const table = [
   [
     "acknowledged-writes",
     "c1 multi create /a, setData /a x, setData /a y, setData /a data=null; c2 exists /a -> NoNode; c2 exists /a",
-    "4 acknowledged writes were missing on s2: create /a, acknowledged by s1 at 0.003 s, missing on s2 at 0.006 s; also setData /a \"x\", setData /a \"y\", setData /a",
+    '4 acknowledged writes were missing on s2: create /a, acknowledged by s1 at 0.003 s, missing on s2 at 0.006 s; also setData /a "x", setData /a "y", setData /a',
   ],
   [
     "acknowledged-writes",
     "c1 create /a; c1 setData /a x; c2 setData /a y -> without=2",
-    "1 acknowledged write was lost: setData /a \"x\", acknowledged by s1 at 0.005 s, missing everywhere from 0.008 s on",
+    '1 acknowledged write was lost: setData /a "x", acknowledged by s1 at 0.005 s, missing everywhere from 0.008 s on',
   ],
   [
     "reads-from-snapshot",

@@ -4,7 +4,9 @@ import { type CallsRow, evaluate, read, readKey, write } from "../../linearizabi
 test.each<[readonly CallsRow[], unknown]>([
   [
     [read(null)],
-    ["cas-register: 1 operation can be linearized; the order was found (distinct-values register) and verified"],
+    [
+      "cas-register: 1 operation can be linearized; the order was found (distinct-values register) and verified",
+    ],
   ],
   [
     [readKey("a", null)],

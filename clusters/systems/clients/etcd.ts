@@ -17,7 +17,8 @@ const lock = "lock";
 const members = "members/";
 
 /** Talks to etcd's HTTP gateway, in which keys and values are base64. */
-export function etcdClient({ servers, first, sessionMs, settings, name }: ClientOptions): SystemClient {
+export function etcdClient(options: ClientOptions): SystemClient {
+  const { servers, first, sessionMs, settings } = options;
   const timeoutMs = sessionMs / 2;
   // Reads stay on their server even when writes have to move to another.
   const forReads = new HttpServers(servers, first, timeoutMs);
@@ -29,30 +30,6 @@ export function etcdClient({ servers, first, sessionMs, settings, name }: Client
   };
   const range = (key: string, more: object = {}): Promise<Range> =>
     send("kv/range", { key: encoded(key), serializable: isSerializable, ...more }, forReads);
-
-  /** Puts a key that disappears with this client, unless another client holds it. */
-  async function claim(key: string): Promise<Grant | undefined> {
-    const { ID } = await send<{ readonly ID: string }>("lease/grant", { TTL: Math.ceil(sessionMs / 1000) });
-    const giveBack = async (): Promise<void> => void (await ifFound(send("lease/revoke", { ID })));
-    const { succeeded, header } = await send<Transaction>("kv/txn", {
-      compare: [{ key: encoded(key), target: "VERSION", version: "0" }],
-      success: [{ request_put: { key: encoded(key), value: encoded(name), lease: ID } }],
-    });
-    if (succeeded !== true) {
-      await giveBack();
-      return undefined;
-    }
-    return {
-      token: Number(header.revision),
-      giveBack,
-      async keep() {
-        const { result } = await send<{ readonly result: { readonly TTL?: string } }>("lease/keepalive", {
-          ID,
-        });
-        return result.TTL !== undefined;
-      },
-    };
-  }
 
   return {
     connect: async () => void (await range(register)),
@@ -71,12 +48,42 @@ export function etcdClient({ servers, first, sessionMs, settings, name }: Client
       });
       return succeeded === true;
     },
-    lock: async () => ((await range(lock)).kvs === undefined ? claim(lock) : undefined),
-    join: (member) => claim(`${members}${member}`),
+    lock: async () => ((await range(lock)).kvs === undefined ? claim(lock, send, options) : undefined),
+    join: (member) => claim(`${members}${member}`, send, options),
     async members() {
       // Everything from the first key to the one after the last.
       const { kvs = [] } = await range(members, { range_end: encoded("members0") });
       return kvs.map(({ key }) => Buffer.from(key, "base64").toString().slice(members.length));
+    },
+  };
+}
+
+type Send = <Reply>(path: string, body: object) => Promise<Reply>;
+
+/** Puts a key that disappears with this client, unless another client holds it. */
+async function claim(
+  key: string,
+  send: Send,
+  { name, sessionMs }: ClientOptions,
+): Promise<Grant | undefined> {
+  const { ID } = await send<{ readonly ID: string }>("lease/grant", { TTL: Math.ceil(sessionMs / 1000) });
+  const giveBack = async (): Promise<void> => void (await ifFound(send("lease/revoke", { ID })));
+  const { succeeded, header } = await send<Transaction>("kv/txn", {
+    compare: [{ key: encoded(key), target: "VERSION", version: "0" }],
+    success: [{ request_put: { key: encoded(key), value: encoded(name), lease: ID } }],
+  });
+  if (succeeded !== true) {
+    await giveBack();
+    return undefined;
+  }
+  return {
+    token: Number(header.revision),
+    giveBack,
+    async keep() {
+      const { result } = await send<{ readonly result: { readonly TTL?: string } }>("lease/keepalive", {
+        ID,
+      });
+      return result.TTL !== undefined;
     },
   };
 }

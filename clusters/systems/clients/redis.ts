@@ -46,11 +46,7 @@ export function redisClient(options: ClientOptions): SystemClient {
     const server = await master();
     const owner = `${name}.${times++}`;
     if ((await server.set(lock, owner, "PX", sessionMs, "NX")) === null) return undefined;
-    const giveBack = async (): Promise<void> => {
-      await server.eval(release, 1, lock, owner).catch((error: unknown) => {
-        if (!isReplica(error)) throw error;
-      });
-    };
+    const giveBack = (): Promise<void> => unlock(server, owner);
     try {
       await confirm(server);
     } catch (error) {
@@ -77,6 +73,12 @@ export function redisClient(options: ClientOptions): SystemClient {
     },
     lock: take,
   };
+}
+
+async function unlock(server: Redis, owner: string): Promise<void> {
+  await server.eval(release, 1, lock, owner).catch((error: unknown) => {
+    if (!isReplica(error)) throw error;
+  });
 }
 
 /** Sends each command once, and reports its failure. */

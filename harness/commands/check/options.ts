@@ -28,11 +28,35 @@ const formats: readonly (Format | "auto" | "pcap")[] = [
 
 /** `zabcheck check FILE...`: checks recorded histories. */
 export function defineCheck(command: Command): void {
+  command.argument(
+    "<file...>",
+    "histories or packet captures, may be compressed with gzip, or a run: its directory, or latest; - is the standard input",
+  );
+  addHistoryOptions(command);
+  addCaptureOptions(command);
   command
-    .argument(
-      "<file...>",
-      "histories or packet captures, may be compressed with gzip, or a run: its directory, or latest; - is the standard input",
-    )
+    .optionsGroup("Output:")
+    .option("--save", "store the verdicts in the run's manifest and report, as for a run that was killed")
+    .addOption(knownDefectsOption())
+    .addOption(resultsOption())
+    .option("--json", "print one JSON object")
+    .option("--report <file>", "write an HTML report about the (last) history");
+  addVerbosity(command);
+  addShortHelp(command, { common: commonFlags, short: () => shortHelp, full: () => `\n${help()}` });
+  command.action(async (files: readonly string[], flags: Omit<CheckFlags, "given">) => {
+    const { checkFiles } = await import("./check-command.ts");
+    const { endPipes } = await import("../../../checkers/readers/index.ts");
+    await checkFiles(
+      files.map((file) => (file === "-" ? "/dev/stdin" : file)),
+      { ...flags, given: new GivenOptions(command) },
+      command.parent?.args ?? [],
+    ).finally(endPipes);
+  });
+}
+
+function addHistoryOptions(command: Command): void {
+  command
+    .optionsGroup("Histories:")
     .option(
       "--as <type>",
       "the data type of the history, such as cas-register, set or queue; --help-all lists them",
@@ -54,6 +78,16 @@ export function defineCheck(command: Command): void {
       ),
     )
     .addOption(optionWithDefault("--memory <size>", "memory for the search", parseSizeBytes, "2g"))
+    .option(
+      "--independent-keys",
+      "each value is [key value], as with jepsen.independent (default: if the history shows it)",
+    )
+    .option("--all-keys", "check every key, even after a violation");
+}
+
+function addCaptureOptions(command: Command): void {
+  command
+    .optionsGroup("Packet captures:")
     .option(
       "--logs <folder>",
       "for captures and partial histories: a server's data, whose log has the other writes; may be repeated",
@@ -93,28 +127,7 @@ export function defineCheck(command: Command): void {
     )
     .option("--history <file>", "write the history that captures show")
     .option("--keep-data", "do not replace the data of captured znodes by hashes")
-    .option("--hash-paths", "also replace the names of captured znodes by hashes")
-    .option(
-      "--independent-keys",
-      "each value is [key value], as with jepsen.independent (default: if the history shows it)",
-    )
-    .option("--all-keys", "check every key, even after a violation")
-    .option("--save", "store the verdicts in the run's manifest and report, as for a run that was killed")
-    .addOption(knownDefectsOption())
-    .addOption(resultsOption())
-    .option("--json", "print one JSON object")
-    .option("--report <file>", "write an HTML report about the (last) history");
-  addVerbosity(command);
-  addShortHelp(command, { common: commonFlags, short: () => shortHelp, full: () => `\n${help()}` });
-  command.action(async (files: readonly string[], flags: Omit<CheckFlags, "given">) => {
-    const { checkFiles } = await import("./check-command.ts");
-    const { endPipes } = await import("../../../checkers/readers/index.ts");
-    await checkFiles(
-      files.map((file) => (file === "-" ? "/dev/stdin" : file)),
-      { ...flags, given: new GivenOptions(command) },
-      command.parent?.args ?? [],
-    ).finally(endPipes);
-  });
+    .option("--hash-paths", "also replace the names of captured znodes by hashes");
 }
 
 const commonFlags = ["--as", "--initial", "--logs", "--election", "--report", "--json", "--verbose"];

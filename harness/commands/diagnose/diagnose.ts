@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import type { Command } from "commander";
-import { readHistory, worst, diagnose } from "../../../checkers/index.ts";
+import { type Diagnosis, readHistory, worst, diagnose } from "../../../checkers/index.ts";
 import { InputError } from "../../../model/errors.ts";
 import { faultEvents, parseRelease, plural, releases } from "../../../model/index.ts";
 import { findRun, isRun, runFiles, type RunManifest, readRunManifest } from "../../../results/index.ts";
@@ -12,10 +12,10 @@ import { compilePatterns, readLogPatterns } from "../../analysis/log-patterns.ts
 import { exitWith, printJson, resultsOption, oneOf } from "../../terminal/command-line.ts";
 import { GivenOptions } from "../../terminal/given-options.ts";
 import { counted, knownDefectsOption, type KnownDefects } from "../../terminal/known-defects.ts";
-import { makeProgress } from "../../terminal/progress.ts";
+import { type Progress, makeProgress } from "../../terminal/progress.ts";
 import { addVerbosity, printSummary, type Verbosity } from "../../terminal/summary.ts";
 import { writeReport } from "../check/history-page.ts";
-import { gather } from "./given-files.ts";
+import { type GivenFiles, gather } from "./given-files.ts";
 import { restoreCopies } from "./restore.ts";
 import { briefDiagnosisLines, diagnosisLines } from "./text.ts";
 
@@ -105,72 +105,10 @@ async function diagnoseCommand(
   const progress = await makeProgress(flags);
   const scratch = mkdtempSync(join(tmpdir(), "zabcheck-diagnose-"));
   try {
-    const patterns =
-      flags.logPatterns === undefined ? [] : compilePatterns(readLogPatterns(flags.logPatterns));
-    const history = flags.history === undefined ? undefined : (await readHistory(flags.history)).events;
-    // Only a fault that was recorded explains an error.
-    const hasFaults = faultEvents(history ?? []).length > 0;
-    const files = await gather([...given, ...(flags.serverLog ?? [])], {
-      scratch,
-      progress,
-      patterns,
-      explains: () => hasFaults,
-    });
-    if (files.servers.every(({ disk }) => disk === undefined))
-      typed.refuse(["--history", "--restore"], "servers without disks", "add their data directories");
-    if (files.servers.every(({ log }) => log === undefined))
-      typed.refuse(["--log-patterns"], "servers without logs", "add them with --server-log");
-    const servers = files.servers.map(({ name }) => name);
-    const unknown = flags.voters?.find((name) => !servers.includes(name));
-    if (unknown !== undefined)
-      throw new InputError(
-        `--voters ${unknown}: no server has this name`,
-        `the servers are ${servers.join(", ")}`,
-      );
-    const voters = flags.voters ?? manifest?.cluster.voters;
-    const restores =
-      flags.restore === true
-        ? await restoreCopies(files.servers, flags.release, scratch, progress)
-        : undefined;
-    progress.stage("comparing the servers");
-    const diagnosis = diagnose(files.servers, {
-      ...(history === undefined ? {} : { history, damaged: damagedOnPurpose(history) }),
-      ...(voters === undefined ? {} : { voters }),
-      release: flags.release,
-      restores,
-      hasFaults,
-      run: manifest && { ...causeEvidenceIn(manifest), events: history },
-      unread: files.unread
-        .filter(({ couldMatter }) => couldMatter)
-        .map(({ file, reason }) => `${file} was not read: ${reason}`),
-    });
+    const { diagnosis, files } = await diagnoseFiles(given, flags, { typed, manifest, scratch, progress });
     const outcomes = diagnosis.checks.map((check) => check.verdict);
     progress.done();
-    if (flags.json === true)
-      printJson({
-        verdict: worst(outcomes),
-        ...diagnosis,
-        servers,
-        filesOfServers: Object.fromEntries(files.files),
-        unread: files.unread,
-      });
-    else {
-      const verbose = flags.verbose === true || flags.timeline === true;
-      printSummary(
-        {
-          brief: () => briefDiagnosisLines(diagnosis, files),
-          full: () => diagnosisLines(diagnosis, files, flags.timeline === true),
-          outcome: worst(outcomes),
-          about: `the files of ${plural(servers.length, "server")}`,
-          next: verbose
-            ? []
-            : [
-                "next:   add --verbose for the timeline and the znodes that differ, or --report FILE for a page",
-              ],
-        },
-        { ...flags, verbose },
-      );
-    }
+    printDiagnosis(diagnosis, files, flags);
     if (flags.report !== undefined) {
       const { diagnosisPage } = await import("./page.ts");
       writeReport(flags.report, diagnosisPage(diagnosis, files.servers, paths.join(" ")));
@@ -180,6 +118,82 @@ async function diagnoseCommand(
     progress.done();
     rmSync(scratch, { recursive: true, force: true });
   }
+}
+
+interface DiagnosisContext {
+  readonly typed: GivenOptions;
+  readonly manifest: RunManifest | undefined;
+  readonly scratch: string;
+  readonly progress: Progress;
+}
+
+async function diagnoseFiles(
+  given: readonly string[],
+  flags: DiagnoseFlags,
+  { typed, manifest, scratch, progress }: DiagnosisContext,
+): Promise<{ readonly diagnosis: Diagnosis; readonly files: GivenFiles }> {
+  const patterns = flags.logPatterns === undefined ? [] : compilePatterns(readLogPatterns(flags.logPatterns));
+  const history = flags.history === undefined ? undefined : (await readHistory(flags.history)).events;
+  // Only a fault that was recorded explains an error.
+  const hasFaults = faultEvents(history ?? []).length > 0;
+  const files = await gather([...given, ...(flags.serverLog ?? [])], {
+    scratch,
+    progress,
+    patterns,
+    explains: () => hasFaults,
+  });
+  refuseUnused(files, flags, typed);
+  const voters = flags.voters ?? manifest?.cluster.voters;
+  const restores =
+    flags.restore === true ? await restoreCopies(files.servers, flags.release, scratch, progress) : undefined;
+  progress.stage("comparing the servers");
+  const diagnosis = diagnose(files.servers, {
+    ...(history === undefined ? {} : { history, damaged: damagedOnPurpose(history) }),
+    ...(voters === undefined ? {} : { voters }),
+    release: flags.release,
+    restores,
+    hasFaults,
+    run: manifest && { ...causeEvidenceIn(manifest), events: history },
+    unread: files.unread
+      .filter(({ couldMatter }) => couldMatter)
+      .map(({ file, reason }) => `${file} was not read: ${reason}`),
+  });
+  return { diagnosis, files };
+}
+
+/** Throws InputError for an option that does not fit the given files. */
+function refuseUnused(files: GivenFiles, flags: DiagnoseFlags, typed: GivenOptions): void {
+  if (files.servers.every(({ disk }) => disk === undefined))
+    typed.refuse(["--history", "--restore"], "servers without disks", "add their data directories");
+  if (files.servers.every(({ log }) => log === undefined))
+    typed.refuse(["--log-patterns"], "servers without logs", "add them with --server-log");
+  const servers = files.servers.map(({ name }) => name);
+  const unknown = flags.voters?.find((name) => !servers.includes(name));
+  if (unknown !== undefined)
+    throw new InputError(
+      `--voters ${unknown}: no server has this name`,
+      `the servers are ${servers.join(", ")}`,
+    );
+}
+
+function printDiagnosis(diagnosis: Diagnosis, files: GivenFiles, flags: DiagnoseFlags): void {
+  const verdict = worst(diagnosis.checks.map((check) => check.verdict));
+  const servers = files.servers.map(({ name }) => name);
+  if (flags.json === true) {
+    const filesOfServers = Object.fromEntries(files.files);
+    return printJson({ verdict, ...diagnosis, servers, filesOfServers, unread: files.unread });
+  }
+  const verbose = flags.verbose === true || flags.timeline === true;
+  const hint =
+    "next:   add --verbose for the timeline and the znodes that differ, or --report FILE for a page";
+  const summary = {
+    brief: () => briefDiagnosisLines(diagnosis, files),
+    full: () => diagnosisLines(diagnosis, files, flags.timeline === true),
+    outcome: verdict,
+    about: `the files of ${plural(servers.length, "server")}`,
+    next: verbose ? [] : [hint],
+  };
+  printSummary(summary, { ...flags, verbose });
 }
 
 /** Undefined unless the directories belong to a run. */

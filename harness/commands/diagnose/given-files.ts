@@ -23,6 +23,7 @@ import {
 } from "../../../clusters/index.ts";
 import { InputError, messageOf } from "../../../model/index.ts";
 import type { Progress } from "../../terminal/progress.ts";
+import { shortPath } from "../../terminal/summary.ts";
 
 /** The files of an ensemble, sorted by server. */
 export interface GivenFiles {
@@ -56,37 +57,12 @@ export async function gather(paths: readonly string[], options: GatheringOptions
   const { folders, skipped } = await unpack(found.filter(isArchive), scratch);
   roots.push(...folders);
   const all = [...new Set([...found.filter((path) => !isArchive(path)), ...filesBelow(scratch)])];
-  const isOfDisk = (path: string): boolean => isDiskFile(path) || basename(path) === "myid";
   const loose = named.find(isOfDisk);
   if (loose !== undefined)
     throw new InputError(`${loose}: is a part of a disk`, "give the folder that holds it");
-  progress.stage("reading the disks");
-  const withDisks = roots.filter((root) => filesBelow(root).some(isOfDisk));
-  const bytes = all
-    .filter(isDiskFile)
-    .reduce((sum, path) => sum + (statSync(path, { throwIfNoEntry: false })?.size ?? 0), 0);
-  let read = 0;
-  const disks = readServerDisks(withDisks, {
-    ...limits,
-    onFile: (path, size) => progress.update(Math.min(1, (read += size) / bytes), basename(path)),
-  });
-  const servers = new Servers(
-    disks.map((disk) => ({
-      place: disk.place!,
-      disk,
-      files: all.filter(
-        (path) =>
-          (isOfDisk(path) || configurationName.test(basename(path))) &&
-          placeOfServer(dirname(path)) === disk.place,
-      ),
-    })),
-  );
+  const servers = readDisks(roots, all, progress);
   const shown = (path: string): string =>
-    path.startsWith(scratch)
-      ? relative(scratch, path)
-      : relative(".", path).startsWith("..")
-        ? path
-        : relative(".", path);
+    path.startsWith(scratch) ? relative(scratch, path) : shortPath(path);
   const unread = await readTexts(
     all.filter((path) => !isOfDisk(path) && !configurationName.test(basename(path))),
     servers,
@@ -119,6 +95,35 @@ export async function gather(paths: readonly string[], options: GatheringOptions
       ...skipped.map((file) => ({ file, reason: notRegular, couldMatter: isDiskFile(file) })),
     ],
   };
+}
+
+function isOfDisk(path: string): boolean {
+  return isDiskFile(path) || basename(path) === "myid";
+}
+
+/** One server for each disk below `roots`. `all` are the files that were found. */
+function readDisks(roots: readonly string[], all: readonly string[], progress: Progress): Servers {
+  progress.stage("reading the disks");
+  const withDisks = roots.filter((root) => filesBelow(root).some(isOfDisk));
+  const bytes = all
+    .filter(isDiskFile)
+    .reduce((sum, path) => sum + (statSync(path, { throwIfNoEntry: false })?.size ?? 0), 0);
+  let read = 0;
+  const disks = readServerDisks(withDisks, {
+    ...limits,
+    onFile: (path, size) => progress.update(Math.min(1, (read += size) / bytes), basename(path)),
+  });
+  return new Servers(
+    disks.map((disk) => ({
+      place: disk.place!,
+      disk,
+      files: all.filter(
+        (path) =>
+          (isOfDisk(path) || configurationName.test(basename(path))) &&
+          placeOfServer(dirname(path)) === disk.place,
+      ),
+    })),
+  );
 }
 
 /** A folder beside myid is in dataDir, and says nothing about dataLogDir. */

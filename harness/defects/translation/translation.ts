@@ -27,6 +27,9 @@ import { ScheduleWriter } from "./schedule-writer.ts";
 import { silently } from "./slow-threads.ts";
 import * as step from "../../faults/build-steps.ts";
 
+/** How long a schedule waits for a response that may come only after later steps. */
+const responseWaitMs = 500;
+
 /** The steps of a schedule, or why stock servers cannot be made to do the same. */
 export type Translation = TranslatedSchedule | { readonly obstacle: string };
 
@@ -156,22 +159,42 @@ class Translator {
     return this.#moments.some(({ action }) => action === name);
   }
 
+  /** Translates an action of the protocol. The next three methods take those of threads, of clients, and failures. */
   #take(moment: Moment, at: number): void {
-    const { action, after } = moment;
+    const { action } = moment;
     const [one, other] = moment.servers as readonly [Server, Server];
     switch (action) {
       case "Elect":
         return this.#out.meet(one, other, [one, other]);
       case "FollowLeader":
         return this.#follow(moment, one, other);
-      case "DiskErrorInGetEpochToPropose":
-        return failEpoch(this.#out, moment, one, other);
       case "SyncWithLeader":
       case "ProcessPacket":
         this.#keepFromLogging(moment, at);
         return this.#receive(moment, one, other);
       case "ProcessAck":
         return this.#acknowledge(moment, at, one, other);
+      case "ProposeInStartZkServer":
+        // The leader's main thread waits until a session has expired (`acknowledge`).
+        this.#out.say(
+          step.breakAt({ method: "Leader.propose" }, this.#out.name(one)),
+          step.awaitBreak(this.#out.name(one)),
+        );
+        return this.#out.say(...this.#out.threads.resume(one), step.awaitRole(this.#out.name(one), "leads"));
+      case "AckProposalBeforeNewLeader":
+        stopInNewLeader(this.#out, moment);
+        // A release with the fix acknowledges nothing before that line.
+        this.#out.say(step.awaitMessage(["ACK"], this.#out.name(one), this.#out.name(other), lateMs));
+        return this.#out.say(step.continueOn(this.#out.name(one)));
+      default:
+        return this.#takeThreadAction(moment, at);
+    }
+  }
+
+  #takeThreadAction(moment: Moment, at: number): void {
+    const { action } = moment;
+    const [one] = moment.servers as readonly [Server, Server];
+    switch (action) {
       case "SyncRequestProcessor":
       case "QueueNewLeader":
         // A real server does it at once.
@@ -194,6 +217,18 @@ class Translator {
       case "FollowerRequestProcessor":
       case "PrepRequestProcessor":
         return this.#out.say(...this.#out.threads.resume(one, action), silently);
+      case "OrphanedSyncRequestProcessor":
+        this.#out.say({ do: "release thread", thread: logThread, server: this.#out.name(one) }, silently);
+        return;
+      default:
+        return this.#takeClientAction(moment, at);
+    }
+  }
+
+  #takeClientAction(moment: Moment, at: number): void {
+    const { action, after } = moment;
+    const [one, other] = moment.servers as readonly [Server, Server];
+    switch (action) {
       case "Propose": {
         // Two clients would race for the earlier zxid.
         if (this.#moments[at - 1]?.action === "Propose") this.#out.say(silently);
@@ -205,18 +240,11 @@ class Translator {
         this.#silent.add(one);
         return;
       }
-      case "ProposeInStartZkServer":
-        // The leader's main thread waits until a session has expired (`acknowledge`).
-        this.#out.say(
-          step.breakAt({ method: "Leader.propose" }, this.#out.name(one)),
-          step.awaitBreak(this.#out.name(one)),
-        );
-        return this.#out.say(...this.#out.threads.resume(one), step.awaitRole(this.#out.name(one), "leads"));
       case "ProcessConnectRequest":
         // A follower's response comes later.
-        return this.#out.say(...this.#out.answered("connect", this.#out.name(one), 500));
+        return this.#out.say(...this.#out.answered("connect", this.#out.name(one), responseWaitMs));
       case "SubmitRequest":
-        return this.#out.say(...this.#out.answered("send", this.#out.name(one), 500));
+        return this.#out.say(...this.#out.answered("send", this.#out.name(one), responseWaitMs));
       case "RevalidateSession":
       case "Revalidate":
         return this.#out.say(step.pass("REVALIDATE", this.#out.name(other), this.#out.name(one)), silently);
@@ -224,16 +252,19 @@ class Translator {
         return this.#out.say(step.pass("REQUEST", this.#out.name(other), this.#out.name(one)));
       case "ReadWithoutLeader":
         return this.#out.say(...this.#out.answered("read", this.#out.name(one)));
+      default:
+        return this.#takeFailure(moment, at);
+    }
+  }
+
+  #takeFailure(moment: Moment, at: number): void {
+    const { action, after } = moment;
+    const [one, other] = moment.servers as readonly [Server, Server];
+    switch (action) {
+      case "DiskErrorInGetEpochToPropose":
+        return failEpoch(this.#out, moment, one, other);
       case "Depose":
         return this.#depose(moment, one);
-      case "OrphanedSyncRequestProcessor":
-        this.#out.say({ do: "release thread", thread: logThread, server: this.#out.name(one) }, silently);
-        return;
-      case "AckProposalBeforeNewLeader":
-        stopInNewLeader(this.#out, moment);
-        // A release with the fix acknowledges nothing before that line.
-        this.#out.say(step.awaitMessage(["ACK"], this.#out.name(one), this.#out.name(other), lateMs));
-        return this.#out.say(step.continueOn(this.#out.name(one)));
       case "CrashInNewLeader":
         if (hasNewEpoch(after, one)) {
           this.#keepFromLogging(moment, at);

@@ -45,19 +45,34 @@ const frameMs = 500;
 /** The largest share of a job's expected time that the bar shows, because the job may take longer. */
 const almost = 0.99;
 
+const barStyle = {
+  format: "{bar} {percentage}%  {text}",
+  barCompleteChar: "█",
+  barIncompleteChar: "░",
+  barsize: 20,
+  hideCursor: true,
+  clearOnComplete: true,
+  gracefulExit: false,
+  fps: 4,
+};
+
+/** "5 of 20, 4 holds, 1 violated, about 3 min 10 s left" */
+function describeProgress(
+  countsByVerdict: Record<string, number>,
+  { total, already, ended }: Record<"total" | "already" | "ended", number>,
+  elapsedMs: number,
+): string {
+  const parts = [`${ended} of ${total}`];
+  for (const [verdict, count] of Object.entries(countsByVerdict))
+    if (count > 0) parts.push(`${count} ${verdict}`);
+  if (ended > already)
+    parts.push(`about ${duration((elapsedMs / (ended - already)) * (total - ended))} left`);
+  return parts.join(", ");
+}
+
 async function barDisplay(total: number, already: number, stream: NodeJS.WriteStream): Promise<Display> {
   const { MultiBar } = (await import("cli-progress")).default;
-  const bars = new MultiBar({
-    stream,
-    format: "{bar} {percentage}%  {text}",
-    barCompleteChar: "█",
-    barIncompleteChar: "░",
-    barsize: 20,
-    hideCursor: true,
-    clearOnComplete: true,
-    gracefulExit: false,
-    fps: 4,
-  });
+  const bars = new MultiBar({ ...barStyle, stream });
   const startMs = Date.now();
   const counts = { holds: 0, violated: 0, "known-defect": 0, unknown: 0 };
   let ended = already;
@@ -69,14 +84,7 @@ async function barDisplay(total: number, already: number, stream: NodeJS.WriteSt
       const share = Math.min(almost, (now - since) / job.expectedMs);
       bar.update(Math.round(1000 * share), { text: `${job.id}  ${duration(now - since)}` });
     }
-    const told = Object.entries(counts).filter(([, count]) => count > 0);
-    const doneNow = ended - already;
-    const left =
-      doneNow === 0 ? "" : `, about ${duration(((now - startMs) / doneNow) * (total - ended))} left`;
-    const text = [`${ended} of ${total}`, ...told.map(([verdict, count]) => `${count} ${verdict}`)].join(
-      ", ",
-    );
-    whole.update(ended, { text: `${text}${left}` });
+    whole.update(ended, { text: describeProgress(counts, { total, already, ended }, now - startMs) });
   };
   const timer = setInterval(draw, frameMs);
   timer.unref();

@@ -1,0 +1,148 @@
+import { plural } from "../../model/index.ts";
+import { RunDirectory } from "../../results/index.ts";
+import { monitor } from "../clients/monitor.ts";
+import { RunContext, type FaultContext } from "../clients/run-context.ts";
+import { writeSteadily } from "../clients/steady-writes.ts";
+import { makeWorker } from "../clients/worker.ts";
+import { FaultRunner } from "../faults/fault-runner.ts";
+import { SeenMessages } from "../faults/seen-messages.ts";
+import { lacksResponses, outage, wholeRun } from "../analysis/run-coverage.ts";
+import { duration, type Progress } from "../terminal/progress.ts";
+import type { Settle } from "../workloads/workload.ts";
+import { searchFailpoints } from "./failpoints.ts";
+import { isMemoryFull } from "./memory.ts";
+import type { PreparedRun } from "./prepare.ts";
+
+const progressIntervalMs = 250;
+
+interface WorkloadEnvironment {
+  readonly directory: RunDirectory;
+  readonly progress: Progress;
+  readonly seen: SeenMessages | undefined;
+}
+
+/** Lets the clients work under the faults until the time is up. Returns what the recovery needs. */
+export async function runWorkload(
+  request: PreparedRun,
+  context: RunContext,
+  { directory, progress, seen }: WorkloadEnvironment,
+): Promise<{ readonly faults: FaultRunner; readonly settles: readonly (Settle | void)[] }> {
+  const { cluster, spec, searchActions, clients: workload } = request;
+  let isTimeUp = false;
+  const faultContext = endingWhen(context, () => isTimeUp);
+  const faults = new FaultRunner(faultContext, request.schedule, seen, {
+    scripted: context.options.scripted,
+    strike: workload.strike,
+    direct: workload.direct,
+  });
+
+  progress.stage(
+    `running ${workload.name}${request.workload.isScripted ? "" : ` for ${duration(spec.time)}`}`,
+  );
+  let startNs = cluster.clock.now();
+  const progressTimer = setInterval(() => {
+    const elapsedMs = (cluster.clock.now() - startNs) / 1e6;
+    const counts = `${context.operations} operations, ${plural(faults.applied, "fault")}`;
+    progress.update(elapsedMs / spec.time, counts);
+  }, progressIntervalMs);
+  try {
+    const workers = Array.from({ length: spec.clients }, (_, i) =>
+      workload.work(makeWorker(context, i, workload.variant)),
+    );
+    if (workload.begun !== undefined) {
+      await Promise.race([workload.begun(context), firstFailure(workers)]);
+      startNs = cluster.clock.now();
+    }
+    const faulting = Promise.all([
+      faults.run(),
+      searchActions.length > 0 && searchFailpoints(searchActions, faultContext, faults.striker!, directory),
+    ]);
+    const isSteady = needsSteadyWrites(request, context);
+    const background = isSteady ? [writeSteadily(context)] : [];
+    if (isSteady && spec.vary) background.push(monitor(context));
+    const failure = firstFailure([...workers, ...background, faulting]);
+    const endNs = startNs + spec.time * 1e6;
+    await Promise.race([timeUp(context, endNs, () => stopIfMemoryIsFull(context, directory)), failure]);
+    isTimeUp = true;
+    // Real servers can take long to finish a restart or an upgrade. That tests nothing unless clients see it.
+    if (cluster.kind === "docker") await Promise.race([faulting, failure]);
+    if (isSteady) await Promise.race([workOvertime(context, spec.time), failure]);
+    context.stop();
+    await faulting;
+    const settles = await Promise.all(workers);
+    await Promise.all(background);
+    return { faults, settles };
+  } finally {
+    clearInterval(progressTimer);
+  }
+}
+
+/** In virtual time, every workload writes often enough. A user's own ensemble gets only the requested load, and a schedule may ask for silence. */
+function needsSteadyWrites({ cluster, clients, workload }: PreparedRun, { options }: RunContext): boolean {
+  return (
+    cluster.kind === "docker" && (options.scripted ?? clients.direct ?? workload.isScripted) === undefined
+  );
+}
+
+/** An outage of this share of a run comes close to the limit, `outage.shareMax`. */
+const longOutageShare = 0.7;
+/** Overtime of this share of the outage brings it well below that limit. */
+const overtimeShare = 0.6;
+
+/** How much longer a run may wait for its first responses of each kind. */
+const slowStartMs = 30_000;
+
+/**
+ * If overlapping faults have kept the ensemble down for most of a run, clients get time to test what came back. They also get
+ * time if a busy machine has let a short run end before the servers were warm.
+ */
+async function workOvertime(context: RunContext, durationMs: number): Promise<void> {
+  const { cluster, tally } = context;
+  const gapMs = tally.outages.longest(context.now())?.ms ?? 0;
+  if (durationMs >= outage.fromRunMs && gapMs > longOutageShare * durationMs)
+    await timeUp(context, cluster.clock.now() + overtimeShare * gapMs * 1e6);
+  const untilNs = cluster.clock.now() + 1e6 * slowStartMs;
+  while (!context.stopping && cluster.clock.now() < untilNs && lacksResponses(tally))
+    await context.sleep(1000);
+}
+
+/** The run as its faults see it. It can end for them before it ends for the clients. */
+function endingWhen(context: RunContext, isOver: () => boolean): FaultContext {
+  return {
+    cluster: context.cluster,
+    get stopping() {
+      return context.stopping || isOver();
+    },
+    stop: () => context.stop(),
+    sleep: (ms) => context.sleep(ms),
+    now: () => context.now(),
+    record: (event) => context.record(event),
+  };
+}
+
+const sliceMs = 100;
+
+/** A shorter run with a verdict is worth more than a long one without. */
+function stopIfMemoryIsFull(context: RunContext, directory: RunDirectory): void {
+  if (!isMemoryFull(directory)) return;
+  context.stop();
+  const reason = `it ended after ${duration(context.now() / 1e6)}, because the check of a longer one would not fit into memory`;
+  const { machineLimits = [] } = directory.manifest;
+  directory.update({ machineLimits: [...machineLimits, { name: wholeRun, reason }] });
+}
+
+async function timeUp(context: RunContext, atNs: number, meanwhile?: () => void): Promise<void> {
+  while (!context.stopping) {
+    const leftMs = (atNs - context.cluster.clock.now()) / 1e6;
+    if (leftMs <= 0) return;
+    meanwhile?.();
+    await context.sleep(Math.min(sliceMs, leftMs));
+  }
+}
+
+/** Rejects with the first failure among workers and faults. Never resolves if there is none. */
+function firstFailure(promises: readonly Promise<unknown>[]): Promise<never> {
+  return new Promise((_, reject) => {
+    for (const promise of promises) promise.catch(reject);
+  });
+}
