@@ -1,6 +1,7 @@
 /** The index of the first of the ascending numbers that is not below the value; their count if there is none. */
 export function firstAtLeast(ascending: ArrayLike<number>, value: number): number {
-  let [from, to] = [0, ascending.length];
+  let from = 0;
+  let to = ascending.length;
   while (from < to) {
     const middle = (from + to) >>> 1;
     if ((ascending[middle] as number) >= value) to = middle;
@@ -11,7 +12,8 @@ export function firstAtLeast(ascending: ArrayLike<number>, value: number): numbe
 
 /** The first position that passes the test; the count if none does. All later positions must pass, too. */
 export function firstThat(count: number, passes: (at: number) => boolean): number {
-  let [from, to] = [0, count];
+  let from = 0;
+  let to = count;
   while (from < to) {
     const middle = (from + to) >>> 1;
     if (passes(middle)) to = middle;

@@ -18,7 +18,7 @@ export function eventName({ index, line }: EventPlace): string {
   return line === undefined ? `event ${index}` : `line ${line}`;
 }
 
-/** The same for the events of an operation: "events 3-5", or "lines 4-6". */
+/** Like `eventName`, for the events of an operation: "events 3-5", or "lines 4-6". */
 export function eventNames(invocation: EventPlace, completion: EventPlace | undefined): string {
   const numbers = [invocation, completion].flatMap((event) => event?.line ?? event?.index ?? []);
   return `${invocation.line === undefined ? "events" : "lines"} ${numbers.join("-")}`;

@@ -1,5 +1,6 @@
 import type { Event, Json, Blame, Finding, Zxid } from "../model/index.ts";
 import { blameAll } from "./blame.ts";
+import { omitUndefined } from "./omit-undefined.ts";
 import { type Doubt, describeDoubt, describeBriefly, type RuleReport } from "./sentences/index.ts";
 import type { Verdict, Violation } from "./verdict.ts";
 import { EventReference } from "./recorded-events.ts";
@@ -113,17 +114,17 @@ function conclusionFrom([first, ...others]: readonly BrokenGuarantee[]): Conclus
 export function toFinding(observation: BrokenGuarantee): Finding {
   const at = observation.at && eventOf(observation.at);
   const { kind, details, doubt, path = "", zxid = at?.zxid ?? 0, session = at?.session } = observation;
-  return {
+  return omitUndefined({
     kind,
     severity: doubt === undefined ? "violation" : "undecided",
     blame: observation.blame ?? blameAll([at?.server]),
-    ...(at === undefined ? {} : { timeNs: at.time }),
-    ...(zxid > 0 ? { zxid } : {}),
-    ...(path === "" ? {} : { path }),
-    ...(session === undefined ? {} : { session }),
+    timeNs: at?.time,
+    zxid: zxid > 0 ? zxid : undefined,
+    path: path === "" ? undefined : path,
+    session,
     events: involved(observation).map(({ index }) => index),
     details: doubt === undefined ? details : { ...details, doubt },
-  };
+  });
 }
 
 /** An observation with its events, as reports show it. */

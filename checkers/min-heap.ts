@@ -1,10 +1,10 @@
 /** A min-heap. An item's key must not change while the item is in the heap. */
 export class MinHeap<Item> {
   readonly #items: Item[] = [];
-  readonly #by: (item: Item) => number;
+  readonly #key: (item: Item) => number;
 
-  constructor(by: (item: Item) => number) {
-    this.#by = by;
+  constructor(key: (item: Item) => number) {
+    this.#key = key;
   }
 
   get size(): number {
@@ -22,7 +22,7 @@ export class MinHeap<Item> {
     items.push(item);
     while (at > 0) {
       const parent = (at - 1) >>> 1;
-      if (this.#by(items[parent] as Item) <= this.#by(item)) break;
+      if (this.#key(items[parent] as Item) <= this.#key(item)) break;
       items[at] = items[parent] as Item;
       at = parent;
     }
@@ -32,7 +32,7 @@ export class MinHeap<Item> {
   /** Removes the least item, unless its key is above `limit`. */
   popUntil(limit: number): Item | undefined {
     const items = this.#items;
-    if (items.length === 0 || this.#by(items[0] as Item) > limit) return undefined;
+    if (items.length === 0 || this.#key(items[0] as Item) > limit) return undefined;
     const first = items[0] as Item;
     const last = items.pop() as Item;
     if (items.length > 0) this.#sink(last);
@@ -45,9 +45,9 @@ export class MinHeap<Item> {
     for (;;) {
       let child = 2 * at + 1;
       if (child >= items.length) break;
-      if (child + 1 < items.length && this.#by(items[child + 1] as Item) < this.#by(items[child] as Item))
+      if (child + 1 < items.length && this.#key(items[child + 1] as Item) < this.#key(items[child] as Item))
         child++;
-      if (this.#by(items[child] as Item) >= this.#by(item)) break;
+      if (this.#key(items[child] as Item) >= this.#key(item)) break;
       items[at] = items[child] as Item;
       at = child;
     }

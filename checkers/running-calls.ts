@@ -37,48 +37,49 @@ export function watchThreads(): ThreadWatch {
   const running = (nowMs: number): RunningCall | undefined => {
     let longest: RunningCall | undefined;
     for (const [thread, last] of seen.entries()) {
-      const own = words.subarray(thread * word.count, (thread + 1) * word.count);
-      const ticks = Atomics.load(own, word.ticks);
-      if (ticks !== last.ticks || own[word.depth] === 0) Object.assign(last, { ticks, sinceMs: nowMs });
+      const threadWords = words.subarray(thread * word.count, (thread + 1) * word.count);
+      const ticks = Atomics.load(threadWords, word.ticks);
+      if (ticks !== last.ticks || threadWords[word.depth] === 0)
+        Object.assign(last, { ticks, sinceMs: nowMs });
       else if (longest === undefined || last.sinceMs < longest.sinceMs)
-        longest = { name: nameIn(own), sinceMs: last.sinceMs };
+        longest = { name: nameIn(threadWords), sinceMs: last.sinceMs };
     }
     return longest;
   };
   return { running, end: () => Atomics.store(words, ending, 1) };
 }
 
-function nameIn(own: Int32Array): string {
-  return String.fromCodePoint(...own.subarray(word.name, word.name + own[word.length]!));
+function nameIn(threadWords: Int32Array): string {
+  return String.fromCodePoint(...threadWords.subarray(word.name, word.name + threadWords[word.length]!));
 }
 
-const all = getEnvironmentData(key) as Int32Array | undefined;
+const sharedWords = getEnvironmentData(key) as Int32Array | undefined;
 const first = word.count * (threadId % threadsMax);
-const own = all?.subarray(first, first + word.count);
+const threadWords = sharedWords?.subarray(first, first + word.count);
 
 /** Whether the user has interrupted the command. */
 export function isEnding(): boolean {
-  return all !== undefined && Atomics.load(all, ending) === 1;
+  return sharedWords !== undefined && Atomics.load(sharedWords, ending) === 1;
 }
 
 let lastName = "";
 
 /** Notes that a function of a model is called. `leave` must follow. */
 export function enter(name: string): void {
-  if (own === undefined) return;
+  if (threadWords === undefined) return;
   if (name !== lastName) {
     const length = Math.min(name.length, nameMax);
-    for (let i = 0; i < length; i++) own[word.name + i] = name.charCodeAt(i);
-    own[word.length] = length;
+    for (let i = 0; i < length; i++) threadWords[word.name + i] = name.charCodeAt(i);
+    threadWords[word.length] = length;
     lastName = name;
   }
-  own[word.depth]! += 1;
-  own[word.ticks]! += 1;
+  threadWords[word.depth]! += 1;
+  threadWords[word.ticks]! += 1;
 }
 
-/** Notes that it has returned. */
+/** Notes that the function has returned. */
 export function leave(): void {
-  if (own === undefined) return;
-  own[word.depth]! -= 1;
-  own[word.ticks]! += 1;
+  if (threadWords === undefined) return;
+  threadWords[word.depth]! -= 1;
+  threadWords[word.ticks]! += 1;
 }

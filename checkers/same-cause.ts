@@ -17,6 +17,6 @@ export function groupByCause(verdicts: readonly Verdict[]): {
     tested.find(({ name }) => name === sameCauseAs);
   const groups = tested
     .filter((verdict) => causeOf(verdict) === undefined)
-    .map((verdict) => ({ root: verdict, caused: tested.filter((each) => causeOf(each) === verdict) }));
+    .map((verdict) => ({ root: verdict, caused: tested.filter((other) => causeOf(other) === verdict) }));
   return { groups, untested };
 }

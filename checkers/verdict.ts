@@ -1,5 +1,6 @@
 import { type Severity, diskKinds } from "../model/findings/index.ts";
 import type { Event, Finding, Json, KnownIssue } from "../model/index.ts";
+import { omitUndefined } from "./omit-undefined.ts";
 import { storedFinding } from "./sentences/index.ts";
 
 /**
@@ -128,46 +129,30 @@ export function storedVerdict(verdict: Verdict): Verdict {
 
 /** A verdict without a checker's additional fields, and with few events. */
 export function plainVerdict(verdict: Verdict): Verdict {
-  const {
-    name,
-    meaning,
-    detail,
-    vacuous,
-    findings,
-    coverage,
-    violation,
-    sameCauseAs,
-    causedBy,
-    issues,
-    resembles,
-    counts,
-    messages,
-    evidence,
-  } = verdict;
-  return {
-    name,
+  return omitUndefined({
+    name: verdict.name,
     verdict: verdict.verdict,
-    ...(meaning === undefined ? {} : { meaning }),
-    detail,
-    ...(vacuous === undefined ? {} : { vacuous }),
-    ...(findings === undefined ? {} : { findings }),
-    ...(coverage === undefined ? {} : { coverage }),
-    ...(violation === undefined ? {} : { violation: bounded(violation) }),
-    ...(sameCauseAs === undefined ? {} : { sameCauseAs }),
-    ...(causedBy === undefined ? {} : { causedBy }),
-    ...(issues === undefined ? {} : { issues }),
-    ...(resembles === undefined ? {} : { resembles }),
-    ...(counts === undefined ? {} : { counts }),
-    ...(messages === undefined ? {} : { messages }),
-    ...(evidence === undefined ? {} : { evidence }),
-  };
+    meaning: verdict.meaning,
+    detail: verdict.detail,
+    vacuous: verdict.vacuous,
+    findings: verdict.findings,
+    coverage: verdict.coverage,
+    violation: verdict.violation && limitEvents(verdict.violation),
+    sameCauseAs: verdict.sameCauseAs,
+    causedBy: verdict.causedBy,
+    issues: verdict.issues,
+    resembles: verdict.resembles,
+    counts: verdict.counts,
+    messages: verdict.messages,
+    evidence: verdict.evidence,
+  });
 }
 
 /** The maximum number of events that a violation keeps. The history has all of them. */
 const eventsMax = 60;
 
 /** Keeps only the events nearest to the earliest unexplained one if there are too many. */
-function bounded(violation: Violation): Violation {
+function limitEvents(violation: Violation): Violation {
   const { events, earliest, summary } = violation;
   if (events.length <= eventsMax) return violation;
   const centre = earliest?.index ?? events.at(-1)?.index ?? 0;

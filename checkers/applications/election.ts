@@ -13,8 +13,9 @@ import type { Verdict } from "../verdict.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
 import { outlastsFailover } from "../zookeeper/partial/epochs.ts";
+import { nsPerMs } from "../time-units.ts";
 import { checkGuardedWrites } from "./guarded-writes.ts";
-import { candidatesKnown, isId } from "./known-sessions.ts";
+import { candidatesKnown, isSessionId } from "./known-sessions.ts";
 import { type ElectionOptions, type OwnerDeletion, Ownership } from "./ownership.ts";
 import { type ImpliedTenure, impliedTenures } from "./tenures.ts";
 
@@ -29,6 +30,7 @@ export function checkElection(history: ZookeeperHistory, options: ElectionOption
         `the traffic shows no ephemeral znode ${election}, and no sequential child of it; does the path lack a chroot?`,
       ),
     ];
+
   const tenures = impliedTenures(history, ownership.candidacies, options);
   // The page needs these to draw who leads.
   const { hasAllRequests = false, clockErrorMs } = options;
@@ -52,17 +54,20 @@ function checkOwners(
   if (tenures.length === 0)
     return unknown(oneLeader, `the traffic shows no session becoming the owner of ${options.election}`);
   const guarantee = new GuaranteeCheck(oneLeader.name, oneLeader.meaning);
-  const untold = candidacies.filter(({ znode, grants }) => znode === options.election && grants.length === 0);
-  guarantee.notChecked("the traffic does not show how they began", untold.length);
+  const withoutGrant = candidacies.filter(
+    ({ znode, grants }) => znode === options.election && grants.length === 0,
+  );
+  guarantee.notChecked("the traffic does not show how they began", withoutGrant.length);
   const overlaps: Overlap[] = [];
   for (const [at, older] of tenures.entries()) {
     const newer = tenures[at + 1];
-    const overlap = newer && overlapOf(older, newer, history, options);
+    const overlap = newer && findOverlap(older, newer, history, options);
     if (overlap !== undefined) overlaps.push(overlap);
     if (overlap === undefined && older.doubtfulZxid >= (newer?.begin.zxid ?? Infinity))
       guarantee.notChecked("the traffic does not show whether their sessions stepped down");
     else guarantee.checked();
   }
+
   const verdict = checkOverlaps(guarantee, overlaps, []);
   const eviction = evictionsIn(deletions, history, options).find(isUnchecked(tenures));
   if (verdict.verdict !== "holds" || eviction === undefined) return verdict;
@@ -81,7 +86,7 @@ function evictionsIn(
   return deletions.filter(({ step, candidacy }) => {
     const owners = [...(candidacy?.sessions ?? [])];
     if (owners.includes(step.session)) return false;
-    return knowsCandidates(step) || (isId(step.session) && owners.some(isId));
+    return knowsCandidates(step) || (isSessionId(step.session) && owners.some(isSessionId));
   });
 }
 
@@ -90,13 +95,13 @@ function isUnchecked(tenures: readonly ImpliedTenure[]): (eviction: OwnerDeletio
   const byCandidacy = new Map(tenures.map((tenure) => [tenure.candidacy, tenure]));
   return ({ step, candidacy }) => {
     const successor = tenures.find(({ begin }) => begin.zxid >= step.zxid);
-    const own = candidacy && byCandidacy.get(candidacy);
-    return successor !== undefined && (own === undefined || own.doubtfulZxid >= successor.begin.zxid);
+    const evicted = candidacy && byCandidacy.get(candidacy);
+    return successor !== undefined && (evicted === undefined || evicted.doubtfulZxid >= successor.begin.zxid);
   };
 }
 
 /** A partial history may lack the end of a session. So two tenures overlap only if a response shows that the older one lived on. */
-function overlapOf(
+function findOverlap(
   older: ImpliedTenure,
   newer: ImpliedTenure,
   { events }: ZookeeperHistory,
@@ -111,27 +116,32 @@ function overlapOf(
     end: older.end,
     evidence: { path: election, shownBy: events.at(index) },
   });
-  const later = served.filter((each) => each.zxid >= zxid);
+
+  const later = served.filter((reply) => reply.zxid >= zxid);
   // Reads that were in flight when a session expired prove nothing.
   const alive = later.find(
-    (each) => (each.isWrite && each.zxid > zxid) || each.invokedAt > later[0]!.completedAt,
+    (reply) => (reply.isWrite && reply.zxid > zxid) || reply.invokedAt > later[0]!.completedAt,
   );
   if (alive !== undefined) return shownBy(alive.completedAt);
+
+  // The older session asked to delete its znode only after the newer tenure had begun.
   if (
     release?.hasPosition === true &&
     release.zxid > zxid &&
-    events.timeAt(release.invokedAt) > time + 1e6 * (clockErrorMs ?? Infinity)
+    events.timeAt(release.invokedAt) > time + nsPerMs * (clockErrorMs ?? Infinity)
   )
     return shownBy(release.completedAt);
-  const apart = served.filter((each) => epochOf(each.zxid) < epochOf(zxid));
+
+  // A server of an older epoch kept serving the older session.
+  const inOlderEpoch = served.filter((reply) => epochOf(reply.zxid) < epochOf(zxid));
   const isSplit = outlastsFailover(
-    apart.map(({ completedAt }) => events.timeAt(completedAt)),
+    inOlderEpoch.map(({ completedAt }) => events.timeAt(completedAt)),
     time,
     clockErrorMs,
   );
   if (!isSplit || older.begin.time > (newer.end?.time ?? Infinity)) return undefined;
   return {
-    ...shownBy(apart.at(-1)!.completedAt),
+    ...shownBy(inOlderEpoch.at(-1)!.completedAt),
     doubt: clockErrorMs === undefined ? "unknown-clocks" : undefined,
   };
 }
@@ -148,15 +158,19 @@ export function withImpliedClaims(events: readonly Event[], options: ElectionOpt
   const add = ({ index, time }: Event, draft: ReturnType<typeof claimDraft>): void =>
     void added.push({ ...draft, index, time });
   for (const { sessions, first } of candidacies)
-    for (const session of [...sessions].filter((each) => !clients.has(each))) {
+    for (const session of [...sessions].filter((session) => !clients.has(session))) {
       add(first.invocation.read(), clientSessionDraft(clients.size, "session", session));
       clients.set(session, clients.size);
     }
-  for (const { first, last, grants } of candidacies.filter((each) => each.sessions.has(each.first.session))) {
+
+  for (const { first, last, grants } of candidacies.filter((candidacy) =>
+    candidacy.sessions.has(candidacy.first.session),
+  )) {
     const wait = { process: clientProcess(clients.get(first.session)!), f: "lead", value: null };
     add(first.invocation.read(), { ...wait, type: "invoke" });
     add((grants[0] ?? last).reply.read(), { ...wait, type: grants.length > 0 ? "ok" : "info" });
   }
+
   const tenures = impliedTenures(history, candidacies, options);
   for (const [at, tenure] of tenures.entries()) {
     const { session, znode, begin, end } = tenure;
@@ -164,7 +178,7 @@ export function withImpliedClaims(events: readonly Event[], options: ElectionOpt
     const isSucceeded =
       next !== undefined &&
       next.begin.index < (end?.index ?? Infinity) &&
-      overlapOf(tenure, next, history, options) === undefined;
+      findOverlap(tenure, next, history, options) === undefined;
     const last = isSucceeded ? history.events.at(Math.max(begin.index, next.begin.index)) : end;
     add(begin, claimDraft(clients.get(session)!, { znode }));
     if (last !== undefined) add(last, claimDraft(clients.get(session)!, undefined));

@@ -1,13 +1,19 @@
 import { unknownBlame } from "../blame.ts";
-import { GuaranteeCheck } from "../guarantee-check.ts";
+import { type BrokenGuarantee, GuaranteeCheck } from "../guarantee-check.ts";
 import type { Verdict } from "../verdict.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
 import { writesOf } from "../zookeeper/history/written.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
 import { HistoryFacts } from "../zookeeper/partial/facts.ts";
 import { referTo } from "../zookeeper/guarantees/describe.ts";
-import { candidatesKnown, isId } from "./known-sessions.ts";
-import { type SeenCandidacy, type ElectionOptions, type Ownership, isWithin } from "./ownership.ts";
+import { candidatesKnown, isSessionId } from "./known-sessions.ts";
+import {
+  type SeenCandidacy,
+  type ElectionOptions,
+  type GuardedWrite,
+  type Ownership,
+  isWithin,
+} from "./ownership.ts";
 
 /** A guarded write is a violation if its session surely had no candidate at that zxid, or if another one surely came first. */
 export function checkGuardedWrites(
@@ -20,47 +26,31 @@ export function checkGuardedWrites(
     "guarded-writes",
     "Only the owner of an election or a lock writes what it guards.",
   );
-  const [knowsCandidates, existsAt] = [candidatesKnown(history, options), existence(history, options)];
+  const knowsCandidates = candidatesKnown(history, options);
+  const existsAt = existenceTest(history, options);
   const competitors = new Set(candidacies.flatMap(({ sessions }) => [...sessions]));
-  const preparesLayout = ({ op, mode, data, session, zxid }: Step): boolean =>
-    op === "create" &&
-    mode === "persistent" &&
-    !data &&
-    zxid < (candidacies.find(({ sessions }) => sessions.has(session))?.czxid ?? 0);
-  for (const { step, path, isSetup, lowest, isPlaced, own } of writes) {
+  for (const write of writes) {
+    const { step, isSetup, lowest, isPlaced, own } = write;
     const isFirst = own !== undefined && own === lowest;
-    const owner = [...(lowest?.sessions ?? [])].find(isId);
     const isBehind = !isFirst && lowest !== undefined && existsAt(lowest, step);
-    const isProven = knowsCandidates(step)
-      ? own === undefined || isBehind
-      : isBehind && isPlaced && owner !== undefined && isId(step.session);
-    const mayOwn =
-      isFirst || lowest?.sessions.size === 0 || !(isId(step.session) || competitors.has(step.session));
+    // If the writer may have unseen candidates, only two different session ids prove a violation.
+    const hasOtherOwner = isBehind && ownerId(write) !== undefined && isSessionId(step.session);
+    const isProven = knowsCandidates(step) ? own === undefined || isBehind : hasOtherOwner;
+    const isWriterKnown = isSessionId(step.session) || competitors.has(step.session);
+    const mayOwn = isFirst || lowest?.sessions.size === 0 || !isWriterKnown;
+
     if (isFirst && isPlaced) guarantee.checked();
-    else if (preparesLayout(step))
+    else if (preparesLayout(step, candidacies))
       guarantee.notChecked("a candidate may create empty znodes before it joins");
     else if (isSetup) guarantee.notChecked("anybody may create the guarded znode");
     else if (!isProven && mayOwn)
       guarantee.notChecked("the traffic does not show whether the writer was the owner");
     else {
       guarantee.checked();
-      guarantee.broken({
-        kind: "unguarded-write",
-        details: {
-          write: referTo(step),
-          session: step.session,
-          guarded: path,
-          election,
-          owner: isPlaced ? owner : undefined,
-        },
-        path: election,
-        at: step.reply,
-        with: [step.invocation, own?.first.reply, lowest?.first.reply, lowest?.last.reply],
-        blame: unknownBlame,
-        doubt: isProven ? undefined : "unseen-requests",
-      });
+      guarantee.broken({ ...reportWrite(write, election), doubt: isProven ? undefined : "unseen-requests" });
     }
   }
+
   const verdict = guarantee.verdict(`only the owner of ${election} writes`, "writes");
   const unwritten = guards.find((root) => !writes.some(({ path }) => isWithin(path, root)));
   if (verdict.verdict !== "holds" || unwritten === undefined) return verdict;
@@ -72,8 +62,34 @@ export function checkGuardedWrites(
   };
 }
 
+/** The id of the session that owned the election at a write, if the traffic shows it. */
+function ownerId({ lowest, isPlaced }: GuardedWrite): string | undefined {
+  return isPlaced ? [...(lowest?.sessions ?? [])].find(isSessionId) : undefined;
+}
+
+/** True if a session creates an empty persistent znode before it becomes a candidate. */
+function preparesLayout(
+  { op, mode, data, session, zxid }: Step,
+  candidacies: readonly SeenCandidacy[],
+): boolean {
+  if (op !== "create" || mode !== "persistent" || data) return false;
+  return zxid < (candidacies.find(({ sessions }) => sessions.has(session))?.czxid ?? 0);
+}
+
+function reportWrite(write: GuardedWrite, election: string): BrokenGuarantee {
+  const { step, path, lowest, own } = write;
+  return {
+    kind: "unguarded-write",
+    details: { write: referTo(step), session: step.session, guarded: path, election, owner: ownerId(write) },
+    path: election,
+    at: step.reply,
+    with: [step.invocation, own?.first.reply, lowest?.first.reply, lowest?.last.reply],
+    blame: unknownBlame,
+  };
+}
+
 /** Whether a candidate that was not known to be gone at a write surely existed then. */
-function existence(
+function existenceTest(
   history: ZookeeperHistory,
   { hasAllRequests }: ElectionOptions,
 ): (candidacy: SeenCandidacy, write: Step) => boolean {
@@ -86,5 +102,5 @@ function existence(
     facts.knowsAll(last.zxid, zxid) ||
     (hasAllRequests === true &&
       !maybeDeleted.has(znode) &&
-      [...sessions].some((each) => (aliveAt.get(each) ?? 0) > zxid));
+      [...sessions].some((session) => (aliveAt.get(session) ?? 0) > zxid));
 }

@@ -6,7 +6,7 @@ import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts
 import type { ElectionOptions } from "./ownership.ts";
 
 /** False for the name of a connection whose handshake is not in the history. That could belong to any session. */
-export function isId(session: string): boolean {
+export function isSessionId(session: string): boolean {
   return session.startsWith("0x");
 }
 
@@ -15,7 +15,7 @@ export function candidatesKnown(
   { sessions, open }: ZookeeperHistory,
   { election, hasAllRequests }: ElectionOptions,
 ): (write: Step) => boolean {
-  const lives = groupBy(sessions, ({ what }) => what.session);
+  const sessionEvents = groupBy(sessions, ({ event }) => event.session);
   const unanswered = groupBy(
     open.filter((step) =>
       writesOf(step).some(({ op, path }) => op === "create" && [path, parentPath(path)].includes(election)),
@@ -23,10 +23,12 @@ export function candidatesKnown(
     ({ session }) => session,
   );
   return ({ session, server, invokedAt }) => {
-    const [first, next] = lives.get(session) ?? [];
-    if (first?.what.f !== "connect" || first.what.resumed) return false;
+    const [first, next] = sessionEvents.get(session) ?? [];
+    if (first?.event.f !== "connect" || first.event.resumed) return false;
     if (unanswered.get(session)?.some((create) => create.invokedAt < invokedAt) === true) return false;
     // After its first connection, a session may have used a server that nobody captured.
-    return hasAllRequests === true || (first.what.server === server && invokedAt < (next?.index ?? Infinity));
+    return (
+      hasAllRequests === true || (first.event.server === server && invokedAt < (next?.index ?? Infinity))
+    );
   };
 }

@@ -45,6 +45,7 @@ export interface GuardedWrite {
   readonly lowest: SeenCandidacy | undefined;
   /** True if no unknown candidate can be before `lowest`. */
   readonly isPlaced: boolean;
+  /** The lowest candidate of the writer's session. */
   readonly own: SeenCandidacy | undefined;
 }
 
@@ -78,18 +79,18 @@ export class Ownership {
     }
     for (const { type, path, zxid, index } of watches)
       if (type === "NodeDeleted" && zxid > 0)
-        this.#at(zxid, "delete", () =>
+        this.#schedule(zxid, "delete", () =>
           this.#delete(path, { zxid, reply: new EventReference(events, index) }),
         );
     for (const { apply } of this.#agenda.sort((a, b) => a.zxid - b.zxid || a.phase - b.phase)) apply();
   }
 
-  #at(zxid: Zxid, phase: keyof typeof phases, apply: () => void): void {
+  #schedule(zxid: Zxid, phase: keyof typeof phases, apply: () => void): void {
     this.#agenda.push({ zxid, phase: phases[phase], apply });
   }
 
-  /** Its place in the queue; undefined if it is not a candidate. */
-  #numberOf(znode: string): number | undefined {
+  /** A znode's place in the queue; undefined if it is not a candidate. */
+  #queuePosition(znode: string): number | undefined {
     if (znode === this.#election) return 0;
     return parentPath(znode) === this.#election ? sequenceNumber(znode) : undefined;
   }
@@ -97,17 +98,22 @@ export class Ownership {
   #planWrite(step: Step): void {
     const { zxid, session } = step;
     const writes = writesOf(step);
-    const lastOfEach = new Map(writes.filter(({ op }) => op !== "setData").map((each) => [each.path, each]));
+    const lastOfEach = new Map(
+      writes.filter(({ op }) => op !== "setData").map((write) => [write.path, write]),
+    );
     for (const { op, path, mode } of lastOfEach.values())
-      if (op === "delete") this.#at(zxid, "delete", () => this.#deleteBy(step, path));
+      if (op === "delete") this.#schedule(zxid, "delete", () => this.#deleteBy(step, path));
       else if (mode.startsWith("ephemeral")) this.#planSighting(path, zxid, session, step);
     if (step.op === "closeSession")
-      this.#at(zxid, "delete", () => this.#of(session).forEach(({ znode }) => this.#live.delete(znode)));
+      this.#schedule(zxid, "delete", () =>
+        this.#candidaciesOf(session).forEach(({ znode }) => this.#live.delete(znode)),
+      );
     for (const { op, path } of writes) {
       const isGuarded = this.#guards.some((root) => isWithin(path, root));
-      if (!isGuarded || this.#numberOf(path) !== undefined) continue;
-      this.#at(zxid, "write", () => {
-        const [lowest, own] = [lowestOf(this.#live.values()), lowestOf(this.#of(session))];
+      if (!isGuarded || this.#queuePosition(path) !== undefined) continue;
+      this.#schedule(zxid, "write", () => {
+        const lowest = lowestOf(this.#live.values());
+        const own = lowestOf(this.#candidaciesOf(session));
         const isSetup = op === "create" && this.#guards.includes(path);
         this.writes.push({ step, path, isSetup, lowest, isPlaced: lowest?.isPlaced === true, own });
       });
@@ -118,25 +124,26 @@ export class Ownership {
     const { zxid, path, stat, children } = step;
     if (stat !== undefined && stat.ephemeralOwner !== noOwner)
       this.#planSighting(step.created || path, stat.czxid, stat.ephemeralOwner, step);
-    if (step.error === "NoNode") this.#at(zxid, "read", () => this.#live.delete(path));
+    if (step.error === "NoNode") this.#schedule(zxid, "read", () => this.#live.delete(path));
     if (children !== undefined && path === this.#election)
-      this.#at(zxid, "read", () => this.#list(step, children));
+      this.#schedule(zxid, "read", () => this.#applyList(step, children));
   }
 
   /** The znode has existed from `czxid` up to this response. */
   #planSighting(znode: string, czxid: Zxid, session: string, step: Step): void {
-    if (this.#numberOf(znode) === undefined) return;
-    this.#at(czxid, "create", () => {
+    if (this.#queuePosition(znode) === undefined) return;
+    this.#schedule(czxid, "create", () => {
       const known = this.#live.get(znode);
       const candidacy = known?.czxid === czxid ? known : this.#add(znode, czxid, step);
       candidacy.sessions.add(session);
-      see(candidacy, step);
+      markSeen(candidacy, step);
       if (znode === this.#election && candidacy.sessions.has(step.session)) candidacy.grants.push(step);
     });
   }
 
   #add(znode: string, czxid: Zxid | undefined, first: Step): SeenCandidacy {
-    const [number, sessions] = [this.#numberOf(znode)!, new Set<string>()];
+    const number = this.#queuePosition(znode)!;
+    const sessions = new Set<string>();
     const candidacy = {
       znode,
       number,
@@ -153,7 +160,7 @@ export class Ownership {
   }
 
   #deleteBy(step: Step, znode: string): void {
-    const number = this.#numberOf(znode);
+    const number = this.#queuePosition(znode);
     const candidacy = this.#live.get(znode);
     if (number !== undefined && number <= (lowestOf(this.#live.values())?.number ?? Infinity))
       this.deletions.push({ step, znode, candidacy });
@@ -164,25 +171,25 @@ export class Ownership {
     const candidacy = this.#live.get(znode);
     if (candidacy === undefined || candidacy.czxid === deletion.zxid) return;
     // A fixed name may have had other owners in between.
-    if (znode !== this.#election) see(candidacy, deletion);
+    if (znode !== this.#election) markSeen(candidacy, deletion);
     this.#live.delete(znode);
   }
 
-  #list(step: Step, children: readonly string[]): void {
+  #applyList(step: Step, children: readonly string[]): void {
     if (this.#live.has(this.#election)) return;
     const listed = new Set(children.map((name) => childPath(this.#election, name)));
     for (const znode of this.#live.keys()) if (!listed.has(znode)) this.#live.delete(znode);
     for (const znode of listed) {
-      if (this.#numberOf(znode) === undefined) continue;
+      if (this.#queuePosition(znode) === undefined) continue;
       const candidacy = this.#live.get(znode) ?? this.#add(znode, undefined, step);
       candidacy.isPlaced = true;
-      see(candidacy, step);
+      markSeen(candidacy, step);
     }
     const lowest = lowestOf(this.#live.values());
     if (lowest?.sessions.has(step.session) === true) lowest.grants.push(step);
   }
 
-  #of(session: string): readonly SeenCandidacy[] {
+  #candidaciesOf(session: string): readonly SeenCandidacy[] {
     return [...this.#live.values()].filter(({ sessions }) => sessions.has(session));
   }
 }
@@ -192,12 +199,13 @@ export function isWithin(path: string, root: string): boolean {
   return path === root || path.startsWith(childPath(root, ""));
 }
 
-function see(candidacy: SeenCandidacy, sighting: Sighting): void {
+function markSeen(candidacy: SeenCandidacy, sighting: Sighting): void {
   if (sighting.zxid > candidacy.last.zxid) candidacy.last = sighting;
 }
 
 function lowestOf(candidacies: Iterable<SeenCandidacy>): SeenCandidacy | undefined {
   let lowest: SeenCandidacy | undefined;
-  for (const each of candidacies) if (each.number < (lowest?.number ?? Infinity)) lowest = each;
+  for (const candidacy of candidacies)
+    if (candidacy.number < (lowest?.number ?? Infinity)) lowest = candidacy;
   return lowest;
 }

@@ -31,27 +31,35 @@ export function impliedTenures(
   candidacies: readonly SeenCandidacy[],
   options: ElectionOptions,
 ): readonly ImpliedTenure[] {
-  const moments = groupBy([...inOrderOfEvents(history, history.open)], (moment) => partOf(moment).session);
+  const moments = groupBy(
+    [...inOrderOfEvents(history, history.open)],
+    (moment) => connectionOf(moment).session,
+  );
   return candidacies
     .filter(({ grants }) => grants.length > 0)
-    .map((each) => follow(each, moments.get(each.grants[0]!.session)!, history, options))
+    .map((candidacy) => traceTenure(candidacy, moments.get(candidacy.grants[0]!.session)!, history, options))
     .sort((a, b) => a.begin.zxid - b.begin.zxid);
 }
 
-function partOf(moment: HistoryMoment): { readonly session: string; readonly server?: string } {
-  if ("asked" in moment) return moment.asked;
+function connectionOf(moment: HistoryMoment): { readonly session: string; readonly server?: string } {
+  if ("invoked" in moment) return moment.invoked;
   if ("answered" in moment) return moment.answered;
-  return "other" in moment ? moment.other : "watch" in moment ? moment.watch : moment.life;
+  if ("other" in moment) return moment.other;
+  return "watch" in moment ? moment.watch : moment.sessionEvent;
 }
 
-function follow(
+/**
+ * Follows a session from its first grant to the end of its tenure. `moments` are those of that session.
+ */
+function traceTenure(
   candidacy: SeenCandidacy,
   moments: readonly HistoryMoment[],
   { events }: ZookeeperHistory,
   { election, hasAllRequests = false }: ElectionOptions,
 ): ImpliedTenure {
   const { session, zxid, reply } = candidacy.grants[0]!;
-  const [begin, grants] = [{ ...reply.read(), zxid }, new Set(candidacy.grants)];
+  const begin = { ...reply.read(), zxid };
+  const grants = new Set(candidacy.grants);
   const tenure: ImpliedTenure = {
     process: `session ${session}`,
     session,
@@ -61,34 +69,27 @@ function follow(
     served: [],
     doubtfulZxid: 0,
   };
-  /** The server of its last grant, as long as it cannot have learned anything else since. */
+
+  /** The server of the last grant, as long as the session cannot have learned of a loss since. */
   let sureOn: string | undefined;
-  for (
-    let at = firstThat(moments.length, (i) => moments[i]!.index >= begin.index);
-    at < moments.length;
-    at++
-  ) {
+  const first = firstThat(moments.length, (i) => moments[i]!.index >= begin.index);
+  for (let at = first; at < moments.length; at++) {
     const moment = moments[at]!;
     const { index } = moment;
     const step = "answered" in moment ? moment.answered : undefined;
     if (step !== undefined && grants.has(step)) sureOn = step.server;
-    const isSure = sureOn !== undefined && (hasAllRequests || sureOn === partOf(moment).server);
-    if (index > begin.index && ends(candidacy, moment, election)) {
+    const isSure = sureOn !== undefined && (hasAllRequests || sureOn === connectionOf(moment).server);
+    if (index > begin.index && endsTenure(candidacy, moment, election)) {
       if (isSure && step?.op === "delete") tenure.release = step;
       tenure.end = events.at(step?.isWrite === true ? Math.max(begin.index, step.invokedAt) : index);
       break;
     }
-    if (
-      "life" in moment
-        ? !hasAllRequests
-        : "watch" in moment && [election, tenure.znode].includes(moment.watch.path)
-    )
-      sureOn = undefined;
-    const other =
-      "other" in moment
-        ? { invokedAt: index, completedAt: index, zxid: moment.other.zxid, isWrite: false }
-        : undefined;
-    const served = step?.outcome === "ok" ? step : other;
+
+    const mayHaveMoved = "sessionEvent" in moment && !hasAllRequests;
+    const isNotified = "watch" in moment && [election, tenure.znode].includes(moment.watch.path);
+    if (mayHaveMoved || isNotified) sureOn = undefined;
+
+    const served = successAt(moment);
     if (served === undefined) continue;
     if (isSure) tenure.served.push(served);
     else tenure.doubtfulZxid = Math.max(tenure.doubtfulZxid, served.zxid);
@@ -96,12 +97,19 @@ function follow(
   return tenure;
 }
 
+function successAt(moment: HistoryMoment): Served | undefined {
+  const { index } = moment;
+  if ("other" in moment)
+    return { invokedAt: index, completedAt: index, zxid: moment.other.zxid, isWrite: false };
+  return "answered" in moment && moment.answered.outcome === "ok" ? moment.answered : undefined;
+}
+
 /** True if the session gives up its znode here, or can tell that it is gone. */
-function ends({ znode, czxid }: SeenCandidacy, moment: HistoryMoment, election: string): boolean {
-  if ("life" in moment) return moment.life.f === "session-expired";
+function endsTenure({ znode, czxid }: SeenCandidacy, moment: HistoryMoment, election: string): boolean {
+  if ("sessionEvent" in moment) return moment.sessionEvent.f === "session-expired";
   if ("watch" in moment) return moment.watch.type === "NodeDeleted" && moment.watch.path === znode;
   if ("other" in moment) return false;
-  const step = "asked" in moment ? moment.asked : moment.answered;
+  const step = "invoked" in moment ? moment.invoked : moment.answered;
   const { path, error, stat, children } = step;
   const replaces = ({ op, path: written }: { op: string; path: string }): boolean =>
     written === znode && (op === "delete" || (op === "create" && step.outcome === "ok"));

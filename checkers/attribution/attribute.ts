@@ -4,13 +4,20 @@ import { isPossibleIn } from "../known-issues.ts";
 import { ListedEvents } from "../recorded-events.ts";
 import { preventsStart } from "../server-logs/signatures.ts";
 import type { Verdict } from "../verdict.ts";
-import { concluded } from "./conclude.ts";
+import { concludeVerdict } from "./conclude.ts";
 import { withConsequences } from "./consequences.ts";
 import { type WrongData, findDamage } from "./damage.ts";
 import { type CauseEvidence, Facts } from "./facts.ts";
 import { replayTriggers } from "./replays.ts";
-import { type Sighting, sightings, suspects, triggered } from "./symptoms.ts";
+import { type Sighting, findSightings, findSuspects, findTriggered } from "./symptoms.ts";
 import { type MetTrigger, findTriggers } from "./triggers.ts";
+
+/*
+ * Terms. A *trigger* is a situation in which a known defect strikes, such as a disk error. A *symptom* is
+ * a finding that the defect causes directly. A *sighting* is a symptom that follows its trigger. An
+ * *echo* is the same incident, as another check reports it. `WrongData` tracks where a defect has left
+ * wrong data, which can explain further findings.
+ */
 
 /**
  * Says for each finding which known defect has caused it, and concludes the verdicts from that (README.md). Nothing else in
@@ -26,8 +33,8 @@ export function attribute(verdicts: readonly Verdict[], evidence: CauseEvidence 
   return withConsequences(
     verdicts.map((verdict) => {
       if (verdict.findings === undefined) return verdict;
-      const findings = verdict.findings.map((finding) => withCauses(finding, causes.of(finding)));
-      return concluded(verdict, findings, resembledBy, facts.events);
+      const findings = verdict.findings.map((finding) => withCauses(finding, causes.explain(finding)));
+      return concludeVerdict(verdict, findings, resembledBy, facts.events);
     }),
   );
 }
@@ -55,7 +62,7 @@ class Causes {
   }
 
   /** The ids of the defects that explain a finding: as their symptom, or else as a consequence of one. */
-  of(finding: Finding): readonly string[] {
+  explain(finding: Finding): readonly string[] {
     const { kind, severity, blame, causes = [] } = finding;
     // The user has said what this line means.
     if (kind === "user-pattern")
@@ -73,33 +80,33 @@ class Causes {
     // Only a failed replay has a zxid. The other reasons not to start have nothing in common with it.
     if (finding.kind === "cannot-start" && finding.zxid === undefined) return [];
     const releases = this.#facts.releases(blamedServers(finding.blame));
-    const met = triggered(finding, this.#triggers, this.#facts);
-    return suspects(finding).flatMap(({ defect }) => {
-      const isMet = met.some((each) => each.defect === defect);
+    const triggered = findTriggered(finding, this.#triggers, this.#facts);
+    return findSuspects(finding).flatMap(({ defect }) => {
+      const isTriggered = triggered.some((sighting) => sighting.defect === defect);
       const issue = asIssue(defect);
       if (this.#facts.fixed.includes(defect.id))
-        return isMet ? { ...issue, because: "--fixed says that this build has its fix" } : [];
+        return isTriggered ? { ...issue, because: "--fixed says that this build has its fix" } : [];
       if (isPossibleIn(releases, defect.id))
         return {
           ...issue,
-          because: isMet ? "the release is unknown" : `nothing shows its trigger: ${defect.needs}`,
+          because: isTriggered ? "the release is unknown" : `nothing shows its trigger: ${defect.needs}`,
         };
-      return isMet && releases.every((release) => isFixedIn(release, defect))
+      return isTriggered && releases.every((release) => isFixedIn(release, defect))
         ? { ...issue, because: `${releases.join(", ")} has its fix, so this may be a regression` }
         : [];
     });
   }
 
-  /** What is legal needs no cause, unless it shows a defect by itself. */
+  /** A warning is legal and needs no cause. It counts only if it is its own trigger. */
   #asSymptom(finding: Finding): readonly Sighting[] {
-    return sightings(finding, finding.severity === "warning" ? [] : this.#triggers, this.#facts);
+    return findSightings(finding, finding.severity === "warning" ? [] : this.#triggers, this.#facts);
   }
 
   #asConsequence(finding: Finding): readonly (Sighting | WrongData)[] {
     const echoed = this.#sightings.filter((sighting) => this.#isEcho(finding, sighting));
     if (this.#damage.length === 0) return echoed;
     const origins = [finding, ...this.#laterResponses(finding), ...this.#failedCommits(finding)];
-    return [...echoed, ...this.#damage.filter((damage) => origins.some((each) => damage.explains(each)))];
+    return [...echoed, ...this.#damage.filter((damage) => origins.some((origin) => damage.explains(origin)))];
   }
 
   /** If responses contradict each other, the later one may be the wrong one. */
@@ -119,9 +126,9 @@ class Causes {
     const { kind, blame, timeNs = Infinity } = finding;
     if (kind !== "skipped-response") return [];
     return this.#triggers
-      .filter((each) => each.kind === "commit-failed" && blamedServers(blame).includes(each.server))
-      .filter((each) => Math.abs(timeNs - each.timeNs) <= sameMomentNs)
-      .map((each) => ({ ...finding, kind: "commit-failed", timeNs: each.timeNs }));
+      .filter((trigger) => trigger.kind === "commit-failed" && blamedServers(blame).includes(trigger.server))
+      .filter((trigger) => Math.abs(timeNs - trigger.timeNs) <= sameMomentNs)
+      .map((trigger) => ({ ...finding, kind: "commit-failed", timeNs: trigger.timeNs }));
   }
 
   /** A server that loads its database again after an error does not exit if that fails. It tries in every election. */
@@ -132,16 +139,19 @@ class Causes {
   /** True if another check has reported the same incident in its own way. */
   #isEcho(finding: Finding, { mechanism, symptom }: Sighting): boolean {
     const [server = ""] = blamedServers(symptom.blame);
-    const isThere = blamedServers(finding.blame).includes(server);
+    const isSameServer = blamedServers(finding.blame).includes(server);
     const isListed = mechanism.echoes?.includes(finding.kind) === true;
-    if (finding.kind === "not-serving") return isThere && (isListed || this.#keepsRefusing(server, symptom));
+
+    if (finding.kind === "not-serving")
+      return isSameServer && (isListed || this.#keepsRefusing(server, symptom));
     if (finding.kind === "server-down" || finding.kind === "cannot-start") {
       const staysDown =
         this.#facts.next("looks for a leader", server, symptom.timeNs ?? Infinity) === Infinity;
-      return isThere && staysDown && (isListed || preventsStart(symptom.kind));
+      return isSameServer && staysDown && (isListed || preventsStart(symptom.kind));
     }
+
     if (finding.details?.["followsRepeat"] === true)
-      return isThere && symptom.kind === "logged-twice" && symptom.zxid! < finding.zxid!;
+      return isSameServer && symptom.kind === "logged-twice" && symptom.zxid! < finding.zxid!;
     if (!isListed) return false;
     if (finding.events.some((index) => symptom.events.includes(index))) return true;
     // A watch is known by its session and path, and a write by its zxid.

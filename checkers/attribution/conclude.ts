@@ -8,38 +8,50 @@ import { type Verdict, type Violation, outcomeOfSeverity } from "../verdict.ts";
  * A verdict whose findings have their causes. A broken guarantee stays violated, whatever has caused it. Anything milder becomes
  * `known-defect` once all of it is explained. If only a part is explained, the verdict shows the rest.
  */
-export function concluded(
+export function concludeVerdict(
   verdict: Verdict,
   findings: readonly Finding[],
   resembledBy: (finding: Finding) => readonly KnownIssue[],
   events: readonly Event[],
 ): Verdict {
   const explained = findings.filter(({ causes }) => causes !== undefined);
-  const open = findings.filter(({ causes, severity }) => causes === undefined && severity !== "warning");
+  const unexplained = findings.filter(
+    ({ causes, severity }) => causes === undefined && severity !== "warning",
+  );
   const issues = distinct(explained.flatMap(describeCauses));
-  const resembles = distinct(open.flatMap(resembledBy));
+  const resembles = distinct(unexplained.flatMap(resembledBy));
   const { causedBy: _, issues: _before, resembles: _hints, ...rest } = verdict;
-  const named = {
+  const annotated = {
     ...rest,
     findings,
     ...(issues.length === 0 ? {} : { issues }),
     ...(resembles.length === 0 ? {} : { resembles }),
   };
-  if (issues.every(({ issue }) => serverDefect(issue)?.isByDesign === true)) return named;
+  if (issues.every(({ issue }) => serverDefect(issue)?.isByDesign === true)) return annotated;
 
-  const news = open.filter(({ severity }) => outcomeOfSeverity[severity] === "violated");
-  if (news[0] !== undefined) {
-    const { messages, ...others } = named;
+  const newViolations = unexplained.filter(({ severity }) => outcomeOfSeverity[severity] === "violated");
+  if (newViolations[0] !== undefined) {
+    const { messages, ...others } = annotated;
     // The messages belong to the first finding.
-    const shown = messages !== undefined && news[0] === findings[0] ? named : others;
-    return { ...shown, detail: listed(news, explained.length), violation: asViolation(news[0], events) };
+    const shown = messages !== undefined && newViolations[0] === findings[0] ? annotated : others;
+    return {
+      ...shown,
+      detail: summarizeFindings(newViolations, explained.length),
+      violation: asViolation(newViolations[0], events),
+    };
   }
+
   const broken = explained.find(({ severity }) => severity === "violation");
-  if (broken !== undefined) return { ...named, causedBy: broken.causes![0]! };
-  const { violation: _violation, ...mild } = named;
-  return open.length > 0
-    ? { ...mild, verdict: "unknown", detail: listed(open, explained.length) }
-    : { ...mild, verdict: "known-defect", detail: listed(explained, 0), causedBy: issues[0]!.issue };
+  if (broken !== undefined) return { ...annotated, causedBy: broken.causes![0]! };
+  const { violation: _violation, ...mild } = annotated;
+  return unexplained.length > 0
+    ? { ...mild, verdict: "unknown", detail: summarizeFindings(unexplained, explained.length) }
+    : {
+        ...mild,
+        verdict: "known-defect",
+        detail: summarizeFindings(explained, 0),
+        causedBy: issues[0]!.issue,
+      };
 }
 
 /** A cause may also be a name in the user's own tracker. */
@@ -51,10 +63,10 @@ function describeCauses(finding: Finding): readonly KnownIssue[] {
 }
 
 function distinct(issues: readonly KnownIssue[]): readonly KnownIssue[] {
-  return [...new Map(issues.map((each) => [each.issue, each])).values()];
+  return [...new Map(issues.map((issue) => [issue.issue, issue])).values()];
 }
 
-function listed([first, ...others]: readonly Finding[], explained: number): string {
+function summarizeFindings([first, ...others]: readonly Finding[], explained: number): string {
   const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
   return `${describeFinding(first!)}${more}${explained === 0 ? "" : `; known defects explain another ${explained}`}`;
 }

@@ -23,14 +23,14 @@ export function withConsequences(verdicts: readonly Verdict[]): readonly Verdict
     violationsOf(verdict).some(({ kind }) => lostWrites.has(kind) || wrongLogs.has(kind)),
   );
   return verdicts.map((verdict) => {
-    const own = violationsOf(verdict);
-    if (own.length === 0 || roots.includes(verdict)) return verdict;
-    // A new finding must not stand behind one that a known defect explains.
-    const root = roots.find((each) => {
-      const causes = violationsOf(each);
+    const violations = violationsOf(verdict);
+    if (violations.length === 0 || roots.includes(verdict)) return verdict;
+    // A new finding must not be hidden behind one that a known defect explains.
+    const root = roots.find((candidate) => {
+      const causes = violationsOf(candidate);
       return (
-        (each.causedBy === undefined || verdict.causedBy !== undefined) &&
-        own.every((finding) => causes.some((cause) => followsFrom(finding, cause)))
+        (candidate.causedBy === undefined || verdict.causedBy !== undefined) &&
+        violations.every((finding) => causes.some((cause) => followsFrom(finding, cause)))
       );
     });
     return root === undefined ? verdict : { ...verdict, sameCauseAs: root.name };

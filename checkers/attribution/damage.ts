@@ -9,7 +9,7 @@ import { touchedZnodes } from "./touched-znodes.ts";
 import type { MetTrigger } from "./triggers.ts";
 
 /** Findings that name the transactions which a disk lacks, or should not have. */
-const locating: ReadonlySet<Finding["kind"]> = new Set([
+const kindsWithZxidRange: ReadonlySet<Finding["kind"]> = new Set([
   "records-behind-end",
   "hole-in-log",
   "epoch-end-missing",
@@ -51,22 +51,24 @@ export class WrongData {
     this.#fromNs = timeNs;
     this.#concerns = trigger.concerns;
     this.#untilNs = new Map(
-      [...servers, ...facts.relayed].map((each) => [each, facts.nextEmptied(each, timeNs)]),
+      [...servers, ...facts.relayed].map((name) => [name, facts.nextWipe(name, timeNs)]),
     );
     this.#events = new ListedEvents(facts.events);
     this.#misledNs = this.#findMisled(facts.events);
-    this.#located = symptoms.filter(({ kind, zxid }) => locating.has(kind) && zxid !== undefined);
+    this.#located = symptoms.filter(({ kind, zxid }) => kindsWithZxidRange.has(kind) && zxid !== undefined);
     this.#isTouched = this.#located.length === 0 ? () => true : touchedZnodes(this.#located, facts.events);
-    const terms = servers.map((each) => {
-      const ledNs = facts.leadsFrom(each, timeNs);
-      return ledNs < this.#untilNs.get(each)! ? ledNs : Infinity;
+
+    const leadingFromNs = servers.map((name) => {
+      const ledNs = facts.leadsFrom(name, timeNs);
+      return ledNs < this.#untilNs.get(name)! ? ledNs : Infinity;
     });
     // A server that has lost a write can also vote for a leader that never had it.
     const hasVoted = all.some(
-      (each) =>
-        each.kind === "write-not-on-quorum" && this.#located.some((symptom) => overlap(symptom, each)),
+      (finding) =>
+        finding.kind === "write-not-on-quorum" &&
+        this.#located.some((symptom) => rangesOverlap(symptom, finding)),
     );
-    this.#spreadNs = hasVoted ? timeNs : Math.min(...terms);
+    this.#spreadNs = hasVoted ? timeNs : Math.min(...leadingFromNs);
   }
 
   /** True if servers that work correctly on these data can produce the finding. */
@@ -76,12 +78,9 @@ export class WrongData {
     if (this.#concerns?.(finding) === false) return false;
     if (quorumLosses.has(kind) && this.defect.impact === "replicas diverge") return false;
     if (path !== undefined && !this.#isTouched(path)) return false;
-    if (
-      locating.has(kind) &&
-      this.#located.length > 0 &&
-      !this.#located.some((each) => overlap(each, finding))
-    )
-      return false;
+    const hasRanges = kindsWithZxidRange.has(kind) && this.#located.length > 0;
+    if (hasRanges && !this.#located.some((symptom) => rangesOverlap(symptom, finding))) return false;
+
     if (this.#spreadNs < Infinity && timeNs >= this.#spreadNs) return true;
     if (quorumLosses.has(kind)) return false;
     const isReached = (server: ServerName): boolean => timeNs <= (this.#untilNs.get(server) ?? -Infinity);
@@ -117,7 +116,7 @@ export class WrongData {
   }
 }
 
-function overlap(one: Finding, other: Finding): boolean {
+function rangesOverlap(one: Finding, other: Finding): boolean {
   return one.zxid! <= (other.lastZxid ?? other.zxid!) && other.zxid! <= (one.lastZxid ?? one.zxid!);
 }
 
@@ -129,8 +128,8 @@ export function findDamage(
 ): readonly WrongData[] {
   const harmful = sightings.filter(({ symptom }) => findingKinds[symptom.kind] === "data");
   return [...groupBy(harmful, ({ trigger }) => trigger)].flatMap(([trigger, ofTrigger]) =>
-    [...groupBy(ofTrigger, ({ defect }) => defect)].flatMap(([defect, own]) => {
-      const symptoms = own.map(({ symptom }) => symptom);
+    [...groupBy(ofTrigger, ({ defect }) => defect)].flatMap(([defect, ofDefect]) => {
+      const symptoms = ofDefect.map(({ symptom }) => symptom);
       return trigger === undefined ? [] : new WrongData(defect, trigger, symptoms, all, facts);
     }),
   );

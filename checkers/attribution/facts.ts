@@ -54,10 +54,10 @@ export class Facts {
 
   /** The releases that these servers ran, or else those of the ensemble; empty if nothing names them. */
   releases(servers: readonly ServerName[]): readonly string[] {
-    const own = this.logs
+    const ofServers = this.logs
       .filter(({ server }) => servers.includes(server))
       .flatMap(({ releases }) => releases);
-    const named = own.length > 0 ? own : this.logs.flatMap(({ releases }) => releases);
+    const named = ofServers.length > 0 ? ofServers : this.logs.flatMap(({ releases }) => releases);
     return named.length > 0 || this.#release === undefined ? [...new Set(named)] : [this.#release];
   }
 
@@ -76,7 +76,7 @@ export class Facts {
   /** When the server last looked for a leader before `timeNs`; `timeNs` itself if its log does not say. */
   startOfTerm(server: ServerName, timeNs: number): number {
     const found = this.#eventsOf(server).findLast(
-      (each) => each.kind === "looks for a leader" && each.timeNs! <= timeNs,
+      (event) => event.kind === "looks for a leader" && event.timeNs! <= timeNs,
     );
     return found?.timeNs ?? timeNs;
   }
@@ -84,7 +84,7 @@ export class Facts {
   /** When the server next starts, or looks for a leader, after `timeNs`. */
   next(kind: "starts" | "looks for a leader", server: ServerName, timeNs: number): number {
     const found = this.#eventsOf(server).find(
-      (each) => each.kind === kind && (each.timeNs ?? timeNs) > timeNs,
+      (event) => event.kind === kind && (event.timeNs ?? timeNs) > timeNs,
     );
     return found?.timeNs ?? Infinity;
   }
@@ -92,12 +92,13 @@ export class Facts {
   /** True if the server leads, or is synchronized by a leader, after `timeNs`; or if its log cannot tell when. */
   joinsAfter(server: ServerName, timeNs: number): boolean {
     return this.#eventsOf(server).some(
-      (each) => ["leads", "DIFF", "TRUNC", "SNAP"].includes(each.kind) && (each.timeNs ?? Infinity) > timeNs,
+      (event) =>
+        ["leads", "DIFF", "TRUNC", "SNAP"].includes(event.kind) && (event.timeNs ?? Infinity) > timeNs,
     );
   }
 
   /** When the server next gets an empty disk. It then fetches everything from its leader. */
-  nextEmptied(server: ServerName, timeNs: number): number {
+  nextWipe(server: ServerName, timeNs: number): number {
     const found = this.faults.find(
       ({ repair, time }) => repair?.server === server && repair.isEmptied && time > timeNs,
     );

@@ -17,7 +17,11 @@ import { unbrokenLog } from "../transaction-logs/index.ts";
 import type { Facts } from "./facts.ts";
 import type { MetTrigger } from "./triggers.ts";
 
-type Pattern = readonly [kind: TriggerKind, concerns: (finding: Finding) => boolean];
+/** A trigger that a replay may have met, with a test for the findings that it explains. */
+interface Pattern {
+  readonly kind: TriggerKind;
+  readonly fits: (finding: Finding) => boolean;
+}
 
 /** The triggers in replays over fuzzy snapshots: in ours after the run, and in those of the servers (README.md). */
 export function replayTriggers(
@@ -30,42 +34,44 @@ export function replayTriggers(
   const committed = { after, changes: records.flatMap(({ transaction }) => changesOf(transaction)) };
   return disks.flatMap((disk) => {
     const { name: server, snapshots } = disk;
-    const ours = planRestores(disk)
+    const inRestores = planRestores(disk)
       .filter(({ snapshot }) => files.has(snapshot.path))
       .flatMap((plan) =>
-        [...inRestore(plan), ...stalePzxids(plan, disk)].map(([kind, fits]): MetTrigger => {
+        [...restorePatterns(plan), ...stalePzxidPatterns(plan, disk)].map(({ kind, fits }): MetTrigger => {
           const concerns = (finding: Finding): boolean =>
             finding.file === plan.snapshot.path && fits(finding);
           return { kind, server, timeNs: -Infinity, concerns };
         }),
       );
+
     // Without its log, the server may have started from any of them.
     const loaded =
       logs.find((log) => log.server === server)?.loaded ??
       snapshots.map(({ zxid }) => ({ zxid, timeMs: undefined, isReceived: false }));
-    const theirs = loaded.flatMap((load) =>
-      inLoad(load, disk, committed).map(([kind, fits]): MetTrigger => {
+    const inServerLoads = loaded.flatMap((load) =>
+      loadPatterns(load, disk, committed).map(({ kind, fits }): MetTrigger => {
         const concerns = (finding: Finding): boolean =>
-          !isOfOneReplay(finding) && (finding.zxid ?? Infinity) > load.zxid && fits(finding);
+          !isReplayFinding(finding) && (finding.zxid ?? Infinity) > load.zxid && fits(finding);
         return { kind, server, timeNs: clock(server, load.timeMs) ?? -Infinity, concerns };
       }),
     );
-    return [...ours, ...theirs];
+    return [...inRestores, ...inServerLoads];
   });
 }
 
 /** These compare two replays of the same files, so nothing that happened earlier explains them. */
-function isOfOneReplay({ kind }: Finding): boolean {
+function isReplayFinding({ kind }: Finding): boolean {
   return kind === "restore-failed" || kind === "restore-differs" || kind === "cannot-start";
 }
 
-function inRestore({ snapshot, transactions }: PlannedRestore): readonly Pattern[] {
+function restorePatterns({ snapshot, transactions }: PlannedRestore): readonly Pattern[] {
   const acls = snapshot.readAcls?.();
   if (acls === undefined) return [];
   const changes = transactions.flatMap(changesOf);
   const orphans = orphansOf(changes, (path) => acls.idByPath.has(path));
   const { failure, harmed } = new AclReplay(acls, changes);
   const lacksAcl = new AclReplay(acls, []).harmed.length > 0;
+
   const isOrphaned = (finding: Finding): boolean => {
     const { path = "", field } = differenceIn(finding) ?? {};
     return orphans.some((orphan) =>
@@ -77,15 +83,22 @@ function inRestore({ snapshot, transactions }: PlannedRestore): readonly Pattern
     if (difference === undefined) return failure !== undefined && finding.zxid === failure.zxid;
     return difference.field === "ACL" && harmed.includes(difference.path);
   };
+
   return [
-    ["parent-recreated-in-replay", (finding) => isOfOneReplay(finding) && isOrphaned(finding)],
-    ["acl-replaced-in-replay", (finding) => isOfOneReplay(finding) && isHarmed(finding)],
-    ["snapshot-lacks-acl", (finding) => isOfOneReplay(finding) && lacksAcl && isAboutAcl(finding)],
+    {
+      kind: "parent-recreated-in-replay",
+      fits: (finding) => isReplayFinding(finding) && isOrphaned(finding),
+    },
+    { kind: "acl-replaced-in-replay", fits: (finding) => isReplayFinding(finding) && isHarmed(finding) },
+    {
+      kind: "snapshot-lacks-acl",
+      fits: (finding) => isReplayFinding(finding) && lacksAcl && isAboutAcl(finding),
+    },
   ];
 }
 
 /** The pzxid that a znode should have names the transaction whose replay had no effect. */
-function stalePzxids({ snapshot }: PlannedRestore, { logs }: ServerDisk): readonly Pattern[] {
+function stalePzxidPatterns({ snapshot }: PlannedRestore, { logs }: ServerDisk): readonly Pattern[] {
   const missed = (finding: Finding): readonly Transaction[] => {
     const difference = differenceIn(finding);
     if (difference?.field !== "pzxid") return [];
@@ -95,23 +108,28 @@ function stalePzxids({ snapshot }: PlannedRestore, { logs }: ServerDisk): readon
   const deletesAbsent = ({ type, path }: LoggedChange): boolean =>
     type === "delete" && snapshot.readTree?.().node(path) === undefined;
   return [
-    ["delete-in-replay", (finding) => missed(finding).flatMap(changesOf).some(deletesAbsent)],
-    [
-      "session-end-in-replay",
-      (finding) => missed(finding).some(({ body }) => body.type === "closeSession" && body.paths === null),
-    ],
+    { kind: "delete-in-replay", fits: (finding) => missed(finding).flatMap(changesOf).some(deletesAbsent) },
+    {
+      kind: "session-end-in-replay",
+      fits: (finding) =>
+        missed(finding).some(({ body }) => body.type === "closeSession" && body.paths === null),
+    },
   ];
 }
 
-/** The file is gone after a purge, and a leader sends none. Then the pattern in the committed log must do. */
-function inLoad(
+/**
+ * The triggers in a server's own load of a snapshot. There is no file after a purge, or if the leader
+ * sent the snapshot. Then the committed log alone decides.
+ */
+function loadPatterns(
   { zxid, isReceived, finishedAt, lacksAcl }: LoadedSnapshot,
   { snapshots }: ServerDisk,
   committed: { readonly after: Zxid; readonly changes: readonly LoggedChange[] },
 ): readonly Pattern[] {
   // A learner writes what it has received to its disk at once. If that file is lost, the next one bounds the range.
   const file = snapshots.find(
-    (each) => each.invalid === undefined && (isReceived ? each.zxid >= zxid : each.zxid === zxid),
+    (snapshot) =>
+      snapshot.invalid === undefined && (isReceived ? snapshot.zxid >= zxid : snapshot.zxid === zxid),
   );
   const acls = isReceived ? undefined : file?.readAcls?.();
   const later = committed.changes.filter((change) => change.zxid > zxid);
@@ -119,36 +137,49 @@ function inLoad(
   const end =
     finishedAt ??
     Math.min(file === undefined ? zxid : lastShown(file), isReceived ? zxid + unseenMax : Infinity);
+
   const parents = orphansOf(upTo(end), (path) => acls?.idByPath.has(path) ?? true).map(parentPath);
-  const patterns: Pattern[] = parents.length === 0 ? [] : [["parent-recreated-in-replay", around(parents)]];
+  const patterns: Pattern[] = [];
+  if (parents.length > 0)
+    patterns.push({ kind: "parent-recreated-in-replay", fits: concernsSubtrees(parents) });
   if (lacksAcl !== true) return patterns;
-  patterns.push(["snapshot-lacks-acl", isAboutAcl]);
-  if (zxid < committed.after)
-    return [...patterns, ["acl-replaced-in-replay", isAboutAcl], ["acl-released-in-replay", isAboutAcl]];
+
+  patterns.push({ kind: "snapshot-lacks-acl", fits: isAboutAcl });
+  if (zxid < committed.after) {
+    // The replayed transactions are no longer in the logs, so any ACL may be affected.
+    patterns.push(
+      { kind: "acl-replaced-in-replay", fits: isAboutAcl },
+      { kind: "acl-released-in-replay", fits: isAboutAcl },
+    );
+    return patterns;
+  }
+
   const harmed =
-    acls === undefined ? endangered(upTo(finishedAt ?? zxid + unseenMax)) : new AclReplay(acls, later).harmed;
-  const isNear = around(harmed);
-  return harmed.length === 0
-    ? patterns
-    : [
-        ...patterns,
-        ["acl-replaced-in-replay", isNear],
-        ["acl-released-in-replay", (finding) => isAboutAcl(finding) && isNear(finding)],
-      ];
+    acls === undefined
+      ? pathsWithAclAtRisk(upTo(finishedAt ?? zxid + unseenMax))
+      : new AclReplay(acls, later).harmed;
+  if (harmed.length === 0) return patterns;
+  const isNear = concernsSubtrees(harmed);
+  patterns.push(
+    { kind: "acl-replaced-in-replay", fits: isNear },
+    { kind: "acl-released-in-replay", fits: (finding) => isAboutAcl(finding) && isNear(finding) },
+  );
+  return patterns;
 }
 
 /** If these changes replace the ACL of a znode, any znode to which they give one can lose it. */
-function endangered(changes: readonly LoggedChange[]): readonly string[] {
+function pathsWithAclAtRisk(changes: readonly LoggedChange[]): readonly string[] {
   const given = changes.filter((change) => "acl" in change).map(({ path }) => path);
   const replaces = changes.some(
     ({ type, path }, at) =>
-      type === "setACL" || (type === "delete" && changes.findLastIndex((each) => each.path === path) > at),
+      type === "setACL" ||
+      (type === "delete" && changes.findLastIndex((change) => change.path === path) > at),
   );
   return replaces ? given : [];
 }
 
 /** A test for findings about these subtrees, or about no znode. A response about an ancestor can count or watch them. */
-function around(roots: readonly string[]): (finding: Finding) => boolean {
+function concernsSubtrees(roots: readonly string[]): (finding: Finding) => boolean {
   return (finding) => {
     const difference = differenceIn(finding);
     if (difference !== undefined) return roots.some((root) => isBelow(difference.path ?? "", root));

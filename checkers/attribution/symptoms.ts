@@ -35,32 +35,34 @@ const suspectsByKind = groupBy(
 );
 
 /** The defects that have this finding among their symptoms, in any release. */
-export function suspects({ kind }: Finding): readonly Suspect[] {
+export function findSuspects({ kind }: Finding): readonly Suspect[] {
   return suspectsByKind.get(kind) ?? [];
 }
 
 /** The suspects whose trigger came before the finding on its server, in any release. */
-export function triggered(
+export function findTriggered(
   symptom: Finding,
   triggers: readonly MetTrigger[],
   facts: Facts,
 ): readonly Sighting[] {
-  return suspects(symptom).flatMap(({ defect, mechanism }) => {
+  return findSuspects(symptom).flatMap(({ defect, mechanism }) => {
     const met = triggers.filter(
-      (trigger) => trigger.kind === mechanism.trigger && follows(symptom, trigger, facts),
+      (trigger) => trigger.kind === mechanism.trigger && followsTrigger(symptom, trigger, facts),
     );
     const isOwnTrigger = met.length === 0 && mechanism.trigger === symptom.kind;
     return (isOwnTrigger ? [undefined] : met).map((trigger) => ({ defect, mechanism, symptom, trigger }));
   });
 }
 
-/** Those of `triggered` that the server's release has. Only those with the most specific trigger count. */
-export function sightings(
+/**
+ * Like `findTriggered`, for the defects of the server's release. Only the most specific trigger counts.
+ */
+export function findSightings(
   symptom: Finding,
   triggers: readonly MetTrigger[],
   facts: Facts,
 ): readonly Sighting[] {
-  const possible = triggered(symptom, triggers, facts).filter(({ defect, mechanism, trigger }) => {
+  const possible = findTriggered(symptom, triggers, facts).filter(({ defect, mechanism, trigger }) => {
     const releases = facts.releases(trigger === undefined ? [] : [trigger.server]);
     const { fixedIn = defect.fixedIn } = mechanism;
     if (releases.length > 0)
@@ -70,7 +72,7 @@ export function sightings(
   });
   const best = Math.min(...possible.map(rank));
   // A fix that does not work must not pass as a defect with a less specific trigger.
-  return possible.filter((each) => rank(each) === best && !facts.fixed.includes(each.defect.id));
+  return possible.filter((sighting) => rank(sighting) === best && !facts.fixed.includes(sighting.defect.id));
 }
 
 /** A trigger that is a finding is not in the list, and comes first. */
@@ -92,19 +94,20 @@ const harmsQuorum: ReadonlySet<TriggerKind> = new Set([
   "open-proposals-truncated",
 ]);
 
-function follows(finding: Finding, trigger: MetTrigger, facts: Facts): boolean {
+/** True if the trigger can have caused the finding, by its time, session, zxids and server. */
+function followsTrigger(finding: Finding, trigger: MetTrigger, facts: Facts): boolean {
   const { blame, witnesses = [], timeNs = Infinity } = finding;
   const { kind, server, learner = server, untilNs = Infinity, session = finding.session } = trigger;
   if (timeNs < trigger.timeNs || timeNs > untilNs) return false;
   if (session !== finding.session || !isWithin(finding, trigger.zxids)) return false;
   if (harmsQuorum.has(kind)) return finding.zxid !== undefined && trigger.zxids !== undefined;
   if (trigger.concerns?.(finding) === false) return false;
-  // Its acknowledgements counted for a quorum, although nothing reached its disk.
+  // The server's acknowledgements counted for a quorum, although nothing reached its disk.
   if (kind === "open-log-deleted" && finding.kind === "write-not-on-quorum")
     return blamedServers(blame).includes(server);
   if (harmsOthers.has(kind) && witnesses.includes(server)) return true;
   if (!blamedServers(blame).includes(learner)) return false;
   if ("oneOf" in blame || blame.all.length === 1) return true;
   // Several servers are wrong, and only a leader makes the others equal to itself.
-  return facts.leadsFrom(server, trigger.timeNs) < facts.nextEmptied(server, trigger.timeNs);
+  return facts.leadsFrom(server, trigger.timeNs) < facts.nextWipe(server, trigger.timeNs);
 }

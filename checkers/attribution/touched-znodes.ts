@@ -14,7 +14,7 @@ export function touchedZnodes(
   events: readonly Event[],
 ): (path: string) => boolean {
   const isNamed = (zxid: number): boolean =>
-    located.some((each) => each.zxid! <= zxid && zxid <= (each.lastZxid ?? each.zxid!));
+    located.some((finding) => finding.zxid! <= zxid && zxid <= (finding.lastZxid ?? finding.zxid!));
   const touched = new Set<string>();
   const parents = new Set<string>();
   for (const { type, f, value, zxid = 0 } of events) {

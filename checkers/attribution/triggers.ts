@@ -24,51 +24,58 @@ export interface MetTrigger {
 
 /** Every trigger that the evidence shows. O(events) for each disk error. */
 export function findTriggers(findings: readonly Finding[], facts: Facts): readonly MetTrigger[] {
-  const logged = facts.logs.flatMap((log) => [...inLog(log, facts), ...powerCuts(log.server, facts)]);
+  const logged = facts.logs.flatMap((log) => [...triggersInLog(log, facts), ...powerCuts(log.server, facts)]);
   return [
     ...logged,
     ...tornRecords(logged, findings),
     ...paddedRecords(facts),
     ...movedSessions(facts),
-    ...inFindings(findings, facts),
+    ...triggersInFindings(findings, facts),
   ];
 }
 
-function inLog({ server, triggers = [] }: ReadServerLog, facts: Facts): readonly MetTrigger[] {
-  return triggers.flatMap(
-    ({ kind, timeMs, untilMs, zxids, session, learner: id }): MetTrigger | MetTrigger[] => {
-      const timeNs = facts.clock(server, timeMs) ?? -Infinity;
-      const untilNs = facts.clock(server, untilMs);
-      if (kind === "disk-error" || kind === "disk-error-in-sync")
-        return { kind, server, timeNs, zxids: unsafeAround(server, timeNs, facts) };
-      if (kind === "snapshot-lost" && !followsPowerCut(server, timeNs, facts)) return [];
-      if (kind === "commit-outlives-term") {
-        // What is found on a disk has no time, so its zxid must show that it came later.
-        const { after } = unsafeAround(server, timeNs, facts);
-        return {
-          kind,
-          server,
-          timeNs,
-          untilNs,
-          concerns: (finding: Finding) => finding.timeNs !== undefined || (finding.zxid ?? Infinity) > after,
-        };
-      }
-      if (kind === "proposal-outlives-term")
-        return facts.logs.map(({ server: learner }) => ({ kind, server, timeNs, untilNs, learner }));
-      if (kind === "open-log-deleted") {
-        const to = Math.min(zxids!.to, unsafeAround(server, timeNs, facts).to);
-        return { kind, server, timeNs, zxids: { after: zxids!.after, to } };
-      }
-      if (kind === "leads-after-diff")
-        return { kind, server, timeNs: facts.startOfTerm(server, timeNs), zxids };
-      if (id === undefined) return { kind, server, timeNs, untilNs, zxids };
-      const learner = facts.logs.find((log) => log.facts?.id === id)?.server;
-      if (learner === undefined) return [];
-      // A leader tells its own clients from those of its observers.
-      if (kind === "session-relayed" && facts.leadsFrom(learner, timeNs) === timeNs) return [];
-      return { kind, server, timeNs, untilNs, zxids, session, learner };
-    },
-  );
+function triggersInLog({ server, triggers = [] }: ReadServerLog, facts: Facts): readonly MetTrigger[] {
+  return triggers.flatMap((trigger) => resolveTrigger(trigger, server, facts));
+}
+
+/** Converts a logged trigger to the history's time, and narrows it with the other evidence. */
+function resolveTrigger(
+  trigger: NonNullable<ReadServerLog["triggers"]>[number],
+  server: ServerName,
+  facts: Facts,
+): MetTrigger | MetTrigger[] {
+  const { kind, timeMs, untilMs, zxids, session, learner: id } = trigger;
+  const timeNs = facts.clock(server, timeMs) ?? -Infinity;
+  const untilNs = facts.clock(server, untilMs);
+
+  if (kind === "disk-error" || kind === "disk-error-in-sync")
+    return { kind, server, timeNs, zxids: zxidsAtRisk(server, timeNs, facts) };
+  if (kind === "snapshot-lost" && !followsPowerCut(server, timeNs, facts)) return [];
+  if (kind === "commit-outlives-term") {
+    // What is found on a disk has no time, so its zxid must show that it came later.
+    const { after } = zxidsAtRisk(server, timeNs, facts);
+    return {
+      kind,
+      server,
+      timeNs,
+      untilNs,
+      concerns: (finding: Finding) => finding.timeNs !== undefined || (finding.zxid ?? Infinity) > after,
+    };
+  }
+  if (kind === "proposal-outlives-term")
+    return facts.logs.map(({ server: learner }) => ({ kind, server, timeNs, untilNs, learner }));
+  if (kind === "open-log-deleted") {
+    const to = Math.min(zxids!.to, zxidsAtRisk(server, timeNs, facts).to);
+    return { kind, server, timeNs, zxids: { after: zxids!.after, to } };
+  }
+  if (kind === "leads-after-diff") return { kind, server, timeNs: facts.startOfTerm(server, timeNs), zxids };
+
+  if (id === undefined) return { kind, server, timeNs, untilNs, zxids };
+  const learner = facts.logs.find((log) => log.facts?.id === id)?.server;
+  if (learner === undefined) return [];
+  // A leader tells its own clients from those of its observers.
+  if (kind === "session-relayed" && facts.leadsFrom(learner, timeNs) === timeNs) return [];
+  return { kind, server, timeNs, untilNs, zxids, session, learner };
 }
 
 /** How far a server's log and what its clients see may be apart. */
@@ -78,7 +85,7 @@ const loggingLagNs = 10e9;
  * The transactions that a disk error can cost. The server had logged those that it had served well before. After its next start,
  * its memory fits its disk again.
  */
-function unsafeAround(server: ServerName, timeNs: number, facts: Facts): ZxidRange {
+function zxidsAtRisk(server: ServerName, timeNs: number, facts: Facts): ZxidRange {
   const safeAgainNs = facts.next("starts", server, timeNs) + loggingLagNs;
   let after = 0;
   let newest = 0;
@@ -149,9 +156,9 @@ function movedSessions({ disks, events }: Facts): readonly MetTrigger[] {
     }
   if (refusedAt.size === 0) return [];
   return events.flatMap((event) => {
-    const said = parseSessionEvent(event);
-    if (said?.f !== "disconnect" || said.breach?.kind !== "skipped") return [];
-    const { server, session, breach } = said;
+    const sessionEvent = parseSessionEvent(event);
+    if (sessionEvent?.f !== "disconnect" || sessionEvent.breach?.kind !== "skipped") return [];
+    const { server, session, breach } = sessionEvent;
     if ((refusedAt.get(`${session} ${breach.skippedXid}`) ?? Infinity) > breach.zxid) return [];
     return { kind: "session-moved", server, session, timeNs: event.time, untilNs: event.time };
   });
@@ -166,7 +173,7 @@ const triggering: ReadonlySet<TriggerKind> = new Set(
 );
 
 /** The faulty code is at work from the change of terms on, and often logs its error last. */
-function inFindings(findings: readonly Finding[], facts: Facts): readonly MetTrigger[] {
+function triggersInFindings(findings: readonly Finding[], facts: Facts): readonly MetTrigger[] {
   return findings
     .filter(({ kind }) => triggering.has(kind))
     .flatMap(({ kind, blame, timeNs = -Infinity, zxid, lastZxid }) =>

@@ -1,11 +1,12 @@
 import { type Finding, type MessageEvent, makeZxid, serverName } from "../../model/index.ts";
 import { describeFinding, completed } from "../sentences/index.ts";
 import { type Verdict, violatedWith } from "../verdict.ts";
+import { nsPerMs } from "../time-units.ts";
 import { checkBroadcast, isBroadcast } from "./broadcast-rules.ts";
 import { type Deviation, type WrongMessage, messagesAround } from "./deviation.ts";
 import { withGreetingsInOrder } from "./late-greetings.ts";
 import { walk, type WalkOptions } from "./walk.ts";
-import { zxidOf } from "./zxids.ts";
+import { parseZxid } from "./zxids.ts";
 
 const name = "follows-zab";
 const meaning =
@@ -40,19 +41,20 @@ export interface RecordEnd {
 export function checkConformance(events: readonly MessageEvent[], options: ConformanceOptions): Verdict {
   const sorted = withGreetingsInOrder(events.toSorted((one, other) => one.timeMs - other.timeMs));
   const zeroMs = options.zeroMs ?? sorted[0]?.timeMs ?? 0;
-  const when = (timeMs: number): string => `${((timeMs - zeroMs) / 1000).toFixed(1)} s`;
-  const end = [endOfSense(sorted), options.end]
-    .filter((each) => each !== undefined)
+  const end = [findEndOfReliableRecord(sorted), options.end]
+    .filter((candidate) => candidate !== undefined)
     .toSorted((one, other) => one.timeMs - other.timeMs)[0];
   const checked = end === undefined ? sorted : sorted.filter(({ timeMs }) => timeMs < end.timeMs);
   const walked = walk(checked, options.voters, options);
+
   const steps = [...walked.taken.values()].reduce((sum, count) => sum + count, 0);
   const recorded = sorted.filter(({ action }) => action === "pass").length;
-  const readable = endOfSense(sorted)?.timeMs ?? Infinity;
+  const reliableUntilMs = findEndOfReliableRecord(sorted)?.timeMs ?? Infinity;
   const modelled = walked.deviation === undefined ? checked.length : walked.deviation.at + 1;
-  const legible = sorted.filter(({ timeMs }) => timeMs < readable);
-  const later = modelled < legible.length ? checkBroadcast(legible, modelled, options.voters) : undefined;
+  const reliable = sorted.filter(({ timeMs }) => timeMs < reliableUntilMs);
+  const later = modelled < reliable.length ? checkBroadcast(reliable, modelled, options.voters) : undefined;
   const deviations = [walked.deviation ?? [], later?.deviations ?? []].flat();
+
   const examined = walked.checked + (later?.checked ?? 0);
   const coverage = { examined, skipped: recorded - examined };
   const counts = {
@@ -62,9 +64,10 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
     ...(later === undefined ? {} : { "by the rules of the broadcast": later.checked }),
     "not checked": coverage.skipped,
   };
+
   const [deviation] = deviations;
   if (deviation !== undefined) {
-    const findings = deviations.map((each) => asFinding(each, zeroMs));
+    const findings = deviations.map((deviation) => asFinding(deviation, zeroMs));
     return {
       name,
       ...violatedWith(describeFinding(findings[0]!)),
@@ -75,23 +78,27 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
       messages: messagesAround(sorted, deviation, zeroMs),
     };
   }
-  const until = end === undefined ? "" : `, up to ${when(end.timeMs)}, when ${end.reason}`;
+
+  const detail =
+    `${steps} steps of the model explain ${walked.checked} messages between the servers` +
+    `${describeEnd(end, zeroMs)}.${describeRest(later?.checked ?? 0, coverage.skipped)}`;
+  const verdict: Verdict = { name, verdict: "holds", meaning, detail, coverage, counts };
+  if (end?.isUnreadable === true) return { ...verdict, verdict: "unknown" };
+  return steps === 0 ? { ...verdict, vacuous: true } : verdict;
+}
+
+function describeEnd(end: RecordEnd | undefined, zeroMs: number): string {
+  if (end === undefined) return "";
+  return `, up to ${((end.timeMs - zeroMs) / 1000).toFixed(1)} s, when ${end.reason}`;
+}
+
+/** Describes the messages that were not compared with the model. */
+function describeRest(byRules: number, skipped: number): string {
   const rest =
-    later === undefined || later.checked === 0
+    byRules === 0
       ? ""
-      : ` Another ${later.checked} keep the rules of the broadcast: order, and a quorum for each commit.`;
-  const unchecked = coverage.skipped === 0 ? "" : ` Not checked: ${coverage.skipped} others, such as votes.`;
-  const detail = `${steps} steps of the model explain ${walked.checked} messages between the servers${until}.${rest}${unchecked}`;
-  if (end?.isUnreadable === true) return { name, verdict: "unknown", meaning, detail, coverage, counts };
-  return {
-    name,
-    verdict: "holds",
-    meaning,
-    detail,
-    coverage,
-    counts,
-    ...(steps === 0 ? { vacuous: true } : {}),
-  };
+      : ` Another ${byRules} keep the rules of the broadcast: order, and a quorum for each commit.`;
+  return skipped === 0 ? rest : `${rest} Not checked: ${skipped} others, such as votes.`;
 }
 
 /** A server that deviates from the protocol has not broken a guarantee for its clients yet. */
@@ -106,8 +113,8 @@ function asFinding({ server, event, wrong }: Deviation, zeroMs: number): Finding
     blame: isAboutBoth
       ? { oneOf: [serverName(event.from), serverName(event.to)] }
       : { all: [serverName(server)] },
-    timeNs: timeMs * 1e6,
-    ...(isBroadcast(event) && { zxid: makeZxid(...zxidOf(event.zxid ?? "0")) }),
+    timeNs: timeMs * nsPerMs,
+    ...(isBroadcast(event) && { zxid: makeZxid(...parseZxid(event.zxid ?? "0")) }),
     ...truncatedRange(wrong),
     events: [],
   };
@@ -122,7 +129,7 @@ function truncatedRange({ details }: WrongMessage): Pick<Finding, "zxid" | "last
 }
 
 /** The first event after which the record no longer shows what the servers received. */
-function endOfSense(events: readonly MessageEvent[]): RecordEnd | undefined {
+function findEndOfReliableRecord(events: readonly MessageEvent[]): RecordEnd | undefined {
   const event = events.find(({ action }) => action === "undecoded" || action === "drop");
   if (event === undefined) return undefined;
   const { timeMs, action, from, to } = event;

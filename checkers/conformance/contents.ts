@@ -1,6 +1,6 @@
 import type { MessageEvent } from "../../model/index.ts";
 import type { WrongMessage } from "./deviation.ts";
-import { zxidOf } from "./zxids.ts";
+import { parseZxid } from "./zxids.ts";
 
 /** In the model, a zxid names one transaction. This checks the same for the real contents, which the model does not have. */
 export class ProposalContents {
@@ -26,10 +26,10 @@ function conflict(
   const { zxid = "0", to, details } = proposal;
   const first = firsts.get(zxid) ?? proposal;
   firsts.set(zxid, first);
-  const field = fields.find((each) => details?.[each] !== first.details?.[each]);
+  const field = fields.find((field) => details?.[field] !== first.details?.[field]);
   if (field === undefined) return undefined;
   return {
     kind: "conflicting-proposals",
-    details: { zxid: zxidOf(zxid), learner: to, other: first.to, field },
+    details: { zxid: parseZxid(zxid), learner: to, other: first.to, field },
   };
 }

@@ -2,7 +2,10 @@ import { type MessageEvent, serverName } from "../../model/index.ts";
 import { showZxid } from "../../model/zab/index.ts";
 import type { ReportWithout } from "../sentences/index.ts";
 import type { ServerMessage } from "../verdict.ts";
-import { zxidOf } from "./zxids.ts";
+import { parseZxid } from "./zxids.ts";
+
+/** The port on which a leader talks to its learners. */
+export const quorumPort = 2888;
 
 /** An event that the Zab model does not explain. */
 export interface Deviation {
@@ -17,7 +20,7 @@ export interface Deviation {
 export type WrongMessage = ReportWithout<"sender">;
 
 /** A server did what the model does not allow. */
-export class Impossible extends Error {
+export class DeviationError extends Error {
   readonly server: number;
   readonly wrong: WrongMessage;
   constructor(server: number, wrong: WrongMessage) {
@@ -39,12 +42,12 @@ export function messagesAround(
 ): readonly ServerMessage[] {
   const noise: readonly MessageEvent["type"][] = ["PING", "REQUEST", "REVALIDATE"];
   const isShown = ({ port, from, to, type }: MessageEvent): boolean =>
-    port === 2888 && [from, to].includes(server) && !noise.includes(type);
+    port === quorumPort && [from, to].includes(server) && !noise.includes(type);
   const before = events.slice(0, at + 1).filter(isShown);
   const after = events.slice(at + 1).filter(isShown);
   return [...before.slice(-shownBefore), ...after.slice(0, shownAfter)].map((event) => {
     const { timeMs, action, from, to, type, zxid } = event;
-    const end = zxid === undefined || type === "UPTODATE" ? "" : ` ${showZxid(zxidOf(zxid))}`;
+    const end = zxid === undefined || type === "UPTODATE" ? "" : ` ${showZxid(parseZxid(zxid))}`;
     return {
       time: (timeMs - zeroMs) / 1000,
       from: serverName(from),

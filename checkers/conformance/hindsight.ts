@@ -1,12 +1,12 @@
 import type { MessageEvent } from "../../model/index.ts";
 import { isLater, isSameZxid, type ZabZxid } from "../../model/zab/index.ts";
 import type { LearnerConnection } from "./links.ts";
-import { zxidOf } from "./zxids.ts";
+import { parseZxid } from "./zxids.ts";
 
-/** What a server says is on its disk. */
+/** The state of a server's disk, according to its vote or ACKEPOCH. */
 export interface DiskReport {
   readonly zxid: ZabZxid;
-  /** Undefined if it does not say. */
+  /** Undefined if the message does not include it. */
   readonly currentEpoch: number | undefined;
 }
 
@@ -45,11 +45,11 @@ export class Hindsight {
     this.#links = [...links.values()];
     for (const [at, event] of events.entries()) {
       const link = links.get(event.link);
-      if (link !== undefined) this.#takeTerm(event, at, link);
+      if (link !== undefined) this.#updateTerm(event, at, link);
       if (event.action !== "pass") continue;
-      if (link !== undefined) this.#takeHandshake(event, at);
+      if (link !== undefined) this.#addHandshake(event, at);
       // An observer receives the vote of the previous election (`FastLeaderElection.WorkerReceiver`).
-      if (event.type === "NOTIFICATION" && event.to <= voters) this.#takeVote(event, at);
+      if (event.type === "NOTIFICATION" && event.to <= voters) this.#addVote(event, at);
     }
   }
 
@@ -72,13 +72,18 @@ export class Hindsight {
     return vote;
   }
 
-  /** The highest epoch that a server can have accepted at this moment, by what it says next; 0 if it says no more. */
+  /**
+   * The highest epoch that a server can have accepted by now, according to its next handshake; 0 if none.
+   */
   acceptedMax(server: number, at: number): number {
     return this.#accepted.get(server)?.find((mark) => mark.at >= at)?.epochMax ?? 0;
   }
 
-  /** Whether a server may name its history by the start of an epoch: it has led in it, or its leader's snapshot had that name. */
-  mayName(server: number, start: ZabZxid, at: number): boolean {
+  /**
+   * True if a server may report the start of an epoch as its last zxid. It has then led that epoch, or was
+   * synchronized to that zxid.
+   */
+  mayReportEpochStart(server: number, start: ZabZxid, at: number): boolean {
     return this.#links.some(({ leader, learner, epoch, sync, begin }) => {
       const hasLed = leader === server && epoch === start[0];
       const hasReceived = learner === server && sync.mode !== "DIFF" && isSameZxid(sync.zxid, start);
@@ -86,12 +91,12 @@ export class Hindsight {
     });
   }
 
-  #takeTerm({ type, zxid: hex }: MessageEvent, at: number, link: LearnerConnection): void {
+  #updateTerm({ type, zxid: hex }: MessageEvent, at: number, link: LearnerConnection): void {
     const { leader, epoch } = link;
     if (epoch === undefined || hex === undefined) return;
     const term = this.termOf(link);
     if (term !== undefined) {
-      const zxid = zxidOf(hex);
+      const zxid = parseZxid(hex);
       term.end = at;
       if (type === "PROPOSAL" && isLater(zxid, term.lastProposed)) term.lastProposed = zxid;
       if ((type === "COMMIT" || at === link.sync.begin) && isLater(zxid, term.lastCommitted))
@@ -110,19 +115,19 @@ export class Hindsight {
     }
   }
 
-  #takeHandshake(event: MessageEvent, at: number): void {
+  #addHandshake(event: MessageEvent, at: number): void {
     const { type, from, to, zxid = "0" } = event;
-    const [epoch, counter] = zxidOf(zxid);
+    const [epoch, counter] = parseZxid(zxid);
     if (type === "FOLLOWERINFO") add(this.#accepted, from, { at, epochMax: epoch });
-    if (type === "ACKEPOCH") add(this.#disks, from, { at, kind: type, report: reportIn(event) });
+    if (type === "ACKEPOCH") add(this.#disks, from, { at, kind: type, report: parseDiskReport(event) });
     if (type === "DIFF" || type === "TRUNC" || type === "SNAP") add(this.#disks, to, { at, kind: "changes" });
     if (type === "ACK" && counter === 0) this.#currentEpochs.set(from, epoch);
   }
 
-  #takeVote(event: MessageEvent, at: number): void {
+  #addVote(event: MessageEvent, at: number): void {
     const { from, details } = event;
     if (details?.["state"] !== "LOOKING" || details["leader"] !== String(from)) return;
-    const report = reportIn(event);
+    const report = parseDiskReport(event);
     const currentEpoch = report.currentEpoch ?? 0;
     // A vote that could not be sent arrives after reconnecting, and may be stale.
     if (currentEpoch < (this.#currentEpochs.get(from) ?? 0)) return;
@@ -132,9 +137,9 @@ export class Hindsight {
 }
 
 /** An ACKEPOCH has the epoch -1 if it is not a guarantee. */
-function reportIn({ zxid = "0", details }: MessageEvent): DiskReport {
+function parseDiskReport({ zxid = "0", details }: MessageEvent): DiskReport {
   const epoch = Number(details?.["epoch"]);
-  return { zxid: zxidOf(zxid), currentEpoch: epoch >= 0 ? epoch : undefined };
+  return { zxid: parseZxid(zxid), currentEpoch: epoch >= 0 ? epoch : undefined };
 }
 
 function add<Mark>(marks: Map<number, Mark[]>, server: number, mark: Mark): void {

@@ -18,7 +18,7 @@ const handshake: { readonly [type in MessageType]?: number } = {
  * The order of one learner's stream. A follower exits if a COMMIT does not name its first pending transaction
  * (`FollowerZooKeeperServer.commit`), and it acknowledges in the order in which it logs.
  */
-export class InOrder {
+export class MessageOrder {
   /** Proposed to the learner and not committed there. */
   readonly #uncommitted: ZabZxid[] = [];
   /** Proposed after the last one that it acknowledged; everything until its first acknowledgement. */
@@ -26,8 +26,8 @@ export class InOrder {
   #hasAcknowledged = false;
   #handshake = 0;
 
-  /** False if a message of this type cannot come now. */
-  takes(type: MessageType): boolean {
+  /** Advances the handshake. Returns false if a message of this type is out of order. */
+  advance(type: MessageType): boolean {
     if (type === "PROPOSAL" || type === "COMMIT") return this.#handshake >= handshake.DIFF!;
     return handshake[type] === undefined || handshake[type] === ++this.#handshake;
   }
@@ -46,7 +46,7 @@ export class InOrder {
 
   /** What is wrong with an ACK of this transaction; undefined if nothing is. */
   acknowledged(zxid: ZabZxid): WrongMessage | undefined {
-    const at = this.#unacknowledged.findIndex((each) => isSameZxid(each, zxid));
+    const at = this.#unacknowledged.findIndex((proposal) => isSameZxid(proposal, zxid));
     // The release determines which transactions of its synchronization a learner acknowledges.
     const isNext = at === 0 || (at > 0 && !this.#hasAcknowledged);
     if (!isNext) return { kind: "ack-out-of-order", details: { zxid, next: this.#unacknowledged[0] } };

@@ -1,12 +1,12 @@
 import type { MessageEvent } from "../../model/index.ts";
-import { type LearnerConnection, linksOf } from "./links.ts";
+import { type LearnerConnection, collectLinks } from "./links.ts";
 
 /**
  * The record shows a message when it arrives. After a partition, a FOLLOWERINFO can arrive although its sender has long joined
  * somebody else. This moves such a message back to where it can have been sent.
  */
 export function withGreetingsInOrder(events: readonly MessageEvent[]): readonly MessageEvent[] {
-  const links = [...linksOf(events).values()];
+  const links = [...collectLinks(events).values()];
   const ordered = [...events];
   for (const [at, link] of links.entries()) {
     const overtaking = isAbandoned(link) ? firstOvertaking(link, links.slice(0, at)) : undefined;

@@ -1,7 +1,8 @@
 import type { MessageEvent } from "../../model/index.ts";
 import { isLater, type ZabZxid } from "../../model/zab/index.ts";
-import { InOrder } from "./in-order.ts";
-import { zxidOf } from "./zxids.ts";
+import { quorumPort } from "./deviation.ts";
+import { MessageOrder } from "./in-order.ts";
+import { parseZxid } from "./zxids.ts";
 
 /** One learner's connection to one leader. Moments are positions among the events. */
 export interface LearnerConnection {
@@ -23,9 +24,9 @@ export interface LearnerConnection {
 
   // What a check has seen so far.
 
-  readonly order: InOrder;
+  readonly order: MessageOrder;
   /** From ACKEPOCH on: the end of the leader's history at that moment. The synchronization must reach it. */
-  due?: ZabZxid;
+  requiredZxid?: ZabZxid;
   /** From DIFF, TRUNC or SNAP on: the newest COMMIT that any leader had sent at that moment. */
   committedBeforeSync?: ZabZxid;
   /** From NEWLEADER on: the newest transaction that the leader has sent. */
@@ -56,7 +57,7 @@ interface Sync {
 }
 
 /** The recorded connections of followers, or those of observers. */
-export function linksOf(
+export function collectLinks(
   events: readonly MessageEvent[],
   greeting: "FOLLOWERINFO" | "OBSERVERINFO" = "FOLLOWERINFO",
 ): ReadonlyMap<string, LearnerConnection> {
@@ -65,13 +66,13 @@ export function linksOf(
     const { action, type, port, zxid = "0" } = event;
     // The leader has the new epoch when it sends it, even if a fault holds the message until the connection ends.
     const isSent = action === "pass" || (action === "hold" && type === "LEADERINFO");
-    if (port !== 2888 || !isSent) continue;
+    if (port !== quorumPort || !isSent) continue;
     if (type === greeting && !links.has(event.link)) links.set(event.link, newLink(event, at));
     const link = links.get(event.link);
     if (link === undefined) continue;
     if (event.from === link.learner) link.end = at;
-    if (type === "ACK" && zxidOf(zxid)[1] > 0) link.finalAck = zxidOf(zxid);
-    if (!link.sync.isAcknowledged) takeHandshake(link, event, at);
+    if (type === "ACK" && parseZxid(zxid)[1] > 0) link.finalAck = parseZxid(zxid);
+    if (!link.sync.isAcknowledged) recordHandshake(link, event, at);
   }
   return links;
 }
@@ -84,7 +85,7 @@ function newLink({ from, to, link, zxid = "0" }: MessageEvent, begin: number): L
     number: Number(link.split(".").at(-1)),
     begin,
     end: begin,
-    accepted: zxidOf(zxid)[0],
+    accepted: parseZxid(zxid)[0],
     finalAck: none,
     sync: {
       peerLastZxid: none,
@@ -94,16 +95,16 @@ function newLink({ from, to, link, zxid = "0" }: MessageEvent, begin: number): L
       isComplete: false,
       isAcknowledged: false,
     },
-    order: new InOrder(),
+    order: new MessageOrder(),
     lastAck: none,
     acknowledged: false,
     upToDate: false,
   };
 }
 
-function takeHandshake(link: LearnerConnection, { type, zxid: hex = "0" }: MessageEvent, at: number): void {
+function recordHandshake(link: LearnerConnection, { type, zxid: hex = "0" }: MessageEvent, at: number): void {
   const { sync } = link;
-  const zxid = zxidOf(hex);
+  const zxid = parseZxid(hex);
   if (type === "ACK") sync.isAcknowledged = sync.isComplete;
   if (sync.isComplete) return;
   if (type === "LEADERINFO") [link.epoch] = zxid;
@@ -117,7 +118,7 @@ function takeHandshake(link: LearnerConnection, { type, zxid: hex = "0" }: Messa
 }
 
 /** The newest transaction of a learner's synchronization. */
-export function endOf({ sync }: LearnerConnection): ZabZxid {
+export function lastSyncedZxid({ sync }: LearnerConnection): ZabZxid {
   const last = sync.proposals.at(-1) ?? sync.zxid;
   return isLater(last, sync.zxid) ? last : sync.zxid;
 }

@@ -7,7 +7,7 @@ import {
   type ZabExecution,
   type ZabZxid,
 } from "../../model/zab/index.ts";
-import { Impossible } from "./deviation.ts";
+import { DeviationError } from "./deviation.ts";
 import type { Hindsight } from "./hindsight.ts";
 import type { LearnerConnection } from "./links.ts";
 import { lengthUpTo } from "./zxids.ts";
@@ -28,13 +28,13 @@ export function logUpTo(model: ZabExecution, server: Server, zxid: ZabZxid): voi
 }
 
 /**
- * Throws Impossible if an invariant is false for this server. While a server serves, what it has delivered only grows. So it is
+ * Throws DeviationError if an invariant is false for this server. While a server serves, what it has delivered only grows. So it is
  * enough to check it when it begins to serve and when it stops.
  */
 export function checkInvariants(model: ZabExecution, server: Server): void {
   const invariant = model.brokenInvariant(server);
   if (invariant === undefined) return;
-  throw new Impossible(model.servers.indexOf(server) + 1, {
+  throw new DeviationError(model.servers.indexOf(server) + 1, {
     kind: "invariant-broken",
     details: { invariant },
   });

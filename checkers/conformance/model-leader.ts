@@ -26,11 +26,11 @@ const unseenProposalsMax = 20_000;
 export class ModelLeader {
   /** Known when a follower has connected that the leader will answer. */
   recorded: RecordedTerm | undefined;
-  /** What is on its disk after the term, if it ever says. */
+  /** The leader's disk after the term, if a later message reveals it. */
   disk: DiskReport | undefined;
   readonly #model: ZabExecution;
   readonly #server: Server;
-  /** The connections whose end it has not closed. */
+  /** By follower: the connections that the leader has not closed. */
   readonly #links = new Map<Server, LearnerConnection>();
 
   constructor(model: ZabExecution, server: number) {
@@ -73,13 +73,13 @@ export class ModelLeader {
 
   /** The followers whose CEPOCH waits and names a lower epoch than this one, the highest first. */
   followersBelow(epoch: number): readonly Server[] {
-    const named = (follower: Server): number => {
+    const acceptedEpoch = (follower: Server): number => {
       const message = this.#nextFrom(follower);
       return message?.type === "CEPOCH" ? message.epoch : Infinity;
     };
     return [...this.#links.keys()]
-      .filter((each) => named(each) < epoch)
-      .toSorted((a, b) => named(b) - named(a));
+      .filter((follower) => acceptedEpoch(follower) < epoch)
+      .toSorted((a, b) => acceptedEpoch(b) - acceptedEpoch(a));
   }
 
   /** No message shows which followers were the leader's quorum. So it first counts those that lead to the epoch that it chose. */
@@ -105,7 +105,7 @@ export class ModelLeader {
     const ahead: Server[] = [];
     for (const [follower, link] of this.#links) {
       const message = this.#nextFrom(follower);
-      if (message?.type !== "ACK-E" || link.due === undefined) continue;
+      if (message?.type !== "ACK-E" || link.requiredZxid === undefined) continue;
       if (message.promise !== null && isMoreRecent(message.promise, own)) ahead.push(follower);
       else this.#model.take("CountPromise", this.#server, follower);
     }

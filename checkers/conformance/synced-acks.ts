@@ -4,8 +4,9 @@ import { serverName } from "../../model/server-names.ts";
 import type { MessageEvent } from "../../model/quorum/index.ts";
 import { describeFinding, type DetailsOf } from "../sentences/index.ts";
 import { type Verdict, violatedWith } from "../verdict.ts";
+import { nsPerMs } from "../time-units.ts";
 import { messagesAround } from "./deviation.ts";
-import { zxidOf } from "./zxids.ts";
+import { parseZxid } from "./zxids.ts";
 
 /** Something that a server did to its disk, as `--disk-events` records it. */
 export interface RecordedDiskEvent {
@@ -28,7 +29,7 @@ export function checkSyncedAcks(
   disks: readonly RecordedDiskEvent[],
   zeroMs: number,
 ): Verdict {
-  const records = syncsIn(disks);
+  const records = findSyncTimes(disks);
   const sorted = messages.toSorted((one, other) => one.timeMs - other.timeMs);
   const acks = sorted.flatMap((event, at) => {
     const { from, zxid, timeMs } = event;
@@ -38,27 +39,29 @@ export function checkSyncedAcks(
     // Nothing is known about the time after a record has ended.
     return isEarly || record.isSynced ? [{ at, event, server: from, isEarly }] : [];
   });
+
   const early = acks.filter(({ isEarly }) => isEarly);
   const skipped = sorted.filter(acknowledgesProposal).length - acks.length;
   const rest = skipped === 0 ? "" : ` Not checked: ${skipped} more, whose write or sync was not recorded.`;
-  const named = {
+  const common = {
     name: "synced-acks",
     meaning: "A follower acknowledges only what it has synced to its disk.",
     findings: early.map(({ event }) => asFinding(event, zeroMs)),
     coverage: { examined: acks.length, skipped },
     counts: { checked: acks.length, violations: early.length, "not checked": skipped },
   };
+
   const [first] = early;
   if (first === undefined)
     return {
-      ...named,
+      ...common,
       verdict: "holds",
       detail: `Each of ${acks.length} acknowledgements came after the sync of its transaction.${rest}`,
       ...(acks.length === 0 ? { vacuous: true } : {}),
     };
-  const summary = `${describeFinding(named.findings[0]!)} (${early.length} of ${acks.length} acknowledgements)`;
+  const summary = `${describeFinding(common.findings[0]!)} (${early.length} of ${acks.length} acknowledgements)`;
   return {
-    ...named,
+    ...common,
     ...violatedWith(summary),
     messages: messagesAround(sorted, first, zeroMs),
   };
@@ -69,19 +72,19 @@ function asFinding({ from, zxid = "0", timeMs }: MessageEvent, zeroMs: number): 
     kind: "unsynced-ack",
     severity: "violation",
     blame: { all: [serverName(from)] },
-    timeNs: (timeMs - zeroMs) * 1e6,
-    zxid: makeZxid(...zxidOf(zxid)),
+    timeNs: (timeMs - zeroMs) * nsPerMs,
+    zxid: makeZxid(...parseZxid(zxid)),
     events: [],
     details: {
       sender: { server: from, timeMs: timeMs - zeroMs },
-      zxid: zxidOf(zxid),
+      zxid: parseZxid(zxid),
     } satisfies DetailsOf<"unsynced-ack">,
   };
 }
 
 /** The responses to NEWLEADER and UPTODATE have the counter 0. */
 function acknowledgesProposal({ type, action, zxid }: MessageEvent): boolean {
-  return type === "ACK" && action === "pass" && zxidOf(zxid ?? "0")[1] > 0;
+  return type === "ACK" && action === "pass" && parseZxid(zxid ?? "0")[1] > 0;
 }
 
 /** When a transaction was first synced, or when the record of its server ended without a sync. */
@@ -91,7 +94,7 @@ interface Sync {
 }
 
 /** By server and zxid. */
-function syncsIn(disks: readonly RecordedDiskEvent[]): ReadonlyMap<string, Sync> {
+function findSyncTimes(disks: readonly RecordedDiskEvent[]): ReadonlyMap<string, Sync> {
   const syncs = new Map<string, Sync>();
   const waiting = new Map<string, string[]>();
   const settle = (file: string, sync: Sync): void => {
@@ -103,15 +106,13 @@ function syncsIn(disks: readonly RecordedDiskEvent[]): ReadonlyMap<string, Sync>
   for (const { timeMs, server, what } of [...disks, ...ends.values()]) {
     const [kind, name, zxid] = what.split(" ");
     const file = `${server} ${name}`;
-    if (kind === "logged")
-      waiting
-        .set(file, waiting.get(file) ?? [])
-        .get(file)!
-        .push(`${server} ${zxid}`);
-    else if (kind === "synced") settle(file, { timeMs, isSynced: true });
+    if (kind === "logged") {
+      if (!waiting.has(file)) waiting.set(file, []);
+      waiting.get(file)!.push(`${server} ${zxid}`);
+    } else if (kind === "synced") settle(file, { timeMs, isSynced: true });
     else if (kind === "unwatched")
-      for (const each of waiting.keys())
-        if (each.startsWith(`${server} `)) settle(each, { timeMs, isSynced: false });
+      for (const pending of waiting.keys())
+        if (pending.startsWith(`${server} `)) settle(pending, { timeMs, isSynced: false });
   }
   return syncs;
 }

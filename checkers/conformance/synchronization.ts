@@ -1,10 +1,10 @@
 import { makeZxid, type Zxid } from "../../model/index.ts";
 import { isLater, isSameZxid, lastZxid, type Log, type ZabZxid } from "../../model/zab/index.ts";
 import { firstSyncPacket } from "../../model/zookeeper/index.ts";
-import { Impossible, type WrongMessage } from "./deviation.ts";
+import { DeviationError, type WrongMessage } from "./deviation.ts";
 import type { Hindsight } from "./hindsight.ts";
-import { type LearnerConnection, endOf } from "./links.ts";
-import { lengthUpTo } from "./zxids.ts";
+import { type LearnerConnection, lastSyncedZxid } from "./links.ts";
+import { isEpochStart, lengthUpTo } from "./zxids.ts";
 
 /**
  * A leader keeps at least its last 500 transactions in memory (`ZKDatabase.commitLogCount`). A learner that lacks fewer than this
@@ -13,12 +13,13 @@ import { lengthUpTo } from "./zxids.ts";
 const rememberedMin = 490;
 
 /** The first packet must name a part of the leader's history, and must not truncate its initial history. Undefined if so. */
-export function wrongSyncStart(
+export function checkSyncStart(
   history: Log,
   { learner, sync, epoch }: LearnerConnection,
 ): WrongMessage | undefined {
   const { mode = "DIFF", zxid, peerLastZxid } = sync;
-  if (!isIn(history, zxid)) return { kind: "sync-keeps-transactions", details: { zxid, learner, mode } };
+  if (!containsZxid(history, zxid))
+    return { kind: "sync-keeps-transactions", details: { zxid, learner, mode } };
   const next = history.at(lengthUpTo(history, zxid))?.zxid;
   const isTruncated =
     mode === "TRUNC" &&
@@ -32,15 +33,15 @@ export function wrongSyncStart(
 }
 
 /** The start of an epoch names all that came before it. */
-function isIn(history: Log, zxid: ZabZxid): boolean {
-  return zxid[1] === 0 || isSameZxid(zxid, lastZxid(history.slice(0, lengthUpTo(history, zxid))));
+function containsZxid(history: Log, zxid: ZabZxid): boolean {
+  return isEpochStart(zxid) || isSameZxid(zxid, lastZxid(history.slice(0, lengthUpTo(history, zxid))));
 }
 
 /**
- * A server's log ends with `kept` in place of `known`. Throws Impossible if that is its last leader's fault: it only lacks
+ * A server's log ends with `kept` in place of `known`. Throws DeviationError if that is its last leader's fault: it only lacks
  * proposals which it had acknowledged, and then had to truncate.
  */
-export function refuseTruncation(last: LearnerConnection | undefined, kept: ZabZxid, known: ZabZxid): void {
+export function checkTruncation(last: LearnerConnection | undefined, kept: ZabZxid, known: ZabZxid): void {
   if (last?.sync.mode !== "TRUNC" || known[0] !== last.epoch || !isLater(known, kept)) return;
   const { sync, finalAck, leader, learner, committedBeforeSync = sync.committed } = last;
   // What follows TRUNC reaches its disk only at NEWLEADER.
@@ -48,11 +49,11 @@ export function refuseTruncation(last: LearnerConnection | undefined, kept: ZabZ
   if (isLater(stored, kept) || isLater(finalAck, kept) || isLater(known, sync.peerLastZxid)) return;
   const wasCommitted = isLater(committedBeforeSync, kept) || isLater(sync.committed, kept);
   const kind = wasCommitted ? "commit-truncated" : "counted-ack-truncated";
-  throw new Impossible(leader, { kind, details: { zxid: known, learner, kept } });
+  throw new DeviationError(leader, { kind, details: { zxid: known, learner, kept } });
 }
 
-/** The same for a new leader whose synchronization of `link` ends too early. It sends no ACKEPOCH, so its vote shows its log. */
-export function refuseTruncatedLeader(
+/** Like `checkTruncation`, for a new leader whose synchronization of `link` ends too early. It sends no ACKEPOCH, so its vote shows its log. */
+export function checkLeaderTruncation(
   last: LearnerConnection | undefined,
   history: Log,
   link: LearnerConnection,
@@ -61,20 +62,20 @@ export function refuseTruncatedLeader(
   const vote =
     last?.sync.begin === undefined ? undefined : hindsight.diskAfter(last.learner, last.sync.begin);
   const known = lastZxid(history);
-  if (vote !== undefined && isLater(known, endOf(link))) refuseTruncation(last, vote.zxid, known);
+  if (vote !== undefined && isLater(known, lastSyncedZxid(link))) checkTruncation(last, vote.zxid, known);
 }
 
-/** The learner must end up with a prefix of its leader's history, with all of the initial history and all up to `due`. Undefined if it does. */
-export function wrongSyncContents(
+/** The learner must end up with a prefix of its leader's history, with all of the initial history and all up to `requiredZxid`. Undefined if it does. */
+export function checkSyncContents(
   history: Log,
-  { learner, sync, epoch = 0, due = [0, 0] }: LearnerConnection,
+  { learner, sync, epoch = 0, requiredZxid = [0, 0] }: LearnerConnection,
 ): WrongMessage | undefined {
   const mode = sync.mode!;
   const kept = mode === "DIFF" ? sync.peerLastZxid : sync.zxid;
   let length = lengthUpTo(history, kept);
-  if (!isIn(history, kept))
+  if (!containsZxid(history, kept))
     return { kind: "sync-keeps-transactions", details: { zxid: kept, learner, mode } };
-  for (const zxid of sync.proposals.filter((each) => isLater(each, kept))) {
+  for (const zxid of sync.proposals.filter((proposal) => isLater(proposal, kept))) {
     const wanted = history.at(length++)?.zxid;
     if (wanted === undefined || isLater(wanted, zxid))
       return { kind: "sync-keeps-transactions", details: { case: "gives-unknown", zxid, learner } };
@@ -82,7 +83,7 @@ export function wrongSyncContents(
       return { kind: "sync-omits-transactions", details: { zxid: wanted, learner, mode } };
   }
   const lacking = history.at(length)?.zxid;
-  const ends: readonly ZabZxid[] = [[epoch, 0], due, sync.zxid];
+  const ends: readonly ZabZxid[] = [[epoch, 0], requiredZxid, sync.zxid];
   const isDue = lacking !== undefined && ends.some((end) => !isLater(lacking, end));
   return isDue ? { kind: "sync-omits-transactions", details: { zxid: lacking, learner, mode } } : undefined;
 }
@@ -91,7 +92,7 @@ export function wrongSyncContents(
  * Compares a leader's choice of DIFF, TRUNC or SNAP with that of `model/zookeeper`. No message shows how much of its history the
  * leader could read, so each amount that makes a difference is tried. Undefined if one gives the real choice.
  */
-export function wrongSyncMode(
+export function checkSyncMode(
   releases: readonly string[],
   history: Log,
   epoch: number,
@@ -102,7 +103,8 @@ export function wrongSyncMode(
   const lastApplied = mode === "TRUNC" ? [zxid, sync.committed] : [zxid];
   const choices = lastApplied.flatMap((applied) => {
     const logs = committedLogs(history.slice(0, lengthUpTo(history, applied)), epoch, peerLastZxid);
-    const [last, peerLast] = [makeZxid(...applied), makeZxid(...peerLastZxid)];
+    const last = makeZxid(...applied);
+    const peerLast = makeZxid(...peerLastZxid);
     return releases.flatMap((release) => logs.map((log) => firstSyncPacket(release, log, last, peerLast)));
   });
   if (
@@ -115,7 +117,7 @@ export function wrongSyncMode(
   };
 }
 
-/** What the leader may have had at hand. Only the transactions around the learner's last one matter, and its own last one. */
+/** The possible contents of the leader's committedLog. Only the transactions around the learner's last one matter, and its own last one. */
 function committedLogs(applied: Log, epoch: number, peerLastZxid: ZabZxid): readonly (readonly Zxid[])[] {
   const shared = lengthUpTo(applied, peerLastZxid);
   const positions = [...new Set([shared - 1, shared, applied.length - 1])].filter(

@@ -8,20 +8,20 @@ import {
   type ZabZxid,
 } from "../../model/zab/index.ts";
 import { ProposalContents } from "./contents.ts";
-import { type Deviation, Impossible, type WrongMessage } from "./deviation.ts";
+import { type Deviation, DeviationError, quorumPort, type WrongMessage } from "./deviation.ts";
 import { Discoveries } from "./discoveries.ts";
 import { Hindsight } from "./hindsight.ts";
-import { endOf, type LearnerConnection, linksOf } from "./links.ts";
+import { lastSyncedZxid, type LearnerConnection, collectLinks } from "./links.ts";
 import { checkInvariants, leaveLeader, logUpTo, serverAt } from "./model-follower.ts";
 import { ModelLeader } from "./model-leader.ts";
 import {
-  refuseTruncatedLeader,
-  refuseTruncation,
-  wrongSyncContents,
-  wrongSyncMode,
-  wrongSyncStart,
+  checkLeaderTruncation,
+  checkTruncation,
+  checkSyncContents,
+  checkSyncMode,
+  checkSyncStart,
 } from "./synchronization.ts";
-import { zxidOf } from "./zxids.ts";
+import { isEpochStart, parseZxid } from "./zxids.ts";
 
 export interface WalkOptions {
   /** The releases that the servers ran. Without any, the choice of DIFF, TRUNC or SNAP is not checked. */
@@ -51,7 +51,7 @@ export function walk(events: readonly MessageEvent[], voters: number, options: W
 }
 
 /** Messages whose zxid is an epoch alone. */
-const namesEpoch: ReadonlySet<MessageEvent["type"]> = new Set(["FOLLOWERINFO", "LEADERINFO", "NEWLEADER"]);
+const epochMessages: ReadonlySet<MessageEvent["type"]> = new Set(["FOLLOWERINFO", "LEADERINFO", "NEWLEADER"]);
 
 /** The epoch in an ACKEPOCH that is not a guarantee. */
 const noPromise = -1;
@@ -72,7 +72,7 @@ class Walker {
   /** By follower: the connection of its last synchronization. */
   readonly #lastSync = new Map<number, LearnerConnection>();
   #lastCommit: ZabZxid = [0, 0];
-  #at = 0;
+  #position = 0;
   #syncModes = 0;
 
   constructor(events: readonly MessageEvent[], voters: number, { releases = [], variant }: WalkOptions) {
@@ -82,9 +82,9 @@ class Walker {
     this.#quorum = Math.floor(voters / 2) + 1;
     this.#model = new ZabExecution(voters, variant);
     this.#links = new Map(
-      [...linksOf(events)].filter(([, link]) => isVoter(link.leader) && isVoter(link.learner)),
+      [...collectLinks(events)].filter(([, link]) => isVoter(link.leader) && isVoter(link.learner)),
     );
-    this.#observers = linksOf(events, "OBSERVERINFO");
+    this.#observers = collectLinks(events, "OBSERVERINFO");
     this.#hindsight = new Hindsight(events, this.#links, voters);
     this.#discoveries = new Discoveries(this.#links, this.#quorum);
   }
@@ -94,78 +94,85 @@ class Walker {
     let deviation: Deviation | undefined;
     try {
       for (const [at, event] of this.#events.entries()) {
-        this.#at = at;
-        if (event.port === 2888 && this.#check(event) && event.action === "pass") checked++;
+        this.#position = at;
+        if (event.port === quorumPort && this.#check(event) && event.action === "pass") checked++;
       }
       for (const server of this.#model.servers) checkInvariants(this.#model, server);
     } catch (error) {
-      if (!(error instanceof Impossible)) throw error;
-      deviation = { at: this.#at, event: this.#events[this.#at]!, server: error.server, wrong: error.wrong };
+      if (!(error instanceof DeviationError)) throw error;
+      deviation = {
+        at: this.#position,
+        event: this.#events[this.#position]!,
+        server: error.server,
+        wrong: error.wrong,
+      };
     }
     return { taken: this.#model.taken, checked, syncModes: this.#syncModes, deviation };
   }
 
-  /** True if the event was compared with the model. Throws Impossible. */
+  /** True if the event was compared with the model. Throws DeviationError. */
   #check(event: MessageEvent): boolean {
     const { action, type, from, to } = event;
-    if (type === "LEADERINFO") this.#discoveries.told(event, this.#at);
+    if (type === "LEADERINFO") this.#discoveries.checkLeaderInfo(event, this.#position);
     const link = this.#links.get(event.link);
-    if (link === undefined) return action === "pass" && this.#toObserver(event);
+    if (link === undefined) return action === "pass" && this.#checkObserverMessage(event);
     if ((action === "close" || action === "cut") && this.#isFollowing(link)) this.#leave(link.learner);
     // A leader has its new epoch, even if a fault holds the message that says so.
     if (action !== "pass" && !(action === "hold" && type === "LEADERINFO")) return false;
-    const zxid = zxidOf(event.zxid ?? "0");
-    if (namesEpoch.has(type) && zxid[1] !== 0)
-      refuse(from, { kind: "malformed-epoch", details: { type: type!, zxid } });
+
+    const zxid = parseZxid(event.zxid ?? "0");
+    if (epochMessages.has(type) && !isEpochStart(zxid))
+      reject(from, { kind: "malformed-epoch", details: { type: type!, zxid } });
     if (type === "NEWLEADER" && link.sync.mode === undefined)
-      refuse(from, { kind: "newleader-before-sync", details: { learner: link.learner } });
-    if (action === "pass" && !link.order.takes(type!))
-      refuse(from, { kind: "handshake-out-of-order", details: { type: type!, to } });
+      reject(from, { kind: "newleader-before-sync", details: { learner: link.learner } });
+    if (action === "pass" && !link.order.advance(type!))
+      reject(from, { kind: "handshake-out-of-order", details: { type: type!, to } });
     return from === link.learner
-      ? this.#fromFollower(event, link, zxid)
-      : this.#fromLeader(event, link, zxid);
+      ? this.#checkFollowerMessage(event, link, zxid)
+      : this.#checkLeaderMessage(event, link, zxid);
   }
 
   /** A message can arrive after its sender has left. Then only its receiver takes a step. */
-  #fromFollower({ type, details }: MessageEvent, link: LearnerConnection, zxid: ZabZxid): boolean {
-    if (type === "FOLLOWERINFO") this.#connect(link, zxid[0]);
-    else if (type === "ACKEPOCH") this.#acknowledgeEpoch(link, zxid, Number(details?.["epoch"]));
+  #checkFollowerMessage({ type, details }: MessageEvent, link: LearnerConnection, zxid: ZabZxid): boolean {
+    if (type === "FOLLOWERINFO") this.#onFollowerInfo(link, zxid[0]);
+    else if (type === "ACKEPOCH") this.#onAckEpoch(link, zxid, Number(details?.["epoch"]));
     else if (type !== "ACK") return false;
-    else if (zxid[1] === 0) this.#acknowledgeLeader(link, zxid[0]);
-    else this.#acknowledgeProposal(link, zxid);
+    else if (isEpochStart(zxid)) this.#onHandshakeAck(link, zxid[0]);
+    else this.#onProposalAck(link, zxid);
     return this.#isFollowing(link);
   }
 
-  #fromLeader(event: MessageEvent, link: LearnerConnection, zxid: ZabZxid): boolean {
+  #checkLeaderMessage(event: MessageEvent, link: LearnerConnection, zxid: ZabZxid): boolean {
     const { type } = event;
     if (type === "PROPOSAL") link.order.proposed(zxid);
-    if (type === "COMMIT") refuse(link.leader, link.order.committed(zxid));
+    if (type === "COMMIT") reject(link.leader, link.order.committed(zxid));
     if (type === "UPTODATE") link.upToDate = true;
     const leader = this.#leaderOf(link);
     if (type === "COMMIT" && isLater(zxid, link.committedAtEnd ?? zxid))
-      refuse(link.leader, { kind: "commit-without-quorum", details: { zxid } });
+      reject(link.leader, { kind: "commit-without-quorum", details: { zxid } });
     if (leader === undefined) return false;
-    if (type === "LEADERINFO") this.#newEpoch(leader, link, zxid[0]);
-    else if (type === "DIFF" || type === "TRUNC" || type === "SNAP") this.#beginSync(leader, link, zxid);
-    else if (type === "NEWLEADER") this.#newLeader(leader, link, zxid[0]);
-    else if (type === "UPTODATE") this.#upToDate(leader, link);
-    else if (type === "PROPOSAL") this.#propose(leader, link, event, zxid);
-    else if (type === "COMMIT") this.#commit(leader, link, zxid);
+
+    if (type === "LEADERINFO") this.#onLeaderInfo(leader, link, zxid[0]);
+    else if (type === "DIFF" || type === "TRUNC" || type === "SNAP") this.#onSyncStart(leader, link, zxid);
+    else if (type === "NEWLEADER") this.#onNewLeader(leader, link, zxid[0]);
+    else if (type === "UPTODATE") this.#onUpToDate(leader, link);
+    else if (type === "PROPOSAL") this.#onProposal(leader, link, event, zxid);
+    else if (type === "COMMIT") this.#onCommit(leader, link, zxid);
     else return false;
     return true;
   }
 
   /** The model has no observers, but a leader chooses their synchronization as it does a follower's. */
-  #toObserver({ type, link: name }: MessageEvent): boolean {
+  #checkObserverMessage({ type, link: name }: MessageEvent): boolean {
     const link = type === "NEWLEADER" ? this.#observers.get(name) : undefined;
     const leader = link && this.#leaders.get(link.leader);
     if (link === undefined || leader === undefined || leader.epoch !== link.epoch) return false;
-    return leader.propose(endOf(link)) && this.#compareSyncMode(leader, link);
+    return leader.propose(lastSyncedZxid(link)) && this.#compareSyncMode(leader, link);
   }
 
   // Discovery
 
-  #connect(link: LearnerConnection, accepted: number): void {
+  #onFollowerInfo(link: LearnerConnection, accepted: number): void {
     if (this.#isStray(link)) return;
     const recorded = this.#hindsight.termOf(link);
     this.#leave(link.learner);
@@ -179,14 +186,15 @@ class Walker {
       leader.recorded = recorded;
       leader.disk = this.#hindsight.diskAfter(link.leader, recorded.begin);
     }
-    if (!leader.accept(link)) impossible("Follow", link.learner, link.leader);
+
+    if (!leader.accept(link)) rejectStep("Follow", link.learner, link.leader);
     this.#following.set(link.learner, link);
     const known = this.#model.state.acceptedEpoch[this.#followerOf(link)];
     if (known !== accepted) {
       const kind = accepted < known ? "accepted-epoch-forgotten" : "accepted-epoch-invented";
-      refuse(link.learner, { kind, details: { accepted, known } });
+      reject(link.learner, { kind, details: { accepted, known } });
     }
-    if (leader.recorded === undefined) this.#chooseUnheardEpoch(leader, link.leader);
+    if (leader.recorded === undefined) this.#chooseUnsentEpoch(leader, link.leader);
   }
 
   /** True for a connection that has no effect: its handshake never completes, and both servers keep their roles. */
@@ -194,25 +202,25 @@ class Walker {
     const isBusy = (server: number): boolean => {
       const leader = this.#leaders.get(server);
       const end = leader?.awaits === "CEPOCH" ? undefined : leader?.recorded?.end;
-      return (end ?? this.#following.get(server)?.end ?? 0) > this.#at;
+      return (end ?? this.#following.get(server)?.end ?? 0) > this.#position;
     };
     if (link.epoch === undefined) return isBusy(link.leader) || isBusy(link.learner);
     return link.end === link.begin && isBusy(link.leader) && isBusy(link.learner);
   }
 
   /** A leader writes its new epoch before it sends it, and its term can end in between. */
-  #chooseUnheardEpoch(leader: ModelLeader, server: number): void {
-    const epochMax = this.#hindsight.acceptedMax(server, this.#at);
+  #chooseUnsentEpoch(leader: ModelLeader, server: number): void {
+    const epochMax = this.#hindsight.acceptedMax(server, this.#position);
     if (leader.epoch >= epochMax || leader.followersBelow(epochMax).length + 1 < this.#quorum) return;
     leader.countEpochs(epochMax);
     this.#leave(server);
   }
 
-  #newEpoch(leader: ModelLeader, link: LearnerConnection, epoch: number): void {
+  #onLeaderInfo(leader: ModelLeader, link: LearnerConnection, epoch: number): void {
     const isFirst = leader.awaits === "CEPOCH";
     // An epoch that is right for its follower, but not above its own, shows that the leader has forgotten that one.
     if (isFirst && link.accepted < epoch && epoch <= leader.epoch)
-      refuse(link.leader, {
+      reject(link.leader, {
         kind: "accepted-epoch-forgotten",
         details: { case: "accepted-epoch-proposed", epoch, known: leader.epoch },
       });
@@ -220,141 +228,148 @@ class Walker {
     // A real leader also stays above the epoch of an observer (`Leader.getEpochToPropose`). The model gets there by starting again.
     if (isFirst && this.#hasObserverWith(link.leader, epoch - 1))
       for (let skipped = leader.epoch; skipped < epoch; skipped++) leader.skipEpoch();
-    if ((leader.awaits ?? "CEPOCH") === "CEPOCH") lacksQuorum(link, "LEADERINFO");
+    if ((leader.awaits ?? "CEPOCH") === "CEPOCH") rejectWithoutQuorum(link, "LEADERINFO");
     if (leader.epoch !== epoch)
-      refuse(link.leader, { kind: "wrong-new-epoch", details: { epoch, expected: leader.epoch } });
+      reject(link.leader, { kind: "wrong-new-epoch", details: { epoch, expected: leader.epoch } });
   }
 
   /** True if an observer has greeted this leader with an epoch that some voter has reached, too. */
   #hasObserverWith(leader: number, epoch: number): boolean {
     const observers = [...this.#observers.values()].filter(
-      (link) => link.leader === leader && link.begin < this.#at,
+      (link) => link.leader === leader && link.begin < this.#position,
     );
     const isReached = this.#model.servers.some((server) => this.#model.state.acceptedEpoch[server] >= epoch);
     return isReached && observers.some(({ accepted }) => accepted === epoch);
   }
 
-  #acknowledgeEpoch(link: LearnerConnection, zxid: ZabZxid, epoch: number): void {
+  #onAckEpoch(link: LearnerConnection, zxid: ZabZxid, epoch: number): void {
     const leader = this.#leaderOf(link);
-    link.due = leader?.history?.at(-1)?.zxid ?? [0, 0];
-    if (this.#isFollowing(link)) {
-      const { state } = this.#model;
-      const follower = this.#followerOf(link);
-      if (!this.#model.take("AcceptEpoch", follower) || state.leader[follower] === null)
-        impossible("AcceptEpoch", link.learner);
-      const known = lastZxid(state.log[follower]);
-      const namesStart =
-        zxid[1] === 0 && isLater(zxid, known) && this.#hindsight.mayName(link.learner, zxid, this.#at);
-      if (!namesStart && !isSameZxid(zxid, known)) {
-        refuseTruncation(this.#lastSync.get(link.learner), zxid, known);
-        refuse(link.learner, { kind: "history-changed", details: { zxid, known } });
-      }
-      const sent = state.toLeader[serverAt(this.#model, link.leader)][follower].at(-1);
-      const expected = sent?.type === "ACK-E" ? (sent.promise?.currentEpoch ?? noPromise) : epoch;
-      if (epoch !== expected)
-        refuse(link.learner, { kind: "wrong-current-epoch", details: { epoch, expected } });
-    }
+    link.requiredZxid = leader?.history?.at(-1)?.zxid ?? [0, 0];
+    if (this.#isFollowing(link)) this.#acceptEpoch(link, zxid, epoch);
     leader?.countPromises();
+  }
+
+  /** The model's follower accepts the epoch. Its last zxid and current epoch must be those in the ACKEPOCH. */
+  #acceptEpoch(link: LearnerConnection, zxid: ZabZxid, epoch: number): void {
+    const { state } = this.#model;
+    const follower = this.#followerOf(link);
+    if (!this.#model.take("AcceptEpoch", follower) || state.leader[follower] === null)
+      rejectStep("AcceptEpoch", link.learner);
+
+    const known = lastZxid(state.log[follower]);
+    const reportsEpochStart =
+      isEpochStart(zxid) &&
+      isLater(zxid, known) &&
+      this.#hindsight.mayReportEpochStart(link.learner, zxid, this.#position);
+    if (!reportsEpochStart && !isSameZxid(zxid, known)) {
+      checkTruncation(this.#lastSync.get(link.learner), zxid, known);
+      reject(link.learner, { kind: "history-changed", details: { zxid, known } });
+    }
+
+    const sent = state.toLeader[serverAt(this.#model, link.leader)][follower].at(-1);
+    const expected = sent?.type === "ACK-E" ? (sent.promise?.currentEpoch ?? noPromise) : epoch;
+    if (epoch !== expected)
+      reject(link.learner, { kind: "wrong-current-epoch", details: { epoch, expected } });
   }
 
   // Synchronization
 
   /** DIFF, TRUNC and SNAP name a transaction that the leader has committed. */
-  #beginSync(leader: ModelLeader, link: LearnerConnection, zxid: ZabZxid): void {
-    if (leader.history === undefined) lacksQuorum(link, link.sync.mode!);
-    if (!leader.propose(zxid)) impossible("Propose", link.leader);
-    if (!leader.commit(zxid)) refuse(link.leader, { kind: "commit-without-quorum", details: { zxid } });
-    refuseTruncatedLeader(this.#lastSync.get(link.leader), leader.history, link, this.#hindsight);
-    refuse(link.leader, wrongSyncStart(leader.history, link));
+  #onSyncStart(leader: ModelLeader, link: LearnerConnection, zxid: ZabZxid): void {
+    if (leader.history === undefined) rejectWithoutQuorum(link, link.sync.mode!);
+    if (!leader.propose(zxid)) rejectStep("Propose", link.leader);
+    if (!leader.commit(zxid)) reject(link.leader, { kind: "commit-without-quorum", details: { zxid } });
+    checkLeaderTruncation(this.#lastSync.get(link.leader), leader.history, link, this.#hindsight);
+    reject(link.leader, checkSyncStart(leader.history, link));
     link.committedBeforeSync = this.#lastCommit;
     this.#lastSync.set(link.learner, link);
   }
 
-  #newLeader(leader: ModelLeader, link: LearnerConnection, epoch: number): void {
+  #onNewLeader(leader: ModelLeader, link: LearnerConnection, epoch: number): void {
     if (epoch !== leader.epoch)
-      refuse(link.leader, { kind: "wrong-leader-epoch", details: { epoch, proposed: leader.epoch } });
-    refuse(link.leader, wrongSyncContents(leader.history!, link));
+      reject(link.leader, { kind: "wrong-leader-epoch", details: { epoch, proposed: leader.epoch } });
+    reject(link.leader, checkSyncContents(leader.history!, link));
     this.#compareSyncMode(leader, link);
-    link.lastProposal = endOf(link);
+    link.lastProposal = lastSyncedZxid(link);
   }
 
   #compareSyncMode({ history, epoch }: ModelLeader, link: LearnerConnection): boolean {
     if (this.#releases.length === 0 || history === undefined) return false;
-    refuse(link.leader, wrongSyncMode(this.#releases, history, epoch, link));
+    reject(link.leader, checkSyncMode(this.#releases, history, epoch, link));
     this.#syncModes++;
     return true;
   }
 
   /** The first ACK without a counter answers NEWLEADER, the second UPTODATE. */
-  #acknowledgeLeader(link: LearnerConnection, epoch: number): void {
+  #onHandshakeAck(link: LearnerConnection, epoch: number): void {
     const follower = this.#followerOf(link);
     if (epoch !== link.epoch)
-      refuse(link.learner, { kind: "wrong-current-epoch", details: { epoch, expected: link.epoch ?? 0 } });
+      reject(link.learner, { kind: "wrong-current-epoch", details: { epoch, expected: link.epoch ?? 0 } });
     if (link.acknowledged) {
-      if (!link.upToDate) refuse(link.learner, { kind: "ack-before-uptodate", details: {} });
+      if (!link.upToDate) reject(link.learner, { kind: "ack-before-uptodate", details: {} });
       return;
     }
+
     link.acknowledged = true;
     const isConnected = this.#leaderOf(link) !== undefined;
     if (this.#isFollowing(link)) {
       const isEarly = isConnected && link.lastProposal === undefined;
-      if (isEarly || !this.#model.take("AcceptHistory", follower)) impossible("AcceptHistory", link.learner);
+      if (isEarly || !this.#model.take("AcceptHistory", follower)) rejectStep("AcceptHistory", link.learner);
       // The real leader may have committed more than the model's when it began this synchronization.
       logUpTo(this.#model, follower, link.sync.committed);
     }
     if (isConnected) this.#model.take("CountSynced", serverAt(this.#model, link.leader), follower);
   }
 
-  #upToDate(leader: ModelLeader, link: LearnerConnection): void {
-    if (!link.acknowledged || !leader.serve()) lacksQuorum(link, "UPTODATE");
+  #onUpToDate(leader: ModelLeader, link: LearnerConnection): void {
+    if (!link.acknowledged || !leader.serve()) rejectWithoutQuorum(link, "UPTODATE");
     if (this.#isFollowing(link)) logUpTo(this.#model, this.#followerOf(link), link.lastAck);
   }
 
   // Broadcast
 
-  #propose(leader: ModelLeader, link: LearnerConnection, event: MessageEvent, zxid: ZabZxid): void {
-    if (!leader.propose(zxid)) impossible("Propose", link.leader);
+  #onProposal(leader: ModelLeader, link: LearnerConnection, event: MessageEvent, zxid: ZabZxid): void {
+    if (!leader.propose(zxid)) rejectStep("Propose", link.leader);
     const { lastProposal, learner, sync } = link;
-    refuse(link.leader, this.#contents.compare(event, lastProposal !== undefined));
+    reject(link.leader, this.#contents.compare(event, lastProposal !== undefined));
     // NEWLEADER checks the proposals before it. After a snapshot, a leader repeats some that the snapshot contains.
-    if (
-      lastProposal === undefined ||
-      (sync.mode === "SNAP" && zxid[0] === leader.epoch && !isLater(zxid, sync.zxid))
-    )
-      return;
-    if (!isLater(zxid, lastProposal) || zxid[0] !== leader.epoch) impossible("Propose", link.leader);
+    const isInSnapshot = sync.mode === "SNAP" && zxid[0] === leader.epoch && !isLater(zxid, sync.zxid);
+    if (lastProposal === undefined || isInSnapshot) return;
+
+    if (!isLater(zxid, lastProposal) || zxid[0] !== leader.epoch) rejectStep("Propose", link.leader);
     const next: ZabZxid = [leader.epoch, lastProposal[0] === leader.epoch ? lastProposal[1] + 1 : 1];
     if (!isSameZxid(zxid, next))
-      refuse(link.leader, {
+      reject(link.leader, {
         kind: "sync-omits-transactions",
         details: { zxid: next, learner, mode: sync.mode! },
       });
     link.lastProposal = zxid;
   }
 
-  #acknowledgeProposal(link: LearnerConnection, zxid: ZabZxid): void {
-    if (!link.acknowledged) refuse(link.learner, { kind: "ack-before-newleader", details: { zxid } });
-    refuse(link.learner, link.order.acknowledged(zxid));
+  #onProposalAck(link: LearnerConnection, zxid: ZabZxid): void {
+    if (!link.acknowledged) reject(link.learner, { kind: "ack-before-newleader", details: { zxid } });
+    reject(link.learner, link.order.acknowledged(zxid));
     link.lastAck = zxid;
     const follower = this.#followerOf(link);
     if (this.#isFollowing(link)) logUpTo(this.#model, follower, zxid);
     const last = link.loggedAtEnd ?? lastZxid(this.#model.state.log[follower]);
     if (isLater(zxid, last))
-      refuse(link.learner, {
+      reject(link.learner, {
         kind: "ack-out-of-order",
         details: { case: "acknowledges-unknown", zxid, last },
       });
   }
 
-  #commit(leader: ModelLeader, link: LearnerConnection, zxid: ZabZxid): void {
-    if (!leader.commit(zxid)) refuse(link.leader, { kind: "commit-without-quorum", details: { zxid } });
+  #onCommit(leader: ModelLeader, link: LearnerConnection, zxid: ZabZxid): void {
+    if (!leader.commit(zxid)) reject(link.leader, { kind: "commit-without-quorum", details: { zxid } });
     if (isLater(zxid, this.#lastCommit)) this.#lastCommit = zxid;
     if (!link.upToDate || !this.#isFollowing(link)) return;
+
     const follower = this.#followerOf(link);
     const { toFollower, log, delivered } = this.#model.state;
-    const underWay = toFollower[follower].findLast((message) => "zxid" in message)?.zxid;
-    const announced = underWay ?? lastZxid(log[follower].slice(0, delivered[follower] ?? 0));
-    if (isLater(zxid, announced)) impossible("Deliver", link.learner);
+    const inFlight = toFollower[follower].findLast((message) => "zxid" in message)?.zxid;
+    const announced = inFlight ?? lastZxid(log[follower].slice(0, delivered[follower] ?? 0));
+    if (isLater(zxid, announced)) rejectStep("Deliver", link.learner);
     logUpTo(this.#model, follower, link.lastAck);
   }
 
@@ -363,7 +378,7 @@ class Walker {
   /** The server looks for a leader again, unless it does so already. */
   #leave(server: number): void {
     const link = this.#following.get(server);
-    if (link !== undefined) leaveLeader(this.#model, this.#hindsight, link, this.#at);
+    if (link !== undefined) leaveLeader(this.#model, this.#hindsight, link, this.#position);
     this.#leaders.get(server)?.leave();
     this.#following.delete(server);
     this.#leaders.delete(server);
@@ -385,14 +400,15 @@ class Walker {
   }
 }
 
-function refuse(server: number, wrong: WrongMessage | undefined): void {
-  if (wrong !== undefined) throw new Impossible(server, wrong);
+/** Throws DeviationError, unless `wrong` is undefined. */
+function reject(server: number, wrong: WrongMessage | undefined): void {
+  if (wrong !== undefined) throw new DeviationError(server, wrong);
 }
 
-function impossible(action: StepName, ...parameters: readonly [number, ...number[]]): never {
-  throw new Impossible(parameters[0], { kind: "impossible-message", details: { action, parameters } });
+function rejectStep(action: StepName, ...parameters: readonly [number, ...number[]]): never {
+  throw new DeviationError(parameters[0], { kind: "impossible-message", details: { action, parameters } });
 }
 
-function lacksQuorum({ leader, learner }: LearnerConnection, type: string): never {
-  throw new Impossible(leader, { kind: "phase-without-quorum", details: { type, learner } });
+function rejectWithoutQuorum({ leader, learner }: LearnerConnection, type: string): never {
+  throw new DeviationError(leader, { kind: "phase-without-quorum", details: { type, learner } });
 }

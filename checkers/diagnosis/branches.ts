@@ -81,20 +81,22 @@ function branchBefore(disk: ServerDisk, end: Zxid): Branch {
     .map(({ transaction }) => transaction)
     .filter(({ header }) => begin <= header.zxid && header.zxid < end);
   const { tree, zxid, files } = replay(disk, snapshots.at(-1), end);
+
   const times = new Map(transactions.map(({ header }) => [header.zxid, header.timeMs]));
   let isMixed = hasWrongDigest(disk, tree, snapshots.at(-1));
   const oldest = begin < zxid ? first?.readTree?.() : undefined;
-  for (const [each, timeMs] of [...timesIn(oldest), ...timesIn(tree)]) {
-    isMixed ||= (times.get(each) ?? timeMs) !== timeMs;
-    times.set(each, timeMs);
+  for (const [statZxid, timeMs] of [...timesIn(oldest), ...timesIn(tree)]) {
+    isMixed ||= (times.get(statZxid) ?? timeMs) !== timeMs;
+    times.set(statZxid, timeMs);
   }
+
   const committed = lastCommitted(zxid, snapshots, transactions);
-  const isWhole =
+  const isComplete =
     disk.skimmed === undefined &&
     disk.strange === undefined &&
     snapshots.length > 0 &&
     !disk.logs.some(hidesRecords);
-  const jumps = isWhole ? jumpsIn(transactions, begin) : [];
+  const jumps = isComplete ? jumpsIn(transactions, begin) : [];
   return { server: disk.name, tree, zxid, newest: zxid, committed, times, isMixed, jumps, files };
 }
 
@@ -144,6 +146,7 @@ function replay(
   const lacksBeginning = snapshot === undefined && (logs[0]?.firstZxid ?? 0) > makeZxid(1, 1);
   if (isSkimmed || lacksBeginning) return { tree: undefined, zxid, files: [] };
   const tree = snapshot === undefined ? new ZnodeTree() : snapshot.readTree?.();
+
   // Damage or a hole can hide the end of an epoch.
   let isBroken = false;
   for (const log of logs) {
@@ -175,6 +178,7 @@ function lastCommitted(
   // A new leader writes a snapshot of its whole log before it has a quorum, so only a later transaction confirms one.
   const applied = snapshots.findLast(({ zxid }) => zxid < last)?.zxid ?? 0;
   let committed = Math.max(applied, makeZxid(epochOf(last), 0));
+
   const lastMs = transactions.at(-1)?.header.timeMs ?? 0;
   const opened = new Map<string, Zxid>();
   for (const { header, body } of transactions) {

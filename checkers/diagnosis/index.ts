@@ -1,4 +1,4 @@
-import { type Finding, defaultRelease, hexZxid } from "../../model/index.ts";
+import { type Finding, type ServerDisk, defaultRelease, hexZxid } from "../../model/index.ts";
 import { type CauseEvidence, attribute } from "../attribution/index.ts";
 import { reasonOf } from "../sentences/index.ts";
 import { type RepairStep, describeRepairStep } from "../sentences/repairs.ts";
@@ -17,7 +17,7 @@ import {
 import { type Verdict, storedVerdict } from "../verdict.ts";
 import { checkNothingForgotten, differingZnodes, treeAtStart } from "./loss.ts";
 import { checkOneEnsemble, checkStarts, remediesFor, roleOf } from "./members.ts";
-import { checkOneHistory, findDivergences } from "./one-history.ts";
+import { type DiskDivergence, checkOneHistory, findDivergences } from "./one-history.ts";
 import { planRepair } from "./repair.ts";
 import { Replicas } from "./replicas.ts";
 import { type ExaminedServer, type GivenServer, newestOnDisk } from "./server.ts";
@@ -84,34 +84,21 @@ export interface Diagnosis {
 /** Says what is wrong with an ensemble (README.md). */
 export function diagnose(given: readonly GivenServer[], options: DiagnosisOptions = {}): Diagnosis {
   const servers = given
-    .map((server) => examined(server, given, options.release))
+    .map((server) => examineServer(server, given, options.release))
     .map((server) => withFailedRestore(server, options.restores?.findings ?? []));
   const disks = servers.flatMap(({ disk }) => disk ?? []);
   const logs = servers.flatMap(({ log }) => log ?? []);
-  const voters = options.voters?.length ?? configuredVoters(disks)?.size;
   const { unread = [], run } = options;
-  const isOfRun = run !== undefined || options.hasFaults === true;
   const warnings = warningsOf(servers);
   const replicas = new Replicas(servers, options.voters);
   const divergences = findDivergences(replicas);
-  const found = [
-    checkStarts(servers),
-    checkServes(servers, isOfRun),
-    checkOneEnsemble(servers),
-    checkNothingForgotten(servers, voters),
-    ...(disks.length === 0 ? [] : [checkOneHistory(divergences, replicas, servers.length)]),
-    ...(disks.length === 0 ? [] : checkTransactionLogs(disks, options)),
-    ...(options.restores === undefined ? [] : [options.restores]),
-    ...(logs.length === 0 || isOfRun ? [] : [checkWarnings(warnings, logs.length)]),
-    ...(logs.length === 0
-      ? []
-      : [analyzeServerLogs(run === undefined ? logs.map(withoutRefusals) : logs, run)]),
-    ...(unread.length === 0 ? [] : [unreadFiles(unread)]),
-  ];
+  const found = runChecks({ servers, disks, logs, replicas, divergences, warnings }, options);
+
   // Disks that were lost look like several known defects, but are none of them.
   const hasLostDisks = divergences.some(({ kind }) => kind === "began-again" || kind === "stale-quorum");
   const evidence = { ...run, logs, disks, release: options.release };
   const checks = (hasLostDisks ? found : attribute(found, evidence)).map(storedVerdict);
+
   const [reference] = servers
     .filter(({ start }) => start?.starts === "yes")
     .toSorted((a, b) => (b.newest ?? 0) - (a.newest ?? 0));
@@ -137,10 +124,46 @@ export function diagnose(given: readonly GivenServer[], options: DiagnosisOption
   };
 }
 
+/** The servers, and the results that both the checks and the rest of a diagnosis need. */
+interface Examination {
+  readonly servers: readonly ExaminedServer[];
+  readonly disks: readonly ServerDisk[];
+  readonly logs: readonly ReadServerLog[];
+  readonly replicas: Replicas;
+  readonly divergences: readonly DiskDivergence[];
+  readonly warnings: readonly EnsembleWarning[];
+}
+
+/** Runs each check whose evidence was given. */
+function runChecks(examination: Examination, options: DiagnosisOptions): readonly Verdict[] {
+  const { servers, disks, logs, replicas, divergences, warnings } = examination;
+  const { unread = [], run, restores } = options;
+  const voters = options.voters?.length ?? configuredVoters(disks)?.size;
+  const isOfRun = run !== undefined || options.hasFaults === true;
+
+  const verdicts = [
+    checkStarts(servers),
+    checkServes(servers, isOfRun),
+    checkOneEnsemble(servers),
+    checkNothingForgotten(servers, voters),
+  ];
+  if (disks.length > 0) {
+    verdicts.push(checkOneHistory(divergences, replicas, servers.length));
+    verdicts.push(...checkTransactionLogs(disks, options));
+  }
+  if (restores !== undefined) verdicts.push(restores);
+  if (logs.length > 0) {
+    if (!isOfRun) verdicts.push(checkWarnings(warnings, logs.length));
+    verdicts.push(analyzeServerLogs(run === undefined ? logs.map(withoutRefusals) : logs, run));
+  }
+  if (unread.length > 0) verdicts.push(unreadFiles(unread));
+  return verdicts;
+}
+
 /** What the real server did counts more than our prediction. */
 function withFailedRestore(server: ExaminedServer, findings: readonly Finding[]): ExaminedServer {
   const file = server.start?.starts === "yes" ? server.start.snapshot?.path : undefined;
-  const failed = findings.find((each) => each.kind === "restore-failed" && each.file === file);
+  const failed = findings.find((finding) => finding.kind === "restore-failed" && finding.file === file);
   if (failed === undefined) return server;
   const reason = failed.details?.["exception"] as string;
   return { ...server, start: { starts: "no", kind: "replay", file, failsAt: failed.zxid!, reason } };
@@ -152,8 +175,11 @@ export function nextRelease(
   all: readonly GivenServer[],
   asked: string | undefined,
 ): string {
-  const lastOf = (each: GivenServer): string | undefined => each.status?.release ?? each.log?.releases.at(-1);
-  return asked ?? lastOf(server) ?? all.map(lastOf).find((each) => each !== undefined) ?? likelyRelease(all);
+  const lastOf = (given: GivenServer): string | undefined =>
+    given.status?.release ?? given.log?.releases.at(-1);
+  return (
+    asked ?? lastOf(server) ?? all.map(lastOf).find((release) => release !== undefined) ?? likelyRelease(all)
+  );
 }
 
 /** An operator may have repaired the server since. If not, `starts` and `serves` report it. */
@@ -171,14 +197,14 @@ function unreadFiles(reasons: readonly string[]): Verdict {
   };
 }
 
-function examined(
+function examineServer(
   server: GivenServer,
   all: readonly GivenServer[],
   asked: string | undefined,
 ): ExaminedServer {
   const { disk, log, status } = server;
   const release = nextRelease(server, all, asked);
-  const others = all.flatMap((each) => (each === server ? [] : (each.disk ?? [])));
+  const others = all.flatMap((other) => (other === server ? [] : (other.disk ?? [])));
   const conditions = {
     release,
     needsId: others.length > 0 && others.every(({ id }) => id !== undefined),
@@ -211,12 +237,14 @@ function likelyRelease(all: readonly GivenServer[]): string {
   return isOld ? "3.4.14" : defaultRelease;
 }
 
+function lastZxidOnDisk({ start, newest }: ExaminedServer): number | undefined {
+  if (start?.starts === "yes") return start.zxid;
+  return start?.starts === "no" ? newest : undefined;
+}
+
 function overviewOf(server: ExaminedServer): ServerOverview {
-  const { name, id, release, disk, start, status, log, newest } = server;
-  const zxid =
-    (start?.starts === "yes" ? start.zxid : start?.starts === "no" ? newest : undefined) ??
-    status?.zxid ??
-    log?.facts?.zxid;
+  const { name, id, release, disk, start, status, log } = server;
+  const zxid = lastZxidOnDisk(server) ?? status?.zxid ?? log?.facts?.zxid;
   const state = log?.facts?.last.state;
   const hasFailed = start?.starts === "yes" && state === "has failed" && !isServing(server);
   const outlook = hasFailed
@@ -240,19 +268,19 @@ function overviewOf(server: ExaminedServer): ServerOverview {
 }
 
 function timelineOf(servers: readonly ExaminedServer[]): readonly TimelineEntry[] {
-  const entries = servers.flatMap(({ name: server, log }) => {
-    const { last } = log?.facts ?? {};
-    return [
-      ...(log?.events ?? []).map((event) => ({ timeMs: event.timeMs, text: describeEvent(event) })),
-      ...(log?.complaints ?? []).map(({ timeMs, text, count }) => ({
-        timeMs,
-        text: `logs ${count === 1 ? "" : `${count} times: `}${text}`,
-      })),
-      ...(last?.state === "has failed" || last?.state === "has stopped"
-        ? [{ timeMs: last.sinceMs, text: last.state === "has failed" ? "exits with an error" : "stops" }]
-        : []),
-    ].flatMap(({ timeMs, text }) => (timeMs === undefined ? [] : [{ timeMs, server, text }]));
-  });
+  const entries: TimelineEntry[] = [];
+  for (const { name: server, log } of servers) {
+    if (log === undefined) continue;
+    const add = (timeMs: number | undefined, text: string): void => {
+      if (timeMs !== undefined) entries.push({ timeMs, server, text });
+    };
+    for (const event of log.events) add(event.timeMs, describeEvent(event));
+    for (const { timeMs, text, count } of log.complaints)
+      add(timeMs, `logs ${count === 1 ? "" : `${count} times: `}${text}`);
+    const last = log.facts?.last;
+    if (last?.state === "has failed") add(last.sinceMs, "exits with an error");
+    if (last?.state === "has stopped") add(last.sinceMs, "stops");
+  }
   return entries.toSorted((a, b) => a.timeMs - b.timeMs);
 }
 

@@ -16,18 +16,26 @@ export interface Lineage {
   readonly isContained: boolean;
 }
 
-/** What `other` has of `own`. O(znodes x depth + records). */
-export function lineage(own: Branch, other: Branch): Lineage {
+/**
+ * Finds out how much of the branch `own` is in `other`. O(znodes x depth + records).
+ *
+ * Logs get purged, so this compares the trees. A znode that differs is harmless if it was last written in
+ * the common past, and `other` has changed it since. Otherwise it is *unmatched*. It is also *skipped* if
+ * `other` has passed the zxid of that write without applying it.
+ */
+export function compareBranches(own: Branch, other: Branch): Lineage {
   const { common, hasConflict } = commonPast(own, other);
   const isPrefix = common >= own.newest;
-  const [ours, theirs] = [own.tree, other.tree];
+  const ours = own.tree;
+  const theirs = other.tree;
   if (ours === undefined || theirs === undefined)
     return { common, hasConflict, unmatched: [], skipped: [], isContained: isPrefix };
+
   const unmatched: string[] = [];
   const skipped = new Set<string>();
   // A shared transaction says nothing about the znodes that another history has left.
   const commonToTrees = own.isMixed || other.isMixed ? 0 : Math.min(common, own.zxid, other.zxid);
-  for (const [path, node] of lastingZnodes(ours)) {
+  for (const [path, node] of persistentZnodes(ours)) {
     const counterpart = theirs.node(path);
     const hasAcl = hasAclOf(node, counterpart, isPrefix);
     if (hasAcl && hasContentOf(node, counterpart)) continue;
@@ -38,12 +46,15 @@ export function lineage(own: Branch, other: Branch): Lineage {
       node.mzxid > common && other.jumps.some(({ from, to }) => from < node.mzxid && node.mzxid < to);
     if (isJumped || (hasAcl && node.mzxid <= other.zxid && changed <= node.mzxid)) skipped.add(path);
   }
+
   const passed = Math.min(own.committed, other.zxid);
   const absent = unmatched.filter(
     (path) => theirs.node(path) === undefined && ours.node(path)!.czxid <= passed,
   );
   for (const path of moreThanDeleted(absent, ours, theirs)) skipped.add(path);
-  for (const [path, { czxid }] of lastingZnodes(theirs))
+
+  // Znodes of the common past that only `own` has deleted.
+  for (const [path, { czxid }] of persistentZnodes(theirs))
     if (czxid <= commonToTrees && ours.node(path) === undefined) unmatched.push(path);
   const isContained = unmatched.length === 0 && (isPrefix || own.zxid === own.newest);
   return {
@@ -56,10 +67,10 @@ export function lineage(own: Branch, other: Branch): Lineage {
 }
 
 /** The znodes that clients have written, without the ephemeral ones. */
-function lastingZnodes(tree: ZnodeTree): readonly (readonly [string, Readonly<Znode>])[] {
+function persistentZnodes(tree: ZnodeTree): readonly (readonly [string, Readonly<Znode>])[] {
   return [...tree.entries()].filter(([path, { mzxid, ephemeralOwner }]) => {
-    const isServersOwn = mzxid === 0 || path === "/zookeeper/config" || path.endsWith("/zookeeper_stats");
-    return !isServersOwn && ownerKind(ephemeralOwner) !== "session";
+    const isServerManaged = mzxid === 0 || path === "/zookeeper/config" || path.endsWith("/zookeeper_stats");
+    return !isServerManaged && ownerKind(ephemeralOwner) !== "session";
   });
 }
 
@@ -103,10 +114,10 @@ function aclText({ acl }: Znode): string {
 function lastChange(tree: ZnodeTree, path: string): Zxid {
   const node = tree.node(path);
   if (node !== undefined) return node.mzxid;
-  let above = parentPath(path);
-  while (above !== "/" && tree.node(above) === undefined) above = parentPath(above);
-  const { czxid, pzxid } = tree.node(above)!;
-  return deletionsUnder(tree, above) === 0 ? czxid : pzxid;
+  let ancestor = parentPath(path);
+  while (ancestor !== "/" && tree.node(ancestor) === undefined) ancestor = parentPath(ancestor);
+  const { czxid, pzxid } = tree.node(ancestor)!;
+  return deletionsUnder(tree, ancestor) === 0 ? czxid : pzxid;
 }
 
 /** How many children of this znode were ever deleted. */

@@ -3,7 +3,7 @@ import { describeClaim, describeTreeDifference } from "../sentences/index.ts";
 import { treeDifferences } from "../transaction-logs/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { namesOf } from "../names-of.ts";
-import { problem, verdictOnProblems } from "./members.ts";
+import { violationOn, verdictFromFindings } from "./members.ts";
 import type { ExaminedServer } from "./server.ts";
 
 /** A client or a server that had a later zxid than any server has now proves a loss. `voters` is their number, if it is known. */
@@ -18,30 +18,26 @@ export function checkNothingForgotten(
     return zxids.length === 0 ? [] : [Math.max(...zxids)];
   });
   const newest = Math.max(0, ...known);
-  const claims = servers.flatMap((server) => {
-    const { refused, appliedBeforeStart = 0 } = server.log?.facts ?? {};
-    return [
-      ...(refused === undefined ? [] : [{ zxid: refused.seen, server: server.name, isClients: true }]),
-      ...(appliedBeforeStart === 0
-        ? []
-        : [{ zxid: appliedBeforeStart, server: server.name, isClients: false }]),
-    ];
-  });
+  const claims: { zxid: Zxid; server: string; isClients: boolean }[] = [];
+  for (const { name: server, log } of servers) {
+    const { refused, appliedBeforeStart = 0 } = log?.facts ?? {};
+    if (refused !== undefined) claims.push({ zxid: refused.seen, server, isClients: true });
+    if (appliedBeforeStart !== 0) claims.push({ zxid: appliedBeforeStart, server, isClients: false });
+  }
+
   const [worst] = claims.filter(({ zxid }) => zxid > newest).sort((a, b) => b.zxid - a.zxid);
-  const verdict = verdictOnProblems(
+  const loss = worst && {
+    ...violationOn([], { kind: "transactions-forgotten", details: { claim: worst, newest } }),
+    zxid: worst.zxid,
+  };
+  const verdict = verdictFromFindings(
     "nothing-forgotten",
     "No client or log shows a later zxid than the servers have.",
-    worst === undefined
-      ? []
-      : [
-          {
-            ...problem([], { kind: "transactions-forgotten", details: { claim: worst, newest } }),
-            zxid: worst.zxid,
-          },
-        ],
+    loss === undefined ? [] : [loss],
     { examined: claims.length, skipped: 0 },
     `no log names a zxid after ${formatLoggedZxid(newest)}`,
   );
+
   // A committed transaction is on a majority, so a majority of the servers must show it.
   const isMajority =
     servers.filter(({ disk }) => disk !== undefined).length > (voters ?? Math.max(2, servers.length)) / 2;
@@ -51,7 +47,7 @@ export function checkNothingForgotten(
   const { violation: _, findings = [], ...rest } = verdict;
   return {
     ...rest,
-    findings: findings.map((each) => ({ ...each, severity: "undecided" })),
+    findings: findings.map((finding) => ({ ...finding, severity: "undecided" })),
     verdict: "unknown",
     detail: `${describeClaim(worst)}, and the given files end at ${formatLoggedZxid(newest)}; another server may have the rest`,
   };
@@ -61,15 +57,12 @@ export function checkNothingForgotten(
 export function treeAtStart({ disk, start }: ExaminedServer): ZnodeTree | undefined {
   if (disk === undefined || start?.starts !== "yes") return undefined;
   const after = start.snapshot?.zxid ?? 0;
-  const tree = isSkimmedAfter(disk, after)
-    ? undefined
-    : start.snapshot === undefined
-      ? new ZnodeTree()
-      : start.snapshot.readTree?.();
-  for (const {
-    transaction: { header, body },
-  } of tree === undefined ? [] : disk.logs.flatMap(({ records }) => records))
-    if (header.zxid > after) tree?.applyUnasked(header, body);
+  if (isSkimmedAfter(disk, after)) return undefined;
+  const tree = start.snapshot === undefined ? new ZnodeTree() : start.snapshot.readTree?.();
+  if (tree === undefined) return undefined;
+
+  for (const { transaction } of disk.logs.flatMap(({ records }) => records))
+    if (transaction.header.zxid > after) tree.applyUnasked(transaction.header, transaction.body);
   return tree;
 }
 
@@ -85,16 +78,15 @@ export function differingZnodes(
   newest: ExaminedServer,
 ): readonly string[] {
   const tree = treeAtStart(newest);
+  if (tree === undefined) return [];
   return servers.flatMap((server) => {
-    const own = server === newest || tree === undefined ? undefined : treeAtStart(server);
-    const all =
-      own === undefined
-        ? []
-        : [...treeDifferences({ name: newest.name, tree: tree! }, { name: server.name, tree: own })];
+    const other = server === newest ? undefined : treeAtStart(server);
+    if (other === undefined) return [];
+    const all = [...treeDifferences({ name: newest.name, tree }, { name: server.name, tree: other })];
     const plain = all.filter(({ field }) => field === "missing" || field === "data");
     const shown = (plain.length > 0 ? plain : all)
       .slice(0, shownMax)
-      .map((each) => describeTreeDifference(each));
+      .map((difference) => describeTreeDifference(difference));
     return all.length > shown.length
       ? [...shown, `${all.length - shown.length} more znodes differ between ${namesOf([newest, server])}`]
       : shown;

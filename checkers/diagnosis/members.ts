@@ -1,25 +1,25 @@
-import type { Finding } from "../../model/index.ts";
+import { type Finding, epochOf } from "../../model/index.ts";
 import { groupBy } from "../group-by.ts";
 import { describeFinding, type RuleReport } from "../sentences/index.ts";
-import { parseConfiguration } from "../transaction-logs/index.ts";
+import { type MemberConfiguration, parseConfiguration } from "../transaction-logs/index.ts";
 import { type CheckCoverage, type Verdict, violatedWith } from "../verdict.ts";
 import { namesOf, names } from "../names-of.ts";
 import { refusalKinds, remedyFor } from "./refusals.ts";
 import type { ExaminedServer } from "./server.ts";
 
 /** A violation for which one of these servers is to blame. */
-export function problem(servers: readonly { readonly name: string }[], report: RuleReport): Finding {
+export function violationOn(servers: readonly { readonly name: string }[], report: RuleReport): Finding {
   const blame = servers.length === 1 ? { all: names(servers) } : { oneOf: names(servers) };
   return { ...report, severity: "violation", blame, events: [] };
 }
 
 /** A finding about these servers that proves no violation. */
-export function doubt(servers: readonly string[], report: RuleReport): Finding {
+export function undecidedOn(servers: readonly string[], report: RuleReport): Finding {
   return { ...report, severity: "undecided", blame: { all: servers }, events: [] };
 }
 
 /** A verdict that is violated by a problem, unknown with a doubt, and vacuous if nothing could be examined. */
-export function verdictOnProblems(
+export function verdictFromFindings(
   name: string,
   meaning: string,
   findings: readonly Finding[],
@@ -37,29 +37,29 @@ export function verdictOnProblems(
 }
 
 /** This many of the servers were examined. */
-export function share(examined: number, servers: readonly unknown[]): CheckCoverage {
+export function serverCoverage(examined: number, servers: readonly unknown[]): CheckCoverage {
   return { examined, skipped: servers.length - examined };
 }
 
 export function checkStarts(servers: readonly ExaminedServer[]): Verdict {
   const problems = servers.flatMap(({ name, start, release }) => {
     if (start?.starts === "unknown" && start.needsSetting === true)
-      return doubt([name], {
+      return undecidedOn([name], {
         kind: "cannot-start",
         details: { case: "may-not-start", server: name, reason: start.reason },
       });
     if (start?.starts !== "no") return [];
     const { kind: refusal, file, offset, reason, failsAt } = start;
     const details = { server: name, release, refusal, file, offset, reason };
-    const found = problem([{ name }], { kind: "cannot-start", details });
+    const found = violationOn([{ name }], { kind: "cannot-start", details });
     return file === undefined || failsAt === undefined ? found : { ...found, file, zxid: failsAt };
   });
   const starting = servers.filter(({ start }) => start?.starts === "yes");
-  return verdictOnProblems(
+  return verdictFromFindings(
     "starts",
     "Every server can start from its disk.",
     problems,
-    share(starting.length + problems.length, servers),
+    serverCoverage(starting.length + problems.length, servers),
     `${namesOf(starting)} can load the data; settings, ports and permissions were not examined`,
   );
 }
@@ -95,68 +95,74 @@ export function roleOf({ status, log }: ExaminedServer): string | undefined {
 
 export function checkOneEnsemble(servers: readonly ExaminedServer[]): Verdict {
   const numbered = servers.filter(({ id }) => id !== undefined);
-  const equal = [...groupBy(numbered, ({ id }) => String(id))].filter(([, own]) => own.length > 1);
-  // A standalone server has no epoch.
-  const alone = servers.filter(
-    (each) =>
-      roleOf(each) === "standalone" ||
-      (each.newest !== undefined &&
-        each.newest > 0 &&
-        each.newest < 2 ** 32 &&
-        each.disk?.currentEpoch === undefined &&
-        each.start?.starts === "yes"),
-  );
-  const leaders = servers.filter((each) => roleOf(each) === "leader");
-  const spans = leaders.map(({ status, log }) =>
-    status?.role === undefined
-      ? [log?.facts?.last.sinceMs ?? Infinity, log?.facts?.lastTimeMs ?? 0]
-      : [-Infinity, Infinity],
-  );
-  const isTogether =
-    Math.min(...spans.map(([, to]) => to!)) - Math.max(...spans.map(([from]) => from!)) > twoLeadersMs &&
-    new Set(leaders.map(({ status }) => status?.role)).size === 1;
-  const configured = servers.flatMap((server) => {
-    const texts = [...(server.disk?.configurations ?? []), server.status?.configuration ?? ""];
-    const [newest] = texts
-      .map(parseConfiguration)
-      .filter(({ voters }) => voters.size > 0)
-      .sort((a, b) => b.version - a.version);
-    return newest === undefined ? [] : [{ ...server, ...newest }];
-  });
-  // A server that is behind has an older version.
-  const byVoters = [
-    ...groupBy(
-      configured.filter(({ version }) => configured.every((other) => other.version <= version)),
-      ({ key }) => key,
-    ),
-  ];
+  const leaders = servers.filter((server) => roleOf(server) === "leader");
+  const configured = servers.flatMap((server) => newestConfiguration(server) ?? []);
   const problems = [
-    ...equal.map(([id, own]) => problem(own, { kind: "duplicate-id", details: { servers: names(own), id } })),
-    ...(servers.length > 1
-      ? alone.map((each) => problem([each], { kind: "standalone-server", details: { server: each.name } }))
-      : []),
-    ...(leaders.length > 1 && isTogether
-      ? [problem(leaders, { kind: "split-brain", details: { servers: names(leaders) } })]
-      : []),
-    ...(byVoters.length > 1
-      ? [
-          problem(
-            byVoters.flatMap(([, own]) => own),
-            {
-              kind: "configurations-differ",
-              details: { groups: byVoters.map(([voters, own]) => ({ servers: names(own), voters })) },
-            },
-          ),
-        ]
-      : []),
+    ...findDuplicateIds(numbered),
+    ...findStandaloneServers(servers),
+    ...findSplitBrain(leaders),
+    ...findDifferentVoters(configured),
   ];
   const examined =
     servers.length > 1 ? new Set([...numbered, ...leaders, ...configured].map(({ name }) => name)).size : 0;
-  return verdictOnProblems(
+  return verdictFromFindings(
     "one-ensemble",
     "The servers have different ids, the same members, and one leader.",
     problems,
-    share(examined, servers),
+    serverCoverage(examined, servers),
     `no conflict of ids, members or leaders was found among the ${servers.length} servers`,
   );
+}
+
+function findDuplicateIds(servers: readonly ExaminedServer[]): readonly Finding[] {
+  return [...groupBy(servers, ({ id }) => String(id))]
+    .filter(([, group]) => group.length > 1)
+    .map(([id, group]) =>
+      violationOn(group, { kind: "duplicate-id", details: { servers: names(group), id } }),
+    );
+}
+
+function findStandaloneServers(servers: readonly ExaminedServer[]): readonly Finding[] {
+  if (servers.length <= 1) return [];
+  return servers
+    .filter((server) => roleOf(server) === "standalone" || hasStandaloneDisk(server))
+    .map((server) => violationOn([server], { kind: "standalone-server", details: { server: server.name } }));
+}
+
+/** A standalone server writes in epoch 0, and has no epoch file. */
+function hasStandaloneDisk({ newest = 0, disk, start }: ExaminedServer): boolean {
+  return newest > 0 && epochOf(newest) === 0 && disk?.currentEpoch === undefined && start?.starts === "yes";
+}
+
+function findSplitBrain(leaders: readonly ExaminedServer[]): readonly Finding[] {
+  // A saved status has no time, so it cannot be compared with a log.
+  const hasOneSource = new Set(leaders.map(({ status }) => status?.role)).size === 1;
+  const terms = leaders.map(({ status, log }) =>
+    status?.role === undefined
+      ? { fromMs: log?.facts?.last.sinceMs ?? Infinity, toMs: log?.facts?.lastTimeMs ?? 0 }
+      : { fromMs: -Infinity, toMs: Infinity },
+  );
+  const overlapMs =
+    Math.min(...terms.map(({ toMs }) => toMs)) - Math.max(...terms.map(({ fromMs }) => fromMs));
+  const isSplit = leaders.length > 1 && hasOneSource && overlapMs > twoLeadersMs;
+  return isSplit ? [violationOn(leaders, { kind: "split-brain", details: { servers: names(leaders) } })] : [];
+}
+
+type ConfiguredServer = MemberConfiguration & { readonly name: string };
+
+function newestConfiguration({ name, disk, status }: ExaminedServer): ConfiguredServer | undefined {
+  const [newest] = [...(disk?.configurations ?? []), status?.configuration ?? ""]
+    .map(parseConfiguration)
+    .filter(({ voters }) => voters.size > 0)
+    .sort((a, b) => b.version - a.version);
+  return newest && { name, ...newest };
+}
+
+function findDifferentVoters(servers: readonly ConfiguredServer[]): readonly Finding[] {
+  // A server that is only behind has an older version.
+  const current = servers.filter(({ version }) => servers.every((other) => other.version <= version));
+  const byVoters = groupBy(current, ({ key }) => key);
+  if (byVoters.size <= 1) return [];
+  const groups = [...byVoters].map(([voters, group]) => ({ servers: names(group), voters }));
+  return [violationOn([...byVoters.values()].flat(), { kind: "configurations-differ", details: { groups } })];
 }

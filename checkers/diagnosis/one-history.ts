@@ -25,17 +25,17 @@ export interface DiskDivergence {
 export function findDivergences(replicas: Replicas): readonly DiskDivergence[] {
   const found: DiskDivergence[] = [];
   for (const { branch, disk } of replicas.all) {
-    found.push(...divergenceOf(branch, replicas));
+    found.push(...findDivergence(branch, replicas));
     for (const { before, after } of replacedBranches(disk, branch)) {
       const isKept = replicas.all.some((other) => replicas.contains(other.branch, before));
-      if (!isKept) found.push(...divergenceOf(before, replicas, after));
+      if (!isKept) found.push(...findDivergence(before, replicas, after));
     }
   }
   return found.toSorted((a, b) => kinds.indexOf(a.kind) - kinds.indexOf(b.kind));
 }
 
 /** `successor` is the snapshot that has replaced this branch. It shows a loss even if the znode was overwritten since. */
-function divergenceOf(own: Branch, replicas: Replicas, successor?: Branch): readonly DiskDivergence[] {
+function findDivergence(own: Branch, replicas: Replicas, successor?: Branch): readonly DiskDivergence[] {
   const isReplaced = successor !== undefined;
   const isLostBySnapshot =
     isReplaced && hasLost({ branch: successor, epoch: epochOf(successor.zxid) }, own, replicas);
@@ -49,7 +49,8 @@ function divergenceOf(own: Branch, replicas: Replicas, successor?: Branch): read
     ),
     "unrelated-disks": others.filter(({ branch }) => !isReplaced && isUnrelated(branch, own, replicas)),
   };
-  const kind = kinds.find((each) => lackingByKind[each].length > 0);
+
+  const kind = kinds.find((kind) => lackingByKind[kind].length > 0);
   if (kind === undefined) return [];
   const lacking = lackingByKind[kind];
   const znodes = replicas.lineage(own, lacking[0]!.branch).unmatched;

@@ -13,7 +13,7 @@ export interface RepairEvidence {
 }
 
 /** Another server's data cure these refusals to start. */
-const ofData: ReadonlySet<RefusalName> = new Set([
+const dataRefusals: ReadonlySet<RefusalName> = new Set([
   "no-snapshot",
   "bad-snapshots",
   "empty-log",
@@ -24,7 +24,7 @@ const ofData: ReadonlySet<RefusalName> = new Set([
 ]);
 
 /** With these, we cannot tell which servers form a quorum, or whether the newest data were given at all. */
-const unsettling: ReadonlySet<Finding["kind"]> = new Set([
+const blockingKinds: ReadonlySet<Finding["kind"]> = new Set([
   "duplicate-id",
   "configurations-differ",
   "split-brain",
@@ -42,11 +42,12 @@ export function planRepair(replicas: Replicas, evidence: RepairEvidence): readon
     if (isReplaced) steps.push({ kind: "extract", server: holder, files, znodes });
   const current = losses.filter(({ isReplaced }) => !isReplaced);
   if (damaged.length === 0 && current.length === 0) return steps;
+
   const repair = chooseRepair(replicas, damaged, current, evidence);
   // An order in which to start the servers changes no disk, so it need not wait for the logs of an empty one.
   const isOnlyOrder = repair.every(({ kind }) => kind === "stop" || kind === "start");
   const empty = isOnlyOrder ? names(replicas.all.filter(hasOnlyMyid)) : [];
-  const needed = missing.filter((each) => !("server" in each && empty.includes(each.server)));
+  const needed = missing.filter((files) => !("server" in files && empty.includes(files.server)));
   return steps.concat(needed.length > 0 ? { kind: "collect", missing: needed } : repair);
 }
 
@@ -56,19 +57,21 @@ function chooseRepair(
   losses: readonly DiskDivergence[],
   evidence: RepairEvidence,
 ): readonly RepairStep[] {
-  const source = replicas.all.find((each) => !damaged.includes(each) && isSource(each, replicas, evidence));
+  const source = replicas.all.find(
+    (replica) => !damaged.includes(replica) && isSource(replica, replicas, evidence),
+  );
   if (source === undefined) return salvage(replicas, damaged);
   const stale = new Set(losses.flatMap(({ lacking }) => lacking));
   const targets = replicas.all.filter(
-    (each) =>
-      each !== source &&
-      (damaged.includes(each) || stale.has(each.name) || !canFollow(each, source, replicas)),
+    (replica) =>
+      replica !== source &&
+      (damaged.includes(replica) || stale.has(replica.name) || !canFollow(replica, source, replicas)),
   );
   return resynchronize(source, targets, replicas);
 }
 
 function isDamaged({ name, start }: DiskReplica, violations: readonly Finding[]): boolean {
-  if (start?.starts === "no" && ofData.has(start.kind)) return true;
+  if (start?.starts === "no" && dataRefusals.has(start.kind)) return true;
   return violations.some(
     ({ kind, blame }) => kind in diskKinds && "all" in blame && blame.all.includes(name),
   );
@@ -81,7 +84,7 @@ function isSource(
   { violations }: RepairEvidence,
 ): boolean {
   if (!isVoter || start?.starts !== "yes" || start.zxid !== branch.newest) return false;
-  if (violations.some(({ kind }) => unsettling.has(kind))) return false;
+  if (violations.some(({ kind }) => blockingKinds.has(kind))) return false;
   // Of two disks that contradict each other, either may be wrong, unless they are two histories.
   const isSuspect = violations.some(
     ({ kind, blame }) => kind in diskKinds && blamedServers(blame).includes(name),
@@ -104,12 +107,13 @@ function resynchronize(
   // A server that serves can have acknowledged writes since its files were collected.
   const serving = targets.filter(isServing);
   if (serving.length > 0) return [{ kind: "stop", servers: names(serving) }, { kind: "diagnose" }];
-  const kept = replicas.all.filter((each) => each !== source && !targets.includes(each));
-  const used = targets.filter((each) => !hasOnlyMyid(each));
+
+  const kept = replicas.all.filter((replica) => replica !== source && !targets.includes(replica));
+  const used = targets.filter((replica) => !hasOnlyMyid(replica));
   // Exactly a quorum starts first, so that no leader is elected without the source.
   const candidates = [source, ...kept, ...targets].filter(({ isVoter }) => isVoter);
   const first = candidates.slice(0, replicas.quorum);
-  const later = replicas.all.filter((each) => !first.includes(each));
+  const later = replicas.all.filter((replica) => !first.includes(replica));
   const steps: readonly (RepairStep & { readonly servers: readonly string[] })[] = [
     { kind: "stop", servers: names(targets) },
     { kind: "move-aside", servers: names(used), source: source.name },
@@ -125,10 +129,10 @@ function isServing({ status }: DiskReplica): boolean {
 
 /** No disk can replace the others. The history that most servers share stays, and the znodes of the others are read from copies. */
 function salvage(replicas: Replicas, damaged: readonly DiskReplica[]): readonly RepairStep[] {
-  const support = (one: DiskReplica): number =>
-    damaged.includes(one)
+  const support = (replica: DiskReplica): number =>
+    damaged.includes(replica)
       ? 0
-      : replicas.all.filter(({ branch }) => replicas.contains(one.branch, branch)).length;
+      : replicas.all.filter(({ branch }) => replicas.contains(replica.branch, branch)).length;
   const main = replicas.all.toSorted((a, b) => support(b) - support(a))[0]!;
   const holders = replicas.all.filter(({ branch }) => !replicas.contains(main.branch, branch));
   const steps: RepairStep[] = [{ kind: "keep", servers: names(holders.length > 0 ? holders : replicas.all) }];

@@ -2,7 +2,7 @@ import { type ServerDisk, counterOf, epochOf } from "../../model/index.ts";
 import type { MissingFiles } from "../sentences/repairs.ts";
 import { configuredVoters, runsOf } from "../transaction-logs/index.ts";
 import { type Branch, currentBranch } from "./branches.ts";
-import { type Lineage, lineage } from "./lineage.ts";
+import { type Lineage, compareBranches } from "./lineage.ts";
 import type { ExaminedServer } from "./server.ts";
 
 /** A server whose whole disk was given. */
@@ -33,6 +33,7 @@ export class Replicas {
     else if (servers.filter(votes).length < size) missing.push({ part: "voters" });
     this.missing = missing;
     this.quorum = Math.floor((size ?? servers.length) / 2) + 1;
+
     this.all = servers
       .filter((server) => missingFilesOf(server) === undefined || hasOnlyMyid(server))
       .map((server): DiskReplica => {
@@ -48,7 +49,7 @@ export class Replicas {
   lineage(own: Branch, other: Branch): Lineage {
     const known = this.#lineages.get(own) ?? new Map<Branch, Lineage>();
     this.#lineages.set(own, known);
-    if (!known.has(other)) known.set(other, lineage(own, other));
+    if (!known.has(other)) known.set(other, compareBranches(own, other));
     return known.get(other)!;
   }
 
@@ -57,8 +58,8 @@ export class Replicas {
     return source === target || this.lineage(target, source).isContained;
   }
 
-  isQuorum(some: readonly DiskReplica[]): boolean {
-    return some.filter(({ isVoter }) => isVoter).length >= this.quorum;
+  isQuorum(replicas: readonly DiskReplica[]): boolean {
+    return replicas.filter(({ isVoter }) => isVoter).length >= this.quorum;
   }
 }
 

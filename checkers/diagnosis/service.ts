@@ -2,7 +2,7 @@ import type { Finding } from "../../model/index.ts";
 import { namesOf } from "../names-of.ts";
 import { warningKinds } from "../server-logs/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { doubt, problem, share, verdictOnProblems } from "./members.ts";
+import { undecidedOn, violationOn, serverCoverage, verdictFromFindings } from "./members.ts";
 import type { GivenServer } from "./server.ts";
 import { bestFirst, explanationFor } from "./warnings.ts";
 
@@ -35,11 +35,11 @@ export function checkServes(servers: readonly GivenServer[], isOfRun: boolean): 
     .filter((server) => !isServing(server))
     .flatMap((server) => whyNotServing(server, servers) ?? [])
     .filter(({ severity }) => !isOfRun || severity === "violation");
-  return verdictOnProblems(
+  return verdictFromFindings(
     "serves",
     "Every server serves at the end of its log.",
     findings,
-    share(serving.length + findings.length, servers),
+    serverCoverage(serving.length + findings.length, servers),
     `${namesOf(serving)} served when last seen`,
   );
 }
@@ -51,23 +51,23 @@ function whyNotServing(given: GivenServer, all: readonly GivenServer[]): Finding
   const loggedBy = best?.server === server ? undefined : best?.server;
   const details = { server, reason: best?.quote ?? last?.reason, loggedBy };
   const kind = "not-serving";
-  if (last?.state === "has failed") return problem([given], { kind: "server-down", details });
+  if (last?.state === "has failed") return violationOn([given], { kind: "server-down", details });
   if (last?.state === "joins") {
     const forMs = lastTimeMs - (last.sinceMs ?? lastTimeMs);
     if (failedJoins > joining.failuresMax)
-      return problem([given], { kind, details: { ...details, case: "cannot-join", failedJoins } });
+      return violationOn([given], { kind, details: { ...details, case: "cannot-join", failedJoins } });
     if (forMs > joining.msMax && !hasFoundLeader(given))
-      return problem([given], { kind, details: { ...details, case: "without-leader", forMs } });
+      return violationOn([given], { kind, details: { ...details, case: "without-leader", forMs } });
     if (
       best?.kind === "unusual" &&
       best.isOfQuorum &&
       best.count > joining.failuresMax &&
       !all.some(isServing)
     )
-      return problem([given], { kind, details });
+      return violationOn([given], { kind, details });
   }
-  if (status?.role === "none") return problem([given], { kind, details });
+  if (status?.role === "none") return violationOn([given], { kind, details });
   // A quiet log needs another server as evidence that the ensemble serves.
   if (last === undefined || (last.state === "unknown" && all.some(isServing))) return undefined;
-  return doubt([server], { kind, details: { ...details, case: "no-sign-of-service" } });
+  return undecidedOn([server], { kind, details: { ...details, case: "no-sign-of-service" } });
 }

@@ -40,82 +40,96 @@ type Problem = Exclude<StartOutlook, { starts: "yes" }>;
 
 /** Follows QuorumPeerConfig.setupMyId, FileTxnSnapLog.restore and QuorumPeer.start. O(records). */
 export function predictStart(disk: ServerDisk, conditions: StartConditions): StartOutlook {
-  const { release, needsId } = conditions;
-  const logs = allLogs(disk);
-  const strange = (name: string) => disk.strange?.find(({ path }) => fileName(path) === name);
-  const refusedFor = (name: string, kind: RefusalName): Problem | undefined => {
-    const found = strange(name);
-    return (
-      found &&
-      (found.isUnread === true
-        ? { starts: "unknown", reason: found.reason }
-        : { starts: "no", kind, file: found.path, reason: found.reason })
-    );
-  };
-  const hasDataFolder =
-    disk.snapshots.length > 0 ||
-    (disk.currentEpoch ?? disk.acceptedEpoch ?? disk.id ?? strange("myid") ?? strange("currentEpoch")) !==
-      undefined;
-  if (!hasDataFolder) return { starts: "unknown", reason: "only its transaction logs were given" };
-  const ofId = refusedFor("myid", "myid");
-  if (ofId !== undefined) return ofId;
-  if (disk.id === undefined && needsId)
-    return { starts: "no", kind: "myid", file: undefined, reason: "it has no file myid" };
-  const outside = outsideOfEnsemble(disk);
-  if (outside !== undefined) return outside;
+  const refusal = checkIdentity(disk, conditions);
+  if (refusal !== undefined) return refusal;
 
-  const tried = disk.snapshots.filter(({ isSkipped }) => isSkipped !== true);
+  const logs = allLogs(disk);
+  const choice = chooseSnapshot(disk, logs, conditions.release);
+  if ("starts" in choice) return choice;
+  const { snapshot } = choice;
+
+  const zxid = replayLogs(logs, snapshot?.zxid ?? 0, conditions);
+  if (typeof zxid !== "number") return zxid;
+
+  const problem =
+    (snapshot && checkAcls(disk, snapshot, conditions.release)) ??
+    checkEpochs(disk, zxid) ??
+    checkUnknownLimit(logsAfter(logs, snapshot?.zxid ?? 0), conditions);
+  return problem ?? { starts: "yes", zxid, snapshot };
+}
+
+function refuse(kind: RefusalName, file: string | undefined, reason: string): Problem {
+  return { starts: "no", kind, file, reason };
+}
+
+/** The problem with the file of this name, if it is malformed or could not be read. */
+function checkFile(disk: ServerDisk, name: string, kind: RefusalName): Problem | undefined {
+  const file = disk.strange?.find(({ path }) => fileName(path) === name);
+  if (file === undefined) return undefined;
+  return file.isUnread === true
+    ? { starts: "unknown", reason: file.reason }
+    : refuse(kind, file.path, file.reason);
+}
+
+/** A server needs its dataDir, a valid myid, and a place in the ensemble. */
+function checkIdentity(disk: ServerDisk, { needsId }: StartConditions): Problem | undefined {
+  const badId = checkFile(disk, "myid", "myid");
+  if (badId !== undefined) return badId;
+
+  const dataFile = disk.snapshots[0] ?? disk.currentEpoch ?? disk.acceptedEpoch ?? disk.id;
+  const hasDataFolder = dataFile !== undefined || checkFile(disk, "currentEpoch", "epoch") !== undefined;
+  if (!hasDataFolder) return { starts: "unknown", reason: "only its transaction logs were given" };
+  if (disk.id === undefined && needsId) return refuse("myid", undefined, "it has no file myid");
+  return checkMembership(disk);
+}
+
+/** The newest snapshot that the release can load. The server may also start without one. */
+function chooseSnapshot(
+  { snapshots }: ServerDisk,
+  logs: readonly LogRuns[],
+  release: string,
+): { readonly snapshot: SnapshotFile | undefined } | Problem {
+  const tried = snapshots.filter(({ isSkipped }) => isSkipped !== true);
   const snapshot = tried.findLast(
     ({ invalid, invalidLastPart }) =>
       invalid === undefined && (invalidLastPart === undefined || !includesChange(release, ["3.9.0"])),
   );
   if (snapshot?.unread !== undefined)
     return { starts: "unknown", reason: `${fileName(snapshot.path)}: ${snapshot.unread}` };
-  const newest = tried.at(-1) ?? disk.snapshots.at(-1);
+  if (snapshot !== undefined) return { snapshot };
+
+  const newest = tried.at(-1) ?? snapshots.at(-1);
   const reason =
     newest === undefined
       ? "it has transaction logs and no snapshot"
       : `no snapshot is valid: ${newest.invalid ?? newest.invalidLastPart}`;
-  if (snapshot === undefined && tried.length > 0)
-    return { starts: "no", kind: "bad-snapshots", file: newest?.path, reason };
-  if (snapshot === undefined && logs.length > 0 && includesChange(release, ["3.5.3"]))
-    return { starts: "no", kind: "no-snapshot", file: newest?.path, reason };
+  if (tried.length > 0) return refuse("bad-snapshots", newest?.path, reason);
+  if (logs.length > 0 && includesChange(release, ["3.5.3"]))
+    return refuse("no-snapshot", newest?.path, reason);
+  return { snapshot: undefined };
+}
 
-  const zxid = replayLogs(logs, snapshot?.zxid ?? 0, conditions);
-  if (typeof zxid !== "number") return zxid;
-  const missing = snapshot && missingAcl(disk, snapshot, release);
-  if (missing !== undefined) return missing;
+/** QuorumPeer.loadDataBase: the epoch files must not be behind the last zxid, or behind each other. */
+function checkEpochs(disk: ServerDisk, zxid: Zxid): Problem | undefined {
+  const badCurrent = checkFile(disk, "currentEpoch", "epoch");
+  if (badCurrent !== undefined) return badCurrent;
   const written = disk.currentEpoch?.epoch ?? epochOf(zxid);
   const current = written < epochOf(zxid) ? disk.unfinishedEpoch?.epoch : written;
+  if (current === undefined) {
+    const reason = `its epoch ${written} is older than its last zxid, ${formatLoggedZxid(zxid)}`;
+    return refuse("epoch", disk.currentEpoch?.path, reason);
+  }
+
+  const badAccepted = checkFile(disk, "acceptedEpoch", "epoch");
+  if (badAccepted !== undefined) return badAccepted;
   const accepted = disk.acceptedEpoch?.epoch ?? epochOf(zxid);
-  return (
-    refusedFor("currentEpoch", "epoch") ??
-    (current === undefined
-      ? {
-          starts: "no",
-          kind: "epoch",
-          file: disk.currentEpoch?.path,
-          reason: `its epoch ${written} is older than its last zxid, ${formatLoggedZxid(zxid)}`,
-        }
-      : undefined) ??
-    refusedFor("acceptedEpoch", "epoch") ??
-    (accepted < current!
-      ? {
-          starts: "no",
-          kind: "epoch",
-          file: disk.acceptedEpoch?.path,
-          reason: `its accepted epoch ${accepted} is below its current epoch ${current}`,
-        }
-      : (unknownLimit(logsAfter(logs, snapshot?.zxid ?? 0), conditions) ?? { starts: "yes", zxid, snapshot }))
-  );
+  if (accepted >= current) return undefined;
+  const reason = `its accepted epoch ${accepted} is below its current epoch ${current}`;
+  return refuse("epoch", disk.acceptedEpoch?.path, reason);
 }
 
 /** QuorumPeerConfig.isDistributed and QuorumPeer.start. */
-function outsideOfEnsemble({
-  id,
-  configurations = [],
-  dynamicConfiguration,
-}: ServerDisk): Problem | undefined {
+function checkMembership({ id, configurations = [], dynamicConfiguration }: ServerDisk): Problem | undefined {
   const membersIn = (text: string): ReadonlySet<number> =>
     new Set([...text.matchAll(/^\s*server\.(\d+)\s*[=:]/gm)].map(([, number]) => Number(number)));
   const all = configurations.join("\n");
@@ -123,18 +137,13 @@ function outsideOfEnsemble({
   const membersMin = /^\s*standaloneEnabled\s*=\s*false/m.test(all) ? 1 : 2;
   if (id === undefined || members.size < membersMin || members.has(id)) return undefined;
   if (membersIn(all).has(id))
-    return {
-      starts: "no",
-      kind: "removed",
-      file: undefined,
-      reason: "reconfig has removed it from the ensemble",
-    };
+    return refuse("removed", undefined, "reconfig has removed it from the ensemble");
   const reason = `its myid is ${id}, and its configuration has no server.${id}`;
-  return { starts: "no", kind: "not-member", file: undefined, reason };
+  return refuse("not-member", undefined, reason);
 }
 
 /** A long record shows that the limit was raised once, but not that it still is. */
-function unknownLimit(
+function checkUnknownLimit(
   logs: readonly LogRuns[],
   { maxBufferBytes, isServing }: StartConditions,
 ): Problem | undefined {
@@ -153,7 +162,7 @@ function logsAfter(logs: readonly LogRuns[], zxid: Zxid): readonly LogRuns[] {
 }
 
 /** Only for the releases that `AclReplay` follows, and if every record after the snapshot was decoded. */
-function missingAcl(
+function checkAcls(
   { logs, skimmed = [] }: ServerDisk,
   snapshot: SnapshotFile,
   release: string,
@@ -174,16 +183,9 @@ function missingAcl(
 function allLogs(disk: ServerDisk): readonly LogRuns[] {
   const others = (disk.strange ?? []).flatMap(({ path, reason }): readonly LogRuns[] => {
     const hex = /^log\.([0-9a-f]+)/.exec(fileName(path))?.[1];
-    return hex === undefined
-      ? []
-      : [
-          {
-            path,
-            firstZxid: Number.parseInt(hex, 16),
-            runs: [],
-            end: { kind: "damaged", offset: 0, reason },
-          },
-        ];
+    if (hex === undefined) return [];
+    const end = { kind: "damaged", offset: 0, reason } as const;
+    return [{ path, firstZxid: Number.parseInt(hex, 16), runs: [], end }];
   });
   return [...runsOf(disk), ...others].toSorted((a, b) => a.firstZxid - b.firstZxid);
 }
@@ -194,13 +196,10 @@ function replayLogs(
   after: Zxid,
   { release, maxBufferBytes }: StartConditions,
 ): Zxid | Problem {
-  // No request can be that long by default, so such a record shows that the limit was raised.
-  const isRaised = logs.some(({ oversized = [] }) => oversized.some(({ isSessionEnd }) => !isSessionEnd));
-  const bytesMax =
-    maxBufferBytes === undefined ? (isRaised ? Infinity : recordBytesUsualMax) : 2 * maxBufferBytes;
+  const bytesMax = recordBytesMax(logs, maxBufferBytes);
   let last: Zxid | undefined;
   for (const log of logsAfter(logs, after)) {
-    const { path: file, end, runs, oversized = [] } = log;
+    const { path: file, runs, oversized = [] } = log;
     const long = oversized.find(({ bytes }) => bytes > bytesMax);
     if (long !== undefined)
       return {
@@ -210,36 +209,42 @@ function replayLogs(
         offset: long.offset,
         reason: `a record has ${long.bytes} bytes, and it reads at most ${bytesMax}`,
       };
+
     for (const { from, to } of runs.filter((run) => run.to > after)) {
-      if (
-        last !== undefined &&
-        from > last + 1 &&
-        epochOf(from) === epochOf(last) &&
-        includesChange(release, ["3.9.4"])
-      )
-        return {
-          starts: "no",
-          kind: "hole",
-          file,
-          reason: `${formatLoggedZxid(from)} follows ${formatLoggedZxid(last)}`,
-        };
+      const followsHole = last !== undefined && from > last + 1 && epochOf(from) === epochOf(last);
+      if (followsHole && includesChange(release, ["3.9.4"]))
+        return refuse("hole", file, `${formatLoggedZxid(from)} follows ${formatLoggedZxid(last!)}`);
       last = Math.max(last ?? 0, to);
     }
-    if (end.kind === "clean") continue;
-    const { offset, reason } = end;
-    if (end.kind === "unread") return { starts: "unknown", reason: `${fileName(file)}: ${reason}` };
-    if (end.kind === "torn" && offset === 0) {
-      const isDeleted = log === logs.at(-1) && end.isEmpty === true && includesChange(release, ["3.9.3"]);
-      if (!isDeleted)
-        return {
-          starts: "no",
-          kind: end.behind === undefined ? "empty-log" : "bad-log",
-          file,
-          offset,
-          reason,
-        };
-    } else if (end.kind === "damaged" || (end.length ?? 0) < 0 || (end.length ?? 0) > bytesMax)
-      return { starts: "no", kind: "bad-log", file, offset, reason };
+
+    const deletesIfEmpty = log === logs.at(-1) && includesChange(release, ["3.9.3"]);
+    const problem = checkLogEnd(log, { bytesMax, deletesIfEmpty });
+    if (problem !== undefined) return problem;
   }
   return last ?? after;
+}
+
+/** The longest record that the server reads. */
+function recordBytesMax(logs: readonly LogRuns[], maxBufferBytes: number | undefined): number {
+  // Jute allows an extra size, which equals jute.maxbuffer by default.
+  if (maxBufferBytes !== undefined) return 2 * maxBufferBytes;
+  // No request can be that long by default, so such a record shows that the limit was raised.
+  const isRaised = logs.some(({ oversized = [] }) => oversized.some(({ isSessionEnd }) => !isSessionEnd));
+  return isRaised ? Infinity : recordBytesUsualMax;
+}
+
+/** A server tolerates a torn record, but not a torn file header, a damaged record or an impossible length. */
+function checkLogEnd(
+  { path: file, end }: LogRuns,
+  { bytesMax, deletesIfEmpty }: { readonly bytesMax: number; readonly deletesIfEmpty: boolean },
+): Problem | undefined {
+  if (end.kind === "clean") return undefined;
+  const { offset, reason } = end;
+  if (end.kind === "unread") return { starts: "unknown", reason: `${fileName(file)}: ${reason}` };
+  if (end.kind === "torn" && offset === 0) {
+    if (deletesIfEmpty && end.isEmpty === true) return undefined;
+    return { starts: "no", kind: end.behind === undefined ? "empty-log" : "bad-log", file, offset, reason };
+  }
+  const isBad = end.kind === "damaged" || (end.length ?? 0) < 0 || (end.length ?? 0) > bytesMax;
+  return isBad ? { starts: "no", kind: "bad-log", file, offset, reason } : undefined;
 }

@@ -17,7 +17,7 @@ const byWeight = [
   "zxid-order",
 ];
 
-/** That of the terminal. */
+/** The width of the terminal. */
 const columnsMax = 100;
 
 /** What is wrong, in at most two lines. */

@@ -1,7 +1,7 @@
 import { groupBy } from "../group-by.ts";
 import { type WarningGroup, isAlarming, warningKinds } from "../server-logs/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { doubt, verdictOnProblems } from "./members.ts";
+import { undecidedOn, verdictFromFindings } from "./members.ts";
 import type { GivenServer } from "./server.ts";
 
 /** The warnings of all servers that have the same template and root exception. Times are in ms since 1970. */
@@ -43,12 +43,12 @@ export function explanationFor(
   all: readonly GivenServer[],
 ): (WarningGroup & { readonly server: string }) | undefined {
   const { state, sinceMs = Infinity } = server.log?.facts?.last ?? {};
-  const own = groupsOf(server).filter(({ kind, isUnresolved }) => kind !== "notice" && isUnresolved);
+  const ofServer = groupsOf(server).filter(({ kind, isUnresolved }) => kind !== "notice" && isUnresolved);
   const ofOthers = all
     .filter((other) => other !== server && state === "joins")
     .flatMap(groupsOf)
     .filter(({ kind, isOfQuorum, firstMs = 0 }) => kind === "unusual" && isOfQuorum && firstMs >= sinceMs);
-  return bestFirst([...own, ...ofOthers], (group) => [
+  return bestFirst([...ofServer, ...ofOthers], (group) => [
     group.isSinceStart,
     state === "has failed" && group.isFatal && group.hasException,
     group.isOfQuorum || state !== "joins",
@@ -107,9 +107,9 @@ export function checkWarnings(warnings: readonly EnsembleWarning[], logs: number
     .filter((warning) => warning.isAlarming)
     .slice(0, reportedMax)
     .map(({ servers, quote, count, outages }) =>
-      doubt(servers, { kind: "unusual-warning", details: { servers, quote, count, outages } }),
+      undecidedOn(servers, { kind: "unusual-warning", details: { servers, quote, count, outages } }),
     );
-  return verdictOnProblems(
+  return verdictFromFindings(
     "warnings",
     "Servers log no warnings beyond those of a normal restart.",
     findings,

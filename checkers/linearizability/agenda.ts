@@ -4,10 +4,12 @@ import { UsedSets } from "./used-sets.ts";
 /** Configurations that wait to be expanded. A strategy determines their order. */
 export interface Agenda {
   push(configurations: readonly number[], store: Configurations, used: UsedSets): void;
+  /** The next configuration; -1 if none is left. */
   pop(): number;
 }
 
-export class Stack implements Agenda {
+/** Depth first: the first successor of the last expansion comes next. */
+export class DepthFirstAgenda implements Agenda {
   readonly #stack: number[] = [];
   push(configurations: readonly number[]): void {
     for (let i = configurations.length - 1; i >= 0; i--) this.#stack.push(configurations[i] as number);
@@ -20,7 +22,7 @@ export class Stack implements Agenda {
 /**
  * By level. Within a level, those that used the fewest unanswered operations come first, so that they dominate the others.
  */
-export class Levels implements Agenda {
+export class BreadthFirstAgenda implements Agenda {
   readonly #levels: Map<number, number[][]> = new Map();
   #level: number = 0;
   #pending: number = 0;

@@ -1,15 +1,19 @@
+import { headerWords } from "./row.ts";
 import type { UsedSets } from "./used-sets.ts";
 
 /** The number of configurations with the same level and state that a new one is compared with. */
 const comparedMax = 200;
 
+/** The bits in the result of a comparison: which of the two rows is at least as good as the other. */
+const storedDominates = 1;
+const newDominates = 2;
+
 /**
- * The configurations that a search has visited: rows of [2 * level (+ 1 when committed), state, discharged..., consumed...],
- * each with the multiset of unanswered operations that it used. The bits are those of the open operations: *discharged* ones
- * need not be linearized any more, *consumed* ones can't be. At the same level and state, one configuration dominates
- * another if it has discharged no less, and has consumed and used no more. It can then do everything that the other can.
+ * The configurations that a search has visited: their rows (row.ts), each with the multiset of unanswered
+ * operations that it used. At the same level and state, one configuration dominates another if it has
+ * discharged no less, and has consumed and used no more. It can then do everything that the other can.
  *
- * Parents are kept, to rebuild the linearization.
+ * Parents are kept, to rebuild the linearization. In all tables, -1 stands for no configuration.
  */
 export class Configurations {
   readonly width: number;
@@ -34,7 +38,7 @@ export class Configurations {
   constructor(words: number, used: UsedSets) {
     const capacity = 128;
     this.#words = words;
-    this.width = 2 + 2 * words;
+    this.width = headerWords + 2 * words;
     this.#used = used;
     this.#rows = new Int32Array(capacity * this.width);
     this.#usedOf = new Int32Array(capacity);
@@ -86,12 +90,14 @@ export class Configurations {
     if (this.#all[place] !== -1) return -1;
     const slot = this.#findHead(row);
     if (this.#isRedundant(slot, row, used)) return -1;
+
     if (this.size === this.#parents.length) this.#grow();
     const id = this.size++;
     this.#rows.set(row, id * this.width);
     this.#usedOf[id] = used;
     this.#parents[id] = parent;
     this.#moves[id] = move;
+
     const head = this.#heads[slot] as number;
     this.#next[id] = head;
     this.#heads[slot] = id;
@@ -109,9 +115,10 @@ export class Configurations {
       const after = this.#next[other] as number;
       const others = this.#usedOf[other] as number;
       const order = this.#compareBits(other * this.width, row);
-      if ((order & 1) !== 0 && this.#used.isSubset(others, used)) return true;
-      if ((order & 2) !== 0 && this.#used.isSubset(used, others)) {
+      if ((order & storedDominates) !== 0 && this.#used.isSubset(others, used)) return true;
+      if ((order & newDominates) !== 0 && this.#used.isSubset(used, others)) {
         this.#dominated[other] = 1;
+        // Unlink the dominated configuration. The only one of a list stays, so that the hash slot stays occupied.
         if (before === -1) this.#heads[slot] = after === -1 ? other : after;
         else this.#next[before] = after;
         if (before === -1 && after === -1) return false;
@@ -121,20 +128,19 @@ export class Configurations {
     return false;
   }
 
-  /** Bit 0: the stored row is at least as good; bit 1: the given one is. */
+  /** Compares the bit sets of the row stored at `from` with those of a new row. */
   #compareBits(from: number, row: Int32Array): number {
-    let order = 3;
-    const end = 2 + this.#words;
-    for (let i = 2; i < end; i++) {
-      const [discharged, others] = [row[i] as number, this.#rows[from + i] as number];
-      if ((discharged & ~others) !== 0) order &= 2;
-      if ((others & ~discharged) !== 0) order &= 1;
-      const [consumed, othersConsumed] = [
-        row[i + this.#words] as number,
-        this.#rows[from + i + this.#words] as number,
-      ];
-      if ((othersConsumed & ~consumed) !== 0) order &= 2;
-      if ((consumed & ~othersConsumed) !== 0) order &= 1;
+    let order = storedDominates | newDominates;
+    const end = headerWords + this.#words;
+    for (let i = headerWords; i < end; i++) {
+      const discharged = row[i] as number;
+      const others = this.#rows[from + i] as number;
+      if ((discharged & ~others) !== 0) order &= ~storedDominates;
+      if ((others & ~discharged) !== 0) order &= ~newDominates;
+      const consumed = row[i + this.#words] as number;
+      const othersConsumed = this.#rows[from + i + this.#words] as number;
+      if ((othersConsumed & ~consumed) !== 0) order &= ~storedDominates;
+      if ((consumed & ~othersConsumed) !== 0) order &= ~newDominates;
       if (order === 0) return 0;
     }
     return order;
@@ -213,6 +219,7 @@ function grown(old: Int32Array, length: number): Int32Array {
   return larger;
 }
 
+/** Combines two hashes. The multipliers are the golden ratio and those of MurmurHash3's finalizer. */
 function mix(a: number, b: number): number {
   let hash = Math.imul(a ^ (a >>> 16), 0x9e3779b1) ^ Math.imul(b, 0x85ebca6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);

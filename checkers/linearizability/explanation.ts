@@ -50,9 +50,10 @@ const verifierStepsMax = 300_000;
 export function explain<State>(check: ObjectCheck<State>, finding: ObjectFinding): Explanation {
   const oracle = new Oracle(check.specification, performance.now() + timeMs);
   const { operations, specification } = check;
-  const { earliest, isEarliest } = earliestOf(operations, finding, oracle);
-  const at = operations[earliest] as TimedOperation;
-  const before = upTo(operations, at.return);
+  const { earliest, isEarliest } = findEarliestFailure(operations, finding, oracle);
+  const unexplained = operations[earliest] as TimedOperation;
+  const before = upTo(operations, unexplained.return);
+
   const { kept, isMinimal, from } = minimise(before, earliest, finding.involved ?? [], oracle);
   const minimal = kept.map((index) => operations[index] as TimedOperation);
   const confirmed = confirmFrom(from, minimal, specification);
@@ -60,16 +61,19 @@ export function explain<State>(check: ObjectCheck<State>, finding: ObjectFinding
     (state) => specification.describeState?.(state as State) ?? specification.key(state as State),
   );
   const orders = oracle.longest(before, earliest);
+
   return {
     details: {
-      earliest: callOf(at, specification),
-      others: minimal.filter((other) => other !== at).map((other) => callOf(other, specification)),
+      earliest: referToCall(unexplained, specification),
+      others: minimal
+        .filter((other) => other !== unexplained)
+        .map((other) => referToCall(other, specification)),
       states,
     },
-    earliest: at,
+    earliest: unexplained,
     isEarliest,
     concurrent: operations.filter(
-      (other) => other !== at && other.call < at.return && other.return > at.call,
+      (other) => other !== unexplained && other.call < unexplained.return && other.return > unexplained.call,
     ),
     longest: orders.map((order) =>
       linearizationOf(
@@ -108,7 +112,7 @@ function confirmFrom<State>(
  * The first completion, in order, up to which the operations can't be explained. The decision gives only a hint, because it
  * may have looked ahead, or allowed too much at first.
  */
-function earliestOf(
+function findEarliestFailure(
   operations: readonly TimedOperation[],
   finding: ObjectFinding,
   oracle: Oracle<unknown>,
@@ -126,12 +130,14 @@ function earliestOf(
     if (response === undefined) isEarliest = false;
     return response ?? false;
   };
+
   const hint =
     finding.unexplained === undefined ? byReturn.length - 1 : byReturn.indexOf(finding.unexplained);
-  let [low, high] = [0, byReturn.length - 1];
+  let low = 0;
+  let high = byReturn.length - 1;
   if (fails(hint)) {
     high = hint;
-    // The hint is usually right or close.
+    // The hint is usually right or close, so gallop backwards from it before the binary search.
     for (let step = 1; high > 0; step *= 8) {
       const probe = Math.max(-1, high - step);
       if (fails(probe)) high = probe;
@@ -141,6 +147,7 @@ function earliestOf(
       }
     }
   } else low = Math.min(hint + 1, high);
+
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (fails(middle)) high = middle;
@@ -165,7 +172,10 @@ function linearizationOf<State>(
   return { order, state: states.map(describe).join(" or ") };
 }
 
-function callOf<State>(operation: TimedOperation, specification: SequentialSpecification<State>): NamedCall {
+function referToCall<State>(
+  operation: TimedOperation,
+  specification: SequentialSpecification<State>,
+): NamedCall {
   const { f, argument, result, process, invocation, completion } = operation;
   return {
     call: specification.describeCall?.(operation) ?? { f, argument, result },

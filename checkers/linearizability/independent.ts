@@ -31,17 +31,17 @@ export function splitByIndependentKey(
     const key = keys.get(argument[0]) ?? JSON.stringify(argument[0]);
     if (typeof argument[0] !== "object") keys.set(argument[0], key);
     const response = isTuple(result) ? result : undefined;
-    if (
-      result !== undefined &&
-      (response === undefined || (response[0] !== argument[0] && JSON.stringify(response[0]) !== key))
-    )
-      return undefined;
+    const hasSameKey =
+      response !== undefined && (response[0] === argument[0] || JSON.stringify(response[0]) === key);
+    if (result !== undefined && !hasSameKey) return undefined;
+
+    // Plain values can be pairs too. Only these two forms prove that the first element is a key.
     isCertain ||= withoutArgument.has(f) && argument[1] === null;
     isCertain ||= f === "cas" && isTuple(argument[1]) && !Array.isArray(argument[0]);
-    const own = { ...operation, argument: argument[1] as Json, result: response?.[1] };
+    const unwrapped = { ...operation, argument: argument[1] as Json, result: response?.[1] };
     const others = byKey.get(key);
-    if (others === undefined) byKey.set(key, [own]);
-    else others.push(own);
+    if (others === undefined) byKey.set(key, [unwrapped]);
+    else others.push(unwrapped);
   }
   return isCertain ? byKey : undefined;
 }

@@ -1,6 +1,7 @@
 import { InputError } from "../../model/errors.ts";
 import type { Event, Json, SequentialSpecification, Finding } from "../../model/index.ts";
 import { blameOneOf } from "../blame.ts";
+import { omitUndefined } from "../omit-undefined.ts";
 import { toFinding } from "../guarantee-check.ts";
 import { describeFinding } from "../sentences/index.ts";
 import { worst, type Outcome, type Verdict, type Violation } from "../verdict.ts";
@@ -95,10 +96,10 @@ export function linearizableOperations<State>(
   specification: SequentialSpecification<State>,
   options: LinearizabilityOptions = {},
 ): LinearizabilityVerdict {
-  const objects = objectsOf(operations, specification, options);
+  const objects = splitIntoObjects(operations, specification, options);
   const deadline = performance.now() + (options.timeMs ?? timeMsDefault);
   const findings = decideAll(objects, deadline, options);
-  return verdictOn(objects, findings, specification, operations.length);
+  return buildVerdict(objects, findings, specification, operations.length);
 }
 
 /** The default limits of a check: its time in ms, and the bytes that it may hold. */
@@ -106,17 +107,17 @@ export const timeMsDefault: number = 300_000;
 export const memoryBytesDefault: number = 2 ** 31;
 
 /** One independent object, with its decision. */
-export interface Obj<State> {
+export interface KeyedObject<State> {
   readonly key: string | undefined;
   readonly isIndependent: boolean;
   readonly check: ObjectCheck<State>;
 }
 
-export function objectsOf<State>(
+export function splitIntoObjects<State>(
   operations: readonly TimedOperation[],
   specification: SequentialSpecification<State>,
   options: LinearizabilityOptions,
-): readonly Obj<State>[] {
+): readonly KeyedObject<State>[] {
   const independent =
     options.independentKeys === undefined || options.independentKeys === false
       ? undefined
@@ -130,32 +131,32 @@ export function objectsOf<State>(
   return [...(independent ?? new Map([[undefined, operations]]))].flatMap(([outer, whole]) => {
     refuseUnknownCalls(whole, specification, options.locate);
     const calls = specification.interpret?.(whole) ?? whole;
-    return [...partitioned(calls, specification)].map(([inner, own]) => ({
+    return [...partitioned(calls, specification)].map(([inner, keyOperations]) => ({
       key: outer === undefined || inner === undefined ? (outer ?? inner) : `${outer} ${inner}`,
       isIndependent: outer !== undefined,
-      check: new ObjectCheck(own, specification, useSpecialised),
+      check: new ObjectCheck(keyOperations, specification, useSpecialised),
     }));
   });
 }
 
-export function verdictOn<State>(
-  objects: readonly Obj<State>[],
+export function buildVerdict<State>(
+  objects: readonly KeyedObject<State>[],
   findings: readonly (ObjectFinding | undefined)[],
   specification: SequentialSpecification<State>,
   operations: number,
 ): LinearizabilityVerdict {
   const verdicts = objects.map((object, at) => objectVerdict(object, findings[at]));
-  return verdictOf(specification, verdicts, operations, untestedBy(objects, specification));
+  return combineVerdicts(specification, verdicts, operations, untestedResult(objects, specification));
 }
 
 /** The result to report instead of `holds` if no response could have been wrong. */
-function untestedBy<State>(
-  objects: readonly Obj<State>[],
+function untestedResult<State>(
+  objects: readonly KeyedObject<State>[],
   specification: SequentialSpecification<State>,
 ): Pick<Verdict, "vacuous" | "detail"> | Pick<Verdict, "verdict" | "detail"> | undefined {
-  const isTelling = (operation: TimedOperation): boolean =>
+  const canBeWrong = (operation: TimedOperation): boolean =>
     operation.return !== Infinity && specification.effect?.(operation) === undefined;
-  if (objects.some(({ check }) => check.operations.some(isTelling))) return undefined;
+  if (objects.some(({ check }) => check.operations.some(canBeWrong))) return undefined;
   const operations = objects.flatMap(({ check }) => check.operations);
   if (operations.length === 0) return { vacuous: true, detail: "the history has no operations" };
   const answered = operations.filter((operation) => operation.return !== Infinity);
@@ -177,9 +178,9 @@ function partitioned<State>(
   for (const operation of operations) {
     const key = specification.partition(operation);
     if (key === undefined) return whole;
-    const own = byKey.get(key);
-    if (own === undefined) byKey.set(key, [operation]);
-    else own.push(operation);
+    const keyOperations = byKey.get(key);
+    if (keyOperations === undefined) byKey.set(key, [operation]);
+    else keyOperations.push(operation);
   }
   return byKey;
 }
@@ -187,7 +188,7 @@ function partitioned<State>(
 function refuseUnknownCalls<State>(
   operations: readonly TimedOperation[],
   specification: SequentialSpecification<State>,
-  locate: Locate = (event) => `event ${String(event.index)}`,
+  locate: Locate = (event) => `event ${event.index}`,
 ): void {
   if (specification.refuse === undefined) return;
   for (const operation of operations) {
@@ -207,8 +208,9 @@ function refuseUnknownCalls<State>(
 /** An object's first time slice, in ms. It doubles in each round, so that a hard object does not block the others. */
 const firstTurnMs = 100;
 
+/** Checks the objects in rounds of growing time slices. An object that got no turn has no finding. */
 export function decideAll<State>(
-  objects: readonly Obj<State>[],
+  objects: readonly KeyedObject<State>[],
   deadline: number,
   options: LinearizabilityOptions,
   roundsMax: number = Infinity,
@@ -221,7 +223,7 @@ export function decideAll<State>(
     const undecided: number[] = [];
     for (const at of pending) {
       const turnEnd = performance.now() + firstTurnMs * 2 ** round;
-      const { check } = objects[at] as Obj<State>;
+      const { check } = objects[at] as KeyedObject<State>;
       const finding = check.run({ deadline: Math.min(deadline, turnEnd), bytesMax });
       findings[at] = finding;
       if (finding.verdict === "violated" && options.allKeys !== true) return findings;
@@ -237,7 +239,7 @@ export function decideAll<State>(
 }
 
 function objectVerdict<State>(
-  { key, isIndependent, check }: Obj<State>,
+  { key, isIndependent, check }: KeyedObject<State>,
   finding: ObjectFinding | undefined,
 ): ObjectVerdict {
   const common = {
@@ -264,8 +266,8 @@ function objectVerdict<State>(
   if (finding.verdict === "unknown") {
     const answered = check.operations.filter((operation) => operation.return !== Infinity).length;
     const detail =
-      `${String(finding.ranOut)} ran out after ${String(finding.configurations)} configurations; ` +
-      `explained up to ${String(finding.passed)} of ${String(answered)} completions`;
+      `${String(finding.ranOut)} ran out after ${finding.configurations} configurations; ` +
+      `explained up to ${finding.passed} of ${answered} completions`;
     return { ...common, verdict: "unknown", algorithm, detail };
   }
   const verdict: ObjectVerdict = {
@@ -288,38 +290,54 @@ function withLazy<T extends object, Name extends keyof T>(
 }
 
 function operationsText(count: number): string {
-  return count === 1 ? "1 operation" : `${String(count)} operations`;
+  return count === 1 ? "1 operation" : `${count} operations`;
 }
 
 const keysNamedMax = 20;
 
-function verdictOf<State>(
+/** The part of a verdict's detail that follows the name of the specification. */
+function describeObjects(objects: readonly ObjectVerdict[], operations: number): string {
+  const isIndependent = objects.some((object) => object.isIndependent);
+  const keys = `${objects.length} ${isIndependent ? "independent " : ""}${objects.length === 1 ? "key" : "keys"}`;
+  const describe = ({ key, detail }: ObjectVerdict): string =>
+    key === undefined ? detail : `key ${key}: ${detail}`;
+
+  const [broken, ...others] = objects.filter(({ verdict }) => verdict === "violated");
+  if (broken !== undefined)
+    return `${isIndependent ? `, ${keys}` : ""}: ${describe(broken)}${describeOtherViolations(others)}`;
+
+  const undecided = objects.filter(({ verdict }) => verdict === "unknown");
+  if (undecided[0] !== undefined)
+    return `: ${undecided.length} of ${isIndependent ? keys : objects.length} undecided; ${describe(undecided[0])}`;
+
+  const over = objects.length === 1 && !isIndependent ? "" : ` on ${keys}`;
+  const algorithms = [...new Set(objects.map((object) => object.algorithm))].join(", ");
+  return `: ${operationsText(operations)}${over} can be linearized; the order was found (${algorithms || "nothing to do"}) and verified`;
+}
+
+function describeOtherViolations(others: readonly ObjectVerdict[]): string {
+  if (others.length === 0) return "";
+  const keys = others.slice(0, keysNamedMax).map(({ key }) => key);
+  const more = others.length > keysNamedMax ? ` and ${others.length - keysNamedMax} more` : "";
+  return `; also violated: ${others.length === 1 ? "key" : "keys"} ${keys.join(", ")}${more}`;
+}
+
+function combineVerdicts<State>(
   specification: SequentialSpecification<State>,
   objects: readonly ObjectVerdict[],
   operations: number,
-  untested: ReturnType<typeof untestedBy>,
+  untested: ReturnType<typeof untestedResult>,
 ): LinearizabilityVerdict {
   const outcome = worst(objects.map((object) => object.verdict));
   const violated = objects.filter((object) => object.verdict === "violated");
   const [broken] = violated;
-  const others = violated.slice(1).map(({ key }) => key);
   const undecided = objects.filter((object) => object.verdict === "unknown");
-  const algorithms = [...new Set(objects.map((object) => object.algorithm))].join(", ");
-  const independent = objects.some(({ isIndependent }) => isIndependent) ? "independent " : "";
-  const keys = `${String(objects.length)} ${independent}${objects.length === 1 ? "key" : "keys"}`;
-  const over = objects.length === 1 && independent === "" ? "" : ` on ${keys}`;
-  const named = (object: ObjectVerdict): string => (object.key === undefined ? "" : `key ${object.key}: `);
   const verdict: LinearizabilityVerdict = {
     name: "linearizable",
     meaning:
       "The history is linearizable: some order of the operations explains all responses, and respects real time.",
     verdict: outcome,
-    detail:
-      broken !== undefined
-        ? `${specification.name}${independent === "" ? "" : `, ${keys}`}: ${named(broken)}${broken.detail}${others.length === 0 ? "" : `; also violated: ${others.length === 1 ? "key" : "keys"} ${others.slice(0, keysNamedMax).join(", ")}${others.length > keysNamedMax ? ` and ${others.length - keysNamedMax} more` : ""}`}`
-        : undecided.length > 0
-          ? `${specification.name}: ${String(undecided.length)} of ${independent === "" ? String(objects.length) : keys} undecided; ${named(undecided[0] as ObjectVerdict)}${undecided[0]?.detail ?? ""}`
-          : `${specification.name}: ${operationsText(operations)}${over} can be linearized; the order was found (${algorithms || "nothing to do"}) and verified`,
+    detail: `${specification.name}${describeObjects(objects, operations)}`,
     ...(outcome === "holds" ? untested : {}),
     findings: [],
     coverage: { examined: operationsIn(objects) - operationsIn(undecided), skipped: operationsIn(undecided) },
@@ -332,7 +350,7 @@ function verdictOf<State>(
     objects,
   };
   const withEvidence = withLazy<LinearizabilityVerdict, "evidence">(verdict, "evidence", () => ({
-    objects: objects.map(evidenceOf),
+    objects: objects.map(toEvidence),
   }));
   if (broken === undefined) return withEvidence;
   withLazy(withEvidence, "findings", () => violated.map(findingOf));
@@ -340,34 +358,32 @@ function verdictOf<State>(
 }
 
 /** Operations are given by the index of their invocation. */
-function evidenceOf(object: ObjectVerdict): Json {
-  const indexes = (operations: readonly TimedOperation[]): number[] =>
-    operations.map(({ invocation }) => invocation.index);
-  const { key, verdict, algorithm, operations, detail, explanation } = object;
-  return {
-    ...(key === undefined ? {} : { key }),
+function toEvidence(object: ObjectVerdict): Json {
+  const { key, verdict, algorithm, operations, detail, linearization, explanation } = object;
+  return omitUndefined({
+    key,
     verdict,
     algorithm,
     operations,
     detail,
-    ...(object.linearization === undefined
-      ? {}
-      : { linearization: object.linearization.map(({ index }) => index) }),
-    ...(explanation === undefined
-      ? {}
-      : {
-          explanation: {
-            summary: describeFinding({ kind: "not-linearizable", details: explanation.details }),
-            earliest: explanation.earliest.invocation.index,
-            isEarliest: explanation.isEarliest,
-            concurrent: indexes(explanation.concurrent),
-            longest: explanation.longest.map(({ order, state }) => ({ order: indexes(order), state })),
-            minimal: indexes(explanation.minimal),
-            isMinimal: explanation.isMinimal,
-            from: [...explanation.from],
-            confirmed: explanation.confirmed,
-          },
-        }),
+    linearization: linearization?.map(({ index }) => index),
+    explanation: explanation && explanationToJson(explanation),
+  });
+}
+
+function explanationToJson(explanation: Explanation): Json {
+  const indexes = (operations: readonly TimedOperation[]): number[] =>
+    operations.map(({ invocation }) => invocation.index);
+  return {
+    summary: describeFinding({ kind: "not-linearizable", details: explanation.details }),
+    earliest: explanation.earliest.invocation.index,
+    isEarliest: explanation.isEarliest,
+    concurrent: indexes(explanation.concurrent),
+    longest: explanation.longest.map(({ order, state }) => ({ order: indexes(order), state })),
+    minimal: indexes(explanation.minimal),
+    isMinimal: explanation.isMinimal,
+    from: [...explanation.from],
+    confirmed: explanation.confirmed,
   };
 }
 
@@ -389,18 +405,13 @@ function findingOf(broken: ObjectVerdict): Finding {
 
 function violationOf(broken: ObjectVerdict): Violation {
   const explanation = broken.explanation as Explanation;
+  const events = explanation.minimal.flatMap(({ invocation, completion }) =>
+    completion === undefined ? [invocation] : [invocation, completion],
+  );
   return {
     summary: describeFinding({ kind: "not-linearizable", details: explanation.details }),
     // The parts of a drain share their events.
-    events: [
-      ...new Set(
-        explanation.minimal.flatMap((operation) =>
-          operation.completion === undefined
-            ? [operation.invocation]
-            : [operation.invocation, operation.completion],
-        ),
-      ),
-    ].sort((a, b) => a.index - b.index),
+    events: [...new Set(events)].sort((a, b) => a.index - b.index),
     earliest: explanation.earliest.completion ?? explanation.earliest.invocation,
   };
 }

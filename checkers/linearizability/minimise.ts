@@ -27,9 +27,10 @@ export function minimise<State>(
 ): Minimised {
   const recent = minimiseRecent(operations, earliest, oracle);
   if (recent !== undefined) return recent;
+
   const answered = [...operations.keys()].filter((at) => at !== earliest && isAnswered(operations, at));
   const fails = (kept: readonly number[]): boolean =>
-    oracle.fails(harmlessBut(operations, [earliest, ...kept], oracle)) ?? false;
+    oracle.fails(relaxAllExcept(operations, [earliest, ...kept], oracle)) ?? false;
   const others = involved.filter((at) => at !== earliest);
   const window = failingWindow(answered, others, fails, oracle);
   const from = [oracle.specification.initial];
@@ -69,6 +70,7 @@ function minimiseRecent<State>(
   const { specification } = oracle;
   const ends = operations.map((operation) => operation.return).filter((end) => end !== Infinity);
   ends.sort((a, b) => a - b);
+
   for (let span = 1; ; span *= 2) {
     const level = Math.max(0, ends.length - 1 - span);
     const cut = level === 0 ? -1 : (ends[level - 1] as number);
@@ -76,6 +78,7 @@ function minimiseRecent<State>(
     if (level > 0)
       for (const state of statesByLevel.get(level) ?? []) byKey.set(specification.key(state), state);
     const from = [...byKey.values()];
+
     const recent = [...operations.keys()].filter((at) => (operations[at] as TimedOperation).return > cut);
     const strict = recent.filter(
       (at) => at !== earliest && (operations[at] as TimedOperation).call > cut && isAnswered(operations, at),
@@ -83,7 +86,7 @@ function minimiseRecent<State>(
     const fails = (kept: readonly number[]): boolean => {
       const part = recent.map((at) => operations[at] as TimedOperation);
       const keeps = [earliest, ...kept].map((at) => recent.indexOf(at));
-      return oracle.failsFromAll(harmlessBut(part, keeps, oracle), from) ?? false;
+      return oracle.failsFromAll(relaxAllExcept(part, keeps, oracle), from) ?? false;
     };
     if (from.length <= statesMax && (operations[earliest] as TimedOperation).call > cut && fails(strict)) {
       const kept = fails([]) ? [] : quickXplain([], false, strict, fails);
@@ -118,13 +121,15 @@ function quickXplain(
   if (backgroundGrew && fails(background)) return [];
   if (candidates.length <= 1) return candidates;
   const middle = candidates.length >>> 1;
-  const [older, newer] = [candidates.slice(0, middle), candidates.slice(middle)];
+  const older = candidates.slice(0, middle);
+  const newer = candidates.slice(middle);
   const fromOlder = quickXplain([...background, ...newer], true, older, fails);
   const fromNewer = quickXplain([...background, ...fromOlder], fromOlder.length > 0, newer, fails);
   return [...fromOlder, ...fromNewer];
 }
 
-function harmlessBut<State>(
+/** Drops the other reads, and makes the other writes unanswered. */
+function relaxAllExcept<State>(
   operations: readonly TimedOperation[],
   kept: readonly number[],
   oracle: Oracle<State>,

@@ -1,7 +1,7 @@
 import type { SequentialSpecification } from "../../model/index.ts";
 import type { Outcome } from "../verdict.ts";
 import type { TimedOperation } from "./operations.ts";
-import { problemOf } from "./problem.ts";
+import { buildProblem } from "./problem.ts";
 import { Search } from "./search.ts";
 import type { Budget, SearchResult } from "./strategy.ts";
 import { decideSpecialised, type Algorithm } from "./specialised/index.ts";
@@ -54,7 +54,7 @@ export class ObjectCheck<State> {
     this.#useSpecialised = useSpecialised;
     this.#beginnings = specification
       .beginnings?.(operations)
-      .map((one) => new ObjectCheck(operations, one, useSpecialised));
+      .map((variant) => new ObjectCheck(operations, variant, useSpecialised));
   }
 
   /** Decides within the budget, or returns `unknown`. The next call continues where this one stopped. */
@@ -62,30 +62,30 @@ export class ObjectCheck<State> {
     if (this.#beginnings !== undefined) return this.#runEach(this.#beginnings, budget);
     if (this.#useSpecialised) {
       this.#useSpecialised = false;
-      const finding = this.#specialised();
+      const finding = this.#runSpecialised();
       if (finding !== undefined) return finding;
     }
     this.#prepared ??= this.#prepare();
-    return this.#findingOf(this.#prepared.search.run(budget));
+    return this.#toFinding(this.#prepared.search.run(budget));
   }
 
   /** Gives each check half of the remaining time, and the last one all of it. One linearization is enough. */
   #runEach(checks: readonly ObjectCheck<unknown>[], { deadline, bytesMax }: Budget): ObjectFinding {
-    const left: ObjectCheck<unknown>[] = [];
+    const undecided: ObjectCheck<unknown>[] = [];
     let last: ObjectFinding | undefined;
     for (const [at, check] of checks.entries()) {
       const share = (deadline - performance.now()) / (at === checks.length - 1 ? 1 : 2);
       const finding = check.run({ deadline: performance.now() + share, bytesMax: bytesMax / checks.length });
       if (finding.verdict === "holds") return finding;
-      if (finding.verdict === "unknown") left.push(check);
+      if (finding.verdict === "unknown") undecided.push(check);
       if (finding.verdict === "unknown" || last?.verdict !== "unknown") last = finding;
     }
-    this.#beginnings = left;
+    this.#beginnings = undecided;
     return last as ObjectFinding;
   }
 
   /** The result of a specialised algorithm; undefined if none applies or the verifier rejects its linearization. */
-  #specialised(): ObjectFinding | undefined {
+  #runSpecialised(): ObjectFinding | undefined {
     const decided = decideSpecialised(this.specification, this.operations);
     if (decided === undefined) return undefined;
     const { algorithm, decision } = decided;
@@ -95,11 +95,11 @@ export class ObjectCheck<State> {
   }
 
   #prepare(): Prepared {
-    const { problem, indexes } = problemOf(this.operations, this.specification);
+    const { problem, indexes } = buildProblem(this.operations, this.specification);
     return { search: new Search(problem), indexes };
   }
 
-  #findingOf(result: SearchResult): ObjectFinding {
+  #toFinding(result: SearchResult): ObjectFinding {
     const { indexes, search } = this.#prepared as Prepared;
     const common = { algorithm: searchAlgorithm, configurations: result.configurations };
     if (result.outcome === "holds") {

@@ -23,7 +23,7 @@ export interface TimedOperation {
 /** How an event is named in messages; readers override it with file and line. */
 export type Locate = (event: Event) => string;
 
-const byIndex: Locate = (event) => `event ${String(event.index)}`;
+const byIndex: Locate = (event) => `event ${event.index}`;
 
 /**
  * Pairs invocations with completions. `ok` gives an answered operation, `info` or nothing an unanswered one, `fail` none.
@@ -32,10 +32,10 @@ const byIndex: Locate = (event) => `event ${String(event.index)}`;
  * function differs from the invocation's, and times that are not finite numbers or that decrease.
  */
 export function operationsOf(events: readonly Event[], locate: Locate = byIndex): TimedOperation[] {
-  const ordered = inOrder(events, locate);
-  const ranks = rank(ordered);
+  const ordered = validateTimes(events, locate);
+  const ranks = rankEvents(ordered);
   const open = new Map<number | string, number>();
-  const operations: (Building | undefined)[] = [];
+  const operations: (OpenOperation | undefined)[] = [];
   for (let position = 0; position < ordered.length; position++) {
     const event = ordered[position] as Event;
     if (bystanders.has(event.process)) continue;
@@ -43,19 +43,20 @@ export function operationsOf(events: readonly Event[], locate: Locate = byIndex)
     const pending = open.get(event.process);
     if (event.type === "invoke") {
       if (pending !== undefined && pending !== none)
-        throw twoOpen(event, (operations[pending] as TimedOperation).invocation, locate);
+        throw doubleInvocationError(event, (operations[pending] as TimedOperation).invocation, locate);
       open.set(event.process, operations.length);
-      operations.push(opened(event, at));
+      operations.push(openOperation(event, at));
       continue;
     }
+
     if (pending === undefined || pending === none) {
       // A named process may report something that nobody invoked.
       if (event.type === "info" && typeof event.process === "string") continue;
-      throw withoutInvocation(event, locate);
+      throw missingInvocationError(event, locate);
     }
     open.set(event.process, none);
-    const operation = operations[pending] as Building;
-    if (operation.f !== event.f) throw otherFunction(event, operation.invocation, locate);
+    const operation = operations[pending] as OpenOperation;
+    if (operation.f !== event.f) throw wrongFunctionError(event, operation.invocation, locate);
     if (event.type === "fail") {
       operations[pending] = undefined;
       continue;
@@ -72,9 +73,9 @@ export function operationsOf(events: readonly Event[], locate: Locate = byIndex)
 const none = -1;
 
 /** An operation whose completion has not been read yet. */
-type Building = { -readonly [field in keyof TimedOperation]: TimedOperation[field] };
+type OpenOperation = { -readonly [field in keyof TimedOperation]: TimedOperation[field] };
 
-function opened(event: Event, at: number): Building {
+function openOperation(event: Event, at: number): OpenOperation {
   return {
     process: event.process,
     f: event.f,
@@ -87,18 +88,18 @@ function opened(event: Event, at: number): Building {
   };
 }
 
-function inOrder(events: readonly Event[], locate: Locate): readonly Event[] {
+function validateTimes(events: readonly Event[], locate: Locate): readonly Event[] {
   let last = -Infinity;
   for (const event of events) {
     if (!Number.isFinite(event.time)) {
       throw new InputError(
-        `${locate(event)}: the time ${String(event.time)} is not a number`,
+        `${locate(event)}: the time ${event.time} is not a number`,
         "Give each event its time in nanoseconds.",
       );
     }
     if (event.time < last) {
       throw new InputError(
-        `${locate(event)}: time goes backwards from ${String(last)} to ${String(event.time)}`,
+        `${locate(event)}: time goes backwards from ${last} to ${event.time}`,
         "Events must be in the order of their times; a history merged from several machines needs one clock.",
       );
     }
@@ -108,10 +109,11 @@ function inOrder(events: readonly Event[], locate: Locate): readonly Event[] {
 }
 
 /** Ranks with invocations before completions at equal times; undefined when the given order already is that order. */
-function rank(events: readonly Event[]): Int32Array | undefined {
+function rankEvents(events: readonly Event[]): Int32Array | undefined {
   let inverted = false;
   for (let at = 1; at < events.length && !inverted; at++) {
-    const [before, event] = [events[at - 1] as Event, events[at] as Event];
+    const before = events[at - 1] as Event;
+    const event = events[at] as Event;
     inverted = event.type === "invoke" && before.type !== "invoke" && before.time === event.time;
   }
   if (!inverted) return undefined;
@@ -123,23 +125,23 @@ function rank(events: readonly Event[]): Int32Array | undefined {
   return ranks;
 }
 
-function twoOpen(event: Event, earlier: Event, locate: Locate): InputError {
+function doubleInvocationError(event: Event, earlier: Event, locate: Locate): InputError {
   return new InputError(
-    `${locate(event)}: process ${String(event.process)} invokes ${event.f} while its ${earlier.f} (${locate(earlier)}) is open`,
+    `${locate(event)}: process ${event.process} invokes ${event.f} while its ${earlier.f} (${locate(earlier)}) is open`,
     "A process has one operation at a time; complete the first with ok, fail or info, or give the second another process.",
   );
 }
 
-function withoutInvocation(event: Event, locate: Locate): InputError {
+function missingInvocationError(event: Event, locate: Locate): InputError {
   return new InputError(
-    `${locate(event)}: process ${String(event.process)} completes ${event.f} (${event.type}) without an open invocation`,
+    `${locate(event)}: process ${event.process} completes ${event.f} (${event.type}) without an open invocation`,
     "Each completion needs an earlier invoke of the same process; is the beginning of the history missing?",
   );
 }
 
-function otherFunction(event: Event, invocation: Event, locate: Locate): InputError {
+function wrongFunctionError(event: Event, invocation: Event, locate: Locate): InputError {
   return new InputError(
-    `${locate(event)}: process ${String(event.process)} completes ${event.f}, but it had invoked ${invocation.f} (${locate(invocation)})`,
+    `${locate(event)}: process ${event.process} completes ${event.f}, but it had invoked ${invocation.f} (${locate(invocation)})`,
     "A completion repeats the f of its invocation.",
   );
 }

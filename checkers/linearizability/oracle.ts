@@ -1,6 +1,6 @@
 import type { SequentialSpecification } from "../../model/index.ts";
 import type { TimedOperation } from "./operations.ts";
-import { problemOf } from "./problem.ts";
+import { buildProblem } from "./problem.ts";
 import { Search } from "./search.ts";
 import type { SearchResult } from "./strategy.ts";
 import { decideSpecialised } from "./specialised/index.ts";
@@ -40,7 +40,7 @@ export class Oracle<State> {
     return this.failsFrom(operations, this.specification);
   }
 
-  /** The same, starting from each of some states. */
+  /** Like `fails`, starting from each of some states. */
   failsFromAll(operations: readonly TimedOperation[], states: readonly State[]): boolean | undefined {
     for (const state of states) {
       const response = this.failsFrom(operations, startingAt(this.specification, state));
@@ -93,7 +93,7 @@ export class Oracle<State> {
     specification: SequentialSpecification<State>,
     exact: boolean,
   ): Searched {
-    const { problem, indexes } = problemOf(operations, specification);
+    const { problem, indexes } = buildProblem(operations, specification);
     const deadline = Math.min(this.#deadline, performance.now() + oneQuestionMs);
     const search = new Search(problem, exact);
     const result = search.run({ deadline, bytesMax });

@@ -5,12 +5,12 @@ import type { Event, Json, SequentialSpecification } from "../../model/index.ts"
 import {
   decideAll,
   memoryBytesDefault,
-  objectsOf,
+  splitIntoObjects,
   timeMsDefault,
-  verdictOn,
+  buildVerdict,
   type LinearizabilityOptions,
   type LinearizabilityVerdict,
-  type Obj,
+  type KeyedObject,
 } from "./linearizable.ts";
 import type { ObjectFinding } from "./object-check.ts";
 import { operationsOf, type TimedOperation } from "./operations.ts";
@@ -37,27 +37,27 @@ export async function linearizableInParallel<State>(
 ): Promise<LinearizabilityVerdict> {
   const deadline = performance.now() + (options.timeMs ?? timeMsDefault);
   const operations = operationsOf(events, options.locate);
-  const objects = objectsOf(operations, specification, options);
+  const objects = splitIntoObjects(operations, specification, options);
   const findings = decideAll(objects, deadline, options, 1);
   const ended = options.allKeys !== true && findings.some((finding) => finding?.verdict === "violated");
   const open = ended ? [] : [...objects.keys()].filter((at) => findings[at]?.verdict === "unknown");
   const file = workerFile();
   const workers = Math.min(open.length, availableParallelism());
   if (open.length > 0 && (workers < 2 || file === undefined)) {
-    return verdictOn(objects, decideAll(objects, deadline, options), specification, operations.length);
+    return buildVerdict(objects, decideAll(objects, deadline, options), specification, operations.length);
   }
   if (file !== undefined && open.length > 0) {
     const taskFor = (at: number): WorkerTask => ({
       specification: named.name,
       initial: named.initial,
-      operations: (objects[at] as Obj<State>).check.operations,
+      operations: (objects[at] as KeyedObject<State>).check.operations,
       useSpecialised: options.algorithm !== "search",
       timeMs: Math.max(0, deadline - performance.now()),
       bytesMax: (options.memoryBytes ?? memoryBytesDefault) / workers,
     });
     await decideInWorkers(file, workers, open, taskFor, findings, options.allKeys === true);
   }
-  return verdictOn(objects, findings, specification, operations.length);
+  return buildVerdict(objects, findings, specification, operations.length);
 }
 
 /** The compiled worker: beside this file, or in `dist` when tests run the source. */
@@ -85,7 +85,7 @@ async function decideInWorkers(
       findings[at] = finding;
       if (finding.verdict !== "violated" || allKeys) continue;
       isOver = true;
-      await Promise.all(workers.map((each) => each.terminate()));
+      await Promise.all(workers.map((worker) => worker.terminate()));
     }
   };
   try {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { HistoryBuilder, type SequentialSpecification, casRegister } from "../../model/index.ts";
 import { operationsOf } from "./operations.ts";
-import { type Problem, problemOf } from "./problem.ts";
+import { type Problem, buildProblem } from "./problem.ts";
 import { unwrittenValue } from "./specialised/unwritten.ts";
 import { Usefulness } from "./usefulness.ts";
 
@@ -10,7 +10,7 @@ const { restrictedTo: _, ...register } = casRegister(0);
 const laidOut = <State>(
   { events }: HistoryBuilder,
   specification: SequentialSpecification<State>,
-): Problem<unknown> => problemOf(operationsOf(events), specification).problem;
+): Problem<unknown> => buildProblem(operationsOf(events), specification).problem;
 
 test("answered operations reuse slots, equal unanswered ones form a class, and unanswered reads are left out", () => {
   const history = new HistoryBuilder().invoke(0, "read").invoke(1, "write", 1).invoke(2, "write", 2);

@@ -2,6 +2,15 @@ import type { Call, Json, SequentialSpecification } from "../../model/index.ts";
 import type { TimedOperation } from "./operations.ts";
 import { StateTable } from "./state-table.ts";
 
+/** What a class of calls does to the object (`SequentialSpecification.effect`). */
+export const effects = {
+  none: 0,
+  /** The call is possible in every state. */
+  total: 1,
+  /** The call is possible in every state, and replaces that state completely. */
+  overwrites: 2,
+} as const;
+
 /**
  * One object's operations, laid out for the search.
  *
@@ -19,7 +28,7 @@ export interface Problem<State> {
   readonly classOf: Int32Array;
   readonly slotOf: Int32Array;
   readonly isReadOnly: Uint8Array;
-  /** By class of calls: 1 if possible in every state, 2 if it also overwrites the previous state completely. */
+  /** By class of calls: one of `effects`. */
   readonly effectOf: Uint8Array;
   /** Answered operations open at level L, earliest completion first: `open[openFrom[L]..openFrom[L+1]]`. */
   readonly open: Int32Array;
@@ -49,7 +58,7 @@ export interface NumberedProblem {
 }
 
 /** Lays out operations, which must be in call order. Unanswered reads have no effect and are left out. */
-export function problemOf<State>(
+export function buildProblem<State>(
   all: readonly TimedOperation[],
   specification: SequentialSpecification<State>,
 ): NumberedProblem {
@@ -68,14 +77,19 @@ export function problemOf<State>(
     indexes.push(at);
     classes.push(id);
   }
+
   const smaller =
     specification.restrictedTo?.(operations) ?? (specification as SequentialSpecification<unknown>);
   const classOf = Int32Array.from(classes);
   const isReadOnly = Uint8Array.from(classes, (id) => (readOnlyClass[id] === true ? 1 : 0));
-  const effects = { none: 0, total: 1, overwrites: 2 };
   const effectOf = Uint8Array.from(calls.calls, (call) => effects[specification.effect?.(call) ?? "none"]);
   const isRegister = specification.dataType === "register" || specification.dataType === "cas-register";
-  const layout = layOut(operations, classOf, isReadOnly, (call) => isRegister || effectOf[call] === 2);
+  const layout = layOut(
+    operations,
+    classOf,
+    isReadOnly,
+    (call) => isRegister || effectOf[call] === effects.overwrites,
+  );
   const transitions = new StateTable(smaller, calls.calls);
   return {
     problem: { operations, transitions, classOf, isReadOnly, effectOf, ...layout },
@@ -85,17 +99,14 @@ export function problemOf<State>(
 
 type Layout = Omit<Problem<unknown>, "operations" | "transitions" | "classOf" | "isReadOnly" | "effectOf">;
 
+/** Sweeps over the completions, and records which operations are open at each of them. */
 function layOut(
   operations: readonly TimedOperation[],
   classOf: Int32Array,
   isReadOnly: Uint8Array,
   isInexhaustible: (call: number) => boolean,
 ): Layout {
-  const answered: number[] = [];
-  for (let at = 0; at < operations.length; at++) if (returnOf(operations, at) !== Infinity) answered.push(at);
-  const returning = Int32Array.from(answered).sort(
-    (a, b) => returnOf(operations, a) - returnOf(operations, b),
-  );
+  const returning = sortByReturn(operations);
   const levels = returning.length;
   const slotOf = new Int32Array(operations.length).fill(-1);
   const freeSlots: number[] = [];
@@ -107,20 +118,16 @@ function layOut(
   const unanswered = new Map<number, UnansweredClass & { operations: number[]; levels: number[] }>();
   let current: number[] = [];
   let called = 0;
+
   for (let level = 0; level < levels; level++) {
     const end = returnOf(operations, returning[level] as number);
     for (; called < operations.length && (operations[called] as TimedOperation).call < end; called++) {
       if (returnOf(operations, called) === Infinity) {
         const id = classOf[called] as number;
-        const known = unanswered.get(id) ?? {
-          call: id,
-          operations: [],
-          levels: [],
-          isInexhaustible: isInexhaustible(id),
-        };
-        unanswered.set(id, known);
-        known.operations.push(called);
-        known.levels.push(level);
+        if (!unanswered.has(id))
+          unanswered.set(id, { call: id, operations: [], levels: [], isInexhaustible: isInexhaustible(id) });
+        unanswered.get(id)!.operations.push(called);
+        unanswered.get(id)!.levels.push(level);
         continue;
       }
       slotOf[called] = freeSlots.pop() ?? slots++;
@@ -141,9 +148,16 @@ function layOut(
     openFrom,
     newReads: Int32Array.from(newReads),
     newReadsFrom,
-    words: Math.max(1, (slots + 31) >>> 5),
+    words: Math.max(1, Math.ceil(slots / 32)),
     unanswered: [...unanswered.values()],
   };
+}
+
+/** The indexes of the answered operations, in the order of their completions. */
+function sortByReturn(operations: readonly TimedOperation[]): Int32Array {
+  const answered: number[] = [];
+  for (let at = 0; at < operations.length; at++) if (returnOf(operations, at) !== Infinity) answered.push(at);
+  return Int32Array.from(answered).sort((a, b) => returnOf(operations, a) - returnOf(operations, b));
 }
 
 const returnOf = (operations: readonly TimedOperation[], at: number): number =>

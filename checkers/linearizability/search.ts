@@ -1,6 +1,6 @@
 import type { Problem } from "./problem.ts";
 import { type Budget, type SearchResult, SearchStrategy } from "./strategy.ts";
-import { Stack, Levels } from "./agenda.ts";
+import { DepthFirstAgenda, BreadthFirstAgenda } from "./agenda.ts";
 
 /** The number of configurations that a strategy may expand in its first turn. Each later turn doubles it. */
 const firstTurn = 2_000;
@@ -34,7 +34,7 @@ export class Search {
     this.#counted = new Uint8Array(problem.unanswered.length).fill(1);
     this.#mayAbstract = !exact && problem.unanswered.some(({ isInexhaustible }) => isInexhaustible);
     this.#turn = Math.max(firstTurn, 2 * problem.levels);
-    this.#depthFirst = new SearchStrategy(problem, new Stack(), this.#counted);
+    this.#depthFirst = new SearchStrategy(problem, new DepthFirstAgenda(), this.#counted);
   }
 
   /** Continues the search until it decides or the budget runs out. */
@@ -46,28 +46,28 @@ export class Search {
           ({ isInexhaustible }, i) => (this.#counted[i] = isInexhaustible ? 0 : 1),
         );
         this.#mayAbstract = false;
-        this.#beginAgain();
+        this.#restart();
         continue;
       }
       const { strategy, result } = decision;
       const configurations = this.#configurationsBefore + result.configurations;
       if (result.outcome !== "holds") return { ...result, configurations };
       const overused = strategy.overused();
-      if (overused.length === 0) return { ...result, order: strategy.found(), configurations };
+      if (overused.length === 0) return { ...result, order: strategy.linearization(), configurations };
       for (const used of overused) this.#counted[used] = 1;
-      this.#beginAgain();
+      this.#restart();
     }
   }
 
   /** By level: the states of the configurations visited by the strategy that got deepest. */
   statesByLevel(): ReadonlyMap<number, ReadonlySet<unknown>> {
-    const strategies = [this.#depthFirst, ...(this.#breadthFirst === undefined ? [] : [this.#breadthFirst])];
-    return (strategies.find(({ isExhausted }) => isExhausted) as SearchStrategy<unknown>).statesByLevel();
+    const exhausted = this.#depthFirst.isExhausted ? this.#depthFirst : this.#breadthFirst!;
+    return exhausted.statesByLevel();
   }
 
-  #beginAgain(): void {
+  #restart(): void {
     this.#configurationsBefore += this.#depthFirst.configurations + (this.#breadthFirst?.configurations ?? 0);
-    this.#depthFirst = new SearchStrategy(this.#problem, new Stack(), this.#counted);
+    this.#depthFirst = new SearchStrategy(this.#problem, new DepthFirstAgenda(), this.#counted);
     this.#breadthFirst = undefined;
     this.#turn = firstTurn;
   }
@@ -79,7 +79,7 @@ export class Search {
     for (; ; this.#turn *= 2) {
       const result = this.#depthFirst.run(this.#turn, budget);
       if (result !== undefined) return { strategy: this.#depthFirst, result };
-      this.#breadthFirst ??= new SearchStrategy(this.#problem, new Levels(), this.#counted);
+      this.#breadthFirst ??= new SearchStrategy(this.#problem, new BreadthFirstAgenda(), this.#counted);
       const other = this.#breadthFirst.run(this.#turn, budget);
       if (other !== undefined) return { strategy: this.#breadthFirst, result: other };
       if (this.#mayAbstract) return undefined;

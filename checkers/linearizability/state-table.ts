@@ -60,10 +60,10 @@ export class StateTable<State> {
   }
 
   #compute(state: number, call: number): number {
-    const followers = this.specification.step(this.states[state] as State, this.classes[call] as Call);
-    if (followers.length === 0) return impossible;
-    if (followers.length === 1) return this.stateId(followers[0] as State);
-    const ids = [...new Set(followers.map((follower) => this.stateId(follower)))];
+    const successors = this.specification.step(this.states[state] as State, this.classes[call] as Call);
+    if (successors.length === 0) return impossible;
+    if (successors.length === 1) return this.stateId(successors[0] as State);
+    const ids = [...new Set(successors.map((successor) => this.stateId(successor)))];
     if (ids.length === 1) return ids[0] as number;
     this.#several.push(ids);
     return firstSeveral - (this.#several.length - 1);
@@ -86,20 +86,24 @@ export class StateTable<State> {
   }
 }
 
+/** An entry of a `PairTable` has both keys and the value. The first key is -1 if the entry is empty. */
+const entryWords = 3;
+const initialEntries = 4096;
+
 /** An open-addressing table from pairs of integers to integers; a missing entry reads as `notYetKnown`. */
 class PairTable {
-  #cells: Int32Array = new Int32Array(3 << 12).fill(-1);
-  #mask: number = (1 << 12) - 1;
+  #cells: Int32Array = new Int32Array(entryWords * initialEntries).fill(-1);
+  #mask: number = initialEntries - 1;
   #size: number = 0;
 
   get(a: number, b: number): number {
-    const slot = 3 * this.#slot(a, b);
+    const slot = entryWords * this.#slot(a, b);
     return this.#cells[slot] === -1 ? notYetKnown : (this.#cells[slot + 2] as number);
   }
 
   set(a: number, b: number, value: number): void {
     if (2 * ++this.#size > this.#mask) this.#grow();
-    const slot = 3 * this.#slot(a, b);
+    const slot = entryWords * this.#slot(a, b);
     this.#cells[slot] = a;
     this.#cells[slot + 1] = b;
     this.#cells[slot + 2] = value;
@@ -108,7 +112,10 @@ class PairTable {
   #slot(a: number, b: number): number {
     let slot = (Math.imul(a, 0x9e3779b1) ^ Math.imul(b, 0x85ebca6b)) >>> 0;
     slot = (slot ^ (slot >>> 15)) & this.#mask;
-    while (this.#cells[3 * slot] !== -1 && (this.#cells[3 * slot] !== a || this.#cells[3 * slot + 1] !== b)) {
+    while (
+      this.#cells[entryWords * slot] !== -1 &&
+      (this.#cells[entryWords * slot] !== a || this.#cells[entryWords * slot + 1] !== b)
+    ) {
       slot = (slot + 1) & this.#mask;
     }
     return slot;
@@ -117,11 +124,11 @@ class PairTable {
   #grow(): void {
     const old = this.#cells;
     this.#mask = 2 * this.#mask + 1;
-    this.#cells = new Int32Array(3 * (this.#mask + 1)).fill(-1);
-    for (let slot = 0; slot < old.length; slot += 3) {
+    this.#cells = new Int32Array(entryWords * (this.#mask + 1)).fill(-1);
+    for (let slot = 0; slot < old.length; slot += entryWords) {
       if (old[slot] === -1) continue;
-      const to = 3 * this.#slot(old[slot] as number, old[slot + 1] as number);
-      this.#cells.set(old.subarray(slot, slot + 3), to);
+      const to = entryWords * this.#slot(old[slot] as number, old[slot + 1] as number);
+      this.#cells.set(old.subarray(slot, slot + entryWords), to);
     }
   }
 }

@@ -1,5 +1,17 @@
 import { Configurations } from "./configurations.ts";
-import type { Problem, UnansweredClass } from "./problem.ts";
+import { effects, type Problem, type UnansweredClass } from "./problem.ts";
+import {
+  clearBit,
+  getLevel,
+  getState,
+  hasBit,
+  headerWords,
+  isCommitted,
+  setBit,
+  setCommitted,
+  setLevel,
+  setState,
+} from "./row.ts";
 import { impossible } from "./state-table.ts";
 import { Usefulness } from "./usefulness.ts";
 import { UsedSets } from "./used-sets.ts";
@@ -33,15 +45,14 @@ export type SearchResult =
       readonly configurations: number;
     };
 
+/** A violation shows this many linearizations at most, chosen among this many recent configurations. */
 const longestMax = 4;
+const longestCandidatesMax = 10_000;
+/** The budget is checked once in 256 expansions. */
+const budgetCheckMask = 255;
 
 /** The move of a configuration that passed a completion without linearizing anything. */
-const passed = 0x7fffffff;
-
-/** True if the operation that completes next must be linearized first. The level and this bit share a word. */
-function isCommitted(row: Int32Array): boolean {
-  return ((row[0] as number) & 1) === 1;
-}
+const noMove = 0x7fffffff;
 
 /** While a path is retraced: the operations linearized so far. */
 interface PathReplay {
@@ -52,18 +63,29 @@ interface PathReplay {
   readonly operation: number;
 }
 
+/**
+ * Explores configurations (row.ts) in the order of an agenda, until one has passed all completions.
+ *
+ * A *move* linearizes one operation: an index names an answered operation, and `~i` one of the unanswered
+ * class `i`. After a move, all open reads that fit the new state are linearized too, and the level
+ * advances as far as it can. Only the moves are stored. The linearization is rebuilt by making them again
+ * with a `PathReplay`.
+ */
 export class SearchStrategy<State> {
   readonly #problem: Problem<State>;
   readonly #agenda: Agenda;
   readonly #counted: Uint8Array;
   readonly #used: UsedSets = new UsedSets();
   readonly #store: Configurations;
-  readonly #scratch: Int32Array;
+  /** The successor that is being built. */
+  readonly #successor: Int32Array;
+  /** The configuration that is being expanded. */
   readonly #row: Int32Array;
   /** By class of calls: the last expansion that tried an operation of the class that has yet to happen. */
-  readonly #triedDue: Int32Array;
-  /** The same for operations that need not happen any more, and by state for overwriting operations that led to it. */
-  readonly #triedSpare: Int32Array;
+  readonly #triedRequired: Int32Array;
+  /** Like `#triedRequired`, for optional operations. */
+  readonly #triedOptional: Int32Array;
+  /** By state: the last expansion in which an overwrite led to it. */
   readonly #overwrittenTo: number[] = [];
   readonly #usefulness: Usefulness<State>;
   #expansions: number = 0;
@@ -78,12 +100,12 @@ export class SearchStrategy<State> {
     this.#usefulness = new Usefulness(problem);
     this.#counted = counted;
     this.#store = new Configurations(problem.words, this.#used);
-    this.#scratch = new Int32Array(this.#store.width);
+    this.#successor = new Int32Array(this.#store.width);
     this.#row = new Int32Array(this.#store.width);
-    this.#triedDue = new Int32Array(problem.transitions.classes.length);
-    this.#triedSpare = new Int32Array(problem.transitions.classes.length);
+    this.#triedRequired = new Int32Array(problem.transitions.classes.length);
+    this.#triedOptional = new Int32Array(problem.transitions.classes.length);
     this.#start(undefined);
-    this.#admit(0, -1, 0);
+    this.#storeSuccessor(0, -1, 0);
     agenda.push(this.#successors, this.#store, this.#used);
   }
 
@@ -97,7 +119,7 @@ export class SearchStrategy<State> {
       this.#successors = [];
       this.#expand(configuration);
       this.#agenda.push(this.#successors, this.#store, this.#used);
-      if ((left & 255) === 0) {
+      if ((left & budgetCheckMask) === 0) {
         if (performance.now() > budget.deadline) return this.#gaveUp("time");
         if (this.#store.bytes > budget.bytesMax) return this.#gaveUp("memory");
       }
@@ -109,43 +131,46 @@ export class SearchStrategy<State> {
     const { isReadOnly, open, openFrom } = this.#problem;
     this.#expansions++;
     this.#store.copyRow(configuration, this.#row);
-    const level = (this.#row[0] as number) >> 1;
+    const level = getLevel(this.#row);
     const used = this.#store.used(configuration);
-    if (this.#isReturningSpare(this.#row) && !isCommitted(this.#row)) this.#pass(configuration, used);
+    if (this.#isNextCompletionOptional(this.#row) && !isCommitted(this.#row)) this.#pass(configuration, used);
+
     const end = openFrom[level + 1] as number;
     for (let at = openFrom[level] as number; at < end; at++) {
       const operation = open[at] as number;
       if (
         isReadOnly[operation] === 1 ||
         this.#isConsumed(this.#row, operation) ||
-        this.#isLikeAnEarlierOne(operation)
+        this.#hasTriedEquivalent(operation)
       )
         continue;
       this.#move(configuration, operation, used);
     }
-    const state = this.#row[1] as number;
-    for (const i of this.#usefulness.overwriting(level, state))
-      this.#moveUnanswered(configuration, i, level, used);
-    for (const i of this.#usefulness.changing(state)) this.#moveUnanswered(configuration, i, level, used);
+
+    const state = getState(this.#row);
+    for (const classIndex of this.#usefulness.overwriting(level, state))
+      this.#moveUnanswered(configuration, classIndex, level, used);
+    for (const classIndex of this.#usefulness.changing(state))
+      this.#moveUnanswered(configuration, classIndex, level, used);
   }
 
-  #moveUnanswered(configuration: number, i: number, level: number, used: number): void {
-    const { levels } = this.#problem.unanswered[i] as UnansweredClass;
-    const earliest = this.#counted[i] === 1 ? levels[this.#used.count(used, i)] : levels[0];
-    if (earliest !== undefined && earliest <= level) this.#move(configuration, ~i, used);
+  #moveUnanswered(configuration: number, classIndex: number, level: number, used: number): void {
+    const { levels } = this.#problem.unanswered[classIndex] as UnansweredClass;
+    const earliest = this.#counted[classIndex] === 1 ? levels[this.#used.count(used, classIndex)] : levels[0];
+    if (earliest !== undefined && earliest <= level) this.#move(configuration, ~classIndex, used);
   }
 
   /**
    * Among equal operations, the one that completes first goes first. Any linearization can be rearranged that way, unless
    * that would skip an operation that must still happen in favour of one that need not.
    */
-  #isLikeAnEarlierOne(operation: number): boolean {
+  #hasTriedEquivalent(operation: number): boolean {
     const call = this.#problem.classOf[operation] as number;
     const stamp = this.#expansions;
-    if (this.#triedDue[call] === stamp) return true;
-    const isSpare = this.#isDischarged(this.#row, operation);
-    if (this.#triedSpare[call] === stamp && isSpare) return true;
-    (isSpare ? this.#triedSpare : this.#triedDue)[call] = stamp;
+    if (this.#triedRequired[call] === stamp) return true;
+    const isOptional = this.#isDischarged(this.#row, operation);
+    if (this.#triedOptional[call] === stamp && isOptional) return true;
+    (isOptional ? this.#triedOptional : this.#triedRequired)[call] = stamp;
     return false;
   }
 
@@ -153,21 +178,22 @@ export class SearchStrategy<State> {
   #move(configuration: number, operation: number, used: number): void {
     const { transitions, effectOf } = this.#problem;
     const call = this.#callOf(operation);
-    const code = transitions.next(this.#row[1] as number, call);
+    const code = transitions.next(getState(this.#row), call);
     if (code === impossible) return;
     if (code < 0) {
-      for (const state of transitions.several(code)) this.#reach(configuration, operation, state, used);
+      for (const state of transitions.several(code))
+        this.#addSuccessor(configuration, operation, state, used);
       return;
     }
-    if (effectOf[call] === 2) {
+    if (effectOf[call] === effects.overwrites) {
       // Among operations that overwrite with the same state, try the one that completes first. It makes the others optional.
       if (this.#overwrittenTo[code] === this.#expansions) return;
       this.#overwrittenTo[code] = this.#expansions;
-      const level = (this.#row[0] as number) >> 1;
+      const level = getLevel(this.#row);
       const isReturning = operation === this.#problem.returning[level];
       if (!isReturning && !this.#usefulness.isUseful(code, level)) return;
     }
-    this.#reach(configuration, operation, code, used);
+    this.#addSuccessor(configuration, operation, code, used);
   }
 
   #callOf(operation: number): number {
@@ -175,65 +201,67 @@ export class SearchStrategy<State> {
     return operation >= 0 ? (classOf[operation] as number) : (unanswered[~operation]?.call as number);
   }
 
-  #reach(configuration: number, operation: number, state: number, used: number): void {
+  #addSuccessor(configuration: number, operation: number, state: number, used: number): void {
     // Save an optional operation that changes nothing, unless it overwrites one that has yet to happen.
-    const isSpare = operation < 0 || this.#isDischarged(this.#row, operation);
-    if (isSpare && state === this.#row[1] && !this.#coversUp(operation)) return;
-    this.#scratch.set(this.#row);
+    const isOptional = operation < 0 || this.#isDischarged(this.#row, operation);
+    if (isOptional && state === getState(this.#row) && !this.#overwritesRequired(operation)) return;
+    this.#successor.set(this.#row);
     this.#apply(operation, state, undefined);
     const isCounted = operation < 0 && this.#counted[~operation] === 1;
-    this.#admit(isCounted ? this.#used.add(used, ~operation) : used, configuration, operation);
+    this.#storeSuccessor(isCounted ? this.#used.add(used, ~operation) : used, configuration, operation);
   }
 
-  #admit(used: number, parent: number, move: number): void {
-    const id = this.#store.add(this.#scratch, used, parent, move);
+  #storeSuccessor(used: number, parent: number, move: number): void {
+    const id = this.#store.add(this.#successor, used, parent, move);
     if (id === -1) return;
     this.#successors.push(id);
-    const level = (this.#scratch[0] as number) >> 1;
+    const level = getLevel(this.#successor);
     if (level > this.#deepest) this.#deepest = level;
     if (level === this.#problem.levels) this.#goal = id;
   }
 
   #start(replay: PathReplay | undefined): void {
-    this.#scratch.fill(0);
+    this.#successor.fill(0);
     if (this.#problem.levels === 0) return;
-    this.#readNew(replay);
+    this.#linearizeNewReads(replay);
     this.#advance(replay);
   }
 
   /** True if the operation would overwrite one that has yet to happen. */
-  #coversUp(operation: number): boolean {
+  #overwritesRequired(operation: number): boolean {
     const { open, openFrom, effectOf } = this.#problem;
-    if (effectOf[this.#callOf(operation)] !== 2) return false;
-    const level = (this.#row[0] as number) >> 1;
+    if (effectOf[this.#callOf(operation)] !== effects.overwrites) return false;
+    const level = getLevel(this.#row);
     const end = openFrom[level + 1] as number;
     for (let at = openFrom[level] as number; at < end; at++) {
       const other = open[at] as number;
-      if (effectOf[this.#callOf(other)] !== 0 && !this.#isDischarged(this.#row, other)) return true;
+      if (effectOf[this.#callOf(other)] !== effects.none && !this.#isDischarged(this.#row, other))
+        return true;
     }
     return false;
   }
 
-  /** Fills the scratch row with the configuration that follows when `operation` leads to `state`. */
+  /** Fills the successor's row with the configuration that follows when `operation` leads to `state`. */
   #apply(operation: number, state: number, replay: PathReplay | undefined): void {
     const { open, openFrom, isReadOnly, effectOf, slotOf, words } = this.#problem;
-    const row = this.#scratch;
-    const level = (row[0] as number) >> 1;
+    const row = this.#successor;
+    const level = getLevel(row);
     const end = openFrom[level + 1] as number;
-    if (this.#isReturningSpare(row)) row[0] = (row[0] as number) | 1;
+    if (this.#isNextCompletionOptional(row)) setCommitted(row);
     if (operation >= 0) {
       this.#discharge(operation);
-      this.#setBit(2 + words, slotOf[operation] as number);
+      setBit(row, headerWords + words, slotOf[operation] as number);
     }
-    if (effectOf[this.#callOf(operation)] === 2) {
-      for (let at = openFrom[level] as number; at < end; at++) this.#forget(open[at] as number, replay);
+    if (effectOf[this.#callOf(operation)] === effects.overwrites) {
+      for (let at = openFrom[level] as number; at < end; at++) this.#makeOptional(open[at] as number, replay);
     }
     replay?.order.push(replay.operation);
-    if (row[1] !== state) {
-      row[1] = state;
+
+    if (getState(row) !== state) {
+      setState(row, state);
       for (let at = openFrom[level] as number; at < end; at++) {
         const read = open[at] as number;
-        if (isReadOnly[read] === 1 && !this.#isDischarged(row, read)) this.#read(read, replay);
+        if (isReadOnly[read] === 1 && !this.#isDischarged(row, read)) this.#linearizeRead(read, replay);
       }
     }
     this.#advance(replay);
@@ -242,9 +270,13 @@ export class SearchStrategy<State> {
   /**
    * An operation that is possible in every state can have happened just before it was overwritten, so it becomes optional.
    */
-  #forget(operation: number, replay: PathReplay | undefined): void {
+  #makeOptional(operation: number, replay: PathReplay | undefined): void {
     const { effectOf, classOf } = this.#problem;
-    if (effectOf[classOf[operation] as number] === 0 || this.#isDischarged(this.#scratch, operation)) return;
+    if (
+      effectOf[classOf[operation] as number] === effects.none ||
+      this.#isDischarged(this.#successor, operation)
+    )
+      return;
     this.#discharge(operation);
     if (replay?.later.has(operation) === false) replay.order.push(operation);
   }
@@ -253,76 +285,69 @@ export class SearchStrategy<State> {
    * True if the next operation to complete is already discharged but could still be linearized. Then the search either
    * passes its completion at once, or commits the configuration to linearizing it first.
    */
-  #isReturningSpare(row: Int32Array): boolean {
+  #isNextCompletionOptional(row: Int32Array): boolean {
     const { returning, isReadOnly } = this.#problem;
-    const operation = returning[(row[0] as number) >> 1] as number;
+    const operation = returning[getLevel(row)] as number;
     return (
       isReadOnly[operation] === 0 && this.#isDischarged(row, operation) && !this.#isConsumed(row, operation)
     );
   }
 
   #pass(configuration: number, used: number): void {
-    this.#scratch.set(this.#row);
+    this.#successor.set(this.#row);
     this.#passCompletion(undefined);
     this.#advance(undefined);
-    this.#admit(used, configuration, passed);
+    this.#storeSuccessor(used, configuration, noMove);
   }
 
   /** Passes the completions of operations that are discharged, up to one that still could happen. */
   #advance(replay: PathReplay | undefined): void {
     const { levels, returning } = this.#problem;
-    const row = this.#scratch;
+    const row = this.#successor;
     for (;;) {
-      const level = (row[0] as number) >> 1;
+      const level = getLevel(row);
       if (level === levels || !this.#isDischarged(row, returning[level] as number)) return;
-      if (this.#isReturningSpare(row)) return;
+      if (this.#isNextCompletionOptional(row)) return;
       this.#passCompletion(replay);
     }
   }
 
   #passCompletion(replay: PathReplay | undefined): void {
     const { levels, returning, slotOf, words } = this.#problem;
-    const row = this.#scratch;
-    const level = (row[0] as number) >> 1;
+    const row = this.#successor;
+    const level = getLevel(row);
     const slot = slotOf[returning[level] as number] as number;
-    const [word, mask] = [2 + (slot >>> 5), ~(1 << (slot & 31))];
-    row[word] = (row[word] as number) & mask;
-    row[word + words] = (row[word + words] as number) & mask;
-    row[0] = 2 * (level + 1);
-    if (level + 1 < levels) this.#readNew(replay);
+    clearBit(row, headerWords, slot);
+    clearBit(row, headerWords + words, slot);
+    setLevel(row, level + 1);
+    if (level + 1 < levels) this.#linearizeNewReads(replay);
   }
 
-  #readNew(replay: PathReplay | undefined): void {
+  #linearizeNewReads(replay: PathReplay | undefined): void {
     const { newReads, newReadsFrom } = this.#problem;
-    const level = (this.#scratch[0] as number) >> 1;
+    const level = getLevel(this.#successor);
     const end = newReadsFrom[level + 1] as number;
-    for (let at = newReadsFrom[level] as number; at < end; at++) this.#read(newReads[at] as number, replay);
+    for (let at = newReadsFrom[level] as number; at < end; at++)
+      this.#linearizeRead(newReads[at] as number, replay);
   }
 
-  #read(operation: number, replay: PathReplay | undefined): void {
+  #linearizeRead(operation: number, replay: PathReplay | undefined): void {
     const { transitions, classOf } = this.#problem;
-    if (transitions.next(this.#scratch[1] as number, classOf[operation] as number) === impossible) return;
+    if (transitions.next(getState(this.#successor), classOf[operation] as number) === impossible) return;
     this.#discharge(operation);
     replay?.order.push(operation);
   }
 
   #discharge(operation: number): void {
-    this.#setBit(2, this.#problem.slotOf[operation] as number);
-  }
-
-  #setBit(from: number, slot: number): void {
-    const word = from + (slot >>> 5);
-    this.#scratch[word] = (this.#scratch[word] as number) | (1 << (slot & 31));
+    setBit(this.#successor, headerWords, this.#problem.slotOf[operation] as number);
   }
 
   #isDischarged(row: Int32Array, operation: number): boolean {
-    const slot = this.#problem.slotOf[operation] as number;
-    return (((row[2 + (slot >>> 5)] as number) >>> (slot & 31)) & 1) === 1;
+    return hasBit(row, headerWords, this.#problem.slotOf[operation]!);
   }
 
   #isConsumed(row: Int32Array, operation: number): boolean {
-    const slot = this.#problem.slotOf[operation] as number;
-    return (((row[2 + this.#problem.words + (slot >>> 5)] as number) >>> (slot & 31)) & 1) === 1;
+    return hasBit(row, headerWords + this.#problem.words, this.#problem.slotOf[operation]!);
   }
 
   get configurations(): number {
@@ -330,8 +355,8 @@ export class SearchStrategy<State> {
   }
 
   /** The linearization found. */
-  found(): number[] {
-    return this.#order(this.#goal);
+  linearization(): number[] {
+    return this.#rebuildOrder(this.#goal);
   }
 
   /** The classes of unanswered operations that the linearization found uses more often than they were called by then. */
@@ -357,7 +382,7 @@ export class SearchStrategy<State> {
   }
 
   /** The linearization that led to a configuration. */
-  #order(configuration: number): number[] {
+  #rebuildOrder(configuration: number): number[] {
     const path = this.#path(configuration);
     const later = new Set(path.map((at) => this.#store.move(at)));
     const order: number[] = [];
@@ -365,9 +390,9 @@ export class SearchStrategy<State> {
     this.#start({ order, later, operation: -1 });
     for (const at of path) {
       const move = this.#store.move(at);
-      this.#store.copyRow(this.#store.parent(at), this.#scratch);
-      if (move === passed) {
-        const replay = { order, later, operation: passed };
+      this.#store.copyRow(this.#store.parent(at), this.#successor);
+      if (move === noMove) {
+        const replay = { order, later, operation: noMove };
         this.#passCompletion(replay);
         this.#advance(replay);
         continue;
@@ -409,9 +434,9 @@ export class SearchStrategy<State> {
       if (this.#store.level(id) !== this.#deepest) continue;
       const state = this.#store.state(id);
       if (byState.size >= longestMax && !byState.has(state)) continue;
-      const order = this.#order(id);
+      const order = this.#rebuildOrder(id);
       if (order.length > (byState.get(state)?.length ?? -1)) byState.set(state, order);
-      if (this.#store.size - id > 10_000) break;
+      if (this.#store.size - id > longestCandidatesMax) break;
     }
     return [...byState.values()].sort((a, b) => b.length - a.length);
   }

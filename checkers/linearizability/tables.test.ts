@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "vitest";
-import { Levels } from "./agenda.ts";
+import { BreadthFirstAgenda } from "./agenda.ts";
 import { Configurations } from "./configurations.ts";
 import { Cuts } from "./specialised/cuts.ts";
 import { type Ordering, decideByOrder } from "./specialised/order-search.ts";
@@ -78,7 +78,7 @@ test("a configuration is kept unless an earlier one is at least as good", () => 
 });
 
 test("breadth first means by level, and then by the number of unanswered operations used", () => {
-  const [used, agenda] = [new UsedSets(), new Levels()];
+  const [used, agenda] = [new UsedSets(), new BreadthFirstAgenda()];
   const store = new Configurations(1, used);
   const add = (level: number, set: number): number =>
     store.add(Int32Array.of(2 * level, store.size, 0, 0), set, -1, 0);

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { type Event, HistoryBuilder, keyValue } from "../../model/index.ts";
-import { type LinearizabilityOptions, type Obj, decideAll } from "./linearizable.ts";
+import { type LinearizabilityOptions, type KeyedObject, decideAll } from "./linearizable.ts";
 import { linearizableInParallel } from "./parallel.ts";
 import type { Budget } from "./strategy.ts";
 
@@ -23,7 +23,7 @@ function turnsOf(scripts: readonly string[], options: LinearizabilityOptions, ro
         ? { verdict: "unknown", ranOut: result }
         : { verdict: result };
     };
-    return { check: { run } } as unknown as Obj<unknown>;
+    return { check: { run } } as unknown as KeyedObject<unknown>;
   });
   decideAll(objects, 1000, { memoryBytes: 60, ...options }, roundsMax);
   return turns.join(", ");

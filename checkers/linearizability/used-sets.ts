@@ -4,6 +4,7 @@
  */
 export class UsedSets {
   readonly #members: Int32Array[] = [new Int32Array(0)];
+  /** By multiset: a 32-bit Bloom filter of its members, which refutes most subset tests at once. */
   readonly #signatures: number[] = [0];
   readonly #ids: Map<string, number> = new Map([["", 0]]);
   readonly #added: Map<number, number>[] = [new Map()];

@@ -1,8 +1,7 @@
-import { type Problem, type UnansweredClass } from "./problem.ts";
+import { effects, type Problem, type UnansweredClass } from "./problem.ts";
 import { impossible } from "./state-table.ts";
 
-/** The effect of a call that leads to one state, whatever state it is allowed in. */
-const overwrites = 2;
+const { overwrites } = effects;
 
 /**
  * Finds the states that are worth reaching by an overwrite: those in which an open or unanswered operation that is not
@@ -20,14 +19,16 @@ export class Usefulness<State> {
   readonly #known: number[] = [];
   readonly #states: number[] = [];
   /** The known classes that an unanswered operation could follow, with the first level at which it could. */
-  readonly #followed: { readonly i: number; readonly level: number }[] = [];
+  readonly #followed: { readonly classIndex: number; readonly level: number }[] = [];
   /** By class of calls: those of the first `seen` known classes that enable it. */
   readonly #enabling: { seen: number; readonly list: number[] }[] = [];
 
   constructor(problem: Problem<State>) {
     this.#problem = problem;
     const { unanswered, effectOf } = problem;
-    this.#unknown = [...unanswered.keys()].filter((i) => effectOf[this.#class(i).call] === overwrites);
+    this.#unknown = [...unanswered.keys()].filter(
+      (classIndex) => effectOf[this.#class(classIndex).call] === overwrites,
+    );
   }
 
   /** Unanswered classes, other than those that overwrite, that lead from one state to another. */
@@ -35,8 +36,8 @@ export class Usefulness<State> {
     let changing = this.#changingFrom[state];
     if (changing === undefined) {
       const { unanswered, transitions, effectOf } = this.#problem;
-      changing = [...unanswered.keys()].filter((i) => {
-        const { call } = this.#class(i);
+      changing = [...unanswered.keys()].filter((classIndex) => {
+        const { call } = this.#class(classIndex);
         if (effectOf[call] === overwrites) return false;
         const code = transitions.next(state, call);
         return code !== impossible && code !== state;
@@ -53,7 +54,7 @@ export class Usefulness<State> {
     const known = states.get(state);
     if (known !== undefined) return known;
     const { open, openFrom, transitions, classOf, effectOf } = this.#problem;
-    let isUseful = this.changing(state).some((i) => this.#from(i) <= level);
+    let isUseful = this.changing(state).some((classIndex) => this.#firstLevel(classIndex) <= level);
     const end = openFrom[level + 1] as number;
     for (let at = openFrom[level] as number; at < end && !isUseful; at++) {
       const call = classOf[open[at] as number] as number;
@@ -71,22 +72,23 @@ export class Usefulness<State> {
   overwriting(level: number, state: number): readonly number[] {
     const known = this.#overwriting[level];
     if (known !== undefined) return known;
-    this.#meet(state, level);
+    this.#learnResults(state, level);
     // The specification forbids them in the states seen so far, but may allow them in another.
     const found = new Set<number>();
-    for (const i of this.#unknown) {
-      if (this.#from(i) > level) break;
-      found.add(i);
+    for (const classIndex of this.#unknown) {
+      if (this.#firstLevel(classIndex) > level) break;
+      found.add(classIndex);
     }
-    for (const { i, level: from } of this.#followed) {
-      if (from <= level && this.#from(i) <= level) found.add(i);
+    for (const { classIndex, level: from } of this.#followed) {
+      if (from <= level && this.#firstLevel(classIndex) <= level) found.add(classIndex);
     }
     const { open, openFrom, classOf, effectOf } = this.#problem;
     const end = openFrom[level + 1] as number;
     for (let at = openFrom[level] as number; at < end; at++) {
       const call = classOf[open[at] as number] as number;
       if (effectOf[call] === overwrites) continue;
-      for (const i of this.#enablingOf(call)) if (this.#from(i) <= level) found.add(i);
+      for (const classIndex of this.#enablingOf(call))
+        if (this.#firstLevel(classIndex) <= level) found.add(classIndex);
     }
     const result = found.size === 0 ? none : [...found].sort((a, b) => a - b);
     this.#overwriting[level] = result;
@@ -94,25 +96,25 @@ export class Usefulness<State> {
   }
 
   /** Learns the resulting state of each overwriting class from a state that allows it. */
-  #meet(state: number, level: number): void {
+  #learnResults(state: number, level: number): void {
     const { transitions } = this.#problem;
     const unknown: number[] = [];
-    let met = 0;
+    let examined = 0;
     // They are in the order of their levels.
-    for (; met < this.#unknown.length; met++) {
-      const i = this.#unknown[met] as number;
-      if (this.#from(i) > level) break;
-      const code = transitions.next(state, this.#class(i).call);
+    for (; examined < this.#unknown.length; examined++) {
+      const classIndex = this.#unknown[examined] as number;
+      if (this.#firstLevel(classIndex) > level) break;
+      const code = transitions.next(state, this.#class(classIndex).call);
       if (code < 0) {
-        unknown.push(i);
+        unknown.push(classIndex);
         continue;
       }
-      this.#known.push(i);
+      this.#known.push(classIndex);
       this.#states.push(code);
-      const following = this.changing(code).map((j) => this.#from(j));
-      if (following.length > 0) this.#followed.push({ i, level: Math.min(...following) });
+      const following = this.changing(code).map((j) => this.#firstLevel(j));
+      if (following.length > 0) this.#followed.push({ classIndex, level: Math.min(...following) });
     }
-    if (unknown.length < met) this.#unknown = [...unknown, ...this.#unknown.slice(met)];
+    if (unknown.length < examined) this.#unknown = [...unknown, ...this.#unknown.slice(examined)];
   }
 
   /** The known classes after which a call of a class is possible. */
@@ -127,12 +129,12 @@ export class Usefulness<State> {
   }
 
   /** The first level at which an operation of a class may have happened. */
-  #from(i: number): number {
-    return this.#class(i).levels[0] as number;
+  #firstLevel(classIndex: number): number {
+    return this.#class(classIndex).levels[0] as number;
   }
 
-  #class(i: number): UnansweredClass {
-    return this.#problem.unanswered[i] as UnansweredClass;
+  #class(classIndex: number): UnansweredClass {
+    return this.#problem.unanswered[classIndex] as UnansweredClass;
   }
 }
 

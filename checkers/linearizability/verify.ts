@@ -23,16 +23,16 @@ export function refuteOrder<State>(
   for (const at of order) {
     const operation = operations[at];
     if (operation === undefined || placed[at] === 1)
-      return `operation ${String(at)} does not exist or is listed twice`;
+      return `operation ${at} does not exist or is listed twice`;
     placed[at] = 1;
     if (operation.return < latestCall)
-      return `operation ${String(at)} comes after one that began when it had returned`;
+      return `operation ${at} comes after one that began when it had returned`;
     latestCall = Math.max(latestCall, operation.call);
-    states = following(states, operation, specification);
-    if (states.length === 0) return `operation ${String(at)} is impossible in its place`;
+    states = successorStates(states, operation, specification);
+    if (states.length === 0) return `operation ${at} is impossible in its place`;
   }
   const missing = operations.findIndex((operation, at) => operation.return !== Infinity && placed[at] === 0);
-  return missing === -1 ? undefined : `operation ${String(missing)} was answered and has no place`;
+  return missing === -1 ? undefined : `operation ${missing} was answered and has no place`;
 }
 
 /**
@@ -46,32 +46,33 @@ export function confirmImpossible<State>(
 ): "impossible" | "possible" | "undecided" {
   const refuted = new Set<string>();
   let steps = 0;
-  const left = new Set(operations.keys());
+  const remaining = new Set(operations.keys());
   const canFinish = (states: readonly State[]): boolean | undefined => {
-    const earliest = Math.min(...[...left].map((at) => (operations[at] as VerifiedOperation).return));
+    const earliest = Math.min(...[...remaining].map((at) => (operations[at] as VerifiedOperation).return));
     if (earliest === Infinity) return true;
-    const situation = `${[...left].join(" ")}|${states.map((state) => specification.key(state)).join("|")}`;
+    const situation = `${[...remaining].join(" ")}|${states.map((state) => specification.key(state)).join("|")}`;
     if (refuted.has(situation)) return false;
-    for (const at of [...left]) {
+    for (const at of [...remaining]) {
       const operation = operations[at] as VerifiedOperation;
       if (operation.call > earliest) continue;
       if (++steps > stepsMax) return undefined;
-      const next = following(states, operation, specification);
+      const next = successorStates(states, operation, specification);
       if (next.length === 0) continue;
-      left.delete(at);
+      remaining.delete(at);
       const finished = canFinish(next);
-      left.add(at);
+      remaining.add(at);
       if (finished !== false) return finished;
     }
     refuted.add(situation);
     return false;
   };
   const finished = canFinish([specification.initial]);
-  return finished === undefined ? "undecided" : finished ? "possible" : "impossible";
+  if (finished === undefined) return "undecided";
+  return finished ? "possible" : "impossible";
 }
 
 /** Every state that one of the states may become, each once. */
-function following<State>(
+function successorStates<State>(
   states: readonly State[],
   operation: Call,
   specification: SequentialSpecification<State>,

@@ -24,13 +24,13 @@ export function checkedEvents({ as, only }: HistoryGuarantee, events: readonly E
 }
 
 function checkOf({ name, as, verdict: wanted, initial }: HistoryGuarantee): Checker {
-  const named = namedChecks.find((each) => each.name === as);
+  const named = namedChecks.find((namedCheck) => namedCheck.name === as);
   if (named === undefined) {
     const specification = specificationNamed(as, initial);
     return (events) => linearizable(events, specification);
   }
   return (events) => {
-    const verdicts = remembered(named, events);
+    const verdicts = cachedVerdicts(named, events);
     const found = wanted === undefined ? verdicts[0] : verdicts.find((verdict) => verdict.name === wanted);
     if (found !== undefined) return found;
     const detail = `${as} gives no verdict ${wanted ?? ""} on it`;
@@ -41,7 +41,7 @@ function checkOf({ name, as, verdict: wanted, initial }: HistoryGuarantee): Chec
 /** The verdicts of one pass, for the guarantees that share it. */
 const passes = new WeakMap<NamedCheck, WeakMap<readonly Event[], readonly Verdict[]>>();
 
-function remembered(named: NamedCheck, events: readonly Event[]): readonly Verdict[] {
+function cachedVerdicts(named: NamedCheck, events: readonly Event[]): readonly Verdict[] {
   const known = passes.get(named) ?? new WeakMap<readonly Event[], readonly Verdict[]>();
   passes.set(named, known);
   const verdicts = known.get(events) ?? named.check(events);

@@ -12,7 +12,7 @@ import {
 } from "../../model/index.ts";
 import { buildModel, explore, replay, traceOf, type ExplorationOptions } from "../exploration/index.ts";
 import { exploreHistories, type HistoryExploration } from "./explore-histories.ts";
-import { observer, withGuarantees } from "./tally.ts";
+import { historyObserver, withGuarantees } from "./tally.ts";
 
 function modelOf(parameters: ModelParameters, variant?: string): Model<unknown> {
   return buildModel(zabModel, { parameters, ...(variant === undefined ? {} : { variant }) });
@@ -89,9 +89,9 @@ describe("what is covered", () => {
   it("is every history of every run, as enumerating all paths shows", async () => {
     const model = modelOf({ ...oneRead, servers: 2 });
     const seen = new Set<string>();
-    await explore(model, { observe: observer(model, (events) => seen.add(JSON.stringify(events))) });
+    await explore(model, { observe: historyObserver(model, (events) => seen.add(JSON.stringify(events))) });
     const met = new Set<string>();
-    const look = observer(model, (events) => met.add(JSON.stringify(events)));
+    const look = historyObserver(model, (events) => met.add(JSON.stringify(events)));
     for (const state of everyWay(model)) look(state);
     expect(seen).toEqual(met);
     expect(seen.size).toBeGreaterThan(20);

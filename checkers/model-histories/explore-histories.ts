@@ -10,7 +10,7 @@ import {
 } from "../exploration/index.ts";
 import type { Verdict, Violation } from "../verdict.ts";
 import { checkedEvents, findChecker } from "./checkers.ts";
-import { observer, recordedIn, sought, Tally, type GuaranteeTally } from "./tally.ts";
+import { historyObserver, recordedIn, modelSeeking, Tally, type GuaranteeTally } from "./tally.ts";
 
 /** How much of a model's histories was checked. */
 export type HistoryCoverage =
@@ -68,22 +68,25 @@ export async function exploreHistories(
     throw new InputError(`the model ${model.name} records no history`, "explore it without its histories");
   if ((options.workers ?? 1) > 1)
     throw new InputError(`${options.workers} workers and histories`, "histories are checked by one worker");
+
   const tallies = history.guarantees.map((guarantee) => new Tally(guarantee));
-  const see = (events: readonly Event[]): void => {
+  const addHistory = (events: readonly Event[]): void => {
     for (const tally of tallies) tally.add(events);
   };
-  const explored = await search(model, { ...options, observe: observer(model, see) });
+  const explored = await search(model, { ...options, observe: historyObserver(model, addHistory) });
   const found = tallies.map((tally) => tally.result);
   const coverage = options.resume === undefined ? coverageOf(explored) : "since a checkpoint";
+
   const examples: HistoryExample[] = [];
   for (const tally of tallies) {
     const { violated, anomalous } = tally.result;
-    if (violated > 0) examples.push(...(await exampleOf(model, tally, "violation", options)));
-    if (anomalous > 0) examples.push(...(await exampleOf(model, tally, "anomaly", options)));
+    if (violated > 0) examples.push(...(await findExample(model, tally, "violation", options)));
+    if (anomalous > 0) examples.push(...(await findExample(model, tally, "anomaly", options)));
   }
+
   const guarantees = found.map((tally): Verdict => {
     const { meaning } = tally.guarantee;
-    const verdict = verdictOf(tally, coverage, explored, examples);
+    const verdict = tallyVerdict(tally, coverage, explored, examples);
     return meaning === undefined ? verdict : { ...verdict, meaning };
   });
   const verdicts = [
@@ -102,7 +105,7 @@ function coverageOf({ mode, view, ending }: ExplorationResult): HistoryCoverage 
 }
 
 /** A path to a history that breaks the guarantee or shows its anomaly. A breadth-first search finds the shortest. */
-async function exampleOf(
+async function findExample(
   model: Model<unknown>,
   tally: Tally,
   kind: HistoryExample["kind"],
@@ -114,7 +117,7 @@ async function exampleOf(
     ...options
   }: ExplorationOptions,
 ): Promise<readonly HistoryExample[]> {
-  const broken = sought(model, tally, kind === "violation" ? "violated" : "anomaly");
+  const broken = modelSeeking(model, tally, kind === "violation" ? "violated" : "anomaly");
   const { counterexample } = await explore(broken, { ...options, deadlock: false });
   // None if time ran out before it was found again.
   if (counterexample === null) return [];
@@ -125,7 +128,7 @@ async function exampleOf(
   return [{ guarantee, kind, counterexample, events: checkedEvents(guarantee, events), violation }];
 }
 
-function verdictOf(
+function tallyVerdict(
   tally: GuaranteeTally,
   coverage: HistoryCoverage,
   explored: ExplorationResult,
@@ -141,20 +144,23 @@ function verdictOf(
     ...(anomaly === undefined ? {} : { [anomaly]: anomalous }),
   };
   const names = explored.symmetry ? ", and up to the names of clients" : "";
-  const histories = `${number(checked)} histories (beginnings included${names})`;
+  const histories = `${formatCount(checked)} histories (beginnings included${names})`;
   const known =
     anomalous === 0
       ? ""
-      : `; ${number(anomalous)} of them show the known anomaly ${anomaly ?? ""}, which is not a violation`;
+      : `; ${formatCount(anomalous)} of them show the known anomaly ${anomaly ?? ""}, which is not a violation`;
+
   if (violated > 0) {
-    const example = examples.find((each) => each.guarantee === guarantee && each.kind === "violation");
+    const example = examples.find(
+      (example) => example.guarantee === guarantee && example.kind === "violation",
+    );
     const why = example?.violation === undefined ? "" : `; one of them: ${example.violation.summary}`;
-    const summary = `${number(violated)} of ${histories} break ${name}${why}`;
+    const summary = `${formatCount(violated)} of ${histories} break ${name}${why}`;
     const violation = { events: [], ...example?.violation, summary, isInDetail: false };
     return { name, verdict: "violated", detail: `broken within ${bounds}`, violation, counts };
   }
   if (unknown > 0) {
-    const detail = `its checker could not decide ${number(unknown)} of ${histories}`;
+    const detail = `its checker could not decide ${formatCount(unknown)} of ${histories}`;
     return { name, verdict: "unknown", detail, counts };
   }
   if (coverage !== "every") {
@@ -169,7 +175,7 @@ function verdictOf(
   return { name, verdict: "holds", vacuous: true, detail: `${brief}; ${bounds}`, brief, counts };
 }
 
-function number(value: number): string {
+function formatCount(value: number): string {
   return value.toLocaleString("en");
 }
 

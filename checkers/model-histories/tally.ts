@@ -26,13 +26,13 @@ export interface GuaranteeTally {
 }
 
 /** A check's verdict on a history, in one word. */
-export type Saying = Outcome | "vacuous" | "anomaly";
+export type HistoryOutcome = Outcome | "vacuous" | "anomaly";
 
 /** Checks each history once as it arrives, and counts the results. */
 export class Tally {
   readonly guarantee: HistoryGuarantee;
   readonly #evaluate: Checker;
-  readonly #counts: { [saying in Saying]: number } = {
+  readonly #counts: { [outcome in HistoryOutcome]: number } = {
     holds: 0,
     vacuous: 0,
     violated: 0,
@@ -47,10 +47,10 @@ export class Tally {
   }
 
   add(events: readonly Event[]): void {
-    this.#counts[this.say(events)]++;
+    this.#counts[this.classify(events)]++;
   }
 
-  say(events: readonly Event[]): Saying {
+  classify(events: readonly Event[]): HistoryOutcome {
     const { verdict, vacuous: isVacuous, counts } = this.#evaluate(events);
     if (verdict !== "holds") return verdict;
     const { anomaly } = this.guarantee;
@@ -81,17 +81,17 @@ function isWorthChecking(history: RecordedHistory): boolean {
   return last !== undefined && !last.some(({ type }) => type === "invoke");
 }
 
-/** An observer of states that passes each history to `see` once. */
-export function observer(
+/** An observer of states that passes each history to `visit` once. */
+export function historyObserver(
   model: Model<unknown>,
-  see: (events: readonly Event[]) => void,
+  visit: (events: readonly Event[]) => void,
 ): (now: unknown) => void {
   const seen = new Set<string>();
   return (now) => {
     const recorded = recordedIn(model, now);
     if (!isWorthChecking(recorded)) return;
     const key = canonical(recorded as Value);
-    if (!seen.has(key)) see(eventsOf(recorded));
+    if (!seen.has(key)) visit(eventsOf(recorded));
     seen.add(key);
   };
 }
@@ -101,19 +101,23 @@ export function withGuarantees(model: Model<unknown>): Model<unknown> {
   const guarantees = (model.history?.guarantees ?? []).map((guarantee) => {
     const tally = new Tally(guarantee);
     return historyInvariant(model, guarantee.name, (recorded) => {
-      const saying = tally.say(eventsOf(recorded));
-      return saying === "vacuous" ? vacuous : saying !== "violated";
+      const outcome = tally.classify(eventsOf(recorded));
+      return outcome === "vacuous" ? vacuous : outcome !== "violated";
     });
   });
   return { ...model, invariants: [...(model.invariants ?? []), ...guarantees] };
 }
 
 /** A model whose only invariant fails when a guarantee's checker gives this result for a history. */
-export function sought(model: Model<unknown>, tally: Tally, saying: Saying): Model<unknown> {
+export function modelSeeking(model: Model<unknown>, tally: Tally, outcome: HistoryOutcome): Model<unknown> {
   const { name } = tally.guarantee;
-  const look = historyInvariant(model, name, (recorded) => tally.say(eventsOf(recorded)) !== saying);
+  const invariant = historyInvariant(
+    model,
+    name,
+    (recorded) => tally.classify(eventsOf(recorded)) !== outcome,
+  );
   const { history: _, ...rest } = model;
-  return { ...rest, invariants: [look], stepProperties: [], recoverable: [], temporalProperties: [] };
+  return { ...rest, invariants: [invariant], stepProperties: [], recoverable: [], temporalProperties: [] };
 }
 
 /** The history that a state has recorded. */

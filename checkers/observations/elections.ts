@@ -5,26 +5,32 @@ import { writesOf } from "../zookeeper/history/written.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
 import { type Observation, counted, rowsMax } from "./observation.ts";
 
-const telltale = /lead|elect|latch|controller|master|primary|(?<!b)lock|owner|active/i;
+const electionNames = /lead|elect|latch|controller|master|primary|(?<!b)lock|owner|active/i;
 
 /** Paths that look like elections or locks, except the one that was `checked`. Each row begins with the path. */
 export function observeElections({ answered }: ZookeeperHistory, checked: string | undefined): Observation {
   const found = [...groupBy(answered.flatMap(candidaciesIn), ({ path }) => path)]
-    .filter(([path, own]) => path !== checked && own.some(({ isTelling }) => isTelling))
+    .filter(
+      ([path, candidacies]) =>
+        path !== checked && candidacies.some(({ suggestsElection }) => suggestsElection),
+    )
     .sort(([, a], [, b]) => b.length - a.length);
+
   const updates = answered.flatMap((step) =>
     writesOf(step).flatMap(({ op, path }) =>
       op === "setData" && step.outcome === "ok" ? [{ path, step }] : [],
     ),
   );
   const busiest = [...groupBy(updates, ({ path }) => path)].sort(([, a], [, b]) => b.length - a.length);
-  const rows = found.slice(0, rowsMax).map(([path, own]) => {
-    const sessions = new Set(own.map(({ session }) => session));
+
+  const rows = found.slice(0, rowsMax).map(([path, candidacies]) => {
+    const sessions = new Set(candidacies.map(({ session }) => session));
     const [sibling = "", writes = []] =
       busiest.find(([other]) => other !== path && parentPath(other) === parentPath(path)) ?? [];
     const foreign = writes.filter(({ step }) => step.session.startsWith("0x") && !sessions.has(step.session));
     return [path, sibling, sessions.size, foreign.length] as const;
   });
+
   const [path, sibling, , foreign = 0] = rows[0] ?? [];
   return {
     name: "elections",
@@ -40,7 +46,7 @@ export function observeElections({ answered }: ZookeeperHistory, checked: string
 }
 
 /** The ephemeral znodes that a request creates or shows. Ids and members are such znodes too, but nobody waits for them. */
-function candidaciesIn(step: Step): readonly { path: string; session: string; isTelling: boolean }[] {
+function candidaciesIn(step: Step): readonly { path: string; session: string; suggestsElection: boolean }[] {
   const owner = step.readsTree ? (step.stat?.ephemeralOwner ?? noOwner) : noOwner;
   const isRefused = step.error === "NodeExists";
   const creates = step.outcome === "ok" || isRefused ? writesOf(step) : [];
@@ -49,7 +55,8 @@ function candidaciesIn(step: Step): readonly { path: string; session: string; is
     const isQueued = sequenceNumber(znode) !== undefined;
     const path = isQueued ? parentPath(znode) : znode;
     const waits = isQueued ? step.setsWatches && owner !== step.session : isRefused;
-    const isTelling = waits || telltale.test(nodeName(path)) || telltale.test(nodeName(znode));
-    return { path, session: owner === noOwner ? step.session : owner, isTelling };
+    const suggestsElection =
+      waits || electionNames.test(nodeName(path)) || electionNames.test(nodeName(znode));
+    return { path, session: owner === noOwner ? step.session : owner, suggestsElection };
   });
 }

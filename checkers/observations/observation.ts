@@ -1,3 +1,5 @@
+import { nsPerMs } from "../time-units.ts";
+
 /** Something that an application did, as a sentence and a table. */
 export interface Observation {
   /** "elections", "sessions". */
@@ -11,7 +13,7 @@ export interface Observation {
 export const rowsMax = 200;
 
 /** From ns, with three decimals. */
-export const seconds = (ns: number): number => Math.round(ns / 1e6) / 1000;
+export const seconds = (ns: number): number => Math.round(ns / nsPerMs) / 1000;
 
 /** "1 session", "2 sessions". */
 export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;

@@ -1,6 +1,6 @@
 import { groupBy } from "../group-by.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
-import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
+import type { WatchStep, ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
 import { type Observation, counted, rowsMax, seconds } from "./observation.ts";
 
 /** Each session with its servers, and why it ended. */
@@ -13,44 +13,47 @@ export function observeSessions({
   creates,
 }: ZookeeperHistory): Observation {
   const expired = new Set(
-    sessions.filter(({ what }) => what.f === "session-expired").map(({ what }) => what.session),
+    sessions.filter(({ event }) => event.f === "session-expired").map(({ event }) => event.session),
   );
   const vanished = new Map(
     watches
       .filter(({ type, path }) => type === "NodeDeleted" && !deletedPaths.has(path))
       .map(({ path, index }) => [path, index]),
   );
-  const bereft = new Map(
+  const ephemeralLostAt = new Map(
     creates
       .filter((step) => step.createsEphemeral && vanished.has(step.created))
       .map((step) => [step.session, vanished.get(step.created)!]),
   );
-  const rows = [...groupBy(steps, ({ session }) => session)].map(([session, own]) => {
-    const [first, last] = [own[0]!, own.at(-1)!];
-    const isClosed = own.some(({ op }) => op === "closeSession");
-    const isExpired = expired.has(session) || own.some(({ error }) => error === "SessionExpired");
-    const end = isClosed
-      ? "closed"
-      : isExpired
-        ? "expired"
-        : (bereft.get(session) ?? 0) > last.invokedAt
-          ? "its ephemeral znodes vanished"
-          : "not seen";
-    return [
+
+  const rows = [...groupBy(steps, ({ session }) => session)].map(([session, sessionSteps]) => {
+    const first = sessionSteps[0]!;
+    const last = sessionSteps.at(-1)!;
+    const isClosed = sessionSteps.some(({ op }) => op === "closeSession");
+    const isExpired = expired.has(session) || sessionSteps.some(({ error }) => error === "SessionExpired");
+    let end = "not seen";
+    if (isClosed) end = "closed";
+    else if (isExpired) end = "expired";
+    else if ((ephemeralLostAt.get(session) ?? 0) > last.invokedAt) end = "its ephemeral znodes vanished";
+    return {
       session,
-      [...new Set(own.map(({ server }) => server))].join(", "),
-      own.length,
-      seconds(events.timeAt(first.invokedAt)),
-      seconds(events.timeAt(last.invokedAt)),
+      servers: [...new Set(sessionSteps.map(({ server }) => server))].join(", "),
+      requests: sessionSteps.length,
+      from: seconds(events.timeAt(first.invokedAt)),
+      to: seconds(events.timeAt(last.invokedAt)),
       end,
-    ] as const;
+    };
   });
-  const ends = [...groupBy(rows, (row) => row[5])].map(([end, own]) => `${end} ${own.length}`);
+
+  const ends = [...groupBy(rows, ({ end }) => end)].map(([end, group]) => `${end} ${group.length}`);
   return {
     name: "sessions",
     summary: `${counted(rows.length, "session")} or unnamed connections. Their ends: ${ends.join(", ")}.`,
     columns: ["session", "servers", "requests", "first (s)", "last (s)", "end"],
-    rows: rows.toSorted((a, b) => b[2] - a[2]).slice(0, rowsMax),
+    rows: rows
+      .toSorted((a, b) => b.requests - a.requests)
+      .slice(0, rowsMax)
+      .map(({ session, servers, requests, from, to, end }) => [session, servers, requests, from, to, end]),
   };
 }
 
@@ -60,30 +63,41 @@ const herd = { clients: 2, changes: 5 };
 
 /** The paths at which one change wakes several clients. */
 export function observeHerds({ watches, events }: ZookeeperHistory): Observation {
-  const rows = [...groupBy(watches, ({ type, path }) => `${type} ${path}`).values()]
-    .flatMap((own) => {
-      const zxids = new Set<number>();
-      let [bursts, since, woken] = [0, -Infinity, new Set<string>()];
-      for (const { zxid, index, session } of own) {
-        const time = events.timeAt(index);
-        if (zxid > 0) zxids.add(zxid);
-        else if (time - since > burstNs || woken.has(session))
-          [bursts, since, woken] = [bursts + 1, time, new Set()];
-        woken.add(session);
-      }
-      const changes = zxids.size + bursts;
-      const clients = Math.round((10 * own.length) / changes) / 10;
-      return clients < herd.clients || changes < herd.changes
-        ? []
-        : [[own[0]!.path, own[0]!.type, changes, clients] as const];
+  const herds = [...groupBy(watches, ({ type, path }) => `${type} ${path}`).values()]
+    .map((group) => {
+      const { path, type } = group[0]!;
+      const changes = countChanges(group, events);
+      return { path, type, changes, clients: Math.round((10 * group.length) / changes) / 10 };
     })
-    .sort((a, b) => b[2] * b[3] - a[2] * a[3]);
+    .filter(({ clients, changes }) => clients >= herd.clients && changes >= herd.changes)
+    .sort((a, b) => b.changes * b.clients - a.changes * a.clients);
+  const [largest] = herds;
+  const more = herds.length > 1 ? ` The table has ${herds.length - 1} more of its kind.` : "";
   return {
     name: "herds",
-    summary: `Each change of ${rows[0]?.[0]} wakes ${rows[0]?.[3]} clients on average.${rows.length > 1 ? ` The table has ${rows.length - 1} more of its kind.` : ""}`,
+    summary: `Each change of ${largest?.path} wakes ${largest?.clients} clients on average.${more}`,
     columns: ["znode", "event", "changes", "clients woken by each"],
-    rows: rows.slice(0, rowsMax),
+    rows: herds.slice(0, rowsMax).map(({ path, type, changes, clients }) => [path, type, changes, clients]),
   };
+}
+
+/** The number of changes that caused these watch events, which have the same type and path. */
+function countChanges(watches: readonly WatchStep[], events: ZookeeperHistory["events"]): number {
+  const zxids = new Set<number>();
+  const woken = new Set<string>();
+  let bursts = 0;
+  let burstStartNs = -Infinity;
+  for (const { zxid, index, session } of watches) {
+    const time = events.timeAt(index);
+    if (zxid > 0) zxids.add(zxid);
+    else if (time - burstStartNs > burstNs || woken.has(session)) {
+      bursts++;
+      burstStartNs = time;
+      woken.clear();
+    }
+    woken.add(session);
+  }
+  return zxids.size + bursts;
 }
 
 const busiestMax = 20;
@@ -95,7 +109,7 @@ export function observeLoad({ steps, answered, events }: ZookeeperHistory): read
       .filter(([key]) => key !== "")
       .sort(([, a], [, b]) => b.length - a.length)
       .slice(0, busiestMax)
-      .map(([key, own]) => [key, own.length, own.filter(({ isWrite }) => isWrite).length] as const);
+      .map(([key, group]) => [key, group.length, group.filter(({ isWrite }) => isWrite).length] as const);
     return {
       name,
       summary: `The busiest ${column} is ${rows[0]?.[0]}, with ${rows[0]?.[1]} of ${steps.length} requests.`,
@@ -105,22 +119,22 @@ export function observeLoad({ steps, answered, events }: ZookeeperHistory): read
   };
   const latencies = [...groupBy(answered, ({ op }) => op)]
     .sort(([, a], [, b]) => b.length - a.length)
-    .map(([op, own]) => {
+    .map(([op, group]) => {
       const times = Float64Array.from(
-        own,
+        group,
         ({ invokedAt, completedAt }) => events.timeAt(completedAt) - events.timeAt(invokedAt),
       ).sort();
       const ms = (share: number): number =>
         Math.round(times[Math.ceil(share * times.length) - 1]! / 1e4) / 100;
-      return [op, own.length, ms(0.5), ms(0.99), ms(1)] as const;
+      return [op, group.length, ms(0.5), ms(0.99), ms(1)] as const;
     });
-  const [most] = latencies;
+  const [commonest, , medianMs, p99Ms] = latencies[0] ?? [];
   return [
     busiest("paths", "path", ({ path }) => path.replace(/[^/]*\d{10}$/, "*")),
     busiest("clients", "client", ({ session }) => session),
     {
       name: "latency",
-      summary: `${most?.[0]} took ${most?.[2]} ms in the median, and ${most?.[3]} ms at the 99th percentile.`,
+      summary: `${commonest} took ${medianMs} ms in the median, and ${p99Ms} ms at the 99th percentile.`,
       columns: ["request", "responses", "median (ms)", "p99 (ms)", "longest (ms)"],
       rows: latencies,
     },

@@ -20,19 +20,18 @@ export function readNumber(token: string): number | string | undefined {
   if (whole !== null) {
     const [, sign, decimal, hex, octal, radix, digits] = whole;
     if (token.length > digitsMax) return undefined;
-    const size =
-      decimal !== undefined
-        ? BigInt(decimal)
-        : hex !== undefined
-          ? BigInt(`0x${hex}`)
-          : octal !== undefined
-            ? BigInt(`0o${octal}`)
-            : inRadix(digits as string, Number(radix));
+    let size: bigint | undefined;
+    if (decimal !== undefined) size = BigInt(decimal);
+    else if (hex !== undefined) size = BigInt(`0x${hex}`);
+    else if (octal !== undefined) size = BigInt(`0o${octal}`);
+    else size = inRadix(digits as string, Number(radix));
     return size === undefined ? undefined : exactInteger(sign === "-" ? -size : size);
   }
+
   const [, numerator, denominator] = token.length > digitsMax ? [] : (ratio.exec(token) ?? []);
   if (numerator !== undefined)
-    return reduced(BigInt(numerator.replace("+", "")), BigInt(denominator as string));
+    return reduceRatio(BigInt(numerator.replace("+", "")), BigInt(denominator as string));
+
   const [, decimal, isExact] = float.exec(token) ?? [];
   if (decimal === undefined) return undefined;
   const value = Number(decimal);
@@ -41,8 +40,8 @@ export function readNumber(token: string): number | string | undefined {
     .replaceAll(/\D/g, "")
     .replace(/^0+/, "")
     .replace(/0+$/, "");
-  const isHeld = Number.isFinite(value) && (isExact === "" || significant.length <= exactDigits);
-  return isHeld ? value : decimal;
+  const isRepresentable = Number.isFinite(value) && (isExact === "" || significant.length <= exactDigits);
+  return isRepresentable ? value : decimal;
 }
 
 function inRadix(digits: string, radix: number): bigint | undefined {
@@ -55,10 +54,12 @@ function inRadix(digits: string, radix: number): bigint | undefined {
   return value;
 }
 
-function reduced(numerator: bigint, denominator: bigint): number | string | undefined {
+function reduceRatio(numerator: bigint, denominator: bigint): number | string | undefined {
   if (denominator === 0n) return undefined;
-  let [divisor, rest] = [denominator, numerator < 0n ? -numerator : numerator];
+  let divisor = denominator;
+  let rest = numerator < 0n ? -numerator : numerator;
   while (rest !== 0n) [divisor, rest] = [rest, divisor % rest];
-  const [above, below] = [numerator / divisor, denominator / divisor];
+  const above = numerator / divisor;
+  const below = denominator / divisor;
   return below === 1n ? exactInteger(above) : `${above}/${below}`;
 }

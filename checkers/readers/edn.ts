@@ -1,6 +1,7 @@
 import type { Json } from "../../model/index.ts";
+import { ascii, isWhitespace } from "./characters.ts";
 import { readNumber } from "./edn-numbers.ts";
-import { Texts } from "./texts.ts";
+import { StringPool } from "./texts.ts";
 
 /** Text that is not valid EDN: the message says what was expected, and `at` is the offset in the text. */
 export class EdnError extends Error {
@@ -20,7 +21,7 @@ const depthMax = 200;
  * hold become text (see `readNumber`). Tags and metadata are left out. Forms that Clojure prints but cannot read back
  * (`#object[...]`, `#"regex"`, `#'var`) are accepted, too. Throws EdnError for anything else and for text after the form.
  */
-export function parseEdn(text: string, texts: Texts = new Texts()): Json {
+export function parseEdn(text: string, texts: StringPool = new StringPool()): Json {
   const parser = new Parser(text, texts);
   const value = parser.form(0);
   parser.skip();
@@ -31,7 +32,7 @@ export function parseEdn(text: string, texts: Texts = new Texts()): Json {
 /** The first form of the text, and the offset where it ends. */
 export function parseFirstEdn(
   text: string,
-  texts: Texts = new Texts(),
+  texts: StringPool = new StringPool(),
 ): { readonly value: Json; readonly end: number } {
   const parser = new Parser(text, texts);
   const value = parser.form(0);
@@ -43,7 +44,7 @@ export function parseFirstEdn(
  * a form whose other part must follow (`^{...}`), or a "whole" form, valid or not.
  */
 export function extentOf(text: string): "nothing" | "part" | "whole" {
-  const parser = new Parser(text, new Texts());
+  const parser = new Parser(text, new StringPool());
   try {
     parser.skip();
     if (parser.at >= text.length) return "nothing";
@@ -79,16 +80,13 @@ const isDelimiter: Uint8Array = Uint8Array.from({ length: 128 }, (_, code) =>
 );
 /** Every integer of this many digits is exact as a number. */
 const exactDigits = 15;
-const digit0 = 48;
-const colon = 58;
-const closingBrace = 125;
 
 class Parser {
   readonly #text: string;
-  readonly #texts: Texts;
+  readonly #texts: StringPool;
   at: number = 0;
 
-  constructor(text: string, texts: Texts) {
+  constructor(text: string, texts: StringPool) {
     this.#text = text;
     this.#texts = texts;
   }
@@ -98,9 +96,9 @@ class Parser {
     const text = this.#text;
     while (this.at < text.length) {
       const c = text.charCodeAt(this.at);
-      if (c === 32 || (c >= 9 && c <= 13) || c === 44) this.at++;
-      else if (c === 59) this.#skipLine();
-      else if (c === 35 && text.charCodeAt(this.at + 1) === 95) {
+      if (isWhitespace(c)) this.at++;
+      else if (c === ascii.semicolon) this.#skipLine();
+      else if (c === ascii.hash && text.charCodeAt(this.at + 1) === ascii.underscore) {
         this.at += 2;
         this.form(depth + 1);
       } else return c;
@@ -109,11 +107,10 @@ class Parser {
   }
 
   form(depth: number): Json {
-    if (depth > depthMax)
-      throw new EdnError(`expected at most ${String(depthMax)} forms inside each other`, this.at);
+    if (depth > depthMax) throw new EdnError(`expected at most ${depthMax} forms inside each other`, this.at);
     const code = this.skip(depth);
     if (code === -1) throw new EdnError("expected a form, the text ends", this.at);
-    if (code === colon) return this.#keyword(this.at);
+    if (code === ascii.colon) return this.#keyword(this.at);
     const integer = this.#smallInteger();
     if (integer !== undefined) return integer;
     const c = String.fromCharCode(code);
@@ -152,10 +149,10 @@ class Parser {
   #map(depth: number, namespace?: string): Json {
     const map: { [key: string]: Json } = {};
     this.at++;
-    for (let next = this.skip(depth); next !== closingBrace; next = this.skip(depth)) {
+    for (let next = this.skip(depth); next !== ascii.closeBrace; next = this.skip(depth)) {
       const from = this.at;
-      const key = next === colon ? qualified(this.#keyword(from + 1), namespace) : this.form(depth + 1);
-      if (this.skip(depth) === closingBrace)
+      const key = next === ascii.colon ? qualified(this.#keyword(from + 1), namespace) : this.form(depth + 1);
+      if (this.skip(depth) === ascii.closeBrace)
         throw new EdnError("expected a value for the last key of the map", this.at);
       const name = typeof key === "string" ? key : JSON.stringify(key);
       const value = this.form(depth + 1);
@@ -214,7 +211,7 @@ class Parser {
       this.at += this.#text[this.at] === "\\" ? 2 : 1;
     if (this.at >= this.#text.length)
       throw new EdnError("expected the end of the pattern that begins here", this.#text.length);
-    return this.#texts.own(this.#text.slice(from, this.at++));
+    return this.#texts.intern(this.#text.slice(from, this.at++));
   }
 
   /** #<Thing thing@1f>, as Clojure printed objects before release 1.7. */
@@ -223,7 +220,7 @@ class Parser {
     if (end === -1) throw new EdnError("expected > after #<", this.at);
     const text = this.#text.slice(this.at, end + 1);
     this.at = end + 1;
-    return this.#texts.own(text);
+    return this.#texts.intern(text);
   }
 
   #string(): string {
@@ -242,7 +239,7 @@ class Parser {
       plain = this.at;
     }
     text += this.#text.slice(plain, this.at++);
-    return this.#texts.own(text);
+    return this.#texts.intern(text);
   }
 
   #escape(): string {
@@ -282,7 +279,7 @@ class Parser {
     return this.#text.slice(this.at, this.#skipToken());
   }
 
-  /** Returns where it ends. */
+  /** Returns where the token ends. */
   #skipToken(): number {
     let at = this.at;
     while (at < this.#text.length && !this.#isDelimiterAt(at)) at++;
@@ -293,7 +290,7 @@ class Parser {
   #keyword(from: number): string {
     const colonAt = this.at++;
     if (this.#skipToken() === colonAt + 1) throw new EdnError("expected a name after :", colonAt);
-    return this.#texts.word(this.#text, from, this.at);
+    return this.#texts.internSlice(this.#text, from, this.at);
   }
 
   #isDelimiterAt(at: number): boolean {
@@ -305,18 +302,18 @@ class Parser {
   #smallInteger(): number | undefined {
     const text = this.#text;
     let at = this.at;
-    const isNegative = text.charCodeAt(at) === 45;
+    const isNegative = text.charCodeAt(at) === ascii.minus;
     if (isNegative) at++;
     const from = at;
     let value = 0;
     for (; at < text.length; at++) {
-      const digit = text.charCodeAt(at) - 48;
+      const digit = text.charCodeAt(at) - ascii.zero;
       if (digit < 0 || digit > 9) break;
       value = 10 * value + digit;
     }
     if (at === from || at - from > exactDigits) return undefined;
     // A leading zero introduces octal digits.
-    if (text.charCodeAt(from) === digit0 && at - from > 1) return undefined;
+    if (text.charCodeAt(from) === ascii.zero && at - from > 1) return undefined;
     if (at < text.length && !this.#isDelimiterAt(at)) return undefined;
     this.at = at;
     return isNegative ? -value : value;
@@ -329,7 +326,7 @@ class Parser {
     if (token === "nil" || token === "null") return null;
     if (token === "true") return true;
     if (token === "false") return false;
-    if (!/^[+-]?\d/.test(token)) return this.#texts.own(token);
+    if (!/^[+-]?\d/.test(token)) return this.#texts.intern(token);
     const value = readNumber(token);
     if (value === undefined) throw new EdnError(`expected a number, not ${token.slice(0, 40)}`, from);
     return value;

@@ -8,7 +8,7 @@ import { Lines } from "./lines.ts";
 /** An event before all events are known, sorted and numbered. */
 type Unnumbered = { -readonly [field in keyof Event]: Event[field] };
 
-interface Placed {
+interface LocatedEvent {
   readonly event: Unnumbered;
   /** As written in the file. */
   readonly time: number | string;
@@ -25,7 +25,7 @@ interface Placed {
 export class EtcdReportReader implements HistoryReader {
   #file: string;
   #lines: Lines;
-  readonly #placed: Placed[] = [];
+  readonly #placed: LocatedEvent[] = [];
   readonly #files: Set<string> = new Set();
 
   constructor(file: string) {
@@ -34,24 +34,24 @@ export class EtcdReportReader implements HistoryReader {
   }
 
   write(chunk: Uint8Array): void {
-    this.#lines.write(chunk, (line) => this.#line(line));
+    this.#lines.write(chunk, (line) => this.#readLine(line));
   }
 
   /** Begins another client's file of the same report. */
   nextFile(file: string): void {
-    this.#lines.end((line) => this.#line(line));
+    this.#lines.end((line) => this.#readLine(line));
     this.#file = file;
     this.#lines = new Lines(file);
   }
 
   end(): ParsedHistory {
-    this.#lines.end((line) => this.#line(line));
-    if (this.#placed.length === 0) throw this.#broken(1, "there is no operation; expected etcd's report");
+    this.#lines.end((line) => this.#readLine(line));
+    if (this.#placed.length === 0) throw this.#inputError(1, "there is no operation; expected etcd's report");
     const times = inNanoseconds(this.#placed.map(({ time }) => time));
     this.#placed.forEach(({ event }, at) => (event.time = times[at] as number));
     const placed = this.#placed.sort(inOrder);
     // Clocks that count from 1970 are shifted to start at the first client's first call.
-    const earliest = Math.min(0, (placed[0] as Placed).event.time);
+    const earliest = Math.min(0, (placed[0] as LocatedEvent).event.time);
     placed.forEach(({ event }, index) => {
       event.index = index;
       event.time -= earliest;
@@ -72,47 +72,49 @@ export class EtcdReportReader implements HistoryReader {
       ),
       locate: ({ index }) => {
         const place = placed[index];
-        return place === undefined ? this.#file : `${place.file}:${String(place.line)}`;
+        return place === undefined ? this.#file : `${place.file}:${place.line}`;
       },
     };
   }
 
-  #line(text: string): void {
+  #readLine(text: string): void {
     if (text.trim() === "") return;
     const line = this.#lines.line;
     let parsed: unknown;
     try {
       parsed = parseExactJson(text);
     } catch {
-      throw this.#broken(line, "this is not valid JSON");
+      throw this.#inputError(line, "this is not valid JSON");
     }
     const { ClientId: client, Input: input, Call: call, Output: output, Return: end } = fields(parsed);
     if (typeof client !== "number" || !isTime(call) || !isTime(end)) {
-      throw this.#broken(line, "ClientId, Call or Return is not a number");
+      throw this.#inputError(line, "ClientId, Call or Return is not a number");
     }
+
     const request = fields(input);
     const f = request["Type"];
-    if (typeof f !== "string") throw this.#broken(line, "Input.Type is missing");
+    if (typeof f !== "string") throw this.#inputError(line, "Input.Type is missing");
     const argument = request[f.charAt(0).toUpperCase() + f.slice(1)] as Json | undefined;
     const response = fields(output);
     const isOpen = end === 0 || textOrNone(response["Error"]) !== "";
     // The server refused the request, so nothing happened.
     if (!isOpen && textOrNone(response["ClientError"]) !== "") return;
     if (!isOpen && Number(end) < Number(call))
-      throw this.#broken(line, `time goes backwards: Return ${String(end)} is before Call ${String(call)}`);
+      throw this.#inputError(line, `time goes backwards: Return ${end} is before Call ${call}`);
+
     this.#files.add(this.#file);
-    this.#place(client, call, "invoke", f, withoutZeros(argument ?? null));
-    if (!isOpen) this.#place(client, end, "ok", f, withoutZeros(response as Json));
+    this.#addEvent(client, call, "invoke", f, withoutZeros(argument ?? null));
+    if (!isOpen) this.#addEvent(client, end, "ok", f, withoutZeros(response as Json));
   }
 
-  #place(process: number, time: number | string, type: "invoke" | "ok", f: string, value: Json): void {
+  #addEvent(process: number, time: number | string, type: "invoke" | "ok", f: string, value: Json): void {
     const event: Unnumbered = { index: 0, time: 0, process, type, f, value };
     this.#placed.push({ event, time, file: this.#file, line: this.#lines.line });
   }
 
-  #broken(line: number, what: string): InputError {
+  #inputError(line: number, what: string): InputError {
     return new InputError(
-      `${this.#file}:${String(line)}: ${what}; expected {"ClientId", "Input", "Call", "Output", "Return"}`,
+      `${this.#file}:${line}: ${what}; expected {"ClientId", "Input", "Call", "Output", "Return"}`,
       "give operations.json of etcd's robustness tests, or the directory of the report",
     );
   }
@@ -145,7 +147,7 @@ function lacksRequests(events: readonly Event[], isWhole: boolean): boolean {
   return false;
 }
 
-function inOrder({ event: a }: Placed, { event: b }: Placed): number {
+function inOrder({ event: a }: LocatedEvent, { event: b }: LocatedEvent): number {
   return a.time - b.time || Number(a.type !== "invoke") - Number(b.type !== "invoke");
 }
 

@@ -14,7 +14,7 @@ export interface ForeignEvent extends Evidence {
   readonly value: Json;
 }
 
-type Building = { -readonly [field in keyof Event]: Event[field] };
+type MutableEvent = { -readonly [field in keyof Event]: Event[field] };
 
 /** The location of an event. */
 interface Place {
@@ -38,7 +38,7 @@ const fileOfOneKey = /[/\\]independent[/\\][^/\\]+[/\\]history\.[^/\\]+$/;
  */
 export class EventList {
   readonly #file: string;
-  #events: Building[] = [];
+  #events: MutableEvent[] = [];
   #places: Place[] = [];
 
   constructor(file: string) {
@@ -56,10 +56,10 @@ export class EventList {
     );
     const { process, type, f } = event;
     // With a small integer as its first time, V8 would rebuild each event when it gets the real one.
-    const own = { index: 0, time: Number.NaN, process, type, f, value };
+    const copy = { index: 0, time: Number.NaN, process, type, f, value };
     for (const field in event)
-      if (!(field in own)) Object.assign(own, { [field]: event[field as keyof Evidence] });
-    this.#events.push(own);
+      if (!(field in copy)) Object.assign(copy, { [field]: event[field as keyof Evidence] });
+    this.#events.push(copy);
     this.#places.push(place);
   }
 
@@ -70,18 +70,19 @@ export class EventList {
     const hasIndexes = this.#hasIndexes();
     this.#setTimes(warnings);
     const begunBefore = this.#completeOperations(!hasIndexes || (first as number) > 0, warnings);
-    const countsOn = hasIndexes && (first as number) >= begunBefore;
+    const keepsIndexes = hasIndexes && (first as number) >= begunBefore;
     this.#events.forEach((event, at) => {
-      const own = this.#places[at]?.index;
-      event.index = !countsOn ? at : (own ?? (first as number) - begunBefore + at);
+      const indexInFile = this.#places[at]?.index;
+      event.index = !keepsIndexes ? at : (indexInFile ?? (first as number) - begunBefore + at);
     });
+
     const indexes = this.#events.map(({ index }) => index);
     const lineOf = (index: number): number => this.#places[firstAtLeast(indexes, index)]?.line ?? 0;
-    const locate = ({ index }: Pick<Event, "index">): string => `${this.#file}:${String(lineOf(index))}`;
+    const locate = ({ index }: Pick<Event, "index">): string => `${this.#file}:${lineOf(index)}`;
     const rules = new HistoryRules(locate);
     for (const event of this.#events) if (event.process !== bystander) rules.check(event);
     const isExcerpt =
-      begunBefore > 0 || (countsOn && (first as number) > 0 && !fileOfOneKey.test(this.#file));
+      begunBefore > 0 || (keepsIndexes && (first as number) > 0 && !fileOfOneKey.test(this.#file));
     return {
       format,
       events: this.#events,
@@ -89,7 +90,7 @@ export class EventList {
       isExcerpt,
       ...(begunBefore === 0 ? {} : { begunBefore }),
       locate,
-      ...(countsOn || !this.#hasLineEach() ? {} : { lineOf }),
+      ...(keepsIndexes || !this.#hasLineEach() ? {} : { lineOf }),
     };
   }
 
@@ -109,26 +110,31 @@ export class EventList {
 
   #setTimes(warnings: string[]): void {
     const times = inNanoseconds(this.#places.map(({ time }) => time));
-    let [latest, last, count, line, ties] = [-Infinity, -Infinity, 0, 0, 0];
+    let latest = -Infinity;
+    let last = -Infinity;
+    let backwardJumps = 0;
+    let firstJumpLine = 0;
+    let ties = 0;
     this.#events.forEach((event, at) => {
       const time = times[at] ?? (at === 0 ? 0 : last + 1);
-      if (time < latest && count++ === 0) line = this.#places[at]?.line ?? 0;
+      if (time < latest && backwardJumps++ === 0) firstJumpLine = this.#places[at]?.line ?? 0;
       const isTie = times[at] !== undefined && this.#places[at]?.time === this.#places[at - 1]?.time;
       if (isTie && event.type === "invoke" && this.#events[at - 1]?.type !== "invoke") ties++;
       latest = Math.max(latest, time);
       // A coarse clock gives several events one time; their lines still give their order.
       event.time = last = time <= last ? last + 1 : time;
     });
+
     if (ties > 0) {
-      const what = `invocations that have the time of the response before them: ${String(ties)}`;
+      const what = `invocations that have the time of the response before them: ${ties}`;
       warnings.push(
         `${this.#file}: ${what}; the order of the lines counts, so it must be that of the events`,
       );
     }
-    if (count === 0) return;
-    const more = count > 1 ? ` and ${String(count - 1)} times more` : "";
+    if (backwardJumps === 0) return;
+    const more = backwardJumps > 1 ? ` and ${backwardJumps - 1} times more` : "";
     warnings.push(
-      `${this.#file}:${String(line)}: time goes backwards here${more}; the events are taken in the order of their lines`,
+      `${this.#file}:${firstJumpLine}: time goes backwards here${more}; the events are taken in the order of their lines`,
     );
   }
 
@@ -137,9 +143,11 @@ export class EventList {
    * skipped, because it may report anything.
    */
   #completeOperations(mayBeginLate: boolean, warnings: string[]): number {
-    const [open, seen] = [new Set<number | string>(), new Set<number | string>()];
-    const [begunBefore, stray] = [new Set<number>(), new Set<number>()];
-    const arguments_ = new Map<string, Json>();
+    const open = new Set<number | string>();
+    const seen = new Set<number | string>();
+    const begunBefore = new Set<number>();
+    const stray = new Set<number>();
+    const exampleArguments = new Map<string, Json>();
     this.#events.forEach(({ process, type, f, value }, at) => {
       // Named processes may report something that nobody invoked.
       const isReport = type === "info" && typeof process === "string";
@@ -150,24 +158,25 @@ export class EventList {
       if (type !== "invoke") open.delete(process);
       else {
         open.add(process);
-        if (!arguments_.has(f)) arguments_.set(f, value);
+        if (!exampleArguments.has(f)) exampleArguments.set(f, value);
       }
       seen.add(process);
     });
     if (stray.size > 0) {
-      const what = `${String(stray.size)} info events that complete no operation were left out`;
+      const what = `${stray.size} info events that complete no operation were left out`;
       warnings.push(`${this.#file}: ${what}`);
     }
     if (begunBefore.size > 0) {
-      const what = `${String(begunBefore.size)} operations have no invocation: they count as begun before the first event`;
+      const what = `${begunBefore.size} operations have no invocation: they count as begun before the first event`;
       warnings.push(`${this.#file}: ${what}`);
     }
     if (stray.size + begunBefore.size === 0) return 0;
+
     const isKept = (_: unknown, at: number): boolean => !stray.has(at);
     const time = this.#events[0]?.time ?? 0;
     const invocations = [...begunBefore].map((at) => {
-      const completion = this.#events[at] as Building;
-      return invocationOf(completion, arguments_.get(completion.f), time);
+      const completion = this.#events[at] as MutableEvent;
+      return invocationOf(completion, exampleArguments.get(completion.f), time);
     });
     const places = [...begunBefore].map((at): Place => ({
       ...(this.#places[at] as Place),
@@ -183,7 +192,11 @@ export class EventList {
  * Builds the missing invocation of a completion, modelled on another invocation's argument. A result, such as the value of a
  * read, is not an argument.
  */
-function invocationOf({ process, f, value }: Building, example: Json | undefined, time: number): Building {
+function invocationOf(
+  { process, f, value }: MutableEvent,
+  example: Json | undefined,
+  time: number,
+): MutableEvent {
   const isKeyed =
     Array.isArray(example) && example.length === 2 && example[1] === null && Array.isArray(value);
   const asksForValue = example === undefined ? f === "read" : example === null;

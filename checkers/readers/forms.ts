@@ -1,3 +1,4 @@
+import { ascii, closesCollection, isWhitespace, opensCollection } from "./characters.ts";
 import { extentOf } from "./edn.ts";
 
 /** A top-level form of a file, as text, with the line on which it begins. */
@@ -21,7 +22,7 @@ export class TopForms {
   #inString: boolean = false;
   #startLine: number = 0;
   /** The bracket that closes the vector or list around all forms; "closed" after it. */
-  #around: string | undefined;
+  #outerBracket: string | undefined;
   #formSeen: boolean = false;
 
   /** The characters of the current form. */
@@ -31,20 +32,21 @@ export class TopForms {
 
   /** Whether one vector or list holds all forms. */
   get isList(): boolean {
-    return this.#around !== undefined;
+    return this.#outerBracket !== undefined;
   }
 
   /** What is still open at the end of the file, and the line where it began. */
   get unfinished(): { readonly what: string; readonly line: number } | undefined {
     if (this.#form.length > 0 && extentOf(this.#form) !== "nothing")
       return { what: this.#inString ? "a text" : "a map", line: this.#startLine };
-    return this.#around === "]" || this.#around === ")"
+    return this.#outerBracket === "]" || this.#outerBracket === ")"
       ? { what: "the list of all events", line: 1 }
       : undefined;
   }
 
   /** Takes a line and emits the forms that end on it. Returns any error found between them. */
   line(text: string, number: number, take: (form: TopForm) => void): string | undefined {
+    /** Where the current form begins in this line; -1 between forms. */
     let from = this.#form.length > 0 ? 0 : -1;
     for (let at = 0; at < text.length; at++) {
       if (from !== -1) {
@@ -54,41 +56,41 @@ export class TopForms {
       }
       const c = text.charCodeAt(at);
       if (this.#inString) {
-        if (c === 92) at++;
-        else if (c === 34) this.#inString = false;
+        if (c === ascii.backslash) at++;
+        else if (c === ascii.quote) this.#inString = false;
         continue;
       }
-      if (c === 59) {
+      if (c === ascii.semicolon) {
         // A comment inside a form is left out of its text.
-        if (from !== -1) this.#keep(text.slice(from, at));
-        if (from !== -1) this.#keep("\n");
+        if (from !== -1) this.#append(`${text.slice(from, at)}\n`);
         return undefined;
       }
       if (from === -1) {
-        if (c === 32 || (c >= 9 && c <= 13) || c === 44) continue;
-        const problem = this.#outside(text[at] as string);
+        if (isWhitespace(c)) continue;
+        const problem = this.#checkBetweenForms(text[at] as string);
         if (problem !== undefined) return problem;
-        if (c !== 123 && c !== 35 && c !== 94) continue;
+        if (c !== ascii.openBrace && c !== ascii.hash && c !== ascii.caret) continue;
         from = at;
         this.#startLine = number;
         this.#formSeen = true;
       }
-      if (c === 34) this.#inString = true;
-      else if (c === 92) at++;
-      else if (c === 123 || c === 91 || c === 40) this.#depth++;
-      else if (c === 125 || c === 93 || c === 41) {
+
+      if (c === ascii.quote) this.#inString = true;
+      else if (c === ascii.backslash) at++;
+      else if (opensCollection(c)) this.#depth++;
+      else if (closesCollection(c)) {
         if (--this.#depth > 0) continue;
         this.#depth = 0;
-        this.#keep(text.slice(from, at + 1));
-        from = this.#give(take) ? -1 : at + 1;
+        this.#append(text.slice(from, at + 1));
+        from = this.#emit(take) ? -1 : at + 1;
       }
     }
-    if (from !== -1) this.#keep(`${text.slice(from)}\n`);
+    if (from !== -1) this.#append(`${text.slice(from)}\n`);
     return undefined;
   }
 
   /** Emits the form that has ended. Returns false if only its first part has ended. */
-  #give(take: (form: TopForm) => void): boolean {
+  #emit(take: (form: TopForm) => void): boolean {
     const text = this.#form;
     const extent = prefixed.test(text) ? extentOf(text) : "whole";
     if (extent === "part") return false;
@@ -97,19 +99,19 @@ export class TopForms {
     return true;
   }
 
-  #keep(text: string): void {
+  #append(text: string): void {
     this.#form += text;
   }
 
-  #outside(c: string): string | undefined {
-    if (this.#around === "closed") return `expected nothing after the list of all events, not '${c}'`;
+  #checkBetweenForms(c: string): string | undefined {
+    if (this.#outerBracket === "closed") return `expected nothing after the list of all events, not '${c}'`;
     if (c === "{" || c === "#" || c === "^") return undefined;
-    if ((c === "[" || c === "(") && this.#around === undefined && !this.#formSeen) {
-      this.#around = c === "[" ? "]" : ")";
+    if ((c === "[" || c === "(") && this.#outerBracket === undefined && !this.#formSeen) {
+      this.#outerBracket = c === "[" ? "]" : ")";
       return undefined;
     }
-    if (c === this.#around) {
-      this.#around = "closed";
+    if (c === this.#outerBracket) {
+      this.#outerBracket = "closed";
       return undefined;
     }
     return `expected a map, not '${c}'`;

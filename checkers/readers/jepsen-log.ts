@@ -7,7 +7,7 @@ import { EventList } from "./event-list.ts";
 import type { ParsedHistory, HistoryReader } from "./history-reader.ts";
 import { bracketed, operation, structured } from "./jepsen-log-lines.ts";
 import { Lines } from "./lines.ts";
-import { Texts } from "./texts.ts";
+import { StringPool } from "./texts.ts";
 
 /**
  * Reads what Jepsen prints for people: `history.txt`, and the log, which also contains other lines. There is no clock: the
@@ -18,7 +18,7 @@ export class JepsenLogReader implements HistoryReader {
   readonly #file: string;
   readonly #lines: Lines;
   readonly #list: EventList;
-  readonly #texts: Texts = new Texts();
+  readonly #texts: StringPool = new StringPool();
 
   constructor(file: string) {
     this.#file = file;
@@ -27,14 +27,14 @@ export class JepsenLogReader implements HistoryReader {
   }
 
   write(chunk: Uint8Array): void {
-    this.#lines.write(chunk, (line) => this.#line(line));
+    this.#lines.write(chunk, (line) => this.#readLine(line));
   }
 
   end(): ParsedHistory {
     let unended: number | undefined;
     this.#lines.end((line) => {
       unended = this.#lines.line;
-      this.#line(line);
+      this.#readLine(line);
     });
     if (this.#list.length === 0) {
       throw new InputError(
@@ -45,22 +45,22 @@ export class JepsenLogReader implements HistoryReader {
     const warnings: string[] = [];
     if (unended !== undefined) {
       const what = "the last line has no line feed: if it is cut off, its value and the verdict may be wrong";
-      warnings.push(`${this.#file}:${String(unended)}: ${what}`);
+      warnings.push(`${this.#file}:${unended}: ${what}`);
     }
     return this.#list.end("jepsen-log", warnings);
   }
 
-  #line(coloured: string): void {
+  #readLine(coloured: string): void {
     const text = coloured.includes("\u001B") ? stripVTControlCharacters(coloured) : coloured;
     const match = operation.exec(
       structured.test(text) ? messageOf(text) : (bracketed.exec(text)?.[1] ?? text),
     );
     if (match === null) return;
     const [, name, type, f, rest = ""] = match as unknown as [string, string, EventType, string, string?];
-    const process = /^\d+$/.test(name) ? Number(name) : this.#texts.own(name.replace(/^:/, ""));
-    const isResponse = type === "invoke" || type === "ok";
-    const { value, error } = this.#valueOf(rest, isResponse && typeof process === "number");
-    const event = { process, type: this.#texts.own(type) as EventType, f: this.#texts.own(f), value };
+    const process = /^\d+$/.test(name) ? Number(name) : this.#texts.intern(name.replace(/^:/, ""));
+    const needsValue = type === "invoke" || type === "ok";
+    const { value, error } = this.#parseValue(rest, needsValue && typeof process === "number");
+    const event = { process, type: this.#texts.intern(type) as EventType, f: this.#texts.intern(f), value };
     this.#list.add(error === "" ? event : { ...event, error }, {
       line: this.#lines.line,
       time: undefined,
@@ -69,16 +69,16 @@ export class JepsenLogReader implements HistoryReader {
   }
 
   /** The first form is the value; what follows it is the error. Only some values matter: others may be any text. */
-  #valueOf(text: string, matters: boolean): { readonly value: Json; readonly error: string } {
+  #parseValue(text: string, matters: boolean): { readonly value: Json; readonly error: string } {
     if (text.trim() === "") return { value: null, error: "" };
     try {
       const { value, end } = parseFirstEdn(text, this.#texts);
-      return { value, error: end === text.length ? "" : this.#texts.own(text.slice(end).trim()) };
+      return { value, error: end === text.length ? "" : this.#texts.intern(text.slice(end).trim()) };
     } catch (error) {
       if (!(error instanceof EdnError)) throw error;
-      if (!matters) return { value: this.#texts.own(text), error: "" };
+      if (!matters) return { value: this.#texts.intern(text), error: "" };
       throw new InputError(
-        `${this.#file}:${String(this.#lines.line)}: the value ${text.slice(0, 60)} is not valid EDN: ${error.message}`,
+        `${this.#file}:${this.#lines.line}: the value ${text.slice(0, 60)} is not valid EDN: ${error.message}`,
         "is the log cut off or edited? leave this line out, or repair it",
       );
     }

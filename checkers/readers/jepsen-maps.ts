@@ -1,12 +1,13 @@
 import { InputError } from "../../model/errors.ts";
 import { isStat, parseExactJson } from "../../model/history/index.ts";
 import { type EventType, type Evidence, type Json, isRecord } from "../../model/index.ts";
+import { omitUndefined } from "../omit-undefined.ts";
 import { EdnError, parseEdn } from "./edn.ts";
 import { EventList } from "./event-list.ts";
 import { TopForms, type TopForm } from "./forms.ts";
 import { textBytesMax, type ParsedHistory, type HistoryReader } from "./history-reader.ts";
 import { Lines } from "./lines.ts";
-import { Texts } from "./texts.ts";
+import { StringPool } from "./texts.ts";
 
 type Fields = { readonly [name: string]: Json };
 
@@ -27,7 +28,7 @@ export class JepsenMapsReader implements HistoryReader {
   readonly #lines: Lines;
   readonly #forms: TopForms = new TopForms();
   readonly #list: EventList;
-  readonly #texts: Texts = new Texts();
+  readonly #texts: StringPool = new StringPool();
 
   constructor(file: string, format: keyof typeof notation) {
     this.#file = file;
@@ -37,11 +38,11 @@ export class JepsenMapsReader implements HistoryReader {
   }
 
   write(chunk: Uint8Array): void {
-    this.#lines.write(chunk, (line) => this.#line(line));
+    this.#lines.write(chunk, (line) => this.#readLine(line));
   }
 
   end(): ParsedHistory {
-    this.#lines.end((line) => this.#line(line));
+    this.#lines.end((line) => this.#readLine(line));
     const { unfinished } = this.#forms;
     const warnings: string[] = [];
     if (unfinished !== undefined) {
@@ -49,73 +50,76 @@ export class JepsenMapsReader implements HistoryReader {
       // A program that writes one event on each line may have been cut off in the last one.
       const isLastLine = unfinished.line === this.#lines.line && !this.#forms.isList;
       const isTorn = this.#format === "jepsen-json" && isLastLine && this.#list.length > 0;
-      if (!isTorn) throw this.#broken(unfinished.line, `${what}; expected its end`);
-      warnings.push(`${this.#file}:${String(unfinished.line)}: ${what}; it was left out`);
+      if (!isTorn) throw this.#inputError(unfinished.line, `${what}; expected its end`);
+      warnings.push(`${this.#file}:${unfinished.line}: ${what}; it was left out`);
     }
     if (this.#list.length === 0)
-      throw this.#broken(1, `there is no event; expected a history in ${notation[this.#format].name}`);
+      throw this.#inputError(1, `there is no event; expected a history in ${notation[this.#format].name}`);
     return this.#list.end(this.#format, warnings);
   }
 
-  #line(text: string): void {
-    const problem = this.#forms.line(text, this.#lines.line, (form) => this.#form(form));
-    if (problem !== undefined) throw this.#broken(this.#lines.line, `${problem}; ${this.#expected()}`);
+  #readLine(text: string): void {
+    const problem = this.#forms.line(text, this.#lines.line, (form) => this.#readForm(form));
+    if (problem !== undefined) throw this.#inputError(this.#lines.line, `${problem}; ${this.#expected()}`);
     if (this.#forms.pending > textBytesMax) {
-      throw this.#broken(this.#lines.line, `an event is longer than ${String(textBytesMax)} bytes`);
+      throw this.#inputError(this.#lines.line, `an event is longer than ${textBytesMax} bytes`);
     }
   }
 
-  #form({ text, line }: TopForm): void {
+  #readForm({ text, line }: TopForm): void {
     const parsed = this.#parse(text, line);
-    if (!isRecord(parsed)) throw this.#broken(line, this.#expected());
+    if (!isRecord(parsed)) throw this.#inputError(line, this.#expected());
     const map = withoutNamespace(parsed as Fields);
     const history = map["type"] === undefined ? historyIn(map) : undefined;
-    if (history === undefined) return this.#event(map, line);
-    for (const event of history) this.#event(withoutNamespace(event), line);
+    if (history === undefined) return this.#addEvent(map, line);
+    for (const event of history) this.#addEvent(withoutNamespace(event), line);
   }
 
   #parse(text: string, line: number): unknown {
     try {
       return this.#format === "jepsen-edn" ? parseEdn(text, this.#texts) : parseExactJson(text);
     } catch (error) {
-      if (error instanceof SyntaxError) throw this.#broken(line, "this is not valid JSON");
+      if (error instanceof SyntaxError) throw this.#inputError(line, "this is not valid JSON");
       if (!(error instanceof EdnError)) throw error;
       const linesBefore = text.slice(0, error.at).match(/\n/g)?.length ?? 0;
-      throw this.#broken(line + linesBefore, `this is not valid EDN: ${error.message}`);
+      throw this.#inputError(line + linesBefore, `this is not valid EDN: ${error.message}`);
     }
   }
 
-  #event(map: Fields, line: number): void {
+  #addEvent(map: Fields, line: number): void {
     if (map["valid?"] !== undefined) {
       throw new InputError(
-        `${this.#file}:${String(line)}: this is a verdict of Jepsen's; expected a history`,
+        `${this.#file}:${line}: this is a verdict of Jepsen's; expected a history`,
         "give the history.edn beside it",
       );
     }
-    const written = this.#nameOf(map["type"]);
-    const type = eventTypes.has(written) ? written : written?.toLowerCase();
-    if (!eventTypes.has(type))
-      throw this.#broken(
-        line,
-        `${this.#nameIn("type")} is ${shown(map["type"])}; expected invoke, ok, fail or info`,
-      );
+
+    const type = this.#eventType(map["type"], line);
     const process = typeof map["process"] === "number" ? map["process"] : this.#nameOf(map["process"]);
     if (process === undefined)
-      throw this.#broken(
+      throw this.#inputError(
         line,
-        `${this.#nameIn("process")} is ${shown(map["process"])}; expected a number or a name`,
+        `${this.#fieldName("process")} is ${quoteValue(map["process"])}; expected a number or a name`,
       );
+
     const f = this.#nameOf(map["f"]);
     if (f === undefined)
-      throw this.#broken(line, `${this.#nameIn("f")} is ${shown(map["f"])}; expected the operation's name`);
+      throw this.#inputError(
+        line,
+        `${this.#fieldName("f")} is ${quoteValue(map["f"])}; expected the operation's name`,
+      );
     const time = map["time"] ?? undefined;
     if (time !== undefined && typeof time !== "number" && !(typeof time === "string" && /^\d+$/.test(time)))
-      throw this.#broken(line, `${this.#nameIn("time")} is ${shown(time)}; expected a number of nanoseconds`);
+      throw this.#inputError(
+        line,
+        `${this.#fieldName("time")} is ${quoteValue(time)}; expected a number of nanoseconds`,
+      );
+
     const { index, key, value = null } = map;
     this.#list.add(
       {
         process,
-        type: type as EventType,
+        type,
         f,
         value: key === undefined ? value : { key, value },
         ...evidenceOf(map),
@@ -129,14 +133,24 @@ export class JepsenMapsReader implements HistoryReader {
     );
   }
 
+  #eventType(value: Json | undefined, line: number): EventType {
+    const written = this.#nameOf(value);
+    const type = eventTypes.has(written) ? written : written?.toLowerCase();
+    if (eventTypes.has(type)) return type as EventType;
+    throw this.#inputError(
+      line,
+      `${this.#fieldName("type")} is ${quoteValue(value)}; expected invoke, ok, fail or info`,
+    );
+  }
+
   /** A keyword or text as a name. */
   #nameOf(value: Json | undefined): string | undefined {
     if (typeof value !== "string" || value === "" || value === ":") return undefined;
-    return this.#texts.word(value, value.startsWith(":") ? 1 : 0, value.length);
+    return this.#texts.internSlice(value, value.startsWith(":") ? 1 : 0, value.length);
   }
 
   /** A field's name as written in the file. */
-  #nameIn(field: string): string {
+  #fieldName(field: string): string {
     return this.#format === "jepsen-edn" ? `:${field}` : field;
   }
 
@@ -144,10 +158,10 @@ export class JepsenMapsReader implements HistoryReader {
     return `expected a map ${notation[this.#format].map}`;
   }
 
-  #broken(line: number, what: string): InputError {
+  #inputError(line: number, what: string): InputError {
     const { name } = notation[this.#format];
     return new InputError(
-      `${this.#file}:${String(line)}: ${what}`,
+      `${this.#file}:${line}: ${what}`,
       `give a history in ${name}, one map for each event, or name its format with --format`,
     );
   }
@@ -164,26 +178,25 @@ function withoutNamespace(map: Fields): Fields {
 /** The events of a map that holds a whole history; undefined if it holds none. */
 function historyIn(map: Fields): readonly Fields[] | undefined {
   const list = [map["history"], map["events"], map["operations"], map["ops"]].find(Array.isArray);
-  const isHistory = list?.every((each) => isRecord(each));
+  const isHistory = list?.every((item) => isRecord(item));
   return isHistory === true ? (list as readonly Fields[]) : undefined;
 }
 
 /** The extra fields of this project's own events, if a history without its header has them. */
 function evidenceOf({ error, zxid, xid, server, session, stat }: Fields): Evidence | undefined {
   if ((error ?? zxid ?? xid ?? server ?? session ?? stat) === undefined) return undefined;
-  return {
-    ...(Number.isSafeInteger(zxid) ? { zxid: zxid as number } : {}),
-    ...(typeof server === "string" ? { server } : {}),
-    ...(typeof session === "string" ? { session } : {}),
-    ...(Number.isSafeInteger(xid) ? { xid: xid as number } : {}),
-    ...(isStat(stat) ? { stat } : {}),
-    ...(error === undefined || error === null
-      ? {}
-      : { error: typeof error === "string" ? error : shown(error) }),
-  };
+  const hasStructuredError = error !== undefined && error !== null && typeof error !== "string";
+  return omitUndefined({
+    zxid: Number.isSafeInteger(zxid) ? (zxid as number) : undefined,
+    server: typeof server === "string" ? server : undefined,
+    session: typeof session === "string" ? session : undefined,
+    xid: Number.isSafeInteger(xid) ? (xid as number) : undefined,
+    stat: isStat(stat) ? stat : undefined,
+    error: hasStructuredError ? quoteValue(error) : (error ?? undefined),
+  });
 }
 
-function shown(value: Json | undefined): string {
+function quoteValue(value: Json | undefined): string {
   const text = value === undefined ? "missing" : JSON.stringify(value);
   return text.length <= 60 ? text : `${text.slice(0, 60)}...`;
 }

@@ -32,13 +32,13 @@ export class Lines {
   /** Emits a last line that has no line feed. */
   end(take: (line: string) => void): void {
     this.#split(this.#decode(new Uint8Array(0), false), take);
-    if (this.#restLength > 0) this.#give(this.#takeRest(""), take);
+    if (this.#restLength > 0) this.#emit(this.#takeRest(""), take);
   }
 
   #split(text: string, take: (line: string) => void): void {
     let from = 0;
     for (let feed = text.indexOf("\n"); feed !== -1; feed = text.indexOf("\n", from)) {
-      this.#give(this.#takeRest(text.slice(from, feed)), take);
+      this.#emit(this.#takeRest(text.slice(from, feed)), take);
       from = feed + 1;
     }
     if (from === text.length) return;
@@ -47,7 +47,7 @@ export class Lines {
     this.#refuseEndless(this.#restLength);
   }
 
-  #give(line: string, take: (line: string) => void): void {
+  #emit(line: string, take: (line: string) => void): void {
     this.#line++;
     this.#refuseEndless(line.length);
     take(line.endsWith("\r") ? line.slice(0, -1) : line);
@@ -64,7 +64,7 @@ export class Lines {
   #refuseEndless(length: number): void {
     if (length <= textBytesMax) return;
     throw new InputError(
-      `${this.#file}:${String(this.#line + 1)}: the line is longer than ${String(textBytesMax)} bytes; expected one event on each line`,
+      `${this.#file}:${this.#line + 1}: the line is longer than ${textBytesMax} bytes; expected one event on each line`,
       "give a recorded history",
     );
   }
@@ -88,7 +88,7 @@ export class Lines {
       from = end + 1;
     }
     return new InputError(
-      `${this.#file}:${String(line)}: the line holds ${what}; expected a history as text in UTF-8`,
+      `${this.#file}:${line}: the line holds ${what}; expected a history as text in UTF-8`,
       "is the file damaged, or text of another encoding? copy it again, or convert it with iconv",
     );
   }

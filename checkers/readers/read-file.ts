@@ -91,18 +91,18 @@ async function readFirst(
   files: readonly string[],
   format: Format | "auto",
 ): Promise<FileHistory> {
-  const faults: unknown[] = [];
+  const errors: unknown[] = [];
   for (const file of files) {
     try {
       const history = await readFile(file, format);
-      const warnings = faults.map((fault) => `${String((fault as Error).message)}; ${file} was read instead`);
+      const warnings = errors.map((error) => `${String((error as Error).message)}; ${file} was read instead`);
       return { ...history, warnings: [...warnings, ...history.warnings] };
     } catch (error) {
       if (!(error instanceof InputError)) throw error;
-      faults.push(error);
+      errors.push(error);
     }
   }
-  if (faults.length > 0) throw faults[0];
+  if (errors.length > 0) throw errors[0];
   const isCutShort = existsSync(join(directory, "test.jepsen"));
   throw new InputError(
     isCutShort
@@ -140,19 +140,19 @@ async function readReport(directory: string, clients: readonly string[]): Promis
 
 /** Like `chunksOf`, for a file that may be compressed by gzip. */
 export function unpackedChunksOf(path: string): AsyncIterable<Uint8Array> | Iterable<Uint8Array> {
-  const pipe = begunPipes.get(path);
-  begunPipes.delete(path);
+  const pipe = peekedPipes.get(path);
+  peekedPipes.delete(path);
   return pipe ?? (isPacked(path) ? unpackChunks(path) : chunksOf(path));
 }
 
-/** A pipe can be read only once. These are all chunks of those whose beginning was looked at. */
-const begunPipes = new Map<string, AsyncIterable<Uint8Array>>();
+/** A pipe can be read only once. This has all chunks of each pipe whose beginning `peek` has read. */
+const peekedPipes = new Map<string, AsyncIterable<Uint8Array>>();
 
 /** The first unpacked chunk of a pipe. `unpackedChunksOf` delivers it again. */
 async function peek(path: string): Promise<Uint8Array | undefined> {
   const raw = await withFirst(pipeChunks(path));
   const { first, all } = isGzip(raw.first) ? await withFirst(unpackChunks(path, raw.all)) : raw;
-  begunPipes.set(path, all);
+  peekedPipes.set(path, all);
   return first;
 }
 

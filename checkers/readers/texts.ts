@@ -8,25 +8,25 @@ const cutByReference = 13;
  * Shares equal texts, and copies them out of the text of their file. Without a copy, the values of a history would keep
  * the whole file in memory.
  */
-export class Texts {
+export class StringPool {
   readonly #known: Map<string, string> = new Map();
   readonly #words: string[] = Array.from({ length: slots }, () => "");
 
-  /** Like `own` for a part of a text. A word that was seen lately costs no new string. */
-  word(text: string, from: number, to: number): string {
+  /** Like `intern` for a part of a text. A word that was seen lately costs no new string. */
+  internSlice(text: string, from: number, to: number): string {
     const slot = (31 * text.charCodeAt(from) + 7 * text.charCodeAt((from + to) >> 1) + to - from) % slots;
     const known = this.#words[slot];
     if (known?.length === to - from && text.startsWith(known, from)) return known;
-    return (this.#words[slot] = this.own(text.slice(from, to)));
+    return (this.#words[slot] = this.intern(text.slice(from, to)));
   }
 
-  own(text: string): string {
+  intern(text: string): string {
     const known = this.#known.get(text);
     if (known !== undefined) return known;
-    const own = text.length < cutByReference ? text : copyOf(text);
+    const copy = text.length < cutByReference ? text : copyOf(text);
     if (this.#known.size >= knownMax) this.#known.clear();
-    this.#known.set(own, own);
-    return own;
+    this.#known.set(copy, copy);
+    return copy;
   }
 }
 

@@ -49,7 +49,7 @@ export async function* unpackChunks(
     for await (const chunk of unpacked as AsyncIterable<Uint8Array>) {
       bytes += chunk.length;
       if (bytes > bytesMax) {
-        const what = `unpacks to more than ${String(Math.floor(bytesMax / 2 ** 20))} MiB; expected a history`;
+        const what = `unpacks to more than ${Math.floor(bytesMax / 2 ** 20)} MiB; expected a history`;
         throw new InputError(`${path}: the file ${what}`, hint);
       }
       yield chunk;

@@ -46,10 +46,11 @@ export class ZabcheckReader implements HistoryReader {
     const { partial, declared } = this.#lines;
     const more = { ...(partial && { partial }), ...(declared && { declared }) };
     if (this.#excerpt !== undefined) return { ...this.#excerpt.end("zabcheck", warnings), ...more };
-    const [events, places] = [this.#events, this.#places];
+    const events = this.#events;
+    const places = this.#places;
     const locate = ({ index }: Pick<Event, "index">): string => {
       const at = firstThat(events.length, (other) => (events[other] as Event).index >= index);
-      return `${this.#file}:${String(places[at] ?? "?")}`;
+      return `${this.#file}:${places[at] ?? "?"}`;
     };
     return { format: "zabcheck", events, warnings, isExcerpt: false, locate, ...more };
   }

@@ -20,25 +20,22 @@ export function checkAccounts(events: readonly Event[], { prefix, initial }: Acc
     "audits",
     "Transfers between accounts never change the sum of all balances.",
   );
-  const refused = new GuaranteeCheck("failed-multis", "A multi whose check fails changes nothing.");
-  const final = new GuaranteeCheck(
-    "final-balances",
-    "Every acknowledged transfer is in the final balances once.",
-  );
+  const failedMultis = new GuaranteeCheck("failed-multis", "A multi whose check fails changes nothing.");
   const operations = pairOperations(events);
   const bounds = new Map<string, Bounds>();
-  const begin = (path: string): Bounds => {
-    const own = bounds.get(path) ?? { least: initial, most: initial };
-    bounds.set(path, own);
-    return own;
+  const boundsFor = (path: string): Bounds => {
+    const account = bounds.get(path) ?? { least: initial, most: initial };
+    bounds.set(path, account);
+    return account;
   };
+
   for (const operation of operations) {
     const { f, invocation, completion } = operation;
     if (f === "audit" && completion?.type === "ok") checkAudit(completion, invocation, initial, audits);
     if (f === "forge" && completion !== undefined && completion.type !== "info") {
-      refused.checked();
+      failedMultis.checked();
       if (completion.type === "ok")
-        refused.broken({
+        failedMultis.broken({
           kind: "accepted-failing-multi",
           details: {},
           at: completion,
@@ -46,14 +43,31 @@ export function checkAccounts(events: readonly Event[], { prefix, initial }: Acc
           blame: unknownBlame,
         });
     }
-    if (f === "transfer" && completion?.type !== "fail") transfer(operation, begin);
+    if (f === "transfer" && completion?.type !== "fail") applyTransfer(operation, boundsFor);
   }
+
+  return [
+    audits.verdict("balances that are read at one time have the correct sum", "audits"),
+    failedMultis.verdict("a multi whose check fails is refused", "failed-multis"),
+    checkFinalBalances(operations, prefix, boundsFor),
+  ];
+}
+
+function checkFinalBalances(
+  operations: readonly Operation[],
+  prefix: string,
+  boundsFor: (path: string) => Bounds,
+): Verdict {
+  const final = new GuaranteeCheck(
+    "final-balances",
+    "Every acknowledged transfer is in the final balances once.",
+  );
   for (const { f, invocation, completion } of operations) {
     const path = String(field(invocation, "path"));
     if (f !== "sync+getData" || completion?.type !== "ok" || !isFinalRead(invocation)) continue;
     if (!path.startsWith(prefix)) continue;
     final.checked();
-    const { least, most } = begin(path);
+    const { least, most } = boundsFor(path);
     const balance = Number(field(completion, "data"));
     if (balance >= least && balance <= most) continue;
     final.broken({
@@ -65,13 +79,10 @@ export function checkAccounts(events: readonly Event[], { prefix, initial }: Acc
       path,
     });
   }
-  return [
-    audits.verdict("balances that are read at one time have the correct sum", "audits"),
-    refused.verdict("a multi whose check fails is refused", "failed-multis"),
-    final.verdict("every acknowledged transfer is in the final balances once", "final balances"),
-  ];
+  return final.verdict("every acknowledged transfer is in the final balances once", "final balances");
 }
 
+/** The possible balances of an account. */
 interface Bounds {
   least: number;
   most: number;
@@ -101,9 +112,10 @@ function checkAudit(completion: Event, invocation: Event, initial: number, audit
 }
 
 /** An unanswered transfer may have happened. */
-function transfer({ invocation, completion }: Operation, begin: (path: string) => Bounds): void {
+function applyTransfer({ invocation, completion }: Operation, boundsFor: (path: string) => Bounds): void {
   const amount = Number(field(invocation, "amount"));
-  const [from, to] = [begin(String(field(invocation, "from"))), begin(String(field(invocation, "to")))];
+  const from = boundsFor(String(field(invocation, "from")));
+  const to = boundsFor(String(field(invocation, "to")));
   from.least -= amount;
   to.most += amount;
   if (completion?.type !== "ok") return;

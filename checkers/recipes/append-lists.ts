@@ -5,7 +5,7 @@ import { GuaranteeCheck } from "../guarantee-check.ts";
 import { groupBy } from "../group-by.ts";
 
 /** A list as a client saw it. */
-interface Sight {
+interface ListRead {
   readonly list: string;
   readonly elements: readonly string[];
   readonly isFinal: boolean;
@@ -26,6 +26,7 @@ export function checkAppendLists(events: readonly Event[]): Verdict[] {
     "list-nothing-lost",
     "Every element whose append was acknowledged stays in its list.",
   );
+
   const operations = pairOperations(events);
   const appends = new Map<string, Operation>();
   for (const operation of operations) {
@@ -36,18 +37,20 @@ export function checkAppendLists(events: readonly Event[]): Verdict[] {
     [...appends.values()].filter(({ completion }) => completion?.type === "ok"),
     (operation) => field(operation, "list"),
   );
+
   const lists = new Set(operations.map((operation) => field(operation, "list")));
-  const sights = operations.flatMap((operation) => sightIn(operation, lists));
-  for (const sight of sights) {
-    checkElements(sight, appends, order);
-    if (sight.isFinal) checkKept(sight, acknowledged.get(sight.list) ?? [], kept);
+  const reads = operations.flatMap((operation) => parseListRead(operation, lists));
+  for (const read of reads) {
+    checkElements(read, appends, order);
+    if (read.isFinal) checkKept(read, acknowledged.get(read.list) ?? [], kept);
   }
-  for (const [list, own] of groupBy(sights, (sight) => sight.list)) {
-    const byLength = own.toSorted((a, b) => a.elements.length - b.elements.length);
+  for (const [list, readsOfList] of groupBy(reads, (read) => read.list)) {
+    const byLength = readsOfList.toSorted((a, b) => a.elements.length - b.elements.length);
     checkPrefixes(byLength, order);
     const longest = byLength.at(-1);
     if (longest !== undefined) checkRealTime(list, longest, appends, order);
   }
+
   return [
     order.verdict("every read shows a prefix of one order, which respects real time", "reads"),
     kept.verdict("the final reads have every acknowledged element", "final reads"),
@@ -56,7 +59,7 @@ export function checkAppendLists(events: readonly Event[]): Verdict[] {
 
 /** Each element appears once, and comes from an append that was not refused. */
 function checkElements(
-  { list, elements, invocation, completion }: Sight,
+  { list, elements, invocation, completion }: ListRead,
   appends: ReadonlyMap<string, Operation>,
   order: GuaranteeCheck,
 ): void {
@@ -96,15 +99,15 @@ function checkElements(
 }
 
 function checkKept(
-  { list, elements, invocation, completion }: Sight,
+  { list, elements, invocation, completion }: ListRead,
   acknowledged: readonly Operation[],
   kept: GuaranteeCheck,
 ): void {
   kept.checked();
-  const there = new Set(elements);
+  const present = new Set(elements);
   for (const append of acknowledged) {
     const element = field(append, "element");
-    if (there.has(element) || (append.completion?.index ?? 0) > invocation.index) continue;
+    if (present.has(element) || (append.completion?.index ?? 0) > invocation.index) continue;
     const others = [append.invocation, append.completion, invocation];
     kept.broken({
       kind: "lost-list-element",
@@ -117,20 +120,21 @@ function checkKept(
   }
 }
 
-function checkPrefixes(byLength: readonly Sight[], order: GuaranteeCheck): void {
-  for (const [i, sight] of byLength.entries()) {
+function checkPrefixes(byLength: readonly ListRead[], order: GuaranteeCheck): void {
+  for (const [i, read] of byLength.entries()) {
     const longer = byLength[i + 1];
     if (longer === undefined) return;
-    const at = sight.elements.findIndex((element, k) => element !== longer.elements[k]);
+    const at = read.elements.findIndex((element, k) => element !== longer.elements[k]);
     if (at === -1) continue;
-    const [one, other] = sight.completion.index < longer.completion.index ? [sight, longer] : [longer, sight];
+    const [earlier, later] =
+      read.completion.index < longer.completion.index ? [read, longer] : [longer, read];
     order.broken({
       kind: "lists-diverge",
-      details: { list: sight.list, position: at, one: one.elements[at]!, other: other.elements[at]! },
-      at: other.completion,
-      with: [one.invocation, one.completion, other.invocation],
-      blame: blameOneOf([one.completion.server, other.completion.server]),
-      path: sight.list,
+      details: { list: read.list, position: at, one: earlier.elements[at]!, other: later.elements[at]! },
+      at: later.completion,
+      with: [earlier.invocation, earlier.completion, later.invocation],
+      blame: blameOneOf([earlier.completion.server, later.completion.server]),
+      path: read.list,
     });
   }
 }
@@ -138,7 +142,7 @@ function checkPrefixes(byLength: readonly Sight[], order: GuaranteeCheck): void 
 /** No element comes after one whose append began after its own had ended. */
 function checkRealTime(
   list: string,
-  { elements }: Sight,
+  { elements }: ListRead,
   appends: ReadonlyMap<string, Operation>,
   order: GuaranteeCheck,
 ): void {
@@ -147,7 +151,7 @@ function checkRealTime(
     const append = appends.get(keyOf(list, element));
     if (append === undefined) continue;
     const { completion, invocation } = append;
-    if (latest !== undefined && completion !== undefined && isAnswered(completion)) {
+    if (latest !== undefined && completion !== undefined && isOk(completion)) {
       if (completion.index < latest.invocation.index) {
         order.broken({
           kind: "list-against-real-time",
@@ -163,11 +167,11 @@ function checkRealTime(
   }
 }
 
-function isAnswered({ type }: Event): boolean {
+function isOk({ type }: Event): boolean {
   return type === "ok";
 }
 
-function sightIn(operation: Operation, lists: ReadonlySet<string>): readonly Sight[] {
+function parseListRead(operation: Operation, lists: ReadonlySet<string>): readonly ListRead[] {
   const { f, invocation, completion } = operation;
   if (completion?.type !== "ok") return [];
   const value = completion.value as { readonly [name: string]: Json } | null;

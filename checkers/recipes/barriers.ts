@@ -3,7 +3,7 @@ import { unknownBlame } from "../blame.ts";
 import { MinHeap } from "../min-heap.ts";
 import type { Doubt } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { GuaranteeCheck } from "../guarantee-check.ts";
+import { type BrokenGuarantee, GuaranteeCheck } from "../guarantee-check.ts";
 import { groupBy } from "../group-by.ts";
 import { lossesOf } from "./losses.ts";
 import { signsOfLife } from "./signs-of-life.ts";
@@ -37,12 +37,15 @@ export function checkBarriers(events: readonly Event[]): Verdict[] {
       isRefusal(operation.completion?.value) ? { ...operation, completion: undefined } : operation,
     );
   const lost = lossesOf(events);
-  const isTold = operations.some(({ f, invocation }) => f === "leave" && invocation.session !== undefined);
-  const alive = isTold ? signsOfLife(events) : new Map<string, number>();
-  /** True if its session may already have ended when it began to leave, as of an earlier event. */
+  const hasSessions = operations.some(
+    ({ f, invocation }) => f === "leave" && invocation.session !== undefined,
+  );
+  const alive = hasSessions ? signsOfLife(events) : new Map<string, number>();
+  /** True if the operation is a leave whose session may have ended by the event at `index`. */
   const mayBeGone = ({ f, invocation: { session } }: Operation, index: number): boolean =>
     f === "leave" && session !== undefined && (alive.get(session) ?? -1) <= index;
-  const barriers = groupBy(operations, ({ invocation }) => nameOf(invocation.value));
+
+  const barriers = groupBy(operations, ({ invocation }) => barrierName(invocation.value));
   for (const [name, group] of barriers) {
     const entering = group.filter(({ f }) => f === "enter");
     const leaving = group.filter(({ f }) => f === "leave");
@@ -50,73 +53,92 @@ export function checkBarriers(events: readonly Event[]): Verdict[] {
       ({ process, completion }) =>
         completion?.type !== "ok" || lost.has(process) || lost.has(completion.session ?? process),
     ).length;
-    const size = sizeOf(entering.length > 0 ? entering : leaving);
-    deal(`enter ${name}`, entering, size, 0, mayBeGone, guarantee);
-    deal(`leave ${name}`, leaving, size, gone, mayBeGone, guarantee);
+    const size = inferSize(entering.length > 0 ? entering : leaving);
+    checkRounds({ key: `enter ${name}`, operations: entering, ...size, gone: 0 }, mayBeGone, guarantee);
+    checkRounds({ key: `leave ${name}`, operations: leaving, ...size, gone }, mayBeGone, guarantee);
   }
   return [guarantee.verdict("nobody passes a barrier before all have arrived", "barriers")];
 }
 
-/** Operations are in call order. `gone` participants need not have begun, like those that `mayBeGone`. */
-function deal(
-  key: string,
-  operations: readonly Operation[],
-  { size, doubt }: Size,
-  gone: number,
+/** The entries to a barrier, or the exits from it. */
+interface Phase extends BarrierSize {
+  readonly key: string;
+  /** In call order. */
+  readonly operations: readonly Operation[];
+  /** The number of participants that nobody has to wait for. */
+  readonly gone: number;
+}
+
+/** Assigns the operations to rounds, and reports the first one that returns before its round is full. */
+function checkRounds(
+  phase: Phase,
   mayBeGone: (operation: Operation, index: number) => boolean,
   guarantee: GuaranteeCheck,
 ): void {
+  const { operations, size, gone } = phase;
   const returned = operations.filter(({ completion }) => completion?.type === "ok");
   if (returned.length === 0) return;
   guarantee.checked();
-  returned.sort((a, b) => indexOf(a) - indexOf(b));
-  const waiting = new MinHeap(indexOf);
+
+  returned.sort((a, b) => returnIndex(a) - returnIndex(b));
+  const waiting = new MinHeap(returnIndex);
   /** Operations that the others did not wait for. They do not form a round of their own. */
   const excused = new Set<Operation>();
-  let [begun, left] = [0, gone];
+  let begun = 0;
+  let goneLeft = gone;
   for (const operation of returned) {
-    const through = indexOf(operation);
+    const passedAt = returnIndex(operation);
     for (; begun < operations.length; begun++) {
       const other = operations[begun] as Operation;
-      if (other.invocation.index > through) break;
+      if (other.invocation.index > passedAt) break;
       waiting.push(other);
     }
+
     if (excused.has(operation)) continue;
-    // It is already in a round if others return before it, or if it was counted as one of them.
-    const first = waiting.popUntil(through);
+    // The operation is already in a round if others return before it, or if it was counted as one of them.
+    const first = waiting.popUntil(passedAt);
     if (first === undefined) continue;
-    let there = 1;
-    while (there < size && waiting.popUntil(Infinity) !== undefined) there++;
-    const missing = size - there;
-    if (missing <= left) {
-      left -= missing;
+    let arrived = 1;
+    while (arrived < size && waiting.popUntil(Infinity) !== undefined) arrived++;
+
+    const missing = size - arrived;
+    if (missing <= goneLeft) {
+      goneLeft -= missing;
       continue;
     }
-    const absent = operations.slice(begun).filter((other) => mayBeGone(other, through));
-    if (missing <= left + absent.length) {
+    const absent = operations.slice(begun).filter((other) => mayBeGone(other, passedAt));
+    if (missing <= goneLeft + absent.length) {
       for (const other of absent) excused.add(other);
       continue;
     }
     const late = operations.slice(begun, begun + lateShown).map(({ invocation }) => invocation);
-    const mayBeBack = operations.some((other) => isFollowedBy(other, operation))
-      ? "unanswered-arrival"
-      : undefined;
-    guarantee.broken({
-      kind: "barrier-passed-early",
-      details: {
-        process: operation.process,
-        barrier: key,
-        passed: placeOfEvent(operation.completion!),
-        there,
-        size,
-      },
-      at: operation.completion as Event,
-      with: [operation.invocation, ...late],
-      blame: unknownBlame,
-      doubt: doubt ?? mayBeBack,
-    });
+    guarantee.broken(reportEarlyPass(phase, operation, arrived, late));
     return;
   }
+}
+
+function reportEarlyPass(
+  { key, operations, size, doubt }: Phase,
+  operation: Operation,
+  arrived: number,
+  late: readonly Event[],
+): BrokenGuarantee {
+  const completion = operation.completion!;
+  const mayBeRetry = operations.some((other) => isFollowedBy(other, operation));
+  return {
+    kind: "barrier-passed-early",
+    details: {
+      process: operation.process,
+      barrier: key,
+      passed: placeOfEvent(completion),
+      there: arrived,
+      size,
+    },
+    at: completion,
+    with: [operation.invocation, ...late],
+    blame: unknownBlame,
+    doubt: doubt ?? (mayBeRetry ? "unanswered-arrival" : undefined),
+  };
 }
 
 /** As in Jepsen, a client whose operation was not answered continues under another process number. */
@@ -125,18 +147,18 @@ function isFollowedBy({ process, completion, invocation }: Operation, next: Oper
   return isUnanswered && typeof process === "number" && invocation.index < next.invocation.index;
 }
 
-function indexOf({ completion }: Operation): number {
+function returnIndex({ completion }: Operation): number {
   return completion?.type === "ok" ? completion.index : Infinity;
 }
 
-function nameOf(value: Json): string {
+function barrierName(value: Json): string {
   const fields = value as { readonly barrier?: Json } | null;
   return typeof fields === "object" && fields !== null
     ? JSON.stringify(fields.barrier ?? null)
     : JSON.stringify(value);
 }
 
-interface Size {
+interface BarrierSize {
   readonly size: number;
   /** Why the real size may differ. */
   readonly doubt: Doubt | undefined;
@@ -146,7 +168,7 @@ interface Size {
  * The least size that a call specifies; otherwise the number of processes, which is certain only if the barrier was used
  * once.
  */
-function sizeOf(operations: readonly Operation[]): Size {
+function inferSize(operations: readonly Operation[]): BarrierSize {
   let named = Infinity;
   const processes = new Set<number | string>();
   for (const { process, invocation } of operations) {

@@ -36,11 +36,11 @@ function historiesByKey(events: readonly Event[]): ReadonlyMap<string, readonly 
   const byKey = isKeyed ? splitByIndependentKey(operationsOf(events)) : undefined;
   if (byKey === undefined) return undefined;
   const histories = [...byKey].map(([key, operations]) => {
-    const own = operations.flatMap(({ invocation, completion, argument, result }): readonly Event[] => {
+    const keyEvents = operations.flatMap(({ invocation, completion, argument, result }): readonly Event[] => {
       const invoked = { ...invocation, value: argument };
       return completion === undefined ? [invoked] : [invoked, { ...completion, value: result ?? null }];
     });
-    return [key, own.sort((a, b) => a.index - b.index)] as const;
+    return [key, keyEvents.sort((a, b) => a.index - b.index)] as const;
   });
   return new Map(histories);
 }

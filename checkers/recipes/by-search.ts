@@ -34,10 +34,10 @@ export function checkWritesBySearch(
   history: readonly Event[],
   isRegister: (path: string) => boolean,
 ): Verdict {
-  const own = asVersionedRegisters(history, isRegister);
-  const found = linearizable(own, versionedRegister("absent"), searchOptions);
+  const calls = asVersionedRegisters(history, isRegister);
+  const found = linearizable(calls, versionedRegister("absent"), searchOptions);
   return {
-    ...withOriginals(aboutZnodes(found, pathIn), byIndex(history)),
+    ...withOriginals(withZnodePaths(found, pathIn), byIndex(history)),
     name: "writes-by-search",
     meaning: "Some order of the writes to each znode explains all their responses and the final reads.",
   };
@@ -55,11 +55,11 @@ function asVersionedRegisters(
   return history.flatMap((event): readonly Event[] => {
     if (event.type === "invoke") {
       const path = fieldsOf(event.value)["path"];
-      const taken =
+      const isRelevant =
         typeof path === "string" &&
         isRegister(path) &&
         (registerFunctions.has(event.f) || (event.f === "sync+getData" && isFinalRead(event)));
-      if (!taken) return [];
+      if (!isRelevant) return [];
       open.add(event.process);
     } else if (!open.delete(event.process)) {
       return [];
@@ -77,7 +77,7 @@ function pathIn(argument: Json): string {
 const readFunctions: ReadonlySet<string> = new Set(["getData", "read", "contains"]);
 
 /** Adds the znode to each finding. The leader decides the result of a write, whichever server has sent it. */
-function aboutZnodes(verdict: LinearizabilityVerdict, pathOf: (argument: Json) => string): Verdict {
+function withZnodePaths(verdict: LinearizabilityVerdict, pathOf: (argument: Json) => string): Verdict {
   const unexplained = verdict.objects.flatMap(({ explanation }) => explanation?.earliest ?? []);
   const findings = verdict.findings.map((finding, at) => {
     const { f, argument } = unexplained[at]!;
@@ -113,10 +113,10 @@ export function withOriginals(verdict: Verdict, history: readonly Event[]): Verd
 }
 
 /** Checks compare-and-set operations, `cas {path, old, new}`, together with the final reads. */
-export function checkExchangesBySearch(history: readonly Event[], initial: string): Verdict {
-  const found = linearizable(asCasRegisters(history), eachPath(casRegister(initial)), searchOptions);
+export function checkCasBySearch(history: readonly Event[], initial: string): Verdict {
+  const found = linearizable(asCasRegisters(history), partitionByPath(casRegister(initial)), searchOptions);
   return {
-    ...withOriginals(aboutZnodes(found, pathIn), byIndex(history)),
+    ...withOriginals(withZnodePaths(found, pathIn), byIndex(history)),
     name: "cas-by-search",
     meaning: "Some order of the compare-and-sets explains all their responses and the final reads.",
   };
@@ -136,21 +136,22 @@ function asCasRegisters(history: readonly Event[]): readonly Event[] {
 }
 
 /** One register for each path. The argument of a call is {path}, that of a cas {path, old, new}. */
-function eachPath(register: SequentialSpecification<Json>): SequentialSpecification<Json> {
+function partitionByPath(register: SequentialSpecification<Json>): SequentialSpecification<Json> {
   type OneCall = Parameters<typeof register.step>[1];
-  const bare = (call: OneCall): OneCall => {
-    const [old, exchanged] = [fieldsOf(call.argument)["old"], fieldsOf(call.argument)["new"]];
+  const withoutPath = (call: OneCall): OneCall => {
+    const old = fieldsOf(call.argument)["old"];
+    const exchanged = fieldsOf(call.argument)["new"];
     return { ...call, argument: call.f === "cas" ? [old ?? null, exchanged ?? null] : null };
   };
   return {
     name: register.name,
     initial: register.initial,
     key: register.key,
-    step: (state, call) => register.step(state, bare(call)),
+    step: (state, call) => register.step(state, withoutPath(call)),
     partition: ({ argument }) => pathIn(argument),
-    readOnly: (call) => register.readOnly?.(bare(call)) ?? false,
+    readOnly: (call) => register.readOnly?.(withoutPath(call)) ?? false,
     describeState: (state) => register.describeState?.(state) ?? "",
-    describeCall: (call) => register.describeCall?.(bare(call)) ?? call.f,
+    describeCall: (call) => register.describeCall?.(withoutPath(call)) ?? call.f,
   };
 }
 
@@ -163,7 +164,7 @@ export function checkSetBySearch(history: readonly Event[], parent: string): Ver
   const originals = origins.map(({ origin }) => origin);
   return {
     ...withOriginals(
-      aboutZnodes(found, (name) => childPath(parent, String(name))),
+      withZnodePaths(found, (name) => childPath(parent, String(name))),
       originals,
     ),
     name: "set-by-search",
@@ -183,7 +184,7 @@ interface DerivedCall {
 function asSet(history: readonly Event[], parent: string): readonly DerivedCall[] {
   const elements = new Set<string>();
   const open = new Map<number | string, "list" | "change">();
-  const own = history.filter((event) => {
+  const relevant = history.filter((event) => {
     if (event.type !== "invoke") return open.has(event.process);
     const kind = kindOfSetCall(event, parent);
     if (kind === undefined) open.delete(event.process);
@@ -191,9 +192,9 @@ function asSet(history: readonly Event[], parent: string): readonly DerivedCall[
     if (kind === "change") elements.add(nodeName(String(fieldsOf(event.value)["path"])));
     return kind !== undefined;
   });
-  return own.flatMap((origin): readonly DerivedCall[] => {
+  return relevant.flatMap((origin): readonly DerivedCall[] => {
     if (origin.f === "sync+getChildren")
-      return eachElement(origin, elements).map((call) => ({ call, origin }));
+      return asContainsCalls(origin, elements).map((call) => ({ call, origin }));
     return [{ call: changeOfSet(origin), origin }];
   });
 }
@@ -219,7 +220,7 @@ function changeOfSet(event: Event): Event {
 }
 
 /** A list as one `contains` for each element, each by its own process. */
-function eachElement(event: Event, elements: ReadonlySet<string>): readonly Event[] {
+function asContainsCalls(event: Event, elements: ReadonlySet<string>): readonly Event[] {
   const listed = fieldsOf(event.value)["children"];
   const children = new Set(Array.isArray(listed) ? (listed as readonly string[]) : []);
   return [...elements].map((element) => ({

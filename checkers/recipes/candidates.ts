@@ -29,14 +29,14 @@ export function candidaciesBelow(
  * Candidates whose number is not above all earlier numbers, each with the candidate that had the greatest. Considers only
  * candidates with a known zxid. Numbers restart when the parent is deleted; `endings` has those zxids in order.
  */
-export function numbersThatFall(
+export function findDecreasingNumbers(
   candidacies: readonly Candidacy[],
   endings: readonly Zxid[],
 ): (readonly [later: Candidacy, earlier: Candidacy])[] {
   const found: (readonly [Candidacy, Candidacy])[] = [];
   let greatest: Candidacy | undefined;
   let ended = 0;
-  for (const candidacy of inOrderOfBirth(candidacies.filter(({ exact }) => exact))) {
+  for (const candidacy of sortByCreation(candidacies.filter(({ exact }) => exact))) {
     for (; ended < endings.length && (endings[ended] as Zxid) < candidacy.createdAt; ended++)
       greatest = undefined;
     if (greatest === undefined || countFrom(greatest.sequence, candidacy.sequence) > 0) greatest = candidacy;
@@ -45,6 +45,6 @@ export function numbersThatFall(
   return found;
 }
 
-function inOrderOfBirth(candidacies: readonly Candidacy[]): Candidacy[] {
+function sortByCreation(candidacies: readonly Candidacy[]): Candidacy[] {
   return candidacies.toSorted((a, b) => a.createdAt - b.createdAt || countFrom(b.sequence, a.sequence));
 }

@@ -44,35 +44,35 @@ export function checkQueue(events: readonly Event[]): Verdict[] {
 interface Element {
   readonly name: string;
   /** In call order. */
-  readonly put: TimedOperation[];
+  readonly enqueues: TimedOperation[];
   /** In the order of their responses. */
-  readonly taken: TimedOperation[];
+  readonly dequeues: TimedOperation[];
 }
 
 function elementsOf(operations: readonly TimedOperation[]): ReadonlyMap<string, Element> {
   const elements = new Map<string, Element>();
-  const of = (value: Json): Element => {
+  const elementFor = (value: Json): Element => {
     const name = JSON.stringify(value);
     let element = elements.get(name);
-    if (element === undefined) elements.set(name, (element = { name, put: [], taken: [] }));
+    if (element === undefined) elements.set(name, (element = { name, enqueues: [], dequeues: [] }));
     return element;
   };
   for (const operation of operations) {
     const { f, argument, result } = operation;
-    if (f === "enqueue") of(argument).put.push(operation);
-    else if (result !== undefined && result !== null) of(result).taken.push(operation);
+    if (f === "enqueue") elementFor(argument).enqueues.push(operation);
+    else if (result !== undefined && result !== null) elementFor(result).dequeues.push(operation);
   }
-  for (const { taken } of elements.values()) taken.sort((a, b) => a.return - b.return);
+  for (const { dequeues } of elements.values()) dequeues.sort((a, b) => a.return - b.return);
   return elements;
 }
 
 /** The k-th of several equal elements cannot come out before the k-th was put in. */
-function checkElement({ name, put, taken }: Element, guarantee: GuaranteeCheck): void {
-  guarantee.checked(taken.length);
-  for (const [at, operation] of taken.entries()) {
-    const source = put[at];
+function checkElement({ name, enqueues, dequeues }: Element, guarantee: GuaranteeCheck): void {
+  guarantee.checked(dequeues.length);
+  for (const [at, operation] of dequeues.entries()) {
+    const source = enqueues[at];
     if (source !== undefined && source.call < operation.return) continue;
-    const before = taken[at - 1];
+    const before = dequeues[at - 1];
     guarantee.broken({
       kind: before === undefined ? "dequeued-before-enqueue" : "repeated-dequeue",
       details: { element: name },
@@ -93,8 +93,8 @@ function checkLost(
   const empty = dequeues.findLast(({ result }) => result === null);
   if (empty === undefined || dequeues.some(({ result }) => result === undefined)) return;
   guarantee.checked();
-  for (const { name, put, taken } of elements.values()) {
-    const lost = put.filter((operation) => operation.return < empty.call)[taken.length];
+  for (const { name, enqueues, dequeues } of elements.values()) {
+    const lost = enqueues.filter((operation) => operation.return < empty.call)[dequeues.length];
     if (lost === undefined) continue;
     guarantee.broken({
       kind: "lost-queue-element",
@@ -150,18 +150,22 @@ export function checkUniqueIds(events: readonly Event[], options: UniqueIdsOptio
 function checkIncreasing(operations: readonly Operation[], guarantee: GuaranteeCheck, wraps: boolean): void {
   const isGreater = (one: bigint, other: bigint): boolean =>
     wraps ? BigInt.asIntN(32, one - other) > 0n : one > other;
-  const done = operations.toSorted((a, b) => indexOf(a) - indexOf(b));
+  const done = operations.toSorted((a, b) => completionIndex(a) - completionIndex(b));
   let greatest: { readonly number: bigint; readonly operation: Operation } | undefined;
   let next = 0;
   for (const operation of operations) {
-    for (; next < done.length && indexOf(done[next] as Operation) < operation.invocation.index; next++) {
+    for (
+      ;
+      next < done.length && completionIndex(done[next] as Operation) < operation.invocation.index;
+      next++
+    ) {
       const other = done[next] as Operation;
-      const number = numberOf(other);
+      const number = numericId(other);
       if (greatest === undefined || isGreater(number, greatest.number))
         greatest = { number, operation: other };
     }
     guarantee.checked();
-    const number = numberOf(operation);
+    const number = numericId(operation);
     if (greatest === undefined || isGreater(number, greatest.number)) continue;
     const other = greatest.operation.completion;
     guarantee.broken({
@@ -174,15 +178,19 @@ function checkIncreasing(operations: readonly Operation[], guarantee: GuaranteeC
   }
 }
 
-function indexOf(operation: Operation): number {
+function completionIndex(operation: Operation): number {
   return operation.completion?.index ?? Infinity;
 }
 
-function numberOf({ completion }: Operation): bigint {
-  const value = completion?.value ?? null;
+function parseId(value: Json): bigint | undefined {
+  if (typeof value === "number") return integerOf(value);
   const digits = typeof value === "string" ? /^-?\d+$|\d+$/.exec(value)?.[0] : undefined;
-  const number =
-    typeof value === "number" ? integerOf(value) : digits === undefined ? undefined : BigInt(digits);
+  return digits === undefined ? undefined : BigInt(digits);
+}
+
+function numericId({ completion }: Operation): bigint {
+  const value = completion?.value ?? null;
+  const number = parseId(value);
   if (number !== undefined) return number;
   throw new EventError(
     completion?.index ?? 0,

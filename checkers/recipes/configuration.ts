@@ -3,7 +3,7 @@ import { blameOneOf } from "../blame.ts";
 import type { Verdict } from "../verdict.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
 
-interface Seen {
+interface ConfigurationRead {
   readonly version: number;
   /** The number that was written; -1 if there was none. */
   readonly number: number;
@@ -16,30 +16,31 @@ interface Seen {
  * happens after all writes and must see every acknowledged one. O(n log n).
  */
 export function checkConfiguration(events: readonly Event[]): Verdict[] {
-  const order = new GuaranteeCheck(
-    "configuration-order",
-    "Nobody reads an older configuration after a newer one.",
-  );
-  const last = new GuaranteeCheck(
-    "configuration-last",
-    "Every client eventually has the latest configuration.",
-  );
   const written = new Map<number, Event>();
   const acknowledged: Event[] = [];
-  const seen: Seen[] = [];
-  const caughtUp: Seen[] = [];
+  const reads: ConfigurationRead[] = [];
+  const caughtUp: ConfigurationRead[] = [];
   for (const { f, invocation, completion } of pairOperations(events)) {
     if (f === "write" && typeof invocation.value === "number") {
       written.set(invocation.value, invocation);
       if (completion?.type === "ok") acknowledged.push(completion);
     }
     if ((f !== "read" && f !== "catch-up") || completion?.type !== "ok") continue;
-    const one = seenIn(completion);
-    if (one === undefined) continue;
-    seen.push(one);
-    if (f === "catch-up") caughtUp.push(one);
+    const read = parseRead(completion);
+    if (read === undefined) continue;
+    reads.push(read);
+    if (f === "catch-up") caughtUp.push(read);
   }
-  for (const { number, version, event } of seen) {
+  return [checkOrder(reads, written), checkCaughtUp(caughtUp, acknowledged)];
+}
+
+/** `written` has the invocation of each write, by its number. */
+function checkOrder(reads: readonly ConfigurationRead[], written: ReadonlyMap<number, Event>): Verdict {
+  const order = new GuaranteeCheck(
+    "configuration-order",
+    "Nobody reads an older configuration after a newer one.",
+  );
+  for (const { number, version, event } of reads) {
     order.checked();
     const source = written.get(number);
     if (version >= 0 && (source === undefined || source.index > event.index))
@@ -50,22 +51,30 @@ export function checkConfiguration(events: readonly Event[]): Verdict[] {
         with: [source],
       });
   }
-  const byVersion = seen.toSorted((a, b) => a.version - b.version || a.number - b.number);
-  for (const [i, one] of byVersion.entries()) {
+
+  const byVersion = reads.toSorted((a, b) => a.version - b.version || a.number - b.number);
+  for (const [i, read] of byVersion.entries()) {
     const next = byVersion[i + 1];
-    if (
-      next === undefined ||
-      (one.version === next.version ? one.number === next.number : one.number <= next.number)
-    )
-      continue;
+    if (next === undefined) break;
+    const isInOrder =
+      read.version === next.version ? read.number === next.number : read.number <= next.number;
+    if (isInOrder) continue;
     order.broken({
       kind: "configuration-out-of-order",
-      details: { versions: [one.version, next.version], numbers: [one.number, next.number] },
+      details: { versions: [read.version, next.version], numbers: [read.number, next.number] },
       at: next.event,
-      with: [one.event],
-      blame: blameOneOf([one.event.server, next.event.server]),
+      with: [read.event],
+      blame: blameOneOf([read.event.server, next.event.server]),
     });
   }
+  return order.verdict("every value was written, and later versions are later writes", "reads");
+}
+
+function checkCaughtUp(caughtUp: readonly ConfigurationRead[], acknowledged: readonly Event[]): Verdict {
+  const last = new GuaranteeCheck(
+    "configuration-last",
+    "Every client eventually has the latest configuration.",
+  );
   for (const { number, event } of caughtUp) {
     last.checked();
     const missed = acknowledged.find(({ value, index }) => index < event.index && Number(value) > number);
@@ -77,14 +86,12 @@ export function checkConfiguration(events: readonly Event[]): Verdict[] {
         with: [missed],
       });
   }
-  return [
-    order.verdict("every value was written, and later versions are later writes", "reads"),
-    last.verdict("every reader that has caught up has the last acknowledged version", "readers"),
-  ];
+  return last.verdict("every reader that has caught up has the last acknowledged version", "readers");
 }
 
-function seenIn(event: Event): Seen | undefined {
+function parseRead(event: Event): ConfigurationRead | undefined {
   const fields = event.value as { readonly [name: string]: Json } | null;
-  const [version, number] = [fields?.["version"], fields?.["number"]];
+  const version = fields?.["version"];
+  const number = fields?.["number"];
   return typeof version === "number" && typeof number === "number" ? { version, number, event } : undefined;
 }

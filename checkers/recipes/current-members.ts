@@ -1,6 +1,7 @@
 import { type Event, type Json, type Operation, pairOperations } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
+import { nsPerMs } from "../time-units.ts";
 import { withOldestResponse } from "./current-reads.ts";
 import { completionOf } from "./member.ts";
 
@@ -23,7 +24,7 @@ export function checkCurrentMembers(events: readonly Event[], leaseMs: number): 
     if (operation?.f === "join") joins.set(operation.invocation.value, operation);
     if (operation?.f !== "members") continue;
     for (const [member, join] of joins) {
-      if (event.time >= join.invocation.time + leaseMs * 1e6) joins.delete(member);
+      if (event.time >= join.invocation.time + leaseMs * nsPerMs) joins.delete(member);
       const joined = completionOf(join);
       if (!joins.has(member) || joined.index > operation.invocation.index) continue;
       guarantee.checked();

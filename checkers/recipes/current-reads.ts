@@ -3,6 +3,7 @@ import { completionOf } from "./member.ts";
 import { type Event, type Operation, pairOperations } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
+import { nsPerMs } from "../time-units.ts";
 
 /**
  * A register: `write v` and `cas [old, v]`, each value once, and `read` -> v. A read is stale if another value had replaced
@@ -19,16 +20,16 @@ export function checkCurrentReads(events: readonly Event[]): Verdict {
   let longestNs = 0;
   for (const read of reads) {
     guarantee.checked();
-    const by = replaced.get(valueOf(read));
-    if (by === undefined) continue;
-    const staleNs = read.invocation.time - completionOf(by).time;
-    if (completionOf(by).index > read.invocation.index) continue;
+    const replacement = replaced.get(valueOf(read));
+    if (replacement === undefined) continue;
+    const staleNs = read.invocation.time - completionOf(replacement).time;
+    if (completionOf(replacement).index > read.invocation.index) continue;
     longestNs = Math.max(longestNs, staleNs);
     guarantee.broken({
       kind: "replaced-value",
-      details: { value: valueOf(read), by: valueOf(by), staleNs },
+      details: { value: valueOf(read), by: valueOf(replacement), staleNs },
       at: completionOf(read),
-      with: [by.invocation, by.completion, read.invocation],
+      with: [replacement.invocation, replacement.completion, read.invocation],
     });
   }
   const verdict = guarantee.verdict("no read returns a value that was replaced before", "reads");
@@ -41,7 +42,7 @@ export function withOldestResponse(verdict: Verdict, staleNs: number): Verdict {
   return {
     ...verdict,
     detail: `${verdict.detail}; the oldest response was ${shortSeconds(staleNs)} out of date`,
-    counts: { ...verdict.counts, "ms out of date": Math.round(staleNs / 1e6) },
+    counts: { ...verdict.counts, "ms out of date": Math.round(staleNs / nsPerMs) },
   };
 }
 
@@ -54,16 +55,18 @@ function replacements(
     ({ f, completion }) => f === "write" || (f === "cas" && completion?.value !== false),
   );
   /** The latest time by which each value was in the register. The register starts empty. */
-  const there = new Map<string, number>([["null", -1]]);
+  const writtenBy = new Map<string, number>([["null", -1]]);
   for (const operation of [...writes, ...reads]) {
     const { index } = completionOf(operation);
-    there.set(valueOf(operation), Math.min(index, there.get(valueOf(operation)) ?? Infinity));
+    writtenBy.set(valueOf(operation), Math.min(index, writtenBy.get(valueOf(operation)) ?? Infinity));
   }
-  // Later writes, in the order of their responses.
+
+  // Sweep backwards in time. Of the writes that began after a value was written, `first` ended first.
   const later = writes.toSorted((a, b) => b.invocation.index - a.invocation.index);
-  const values = [...there].toSorted(([, a], [, b]) => b - a);
+  const values = [...writtenBy].toSorted(([, a], [, b]) => b - a);
   const found = new Map<string, Operation>();
-  let [next, first] = [0, undefined as Operation | undefined];
+  let next = 0;
+  let first: Operation | undefined;
   for (const [value, since] of values) {
     for (; later[next] !== undefined && later[next]!.invocation.index > since; next++) {
       const write = later[next]!;

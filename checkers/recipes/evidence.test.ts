@@ -5,7 +5,7 @@ import {
   checkAccounts,
   checkAppendLists,
   checkConfiguration,
-  checkExchangesBySearch,
+  checkCasBySearch,
   checkOwnEphemerals,
   checkProgress,
   checkSetBySearch,
@@ -29,7 +29,7 @@ test.each<readonly [string, RecipeCheck, RecipeScript, RecipeScript]>([
     made,
     ending("fail", finalData("/s/a", ""), { zxid: 1, error: "NoNode" }),
   ],
-  ["compare-and-set", (events) => checkExchangesBySearch(events, "x"), swapped, finalData("/s/a", "x")],
+  ["compare-and-set", (events) => checkCasBySearch(events, "x"), swapped, finalData("/s/a", "x")],
 ])(
   "the search over %s shows the history's own events, and blames servers only for a read",
   (_, check, write, read) => {
@@ -138,7 +138,7 @@ test.each([
 test("the search over compare-and-set quotes the values, and keeps overlapping events in order", () => {
   const [invocation, completion] = call("cas", { path: "/a", old: "OLD", new: "NEW" }, true);
   const other = [invocation!, completion!].map((event) => ({ ...event, process: "client-1" }));
-  const { findings } = checkExchangesBySearch(numbered([[invocation!], other, [completion!]]), "OLD");
+  const { findings } = checkCasBySearch(numbered([[invocation!], other, [completion!]]), "OLD");
   expect(findings).toMatchObject([{ events: [0, 1, 2, 3] }]);
   expect(findings?.[0]?.details).toMatchObject({
     earliest: { call: expect.stringMatching(/OLD.*NEW/) },

@@ -5,7 +5,7 @@ import type { Verdict } from "../verdict.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
 
 /** What is known about a member at one time: since which event it has been in the group, or out of it. */
-interface Standing {
+interface MemberState {
   readonly belongs: boolean;
   readonly event: Event;
 }
@@ -24,13 +24,14 @@ export function checkFinalMembers(events: readonly Event[]): Verdict {
   );
   const begin = events.find((event) => isSettling(event, "settling"));
   const hindrance = hindranceOf(events);
-  const before = new Map<string, Standing>();
+  const before = new Map<string, MemberState>();
   /** Members with later events. */
-  const moved = new Set<string>();
-  const note = (member: Json, standing: Standing): void => {
-    if (begin === undefined || standing.event.index < begin.index) before.set(String(member), standing);
-    else moved.add(String(member));
+  const changedLater = new Set<string>();
+  const recordState = (member: Json, state: MemberState): void => {
+    if (begin === undefined || state.event.index < begin.index) before.set(String(member), state);
+    else changedLater.add(String(member));
   };
+
   const catchUps = new Map<Event, Event>();
   const begun = new Set<Event>();
   const ended = new Map<Event, Event>();
@@ -40,20 +41,22 @@ export function checkFinalMembers(events: readonly Event[]): Verdict {
     begun.add(invocation);
     if (completion?.type === "ok") ended.set(completion, invocation);
   }
+
   for (const event of events) {
     const { f, value } = event;
-    if (f === "gone") note(value, { belongs: false, event });
-    else if (ended.has(event)) note(value, { belongs: f === "join", event });
+    if (f === "gone") recordState(value, { belongs: false, event });
+    else if (ended.has(event)) recordState(value, { belongs: f === "join", event });
     // The member's state is unknown while the operation is in progress.
     else if (begun.has(event) && begin !== undefined && event.index < begin.index)
       before.delete(String(value));
-    else if (begun.has(event)) moved.add(String(value));
+    else if (begun.has(event)) changedLater.add(String(value));
+
     const invocation = catchUps.get(event);
     if (invocation === undefined || begin === undefined || event.index < begin.index) continue;
     guarantee.checked();
     const listed = new Set((value as readonly Json[]).map(String));
     for (const [member, { belongs, event: since }] of before) {
-      if (moved.has(member) || belongs === listed.has(member)) continue;
+      if (changedLater.has(member) || belongs === listed.has(member)) continue;
       guarantee.broken({
         kind: belongs ? "missing-final-member" : "surviving-member",
         details: { member },

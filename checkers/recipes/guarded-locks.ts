@@ -63,14 +63,14 @@ export function checkGuardReaders(
   for (const step of readEvents(events).answered) {
     if (step.op !== "getData" || step.stat === undefined) continue;
     const key = `${step.session} ${step.path}`;
-    const own = reads.get(key);
-    if (own === undefined) reads.set(key, [step]);
-    else own.push(step);
+    const sessionReads = reads.get(key);
+    if (sessionReads === undefined) reads.set(key, [step]);
+    else sessionReads.push(step);
   }
   for (const { lock, shared, from, until } of certainHolds(events)) {
     const guard = shared ? guardOf(String(JSON.parse(lock))) : undefined;
-    const own = reads.get(`${from.session} ${guard}`) ?? [];
-    const within = own.filter((step) => step.invokedAt > from.index && step.completedAt < until);
+    const sessionReads = reads.get(`${from.session} ${guard}`) ?? [];
+    const within = sessionReads.filter((step) => step.invokedAt > from.index && step.completedAt < until);
     const [first] = within;
     if (first?.stat === undefined || within.length < 2) continue;
     guarantee.checked();

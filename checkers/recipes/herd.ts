@@ -12,10 +12,10 @@ import type { Verdict } from "../verdict.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
 
 /**
- * No herd effect: deleting a znode wakes at most one client, by a watch on it or on its parent. `counts` selects those znodes.
+ * No herd effect: deleting a znode wakes at most one client, by a watch on it or on its parent. `isRelevant` selects those znodes.
  * A numbered path is deleted only once. Any other event is traced to its deletion by its zxid, which servers send since 3.9. O(n).
  */
-export function checkHerd(events: readonly Event[], counts: (path: string) => boolean): Verdict {
+export function checkHerd(events: readonly Event[], isRelevant: (path: string) => boolean): Verdict {
   const guarantee = new GuaranteeCheck(noHerd.name, noHerd.meaning);
   const deleted = deletions(events);
   const woken = new Map<string, { readonly first: Event; readonly session: string }>();
@@ -29,7 +29,7 @@ export function checkHerd(events: readonly Event[], counts: (path: string) => bo
       guarantee.notChecked("their watch events have no zxid");
       continue;
     }
-    if (path === undefined || !counts(path)) continue;
+    if (path === undefined || !isRelevant(path)) continue;
     const departure = isNumbered ? path : `${path} ${zxid}`;
     const before = woken.get(departure);
     if (before === undefined) {

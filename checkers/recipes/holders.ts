@@ -12,17 +12,21 @@ import { unknownBlame } from "../blame.ts";
 import { type BrokenGuarantee, GuaranteeCheck } from "../guarantee-check.ts";
 import type { NamedOverlap, RuleReport } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
+import { nsPerMs } from "../time-units.ts";
 import { awakeFor, pausesOf } from "./program-pauses.ts";
 import { SessionEnds } from "./session-ends.ts";
 
-/**
- * How long a program that is awake may keep its role beside a successor, in session timeouts: if it hears nothing from the
- * servers, and after they have told it that its session has ended. While it leaves, it gets a moment, because Curator's
- * LeaderLatch sends its delete just before it calls its listeners.
- */
-const graceTimeouts = { silence: 2, told: 1, leaving: 0.25 };
+/** How long a program that is not frozen may keep its role beside a successor, in session timeouts. */
+const graceTimeouts = {
+  /** While it hears nothing from the servers. */
+  silence: 2,
+  /** After a server has reported the end of its session. */
+  notified: 1,
+  /** While it leaves. Curator's LeaderLatch sends its delete just before it calls its listeners. */
+  leaving: 0.25,
+};
 
-/** Two tenures that should exclude each other. It begins with the newer one. */
+/** Two tenures that should exclude each other. The overlap starts when the newer one begins. */
 export interface Overlap {
   readonly older: Tenure;
   readonly newer: Tenure;
@@ -44,7 +48,7 @@ export function checkHolders(events: readonly Event[], { name, meaning }: Guaran
   const guarantee = new GuaranteeCheck(name, meaning);
   const tenures = tenuresIn(events);
   guarantee.checked(tenures.length);
-  return checkOverlaps(guarantee, overlapsOf(tenures), events);
+  return checkOverlaps(guarantee, findOverlaps(tenures), events);
 }
 
 /** Like `checkHolders`, for a caller that finds the overlaps itself. `events` may show the ends of sessions. */
@@ -54,7 +58,8 @@ export function checkOverlaps(
   events: readonly Event[],
 ): Verdict {
   let evaluate: OverlapChecker | undefined;
-  let [tolerated, longestMs] = [0, 0];
+  let tolerated = 0;
+  let longestMs = 0;
   for (const overlap of overlaps) {
     evaluate ??= new OverlapChecker(events, guarantee.name === oneLeader.name ? "leader" : "lock");
     if (evaluate.isHandOver(overlap)) {
@@ -74,19 +79,19 @@ export function checkOverlaps(
   return { ...verdict, detail: `${verdict.detail}; ${remark}: only a fencing token prevents harm then` };
 }
 
-function* overlapsOf(tenures: readonly Tenure[]): Generator<Overlap> {
+function* findOverlaps(tenures: readonly Tenure[]): Generator<Overlap> {
   let open: Tenure[] = [];
   for (const newer of tenures) {
-    open = open.filter((older) => endOf(older) > newer.begin.index);
+    open = open.filter((older) => endIndex(older) > newer.begin.index);
     for (const older of open) {
       if (older.key !== newer.key || (older.shared === true && newer.shared === true)) continue;
-      yield { older, newer, end: endOf(older) < endOf(newer) ? older.end : newer.end };
+      yield { older, newer, end: endIndex(older) < endIndex(newer) ? older.end : newer.end };
     }
     open.push(newer);
   }
 }
 
-function endOf({ end }: { readonly end?: Event | undefined }): number {
+function endIndex({ end }: { readonly end?: Event | undefined }): number {
   return end?.index ?? Infinity;
 }
 
@@ -113,7 +118,7 @@ class OverlapChecker {
   }
 
   durationMs(overlap: Overlap): number {
-    return (this.#endNs(overlap) - overlap.newer.begin.time) / 1e6;
+    return (this.#endNs(overlap) - overlap.newer.begin.time) / nsPerMs;
   }
 
   /** True if the older program had been asked to leave, and stepped down just after its successor began. */
@@ -131,81 +136,82 @@ class OverlapChecker {
   findingFor(overlap: Overlap): BrokenGuarantee | undefined {
     const { older, newer } = overlap;
     const ends = this.#ends;
-    if (ends === undefined) return this.#tooSoon(overlap) ?? this.#tooLong(overlap, older);
+    if (ends === undefined)
+      return this.#checkEarlyTakeover(overlap) ?? this.#checkLateStepDown(overlap, older);
     const states = [older, newer].map(({ session }) => ends.stateAt(session, newer.begin));
     const zombies = [older, newer].filter((_, i) => states[i] === "ended");
     if (zombies.length > 0) {
       const findings = zombies.map(
-        (zombie) => this.#ignoresEnd(overlap, zombie) ?? this.#tooLong(overlap, zombie),
+        (zombie) => this.#checkIgnoredExpiry(overlap, zombie) ?? this.#checkLateStepDown(overlap, zombie),
       );
       return findings.includes(undefined) ? undefined : findings[0];
     }
-    const details = { case: "live-sessions", overlap: this.#named(overlap, older) } as const;
-    const finding = located(overlap, { kind: "two-holders", details });
+    const details = { case: "live-sessions", overlap: this.#describeOverlap(overlap, older) } as const;
+    const finding = withEvidence(overlap, { kind: "two-holders", details });
     const isUnseen =
       this.#program !== undefined && [older, newer].some(({ session }) => !ends.isRecorded(session));
     return isUnseen || states.includes("perhaps ended") ? { ...finding, doubt: "session-unseen" } : finding;
   }
 
   /** The client keeps its claim, although it was told that its session has ended. */
-  #ignoresEnd(overlap: Overlap, zombie: Tenure): BrokenGuarantee | undefined {
-    const told = this.#ends?.noticeOf(zombie.session);
-    if (told === undefined || told.index > endOf(overlap)) return undefined;
+  #checkIgnoredExpiry(overlap: Overlap, zombie: Tenure): BrokenGuarantee | undefined {
+    const notice = this.#ends?.noticeOf(zombie.session);
+    if (notice === undefined || notice.index > endIndex(overlap)) return undefined;
     const isInTime =
       this.#program === undefined
-        ? this.#isWithdrawnAtOnce(zombie, told)
-        : this.#awakeMs(overlap, zombie, told.time) <= graceTimeouts.told * this.#program.sessionMs;
+        ? this.#isWithdrawnAtOnce(zombie, notice)
+        : this.#awakeMs(overlap, zombie, notice.time) <= graceTimeouts.notified * this.#program.sessionMs;
     if (isInTime) return undefined;
-    const details = { case: "ignored-expiry", overlap: this.#named(overlap, zombie) } as const;
-    return located(overlap, { kind: "unaware-holder", details }, told);
+    const details = { case: "ignored-expiry", overlap: this.#describeOverlap(overlap, zombie) } as const;
+    return withEvidence(overlap, { kind: "unaware-holder", details }, notice);
   }
 
   /** A model's client, or one of ours, needs no time to react: nobody acts in between. */
-  #isWithdrawnAtOnce({ end }: Tenure, told: Event): boolean {
+  #isWithdrawnAtOnce({ end }: Tenure, notice: Event): boolean {
     const acts = ({ type, f }: Event): boolean => type === "invoke" || f === "believes";
-    const next = this.#events.find((event) => event.index > told.index && acts(event));
+    const next = this.#events.find((event) => event.index > notice.index && acts(event));
     return end !== undefined && end.index < (next?.index ?? Infinity);
   }
 
   /** The program keeps its claim for longer than any client library takes to give up a silent connection. */
-  #tooLong(overlap: Overlap, zombie: Tenure): BrokenGuarantee | undefined {
+  #checkLateStepDown(overlap: Overlap, zombie: Tenure): BrokenGuarantee | undefined {
     if (this.#program === undefined) return undefined;
     const { sessionMs } = this.#program;
     const awakeMs = this.#awakeMs(overlap, zombie, overlap.newer.begin.time);
     if (awakeMs <= graceTimeouts.silence * sessionMs) return undefined;
     const details = {
-      overlap: this.#named(overlap, zombie),
+      overlap: this.#describeOverlap(overlap, zombie),
       awakeMs,
       sessionMs,
       isEndless: overlap.end === undefined,
     };
-    return located(overlap, { kind: "unaware-holder", details });
+    return withEvidence(overlap, { kind: "unaware-holder", details });
   }
 
   /**
    * The older holder's lease cannot have expired yet. It was in contact when it got the role. Unless it was frozen or cut off, it
    * learned that within two thirds of its timeout, after which clients abandon a connection. So a quarter is left at least.
    */
-  #tooSoon(overlap: Overlap): BrokenGuarantee | undefined {
+  #checkEarlyTakeover(overlap: Overlap): BrokenGuarantee | undefined {
     const { older, newer } = overlap;
     const sessionMs = this.#program?.sessionMs ?? 0;
-    const afterMs = Math.round((newer.begin.time - older.begin.time) / 1e6);
-    const pauses = [this.#frozen, this.#cut].flatMap((each) => each.get(older.process) ?? []);
+    const afterMs = Math.round((newer.begin.time - older.begin.time) / nsPerMs);
+    const pauses = [this.#frozen, this.#cut].flatMap((byProgram) => byProgram.get(older.process) ?? []);
     const wasPaused = pauses.some(
-      ({ from, to }) => to >= older.begin.time - sessionMs * 1e6 && from <= newer.begin.time,
+      ({ from, to }) => to >= older.begin.time - sessionMs * nsPerMs && from <= newer.begin.time,
     );
     if (afterMs >= sessionMs / 4 || wasPaused) return undefined;
     const details = {
       case: "role-within-session",
-      overlap: this.#named(overlap, older),
+      overlap: this.#describeOverlap(overlap, older),
       afterMs,
       sessionMs,
     } as const;
-    return located(overlap, { kind: "two-holders", details });
+    return withEvidence(overlap, { kind: "two-holders", details });
   }
 
   #awakeMs(overlap: Overlap, { process }: Tenure, from: number): number {
-    return awakeFor({ from, to: this.#endNs(overlap) }, this.#frozen.get(process) ?? []) / 1e6;
+    return awakeFor({ from, to: this.#endNs(overlap) }, this.#frozen.get(process) ?? []) / nsPerMs;
   }
 
   #endNs({ end }: Overlap): number {
@@ -213,12 +219,12 @@ class OverlapChecker {
   }
 
   /** `first` is the client that a sentence speaks about. */
-  #named({ older, newer }: Overlap, first: Tenure): NamedOverlap {
+  #describeOverlap({ older, newer }: Overlap, first: Tenure): NamedOverlap {
     return { older: first.process, newer: (first === older ? newer : older).process, role: this.#role };
   }
 }
 
-function located(
+function withEvidence(
   { older, newer, evidence, doubt }: Overlap,
   report: RuleReport,
   notice?: Event,

@@ -1,7 +1,7 @@
 export { checkAccounts } from "./accounts.ts";
 export { checkAppendLists } from "./append-lists.ts";
 export { checkBarriers } from "./barriers.ts";
-export { checkExchangesBySearch, checkSetBySearch, checkWritesBySearch, withOriginals } from "./by-search.ts";
+export { checkCasBySearch, checkSetBySearch, checkWritesBySearch, withOriginals } from "./by-search.ts";
 export { checkQueue, checkUniqueIds } from "./collections.ts";
 export { checkCurrentMembers } from "./current-members.ts";
 export { checkCurrentReads } from "./current-reads.ts";

@@ -9,7 +9,7 @@ import type { Step } from "../zookeeper/history/steps.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
 import { referTo } from "../zookeeper/guarantees/describe.ts";
 import { replayHistory } from "../zookeeper/replay/replay.ts";
-import { candidaciesBelow, type Candidacy, numbersThatFall } from "./candidates.ts";
+import { candidaciesBelow, type Candidacy, findDecreasingNumbers } from "./candidates.ts";
 import { checkHolders } from "./holders.ts";
 
 export interface LeadershipOptions {
@@ -27,25 +27,28 @@ export function checkLeadership(events: readonly Event[], options: LeadershipOpt
   const history = readEvents(events);
   const parent = options.candidates ?? candidatesPath;
   const { changes } = replayHistory(history, {
-    wants: (path) => path === parent || parentPath(path) === parent,
+    keepsChange: (path) => path === parent || parentPath(path) === parent,
   });
   const candidacies = candidaciesBelow(parent, changes);
+
   const lowest = new GuaranteeCheck(
     "one-lowest-candidate",
     "At any time one candidate has the lowest number.",
   );
-  const born = allBorn(candidacies, history, parent);
-  lowest.checked(born.length);
+  const created = withAcknowledgedCreates(candidacies, history, parent);
+  lowest.checked(created.length);
   const endings = (changes.get(parent) ?? []).filter(({ type }) => type === "deleted");
-  const falls = numbersThatFall(
-    born,
+  const falls = findDecreasingNumbers(
+    created,
     endings.map(({ zxid }) => zxid),
   );
-  const firsts = falls.length === 0 ? [] : firstsOfZxids(events);
+
+  const firsts = falls.length === 0 ? [] : eventsWithNewZxid(events);
   const zxids = firsts.map(({ zxid }) => zxid as Zxid);
   for (const [candidate, earlier] of falls) {
     const seen = firsts[firstAtLeast(zxids, candidate.createdAt)] ?? events.at(-1);
-    const [number, path] = [candidate.sequence, candidate.path];
+    const number = candidate.sequence;
+    const path = candidate.path;
     const same = number === earlier.sequence && path !== earlier.path;
     lowest.broken({
       kind: same ? "repeated-sequence-number" : "falling-sequence-number",
@@ -56,6 +59,7 @@ export function checkLeadership(events: readonly Event[], options: LeadershipOpt
       zxid: candidate.createdAt,
     });
   }
+
   return [
     lowest.verdict("at each zxid one candidate is the lowest", "candidates"),
     checkHolders(events, oneLeader),
@@ -64,12 +68,14 @@ export function checkLeadership(events: readonly Event[], options: LeadershipOpt
 }
 
 /** The candidacies, including those that were answered although the replay finds them impossible. */
-function allBorn(
+function withAcknowledgedCreates(
   candidacies: readonly Candidacy[],
   history: ZookeeperHistory,
   parent: string,
 ): readonly Candidacy[] {
-  const all = new Map(candidacies.map((each) => [`${each.path} ${each.createdAt}`, each]));
+  const all = new Map(
+    candidacies.map((candidacy) => [`${candidacy.path} ${candidacy.createdAt}`, candidacy]),
+  );
   for (const { op, outcome, zxid, created: path } of history.answered) {
     if (op !== "create" || outcome !== "ok" || zxid <= 0) continue;
     const sequence = sequenceNumber(nodeName(path));
@@ -80,7 +86,7 @@ function allBorn(
 }
 
 /** The events that show a greater zxid than all earlier events. */
-function firstsOfZxids(events: readonly Event[]): Event[] {
+function eventsWithNewZxid(events: readonly Event[]): Event[] {
   let newest: Zxid = -1;
   return events.filter(({ zxid = -1 }) => {
     if (zxid <= newest) return false;
@@ -111,6 +117,7 @@ function checkTokens(history: ZookeeperHistory, guard: string): Verdict {
       });
       continue;
     }
+
     const falls = tokens.find((token, i) => i > 0 && token <= (tokens[i - 1] ?? 0));
     if (falls !== undefined) {
       guarantee.broken({
@@ -122,6 +129,7 @@ function checkTokens(history: ZookeeperHistory, guard: string): Verdict {
         path: guard,
       });
     }
+
     const last = tokens.at(-1);
     if (last === undefined) continue;
     if (newest !== undefined && last < newest.token) {

@@ -70,13 +70,16 @@ export function checkLocks(
     "mutual-exclusion",
     "No two clients hold conflicting locks at the same time.",
   );
-  const believed = holdsOf(operations, events);
-  const certain = whileAlive(believed, events);
+  const believed = collectHolds(operations, events);
+  const certain = limitToLiveSessions(believed, events);
   const doubt = valuesName !== "lock" && mayNameLocks(calls, isExcerpt) ? "unclear-values" : undefined;
   for (const holds of groupBy(certain, ({ lock }) => lock).values()) {
-    const doubted = holds.filter(isDoubted).map((hold) => ({ ...hold, until: Infinity, end: undefined }));
-    sweep(holds.map(uncontested), doubted, guarantee, { valuesName, doubt });
+    const doubted = holds
+      .filter(isPartlyReleased)
+      .map((hold) => ({ ...hold, until: Infinity, end: undefined }));
+    sweep(holds.map(certainPart), doubted, guarantee, { valuesName, doubt });
   }
+
   const kept = new Set(certain);
   const doubtful = believed.filter((hold) => !kept.has(hold)).length;
   if (doubtful > 0) guarantee.count("held beyond the last sign of life", doubtful);
@@ -86,7 +89,9 @@ export function checkLocks(
 
 /** All holds that are certain, in the order of their invocations. */
 export function certainHolds(events: readonly Event[]): readonly Hold[] {
-  return whileAlive(holdsOf(lockOperations(events).operations, events), events).map(uncontested);
+  return limitToLiveSessions(collectHolds(lockOperations(events).operations, events), events).map(
+    certainPart,
+  );
 }
 
 function lockOperations(events: readonly Event[]): {
@@ -104,8 +109,10 @@ function lockOperations(events: readonly Event[]): {
     })),
   );
   // This project's own recipes name the lock, and prove the session.
+
   const hasSessions = events.some(({ f, session }) => session !== undefined && f.startsWith("acquire"));
   const valuesName = hasSessions ? "lock" : valuesNameIn(calls);
+
   const owners = new Map<string, string>();
   const operations = pairs.flatMap((pair, at): readonly LockOperation[] => {
     const call = calls[at] as RecordedCall;
@@ -122,7 +129,7 @@ function lockOperations(events: readonly Event[]): {
   return { operations, valuesName, calls };
 }
 
-function holdsOf(operations: readonly LockOperation[], events: readonly Event[]): Hold[] {
+function collectHolds(operations: readonly LockOperation[], events: readonly Event[]): Hold[] {
   const holds: Hold[] = [];
   /** By owner and lock: the indexes in `holds` of those that were not released, the latest at the end. */
   const open = new Map<string, number[]>();
@@ -136,13 +143,14 @@ function holdsOf(operations: readonly LockOperation[], events: readonly Event[])
       holds.push({ ...hold, end: undefined, released: undefined });
       continue;
     }
+
     if (completion?.type === "fail" || isRefused) continue;
     const modes = mode === undefined ? [false, true] : [mode === "read"];
-    const own = modes.map((shared) => open.get(keyOf(shared)) ?? []).find(({ length }) => length > 0);
-    const at = own?.pop();
-    if (own === undefined || at === undefined) continue;
+    const unreleased = modes.map((shared) => open.get(keyOf(shared)) ?? []).find(({ length }) => length > 0);
+    const at = unreleased?.pop();
+    if (unreleased === undefined || at === undefined) continue;
     holds[at] = { ...(holds[at] as Hold), until: invocation.index, end: invocation };
-    for (const outer of own) {
+    for (const outer of unreleased) {
       const hold = holds[outer] as Hold;
       holds[outer] = { ...hold, released: hold.released ?? invocation };
     }
@@ -162,12 +170,12 @@ function checkFences(operations: readonly LockOperation[]): readonly Verdict[] {
     "fencing-tokens",
     "The guarded znode accepts the tokens of leaders in increasing order only.",
   );
-  for (const own of groupBy(granted, ({ lock }) => lock).values()) {
-    const byResponse = own.toSorted((a, b) => indexOf(a) - indexOf(b));
+  for (const grants of groupBy(granted, ({ lock }) => lock).values()) {
+    const byResponse = grants.toSorted((a, b) => completionIndex(a) - completionIndex(b));
     let greatest: LockOperation | undefined;
     let next = 0;
-    for (const operation of own) {
-      for (; indexOf(byResponse[next] as LockOperation) < operation.invocation.index; next++) {
+    for (const operation of grants) {
+      for (; completionIndex(byResponse[next] as LockOperation) < operation.invocation.index; next++) {
         const other = byResponse[next] as LockOperation;
         if (greatest === undefined || compareFences(other, greatest) > 0) greatest = other;
       }
@@ -197,7 +205,7 @@ function compareFences(one: LockOperation, other: LockOperation): number {
   return compareNumbers(one.fence as number | string, other.fence as number | string);
 }
 
-function indexOf({ completion }: LockOperation): number {
+function completionIndex({ completion }: LockOperation): number {
   return completion?.index ?? Infinity;
 }
 
@@ -212,7 +220,7 @@ function upToLoss(hold: Hold, losses: ReadonlyMap<number | string, Losses>): Hol
 }
 
 /** The certain holds, each ending at its session's last sign of life. */
-function whileAlive(holds: readonly Hold[], events: readonly Event[]): readonly Hold[] {
+function limitToLiveSessions(holds: readonly Hold[], events: readonly Event[]): readonly Hold[] {
   if (holds.every(({ from }) => from.session === undefined)) return holds;
   const alive = signsOfLife(events);
   return holds.flatMap((hold) => {
@@ -225,31 +233,33 @@ function whileAlive(holds: readonly Hold[], events: readonly Event[]): readonly 
 }
 
 /** True if the owner acquired it more often than it released it. One release may have undone all acquires. */
-function isDoubted({ released, until }: Hold): boolean {
+function isPartlyReleased({ released, until }: Hold): boolean {
   return released !== undefined && until === Infinity;
 }
 
-function uncontested(hold: Hold): Hold {
-  if (hold.released === undefined || !isDoubted(hold)) return hold;
+/** A hold that is partly released is certain only until its first release. */
+function certainPart(hold: Hold): Hold {
+  if (hold.released === undefined || !isPartlyReleased(hold)) return hold;
   return { ...hold, until: hold.released.index, end: hold.released };
 }
 
 /** Earlier holds that may exclude a later one. */
 class Holders {
-  readonly #longest: Hold[][] = [[], []];
+  readonly #writers: Hold[] = [];
+  readonly #readers: Hold[] = [];
 
   /** It is enough to keep the two longest writers and the two longest readers, each pair from different owners. */
   add(hold: Hold): void {
-    const holds = this.#longest[hold.shared ? 1 : 0] as Hold[];
-    const own = holds.findIndex(({ owner }) => owner === hold.owner);
-    if (own === -1) holds.push(hold);
-    else if ((holds[own] as Hold).until < hold.until) holds[own] = hold;
+    const holds = hold.shared ? this.#readers : this.#writers;
+    const sameOwner = holds.findIndex(({ owner }) => owner === hold.owner);
+    if (sameOwner === -1) holds.push(hold);
+    else if ((holds[sameOwner] as Hold).until < hold.until) holds[sameOwner] = hold;
     holds.sort((a, b) => b.until - a.until).splice(2);
   }
 
   /** A hold of another owner that had the lock when this hold began. */
-  excluding({ shared, owner, from }: Hold): Hold | undefined {
-    const holds = shared ? (this.#longest[0] as Hold[]) : this.#longest.flat();
+  findConflict({ shared, owner, from }: Hold): Hold | undefined {
+    const holds = shared ? this.#writers : [...this.#writers, ...this.#readers];
     return holds.find((other) => other.owner !== owner && other.until > from.index);
   }
 }
@@ -261,14 +271,15 @@ function sweep(
   guarantee: GuaranteeCheck,
   { valuesName, doubt }: { readonly valuesName: ValuesName; readonly doubt: Doubt | undefined },
 ): void {
-  const [certain, possible] = [new Holders(), new Holders()];
+  const certain = new Holders();
+  const possible = new Holders();
   const waiting = doubted.toSorted((a, b) => b.from.index - a.from.index);
   for (const hold of holds.toSorted((a, b) => a.from.index - b.from.index)) {
     guarantee.checked();
-    const holder = certain.excluding(hold);
+    const holder = certain.findConflict(hold);
     for (; (waiting.at(-1)?.from.index ?? Infinity) < hold.from.index; waiting.pop())
       possible.add(waiting.at(-1) as Hold);
-    const other = holder ?? possible.excluding(hold);
+    const other = holder ?? possible.findConflict(hold);
     if (other !== undefined) {
       const evidence = [other.from, other.released, other.end];
       guarantee.broken({

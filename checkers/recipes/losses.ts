@@ -8,7 +8,7 @@ export interface Losses {
 }
 
 /** A process that reports the losses of others. */
-const teller = "losses";
+const lossesProcess = "losses";
 
 /**
  * Losses by process and by session. A loss is an `info` event with f `lost`. It comes from the process itself if that has a
@@ -19,14 +19,14 @@ export function lossesOf(events: readonly Event[]): ReadonlyMap<number | string,
   const losses = new Map<number | string, Losses>();
   for (const event of events) {
     if (event.f !== "lost") continue;
-    const process = event.process === teller ? processOf(event.value) : event.process;
+    const process = event.process === lossesProcess ? processOf(event.value) : event.process;
     for (const owner of [process, event.session]) {
       if (owner === undefined) continue;
-      const own = losses.get(owner);
-      if (own === undefined) losses.set(owner, { events: [event], indexes: [event.index] });
+      const known = losses.get(owner);
+      if (known === undefined) losses.set(owner, { events: [event], indexes: [event.index] });
       else {
-        own.events.push(event);
-        own.indexes.push(event.index);
+        known.events.push(event);
+        known.indexes.push(event.index);
       }
     }
   }

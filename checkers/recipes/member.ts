@@ -3,7 +3,7 @@ import { firstAtLeast } from "../ascending.ts";
 import type { DetailsOf } from "../sentences/index.ts";
 
 /** The states that a list of members may show. */
-export interface Shown {
+export interface VisibleStates {
   /** No state from before this event. */
   readonly since: number;
   /** No state from after this event. */
@@ -18,7 +18,7 @@ export interface Absence {
   readonly why: DetailsOf<"absent-member-listed">["why"];
 }
 
-interface InOrder {
+interface SortedOperations {
   readonly leaves: Leaves;
   /** In order of their zxids, which `joined` repeats. */
   readonly joins: readonly Operation[];
@@ -32,12 +32,12 @@ export class Member {
   readonly #begun: number[] = [];
   /** By join: the time by which it had certainly happened; Infinity if nothing shows it. */
   readonly #done: number[] = [];
-  /** By join: the first join up to it whose zxid is unknown. */
+  /** The invocation of the first join whose zxid is unknown. */
   #withoutZxid = Infinity;
   readonly #joins: Operation[] = [];
   readonly #joinsByZxid: Operation[] = [];
   readonly #leaves: Operation[] = [];
-  #sorted: InOrder | undefined;
+  #sorted: SortedOperations | undefined;
   /** The first response to a join; Infinity if there is none. */
   joinedAt: number = Infinity;
   /** The first call of a leave; Infinity if there is none. */
@@ -64,12 +64,12 @@ export class Member {
    * Notes that a list answered at this index shows the member. If only one join had begun, that join has happened. Call it
    * after all joins are added.
    */
-  shownAt(index: number): void {
-    if (this.begun(index) === 1) this.#done[0] = Math.min(this.#done[0] as number, index);
+  markListed(index: number): void {
+    if (this.countJoinsBefore(index) === 1) this.#done[0] = Math.min(this.#done[0] as number, index);
   }
 
   /** Joins that had begun before an event. */
-  begun(before: number): number {
+  countJoinsBefore(before: number): number {
     return firstAtLeast(this.#begun, before);
   }
 
@@ -81,21 +81,21 @@ export class Member {
    * Whether a join that had begun before `until` may come after a state in which the member was missing: a state that
    * shows what was answered before `since`, and the session's own join.
    */
-  mayComeBack(since: number, until: number, ownJoin: Operation | undefined): boolean {
+  mayRejoin(since: number, until: number, ownJoin: Operation | undefined): boolean {
     const { doneBy } = this.#inOrder;
-    for (let at = this.begun(until) - 1; at >= 0 && (doneBy[at] as number) >= since; at--)
+    for (let at = this.countJoinsBefore(until) - 1; at >= 0 && (doneBy[at] as number) >= since; at--)
       if ((this.#done[at] as number) >= since && this.#joins[at] !== ownJoin) return true;
     return false;
   }
 
   /** The time by which all joins that had begun before an event had certainly happened. */
   #doneBy(before: number): number {
-    const begun = this.begun(before);
+    const begun = this.countJoinsBefore(before);
     return begun === 0 ? -1 : (this.#inOrder.doneBy[begun - 1] as number);
   }
 
   /** Why none of the states shows the member, given the session's own last leave of it; undefined if one may. */
-  absentFrom(shown: Shown, ownLeave: Operation | undefined): Absence | undefined {
+  findAbsence(shown: VisibleStates, ownLeave: Operation | undefined): Absence | undefined {
     const done = this.#doneBy(shown.until);
     for (const leave of [ownLeave, this.#inOrder.leaves.latestBefore(shown.since)]) {
       if (leave !== undefined && done < leave.invocation.index) return { operation: leave, why: "left" };
@@ -103,7 +103,7 @@ export class Member {
     return shown.zxid > 0 && this.#withoutZxid > shown.until ? this.#absentAt(shown.zxid) : undefined;
   }
 
-  /** The same by zxids, if the zxids of all joins are known. */
+  /** Like `findAbsence`, by zxids, if the zxids of all joins are known. */
   #absentAt(zxid: Zxid): Absence | undefined {
     const { leaves, joins, joined } = this.#inOrder;
     const join = joins[firstAtLeast(joined, zxid + 1) - 1];
@@ -113,7 +113,7 @@ export class Member {
     return { operation: leave, why: "left-by-zxid" };
   }
 
-  get #inOrder(): InOrder {
+  get #inOrder(): SortedOperations {
     if (this.#sorted !== undefined) return this.#sorted;
     const joins = this.#joinsByZxid.toSorted((a, b) => zxidOf(a) - zxidOf(b));
     let latest = -1;
@@ -163,14 +163,14 @@ export class MissingMembers {
   #left = 0;
 
   constructor(members: Iterable<Member>) {
-    const standing = [...members].filter(({ joinedAt }) => joinedAt !== Infinity);
-    this.#joined = standing.map(({ joinedAt }) => joinedAt).sort((a, b) => a - b);
-    this.#leaving = standing.sort((a, b) => a.leavesAt - b.leavesAt);
-    this.#sums = new Int32Array(standing.length + 1);
-    for (const member of standing) this.#add(member, 1);
+    const joined = [...members].filter(({ joinedAt }) => joinedAt !== Infinity);
+    this.#joined = joined.map(({ joinedAt }) => joinedAt).sort((a, b) => a - b);
+    this.#leaving = joined.sort((a, b) => a.leavesAt - b.leavesAt);
+    this.#sums = new Int32Array(joined.length + 1);
+    for (const member of joined) this.#add(member, 1);
   }
 
-  from({ invocation, completion }: Operation, listed: readonly Member[]): number {
+  countMissing({ invocation, completion }: Operation, listed: readonly Member[]): number {
     const answered = completion?.index ?? Infinity;
     for (; this.#left < this.#leaving.length; this.#left++) {
       const member = this.#leaving[this.#left] as Member;

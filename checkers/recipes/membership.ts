@@ -61,7 +61,7 @@ class MembershipCheck {
     }
     for (const { f, completion } of this.#operations) {
       if (f !== "members" || completion?.type !== "ok") continue;
-      for (const name of listOf(completion)) this.#members.get(name)?.shownAt(completion.index);
+      for (const name of parseMembers(completion)) this.#members.get(name)?.markListed(completion.index);
     }
   }
 
@@ -75,47 +75,49 @@ class MembershipCheck {
       const session = this.#sessionOf(operation);
       if (f === "members") {
         this.#guarantee.checked();
-        const listed = listOf(completion);
-        this.#list(operation, session, listed);
+        const listed = parseMembers(completion);
+        this.#checkList(operation, session, listed);
         const known = [...listed].flatMap((name) => this.#members.get(name) ?? []);
-        const count = missing.from(operation, known);
+        const count = missing.countMissing(operation, known);
         if (count > 0) this.#guarantee.count("members missing from stale lists", count);
       } else if (f === "join" || f === "leave") {
         session.since = Math.max(session.since, invocation.index);
-        const own = f === "join" ? session.joins : session.leaves;
-        own.set(JSON.stringify(invocation.value), operation);
+        const byMember = f === "join" ? session.joins : session.leaves;
+        byMember.set(JSON.stringify(invocation.value), operation);
       }
       session.answered = completion.index;
     }
     return this.#guarantee;
   }
 
-  #list(operation: Operation, session: Session, listed: ReadonlySet<string>): void {
+  #checkList(operation: Operation, session: Session, listed: ReadonlySet<string>): void {
     const until = completionOf(operation).index;
     // If requests of a session overlap, the order of their responses is unknown.
-    const isInTurn = session.answered < operation.invocation.index;
-    let since = isInTurn ? session.since : -1;
+    const isSequential = session.answered < operation.invocation.index;
+    let since = isSequential ? session.since : -1;
     for (const name of listed) {
       const member = this.#members.get(name);
-      if (member === undefined || member.begun(until) === 0)
+      if (member === undefined || member.countJoinsBefore(until) === 0)
         this.#broken({ kind: "member-never-joined", details: { member: name } }, operation);
       else since = Math.max(since, member.firstBegun);
     }
+
     const shown = { since, until, zxid: operation.completion?.zxid ?? 0 };
-    if (isInTurn) session.lists++;
+    if (isSequential) session.lists++;
     for (const name of listed) {
       const member = this.#members.get(name);
-      if (member === undefined || member.begun(until) === 0) continue;
-      const absence = member.absentFrom(shown, isInTurn ? session.leaves.get(name) : undefined);
+      if (member === undefined || member.countJoinsBefore(until) === 0) continue;
+      const absence = member.findAbsence(shown, isSequential ? session.leaves.get(name) : undefined);
       if (absence !== undefined) {
         const { invocation, completion } = absence.operation;
         const details = { member: name, why: absence.why, shownBy: placeOfEvent(completion ?? invocation) };
         this.#broken({ kind: "absent-member-listed", details }, operation, [invocation, completion]);
-      } else if (isInTurn && isBack(session, name, member, until))
+      } else if (isSequential && reappearsIllegally(session, name, member, until))
         this.#broken({ kind: "member-returns", details: { member: name } }, operation);
     }
+
     session.since = Math.max(session.since, since);
-    if (!isInTurn) return;
+    if (!isSequential) return;
     session.listedSince = session.since;
     session.listedAt = until;
   }
@@ -149,8 +151,9 @@ class MembershipCheck {
 }
 
 /** Throws InputError for a response that is not a list. */
-function listOf({ value, index }: Event): ReadonlySet<string> {
-  if (Array.isArray(value)) return new Set((value as readonly Json[]).map((each) => JSON.stringify(each)));
+function parseMembers({ value, index }: Event): ReadonlySet<string> {
+  if (Array.isArray(value))
+    return new Set((value as readonly Json[]).map((member) => JSON.stringify(member)));
   throw new EventError(
     index,
     `members answered ${JSON.stringify(value)}; expected a list`,
@@ -159,7 +162,7 @@ function listOf({ value, index }: Event): ReadonlySet<string> {
 }
 
 /** Notes that another list shows the member. Returns true if earlier lists omitted it and it cannot have rejoined since. */
-function isBack(
+function reappearsIllegally(
   { seen, lists, listedSince, listedAt, joins }: Session,
   name: string,
   member: Member,
@@ -171,8 +174,8 @@ function isBack(
   known.last = lists;
   if (wasListed && lists > 1) return false;
   known.times++;
-  if (known.times > member.begun(until)) return true;
+  if (known.times > member.countJoinsBefore(until)) return true;
   const ownJoin = joins.get(name);
   const isShown = ownJoin !== undefined && completionOf(ownJoin).index < listedAt;
-  return lists > 1 && !member.mayComeBack(listedSince, until, isShown ? ownJoin : undefined);
+  return lists > 1 && !member.mayRejoin(listedSince, until, isShown ? ownJoin : undefined);
 }

@@ -58,9 +58,10 @@ function recipe(
           "choose what the history is about with --as",
         );
       }
+
       const isAnswered = events.some(({ type, f }) => type === "ok" && knows(f));
       const isAsked = events.some(({ type, f }) => type === "invoke" && knows(f));
-      return checkByKey(events, (own) => check(own, options)).map((verdict): Verdict => {
+      return checkByKey(events, (keyEvents) => check(keyEvents, options)).map((verdict): Verdict => {
         const counts =
           others === 0 ? verdict.counts : { ...verdict.counts, "calls of ZooKeeper not checked": others };
         const counted = counts === undefined ? verdict : { ...verdict, counts };

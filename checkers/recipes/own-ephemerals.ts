@@ -2,7 +2,7 @@ import { type Event, isFinalRead, type Json, pairOperations } from "../../model/
 import { hindranceOf } from "../../model/recipes/index.ts";
 import { hindered } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { GuaranteeCheck } from "../guarantee-check.ts";
+import { type BrokenGuarantee, GuaranteeCheck } from "../guarantee-check.ts";
 
 /**
  * Checks ephemeral znodes as their clients see them, without zxids. A session finds its own ephemeral znode on any server,
@@ -10,61 +10,75 @@ import { GuaranteeCheck } from "../guarantee-check.ts";
  * none, unless something hindered the servers and so may have delayed the expiry. O(n).
  */
 export function checkOwnEphemerals(events: readonly Event[], parent: string): Verdict[] {
-  const stay = new GuaranteeCheck(
+  const survival = new GuaranteeCheck(
     "own-ephemerals-stay",
     "A session finds the ephemeral znodes that it created.",
   );
-  const go = new GuaranteeCheck("ephemerals-go", "Ephemeral znodes are gone when their session has ended.");
-  const hindrance = hindranceOf(events);
   const operations = pairOperations(events);
-  const made = new Map<string, Event>();
+  const created = new Map<string, Event>();
   const deleted = new Set(
-    operations.filter(({ f }) => f === "delete").map(({ invocation }) => text(invocation, "path")),
+    operations.filter(({ f }) => f === "delete").map(({ invocation }) => textField(invocation, "path")),
   );
+
+  const cleanup = new GuaranteeCheck(
+    "ephemerals-go",
+    "Ephemeral znodes are gone when their session has ended.",
+  );
+  const doubt = hindered(hindranceOf(events));
   for (const { f, invocation, completion } of operations) {
-    const path = text(invocation, "path");
+    const path = textField(invocation, "path");
     if (completion === undefined) continue;
-    if (f === "create" && completion.type === "ok") made.set(path, completion);
+    if (f === "create" && completion.type === "ok") created.set(path, completion);
     if (f === "exists" || f === "sync+exists") {
-      const own = made.get(path);
-      const isOwn = own?.session !== undefined && own.session === completion.session;
+      const creation = created.get(path);
+      const isOwn = creation?.session !== undefined && creation.session === completion.session;
       if (!isOwn || deleted.has(path)) continue;
-      if (completion.type === "ok") stay.checked();
+      if (completion.type === "ok") survival.checked();
       else if (completion.error === "NoNode") {
-        stay.broken({
+        survival.broken({
           kind: "missing-ephemeral",
-          details: { session: String(own.session), path, server: completion.server },
+          details: { session: String(creation.session), path, server: completion.server },
           at: completion,
-          with: [own, invocation],
+          with: [creation, invocation],
           path,
         });
       }
     }
-    if (f !== "sync+getChildren" || path !== parent || completion.type !== "ok") continue;
-    if (!isFinalRead(invocation)) continue;
-    go.checked();
-    for (const child of (fields(completion)["children"] ?? []) as readonly string[]) {
-      const own = made.get(`${parent}/${child}`);
-      go.broken({
-        kind: "surviving-ephemeral",
-        details: { name: child },
-        at: completion,
-        with: [own, invocation],
-        path: `${parent}/${child}`,
-        doubt: hindered(hindrance),
-      });
+    if (f === "sync+getChildren" && path === parent && completion.type === "ok" && isFinalRead(invocation)) {
+      cleanup.checked();
+      for (const survivor of findSurvivors(invocation, completion, created))
+        cleanup.broken({ ...survivor, doubt });
     }
   }
   return [
-    stay.verdict("a session finds the ephemeral znodes that it made", "looks"),
-    go.verdict("ephemeral znodes are gone when their sessions are over", "final lists"),
+    survival.verdict("a session finds the ephemeral znodes that it made", "looks"),
+    cleanup.verdict("ephemeral znodes are gone when their sessions are over", "final lists"),
   ];
+}
+
+/** Every child in a final list has outlived its session. `created` has the completed creates by path. */
+function findSurvivors(
+  invocation: Event,
+  completion: Event,
+  created: ReadonlyMap<string, Event>,
+): BrokenGuarantee[] {
+  const names = (fields(completion)["children"] ?? []) as readonly string[];
+  return names.map((name) => {
+    const path = `${textField(invocation, "path")}/${name}`;
+    return {
+      kind: "surviving-ephemeral",
+      details: { name },
+      at: completion,
+      with: [created.get(path), invocation],
+      path,
+    };
+  });
 }
 
 function fields({ value }: Event): { readonly [name: string]: Json } {
   return typeof value === "object" && value !== null ? (value as { readonly [name: string]: Json }) : {};
 }
 
-function text(event: Event, name: string): string {
+function textField(event: Event, name: string): string {
   return String(fields(event)[name] ?? "");
 }

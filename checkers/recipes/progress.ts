@@ -36,7 +36,7 @@ export function checkProgress(events: readonly Event[]): Verdict {
 
 const nobodyWaits = "once all faults are undone, nobody waits forever";
 
-/** The same for an election or a lock. Any endless wait is starvation. It is also a deadlock if nobody has the role meanwhile. */
+/** Like `checkProgress`, for an election or a lock. Any endless wait is starvation. It is also a deadlock if nobody has the role meanwhile. */
 export function checkTurns(events: readonly Event[], { somebody, everybody }: TurnGuarantees): Verdict[] {
   const tenures = tenuresIn(events);
   const isDeadlock: IsBreach = ({ f, value }, { index }) =>
@@ -57,30 +57,30 @@ type IsBreach = (invocation: Event, settled: Event) => boolean;
 function checkWaits(
   events: readonly Event[],
   { name, meaning }: Guarantee,
-  what: string,
+  summary: string,
   isBreach: IsBreach = () => true,
 ): Verdict {
   const guarantee = new GuaranteeCheck(name, meaning);
   const begin = events.find((event) => isSettling(event, "settling"));
   const end = events.findLast((event) => isSettling(event, "settled"));
-  if (begin === undefined || end === undefined) return guarantee.verdict(what, "operations");
+  if (begin === undefined || end === undefined) return guarantee.verdict(summary, "operations");
+
   const hindrance = hindranceOf(events);
   const znodes = ephemeralsAfter(events, end);
-  const allNs = end.time - begin.time;
+  const settlingNs = end.time - begin.time;
   for (const { process, f, invocation, completion } of operationsOfClients(events, begin)) {
-    if (
-      completion !== undefined &&
-      completion.index < begin.index &&
-      !(isWaiting(f) && completion.type === "ok")
-    )
-      continue;
+    const endedBeforeSettling = completion !== undefined && completion.index < begin.index;
+    const gotTurn = isWaiting(f) && completion?.type === "ok";
+    if (endedBeforeSettling && !gotTurn) continue;
     guarantee.checked();
     if (completion !== undefined && completion.index < end.index) continue;
     if (!isBreach(invocation, end)) continue;
+
     const waitedNs = end.time - Math.max(begin.time, invocation.time);
-    const late = 2 * waitedNs < allNs ? "still-busy" : undefined;
+    const late = 2 * waitedNs < settlingNs ? "still-busy" : undefined;
     const { waitsFor } = fieldsOf(invocation.value);
-    const awaited = typeof waitsFor === "string" ? waitsFor : whatProgramOwes(events, String(process), f);
+    const awaited =
+      typeof waitsFor === "string" ? waitsFor : pendingProgramRequest(events, String(process), f);
     guarantee.broken({
       kind: "no-progress",
       details: { process: String(process), f, waitedNs, awaited, znodes },
@@ -90,7 +90,7 @@ function checkWaits(
       doubt: hindered(hindrance) ?? late,
     });
   }
-  return guarantee.verdict(what, "operations");
+  return guarantee.verdict(summary, "operations");
 }
 
 /** How often a client may fail to get its turn after all faults are undone. An old session or an old request may cause that. */
@@ -108,18 +108,20 @@ function operationsOfClients(events: readonly Event[], settling: Event): readonl
     ({ process }) => process,
   );
   const futile = [...waits.values()]
-    .map((own) => own.slice(own.findLastIndex(({ completion }) => completion?.type === "ok") + 1))
+    .map((attempts) =>
+      attempts.slice(attempts.findLastIndex(({ completion }) => completion?.type === "ok") + 1),
+    )
     .filter(
       (failed) =>
         failed.filter(({ completion }) => (completion?.index ?? 0) > settling.index).length > failuresMax,
     );
   const merged = new Set(futile.flat());
   const endless = futile.map(([first]) => ({ ...first!, completion: undefined }));
-  return [...endless, ...operations.filter((each) => !merged.has(each))];
+  return [...endless, ...operations.filter((operation) => !merged.has(operation))];
 }
 
 /** What a client waits for, in the terms of the contract with programs; undefined for our own clients. */
-function whatProgramOwes(
+function pendingProgramRequest(
   events: readonly Event[],
   client: string,
   operation: string,

@@ -1,5 +1,5 @@
 import { elementOf } from "../../model/recipes/index.ts";
-import { type Event, isFinalRead, type Json, pairOperations } from "../../model/index.ts";
+import { type Event, isFinalRead, type Json, type Operation, pairOperations } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
 
@@ -13,24 +13,12 @@ export function checkQueueRemains(events: readonly Event[], path: string): Verdi
     "queue-remains",
     "Every element left in the queue was enqueued, and not dequeued.",
   );
-  const put = new Map<string, Event>();
-  const acknowledged = new Map<string, Event>();
-  const out = new Map<string, Event>();
-  const doubtful = new Set<string>();
-  for (const { f, invocation, completion } of pairOperations(events)) {
-    const element = String(f === "enqueue" ? invocation.value : completion?.value);
-    if (f === "enqueue" && completion?.type !== "fail") {
-      put.set(element, invocation);
-      if (completion?.type === "ok") acknowledged.set(element, completion);
-    } else if (f === "dequeue" && completion?.type === "ok" && completion.value !== null) {
-      out.set(element, completion);
-    } else if (f === "dequeue" && completion?.type === "info") doubtful.add(element);
-  }
+  const { enqueued, acknowledged, dequeued, doubtful } = collectElements(pairOperations(events));
   for (const { invocation, completion } of finalLists(events, path)) {
     guarantee.checked();
-    const left = new Set(childrenIn(completion).map(elementOf));
+    const remaining = new Set(childrenIn(completion).map(elementOf));
     for (const [element, event] of acknowledged) {
-      if (left.has(element) || out.has(element) || doubtful.has(element)) continue;
+      if (remaining.has(element) || dequeued.has(element) || doubtful.has(element)) continue;
       guarantee.broken({
         kind: "lost-queue-element",
         details: { element },
@@ -39,8 +27,8 @@ export function checkQueueRemains(events: readonly Event[], path: string): Verdi
         path,
       });
     }
-    for (const element of left) {
-      const event = out.get(element);
+    for (const element of remaining) {
+      const event = dequeued.get(element);
       if (event !== undefined)
         guarantee.broken({
           kind: "surviving-queue-element",
@@ -49,7 +37,7 @@ export function checkQueueRemains(events: readonly Event[], path: string): Verdi
           with: [event, invocation],
           path,
         });
-      if (!put.has(element))
+      if (!enqueued.has(element))
         guarantee.broken({
           kind: "unexpected-queue-element",
           details: { element },
@@ -60,6 +48,35 @@ export function checkQueueRemains(events: readonly Event[], path: string): Verdi
     }
   }
   return guarantee.verdict("the remaining elements were enqueued, and not dequeued", "final lists");
+}
+
+/** The elements of a queue by what happened to them, each with the event that shows it. */
+interface Elements {
+  /** An enqueue did not fail. */
+  readonly enqueued: Map<string, Event>;
+  readonly acknowledged: Map<string, Event>;
+  readonly dequeued: Map<string, Event>;
+  /** A dequeue that ended `info` may have removed them. */
+  readonly doubtful: Set<string>;
+}
+
+function collectElements(operations: readonly Operation[]): Elements {
+  const elements: Elements = {
+    enqueued: new Map(),
+    acknowledged: new Map(),
+    dequeued: new Map(),
+    doubtful: new Set(),
+  };
+  for (const { f, invocation, completion } of operations) {
+    const element = String(f === "enqueue" ? invocation.value : completion?.value);
+    if (f === "enqueue" && completion?.type !== "fail") {
+      elements.enqueued.set(element, invocation);
+      if (completion?.type === "ok") elements.acknowledged.set(element, completion);
+    } else if (f === "dequeue" && completion?.type === "ok" && completion.value !== null) {
+      elements.dequeued.set(element, completion);
+    } else if (f === "dequeue" && completion?.type === "info") elements.doubtful.add(element);
+  }
+  return elements;
 }
 
 /**
@@ -75,52 +92,60 @@ export function resolvedQueue(
 ): readonly { readonly event: Event; readonly origin: Event }[] {
   const operations = pairOperations(events).filter(({ f }) => f === "enqueue" || f === "dequeue");
   const final = finalLists(events, path);
-  const left = new Set(final.flatMap(({ completion }) => childrenIn(completion).map(elementOf)));
-  const out = new Set(
-    operations.flatMap(({ f, completion }) =>
-      f === "dequeue" && completion?.type === "ok" ? [String(completion.value)] : [],
-    ),
-  );
-  const known = new Set(
-    operations.flatMap(({ completion }) => (completion === undefined ? [] : [completion])),
-  );
-  const invocations = new Set(operations.map(({ invocation }) => invocation));
-  const late: { readonly event: Event; readonly origin: Event }[] = [];
-  const renamed = new Map<Event, Event>();
-  /** The client continues, so the operation gets a process of its own. */
-  const end = (invocation: Event, { value }: Event, origin: Event): void => {
-    const own = { ...invocation, process: `${invocation.process} ${invocation.index}` };
-    renamed.set(invocation, own);
-    late.push({ event: { ...own, type: "ok", value, time }, origin });
-  };
+  const remaining = new Set(final.flatMap(({ completion }) => childrenIn(completion).map(elementOf)));
+  const resolutions = final.length === 0 ? [] : resolveOutcomes(operations, remaining);
+
+  const byOrigin = new Map<Event, Event>();
+  for (const { invocation, completion } of operations) {
+    byOrigin.set(invocation, invocation);
+    if (completion !== undefined) byOrigin.set(completion, completion);
+  }
+
   const time = events.at(-1)?.time ?? 0;
-  /** If several operations may have taken an element, only one did. */
-  const takenBy = new Set<string>();
-  const put = new Set(
-    operations.flatMap(({ f, invocation, completion }) =>
-      f === "enqueue" && completion?.type !== "fail" ? [String(invocation.value)] : [],
-    ),
-  );
-  for (const { f, invocation, completion } of operations) {
-    if (f !== "dequeue" || completion?.type !== "info" || final.length === 0) continue;
-    const element = String(completion.value);
-    known.delete(completion);
-    const tookIt = put.has(element) && !left.has(element) && !out.has(element) && !takenBy.has(element);
-    if (!tookIt) invocations.delete(invocation);
-    else end(invocation, completion, completion);
-    takenBy.add(element);
+  const lateCompletions: { readonly event: Event; readonly origin: Event }[] = [];
+  for (const { operation, value, tookEffect } of resolutions) {
+    const { invocation, completion = invocation } = operation;
+    byOrigin.delete(invocation);
+    byOrigin.delete(completion);
+    if (!tookEffect) continue;
+    // The client continues, so the operation gets a process of its own.
+    const renamed = { ...invocation, process: `${invocation.process} ${invocation.index}` };
+    byOrigin.set(invocation, renamed);
+    lateCompletions.push({ event: { ...renamed, type: "ok", value, time }, origin: completion });
   }
-  for (const { f, invocation, completion } of operations) {
-    if (f !== "enqueue" || (completion !== undefined && completion.type !== "info") || final.length === 0)
-      continue;
-    const element = String(invocation.value);
-    if (completion !== undefined) known.delete(completion);
-    const isSeen = left.has(element) || out.has(element) || takenBy.has(element);
-    if (!isSeen) invocations.delete(invocation);
-    else end(invocation, invocation, completion ?? invocation);
+
+  const kept = events.filter((origin) => byOrigin.has(origin));
+  return [...kept.map((origin) => ({ event: byOrigin.get(origin)!, origin })), ...lateCompletions];
+}
+
+/** The inferred outcome of an unanswered operation on the element `value`. */
+interface Resolution {
+  readonly operation: Operation;
+  readonly value: Json;
+  readonly tookEffect: boolean;
+}
+
+function resolveOutcomes(operations: readonly Operation[], remaining: ReadonlySet<string>): Resolution[] {
+  const { enqueued } = collectElements(operations);
+  const accountedFor = new Set(remaining);
+  for (const { f, completion } of operations)
+    if (f === "dequeue" && completion?.type === "ok") accountedFor.add(String(completion.value));
+
+  const resolutions: Resolution[] = [];
+  for (const operation of operations) {
+    if (operation.f !== "dequeue" || operation.completion?.type !== "info") continue;
+    const { value } = operation.completion;
+    const element = String(value);
+    resolutions.push({ operation, value, tookEffect: enqueued.has(element) && !accountedFor.has(element) });
+    // If several operations may have taken an element, only one did.
+    accountedFor.add(element);
   }
-  const own = events.filter((event) => known.has(event) || invocations.has(event));
-  return [...own.map((event) => ({ event: renamed.get(event) ?? event, origin: event })), ...late];
+  for (const operation of operations) {
+    if (operation.f !== "enqueue" || (operation.completion?.type ?? "info") !== "info") continue;
+    const { value } = operation.invocation;
+    resolutions.push({ operation, value, tookEffect: accountedFor.has(String(value)) });
+  }
+  return resolutions;
 }
 
 /** The answered final reads of a path's children. */
@@ -129,9 +154,9 @@ function finalLists(
   path: string,
 ): readonly { readonly invocation: Event; readonly completion: Event }[] {
   return pairOperations(events).flatMap(({ f, invocation, completion }) => {
-    const isOne = f === "sync+getChildren" && isFinalRead(invocation) && completion?.type === "ok";
+    const isFinalList = f === "sync+getChildren" && isFinalRead(invocation) && completion?.type === "ok";
     const asked = (invocation.value as { readonly path?: Json } | null)?.path;
-    return isOne && asked === path ? [{ invocation, completion }] : [];
+    return isFinalList && asked === path ? [{ invocation, completion }] : [];
   });
 }
 

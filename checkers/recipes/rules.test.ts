@@ -5,7 +5,7 @@ import {
   checkBarriers,
   checkClaimedTokens,
   checkCurrentMembers,
-  checkExchangesBySearch,
+  checkCasBySearch,
   checkFinalMembers,
   checkGuardReaders,
   checkGuardWriters,
@@ -496,7 +496,7 @@ testRules("further-rules", {
     ],
   ],
   "compare-and-set, by search": [
-    (events) => checkExchangesBySearch(events, "x"),
+    (events) => checkCasBySearch(events, "x"),
     ["it fails on its own value", "cas-by-search: not-linearizable 0,1", ending("fail", cas("x"))],
     ["two znodes", "ok 4", cas("x"), ending("fail", cas("x")), cas("x", "/b"), finalData("/a", "y")],
     ["the final read lacks it", "cas-by-search: not-linearizable 0,1,2,3", cas("x"), finalData("/a", "x")],

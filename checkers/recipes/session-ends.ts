@@ -28,7 +28,9 @@ const sequenceDigits = 10;
 export class SessionEnds {
   readonly #events: readonly Event[];
   readonly #connected = new Set<string | undefined>();
-  /** Whoever ends a session behind its client's back may do so with a closeSession, of which the client knows nothing. */
+  /**
+   * Sessions that a fault ended. The fault may send a closeSession, which the session's client never sees.
+   */
   readonly #endedByOthers = new Set<string>();
   readonly #notices = new Map<string | undefined, Event>();
   /** By session: the index of an event at which it had ended, may have ended, and was still alive. */
@@ -39,9 +41,9 @@ export class SessionEnds {
   readonly #deletes = new Map<string, Step[]>();
   /** The sessions of unanswered creates, by the path that they asked for. */
   readonly #creators = new Map<string, Set<string>>();
-  /** The ephemeral znodes at the zxid that the replay has reached, and all that it has met. */
+  /** The ephemeral znodes at the current zxid of the replay, and all that it has seen so far. */
   readonly #present = new Map<string, Ephemeral>();
-  readonly #met = new Map<string, Ephemeral>();
+  readonly #everSeen = new Map<string, Ephemeral>();
 
   constructor(events: readonly Event[]) {
     this.#events = events;
@@ -89,20 +91,21 @@ export class SessionEnds {
   #noteEvent(event: Event): void {
     const { f, session, index, value } = event;
     if (f === "session-ended") {
-      lower(this.#ended, String(value), index);
+      keepEarliest(this.#ended, String(value), index);
       this.#endedByOthers.add(String(value));
     }
     if (session === undefined || (f === "closeSession" && this.#endedByOthers.has(session))) return;
     if (f === "connect") this.#connected.add(session);
     if (f === "session-expired" || f === "closeSession" || event.error === "SessionExpired") {
-      lower(this.#ended, session, index);
+      keepEarliest(this.#ended, session, index);
       if (!this.#notices.has(session)) this.#notices.set(session, event);
     }
     // Old servers send no zxid with a watch event. So it counts only for a path that no other znode can have had.
     const watch = parseWatchEvent(event);
     if (watch?.type !== "NodeDeleted" || sequenceNumber(nodeName(watch.path)) === undefined) return;
-    const znode = this.#met.get(watch.path);
-    if (znode !== undefined && !this.#deletes.has(watch.path)) lower(this.#ended, znode.session, index);
+    const znode = this.#everSeen.get(watch.path);
+    if (znode !== undefined && !this.#deletes.has(watch.path))
+      keepEarliest(this.#ended, znode.session, index);
   }
 
   #replay(step: Step): void {
@@ -132,7 +135,7 @@ export class SessionEnds {
   #noteOwner(path: string, session: string, since: Step): void {
     if (this.#present.get(path)?.session === session) return;
     this.#noteAbsence(path, since);
-    for (const znodes of [this.#present, this.#met]) znodes.set(path, { path, session, since });
+    for (const znodes of [this.#present, this.#everSeen]) znodes.set(path, { path, session, since });
   }
 
   #noteAbsence(path: string, seen: Step): void {
@@ -140,14 +143,16 @@ export class SessionEnds {
     if (znode === undefined) return;
     this.#present.delete(path);
     const unanswered = (this.#deletes.get(path) ?? []).filter(
-      (each) =>
-        !each.isAnswered && each.completedAt > znode.since.invokedAt && each.invokedAt < seen.completedAt,
+      (deletion) =>
+        !deletion.isAnswered &&
+        deletion.completedAt > znode.since.invokedAt &&
+        deletion.invokedAt < seen.completedAt,
     );
-    // Its owner has given it up.
+    // The owner tried to delete the znode, so its absence says nothing about the session.
     if (unanswered.some(({ session }) => session === znode.session)) return;
     // This reply may have been delayed, but the znode was gone as soon as anybody saw its zxid.
     const first = this.#events.find(({ zxid = 0 }) => zxid >= seen.zxid);
-    lower(
+    keepEarliest(
       unanswered.length === 0 ? this.#ended : this.#perhapsEnded,
       znode.session,
       first?.index ?? seen.completedAt,
@@ -155,6 +160,6 @@ export class SessionEnds {
   }
 }
 
-function lower(indexes: Map<string | undefined, number>, session: string, index: number): void {
+function keepEarliest(indexes: Map<string | undefined, number>, session: string, index: number): void {
   indexes.set(session, Math.min(index, indexes.get(session) ?? Infinity));
 }

@@ -6,9 +6,9 @@ import { asKind } from "../sentences/index.ts";
 import { committedLog } from "../transaction-logs/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { findUnwrittenData, readEvents } from "../zookeeper/index.ts";
-import { exchangesOf } from "./exchanges.ts";
+import { collectExchanges } from "./exchanges.ts";
 import type { ForeignClients } from "./foreign-clients.ts";
-import { type Mismatch, type ResponseCheckName, replay } from "./replay.ts";
+import { type Mismatch, type Topic, replay } from "./replay.ts";
 import { checkRequestOrder, withGrowingXids } from "./request-order.ts";
 
 export interface ResponsesInput {
@@ -21,24 +21,22 @@ export interface ResponsesInput {
   readonly traits: readonly [ServerTraits, ...ServerTraits[]];
 }
 
-const meanings: {
-  readonly [subject in ResponseCheckName]: readonly [meaning: string, held: string, unit: string];
-} = {
-  transactions: [
-    "The leader logs for each request the transaction that the znode model prepares.",
-    "the znode model prepares the same transactions",
-    "transactions",
-  ],
-  responses: [
-    "Every response equals that of the znode model at its zxid.",
-    "the znode model gives the same responses",
-    "responses",
-  ],
-  "watch-events": [
-    "Between two responses, a connection gets exactly the watch events that the znode model sends.",
-    "the znode model sends the same watch events",
-    "events",
-  ],
+const descriptions: Readonly<Record<Topic, { meaning: string; held: string; unit: string }>> = {
+  transactions: {
+    meaning: "The leader logs for each request the transaction that the znode model prepares.",
+    held: "the znode model prepares the same transactions",
+    unit: "transactions",
+  },
+  responses: {
+    meaning: "Every response equals that of the znode model at its zxid.",
+    held: "the znode model gives the same responses",
+    unit: "responses",
+  },
+  "watch-events": {
+    meaning: "Between two responses, a connection gets exactly the watch events that the znode model sends.",
+    held: "the znode model sends the same watch events",
+    unit: "events",
+  },
 };
 
 /**
@@ -47,53 +45,49 @@ const meanings: {
  */
 export function checkResponses({ events, disks, traits, foreign }: ResponsesInput): readonly Verdict[] {
   const log = committedLog(disks);
-  if (log === undefined || events.length === 0) {
-    const detail = "The disks do not have an unbroken log that begins at a snapshot.";
-    const coverage = { examined: 0, skipped: events.filter(isResponse).length };
-    return [
-      {
-        name: "responses",
-        meaning: meanings.responses[0],
-        verdict: "holds",
-        vacuous: true,
-        detail,
-        findings: [],
-        coverage,
-      },
-    ];
-  }
-  const exchanges = exchangesOf(events, foreign !== undefined);
+  if (log === undefined || events.length === 0) return [verdictWithoutLog(events)];
+
+  const clients = { isForeign: foreign !== undefined };
+  const exchanges = collectExchanges(events, clients);
   const [oldest, ...others] = traits;
   const { mismatches, checked, skipped } = replay(log, exchanges, oldest, foreign);
-  const keyOf = ({ subject, key }: Mismatch): string => `${subject} ${key}`;
-  const elsewhere = others.map(
-    (each) =>
-      new Set(
-        replay(
-          committedLog(disks)!,
-          exchangesOf(events, foreign !== undefined),
-          each,
-          foreign,
-        ).mismatches.map(keyOf),
-      ),
-  );
-  const certain = mismatches.filter((each) => elsewhere.every((keys) => keys.has(keyOf(each))));
+  const keyOf = ({ topic, key }: Mismatch): string => `${topic} ${key}`;
+  const elsewhere = others.map((release) => {
+    // A replay changes its log's tree and its exchanges, so each release gets new ones.
+    const result = replay(committedLog(disks)!, collectExchanges(events, clients), release, foreign);
+    return new Set(result.mismatches.map(keyOf));
+  });
+  const certain = mismatches.filter((mismatch) => elsewhere.every((keys) => keys.has(keyOf(mismatch))));
+
   // Only the history of our own clients has every request.
   const reads = certain.length > 0 && foreign === undefined ? findUnwrittenData(readEvents(events)) : [];
   const unwritten = new Map(reads.map(({ step, path }) => [step.completedAt, path]));
-  const verdicts = (Object.keys(meanings) as ResponseCheckName[]).map((subject) => {
-    const [meaning, held, unit] = meanings[subject];
-    const guarantee = new GuaranteeCheck(subject, meaning);
-    guarantee.checked(checked[subject]);
-    for (const [reason, count] of skipped[subject]) guarantee.notChecked(reason, count);
-    for (const mismatch of certain.filter((each) => each.subject === subject)) {
-      const path = subject === "responses" ? unwritten.get(mismatch.key) : undefined;
+  const verdicts = (Object.keys(descriptions) as Topic[]).map((topic) => {
+    const { meaning, held, unit } = descriptions[topic];
+    const guarantee = new GuaranteeCheck(topic, meaning);
+    guarantee.checked(checked[topic]);
+    for (const [reason, count] of skipped[topic]) guarantee.notChecked(reason, count);
+    for (const mismatch of certain.filter((candidate) => candidate.topic === topic)) {
+      const path = topic === "responses" ? unwritten.get(mismatch.key) : undefined;
       guarantee.broken(path === undefined ? mismatch : { ...asKind("unwritten-data", mismatch), path });
     }
     return guarantee.verdict(held, unit);
   });
+
   if (foreign !== undefined && foreign.isRelayed !== true) return verdicts;
   // The exchanges of foreign clients lack the unanswered writes, and those are the ones that can be late.
-  const sent = foreign === undefined ? exchanges : withGrowingXids(exchangesOf(events));
+  const sent = foreign === undefined ? exchanges : withGrowingXids(collectExchanges(events));
   return [...verdicts, checkRequestOrder(log, sent, events, oldest.localSessions)];
+}
+
+function verdictWithoutLog(events: readonly Event[]): Verdict {
+  return {
+    name: "responses",
+    meaning: descriptions.responses.meaning,
+    verdict: "holds",
+    vacuous: true,
+    detail: "The disks do not have an unbroken log that begins at a snapshot.",
+    findings: [],
+    coverage: { examined: 0, skipped: events.filter(isResponse).length },
+  };
 }

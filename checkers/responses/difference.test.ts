@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { differenceOf } from "./difference.ts";
+import { findDifference } from "./difference.ts";
 
 test.each<readonly [string, object, object]>([
   ["a field that is not expected", { a: 1, b: undefined }, { a: 1, b: 2, c: 3 }],
@@ -8,7 +8,7 @@ test.each<readonly [string, object, object]>([
     (name) => [`the order of ${name}`, { a: { [name]: [1, 2] } }, { a: { [name]: [2, 1] } }] as const,
   ),
 ])("no difference: %s", (_, expected, found) => {
-  expect(differenceOf(expected, found)).toBeUndefined();
+  expect(findDifference(expected, found)).toBeUndefined();
 });
 
 test.each([
@@ -27,5 +27,5 @@ test.each([
   ["a surplus child", { children: ["a"] }, { children: ["a", "b"] }, { extra: '"b"' }],
   ["a child twice", { children: ["a"] }, { children: ["a", "a"] }, { hasDuplicate: true }],
 ])("a difference names its place and values: %s", (_, expected, found, named) => {
-  expect(differenceOf(expected, found)).toMatchObject(named);
+  expect(findDifference(expected, found)).toMatchObject(named);
 });

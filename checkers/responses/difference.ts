@@ -9,7 +9,7 @@ const sets: ReadonlySet<string> = new Set(["children", "ephemerals", "paths", "i
  * The first place at which two values differ: "stat.version 4; expected 3". Undefined if `found` has everything that
  * `expected` has.
  */
-export function differenceOf(
+export function findDifference(
   expected: unknown,
   found: unknown,
   place: string = "",
@@ -26,7 +26,7 @@ export function differenceOf(
   for (const [key, value] of Object.entries(expected)) {
     const other = (found as Readonly<Record<string, unknown>>)[key];
     const difference =
-      value === other ? undefined : differenceOf(value, other, place === "" ? key : `${place}.${key}`);
+      value === other ? undefined : findDifference(value, other, place === "" ? key : `${place}.${key}`);
     if (difference !== undefined) return difference;
   }
   return undefined;
@@ -37,10 +37,11 @@ function differenceOfSets(
   found: readonly string[],
   place: string,
 ): ValueDifference | undefined {
-  const [wanted, given] = [new Set(expected), new Set(found)];
-  const missing = expected.find((each) => !given.has(each));
+  const wanted = new Set(expected);
+  const given = new Set(found);
+  const missing = expected.find((item) => !given.has(item));
   if (missing !== undefined) return { place, missing };
-  const extra = found.find((each) => !wanted.has(each));
+  const extra = found.find((item) => !wanted.has(item));
   if (extra !== undefined) return { place, extra };
   return found.length > expected.length ? { place, hasDuplicate: true } : undefined;
 }

@@ -23,9 +23,9 @@ export interface ConnectionState {
   identities: readonly AuthId[];
   readonly session: string;
   /** False if the history lacks some of it, so that its watches are unknown. */
-  isWhole: boolean;
+  isComplete: boolean;
   /** The events that the model has sent since that request, with the transaction that caused each. */
-  due: { readonly event: WatchEvent; readonly cause: Zxid }[];
+  expectedEvents: { readonly event: WatchEvent; readonly cause: Zxid }[];
   /** Undefined if no request was answered. */
   last: Exchange | undefined;
 }
@@ -46,15 +46,21 @@ export interface Exchange {
 const anonymous: readonly AuthId[] = [{ scheme: "ip", id: "127.0.0.1" }];
 export const superuser: readonly AuthId[] = [{ scheme: "super", id: "" }];
 
+/** A connection, while its events are being read. */
+interface OpenConnection {
+  readonly connectionState: ConnectionState;
+  identities: readonly AuthId[];
+  /** The watch events since the last response. */
+  readonly events: Event[];
+}
+
 /** The requests that were sent, in the order in which they ended. Other people's clients count as allowed to do everything. */
-export function exchangesOf(events: readonly Event[], isForeign: boolean = false): readonly Exchange[] {
-  interface Current {
-    readonly connectionState: ConnectionState;
-    identities: readonly AuthId[];
-    events: Event[];
-  }
-  const bySession = new Map<string | undefined, Current>();
-  const open = new Map<Event["process"], readonly [Event, Current]>();
+export function collectExchanges(
+  events: readonly Event[],
+  { isForeign }: { readonly isForeign: boolean } = { isForeign: false },
+): readonly Exchange[] {
+  const bySession = new Map<string | undefined, OpenConnection>();
+  const open = new Map<Event["process"], readonly [Event, OpenConnection]>();
   const exchanges: Exchange[] = [];
   for (const event of events) {
     const { process, type, session = "" } = event;
@@ -65,11 +71,12 @@ export function exchangesOf(events: readonly Event[], isForeign: boolean = false
     if (isConnect || (isForeign && !bySession.has(key))) {
       const identities = isForeign ? superuser : anonymous;
       bySession.set(key, {
-        connectionState: { session, isWhole: isConnect, identities, due: [], last: undefined },
+        connectionState: { session, isComplete: isConnect, identities, expectedEvents: [], last: undefined },
         identities,
         events: [],
       });
     }
+
     if (process === watchesProcess) bySession.get(key)?.events.push(event);
     if (typeof process !== "number") continue;
     if (type === "invoke") {
@@ -77,32 +84,48 @@ export function exchangesOf(events: readonly Event[], isForeign: boolean = false
       if (current !== undefined) open.set(process, [event, current]);
       continue;
     }
-    const [invocation, asked] = open.get(process) ?? [];
+
+    const [invocation, invokedOn] = open.get(process) ?? [];
     // A request that was sent before the reply to its handshake does not name its session yet.
     const isEarly =
-      isForeign && asked !== undefined && !isNamed(asked.connectionState) && session.startsWith("0x");
-    const current = isEarly ? bySession.get(key) : asked;
+      isForeign &&
+      invokedOn !== undefined &&
+      !hasSessionId(invokedOn.connectionState) &&
+      session.startsWith("0x");
+    const current = isEarly ? bySession.get(key) : invokedOn;
     open.delete(process);
     if (invocation === undefined || current === undefined || event.xid === undefined) continue;
-    const request = requestOf(invocation);
-    const { connectionState, identities } = current;
-    // A server answers addAuth at once, outside the order of the other requests.
-    if (request.op === "addAuth") {
-      const identity = type === "ok" ? authenticate(request.scheme, request.auth) : undefined;
-      if (identity !== undefined)
-        current.identities = [...identities, { ...identity, id: request.id ?? identity.id }];
-      continue;
-    }
-    if (isForeign && (event.zxid ?? 0) <= 0) continue;
-    const before = isResponse(event) ? current.events.splice(0) : [];
-    const exchange = { request, invocation, completion: event, connectionState, identities, events: before };
-    if (isResponse(event)) connectionState.last = exchange;
-    exchanges.push(exchange);
+    const exchange = completeExchange(current, invocation, event, isForeign);
+    if (exchange !== undefined) exchanges.push(exchange);
   }
   return exchanges;
 }
 
-function requestOf({ f, value }: Event): ClientRequest {
+/** Updates the connection with the outcome of a request. Undefined if the request cannot be replayed. */
+function completeExchange(
+  connection: OpenConnection,
+  invocation: Event,
+  completion: Event,
+  isForeign: boolean,
+): Exchange | undefined {
+  const request = parseRequest(invocation);
+  const { connectionState, identities } = connection;
+  // A server answers addAuth at once, outside the order of the other requests.
+  if (request.op === "addAuth") {
+    const identity = completion.type === "ok" ? authenticate(request.scheme, request.auth) : undefined;
+    if (identity !== undefined)
+      connection.identities = [...identities, { ...identity, id: request.id ?? identity.id }];
+    return undefined;
+  }
+  if (isForeign && (completion.zxid ?? 0) <= 0) return undefined;
+
+  const events = isResponse(completion) ? connection.events.splice(0) : [];
+  const exchange = { request, invocation, completion, connectionState, identities, events };
+  if (isResponse(completion)) connectionState.last = exchange;
+  return exchange;
+}
+
+function parseRequest({ f, value }: Event): ClientRequest {
   return { ...fieldsOf(value), op: isSynced(f) ? f.slice(f.indexOf("+") + 1) : f } as ClientRequest;
 }
 
@@ -116,8 +139,8 @@ export function referTo({
 }
 
 /** The znode of a request or a transaction, if it has exactly one. */
-export function pathOf(subject: ClientRequest | TransactionBody): string | undefined {
-  return "path" in subject ? subject.path : undefined;
+export function pathOf(operation: ClientRequest | TransactionBody): string | undefined {
+  return "path" in operation ? operation.path : undefined;
 }
 
 /** The writes of a history by the header of their transactions. */
@@ -127,7 +150,7 @@ export function writesByHeader(
   const writes = new Map(
     exchanges
       .filter(({ request }) => isWrite(request))
-      .map((each) => [`${each.connectionState.session} ${each.completion.xid}`, each]),
+      .map((exchange) => [`${exchange.connectionState.session} ${exchange.completion.xid}`, exchange]),
   );
   return ({ session, cxid }) => writes.get(`${session} ${cxid}`);
 }
@@ -143,10 +166,10 @@ export function writesByZxid(
   return ({ zxid, cxid, session }) =>
     writes
       .get(`${zxid} ${cxid}`)
-      ?.find(({ connectionState }) => connectionState.session === session || !isNamed(connectionState));
+      ?.find(({ connectionState }) => connectionState.session === session || !hasSessionId(connectionState));
 }
 
 /** False if the history has only the addresses of the connection. */
-export function isNamed({ session }: ConnectionState): boolean {
+export function hasSessionId({ session }: ConnectionState): boolean {
   return session.startsWith("0x");
 }

@@ -26,20 +26,27 @@ export const circumstantialErrors: ReadonlySet<string | undefined> = new Set([
 ]);
 
 /**
- * A request, a transaction or a result with only what traffic shows reliably: every ACL becomes the open one. `isPlain` is true if
- * its data come from a log, and not from the history.
+ * Reduces a request, a transaction or a result to what traffic shows reliably. Every ACL becomes the open
+ * one, and data from a log are disguised like those in the history.
  */
-export function comparable<Value>(value: Value, { disguise }: ForeignClients, isPlain: boolean): Value {
-  const change = (part: unknown, name?: string): unknown => {
-    if (name === "acl" || name === "identities") return name === "acl" ? openAcl : undefined;
-    if (name === "data" && typeof part === "string")
-      return disguise === "unknown" ? "" : isPlain && disguise !== undefined ? disguise(part) : part;
-    if (Array.isArray(part)) return part.map((each) => change(each));
+export function comparable<Value>(
+  value: Value,
+  { disguise }: ForeignClients,
+  source: "log" | "history",
+): Value {
+  const normalize = (part: unknown, name?: string): unknown => {
+    if (name === "acl") return openAcl;
+    if (name === "identities") return undefined;
+    if (name === "data" && typeof part === "string") {
+      if (disguise === "unknown") return "";
+      return source === "log" && disguise !== undefined ? disguise(part) : part;
+    }
+    if (Array.isArray(part)) return part.map((item) => normalize(item));
     return isRecord(part)
-      ? Object.fromEntries(Object.entries(part).map(([key, each]) => [key, change(each, key)]))
+      ? Object.fromEntries(Object.entries(part).map(([key, item]) => [key, normalize(item, key)]))
       : part;
   };
-  return change(value) as Value;
+  return normalize(value) as Value;
 }
 
 /** The paths that not everybody could read at some time. Whether a client gets their events depends on who it is. */

@@ -27,11 +27,7 @@ export class Quotas {
    */
   refuses({ op, path }: SubRequest): "always" | "maybe" | "never" {
     if (op !== "create" && op !== "setData") return "never";
-    for (
-      let limited = path;
-      limited.lastIndexOf("/") >= 0 && limited !== "/";
-      limited = parentPath(limited)
-    ) {
+    for (let limited = path; limited.includes("/") && limited !== "/"; limited = parentPath(limited)) {
       const limits = this.#tree.node(`${quotaRoot}${limited}/zookeeper_limits`)?.data;
       if (typeof limits !== "string") continue;
       if (/byteHardLimit=\d/.test(limits)) return "maybe";

@@ -11,7 +11,7 @@ import {
   znodeCompletion,
   znodeInvocation,
 } from "../../model/index.ts";
-import { exchangesOf } from "./exchanges.ts";
+import { collectExchanges } from "./exchanges.ts";
 import { replay } from "./replay.ts";
 
 const where = { session: "0x1", server: "s1" };
@@ -63,7 +63,7 @@ test.each([
   const start = tree.copy();
   Object.assign(start.node("/1")!, { acl });
   const log = { start, records: [second, create(3)] };
-  const { mismatches } = replay(log, exchangesOf(history.events), serverTraits("3.9.6"));
+  const { mismatches } = replay(log, collectExchanges(history.events), serverTraits("3.9.6"));
   expect(mismatches).toMatchObject(expected);
 });
 

@@ -18,14 +18,14 @@ import { groupBy } from "../group-by.ts";
 import type { BrokenGuarantee } from "../guarantee-check.ts";
 import { noticeOf, type ValueDifference, type ReportWithout, completed } from "../sentences/index.ts";
 import type { CommittedLog } from "../transaction-logs/index.ts";
-import { differenceOf } from "./difference.ts";
+import { findDifference } from "./difference.ts";
 import {
   type ConnectionState,
   type Exchange,
   referTo,
   superuser,
   writesByHeader,
-  isNamed,
+  hasSessionId,
   writesByZxid,
   pathOf,
 } from "./exchanges.ts";
@@ -33,11 +33,11 @@ import { type ForeignClients, RestrictedPaths, circumstantialErrors, comparable 
 import { Quotas } from "./quotas.ts";
 import { TransactionChecker, sessionErrors } from "./transactions.ts";
 
-export type ResponseCheckName = "transactions" | "responses" | "watch-events";
+export type Topic = "transactions" | "responses" | "watch-events";
 
 /** Something that the model does differently. */
 export type Mismatch = BrokenGuarantee & {
-  readonly subject: ResponseCheckName;
+  readonly topic: Topic;
   /** Equal for the same transaction or answer in every replay. */
   readonly key: number;
 };
@@ -45,11 +45,11 @@ export type Mismatch = BrokenGuarantee & {
 /** What is wrong with a response, apart from which one it is. */
 type WrongResponse = ReportWithout<"answered">;
 
-export interface Replayed {
+export interface LogReplayResult {
   readonly mismatches: readonly Mismatch[];
-  readonly checked: Readonly<Record<ResponseCheckName, number>>;
+  readonly checked: Readonly<Record<Topic, number>>;
   /** The number of cases that were left out, by reason. */
-  readonly skipped: Readonly<Record<ResponseCheckName, ReadonlyMap<string, number>>>;
+  readonly skipped: Readonly<Record<Topic, ReadonlyMap<string, number>>>;
 }
 
 const purged = "their part of the logs was purged";
@@ -60,11 +60,11 @@ export function replay(
   exchanges: readonly Exchange[],
   traits: ServerTraits,
   foreign?: ForeignClients,
-): Replayed {
+): LogReplayResult {
   return new LogReplay(log, traits, foreign).run(exchanges);
 }
 
-class LogReplay implements Replayed {
+class LogReplay implements LogReplayResult {
   readonly mismatches: Mismatch[] = [];
   readonly checked = { transactions: 0, responses: 0, "watch-events": 0 };
   readonly skipped = { transactions: new Map(), responses: new Map(), "watch-events": new Map() };
@@ -78,7 +78,9 @@ class LogReplay implements Replayed {
   readonly #foreign: ForeignClients | undefined;
   readonly #restricted: RestrictedPaths | undefined;
   /** The last transaction's request, and its response. That is unknown if the tree may have had the transaction's effect before. */
-  #applied: readonly [Exchange | undefined, ZnodeResponse | undefined] | undefined;
+  #applied:
+    | { readonly exchange: Exchange | undefined; readonly result: ZnodeResponse | undefined }
+    | undefined;
   /** The transaction that is being applied; -1 between them. */
   #cause: Zxid = -1;
 
@@ -91,7 +93,7 @@ class LogReplay implements Replayed {
     this.#server = new ZnodeServer<ConnectionState>({
       features: traits.features,
       tree: log.start,
-      deliver: ({ due }, event) => due.push({ event, cause: this.#cause }),
+      deliver: ({ expectedEvents }, event) => expectedEvents.push({ event, cause: this.#cause }),
       identities: ({ identities }) => (traits.checksAcls ? identities : [...identities, ...superuser]),
       session: ({ session }) => session,
     });
@@ -99,24 +101,26 @@ class LogReplay implements Replayed {
     this.#transactions = new TransactionChecker(this.#server.tree, traits, this.#quotas, foreign);
   }
 
-  run(exchanges: readonly Exchange[]): Replayed {
+  run(exchanges: readonly Exchange[]): LogReplayResult {
     const requestOf = (this.#foreign === undefined ? writesByHeader : writesByZxid)(exchanges);
     const zxidOf = ({ completion }: Exchange): Zxid => completion.zxid ?? 0;
     const answered = exchanges
       .filter(({ completion }) => isResponse(completion))
       .toSorted((a, b) => zxidOf(a) - zxidOf(b));
+
     let next = 0;
     for (const record of this.#log.records) {
       const { header } = record.transaction;
       while (next < answered.length && zxidOf(answered[next]!) < header.zxid)
-        this.#respond(answered[next++]!);
+        this.#checkExchange(answered[next++]!);
       this.#apply(record, requestOf(header));
     }
+
     const end = this.#server.tree.lastProcessedZxid;
     for (const exchange of answered.slice(next))
       if (this.#foreign !== undefined && zxidOf(exchange) > end)
         this.#skip("responses", "the log ends before them");
-      else this.#respond(exchange);
+      else this.#checkExchange(exchange);
     return this;
   }
 
@@ -133,7 +137,7 @@ class LogReplay implements Replayed {
     if (this.#isExact && typeof analysis === "object") {
       const cause = exchange === undefined ? body.type : referTo(exchange);
       this.mismatches.push({
-        subject: "transactions",
+        topic: "transactions",
         key: header.zxid,
         ...completed("logged", { cause, zxid: header.zxid }, analysis),
         at: exchange?.completion,
@@ -143,11 +147,13 @@ class LogReplay implements Replayed {
         zxid: header.zxid,
       });
     }
+
     this.#restricted?.note(body);
     this.#cause = header.zxid;
     const response = this.#server.apply(header, body);
-    this.#applied = [exchange, this.#isExact ? response : undefined];
+    this.#applied = { exchange, result: this.#isExact ? response : undefined };
     this.#cause = -1;
+
     const { tree } = this.#server;
     // The digest does not cover ACLs, and the snapshot may be that of a server which has lost one.
     this.#isExact ||=
@@ -156,16 +162,16 @@ class LogReplay implements Replayed {
       [...tree.entries()].every(([, { acl }]) => acl.length > 0);
   }
 
-  #respond(exchange: Exchange): void {
+  #checkExchange(exchange: Exchange): void {
     const { connectionState, completion, invocation } = exchange;
     connectionState.identities = exchange.identities;
-    const [written, applied] = this.#applied ?? [];
-    if (this.#isExact && (written !== exchange || applied !== undefined)) {
-      const quirk = this.#quirkOf(exchange);
-      const deviation = this.#deviationOf(exchange) ?? quirk;
+    const isResultUnknown = this.#applied?.exchange === exchange && this.#applied.result === undefined;
+    if (this.#isExact && !isResultUnknown) {
+      const quirk = this.#findImitatedDefect(exchange);
+      const deviation = this.#findDeviation(exchange) ?? quirk;
       if (deviation !== undefined)
         this.mismatches.push({
-          subject: "responses",
+          topic: "responses",
           key: completion.index,
           ...completed("answered", referTo(exchange), deviation),
           at: completion,
@@ -173,18 +179,19 @@ class LogReplay implements Replayed {
           path: pathOf(exchange.request),
         });
     } else {
-      connectionState.isWhole = false;
+      connectionState.isComplete = false;
       this.#skip("responses", purged);
     }
-    if (!connectionState.isWhole)
+
+    if (!connectionState.isComplete)
       this.#skip("watch-events", "the beginning of their connection is missing", exchange.events.length);
     else this.#compareEvents(exchange);
-    connectionState.due = [];
+    connectionState.expectedEvents = [];
     if (connectionState.last === exchange) this.#server.disconnect(connectionState);
   }
 
   /** The model imitates some defects of old releases, so that it can check what follows. They are findings all the same. */
-  #quirkOf({ request, completion, connectionState }: Exchange): WrongResponse | undefined {
+  #findImitatedDefect({ request, completion, connectionState }: Exchange): WrongResponse | undefined {
     const { eventsNeedRead, watchModesCoexist } = this.#traits.features;
     if (completion.type !== "ok") return undefined;
     if (
@@ -204,36 +211,32 @@ class LogReplay implements Replayed {
   }
 
   /** The rule that a wrong result breaks. */
-  #kindOf({ request, completion }: Exchange): "foreign-watch" | "wrong-write-result" | "wrong-read" {
+  #wrongResultKind({ request, completion }: Exchange): "foreign-watch" | "wrong-write-result" | "wrong-read" {
     const { persistentWatches, watchModesCoexist } = this.#traits.features;
     if (request.op === "checkWatches" && completion.type === "ok" && persistentWatches && !watchModesCoexist)
       return "foreign-watch";
     return isWrite(request) ? "wrong-write-result" : "wrong-read";
   }
 
-  #deviationOf(exchange: Exchange): WrongResponse | undefined {
+  #findDeviation(exchange: Exchange): WrongResponse | undefined {
     const { request, completion, connectionState } = exchange;
     const { zxid = 0, error = "ok" } = completion;
     if (sessionErrors.has(error)) return undefined;
-    if (
-      this.#foreign !== undefined &&
-      (circumstantialErrors.has(error) ||
-        request.op === "whoAmI" ||
-        (request.op === "getEphemerals" && !isNamed(connectionState)))
-    ) {
+    const dependsOnClient =
+      circumstantialErrors.has(error) ||
+      request.op === "whoAmI" ||
+      (request.op === "getEphemerals" && !hasSessionId(connectionState));
+    if (this.#foreign !== undefined && dependsOnClient) {
       this.#skip("responses", "they depend on who the client is");
       return undefined;
     }
     if (counterOf(zxid) > 0 && zxid !== this.#server.tree.lastProcessedZxid)
       return { kind: "uncommitted-zxid", details: {} };
     if (completion.f === "ping") return undefined;
-    if (/^(check|remove)Watches$/.test(request.op) && !connectionState.isWhole) return undefined;
-    const [written, applied] = this.#applied ?? [];
-    const expected = !isWrite(request)
-      ? this.#server.respond(request, connectionState)
-      : written === exchange
-        ? applied
-        : undefined;
+    if (/^(check|remove)Watches$/.test(request.op) && !connectionState.isComplete) return undefined;
+
+    const logged = this.#applied?.exchange === exchange ? this.#applied.result : undefined;
+    const expected = isWrite(request) ? logged : this.#server.respond(request, connectionState);
     // `acknowledged-on-disk` finds a successful write that the log lacks.
     if (expected === undefined)
       return error === "ok" ? undefined : { kind: "unlogged-refusal", details: { error } };
@@ -244,24 +247,26 @@ class LogReplay implements Replayed {
     const { request, completion } = exchange;
     const found = { ...fieldsOf(completion.value), outcome: completion.error ?? "ok" };
     const deviation = (difference: ValueDifference | undefined): WrongResponse | undefined =>
-      difference && { kind: this.#kindOf(exchange), details: { difference } };
+      difference && { kind: this.#wrongResultKind(exchange), details: { difference } };
     // Servers write below /zookeeper without a transaction.
     if ("path" in request && request.path.startsWith("/zookeeper"))
       return deviation(this.#differenceOfCounters(exchange));
+
     this.checked.responses++;
     if (expected.error !== null) {
       const results = request.op === "multi" ? expected.results : undefined;
-      return deviation(differenceOf({ outcome: expected.error, results }, found));
+      return deviation(findDifference({ outcome: expected.error, results }, found));
     }
-    const guaranteed = { outcome: "ok", ...this.#guaranteed(request, expected.result) };
+
+    const expectedResult = { outcome: "ok", ...this.#resultForRelease(request, expected.result) };
     if (this.#foreign !== undefined) {
-      const visible = withStatsOf(comparable(guaranteed, this.#foreign, true), found);
-      return deviation(differenceOf(visible, comparable(found, this.#foreign, false)));
+      const visible = withStatsOf(comparable(expectedResult, this.#foreign, "log"), found);
+      return deviation(findDifference(visible, comparable(found, this.#foreign, "history")));
     }
-    const wrong = differenceOf(guaranteed, withoutAddresses(found));
+    const wrong = findDifference(expectedResult, withoutAddresses(found));
     if (wrong === undefined || request.op !== "multi") return deviation(wrong);
     return (
-      deviation(differenceOf(withStatsOf(guaranteed, found), found)) ?? {
+      deviation(findDifference(withStatsOf(expectedResult, found), found)) ?? {
         kind: "multi-without-stat",
         details: { difference: wrong },
       }
@@ -274,18 +279,18 @@ class LogReplay implements Replayed {
     const data = isCounted ? this.#quotas.countersOf(request.path) : undefined;
     if (data === undefined) return undefined;
     this.checked.responses++;
-    return differenceOf(
+    return findDifference(
       { data },
       { data: /^count=-?\d+,bytes=-?\d+/.exec(String(fieldsOf(completion.value)["data"]))?.[0] },
     );
   }
 
   /** The parts of the model's result that this request gets from this release. */
-  #guaranteed({ op }: ClientRequest, result: ZnodeResult): object {
+  #resultForRelease({ op }: ClientRequest, result: ZnodeResult): object {
     if (op === "check") return {};
     if (this.#traits.features.extendedOperations) return withoutAddresses(result);
-    const results = result.results?.map((each) =>
-      each.op === "create" ? { ...each, stat: undefined } : each,
+    const results = result.results?.map((result) =>
+      result.op === "create" ? { ...result, stat: undefined } : result,
     );
     return op === "create" ? { path: result.path } : { ...result, results };
   }
@@ -293,23 +298,26 @@ class LogReplay implements Replayed {
   #compareEvents(exchange: Exchange): void {
     const { completion } = exchange;
     const isChecked = (path: string): boolean => this.#restricted?.has(path) !== true;
-    const due = exchange.connectionState.due.filter(({ event }) => isChecked(event.path));
+    const expectedEvents = exchange.connectionState.expectedEvents.filter(({ event }) =>
+      isChecked(event.path),
+    );
     const events = exchange.events.filter((event) => isChecked(parseWatchEvent(event)!.path));
     if (events.length < exchange.events.length)
       this.#skip("watch-events", "an ACL may hide them", exchange.events.length - events.length);
-    this.checked["watch-events"] += Math.max(due.length, events.length);
-    const difference = differenceOfEvents(due, events);
+    this.checked["watch-events"] += Math.max(expectedEvents.length, events.length);
+    const difference = differenceOfEvents(expectedEvents, events);
     if (difference === undefined) return;
+
     const isAboutDeletions =
       this.#traits.optimizedWatches &&
       differenceOfEvents(
-        due.filter(({ event }) => event.type !== "NodeDeleted"),
+        expectedEvents.filter(({ event }) => event.type !== "NodeDeleted"),
         events.filter(({ f }) => f !== "NodeDeleted"),
       ) === undefined;
     const { missed, sent } = difference;
     const kind = missed === undefined ? "unexpected-watch-event" : "missed-watch-event";
     this.mismatches.push({
-      subject: "watch-events",
+      topic: "watch-events",
       key: completion.index,
       kind: isAboutDeletions ? "wrong-child-watch" : kind,
       details: {
@@ -324,22 +332,22 @@ class LogReplay implements Replayed {
     });
   }
 
-  #skip(subject: ResponseCheckName, reason: string, count: number = 1): void {
-    const counts = this.skipped[subject];
+  #skip(topic: Topic, reason: string, count: number = 1): void {
+    const counts = this.skipped[topic];
     counts.set(reason, (counts.get(reason) ?? 0) + count);
   }
 }
 
 /** What a server did instead of sending the due events. Those of one transaction may come in any order. */
 function differenceOfEvents(
-  due: ConnectionState["due"],
+  expectedEvents: ConnectionState["expectedEvents"],
   events: readonly Event[],
 ):
   | { readonly missed?: WatchEvent; readonly sent: (WatchEvent & { readonly event: Event }) | undefined }
   | undefined {
-  const left = events.map((event) => ({ ...parseWatchEvent(event)!, event }));
-  for (const group of groupBy(due, ({ cause }) => String(cause)).values()) {
-    const sent = left.splice(0, group.length);
+  const unmatched = events.map((event) => ({ ...parseWatchEvent(event)!, event }));
+  for (const group of groupBy(expectedEvents, ({ cause }) => String(cause)).values()) {
+    const sent = unmatched.splice(0, group.length);
     for (const { event } of group) {
       const at = sent.findIndex(
         ({ type, path, zxid }) => type === event.type && path === event.path && zxid === event.zxid,
@@ -348,7 +356,7 @@ function differenceOfEvents(
       sent.splice(at, 1);
     }
   }
-  const [surplus] = left;
+  const [surplus] = unmatched;
   return surplus && { sent: surplus };
 }
 
@@ -361,9 +369,10 @@ function withoutAddresses(result: object): object {
 
 /** A client may send a create or a getChildren of the older kind, whose response has no Stat. */
 function withStatsOf(expected: object, found: object): object {
-  const [wanted, given] = [expected as ZnodeResult, found as ZnodeResult];
-  const results = wanted.results?.map((each, i) =>
-    each.op === "create" ? withStatsOf(each, given.results?.[i] ?? {}) : each,
+  const wanted = expected as ZnodeResult;
+  const given = found as ZnodeResult;
+  const results = wanted.results?.map((result, i) =>
+    result.op === "create" ? withStatsOf(result, given.results?.[i] ?? {}) : result,
   );
   const isOptional = "path" in wanted || "children" in wanted;
   return { ...wanted, results, stat: isOptional && given.stat === undefined ? undefined : wanted.stat };

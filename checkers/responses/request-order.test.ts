@@ -8,7 +8,7 @@ import {
   type LoggedTransaction,
 } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { exchangesOf } from "./exchanges.ts";
+import { collectExchanges } from "./exchanges.ts";
 import { checkRequestOrder, withGrowingXids } from "./request-order.ts";
 
 const session = "0x1";
@@ -60,7 +60,7 @@ function verdictOn(logged: readonly number[], next?: string, hasLocalSessions = 
   const { events } = history;
   return checkRequestOrder(
     { start: new ZnodeTree(), records },
-    exchangesOf(events),
+    collectExchanges(events),
     events,
     hasLocalSessions,
   );
@@ -89,7 +89,7 @@ test("a session that counts its xids again is left out, because the log cannot t
       history.add({ ...znodeInvocation(process, request), ...where });
       history.add(znodeCompletion(process, request, { outcome: "unknown", reason: "timeout", xid }, where));
     }
-    return withGrowingXids(exchangesOf(history.events)).length;
+    return withGrowingXids(collectExchanges(history.events)).length;
   };
   expect([kept(1, 2, 5), kept(1, 2, 1), kept(3, 3)]).toEqual([3, 0, 0]);
 });

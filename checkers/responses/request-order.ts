@@ -44,11 +44,12 @@ export function checkRequestOrder(
       late.push({ exchange, zxid: header.zxid, after: before.exchange });
     else newest.set(header.session, { exchange, zxid: header.zxid });
   }
+
   for (const write of late) {
     const { exchange, zxid, after } = write;
     const hasEnded = zxid > (endOfSession.get(exchange.connectionState.session) ?? Infinity);
     guarantee.broken({
-      kind: kindOf(write, hasLocalSessions && hasEnded, events),
+      kind: classifyLateWrite(write, hasLocalSessions && hasEnded, events),
       details: { write: referTo(exchange), zxid, after: referTo(after) },
       at: after.completion,
       with: [exchange.invocation, exchange.completion, after.invocation],
@@ -69,16 +70,22 @@ export function checkRequestOrder(
  */
 export function withGrowingXids(exchanges: readonly Exchange[]): readonly Exchange[] {
   const writes = exchanges.filter(({ request }) => isWrite(request));
-  return [...groupBy(writes, ({ connectionState }) => connectionState.session).values()].flatMap((own) => {
-    const xids = own
-      .toSorted((one, other) => one.invocation.index - other.invocation.index)
-      .map(({ completion }) => completion.xid ?? 0);
-    return xids.every((xid, at) => xid > (xids[at - 1] ?? 0)) ? own : [];
-  });
+  return [...groupBy(writes, ({ connectionState }) => connectionState.session).values()].flatMap(
+    (sessionWrites) => {
+      const xids = sessionWrites
+        .toSorted((one, other) => one.invocation.index - other.invocation.index)
+        .map(({ completion }) => completion.xid ?? 0);
+      return xids.every((xid, at) => xid > (xids[at - 1] ?? 0)) ? sessionWrites : [];
+    },
+  );
 }
 
 /** `passesForLocal`: its session had ended, and the leader takes a session that it does not know for a local one. */
-function kindOf({ exchange, zxid, after }: LateWrite, passesForLocal: boolean, events: readonly Event[]) {
+function classifyLateWrite(
+  { exchange, zxid, after }: LateWrite,
+  passesForLocal: boolean,
+  events: readonly Event[],
+) {
   if (exchange === after) return "repeated-write";
   if (passesForLocal && !isResponse(exchange.completion)) return "late-write-after-end";
   return hasReturned(exchange, zxid, events) ? "late-write-after-return" : "late-write";

@@ -4,7 +4,7 @@ import { ZnodeTree, defaultRelease, serverTraits } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { checkOrderOfReplies, checkPartial, checkZookeeper } from "../zookeeper/index.ts";
 import { type SimulatedDefect, simulatedRun } from "../zookeeper/testing/simulated-history.ts";
-import { exchangesOf } from "./exchanges.ts";
+import { collectExchanges } from "./exchanges.ts";
 import { replay } from "./replay.ts";
 
 /** Why there are three checkers: in how many of three histories each one finds a defect. All include the checks of order. */
@@ -45,7 +45,7 @@ test.each(Object.entries(caught))("%s", (name, expected) => {
     const records = log.map((transaction) => ({ transaction, offset: 0, content: "" }));
     const { mismatches } = replay(
       { start: new ZnodeTree(), records },
-      exchangesOf(events),
+      collectExchanges(events),
       serverTraits(defaultRelease),
     );
     if (isViolated(checkZookeeper(events))) figures.replay++;

@@ -7,6 +7,7 @@ import {
   type Transaction,
   type TransactionBody,
   type TransactionHeader,
+  type WriteRequest,
   ZnodeTree,
   isWrite,
   parentPath,
@@ -16,10 +17,12 @@ import {
   createsEphemeral,
 } from "../../model/sequential/znodes/index.ts";
 import type { ValueDifference, DetailsOf, ReportWithout } from "../sentences/index.ts";
-import { differenceOf } from "./difference.ts";
+import { findDifference } from "./difference.ts";
 import { type Exchange, superuser } from "./exchanges.ts";
 import { type ForeignClients, circumstantialErrors, comparable } from "./foreign-clients.ts";
 import { Quotas } from "./quotas.ts";
+
+type TreeWrite = Exclude<WriteRequest, { op: "reconfig" | "closeSession" }>;
 
 /** What is wrong with a transaction. The replay adds which one it is. */
 type WrongTransaction = ReportWithout<"logged">;
@@ -27,7 +30,7 @@ type WrongTransaction = ReportWithout<"logged">;
 /** What is wrong with a logged transaction; "undecided" if the leader may have seen an older state. */
 export type TransactionFit = WrongTransaction | "right" | "undecided";
 
-/** They depend on who owns the session, which the log does not say. */
+/** These errors depend on who owns the session, which the log does not say. */
 export const sessionErrors: ReadonlySet<string | undefined> = new Set([
   "SessionExpired",
   "SessionMoved",
@@ -47,7 +50,7 @@ export class TransactionChecker {
   readonly #opened: Set<string> | undefined;
   readonly #closed = new Set<string>();
   /** Znodes that have lost a child with its session. */
-  readonly #bereaved = new Set<string>();
+  readonly #parentsOfExpired = new Set<string>();
 
   constructor(tree: ZnodeTree, traits: ServerTraits, quotas: Quotas, foreign?: ForeignClients) {
     this.#foreign = foreign;
@@ -66,19 +69,26 @@ export class TransactionChecker {
 
   /** Undefined if there is nothing to compare it with. */
   evaluate({ header, body }: Transaction, exchange: Exchange | undefined): TransactionFit | undefined {
-    if (body.type === "deleteContainer") return this.#collection(header, body.path);
+    if (body.type === "deleteContainer") return this.#checkContainerDeletion(header, body.path);
     if (body.type === "createSession") this.#opened?.add(header.session);
     if (body.type === "closeSession") {
-      const own = [...this.#tree.ephemeralsOf(header.session)];
+      const ephemerals = [...this.#tree.ephemeralsOf(header.session)];
       this.#closed.add(header.session);
-      for (const path of own) this.#bereaved.add(parentPath(path));
-      return checked(body.paths === null ? undefined : differenceOf({ paths: own }, body));
+      for (const path of ephemerals) this.#parentsOfExpired.add(parentPath(path));
+      return toFit(body.paths === null ? undefined : findDifference({ paths: ephemerals }, body));
     }
-    if (exchange === undefined || !isWrite(exchange.request)) return undefined;
+    return exchange && this.#checkWrite({ header, body }, exchange);
+  }
+
+  #checkWrite({ header, body }: Transaction, exchange: Exchange): TransactionFit | undefined {
+    if (!isWrite(exchange.request)) return undefined;
     const foreign = this.#foreign;
-    const request = foreign === undefined ? exchange.request : comparable(exchange.request, foreign, false);
+    const request =
+      foreign === undefined ? exchange.request : comparable(exchange.request, foreign, "history");
     const refusal = refusalIn(body);
-    if (foreign !== undefined && circumstantialErrors.has(refusal?.error)) return "undecided";
+    const error = refusal?.error;
+    if (foreign !== undefined && circumstantialErrors.has(error)) return "undecided";
+
     const isStillLocal =
       this.#traits.localSessions &&
       this.#opened?.has(header.session) === false &&
@@ -86,45 +96,49 @@ export class TransactionChecker {
     if (
       isStillLocal &&
       createsEphemeral(request) &&
-      (refusal?.error === "SessionExpired" || refusal?.error === "UnknownSession")
+      (error === "SessionExpired" || error === "UnknownSession")
     )
-      return {
-        details: { error: refusal.error },
-        kind: "session-not-upgraded",
-      };
-    if (request.op === "reconfig" || request.op === "closeSession" || sessionErrors.has(refusal?.error))
+      return { details: { error }, kind: "session-not-upgraded" };
+    if (request.op === "reconfig" || request.op === "closeSession" || sessionErrors.has(error))
       return undefined;
     // With local sessions, a leader cannot tell a closed session of a follower from a local one (`write-after-end`).
     if (refusal === undefined && this.#closed.has(header.session) && !this.#traits.localSessions)
       return { kind: "success-after-session-end", details: { case: "logged-after-session-end" } };
+
+    const logged = { header, body: foreign === undefined ? body : comparable(body, foreign, "log") };
+    return this.#compareWithModel(logged, request, exchange.identities);
+  }
+
+  #compareWithModel(
+    { header, body }: Transaction,
+    request: TreeWrite,
+    identities: readonly AuthId[],
+  ): TransactionFit {
+    const refusal = refusalIn(body);
     const parts = request.op === "multi" ? request.operations : [request];
-    const quota = this.#quota(parts, refusal);
+    const quota = this.#checkQuota(parts, refusal);
     if (quota !== undefined) return quota;
-    const differenceFor = (identities: readonly AuthId[]): ValueDifference | undefined => {
-      const sent = request.op === "check" ? ({ op: "multi", operations: [request] } as const) : request;
-      return differenceOf(
-        shown(this.#preparation.prepare(header, sent, identities)),
-        shown(foreign === undefined ? body : comparable(body, foreign, true)),
-      );
-    };
-    const difference = differenceFor(
-      this.#traits.checksAcls ? exchange.identities : [...exchange.identities, ...superuser],
-    );
+
+    const sent = request.op === "check" ? ({ op: "multi", operations: [request] } as const) : request;
+    const differenceAs = (ids: readonly AuthId[]): ValueDifference | undefined =>
+      findDifference(withOutcomeFirst(this.#preparation.prepare(header, sent, ids)), withOutcomeFirst(body));
+    const unrestricted = [...identities, ...superuser];
+    const difference = differenceAs(this.#traits.checksAcls ? identities : unrestricted);
     if (difference === undefined) return "right";
-    const culprits = refusal === undefined ? parts : parts.slice(0, refusal.at + 1);
-    if (refusal?.error === "NotEmpty" && this.#bereaved.has(culprits.at(-1)?.path ?? "")) return "undecided";
-    const hasNewAcl = culprits
+
+    // The leader may still have counted an expired child, or have used an older ACL.
+    const executed = refusal === undefined ? parts : parts.slice(0, refusal.at + 1);
+    if (refusal?.error === "NotEmpty" && this.#parentsOfExpired.has(executed.at(-1)?.path ?? ""))
+      return "undecided";
+    const hasNewAcl = executed
       .flatMap(({ path }) => [path, parentPath(path)])
       .some((path) => (this.#tree.node(path)?.aversion ?? 0) > 0);
-    if (
-      hasNewAcl &&
-      (refusal?.error === "NoAuth" || differenceFor([...exchange.identities, ...superuser]) === undefined)
-    )
+    if (hasNewAcl && (refusal?.error === "NoAuth" || differenceAs(unrestricted) === undefined))
       return "undecided";
     return { kind: "wrong-transaction", details: { difference } };
   }
 
-  #quota(
+  #checkQuota(
     parts: readonly (SubRequest | { readonly op: "setACL" })[],
     refusal: RefusedPart | undefined,
   ): TransactionFit | undefined {
@@ -138,7 +152,7 @@ export class TransactionChecker {
   }
 
   /** `ContainerManager` chooses its candidates earlier, so a TTL is counted from the znode's creation. */
-  #collection({ timeMs }: TransactionHeader, path: string): TransactionFit {
+  #checkContainerDeletion({ timeMs }: TransactionHeader, path: string): TransactionFit {
     const node = this.#tree.node(path);
     const wrong = (why: DetailsOf<"wrong-collection">["why"]): TransactionFit => ({
       kind: "wrong-collection",
@@ -149,17 +163,18 @@ export class TransactionChecker {
     if (this.#tree.containers.has(path))
       return node.creates > 0 || this.#foreign !== undefined ? "right" : wrong("unused");
     if (!this.#tree.ttls.has(path)) return wrong("persistent");
-    const [ageMs, ttlMs] = [timeMs - Math.min(node.ctime, node.mtime), ttlOf(node.ephemeralOwner)];
+    const ageMs = timeMs - Math.min(node.ctime, node.mtime);
+    const ttlMs = ttlOf(node.ephemeralOwner);
     return ageMs >= ttlMs ? "right" : wrong({ ageMs, ttlMs });
   }
 }
 
-function checked(difference: ValueDifference | undefined): TransactionFit {
+function toFit(difference: ValueDifference | undefined): TransactionFit {
   return difference === undefined ? "right" : { kind: "wrong-transaction", details: { difference } };
 }
 
 /** A transaction with its outcome first, so that a difference in it is reported before those that follow from it. */
-function shown(body: TransactionBody): object {
+function withOutcomeFirst(body: TransactionBody): object {
   const refusal = refusalIn(body);
   return refusal === undefined
     ? { outcome: "ok", ...body }

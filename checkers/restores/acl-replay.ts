@@ -37,7 +37,8 @@ export class AclReplay {
 
   #apply(change: LoggedChange): void {
     const { type, path, zxid } = change;
-    const [id, parent] = [this.#idByPath.get(path), parentPath(path)];
+    const id = this.#idByPath.get(path);
+    const parent = parentPath(path);
     if (type !== "create" && id === undefined) return;
     if ((type === "create" || type === "delete") && !this.#idByPath.has(parent)) return;
     if (type === "delete" || type === "setData") this.#lookUp(path, zxid);

@@ -22,9 +22,9 @@ export function checkRestores(
   const plans = disks.flatMap(planRestores);
   const checked = plans.flatMap((plan) => {
     const result = resultOf(plan);
-    return result === undefined ? [] : { snapshot: plan.snapshot, findings: evaluate(plan, result) };
+    return result === undefined ? [] : { snapshot: plan.snapshot, findings: compareRestore(plan, result) };
   });
-  const findings = checked.flatMap((each) => each.findings);
+  const findings = checked.flatMap((restore) => restore.findings);
   const restored = checked.length;
   const skipped = disks.flatMap(({ snapshots }) => snapshots).length - restored;
   const fuzzy = checked.filter(({ snapshot }) => lastShown(snapshot) > snapshot.zxid).length;
@@ -36,6 +36,7 @@ export function checkRestores(
     coverage: { examined: restored, skipped },
     counts: { restored, fuzzy },
   };
+
   const more = findings.length > 1 ? ` (and ${findings.length - 1} more)` : "";
   if (findings[0] !== undefined) return { ...common, ...violatedWith(describeFinding(findings[0]) + more) };
   if (restored < plans.length) {
@@ -46,12 +47,12 @@ export function checkRestores(
   return { ...common, verdict: "holds", detail, ...(restored === 0 ? { vacuous: true } : {}) };
 }
 
-function evaluate(
+function compareRestore(
   { server, snapshot, to, transactions }: PlannedRestore,
   result: RestoreResult,
 ): readonly Finding[] {
   const file = snapshot.path;
-  const found = (zxid: number, report: RuleReport): Finding => ({
+  const violation = (zxid: number, report: RuleReport): Finding => ({
     ...report,
     severity: "violation",
     blame: { all: [server] },
@@ -64,11 +65,13 @@ function evaluate(
     const next =
       applied < snapshot.zxid ? undefined : transactions.find(({ header }) => header.zxid > applied);
     const zxid = next?.header.zxid ?? snapshot.zxid;
-    return [found(zxid, { kind: "restore-failed", details: { server, file, zxid, exception } })];
+    return [violation(zxid, { kind: "restore-failed", details: { server, file, zxid, exception } })];
   }
+
   const tree = snapshot.readTree!();
   for (const { header, body } of transactions) tree.applyUnasked(header, body);
   return stateDifferences({ name: "the server", tree: result.tree }, { name: "the model", tree }).map(
-    (difference) => found(to, { kind: "restore-differs", details: { server, file, zxid: to, difference } }),
+    (difference) =>
+      violation(to, { kind: "restore-differs", details: { server, file, zxid: to, difference } }),
   );
 }

@@ -3,20 +3,20 @@ import { firstAtLeast } from "../ascending.ts";
 import { groupBy } from "../group-by.ts";
 import type { LoggedRecord } from "../transaction-logs/findings.ts";
 import { lastShown } from "../transaction-logs/fuzzy-range.ts";
-import { type ServerLog, serverLog } from "../transaction-logs/server-log.ts";
+import { type ServerLog, indexServerLog } from "../transaction-logs/server-log.ts";
 
 /** A restore for each valid snapshot that holds a write, and whose fuzzy range is in its server's log. O(records). */
 export function planRestores(disk: ServerDisk): readonly PlannedRestore[] {
-  const server = serverLog(disk);
+  const server = indexServerLog(disk);
   return server.snapshots.flatMap((snapshot) => {
     if (snapshot.newestZxid === 0 || snapshot.readTree === undefined) return [];
     const entries = fuzzyRecords(server, snapshot);
     const to = entries.at(-1)?.zxid ?? snapshot.zxid;
     if (to < lastShown(snapshot) || snapshot.invalidLastPart !== undefined) return [];
-    const logs = [...groupBy(entries, ({ file }) => file)].map(([{ path, records, end }, own]) => ({
+    const logs = [...groupBy(entries, ({ file }) => file)].map(([{ path, records, end }, inFile]) => ({
       path,
-      start: own[0]!.record.offset,
-      end: (records[records.indexOf(own.at(-1)!.record) + 1] ?? end).offset,
+      start: inFile[0]!.record.offset,
+      end: (records[records.indexOf(inFile.at(-1)!.record) + 1] ?? end).offset,
     }));
     const transactions = entries.map(({ record }) => record.transaction);
     return { server: disk.name, snapshot, to, transactions, logs };

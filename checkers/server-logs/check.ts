@@ -3,7 +3,7 @@ import { describeFinding, type DetailsOf } from "../sentences/index.ts";
 import { type Verdict, outcomeOfSeverity } from "../verdict.ts";
 import type { Complaint } from "./complaints.ts";
 import { logClock } from "./log-clock.ts";
-import { type Cause, everyday } from "./ordinary.ts";
+import { type Cause, routineCauses } from "./ordinary.ts";
 import type { ReadServerLog } from "./read-server-log.ts";
 import type { ServerEventKind } from "./server-events.ts";
 
@@ -16,7 +16,7 @@ export interface ServerLogContext {
   readonly unread?: number;
 }
 
-const named = {
+const common = {
   name: "server-logs",
   meaning: "Servers log no error that a fault does not explain.",
 };
@@ -39,7 +39,8 @@ const symptomEvents: ReadonlyMap<ServerEventKind, Symptom> = new Map([
 export function analyzeServerLogs(logs: readonly ReadServerLog[], context: ServerLogContext = {}): Verdict {
   const coverage = { examined: logs.length, skipped: context.unread ?? 0 };
   if (logs.length === 0)
-    return { ...named, verdict: "unknown", detail: "No server's log could be read.", coverage };
+    return { ...common, verdict: "unknown", detail: "No server's log could be read.", coverage };
+
   // A violation must not hide behind three errors that are only undecided.
   const findings = logs
     .flatMap((log) => findingsIn(log, context))
@@ -54,8 +55,9 @@ export function analyzeServerLogs(logs: readonly ReadServerLog[], context: Serve
   if (first === undefined) {
     const unread = coverage.skipped === 0 ? "" : `; ${plural(coverage.skipped, "log")} could not be read`;
     const detail = `${plural(logs.length, "server")} logged no error without an explanation${describeOrdinary(counts)}${unread}`;
-    return { ...named, verdict: "holds", detail, findings, coverage, counts };
+    return { ...common, verdict: "holds", detail, findings, coverage, counts };
   }
+
   const quoted = errors.slice(0, quotedMax).map(describeFinding);
   const detail =
     quoted.join(" ") + (errors.length > quotedMax ? ` (and ${errors.length - quotedMax} more)` : "");
@@ -65,7 +67,7 @@ export function analyzeServerLogs(logs: readonly ReadServerLog[], context: Serve
     complaints.map(({ line, text, count }) => ({ server, line, text, count })),
   );
   return {
-    ...named,
+    ...common,
     verdict,
     detail,
     findings,
@@ -110,10 +112,12 @@ function countOrdinary(logs: readonly ReadServerLog[]): { readonly [cause: strin
 
 function describeOrdinary(counts: { readonly [cause: string]: number }): string {
   const listed = (title: string, isRoutine: boolean): string => {
-    const own = Object.entries(counts).filter(([cause]) => everyday.has(cause as Cause) === isRoutine);
-    return own.length === 0
+    const causes = Object.entries(counts).filter(
+      ([cause]) => routineCauses.has(cause as Cause) === isRoutine,
+    );
+    return causes.length === 0
       ? ""
-      : `; ${title}: ${own.map(([cause, count]) => `${cause} ${count}`).join(", ")}`;
+      : `; ${title}: ${causes.map(([cause, count]) => `${cause} ${count}`).join(", ")}`;
   };
   return listed("routine", true) + listed("explained by faults", false);
 }

@@ -1,7 +1,7 @@
 import { type LogFindingKind, type Severity, counterOf } from "../../model/index.ts";
 import { complaintsMax } from "../sentences/index.ts";
 import { textOfException, type LogEntry } from "./log-entries.ts";
-import { everyday, ordinaryCause, type Cause } from "./ordinary.ts";
+import { routineCauses, ordinaryCause, type Cause } from "./ordinary.ts";
 import type { LogPattern } from "./patterns.ts";
 import { preventsStart, signatures } from "./signatures.ts";
 
@@ -27,8 +27,8 @@ const textCharactersMax = 300;
 /** A process logs why it exits just before it logs that it exits. An exception may come in between. */
 const reasonLinesMax = 60;
 
-type Kind = Pick<Complaint, "kind" | "severity" | "issue" | "quote">;
-const unlisted: Kind = { kind: "unknown-error", severity: "undecided" };
+type Classification = Pick<Complaint, "kind" | "severity" | "issue" | "quote">;
+const unlisted: Classification = { kind: "unknown-error", severity: "undecided" };
 
 const severityOfVerdict = { violated: "violation", "known-defect": "anomaly", unknown: "undecided" } as const;
 
@@ -40,14 +40,16 @@ const announcement =
 const endOfProcess =
   /^# A fatal error has been detected by the Java Runtime Environment|^Terminating due to java\.lang\./;
 
+const receivedSnapshot = /^Getting a snapshot from leader 0x([0-9a-f]+)/;
+
 /** Names the transaction after which a server's tree is not the one that the leader had. */
-const otherDigest =
+const digestMismatch =
   /\bDigests are not matching\b.*\b(?:Value|Last value):(\d+)|^First digest mismatch on txn: -?\d+,-?\d+,(\d+),/;
 
 /** A committed write failed on the server's own tree, so the response has no Stat to serialize. */
 export const responseWithoutStat: RegExp =
   /^java\.lang\.NullPointerException\b.* at (Create2|SetData|SetACL)Response\.serialize\b/;
-const unapplied: Kind = { kind: "commit-failed", severity: "undecided" };
+const commitFailed: Classification = { kind: "commit-failed", severity: "undecided" };
 
 /** How long after a snapshot a server applies what the leader did while it was sending, and how much that can be. */
 const fuzzyMs = 5000;
@@ -63,16 +65,16 @@ export class Complaints {
   #reasonLine = Number.NEGATIVE_INFINITY;
   /** The last transaction in the last snapshot that a leader sent. */
   #snapshotEnd = Number.NEGATIVE_INFINITY;
-  /** True while it applies what the leader sends with that snapshot. */
+  /** True while the server applies what the leader sends with that snapshot. */
   #isInSnap = false;
   #snapshotMs: number | undefined;
-  /** The transaction whose digest is in the last snapshot that it read from its disk. */
+  /** The transaction whose digest is in the last snapshot that the server read from its disk. */
   #digestInSnapshot: number | undefined;
-  /** The name of the snapshot that it has begun to write, and not finished. */
+  /** The name of the snapshot that the server has begun to write, and not finished. */
   #unfinishedSnapshot: string | undefined;
-  /** True if it has reported a tree that differs from the leader's, and has received no snapshot since. */
-  #hasOtherTree = false;
-  /** How often it has voted, which needs its database. A refusal to load that afterwards is another incident. */
+  /** True if the server has reported a tree that differs from the leader's, and has received no snapshot since. */
+  #hasDiverged = false;
+  /** How often the server has voted, which needs its database. A refusal to load that afterwards is another incident. */
   #elections = 0;
   /** Requests that failed with an exception that was checked. The server dumps each one's bytes in an entry of its own. */
   #dumpsExpected = 0;
@@ -94,22 +96,35 @@ export class Complaints {
   take(entry: LogEntry): void {
     const { level, message, text, exceptions } = entry;
     if (message.startsWith("New election. ")) this.#elections++;
-    const [, end] = /^Getting a snapshot from leader 0x([0-9a-f]+)/.exec(message) ?? [];
-    if (end !== undefined) [this.#snapshotEnd, this.#snapshotMs] = [Number.parseInt(end, 16), entry.timeMs];
-    if (message.startsWith("Peer state changed: ")) this.#isInSnap = message.endsWith(" - snap");
-    const [, digested] = /^The digest in the snapshot .* with zxid as (0x[0-9a-f]+)/.exec(message) ?? [];
-    if (digested !== undefined) this.#digestInSnapshot = Number(digested);
-    const [, begun] = /^Snapshotting: .*\/(snapshot\.\S+)$/.exec(message) ?? [];
-    if (begun !== undefined || message.startsWith("Snapshot taken in ")) this.#unfinishedSnapshot = begun;
+    this.#trackSnapshots(entry);
     if (this.#isFromFuzzySnapshot(entry) || this.#isAboutUnfinishedSnapshot(message))
       return this.#count("fuzzy snapshots");
-    this.#hasOtherTree = end === undefined && (this.#hasOtherTree || otherDigest.test(message));
-    if (!this.#byPattern(text, entry)) this.#message(message, level === "ERROR" || level === "FATAL", entry);
+    if (receivedSnapshot.test(message)) this.#hasDiverged = false;
+    else this.#hasDiverged ||= digestMismatch.test(message);
+
+    if (!this.#matchUserPattern(text, entry))
+      this.#classifyMessage(message, level === "ERROR" || level === "FATAL", entry);
     for (const exception of exceptions) {
       const line = textOfException(exception);
-      if (!this.#byPattern(line, entry) && !this.#bySignature(line, entry)) this.#error(line, entry);
+      if (!this.#matchUserPattern(line, entry) && !this.#matchSignature(line, entry))
+        this.#classifyError(line, entry);
     }
     if (message.startsWith("Failed to process ") && this.#reasonLine === entry.line) this.#dumpsExpected++;
+  }
+
+  #trackSnapshots({ message, timeMs }: LogEntry): void {
+    const [, end] = receivedSnapshot.exec(message) ?? [];
+    if (end !== undefined) {
+      this.#snapshotEnd = Number.parseInt(end, 16);
+      this.#snapshotMs = timeMs;
+    }
+    if (message.startsWith("Peer state changed: ")) this.#isInSnap = message.endsWith(" - snap");
+
+    const [, digested] = /^The digest in the snapshot .* with zxid as (0x[0-9a-f]+)/.exec(message) ?? [];
+    if (digested !== undefined) this.#digestInSnapshot = Number(digested);
+
+    const [, begun] = /^Snapshotting: .*\/(snapshot\.\S+)$/.exec(message) ?? [];
+    if (begun !== undefined || message.startsWith("Snapshot taken in ")) this.#unfinishedSnapshot = begun;
   }
 
   /**
@@ -121,7 +136,7 @@ export class Complaints {
    * when it starts. If its tree really differs, it also warns about the next ones.
    */
   #isFromFuzzySnapshot({ message, timeMs = Infinity }: LogEntry): boolean {
-    const [, value, zxid = value] = otherDigest.exec(message) ?? [];
+    const [, value, zxid = value] = digestMismatch.exec(message) ?? [];
     if (Number(zxid) === this.#digestInSnapshot) return true;
     // A new leader's snapshot has a zxid of the old epoch, and can contain the first transactions of the new one.
     if (zxid !== undefined && this.#isInSnap && counterOf(Number(zxid)) <= fuzzyTransactionsMax) return true;
@@ -135,9 +150,9 @@ export class Complaints {
     return name !== undefined && name === this.#unfinishedSnapshot;
   }
 
-  #message(message: string, isError: boolean, entry: LogEntry): void {
-    if (this.#bySignature(message, entry)) return;
-    if (endOfProcess.test(message)) return this.#error(message, entry);
+  #classifyMessage(message: string, isError: boolean, entry: LogEntry): void {
+    if (this.#matchSignature(message, entry)) return;
+    if (endOfProcess.test(message)) return this.#classifyError(message, entry);
     if (!isError || entry.exceptions.length > 0 || announcement.test(message)) return;
     const isExplained = entry.line - this.#reasonLine <= reasonLinesMax;
     if (/^Exiting JVM with code \d+/.test(message) && isExplained) return;
@@ -145,10 +160,10 @@ export class Complaints {
       this.#dumpsExpected--;
       return;
     }
-    this.#error(message, entry);
+    this.#classifyError(message, entry);
   }
 
-  #byPattern(text: string, entry: LogEntry): boolean {
+  #matchUserPattern(text: string, entry: LogEntry): boolean {
     const found = this.#patterns.find(({ pattern }) => pattern.test(text));
     if (found === undefined) return false;
     this.#reasonLine = entry.line;
@@ -164,7 +179,7 @@ export class Complaints {
     return true;
   }
 
-  #bySignature(text: string, entry: LogEntry): boolean {
+  #matchSignature(text: string, entry: LogEntry): boolean {
     const found = signatures.find(({ pattern }) => pattern.test(text));
     if (found === undefined) return false;
     this.#reasonLine = entry.line;
@@ -174,13 +189,13 @@ export class Complaints {
     return true;
   }
 
-  #error(text: string, entry: LogEntry): void {
+  #classifyError(text: string, entry: LogEntry): void {
     const cause = ordinaryCause(text);
-    if (cause === undefined || !everyday.has(cause)) this.#reasonLine = entry.line;
-    if (cause !== undefined && (everyday.has(cause) || this.#explains(cause, entry.timeMs)))
+    if (cause === undefined || !routineCauses.has(cause)) this.#reasonLine = entry.line;
+    if (cause !== undefined && (routineCauses.has(cause) || this.#explains(cause, entry.timeMs)))
       return this.#count(cause);
-    if (this.#hasOtherTree && responseWithoutStat.test(text))
-      return this.#add(unapplied.kind, unapplied, text, entry);
+    if (this.#hasDiverged && responseWithoutStat.test(text))
+      return this.#add(commitFailed.kind, commitFailed, text, entry);
     const quote = shortened(text);
     this.#add(withoutNumbers(text), { kind: "unknown-error", severity: "undecided", quote }, text, entry);
   }
@@ -190,11 +205,12 @@ export class Complaints {
   }
 
   /** Complaints with the same key are counted together. */
-  #add(own: string, what: Kind, text: string, { line, timeMs }: LogEntry): void {
+  #add(wantedKey: string, classification: Classification, text: string, { line, timeMs }: LogEntry): void {
     // A flood of unknown errors must not push out a symptom.
     const isListed =
-      this.#found.has(own) || this.#found.size < complaintsMax * (what.kind === "unknown-error" ? 1 : 2);
-    const [key, kind] = isListed ? [own, what] : ["", unlisted];
+      this.#found.has(wantedKey) ||
+      this.#found.size < complaintsMax * (classification.kind === "unknown-error" ? 1 : 2);
+    const [key, kind] = isListed ? [wantedKey, classification] : ["", unlisted];
     const before = this.#found.get(key);
     this.#found.set(
       key,

@@ -21,12 +21,15 @@ export class DiffsFromFiles {
       this.#snapshot = Number.parseInt(snapshot, 16);
       this.#snapshotMs = timeMs;
     }
+
     const [, peer, last = ""] =
       /^Synchronizing with \w+ sid: (\d+) .* peerLastZxid=0x([0-9a-f]+)/.exec(message) ?? [];
     if (peer !== undefined) this.#lastZxids.set(peer, Number.parseInt(last, 16));
+
     // The sender found a gap in its files, and sends a snapshot instead. The message does not name the learner.
     if (message.startsWith("Detected gap between end of txnlog") && this.#isNewest) this.all.pop();
     if (/^Detected gap between|^Use txnlog/.test(message)) this.#isNewest = false;
+
     const [, learner = ""] = /^Use txnlog and committedLog for peer sid: (\d+)/.exec(message) ?? [];
     const after = this.#lastZxids.get(learner) ?? Infinity;
     if (after >= this.#snapshot) return;

@@ -11,7 +11,10 @@ export class EarlyExpiries {
 
   /** `events` are those that this entry reports. */
   take({ message }: LogEntry, events: readonly ServerEvent[]): void {
-    if (events.length > 0) [this.#starting, this.#expired] = [events.find(({ kind }) => kind === "leads"), 0];
+    if (events.length > 0) {
+      this.#starting = events.find(({ kind }) => kind === "leads");
+      this.#expired = 0;
+    }
     const { epoch, timeMs } = this.#starting ?? {};
     if (epoch === undefined) return;
     if (message.startsWith("Expiring session ")) this.#expired++;

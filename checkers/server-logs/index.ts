@@ -11,7 +11,7 @@ export { logClock } from "./log-clock.ts";
 export { preventsStart } from "./signatures.ts";
 export type { ServerEvent, ServerEventKind, ZxidRange } from "./server-events.ts";
 
-export { headOf, unwrap } from "./layouts.ts";
+export { parseEntryHead, unwrap } from "./layouts.ts";
 
 export { describeDetails } from "./server-events.ts";
 export { milestones } from "./milestones.ts";

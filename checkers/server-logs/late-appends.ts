@@ -18,11 +18,14 @@ export class LateAppends {
     if (message.startsWith("Configuring CommitProcessor with")) this.#hasLogThread = true;
     if (message === "SyncRequestProcessor exited!" || events.some(({ kind }) => kind === "starts"))
       this.#hasLogThread = false;
+
     const [, vote] = /^New election\. .* proposed zxid=(0x[0-9a-f]+)/.exec(message) ?? [];
     if (vote !== undefined) this.#vote = this.#hasLogThread ? { zxid: Number(vote), timeMs } : undefined;
+
     const [, first] = /^Got zxid (0x[0-9a-f]+) expected 0x1$/.exec(message) ?? [];
     if (first !== undefined && this.#vote?.zxid === voteOfObserver)
       this.#vote = { ...this.#vote, zxid: Number(first) - 1 };
+
     const [, repeated, last] = /^Current zxid (\d+) is <= (\d+)/.exec(message) ?? [];
     if (this.#vote === undefined || Number(repeated) !== this.#vote.zxid + 1) return;
     const zxids = { after: this.#vote.zxid, to: Number(last) };

@@ -10,22 +10,27 @@ const afterEndMs = 5000;
 export class LateCommits {
   readonly all: LoggedTrigger[] = [];
   #running = 0;
-  /** How many of the running ones belong to an earlier term. */
+  /** How many of the running threads belong to an earlier term. */
   #late = 0;
   #endedMs = -Infinity;
 
   /** `events` are those that this entry reports. */
   take({ message, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
-    if (events.some(({ kind }) => kind === "starts")) [this.#running, this.#late] = [0, 0];
+    if (events.some(({ kind }) => kind === "starts")) {
+      this.#running = 0;
+      this.#late = 0;
+    }
     if (/^Configuring CommitProcessor with \w+ worker threads/.test(message)) this.#running++;
     if (/^(FOLLOWING|LEADING|OBSERVING)$/.test(message)) this.#late = this.#running;
     if (timeMs === undefined) return;
+
     const [, replayMs] = /^[1-9]\d* txns loaded in (\d+) ms/.exec(message) ?? [];
     if (replayMs !== undefined) {
       const beganMs = timeMs - Number(replayMs);
       this.#late = this.#running;
       if (this.#running > 0 || this.#endedMs > beganMs) this.#add(beganMs, timeMs);
     }
+
     if (message !== "CommitProcessor exited loop!" || this.#running === 0) return;
     this.#running--;
     this.#endedMs = timeMs;

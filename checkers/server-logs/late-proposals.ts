@@ -9,7 +9,7 @@ const beforeEndMs = 100;
 export class LateProposals {
   readonly all: LoggedTrigger[] = [];
   #running = 0;
-  /** How many of the running ones belong to an earlier term, while the server leads. */
+  /** How many of the running threads belong to an earlier term, while the server leads. */
   #late = 0;
 
   /** `events` are those that this entry reports. */
@@ -18,6 +18,7 @@ export class LateProposals {
     if (/^PrepRequestProcessor \(sid:\d+\) started/.test(message)) this.#running++;
     if (message === "LEADING") this.#late = this.#running;
     if (message === "LOOKING") this.#endTerm(timeMs);
+
     if (message !== "PrepRequestProcessor exited loop!" || this.#running === 0) return;
     this.#running--;
     if (this.#late === 0 || timeMs === undefined) return;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { headOf, unwrap } from "./layouts.ts";
+import { parseEntryHead, unwrap } from "./layouts.ts";
 import { LogEntries, type LogEntry, textOfException } from "./log-entries.ts";
 
 function entriesIn(...lines: readonly string[]): readonly LogEntry[] {
@@ -54,7 +54,7 @@ test.each([
   [`${time} text `, { timeMs, level: undefined, message: "text" }],
   [`at ${time} INFO text`, undefined],
 ])("the head of %s", (line, head) => {
-  expect(headOf(line)).toEqual(head);
+  expect(parseEntryHead(line)).toEqual(head);
 });
 
 const head = "2026-03-14T15:16:17.000Z INFO json - x";

@@ -12,7 +12,7 @@ export interface EntryHead {
   readonly message: string;
 }
 
-/** What a server wrote, without what carried it. */
+/** A line as the server wrote it, without the prefixes that a log collector has added. */
 export interface UnwrappedLine {
   /** The container or pod, if the line names it. A file may mix the lines of several. */
   readonly source: string | undefined;
@@ -22,7 +22,7 @@ export interface UnwrappedLine {
 
 /** `docker compose logs`, and `kubectl logs --prefix`. */
 const sourcePrefix = /^(?:([\w.-]+) *\| ?|\[pod\/([^/\]]+)\/[^\]]*\] )/;
-const carrierPrefixes: readonly RegExp[] = [
+const collectorPrefixes: readonly RegExp[] = [
   // journalctl and syslog, with either kind of time.
   /^(?:[A-Z][a-z]{2} +\d+ \d\d:\d\d:\d\d(?:\.\d+)?|\d{4}-\d\d-\d\dT[\d:.]+[+-]\d\d:?\d\d) \S+ [\w.@-]+(?:\[\d+\])?: /,
   // `--timestamps` of Docker and kubectl, and the files of a container runtime.
@@ -34,17 +34,19 @@ export function unwrap(raw: string): UnwrappedLine {
   const text = raw.includes("\u001B") ? raw.replaceAll(/\p{Cc}\[[\d;]*m/gu, "") : raw;
   const [prefix = "", container, source = container] = sourcePrefix.exec(text) ?? [];
   let line = text.slice(prefix.length);
-  for (const carrier of carrierPrefixes) {
-    const rest = line.replace(carrier, "");
-    // The server's own time may look like a carrier's.
-    if (!ownAfterTime.test(rest)) line = rest;
+  for (const collector of collectorPrefixes) {
+    const rest = line.replace(collector, "");
+    // The server's own time may look like a collector's.
+    if (!serverLayoutAfterTime.test(rest)) line = rest;
   }
-  return { source, lines: line.startsWith("{") ? linesOfJson(line) : [line] };
+  return { source, lines: line.startsWith("{") ? parseJsonEntry(line) : [line] };
 }
 
-const ownAfterTime = new RegExp(String.raw`^(\[(?!\d+[-:]\d)[^\]]*\] +(- )?)?(${levels.join("|")})\b`);
+const serverLayoutAfterTime = new RegExp(
+  String.raw`^(\[(?!\d+[-:]\d)[^\]]*\] +(- )?)?(${levels.join("|")})\b`,
+);
 
-function linesOfJson(line: string): readonly string[] {
+function parseJsonEntry(line: string): readonly string[] {
   let fields: ReturnType<typeof fieldsOf>;
   try {
     fields = fieldsOf(JSON.parse(line) as Json);
@@ -53,16 +55,18 @@ function linesOfJson(line: string): readonly string[] {
   }
   const first = (...names: readonly string[]): Json | undefined =>
     names.map((name) => fields[name]).find((value) => value !== undefined);
-  const carried = first("log", "MESSAGE");
-  if (typeof carried === "string") return unwrap(carried.trimEnd()).lines;
+  const wrapped = first("log", "MESSAGE");
+  if (typeof wrapped === "string") return unwrap(wrapped.trimEnd()).lines;
+
   const message = first("message", "msg", "formattedMessage");
   const time =
     first("@timestamp", "timestamp", "time", "timeMillis", "ts") ??
     1000 * Number(fieldsOf(fields["instant"])["epochSecond"]);
   const date = new Date(
-    typeof time === "string" && !/^\d+$/.test(time) ? (timeOf(time)?.timeMs ?? NaN) : Number(time),
+    typeof time === "string" && !/^\d+$/.test(time) ? (parseTime(time)?.timeMs ?? NaN) : Number(time),
   );
   if (typeof message !== "string" || Number.isNaN(date.getTime())) return [line];
+
   const thrown = first("stack_trace", "error.stack_trace", "exception", "thrown", "throwable", "stacktrace");
   const { stacktrace, name, message: why } = fieldsOf(thrown);
   const trace =
@@ -77,7 +81,7 @@ function linesOfJson(line: string): readonly string[] {
 
 const timeAtStart = /^\[?(?:(\d{4}-\d\d-\d\d)[T ])?(\d\d:\d\d:\d\d)(?:[,.](\d{3})\d*)?(Z|[+-]\d\d:?\d\d)?\]?/;
 
-function timeOf(line: string): { readonly timeMs: number | undefined; readonly rest: string } | undefined {
+function parseTime(line: string): { readonly timeMs: number | undefined; readonly rest: string } | undefined {
   const [whole, date, time, ms = "000", zone = "Z"] = timeAtStart.exec(line) ?? [];
   if (whole === undefined) return undefined;
   const timeMs =
@@ -102,13 +106,13 @@ const layouts: readonly RegExp[] = [
 ];
 
 /** Undefined for a line that does not begin with a time. */
-export function headOf(line: string): EntryHead | undefined {
-  const time = timeOf(line);
+export function parseEntryHead(line: string): EntryHead | undefined {
+  const time = parseTime(line);
   if (time === undefined) return undefined;
   for (const layout of layouts) {
     const [, found, message] = layout.exec(time.rest) ?? [];
     if (message !== undefined)
-      return { timeMs: time.timeMs, level: levels.find((each) => each === found), message };
+      return { timeMs: time.timeMs, level: levels.find((level) => level === found), message };
   }
   return { timeMs: time.timeMs, level: undefined, message: time.rest.trim() };
 }

@@ -12,7 +12,7 @@ export interface LoadedSnapshot {
   readonly lacksAcl?: true;
 }
 
-/** Adds what an entry of a server's log says about them. */
+/** Updates the list of loaded snapshots from one entry of a server's log. */
 export function noteLoadedSnapshot(loaded: LoadedSnapshot[], { message, timeMs }: LogEntry): void {
   const [, received, hex] =
     /^(?:Reading snapshot .*snapshot\.|(Getting) a snapshot from leader 0x)([0-9a-f]+)/.exec(message) ?? [];

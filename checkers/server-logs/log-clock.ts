@@ -1,6 +1,7 @@
 import { serversOf } from "../../model/fault.ts";
 import { type Event, faultEvents } from "../../model/history/index.ts";
 import type { ServerName } from "../../model/server-names.ts";
+import { nsPerMs } from "../time-units.ts";
 
 /** Converts a time in a server's log to ns of the history's time; undefined if that is not possible. */
 export type LogClock = (server: ServerName, timeMs: number | undefined) => number | undefined;
@@ -11,5 +12,5 @@ export function logClock(events: readonly Event[], zeroMs: number): LogClock {
     faultEvents(events).flatMap(({ fault }) => (fault?.kind === "clock" ? serversOf(fault) : [])),
   );
   return (server, timeMs) =>
-    timeMs === undefined || skewed.has(server) ? undefined : (timeMs - zeroMs) * 1e6;
+    timeMs === undefined || skewed.has(server) ? undefined : (timeMs - zeroMs) * nsPerMs;
 }

@@ -1,9 +1,9 @@
-import { type EntryHead, type LogLevel, headOf, unwrap } from "./layouts.ts";
+import { type EntryHead, type LogLevel, parseEntryHead, unwrap } from "./layouts.ts";
 
 /** An exception as Java prints it, reduced to the parts that show its origin. */
 export interface LoggedException {
   /** Its first line: "java.io.IOException: No space left on device". */
-  readonly what: string;
+  readonly firstLine: string;
   /** The innermost frames of ZooKeeper, without line numbers: "Learner.syncWithLeader". */
   readonly frames: readonly string[];
   /** First lines of its causes, the outermost first. */
@@ -49,7 +49,9 @@ export class LogEntries {
   hasEntries = false;
   #line = 0;
   #timeMs: number | undefined;
-  /** The newest entry. Before it, an entry whose stack trace may go on, and what has interrupted that. */
+  /**
+   * The entries that may still grow: the newest one, preceded by any stack trace that it has interrupted.
+   */
   readonly #drafts: Draft[] = [];
 
   constructor(take: (entry: LogEntry) => void) {
@@ -60,10 +62,10 @@ export class LogEntries {
     this.#line++;
     for (const whole of unwrap(text).lines) {
       const line = whole.slice(0, charactersMax);
-      const head = headOf(line);
+      const head = parseEntryHead(line);
       this.hasEntries ||= head !== undefined;
       if (head !== undefined) this.#begin(line, head);
-      else this.#takeBare(line);
+      else this.#takeUntimedLine(line);
     }
   }
 
@@ -72,7 +74,7 @@ export class LogEntries {
   }
 
   /** A line without a time belongs to an exception, or has bypassed the logger. One of the latter can interrupt a stack trace. */
-  #takeBare(line: string): void {
+  #takeUntimedLine(line: string): void {
     if (this.#drafts.at(-1)?.continues(line) === true) return;
     const traced = this.#drafts.findLast(({ entry }) => entry.exceptions.length > 0);
     if (traced?.continues(line) === true) return;
@@ -93,9 +95,9 @@ export class LogEntries {
  * An exception in one line, as patterns see it and people read it:
  * "java.lang.NullPointerException: ... at Learner.syncWithLeader, Follower.followLeader; caused by ...".
  */
-export function textOfException({ what, frames, causes }: LoggedException): string {
+export function textOfException({ firstLine, frames, causes }: LoggedException): string {
   const where = frames.length === 0 ? "" : ` at ${frames.join(", ")}`;
-  return [`${what}${where}`, ...causes.map((cause) => `caused by ${cause}`)].join("; ");
+  return [`${firstLine}${where}`, ...causes.map((cause) => `caused by ${cause}`)].join("; ");
 }
 
 /** An entry whose lines are still being read. */
@@ -119,7 +121,7 @@ class Draft {
 }
 
 class Exception implements LoggedException {
-  readonly what: string;
+  readonly firstLine: string;
   readonly frames: string[] = [];
   readonly causes: string[] = [];
   /** Lines below the first. */
@@ -127,7 +129,7 @@ class Exception implements LoggedException {
   #hasFrames = false;
 
   constructor(what: string) {
-    this.what = what;
+    this.firstLine = what;
   }
 
   continues(line: string): boolean {
@@ -139,8 +141,8 @@ class Exception implements LoggedException {
       const isKept =
         this.frames.length < framesMax ||
         (this.frames.length === framesMax && line.includes("ZKDatabase.loadDataBase("));
-      const isOwn = owner.startsWith("org.apache.zookeeper") && isKept;
-      if (isOwn) this.frames.push(`${type}.${method}`);
+      const isZookeeperFrame = owner.startsWith("org.apache.zookeeper") && isKept;
+      if (isZookeeperFrame) this.frames.push(`${type}.${method}`);
       return true;
     }
     if (/^\s*(Caused by|Suppressed): /.test(line)) {

@@ -19,7 +19,7 @@ export class LogFacts {
   lastTimeMs: number | undefined;
   /** The attempts to join a leader that have failed since it last served. */
   failedJoins = 0;
-  /** Its last zxid, as it last named it. */
+  /** The last zxid that the server has logged as its own. */
   zxid: Zxid | undefined;
   /** The newest zxid that a refused client had seen, and the server's own at that moment. */
   refused: { readonly seen: Zxid; readonly own: Zxid } | undefined;
@@ -33,11 +33,12 @@ export class LogFacts {
   take(entry: LogEntry): void {
     const { text, message, timeMs } = entry;
     this.lastTimeMs = timeMs ?? this.lastTimeMs;
-    const [, id] = /\bmyid[:=](\d+)|\bMy id ?= *(\d+)/.exec(text)?.filter((each) => each !== undefined) ?? [];
+    const [, myid, id = myid] = /\bmyid[:=](\d+)|\bMy id ?= *(\d+)/.exec(text) ?? [];
     if (id !== undefined) this.id = Number(id);
     const [, limit] = /\bjute\.maxbuffer\D{1,12}(\d+)/.exec(message) ?? [];
     if (limit !== undefined) this.maxBufferBytes = Number(limit);
     if (message.includes("0x")) this.#takeZxids(message);
+    this.#takeRole(message);
     this.#takeState(entry);
   }
 
@@ -46,10 +47,8 @@ export class LogFacts {
       const found = pattern.exec(message)?.[1];
       return found === undefined ? undefined : Number.parseInt(found, 16);
     };
-    const [seen, own] = [
-      hex(/ as it has seen zxid 0x([0-9a-f]+)/),
-      hex(/(?:our last zxid is |proposed zxid=)0x([0-9a-f]+)/),
-    ];
+    const seen = hex(/ as it has seen zxid 0x([0-9a-f]+)/);
+    const own = hex(/(?:our last zxid is |proposed zxid=)0x([0-9a-f]+)/);
     const applied = hex(/^Snapshotting: 0x([0-9a-f]+)/);
     this.zxid = own ?? applied ?? this.zxid;
     this.#applied = Math.max(this.#applied, applied ?? 0);
@@ -57,49 +56,44 @@ export class LogFacts {
       this.refused = { seen, own };
   }
 
+  #takeRole(message: string): void {
+    const [, peerState, name = peerState] =
+      /^Peer state changed: (\w+)|^(LEADING|FOLLOWING|OBSERVING)$/.exec(message) ?? [];
+    this.#role = roles.get(name?.toLowerCase() ?? "") ?? this.#role;
+  }
+
   #takeState({ message, timeMs, exceptions }: LogEntry): void {
-    const reason = exceptions[0] === undefined ? undefined : textOfException(exceptions[0]);
-    const become = (state: LastState["state"], why?: string): void => {
-      const sinceMs = state === this.last.state ? this.last.sinceMs : timeMs;
-      this.last = { state, role: state === "serves" ? this.#role : undefined, sinceMs, reason: why };
-      if (state === "serves") this.failedJoins = 0;
+    const { state, reason, sinceMs } = this.last;
+    const exception = exceptions[0] && textOfException(exceptions[0]);
+    const enter = (next: LastState["state"], why?: string): void => {
+      const role = next === "serves" ? this.#role : undefined;
+      this.last = { state: next, role, sinceMs: next === state ? sinceMs : timeMs, reason: why };
+      if (next === "serves") this.failedJoins = 0;
     };
-    const role = roles.get(
-      /^Peer state changed: (\w+)|^(LEADING|FOLLOWING|OBSERVING)$/
-        .exec(message)
-        ?.findLast((each) => each !== undefined)
-        ?.toLowerCase() ?? "",
-    );
-    this.#role = role ?? this.#role;
-    if (
-      /^(Reading configuration from|Starting (quorum peer|server)\b|currentEpoch not found)/.test(message)
-    ) {
-      if (message.startsWith("Starting"))
-        this.#role = message.startsWith("Starting server") ? "standalone" : undefined;
+
+    if (signsOfStart.test(message)) {
+      const isStandalone = message.startsWith("Starting server");
+      if (message.startsWith("Starting")) this.#role = isStandalone ? "standalone" : undefined;
       this.appliedBeforeStart = this.#applied;
-      // A standalone server serves once it has not failed.
-      become(this.#role === "standalone" && message.startsWith("Starting") ? "serves" : "starts");
-    } else if (signsOfService.test(message)) become("serves");
-    else if (this.last.state === "unknown" && signsOfSessions.test(message)) become("serves");
-    else if (message === "LOOKING")
-      become("joins", this.last.state === "joins" ? this.last.reason : undefined);
-    else if (
-      /^Exception when (following|observing) the leader/.test(message) &&
-      this.last.state !== "serves"
-    ) {
+      // A standalone server serves unless it logs a failure.
+      return enter(isStandalone ? "serves" : "starts");
+    }
+    if (signsOfService.test(message)) return enter("serves");
+    if (state === "unknown" && signsOfSessions.test(message)) return enter("serves");
+
+    if (message === "LOOKING") return enter("joins", state === "joins" ? reason : undefined);
+    if (state !== "serves" && /^Exception when (following|observing) the leader/.test(message)) {
       this.failedJoins++;
-      become("joins", reason);
-    } else if (/^Cannot open channel to \d+ at election address/.test(message) && this.last.state === "joins")
-      become("joins", this.last.reason ?? message);
-    else if (signsOfFailure.test(message) && this.last.state !== "has failed")
-      become("has failed", reason ?? message);
-    else if (/^Exiting JVM with code [1-9]/.test(message) && this.last.state !== "has failed")
-      become("has failed", message);
-    else if (
-      /^(Exiting normally|QuorumPeer main thread exited)/.test(message) &&
-      this.last.state !== "has failed"
-    )
-      become("has stopped");
+      return enter("joins", exception);
+    }
+    if (state === "joins" && /^Cannot open channel to \d+ at election address/.test(message))
+      return enter("joins", reason ?? message);
+
+    // The first failure is the cause, so later messages do not replace it.
+    if (state === "has failed") return;
+    if (signsOfFailure.test(message)) enter("has failed", exception ?? message);
+    else if (/^Exiting JVM with code [1-9]/.test(message)) enter("has failed", message);
+    else if (/^(Exiting normally|QuorumPeer main thread exited)/.test(message)) enter("has stopped");
   }
 }
 
@@ -109,6 +103,7 @@ const roles: ReadonlyMap<string, LastState["role"]> = new Map([
   ["observing", "observer"],
 ]);
 
+const signsOfStart = /^(Reading configuration from|Starting (quorum peer|server)\b|currentEpoch not found)/;
 /** Only since 3.6 does a server say that it serves. Earlier ones show it by what they do. */
 const signsOfService =
   /^Peer state changed: \w+ - broadcast|^Have quorum of supporters|^Learner received UPTODATE|^Established session|^Got zxid 0x\S+ expected|^Configuring CommitProcessor with \d+ worker/;

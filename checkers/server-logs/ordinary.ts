@@ -15,7 +15,7 @@ export const causes = [
 export type Cause = (typeof causes)[number];
 
 /** These need no fault to explain them. */
-export const everyday: ReadonlySet<Cause> = new Set([
+export const routineCauses: ReadonlySet<Cause> = new Set([
   "connections",
   "elections",
   "shutdown",

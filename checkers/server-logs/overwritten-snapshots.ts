@@ -4,9 +4,9 @@ import type { LoggedTrigger } from "./triggers.ts";
 /** Finds a server that wrote a snapshot over one with the same zxid, died, and started again with less than that snapshot had. */
 export class OverwrittenSnapshots {
   readonly all: LoggedTrigger[] = [];
-  /** The zxid of the last snapshot that it read or wrote. */
+  /** The zxid of the last snapshot that the server read or wrote. */
   #last: number | undefined;
-  /** The same, if it has begun to write that one again and has not finished. */
+  /** That zxid, while the server writes a second snapshot with it. */
   #overwriting: number | undefined;
 
   take({ message, timeMs }: LogEntry): void {
@@ -17,6 +17,7 @@ export class OverwrittenSnapshots {
       this.#last = zxid;
     }
     if (message.startsWith("Snapshot taken in ")) this.#overwriting = undefined;
+
     const [, loaded] = /^Snapshot loaded in .* highest zxid is (0x[0-9a-f]+)/.exec(message) ?? [];
     if (loaded === undefined || this.#overwriting === undefined) return;
     const zxids = { after: Number(loaded), to: this.#overwriting };

@@ -6,7 +6,7 @@ import { LateAppends } from "./late-appends.ts";
 import { LateCommits } from "./late-commits.ts";
 import { LateProposals } from "./late-proposals.ts";
 import { type LoadedSnapshot, noteLoadedSnapshot } from "./loaded-snapshots.ts";
-import { LogEntries } from "./log-entries.ts";
+import { LogEntries, type LogEntry } from "./log-entries.ts";
 import { LogFacts } from "./log-facts.ts";
 import { milestones } from "./milestones.ts";
 import type { Cause } from "./ordinary.ts";
@@ -62,48 +62,30 @@ export async function readServerLog(
   return readServerLines(lines, options);
 }
 
-/** The same from the lines of the log, wherever they come from. */
+/** Like `readServerLog`, for lines from any source. */
 export async function readServerLines(
   lines: AsyncIterable<string> | Iterable<string>,
   { server, kind = "zookeeper", explains = () => true, patterns = [] }: ServerLogOptions,
 ): Promise<ReadServerLog | undefined> {
-  if (kind === "embedded") {
-    const notes = new EmbeddedEvents();
-    for await (const line of lines) notes.write(line);
-    return notes.understood
-      ? { server, releases: [], events: notes.events, complaints: [], ordinary: new Map() }
-      : undefined;
-  }
+  if (kind === "embedded") return readEmbeddedLines(lines, server);
+
   const events = new ZookeeperEvents();
   const facts = new LogFacts();
-  const diffs = new DiffsFromFiles();
-  const syncs = new UnfinishedSyncs();
-  const snapshots = new OverwrittenSnapshots();
-  const terms = [
-    new TermTriggers(),
-    new Truncations(),
-    new LateAppends(),
-    new LateCommits(),
-    new LateProposals(),
-    new EarlyExpiries(),
-    new RelayedSessions(),
-  ];
+  const detectors = createTriggerDetectors();
   const loaded: LoadedSnapshot[] = [];
   const complaints = new Complaints(explains, patterns);
   const warnings = new WarningGroups(patterns);
   const reached = new Set<string>();
   const entries = new LogEntries((entry) => {
     const reported = events.take(entry);
-    for (const each of terms) each.take(entry, reported);
+    for (const detector of detectors) detector.take(entry, reported);
     facts.take(entry);
     warnings.take(entry, facts.last.state);
-    diffs.take(entry);
-    syncs.take(entry);
-    snapshots.take(entry);
     noteLoadedSnapshot(loaded, entry);
     complaints.take(entry);
     for (const [name, pattern] of milestones) if (pattern.test(entry.message)) reached.add(name);
   });
+
   for await (const line of lines) entries.write(line);
   entries.end();
   if (!entries.hasEntries) return undefined;
@@ -111,7 +93,7 @@ export async function readServerLines(
     server,
     releases: [...events.releases],
     events: events.events,
-    triggers: [...terms, diffs, syncs, snapshots].flatMap(({ all }) => all),
+    triggers: detectors.flatMap(({ all }) => all),
     loaded,
     facts,
     milestones: [...reached],
@@ -119,4 +101,35 @@ export async function readServerLines(
     warnings: warnings.all,
     ordinary: complaints.ordinary,
   };
+}
+
+async function readEmbeddedLines(
+  lines: AsyncIterable<string> | Iterable<string>,
+  server: string,
+): Promise<ReadServerLog | undefined> {
+  const notes = new EmbeddedEvents();
+  for await (const line of lines) notes.write(line);
+  if (!notes.understood) return undefined;
+  return { server, releases: [], events: notes.events, complaints: [], ordinary: new Map() };
+}
+
+/** A state machine that finds the triggers of some known defects in the entries of one log. */
+interface TriggerDetector {
+  readonly all: readonly LoggedTrigger[];
+  take(entry: LogEntry, events: readonly ServerEvent[]): void;
+}
+
+function createTriggerDetectors(): readonly TriggerDetector[] {
+  return [
+    new TermTriggers(),
+    new Truncations(),
+    new LateAppends(),
+    new LateCommits(),
+    new LateProposals(),
+    new EarlyExpiries(),
+    new RelayedSessions(),
+    new DiffsFromFiles(),
+    new UnfinishedSyncs(),
+    new OverwrittenSnapshots(),
+  ];
 }

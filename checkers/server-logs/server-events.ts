@@ -42,7 +42,7 @@ export function describeDetails({ epoch, zxids }: Details): string | undefined {
 }
 
 /** Recognises an entry by its message, because layouts differ between releases and between images. */
-interface Sign {
+interface EventPattern {
   readonly kind: ServerEventKind;
   /** Its groups are the event's details. */
   readonly pattern: RegExp;
@@ -53,7 +53,7 @@ interface Sign {
  * learner's side, because the leader logs several kinds in one attempt. 3.4 logs the reason for a leader's end in an
  * exception.
  */
-const zookeeperSigns: readonly Sign[] = [
+const zookeeperPatterns: readonly EventPattern[] = [
   { kind: "starts", pattern: /^Starting (?:quorum peer|server)\b/ },
   { kind: "looks for a leader", pattern: /^LOOKING$/ },
   { kind: "follows", pattern: /^FOLLOWING$/ },
@@ -73,7 +73,7 @@ const zookeeperSigns: readonly Sign[] = [
 ];
 
 /** The notes that clusters/embedded writes. */
-const embeddedSigns: readonly Sign[] = [
+const embeddedPatterns: readonly EventPattern[] = [
   { kind: "starts", pattern: /^starts\b/ },
   { kind: "looks for a leader", pattern: /^looks for a leader\b/ },
   { kind: "leads", pattern: /^leads in epoch (\d+)/ },
@@ -104,7 +104,7 @@ class ServerEvents {
 /** Reads events from the log of a ZooKeeper server. */
 export class ZookeeperEvents {
   readonly #events = new ServerEvents();
-  /** The zxid to which the leader told it to truncate. Kept until it has read the snapshot that it continues from. */
+  /** The zxid of a TRUNC, until the server has read the snapshot from which it continues. */
   #truncatedTo: number | undefined;
 
   /** Where its leader's history ended, according to the server's last DIFF. */
@@ -124,21 +124,23 @@ export class ZookeeperEvents {
   take({ message, exceptions, timeMs }: LogEntry): readonly ServerEvent[] {
     const before = this.events.length;
     const [, release] = /^Server environment:zookeeper\.version=(\d+\.\d+\.\d+)/.exec(message) ?? [];
-    // The last one is the one that it runs now.
-    if (release !== undefined) this.releases.delete(release);
-    if (release !== undefined) this.releases.add(release);
+    if (release !== undefined) {
+      // Move the current release to the end of the set.
+      this.releases.delete(release);
+      this.releases.add(release);
+    }
     const [, zxid] = /^New election\. My id =\s*\d+, proposed zxid=0x([0-9a-f]+)/.exec(message) ?? [];
     if (zxid !== undefined) this.#ownZxid = Number.parseInt(zxid, 16);
-    for (const text of [message, ...exceptions.map(({ what }) => what)]) {
-      const sign = zookeeperSigns.find(({ pattern }) => pattern.test(text));
-      if (sign !== undefined) this.#events.add(sign.kind, timeMs, this.#detailsOf(sign, text));
+    for (const text of [message, ...exceptions.map(({ firstLine }) => firstLine)]) {
+      const match = zookeeperPatterns.find(({ pattern }) => pattern.test(text));
+      if (match !== undefined) this.#events.add(match.kind, timeMs, this.#detailsOf(match, text));
     }
     this.#compareSnapshot(message, timeMs);
     this.#compareRefusal(message, timeMs);
     return this.events.slice(before);
   }
 
-  #detailsOf({ kind, pattern }: Sign, text: string): Details {
+  #detailsOf({ kind, pattern }: EventPattern, text: string): Details {
     const [, hex] = pattern.exec(text) ?? [];
     if (hex === undefined) return {};
     const found = Number.parseInt(hex, 16);
@@ -150,8 +152,8 @@ export class ZookeeperEvents {
    * The first entry after the TRUNC that names a snapshot shows which one is read.
    */
   #compareSnapshot(message: string, timeMs: number | undefined): void {
-    const [, order] = /^Truncating log to get in sync with the leader 0x([0-9a-f]+)/.exec(message) ?? [];
-    if (order !== undefined) this.#truncatedTo = Number.parseInt(order, 16);
+    const [, target] = /^Truncating log to get in sync with the leader 0x([0-9a-f]+)/.exec(message) ?? [];
+    if (target !== undefined) this.#truncatedTo = Number.parseInt(target, 16);
     // Without an older snapshot it reads none. This new snapshot holds what is left.
     if (message.startsWith("Snapshotting: ")) this.#truncatedTo = undefined;
     const [, snapshot] = /^Reading snapshot \S*\bsnapshot\.([0-9a-f]+)/.exec(message) ?? [];
@@ -167,9 +169,9 @@ export class ZookeeperEvents {
     if (end !== undefined) this.#synchronizedTo = Number.parseInt(end, 16);
     if (message === "LOOKING") this.#synchronizedTo = undefined;
     // Since 3.9 the session's id is in brackets.
-    const [, own] = /^Refusing session\S* request .* our last zxid is 0x([0-9a-f]+)/.exec(message) ?? [];
-    if (own === undefined || this.#synchronizedTo === undefined) return;
-    if (Number.parseInt(own, 16) < this.#synchronizedTo)
+    const [, lastZxid] = /^Refusing session\S* request .* our last zxid is 0x([0-9a-f]+)/.exec(message) ?? [];
+    if (lastZxid === undefined || this.#synchronizedTo === undefined) return;
+    if (Number.parseInt(lastZxid, 16) < this.#synchronizedTo)
       this.#events.add("serves before it has caught up", timeMs);
   }
 }
@@ -190,7 +192,7 @@ export class EmbeddedEvents {
     this.understood = true;
     const timeMs = Number(seconds) * 1000;
     // One note may report two events: "observes s1, synchronized by SNAP".
-    for (const { kind, pattern } of embeddedSigns) {
+    for (const { kind, pattern } of embeddedPatterns) {
       const found = pattern.exec(note);
       if (found === null) continue;
       // It looks for a leader again only if its term has ended for a reason other than a kill.

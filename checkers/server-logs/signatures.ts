@@ -11,7 +11,7 @@ export interface Signature extends Omit<LogSignature, "summary"> {
 export const signatures: readonly Signature[] = [
   ...serverDefects
     .flatMap(({ logPatterns = [] }) => logPatterns)
-    .map((each): Signature => ({ ...each, severity: "anomaly" })),
+    .map((signature): Signature => ({ ...signature, severity: "anomaly" })),
   {
     kind: "digest-mismatch",
     severity: "undecided",
@@ -32,5 +32,5 @@ export const signatures: readonly Signature[] = [
 
 /** True if findings of this kind say why a server refuses to start. */
 export function preventsStart(kind: string): boolean {
-  return signatures.some((each) => each.kind === kind && each.preventsStart === true);
+  return signatures.some((signature) => signature.kind === kind && signature.preventsStart === true);
 }

@@ -26,10 +26,10 @@ const headerMsMax = 5000;
 export class TermTriggers {
   #all: LoggedTrigger[] = [];
   #previous: ServerEvent["kind"] | undefined;
-  /** The synchronization that it is in. */
+  /** The synchronization in progress. */
   #sync: ServerEvent | undefined;
   /** True from the start of a synchronization until the server has written the new epoch. */
-  #owesEpoch = false;
+  #isEpochUnwritten = false;
   /** The DIFFs since its start, and whether the last one began its current term. */
   #diffs: ZxidRange[] = [];
   #isAfterDiff = false;
@@ -76,7 +76,7 @@ export class TermTriggers {
     switch (kind) {
       case "starts":
         if (this.#previous !== undefined) this.#all.push({ kind: "restart", timeMs });
-        if (this.#owesEpoch) this.#all.push({ kind: "crash-before-epoch", timeMs });
+        if (this.#isEpochUnwritten) this.#all.push({ kind: "crash-before-epoch", timeMs });
         if (this.#isAfterDiff)
           this.#all.push({ kind: "crash-after-diff", timeMs, zxids: this.#diffs.at(-1)! });
         this.#diffs = [];
@@ -89,7 +89,7 @@ export class TermTriggers {
         this.#diskErrors.clear();
         break;
       case "leads":
-        this.#end("newer-epoch-accepted", timeMs);
+        this.#endTriggers("newer-epoch-accepted", timeMs);
         for (const diff of this.#diffs.splice(0))
           this.#all.push({ kind: "leads-after-diff", timeMs, zxids: toEndOfEpoch(diff) });
         this.#isAfterDiff = false;
@@ -97,9 +97,9 @@ export class TermTriggers {
       case "DIFF":
       case "TRUNC":
       case "SNAP":
-        this.#end("newer-epoch-accepted", timeMs);
+        this.#endTriggers("newer-epoch-accepted", timeMs);
         this.#sync = event;
-        this.#owesEpoch = true;
+        this.#isEpochUnwritten = true;
         this.#isAfterDiff = kind === "DIFF" && zxids !== undefined;
         if (this.#isAfterDiff) this.#diffs.push(zxids!);
         if (kind === "SNAP") this.#all.push({ kind: "snap", timeMs });
@@ -128,26 +128,27 @@ export class TermTriggers {
     if (isOfSync) kinds.push("disk-error-in-sync");
     if (exception.includes("FileTxnLog.append") && (timeMs ?? Infinity) - this.#newLogMs <= headerMsMax)
       kinds.push("disk-error-in-new-log");
-    for (const kind of kinds.filter((each) => !this.#diskErrors.has(each))) {
+    for (const kind of kinds.filter((kind) => !this.#diskErrors.has(kind))) {
       this.#diskErrors.add(kind);
       this.#all.push({ kind, timeMs });
     }
   }
 
   #wroteEpoch(untilMs: number | undefined): void {
-    this.#owesEpoch = false;
-    this.#end("crash-before-epoch", untilMs);
+    this.#isEpochUnwritten = false;
+    this.#endTriggers("crash-before-epoch", untilMs);
   }
 
-  /** It tries again and again, and that is one incident. */
+  /** The server refuses its leader in every election. All these refusals are one trigger. */
   #refusedLeader(timeMs: number | undefined): void {
     const kind = "newer-epoch-accepted";
-    if (!this.#all.some((each) => each.kind === kind && each.untilMs === undefined))
+    if (!this.#all.some((trigger) => trigger.kind === kind && trigger.untilMs === undefined))
       this.#all.push({ kind, timeMs });
   }
 
-  #end(kind: TriggerKind, untilMs: number | undefined): void {
-    this.#all = this.#all.map((each) => (each.kind === kind ? { untilMs, ...each } : each));
+  /** Sets the end of the triggers of this kind that have none yet. */
+  #endTriggers(kind: TriggerKind, untilMs: number | undefined): void {
+    this.#all = this.#all.map((trigger) => (trigger.kind === kind ? { untilMs, ...trigger } : trigger));
   }
 }
 

@@ -8,20 +8,22 @@ export class Truncations {
   readonly all: LoggedTrigger[] = [];
   #timeMs: number | undefined;
   #startMs: number | undefined;
-  /** Where its log ends after a TRUNC, until it has taken the snapshot that completes the synchronization. */
-  #end: Zxid | undefined;
-  /** What it applied in such a synchronization. Only its snapshots have that. */
+  /** Where the log ends after a TRUNC, until the snapshot that completes the synchronization. */
+  #truncatedTo: Zxid | undefined;
+  /**
+   * The transactions that such a synchronization applied. They are only in snapshots, and not in the log.
+   */
   #unlogged: ZxidRange | undefined;
-  /** What the TRUNC of this term has removed. */
+  /** The transactions that the TRUNC of this term has removed. */
   #removed: ZxidRange | undefined;
-  /** Those of them that are its leader's open proposals, until UPTODATE. */
-  #open: ZxidRange | undefined;
-  /** What its last SNAP brought. */
+  /** The removed transactions that the leader has not committed yet. UPTODATE clears them. */
+  #openProposals: ZxidRange | undefined;
+  /** The transactions that the last SNAP transferred. */
   #received: ZxidRange | undefined;
-  /** The snapshots that it read last, that it is writing, and that it was writing when a term ended. */
-  #read: Zxid = 0;
-  #writing: Zxid | undefined;
-  #late: Zxid | undefined;
+  #lastReadSnapshot: Zxid = 0;
+  #snapshotInProgress: Zxid | undefined;
+  /** The snapshot that was in progress when a term ended. */
+  #lateSnapshot: Zxid | undefined;
 
   /** `events` are those that this entry reports. */
   take({ message, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
@@ -29,34 +31,42 @@ export class Truncations {
     for (const event of events) this.#takeEvent(event);
     this.#takeSnapshot(message);
     this.#takeEndOfSync(message);
-    if (this.#end !== undefined) this.#takeInSync(message, this.#end);
+    if (this.#truncatedTo !== undefined) this.#takeInSync(message, this.#truncatedTo);
   }
 
   #takeEvent({ kind, zxids }: ServerEvent): void {
-    if (kind === "starts") [this.#end, this.#writing, this.#startMs] = [undefined, undefined, this.#timeMs];
-    if (this.#open !== undefined) this.#add("open-proposals-truncated", this.#open);
-    [this.#removed, this.#open] = [undefined, undefined];
+    if (kind === "starts") {
+      this.#truncatedTo = undefined;
+      this.#snapshotInProgress = undefined;
+      this.#startMs = this.#timeMs;
+    }
+    if (this.#openProposals !== undefined) this.#add("open-proposals-truncated", this.#openProposals);
+    this.#removed = undefined;
+    this.#openProposals = undefined;
     if (kind === "SNAP") this.#received = zxids;
     if (kind !== "TRUNC" || zxids === undefined) return;
-    this.#end = zxids.to;
+    this.#truncatedTo = zxids.to;
     this.#removed = { after: zxids.to, to: zxids.after };
     if (this.#received !== undefined && this.#received.after < zxids.to && zxids.to < this.#received.to)
       this.#add("trunc-into-snap");
   }
 
   #takeSnapshot(message: string): void {
-    this.#writing = zxidIn(message, /^Snapshotting: 0x([0-9a-f]+)/) ?? this.#writing;
-    this.#read = zxidIn(message, /^Reading snapshot \S*\bsnapshot\.([0-9a-f]+)/) ?? this.#read;
-    if (message === "Shutting down") this.#late = this.#writing ?? this.#late;
+    this.#snapshotInProgress = zxidIn(message, /^Snapshotting: 0x([0-9a-f]+)/) ?? this.#snapshotInProgress;
+    this.#lastReadSnapshot =
+      zxidIn(message, /^Reading snapshot \S*\bsnapshot\.([0-9a-f]+)/) ?? this.#lastReadSnapshot;
+    if (message === "Shutting down") this.#lateSnapshot = this.#snapshotInProgress ?? this.#lateSnapshot;
     if (message.startsWith("Snapshot taken in ")) {
-      const [after = Infinity, to = 0] = [this.#end, this.#writing];
+      const after = this.#truncatedTo ?? Infinity;
+      const to = this.#snapshotInProgress ?? 0;
       if (after < to) this.#unlogged = { after, to };
-      [this.#end, this.#writing] = [undefined, undefined];
+      this.#truncatedTo = undefined;
+      this.#snapshotInProgress = undefined;
     }
     if (
       message.startsWith("Snapshot loaded in ") &&
-      this.#end === undefined &&
-      this.#read < (this.#unlogged?.to ?? 0)
+      this.#truncatedTo === undefined &&
+      this.#lastReadSnapshot < (this.#unlogged?.to ?? 0)
     ) {
       this.all.push({ kind: "snapshot-lost", timeMs: this.#startMs, zxids: this.#unlogged });
       this.#unlogged = undefined;
@@ -68,8 +78,8 @@ export class Truncations {
     if (this.#removed === undefined) return;
     const { after, to } = this.#removed;
     if (message === `Set the current epoch to ${epochOf(to)}`)
-      this.#open = { after: Math.max(after, this.#unlogged?.to ?? 0), to };
-    if (message.startsWith("Learner received UPTODATE")) this.#open = undefined;
+      this.#openProposals = { after: Math.max(after, this.#unlogged?.to ?? 0), to };
+    if (message.startsWith("Learner received UPTODATE")) this.#openProposals = undefined;
   }
 
   #takeInSync(message: string, end: Zxid): void {
@@ -77,14 +87,15 @@ export class Truncations {
     const loaded = zxidIn(message, /^Snapshot loaded in .* highest zxid is 0x([0-9a-f]+)/);
     const vote = zxidIn(message, /^New election\. .* proposed zxid=0x([0-9a-f]+)/);
     // A snapshot with a newer name is ZOOKEEPER-1549.
-    if (this.#read <= end) {
-      if (digested > end && this.#read === this.#late) this.#add("snapshot-outlives-term");
+    if (this.#lastReadSnapshot <= end) {
+      if (digested > end && this.#lastReadSnapshot === this.#lateSnapshot)
+        this.#add("snapshot-outlives-term");
       if (counterOf(end) === 0 && loaded === end + 1)
         this.#add("trunc-to-epoch-start", { after: end, to: loaded });
     }
     if (vote === undefined) return;
     if (vote > end) this.#add("trunc-interrupted", { after: end, to: vote });
-    this.#end = undefined;
+    this.#truncatedTo = undefined;
   }
 
   #add(kind: TriggerKind, zxids?: ZxidRange): void {

@@ -2,6 +2,8 @@ import { type Zxid, counterOf, epochOf, makeZxid } from "../../model/index.ts";
 import type { LogEntry } from "./log-entries.ts";
 import type { LoggedTrigger } from "./triggers.ts";
 
+const counterMax = 0xffff_ffff;
+
 /** After these, a server's memory has all that its log has. */
 const caughtUp = /^(Learner received UPTODATE|Reading configuration from)/;
 
@@ -13,7 +15,7 @@ export class UnfinishedSyncs {
   readonly all: LoggedTrigger[] = [];
   /** The number of logged transactions that it has not applied; infinite if the release does not say. */
   #unapplied = 0;
-  /** True while the election of the last one in `all` lasts. */
+  /** True while the election of the last trigger lasts. */
   #isElecting = false;
   #vote:
     | {
@@ -28,16 +30,19 @@ export class UnfinishedSyncs {
     // A server that dies in that election reads its disk again, and votes with all of it.
     if (this.#isElecting && message.startsWith("Reading configuration from")) this.all.pop();
     if (/^(FOLLOWING|LEADING)$|^Reading configuration from/.test(message)) this.#isElecting = false;
+
     const [, persisted] = /^(\d+) txns have been persisted/.exec(message) ?? [];
     if (message.startsWith("Learner received NEWLEADER")) this.#unapplied = Infinity;
     else if (persisted !== undefined) this.#unapplied = Number(persisted);
     else if (caughtUp.test(message)) this.#unapplied = 0;
+
     const [, id, zxid] = /^New election\. My id = +(\d+), proposed zxid=(0x[0-9a-f]+)/.exec(message) ?? [];
     if (id !== undefined) {
       this.#vote =
         this.#unapplied > 0 ? { id, zxid: Number(zxid), count: this.#unapplied, timeMs } : undefined;
       this.#unapplied = 0;
     }
+
     const vote = this.#vote;
     if (vote === undefined) return;
     // A server also sends its vote to itself, and only that line has the epoch.
@@ -49,7 +54,7 @@ export class UnfinishedSyncs {
     this.#isElecting = true;
     this.all.push({
       kind: "vote-without-logged",
-      zxids: { after: vote.zxid, to: makeZxid(Number(epoch), Math.min(applied + vote.count, 0xffff_ffff)) },
+      zxids: { after: vote.zxid, to: makeZxid(Number(epoch), Math.min(applied + vote.count, counterMax)) },
       timeMs: vote.timeMs,
     });
   }

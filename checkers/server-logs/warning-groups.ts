@@ -3,7 +3,7 @@ import { type LogEntry, type LoggedException, textOfException } from "./log-entr
 import type { LastState } from "./log-facts.ts";
 import type { LogPattern } from "./patterns.ts";
 import { signatures } from "./signatures.ts";
-import { type WarningKind, quoteOf, rootOf, warningKindOf } from "./warning-kinds.ts";
+import { type WarningKind, quoteWarning, rootCause, classifyWarning } from "./warning-kinds.ts";
 
 /** The warnings and errors of one log that have the same template and root exception. */
 export interface WarningGroup {
@@ -50,17 +50,17 @@ export class WarningGroups {
   take(entry: LogEntry, state: LastState["state"]): void {
     const { exceptions, timeMs } = entry;
     for (const exception of exceptions.length === 0 && isWarning(entry) ? [undefined] : exceptions) {
-      const group = this.#groupOf(entry, exception);
+      const group = this.#findOrAddGroup(entry, exception);
       group.count++;
       group.lastMs = timeMs;
       group.isUnresolved = state !== "serves";
       group.isSinceStart = true;
       group.isFatal ||= state === "has failed" && this.#state !== state;
     }
-    if (state !== this.#state) this.#become(state, timeMs);
+    if (state !== this.#state) this.#enterState(state, timeMs);
   }
 
-  #become(state: LastState["state"], timeMs = Infinity): void {
+  #enterState(state: LastState["state"], timeMs = Infinity): void {
     for (const group of this.#groups.values()) {
       if (state === "starts") group.isSinceStart = false;
       else if (state === "serves") group.isUnresolved = false;
@@ -72,22 +72,22 @@ export class WarningGroups {
     this.#state = state;
   }
 
-  #groupOf(entry: LogEntry, exception: LoggedException | undefined): WarningGroup {
+  #findOrAddGroup(entry: LogEntry, exception: LoggedException | undefined): WarningGroup {
     // An uncaught exception appears below any line.
     const message = isWarning(entry) ? entry.message : "";
     const trace = exception === undefined ? "" : textOfException(exception);
-    const kind = warningKindOf(message, exception);
+    const kind = classifyWarning(message, exception);
     const isChecked =
       this.#patterns.some(({ pattern }) => pattern.test(entry.text) || pattern.test(trace)) ||
       signatures.some(({ pattern }) => pattern.test(message) || pattern.test(trace));
-    const root = exception === undefined ? "" : rootOf(exception);
+    const root = exception === undefined ? "" : rootCause(exception);
     const template = [kind, isChecked, templateOf(message), templateOf(root)].join(" ");
     const known = this.#groups.get(template);
     if (known !== undefined) return known;
-    if (this.#groups.size >= groupsMax) this.#forgetOne();
+    if (this.#groups.size >= groupsMax) this.#evictGroup();
     const group = {
       template,
-      quote: shortened(quoteOf(message, exception)).replaceAll(/\p{Cc}/gu, "?"),
+      quote: shortened(quoteWarning(message, exception)).replaceAll(/\p{Cc}/gu, "?"),
       kind,
       hasException: exception !== undefined,
       isOfQuorum: /Quorum|Learner|Leader|Follower|ListenerHandler/.test(entry.text + trace),
@@ -105,7 +105,7 @@ export class WarningGroups {
   }
 
   /** A flood of templates must not keep out the error at the end, or push out the last reason for an alarm. */
-  #forgetOne(): void {
+  #evictGroup(): void {
     const [least] = this.all.toSorted(
       (a, b) => Number(isAlarming(a)) - Number(isAlarming(b)) || a.count - b.count,
     );

@@ -38,14 +38,14 @@ const ofClientOrTerm =
   /\b(EndOfStream|CancelledKey)Exception\b|ZooKeeperServer not running|ZK down|as it has seen zxid|changes proposed in reconfig/;
 
 /** The first line of the innermost cause. */
-export function rootOf({ what, causes }: LoggedException): string {
-  return causes.at(-1) ?? what;
+export function rootCause({ firstLine, causes }: LoggedException): string {
+  return causes.at(-1) ?? firstLine;
 }
 
 /** An exception decides, if there is one. Unlike `ordinaryCause`, this assumes that nobody has injected a fault. */
-export function warningKindOf(message: string, exception: LoggedException | undefined): WarningKind {
+export function classifyWarning(message: string, exception: LoggedException | undefined): WarningKind {
   if (exception === undefined && notices.some((pattern) => pattern.test(message))) return "notice";
-  const root = exception === undefined ? message : rootOf(exception);
+  const root = exception === undefined ? message : rootCause(exception);
   const cause = exception && ordinaryCause(textOfException(exception));
   if (timeout.test(root)) return "timeout";
   if (unreachable.test(root)) return "unreachable";
@@ -68,14 +68,14 @@ const meanings: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** The root exception first, because the end of a long quote is cut; then what the server was doing. */
-export function quoteOf(message: string, exception: LoggedException | undefined): string {
+export function quoteWarning(message: string, exception: LoggedException | undefined): string {
   const whole = exception === undefined ? message : `${textOfException(exception)} ${message}`;
   const meaning = meanings.find(([pattern]) => pattern.test(whole))?.[1];
-  const root = exception === undefined ? message : withoutPackages(rootOf(exception));
+  const root = exception === undefined ? message : withoutPackages(rootCause(exception));
   if (meaning !== undefined) return `${meaning} (${root})`;
   if (exception === undefined) return root;
   const isVague = /^Unexpected exception|exiting abnormally/.test(message);
-  const outer = exception.causes.length === 0 ? "" : withoutPackages(exception.what);
+  const outer = exception.causes.length === 0 ? "" : withoutPackages(exception.firstLine);
   const context = isVague ? outer : message.trim();
   return context === "" ? root : `${root} (${context})`;
 }

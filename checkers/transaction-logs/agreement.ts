@@ -1,57 +1,60 @@
-import { type Zxid, epochOf } from "../../model/index.ts";
+import { type Severity, type Zxid, epochOf } from "../../model/index.ts";
 import { firstAtLeast } from "../ascending.ts";
 import type { RangeExample, DetailsOf } from "../sentences/index.ts";
 import { type LoggedEnsemble, type ZxidHolders, loggedAnywhere } from "./ensemble.ts";
-import { at, type DiskFinding, referToRecord } from "./findings.ts";
+import { recordLocation, type DiskFinding, referToRecord } from "./findings.ts";
 import { TransactionRanges } from "./ranges.ts";
-import { absence, reached, type ServerLog } from "./server-log.ts";
+import { classifyAbsence, reachedZxid, type ServerLog } from "./server-log.ts";
 import { counterGaps } from "./single-server.ts";
 import { names } from "../names-of.ts";
 
 /** Compares the servers' logs, transaction by transaction. */
-export function agreement(ensemble: LoggedEnsemble): DiskFinding[] {
+export function checkAgreement(ensemble: LoggedEnsemble): DiskFinding[] {
   const ranges = new TransactionRanges();
   const differing: DiskFinding[] = [];
   const pairs = sharedUpTo(ensemble);
   for (const logged of loggedAnywhere(ensemble.servers)) {
     ranges.next();
-    differing.push(...sameTransaction(logged, ensemble));
+    differing.push(...checkSameTransaction(logged, ensemble));
     if (logged.holders.length === ensemble.servers.length) continue;
-    const absences = ensemble.servers.map((server) => absence(server, logged.zxid));
+    const absences = ensemble.servers.map((server) => classifyAbsence(server, logged.zxid));
     const lost = ensemble.servers.filter((_, index) => absences[index] === "lost");
     const undecided = ensemble.servers.filter((_, index) => absences[index] === "unknown");
     if (lost.length + undecided.length === 0) continue;
-    missingOrKept(logged, { lost, undecided }, ensemble, ranges);
-    prefixesAgree(logged, lost, ensemble, pairs, ranges);
+    checkMissingOrKept(logged, { lost, undecided }, ensemble, ranges);
+    checkPrefixes(logged, lost, ensemble, pairs, ranges);
   }
-  return [...differing, ...ranges.findings(), ...skippedByAll(ensemble)];
+  return [...differing, ...ranges.findings(), ...findSkippedByAll(ensemble)];
 }
 
 /** True if the server kept `zxid`: it logged it in order, and no snapshot of another server replaced its log later. */
-function isFirm(server: ServerLog, zxid: Zxid, ensemble: LoggedEnsemble): boolean {
+function isRetained(server: ServerLog, zxid: Zxid, ensemble: LoggedEnsemble): boolean {
   return zxid > (ensemble.replaced.get(server) ?? 0) && !server.late.has(zxid);
 }
 
 /** Equal zxids name equal transactions. */
-function sameTransaction({ zxid, holders, entries }: ZxidHolders, ensemble: LoggedEnsemble): DiskFinding[] {
+function checkSameTransaction(
+  { zxid, holders, entries }: ZxidHolders,
+  ensemble: LoggedEnsemble,
+): DiskFinding[] {
   const [first] = entries;
   if (first === undefined || entries.every(({ record }) => record.content === first.record.content))
     return [];
   const logged = entries.map((entry, index) => ({ entry, server: holders[index] as ServerLog }));
-  const firm = logged.filter(({ server }) => isFirm(server, zxid, ensemble));
+  const retaining = logged.filter(({ server }) => isRetained(server, zxid, ensemble));
   const differing = (among: typeof logged): typeof logged => {
     const other = among.find(({ entry }) => entry.record.content !== among[0]?.entry.record.content);
     return other === undefined ? [] : [among[0] as typeof other, other];
   };
-  const legal = differing(firm).length === 0;
-  const [one, other] = differing(legal ? logged : firm);
+  const legal = differing(retaining).length === 0;
+  const [one, other] = differing(legal ? logged : retaining);
   if (one === undefined || other === undefined) return [];
   return [
     {
       kind: "conflicting-transactions",
       severity: legal ? "warning" : "violation",
-      ...at(other.server.name, other.entry),
-      or: one.server.name,
+      ...recordLocation(other.server.name, other.entry),
+      otherServer: one.server.name,
       details: {
         servers: [one.server.name, other.server.name],
         one: referToRecord(one.entry),
@@ -62,6 +65,12 @@ function sameTransaction({ zxid, holders, entries }: ZxidHolders, ensemble: Logg
   ];
 }
 
+type MissingReason = DetailsOf<"hole-in-log">["why"];
+
+function isQuorum(servers: readonly ServerLog[], { voters, quorum }: LoggedEnsemble): boolean {
+  return servers.filter((server) => voters.has(server)).length >= quorum;
+}
+
 /**
  * A server lacks no transaction that a majority logged, or that a leader sent before one that the server has. It keeps no
  * transaction that a later epoch skipped (Junqueira et al., DSN 2011, §IV: primary integrity, total order).
@@ -70,25 +79,18 @@ function sameTransaction({ zxid, holders, entries }: ZxidHolders, ensemble: Logg
  * transactions without it has lost it for good. A server whose log ends earlier is only behind: its next leader sends it the
  * transaction, or truncates its log.
  */
-function missingOrKept(
+function checkMissingOrKept(
   { zxid, holders, entries }: ZxidHolders,
   { lost, undecided }: { readonly lost: readonly ServerLog[]; readonly undecided: readonly ServerLog[] },
   ensemble: LoggedEnsemble,
   ranges: TransactionRanges,
 ): void {
-  const { servers, voters, quorum } = ensemble;
-  const epoch = epochOf(zxid);
-  const firm = holders.filter((server) => isFirm(server, zxid, ensemble));
-  const byQuorum = firm.filter((server) => voters.has(server)).length >= quorum;
-  const hasLater = (server: ServerLog): boolean => (server.lastOfEpoch.get(epoch) ?? 0) > zxid;
+  const retaining = holders.filter((server) => isRetained(server, zxid, ensemble));
+  const hasLater = (server: ServerLog): boolean => (server.lastOfEpoch.get(epochOf(zxid)) ?? 0) > zxid;
   const loggers = names(holders);
   const [example] = entries;
   if (example === undefined) return;
-  const missing = (
-    server: ServerLog,
-    why: DetailsOf<"hole-in-log">["why"],
-    severity: DiskFinding["severity"] = "violation",
-  ): void =>
+  const reportMissing = (server: ServerLog, why: MissingReason, severity: Severity = "violation"): void =>
     ranges.add({
       report: {
         kind: hasLater(server) ? "hole-in-log" : "epoch-end-missing",
@@ -99,32 +101,28 @@ function missingOrKept(
       witnesses: loggers,
       zxid,
       example,
-      behindEnd: behindEndOf(server, zxid),
+      behindEnd: findBehindEnd(server, zxid),
     });
+
   for (const server of undecided) {
-    if (!byQuorum && !hasLater(server)) continue;
-    missing(server, server.hasDataFolder ? "unread-log" : "no-snapshots", "undecided");
+    if (!isQuorum(retaining, ensemble) && !hasLater(server)) continue;
+    reportMissing(server, server.hasDataFolder ? "unread-log" : "no-snapshots", "undecided");
   }
-  if (byQuorum) {
-    for (const server of lost) missing(server, "quorum");
-    return;
-  }
-  const skipped = lost.filter(hasLater);
-  if (skipped.length > 0) {
-    for (const server of skipped) missing(server, "skipped");
-    return;
-  }
-  const keepers = firm.filter((server) => epochOf(server.last) > epoch);
+  if (isQuorum(retaining, ensemble)) return lost.forEach((server) => reportMissing(server, "quorum"));
+  const skipping = lost.filter(hasLater);
+  if (skipping.length > 0) return skipping.forEach((server) => reportMissing(server, "skipped"));
+
+  const keepers = retaining.filter((server) => epochOf(server.last) > epochOf(zxid));
   if (keepers.length === 0 || lost.length === 0) return;
-  const hidden = servers.filter(
-    (server) => !firm.includes(server) && !lost.includes(server) && zxid <= reached(server),
+  // Servers that have the transaction only in a snapshot may complete a quorum.
+  const hidden = ensemble.servers.filter(
+    (server) => !retaining.includes(server) && !lost.includes(server) && zxid <= reachedZxid(server),
   );
-  const perhaps = [...firm, ...hidden].filter((server) => voters.has(server)).length;
-  if (perhaps >= quorum && lost.length < quorum) {
+  if (isQuorum([...retaining, ...hidden], ensemble) && lost.length < ensemble.quorum) {
     const unseen = hidden.filter((server) => !holders.includes(server));
-    for (const server of lost) missing(server, { hidden: names(unseen) });
-    return;
+    return lost.forEach((server) => reportMissing(server, { hidden: names(unseen) }));
   }
+
   for (const server of keepers) {
     ranges.add({
       report: { kind: "uncommitted-kept", details: { server: server.name, others: names(lost) } },
@@ -138,7 +136,7 @@ function missingOrKept(
 }
 
 /** Where the missing transaction might have been. */
-function behindEndOf(server: ServerLog, zxid: Zxid): RangeExample["behindEnd"] {
+function findBehindEnd(server: ServerLog, zxid: Zxid): RangeExample["behindEnd"] {
   for (const file of server.disk.logs) {
     const behind = file.end.behind?.records.find(({ transaction }) => transaction.header.zxid === zxid);
     if (behind !== undefined) return { file: file.path, offset: behind.offset };
@@ -147,14 +145,14 @@ function behindEndOf(server: ServerLog, zxid: Zxid): RangeExample["behindEnd"] {
 }
 
 /** Transactions of a leader that nobody logged, though a server logged later ones of the same leader. */
-function skippedByAll({ servers, logged }: LoggedEnsemble): DiskFinding[] {
+function findSkippedByAll({ servers, logged }: LoggedEnsemble): DiskFinding[] {
   const findings: DiskFinding[] = [];
   for (const server of servers) {
     for (const { from, next } of counterGaps(server)) {
       for (let zxid = from; zxid < next; zxid += 1) {
         const nextLogged = logged[firstAtLeast(logged, zxid)] ?? next;
         // Transactions that other servers logged are already reported as missing on this one.
-        if (nextLogged === zxid || absence(server, zxid) !== "lost") continue;
+        if (nextLogged === zxid || classifyAbsence(server, zxid) !== "lost") continue;
         const to = Math.min(next, nextLogged) - 1;
         const details = { case: "skipped-by-all", server: server.name, range: [zxid, to], next } as const;
         const found = { kind: "hole-in-log", severity: "violation", server: server.name } as const;
@@ -176,7 +174,7 @@ function sharedUpTo({ servers }: LoggedEnsemble): SharedUpTo {
 }
 
 /** Two servers' logs are equal from their newest snapshots up to the newest transaction that both have. */
-function prefixesAgree(
+function checkPrefixes(
   { zxid, holders }: ZxidHolders,
   lost: readonly ServerLog[],
   ensemble: LoggedEnsemble,
@@ -187,7 +185,7 @@ function prefixesAgree(
     for (const having of holders) {
       const from = Math.max(...[having, without].map(({ snapshots }) => snapshots.at(-1)?.zxid ?? 0));
       const last = shared.get(having)?.get(without) ?? 0;
-      if (zxid <= from || zxid > last || !isFirm(having, zxid, ensemble)) continue;
+      if (zxid <= from || zxid > last || !isRetained(having, zxid, ensemble)) continue;
       ranges.add({
         report: {
           kind: "prefixes-differ",
@@ -195,7 +193,7 @@ function prefixesAgree(
         },
         severity: "violation",
         server: without.name,
-        or: having.name,
+        otherServer: having.name,
         zxid,
       });
     }

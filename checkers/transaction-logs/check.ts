@@ -1,11 +1,11 @@
-import type { Event, ServerDisk } from "../../model/index.ts";
+import { epochOf, type Event, type ServerDisk } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { agreement } from "./agreement.ts";
-import { type LoggedEnsemble, ensembleOf } from "./ensemble.ts";
-import { type DiskFinding, type LogCheck, checkOfKind, verdictOf } from "./findings.ts";
+import { checkAgreement } from "./agreement.ts";
+import { type LoggedEnsemble, indexEnsemble } from "./ensemble.ts";
+import { type DiskFinding, type LogCheck, checkOfKind, buildVerdict } from "./findings.ts";
 import { analyzeHistory } from "./joined.ts";
-import { serverLog } from "./server-log.ts";
-import { epochs, order, readability } from "./single-server.ts";
+import { indexServerLog, type ServerLog } from "./server-log.ts";
+import { checkEpochFiles, checkZxidOrder, checkReadability } from "./single-server.ts";
 import { checkSkimmedLogs, countOfRecords } from "./skimmed.ts";
 import { compareTrees, type RebuiltTree } from "./trees.ts";
 
@@ -33,110 +33,170 @@ export function checkTransactionLogs(
   disks: readonly ServerDisk[],
   options: TransactionLogOptions = {},
 ): Verdict[] {
-  const ensemble = ensembleOf(disks.map(serverLog), options.voters);
+  const ensemble = indexEnsemble(disks.map(indexServerLog), options.voters);
   const { trees, findings } = compareTrees(ensemble);
   const history = options.history && [...options.history];
   const all: DiskFinding[] = [
     ...ensemble.servers.flatMap((server) => [
-      ...readability(server).map((finding) => excused(finding, options.damaged ?? [])),
-      ...epochs(server),
-      ...order(server, ensemble.replaced.get(server) ?? 0),
+      ...checkReadability(server).map((finding) => excuseIfDamaged(finding, options.damaged ?? [])),
+      ...checkEpochFiles(server),
+      ...checkZxidOrder(server, ensemble.replaced.get(server) ?? 0),
     ]),
-    ...agreement(ensemble),
+    ...checkAgreement(ensemble),
     ...checkSkimmedLogs(disks),
     ...findings,
   ];
   const ofHistory = history === undefined ? [] : analyzeHistory(history, ensemble, trees);
-  return [...diskVerdicts(ensemble, all, trees, options), ...ofHistory];
+  const totals = countTotals(ensemble);
+  return [
+    readabilityVerdict(totals, all),
+    ...orderVerdicts(totals, all),
+    ...agreementVerdicts(totals, all),
+    nothingMissingVerdict(totals, all, options),
+    nothingKeptVerdict(totals, all),
+    digestsVerdict(totals, all, trees),
+    ...ofHistory,
+  ];
 }
 
 /** The number of transactions that violate a property, counted once for each server. */
-function countOf(findings: readonly DiskFinding[], check: LogCheck): number {
+function countViolations(findings: readonly DiskFinding[], check: LogCheck): number {
   return findings
     .filter((finding) => checkOfKind[finding.kind] === check && finding.severity === "violation")
     .reduce((sum, { count = 1 }) => sum + count, 0);
 }
 
-function excused(finding: DiskFinding, damaged: readonly string[]): DiskFinding {
+function excuseIfDamaged(finding: DiskFinding, damaged: readonly string[]): DiskFinding {
   return damaged.includes(finding.server) ? { ...finding, severity: "warning" } : finding;
 }
 
-function diskVerdicts(
-  { servers, voters, quorum, logged, shared }: LoggedEnsemble,
-  findings: readonly DiskFinding[],
-  trees: readonly RebuiltTree[],
-  options: TransactionLogOptions,
-): Verdict[] {
-  const transactions = Math.max(logged.length, ...servers.map(({ disk }) => countOfRecords(disk)));
-  const records = servers.reduce((sum, server) => sum + server.entries.length, 0);
-  const files = servers.reduce((sum, { disk }) => sum + disk.logs.length + disk.snapshots.length, 0);
+/** An ensemble, with the figures that several verdicts report. */
+interface Totals extends LoggedEnsemble {
+  readonly transactions: number;
+  readonly records: number;
+  readonly withLogs: readonly ServerLog[];
+  /** True if there are no two logs to compare. */
+  readonly isAlone: boolean;
+  /** For example "3 servers". */
+  readonly serverCount: string;
+}
+
+function countTotals(ensemble: LoggedEnsemble): Totals {
+  const { servers, logged } = ensemble;
   const withLogs = servers.filter((server) => server.entries.length > 0);
-  const withEpochs = servers.filter(
-    ({ disk }) => disk.currentEpoch !== undefined || disk.acceptedEpoch !== undefined,
-  );
-  const many = servers.length === 1 ? "1 server" : `${servers.length} servers`;
-  const alone = withLogs.length < 2;
-  const replayed = trees.reduce((sum, { compared }) => sum + compared, 0);
-  const rebuilt = trees.filter(({ tree }) => tree !== undefined).length;
+  return {
+    ...ensemble,
+    transactions: Math.max(logged.length, ...servers.map(({ disk }) => countOfRecords(disk))),
+    records: servers.reduce((sum, server) => sum + server.entries.length, 0),
+    withLogs,
+    isAlone: withLogs.length < 2,
+    serverCount: servers.length === 1 ? "1 server" : `${servers.length} servers`,
+  };
+}
+
+function readabilityVerdict(
+  { servers, records, serverCount }: Totals,
+  findings: readonly DiskFinding[],
+): Verdict {
+  const files = servers.reduce((sum, { disk }) => sum + disk.logs.length + disk.snapshots.length, 0);
   const unread = findings.filter(({ kind }) => kind === "unread-log").length;
-  const ofPairs = { examined: shared, skipped: transactions - shared };
-  const ofAll = alone ? { examined: 0, skipped: transactions } : { examined: transactions, skipped: 0 };
-  const readable = verdictOf("logs-readable", findings, {
-    held: `${records} records of ${many} were read to the ends of their logs`,
+  const readable = buildVerdict("logs-readable", findings, {
+    held: `${records} records of ${serverCount} were read to the ends of their logs`,
     coverage: { examined: files - unread, skipped: unread },
     counts: { records, files },
   });
-  const missing = verdictOf("nothing-missing", findings, {
-    held: `no server lacks one of ${transactions} transactions that a quorum (${quorum} of ${voters.size}) logged`,
-    coverage: { examined: transactions, skipped: 0 },
-    counts: { transactions, missing: countOf(findings, "nothing-missing") },
-  });
-  // A standalone server (epoch 0) has no peers to agree with, but it has answered clients.
-  const isStandalone =
-    servers.length === 1 && (options.voters?.length === 1 || (logged.at(-1) ?? Infinity) < 2 ** 32);
-  const untested = alone && missing.verdict === "holds" && !(isStandalone && options.history !== undefined);
-  const empty = records === 0 && readable.verdict === "holds";
-  const detail = `no transaction was found in the logs of ${many}: are they elsewhere (dataLogDir)?`;
+  if (records > 0 || readable.verdict !== "holds") return readable;
+
+  const detail = `no transaction was found in the logs of ${serverCount}: are they elsewhere (dataLogDir)?`;
+  return { ...readable, verdict: "unknown", detail };
+}
+
+function orderVerdicts(
+  { servers, records, serverCount }: Totals,
+  findings: readonly DiskFinding[],
+): Verdict[] {
+  const withEpochs = servers.filter(
+    ({ disk }) => disk.currentEpoch !== undefined || disk.acceptedEpoch !== undefined,
+  );
   return [
-    empty ? { ...readable, verdict: "unknown", detail } : readable,
-    verdictOf("epochs", findings, {
+    buildVerdict("epochs", findings, {
       held: `no epoch file of ${withEpochs.length} servers contradicts the logs`,
       coverage: { examined: withEpochs.length, skipped: servers.length - withEpochs.length },
       counts: { servers: withEpochs.length },
       isVacuous: withEpochs.length === 0,
     }),
-    verdictOf("zxid-order", findings, {
-      held: `zxids increase within every log of ${many}`,
+    buildVerdict("zxid-order", findings, {
+      held: `zxids increase within every log of ${serverCount}`,
       coverage: { examined: records, skipped: 0 },
       counts: { records },
       isVacuous: records < 2,
     }),
-    verdictOf("same-transaction", findings, {
-      held: `${shared} zxids that several servers logged name equal transactions${servers.some(({ disk }) => disk.skimmed !== undefined) ? "; of the older logs, only the headers of the transactions were compared" : ""}`,
-      coverage: ofPairs,
+  ];
+}
+
+function agreementVerdicts(totals: Totals, findings: readonly DiskFinding[]): Verdict[] {
+  const { servers, transactions, shared, isAlone, serverCount } = totals;
+  const coverage = { examined: shared, skipped: transactions - shared };
+  const isSkimmed = servers.some(({ disk }) => disk.skimmed !== undefined);
+  const caveat = isSkimmed ? "; of the older logs, only the headers of the transactions were compared" : "";
+  return [
+    buildVerdict("same-transaction", findings, {
+      held: `${shared} zxids that several servers logged name equal transactions${caveat}`,
+      coverage,
       counts: { transactions, shared },
-      isVacuous: alone,
+      isVacuous: isAlone,
     }),
-    verdictOf("prefixes-agree", findings, {
-      held: `the logs of ${many} agree up to what they share`,
-      coverage: ofPairs,
+    buildVerdict("prefixes-agree", findings, {
+      held: `the logs of ${serverCount} agree up to what they share`,
+      coverage,
       counts: { transactions, shared },
-      isVacuous: alone,
-    }),
-    untested ? { ...missing, verdict: "unknown", detail: whyUntested(servers.length, withLogs) } : missing,
-    verdictOf("nothing-kept", findings, {
-      held: `no server keeps one of ${transactions} transactions that a later epoch skipped`,
-      coverage: ofAll,
-      counts: { transactions },
-      isVacuous: alone,
-    }),
-    verdictOf("digests", findings, {
-      held: `the logs and snapshots of ${rebuilt} servers build the same znodes, as do ${replayed} digests that leaders logged`,
-      coverage: { examined: rebuilt, skipped: servers.length - rebuilt },
-      counts: { trees: rebuilt, replayed },
-      isVacuous: rebuilt < 2 && replayed === 0,
+      isVacuous: isAlone,
     }),
   ];
+}
+
+function nothingMissingVerdict(
+  totals: Totals,
+  findings: readonly DiskFinding[],
+  options: TransactionLogOptions,
+): Verdict {
+  const { servers, voters, quorum, logged, transactions, withLogs, isAlone } = totals;
+  const missing = buildVerdict("nothing-missing", findings, {
+    held: `no server lacks one of ${transactions} transactions that a quorum (${quorum} of ${voters.size}) logged`,
+    coverage: { examined: transactions, skipped: 0 },
+    counts: { transactions, missing: countViolations(findings, "nothing-missing") },
+  });
+  if (!isAlone || missing.verdict !== "holds") return missing;
+
+  // A standalone server (epoch 0) has no peers to agree with, but it has answered clients.
+  const isInEpochZero = logged.length > 0 && epochOf(logged.at(-1)!) <= 0;
+  const isStandalone = servers.length === 1 && (options.voters?.length === 1 || isInEpochZero);
+  if (isStandalone && options.history !== undefined) return missing;
+  return { ...missing, verdict: "unknown", detail: whyUntested(servers.length, withLogs) };
+}
+
+function nothingKeptVerdict({ transactions, isAlone }: Totals, findings: readonly DiskFinding[]): Verdict {
+  return buildVerdict("nothing-kept", findings, {
+    held: `no server keeps one of ${transactions} transactions that a later epoch skipped`,
+    coverage: isAlone ? { examined: 0, skipped: transactions } : { examined: transactions, skipped: 0 },
+    counts: { transactions },
+    isVacuous: isAlone,
+  });
+}
+
+function digestsVerdict(
+  { servers }: Totals,
+  findings: readonly DiskFinding[],
+  trees: readonly RebuiltTree[],
+): Verdict {
+  const replayed = trees.reduce((sum, { compared }) => sum + compared, 0);
+  const rebuilt = trees.filter(({ tree }) => tree !== undefined).length;
+  return buildVerdict("digests", findings, {
+    held: `the logs and snapshots of ${rebuilt} servers build the same znodes, as do ${replayed} digests that leaders logged`,
+    coverage: { examined: rebuilt, skipped: servers.length - rebuilt },
+    counts: { trees: rebuilt, replayed },
+    isVacuous: rebuilt < 2 && replayed === 0,
+  });
 }
 
 function whyUntested(count: number, withLogs: readonly { readonly name: string }[]): string {

@@ -2,7 +2,7 @@ import { ZnodeTree } from "../../model/sequential/znodes/index.ts";
 import type { LoggedTransaction, ServerDisk } from "../../model/server-disk.ts";
 import { type Zxid, counterOf, epochOf } from "../../model/zxid.ts";
 import { firstAtLeast } from "../ascending.ts";
-import { type ServerLog, serverLog } from "./server-log.ts";
+import { type ServerLog, indexServerLog } from "./server-log.ts";
 
 /** The transactions that an ensemble has committed, in order and without gaps. */
 export interface CommittedLog {
@@ -21,7 +21,7 @@ export function unbrokenLog(disks: readonly ServerDisk[]): {
   readonly records: readonly LoggedTransaction[];
   readonly after: Zxid | undefined;
 } {
-  const servers = disks.map(serverLog);
+  const servers = disks.map(indexServerLog);
   const records: LoggedTransaction[] = [];
   let zxid: Zxid | undefined = Math.max(0, ...servers.map(({ last }) => last));
   while (zxid !== undefined && zxid !== 0) {
@@ -34,7 +34,7 @@ export function unbrokenLog(disks: readonly ServerDisk[]): {
   return { records: records.reverse(), after: zxid };
 }
 
-/** That log, from the first point at which a tree fits it; undefined if none does. */
+/** The `unbrokenLog`, from the first point at which a tree fits it; undefined if none does. */
 export function committedLog(disks: readonly ServerDisk[]): CommittedLog | undefined {
   const { records, after: zxid } = unbrokenLog(disks);
   if (zxid === 0) return { start: new ZnodeTree({ digests: true }), records };

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { ServerDisk } from "../../model/index.ts";
-import { ensembleOf, parseConfiguration } from "./ensemble.ts";
-import { serverLog } from "./server-log.ts";
+import { indexEnsemble, parseConfiguration } from "./ensemble.ts";
+import { indexServerLog } from "./server-log.ts";
 import { s1, s2, s3, snap, txn, zx } from "./testing/rows.ts";
 
 test.each([
@@ -48,11 +48,11 @@ test.each<readonly [string, string, number, readonly ServerDisk[]]>([
   ],
   ["one in a log", "s3", 1, third(s3([reconfig]))],
 ])("the voters are %s: %s, with a quorum of %i", (_, names, size, disks) => {
-  const { voters, quorum } = ensembleOf(disks.map(serverLog));
+  const { voters, quorum } = indexEnsemble(disks.map(indexServerLog));
   expect([[...voters].map(({ name }) => name).join(" "), quorum]).toEqual([names, size]);
 });
 
 test("given names take precedence", () => {
-  const { voters, quorum } = ensembleOf(configured(members("1")).map(serverLog), ["s2", "s8", "s9"]);
+  const { voters, quorum } = indexEnsemble(configured(members("1")).map(indexServerLog), ["s2", "s8", "s9"]);
   expect([[...voters].map(({ name }) => name), quorum]).toEqual([["s2"], 2]);
 });

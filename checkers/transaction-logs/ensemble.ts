@@ -18,8 +18,8 @@ export interface LoggedEnsemble {
 }
 
 /** `voterNames` are the servers with a vote; by default those of the newest configuration that is on the disks. */
-export function ensembleOf(servers: readonly ServerLog[], voterNames?: readonly string[]): LoggedEnsemble {
-  const { voters, quorum } = votersOf(servers, voterNames);
+export function indexEnsemble(servers: readonly ServerLog[], voterNames?: readonly string[]): LoggedEnsemble {
+  const { voters, quorum } = findVoters(servers, voterNames);
   const logged: Zxid[] = [];
   let shared = 0;
   for (const { zxid, holders } of loggedAnywhere(servers)) {
@@ -59,7 +59,7 @@ export function* loggedAnywhere(servers: readonly ServerLog[]): Generator<ZxidHo
   }
 }
 
-function votersOf(
+function findVoters(
   servers: readonly ServerLog[],
   names: readonly string[] | undefined,
 ): Pick<LoggedEnsemble, "voters" | "quorum"> {
@@ -94,7 +94,7 @@ export function configuredVoters(disks: readonly ServerDisk[]): ReadonlySet<numb
   const newest = Math.max(...found.map(({ version }) => version));
   const ofNewest = found.filter(({ version }) => version === newest);
   // A spare server's first configuration names itself, and has the same version as that of the others.
-  const votes = (key: string): number => ofNewest.filter((each) => each.key === key).length;
+  const votes = (key: string): number => ofNewest.filter((configuration) => configuration.key === key).length;
   return ofNewest.toSorted((a, b) => votes(b.key) - votes(a.key))[0]?.voters;
 }
 

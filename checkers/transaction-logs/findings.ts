@@ -8,6 +8,7 @@ import {
   type Severity,
   severities,
 } from "../../model/index.ts";
+import { omitUndefined } from "../omit-undefined.ts";
 import {
   type RecordReference,
   describeExample,
@@ -68,7 +69,7 @@ export type DiskFinding = RuleReport & {
   readonly severity: Severity;
   readonly server: string;
   /** If two disks differ, and either may be the wrong one: the other server. */
-  readonly or?: string | undefined;
+  readonly otherServer?: string | undefined;
   readonly witnesses?: readonly string[] | undefined;
   readonly zxid?: Zxid;
   /** If the finding covers several transactions: the last one. */
@@ -108,7 +109,7 @@ function subjectOf(body: TransactionBody): RecordReference["subject"] {
 }
 
 /** The fields of a finding that is about one record. */
-export function at(
+export function recordLocation(
   server: string,
   { zxid, file, record }: LoggedRecord,
 ): Pick<DiskFinding, "server" | "zxid" | "file" | "offset"> {
@@ -119,7 +120,7 @@ export function at(
 const shownMax = 4;
 
 /** What one check has compared. */
-export interface Compared {
+export interface CheckSummary {
   /** The sentence for the case that nothing is wrong. */
   readonly held: string;
   readonly coverage: CheckCoverage;
@@ -128,48 +129,59 @@ export interface Compared {
 }
 
 /** Builds one check's verdict from the findings of all checks. */
-export function verdictOf(name: LogCheck, all: readonly DiskFinding[], compared: Compared): Verdict {
+export function buildVerdict(name: LogCheck, all: readonly DiskFinding[], compared: CheckSummary): Verdict {
   const { held, coverage, counts, isVacuous = false } = compared;
-  const own = all.filter(({ kind }) => checkOfKind[kind] === name);
-  const of = (severity: Severity): readonly DiskFinding[] =>
-    own.filter((finding) => finding.severity === severity);
-  const worst = severities.find((severity) => of(severity).length > 0) ?? "warning";
+  const findings = all.filter(({ kind }) => checkOfKind[kind] === name);
+  const withSeverity = (severity: Severity): readonly DiskFinding[] =>
+    findings.filter((finding) => finding.severity === severity);
+  const worst = severities.find((severity) => withSeverity(severity).length > 0) ?? "warning";
   const outcome = outcomeOfSeverity[worst];
-  const warnings = of("warning");
-  const found = outcome === "holds" ? [] : of(worst);
-  const summary = outcome === "holds" ? held : listed(found, shownMax);
+  const warnings = withSeverity("warning");
+  const found = outcome === "holds" ? [] : withSeverity(worst);
+  const summary = outcome === "holds" ? held : describeFindings(found, shownMax);
   const example = describeExample(found[0]?.details ?? {});
-  const warned = warnings.length === 0 ? "" : `; warning: ${listed(warnings, 1)}`;
+  const warned = warnings.length === 0 ? "" : `; warning: ${describeFindings(warnings, 1)}`;
   return {
     name,
     verdict: outcome,
     meaning: logChecks[name],
     detail: `${summary}${example}${warned}`,
     ...(isVacuous && outcome === "holds" ? { vacuous: true } : {}),
-    findings: severities.flatMap(of).map(asFinding),
+    findings: severities.flatMap(withSeverity).map(asFinding),
     coverage,
     ...(outcome === "violated" ? { violation: { summary, events: [], isInDetail: true } } : {}),
-    counts: { ...counts, violations: of("violation").length, warnings: warnings.length },
+    counts: { ...counts, violations: withSeverity("violation").length, warnings: warnings.length },
   };
 }
 
-function listed(findings: readonly DiskFinding[], max: number): string {
+function describeFindings(findings: readonly DiskFinding[], max: number): string {
   const more = findings.length > max ? ` (and ${findings.length - max} more)` : "";
   return `${findings.slice(0, max).map(describeBriefly).join("; ")}${more}`;
 }
 
 function asFinding(finding: DiskFinding): Finding {
-  const { kind, severity, server, or = server, witnesses, details, zxid, to, file, offset } = finding;
-  return {
+  const {
     kind,
     severity,
-    blame: or === server ? { all: [server] } : { oneOf: [server, or].toSorted() },
-    ...(witnesses === undefined ? {} : { witnesses }),
-    ...(zxid === undefined ? {} : { zxid }),
-    ...(to === undefined || to === zxid ? {} : { lastZxid: to }),
-    ...(file === undefined ? {} : { file }),
-    ...(offset === undefined ? {} : { offset }),
+    server,
+    otherServer = server,
+    witnesses,
+    details,
+    zxid,
+    to,
+    file,
+    offset,
+  } = finding;
+  return omitUndefined({
+    kind,
+    severity,
+    blame: otherServer === server ? { all: [server] } : { oneOf: [server, otherServer].toSorted() },
+    witnesses,
+    zxid,
+    lastZxid: to === zxid ? undefined : to,
+    file,
+    offset,
     events: [],
     details,
-  };
+  });
 }

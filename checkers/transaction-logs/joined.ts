@@ -16,10 +16,10 @@ import {
 import { describeFinding, type RuleReport } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
 import type { LoggedEnsemble } from "./ensemble.ts";
-import { type Compared, type LogCheck, logChecks, type LoggedRecord, referToRecord } from "./findings.ts";
-import { absence, reached, type ServerLog } from "./server-log.ts";
+import { type CheckSummary, type LogCheck, logChecks, type LoggedRecord, referToRecord } from "./findings.ts";
+import { classifyAbsence, reachedZxid, type ServerLog } from "./server-log.ts";
 import type { RebuiltTree } from "./trees.ts";
-import { whereGone } from "./written-effects.ts";
+import { findMissingEffects } from "./written-effects.ts";
 import { names } from "../names-of.ts";
 
 /** The operations that are logged when they succeed. A lone check travels as a multi of one, which is logged as such. */
@@ -41,7 +41,7 @@ interface JoinedWrite {
   readonly entry: LoggedRecord | undefined;
 }
 
-type Broken = RuleReport & {
+type WriteViolation = RuleReport & {
   readonly zxid: Zxid;
   readonly operation: Operation;
   /** For a lost write: the servers that lack it. */
@@ -62,7 +62,11 @@ export function analyzeHistory(
   const requests = requestIndex(servers);
   const operations = pairOperations(history).filter(({ f }) => !isSynced(f) && writes.has(f));
   const joined = operations.map((operation) => join(operation, servers, requests));
-  return [acknowledged(joined, ensemble, trees), failed(joined), unanswered(joined, servers)];
+  return [
+    checkAcknowledged(joined, ensemble, trees),
+    checkFailed(joined),
+    resolveUnanswered(joined, servers),
+  ];
 }
 
 /** Maps (session, cxid) to its records. There are several if a client gave two requests the same number. */
@@ -91,7 +95,7 @@ function join(
     session === undefined || completion?.xid === undefined
       ? []
       : (requests.get(`${session}/${completion.xid}`) ?? []);
-  const matching = candidates.filter(({ record }) => fits(operation, record));
+  const matching = candidates.filter(({ record }) => matchesRequest(operation, record));
   const byRequest = matching.find((entry) => entry.zxid === completion?.zxid) ?? matching[0];
   if (completion?.type !== "ok" || completion.zxid === undefined) {
     return { operation, zxid: byRequest?.zxid, entry: byRequest };
@@ -125,7 +129,7 @@ const bodyTypes: { readonly [f: string]: readonly string[] } = {
 };
 
 /** True if the record can be the operation's result: its kind, path and data match the request, or it is an error. */
-function fits(operation: Operation, record: LoggedTransaction): boolean {
+function matchesRequest(operation: Operation, record: LoggedTransaction): boolean {
   const { body } = record.transaction;
   if (body.type === "error") return true;
   if (bodyTypes[operation.f]?.includes(body.type) !== true) return false;
@@ -144,15 +148,16 @@ function fits(operation: Operation, record: LoggedTransaction): boolean {
 /** Readable in the log, or covered by a snapshot. */
 function holdsZxid(server: ServerLog, zxid: Zxid): boolean {
   const covered = zxid <= (server.snapshots.at(-1)?.zxid ?? 0);
-  return server.byZxid.has(zxid) || (covered && absence(server, zxid) === "legal");
+  return server.byZxid.has(zxid) || (covered && classifyAbsence(server, zxid) === "legal");
 }
 
-function acknowledged(
+function checkAcknowledged(
   joined: readonly JoinedWrite[],
-  { servers, voters, quorum }: LoggedEnsemble,
+  ensemble: LoggedEnsemble,
   trees: readonly RebuiltTree[],
 ): Verdict {
-  const broken: Broken[] = [];
+  const { servers, voters, quorum } = ensemble;
+  const broken: WriteViolation[] = [];
   const counts = { acknowledged: 0, logged: 0, inSnapshotsOnly: 0, withoutZxid: 0 };
   for (const { operation, zxid, entry } of joined) {
     if (operation.completion?.type !== "ok") continue;
@@ -161,50 +166,12 @@ function acknowledged(
       counts.withoutZxid += 1;
       continue;
     }
-    const write = { f: operation.f, index: operation.completion.index, zxid };
-    const having = servers.filter((server) => holdsZxid(server, zxid));
-    const skipping = servers.filter((server) => absence(server, zxid) === "lost");
-    const gone = trees.flatMap(({ server, tree }) =>
-      tree === undefined || reached(server) < zxid
-        ? []
-        : whereGone(operation, entry?.record.transaction.body, zxid, tree).map((where) => ({
-            server,
-            where,
-          })),
-    );
     if (entry !== undefined) counts.logged += 1;
-    else if (having.length > 0) counts.inSnapshotsOnly += 1;
-    if (having.filter((server) => voters.has(server)).length < quorum) {
-      const missingOn = [...voters].filter((server) => !having.includes(server));
-      broken.push({
-        kind: "write-not-on-quorum",
-        zxid,
-        operation,
-        missingOn,
-        details: { write, servers: names(having), quorum, voters: Math.max(voters.size, quorum) },
-      });
-    } else if (skipping.length > 0) {
-      broken.push({
-        kind: "write-skipped",
-        zxid,
-        operation,
-        missingOn: skipping,
-        details: { write, servers: names(skipping) },
-      });
-    } else if (gone[0] !== undefined) {
-      const missingOn = gone.map(({ server }) => server);
-      const details = { write, servers: names(missingOn), gone: gone[0].where };
-      broken.push({ kind: "write-without-effect", zxid, operation, missingOn, details });
-    } else if (entry !== undefined && !isResponseOf(operation, entry)) {
-      broken.push({
-        kind: "write-replaced",
-        zxid,
-        operation,
-        missingOn: having,
-        details: { write, record: referToRecord(entry) },
-      });
-    }
+    else if (servers.some((server) => holdsZxid(server, zxid))) counts.inSnapshotsOnly += 1;
+    const violation = checkDurability({ operation, zxid, entry }, ensemble, trees);
+    if (violation !== undefined) broken.push(violation);
   }
+
   const total = counts.acknowledged;
   const held =
     `${total - counts.withoutZxid} of ${total} acknowledged writes are on a quorum (${quorum} of ${voters.size})` +
@@ -214,7 +181,43 @@ function acknowledged(
     const detail = `${counts.withoutZxid} of ${total} acknowledged writes have neither a zxid nor a session and xid to find them by`;
     return { name: "acknowledged-on-disk", verdict: "unknown", detail, coverage, counts };
   }
-  return verdict("acknowledged-on-disk", broken, { held, coverage, counts });
+  return writesVerdict("acknowledged-on-disk", broken, { held, coverage, counts });
+}
+
+/** The first rule that an acknowledged write breaks on the disks, if any. */
+function checkDurability(
+  { operation, zxid, entry }: JoinedWrite & { readonly zxid: Zxid },
+  { servers, voters, quorum }: LoggedEnsemble,
+  trees: readonly RebuiltTree[],
+): WriteViolation | undefined {
+  const write = { f: operation.f, index: operation.completion!.index, zxid };
+  const having = servers.filter((server) => holdsZxid(server, zxid));
+  if (having.filter((server) => voters.has(server)).length < quorum) {
+    const missingOn = [...voters].filter((server) => !having.includes(server));
+    const details = { write, servers: names(having), quorum, voters: Math.max(voters.size, quorum) };
+    return { kind: "write-not-on-quorum", zxid, operation, missingOn, details };
+  }
+
+  const skipping = servers.filter((server) => classifyAbsence(server, zxid) === "lost");
+  if (skipping.length > 0) {
+    const details = { write, servers: names(skipping) };
+    return { kind: "write-skipped", zxid, operation, missingOn: skipping, details };
+  }
+
+  const missing = trees.flatMap(({ server, tree }) => {
+    if (tree === undefined || reachedZxid(server) < zxid) return [];
+    const effects = findMissingEffects(operation, entry?.record.transaction.body, zxid, tree);
+    return effects.map((effect) => ({ server, effect }));
+  });
+  if (missing[0] !== undefined) {
+    const missingOn = missing.map(({ server }) => server);
+    const details = { write, servers: names(missingOn), gone: missing[0].effect };
+    return { kind: "write-without-effect", zxid, operation, missingOn, details };
+  }
+
+  if (entry === undefined || isResponseOf(operation, entry)) return undefined;
+  const details = { write, record: referToRecord(entry) };
+  return { kind: "write-replaced", zxid, operation, missingOn: having, details };
 }
 
 /** True if the logged transaction matches the acknowledged operation in kind, path and (if known) request. */
@@ -224,12 +227,12 @@ function isResponseOf(operation: Operation, entry: LoggedRecord): boolean {
   const session = normalSession(completion?.session);
   if (session !== undefined && header.session !== session) return false;
   if (completion?.xid !== undefined && header.cxid !== completion.xid) return false;
-  return body.type !== "error" && fits(operation, entry.record);
+  return body.type !== "error" && matchesRequest(operation, entry.record);
 }
 
 /** A server's error is definite: the logs hold an error for that request, or nothing. */
-function failed(joined: readonly JoinedWrite[]): Verdict {
-  const broken: Broken[] = [];
+function checkFailed(joined: readonly JoinedWrite[]): Verdict {
+  const broken: WriteViolation[] = [];
   const counts = { failed: 0, logged: 0 };
   for (const { operation, entry } of joined) {
     const { completion } = operation;
@@ -247,7 +250,7 @@ function failed(joined: readonly JoinedWrite[]): Verdict {
     broken.push({ kind: "failed-write-logged", zxid: entry.zxid, operation, details });
   }
   const held = `none of ${counts.failed} writes that a server refused has an effect in a log`;
-  return verdict("failed-writes", broken, {
+  return writesVerdict("failed-writes", broken, {
     held,
     coverage: { examined: counts.failed, skipped: 0 },
     counts,
@@ -258,24 +261,21 @@ function failed(joined: readonly JoinedWrite[]): Verdict {
 const resolvedMax = 1_000;
 
 /** Never violated. It reports what happened to the unanswered writes. */
-function unanswered(joined: readonly JoinedWrite[], servers: readonly ServerLog[]): Verdict {
+function resolveUnanswered(joined: readonly JoinedWrite[], servers: readonly ServerLog[]): Verdict {
   const open = joined.filter(
     ({ operation }) => operation.completion === undefined || operation.completion.type === "info",
   );
   const counts = { unanswered: open.length, happened: 0, refused: 0, neverLogged: 0, unresolved: 0 };
-  const hidden = servers.some((server) => (server.snapshots.at(-1)?.zxid ?? 0) > 0 && startsLate(server));
+  const mayBeInSnapshot = servers.some(
+    (server) => (server.snapshots.at(-1)?.zxid ?? 0) > 0 && startsLate(server),
+  );
   const resolutions: Json[] = [];
   for (const { operation, entry } of open) {
     const event = operation.completion ?? operation.invocation;
     const known = event.session !== undefined && event.xid !== undefined;
-    const became =
-      entry === undefined
-        ? known && !hidden
-          ? "neverLogged"
-          : "unresolved"
-        : refusalIn(entry.record.transaction.body) !== undefined
-          ? "refused"
-          : "happened";
+    let became: keyof typeof counts;
+    if (entry === undefined) became = known && !mayBeInSnapshot ? "neverLogged" : "unresolved";
+    else became = refusalIn(entry.record.transaction.body) === undefined ? "happened" : "refused";
     counts[became] += 1;
     if (resolutions.length >= resolvedMax) continue;
     const zxid = entry === undefined ? {} : { zxid: hexZxid(entry.zxid) };
@@ -285,6 +285,7 @@ function unanswered(joined: readonly JoinedWrite[], servers: readonly ServerLog[
         : { servers: servers.filter(({ byZxid }) => byZxid.has(entry.zxid)).map(({ name }) => name) };
     resolutions.push({ event: operation.invocation.index, f: operation.f, became, ...zxid, ...holders });
   }
+
   const detail =
     `of ${counts.unanswered} unanswered writes ${counts.happened} happened, ${counts.refused} were refused, ` +
     `${counts.neverLogged} were never logged, ${counts.unresolved} are undetermined`;
@@ -305,7 +306,11 @@ function startsLate(server: ServerLog): boolean {
   return first === undefined || counterOf(first) !== 1;
 }
 
-function verdict(name: LogCheck, broken: readonly Broken[], { held, coverage, counts }: Compared): Verdict {
+function writesVerdict(
+  name: LogCheck,
+  broken: readonly WriteViolation[],
+  { held, coverage, counts }: CheckSummary,
+): Verdict {
   const [first] = broken;
   const common = { name, meaning: logChecks[name], findings: broken.map(asFinding), coverage };
   const vacuous = coverage.examined === 0;
@@ -328,7 +333,7 @@ function verdict(name: LogCheck, broken: readonly Broken[], { held, coverage, co
   };
 }
 
-function asFinding({ kind, zxid, details, operation, missingOn }: Broken): Finding {
+function asFinding({ kind, zxid, details, operation, missingOn }: WriteViolation): Finding {
   const { invocation, completion = invocation } = operation;
   const { path } = fieldsOf(completion.value);
   return {

@@ -3,7 +3,10 @@ import { type RangeExample, type ReportWithout, completed, withRemarks } from ".
 import { type DiskFinding, type LoggedRecord, referToRecord } from "./findings.ts";
 
 /** Something that is wrong with one transaction on one server. */
-export interface Lapse extends Pick<DiskFinding, "severity" | "server" | "or" | "witnesses"> {
+export interface TransactionProblem extends Pick<
+  DiskFinding,
+  "severity" | "server" | "otherServer" | "witnesses"
+> {
   readonly zxid: Zxid;
   /** A record of the transaction, from any server. */
   readonly example?: LoggedRecord;
@@ -14,34 +17,40 @@ export interface Lapse extends Pick<DiskFinding, "severity" | "server" | "or" | 
 }
 
 interface Range {
-  readonly first: Lapse;
+  readonly first: TransactionProblem;
   to: Zxid;
   /** The position of `to` among all transactions. */
-  at: number;
+  position: number;
   count: number;
 }
 
-/** Merges the lapses of consecutive transactions: a hole is one finding, however long it is. */
+/** Merges the problems of consecutive transactions: a hole is one finding, however long it is. */
 export class TransactionRanges {
   readonly #ranges: Range[] = [];
   readonly #newest = new Map<string, Range>();
-  #at = 0;
+  #position = 0;
 
   /** Advances to the next transaction that any server logged. */
   next(): void {
-    this.#at += 1;
+    this.#position += 1;
   }
 
-  add(lapse: Lapse): void {
-    const key = [lapse.report.kind, lapse.severity, lapse.server, lapse.or, lapse.witnesses].join(" ");
+  add(problem: TransactionProblem): void {
+    const key = [
+      problem.report.kind,
+      problem.severity,
+      problem.server,
+      problem.otherServer,
+      problem.witnesses,
+    ].join(" ");
     const open = this.#newest.get(key);
-    if (open !== undefined && open.at === this.#at - 1) {
-      open.to = lapse.zxid;
-      open.at = this.#at;
+    if (open !== undefined && open.position === this.#position - 1) {
+      open.to = problem.zxid;
+      open.position = this.#position;
       open.count += 1;
       return;
     }
-    const range = { first: lapse, to: lapse.zxid, at: this.#at, count: 1 };
+    const range = { first: problem, to: problem.zxid, position: this.#position, count: 1 };
     this.#ranges.push(range);
     this.#newest.set(key, range);
   }

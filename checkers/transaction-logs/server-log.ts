@@ -30,7 +30,7 @@ export interface ServerLog {
   readonly hasDataFolder: boolean;
 }
 
-export function serverLog(disk: ServerDisk): ServerLog {
+export function indexServerLog(disk: ServerDisk): ServerLog {
   const entries = disk.logs.flatMap((file) =>
     file.records.map((record) => ({ zxid: record.transaction.header.zxid, record, file })),
   );
@@ -48,6 +48,7 @@ export function serverLog(disk: ServerDisk): ServerLog {
     if (zxid > (lastOfEpoch.get(epoch) ?? -1)) lastOfEpoch.set(epoch, zxid);
     if (zxid > last) last = zxid;
   }
+
   const inOrder = [...byZxid.values()].sort((a, b) => a.zxid - b.zxid);
   const zxids = inOrder.map(({ zxid }) => zxid);
   // `checkSkimmedLogs` checks what came before.
@@ -57,6 +58,7 @@ export function serverLog(disk: ServerDisk): ServerLog {
   const hasDataFolder =
     disk.snapshots.length > 0 || disk.currentEpoch !== undefined || disk.acceptedEpoch !== undefined;
   const purgedTo = Math.max(begin, purgedUpTo(disk, snapshots));
+
   return {
     name: disk.name,
     disk,
@@ -92,7 +94,7 @@ function newestSnapshot(server: ServerLog): SnapshotFile | undefined {
 }
 
 /** The server has reached this zxid: everything up to it is in the log or in a snapshot. */
-export function reached(server: ServerLog): Zxid {
+export function reachedZxid(server: ServerLog): Zxid {
   return Math.max(server.last, newestSnapshot(server)?.zxid ?? 0);
 }
 
@@ -109,7 +111,7 @@ export type AbsenceFromLog =
  * A gap in a log is legal if it contains a snapshot at or after the missing transactions. The server then received another
  * server's tree. A later snapshot proves nothing, because it holds the server's own tree without them.
  */
-export function absence(server: ServerLog, zxid: Zxid): AbsenceFromLog {
+export function classifyAbsence(server: ServerLog, zxid: Zxid): AbsenceFromLog {
   if (zxid >= server.last || server.byZxid.has(zxid)) return "legal";
   const next = server.zxids[firstAtLeast(server.zxids, zxid)] as Zxid;
   if (next <= server.purgedTo) return "legal";

@@ -1,16 +1,16 @@
 import { type LogFile, type Zxid, counterOf, epochOf } from "../../model/index.ts";
-import { at, type DiskFinding, type LoggedRecord, referToRecord } from "./findings.ts";
-import { absence, reached, type ServerLog } from "./server-log.ts";
+import { recordLocation, type DiskFinding, type LoggedRecord, referToRecord } from "./findings.ts";
+import { classifyAbsence, reachedZxid, type ServerLog } from "./server-log.ts";
 
 // Checks that need the disk of one server only.
 
 /** Torn tails are legal. Damage, and records past the end of a log, are lost to the server that wrote them. */
-export function readability(server: ServerLog): DiskFinding[] {
+export function checkReadability(server: ServerLog): DiskFinding[] {
   const { name, disk } = server;
   const kind = "ignored-file";
   const findings: DiskFinding[] = disk.logs.flatMap((file, index) => [
-    ...endOf(server, file, disk.logs[index + 1]),
-    ...behindTheEnd(server, file),
+    ...checkLogEnd(server, file, disk.logs[index + 1]),
+    ...checkRecordsBehindEnd(server, file),
   ]);
   for (const { path, zxid, invalid, unread } of disk.snapshots) {
     const reason = invalid ?? unread;
@@ -30,7 +30,7 @@ export function readability(server: ServerLog): DiskFinding[] {
   return findings;
 }
 
-function endOf(server: ServerLog, file: LogFile, next: LogFile | undefined): DiskFinding[] {
+function checkLogEnd(server: ServerLog, file: LogFile, next: LogFile | undefined): DiskFinding[] {
   const { end } = file;
   if (end.kind === "clean") return [];
   const place = { server: server.name, file: file.path, offset: end.offset };
@@ -43,12 +43,12 @@ function endOf(server: ServerLog, file: LogFile, next: LogFile | undefined): Dis
   return [{ kind: "damaged-log", severity, ...place, details: { ...details, isNeeded } }];
 }
 
-function behindTheEnd(server: ServerLog, file: LogFile): DiskFinding[] {
+function checkRecordsBehindEnd(server: ServerLog, file: LogFile): DiskFinding[] {
   const { behind, offset } = file.end;
   if (behind === undefined) return [];
   const { records, more } = behind;
   const isLost = (zxid: Zxid): boolean =>
-    !server.byZxid.has(zxid) && (zxid > reached(server) || absence(server, zxid) === "lost");
+    !server.byZxid.has(zxid) && (zxid > reachedZxid(server) || classifyAbsence(server, zxid) === "lost");
   const first = records.find(({ transaction }) => isLost(transaction.header.zxid));
   const place = { server: server.name, file: file.path, offset };
   const lost = first && referToRecord({ record: first, file });
@@ -63,7 +63,7 @@ function behindTheEnd(server: ServerLog, file: LogFile): DiskFinding[] {
 }
 
 /** acceptedEpoch >= currentEpoch >= the epoch of everything logged (Zab: FollowerInfo, NEWLEADER; QuorumPeer.loadDataBase). */
-export function epochs(server: ServerLog): DiskFinding[] {
+export function checkEpochFiles(server: ServerLog): DiskFinding[] {
   const findings: DiskFinding[] = [];
   const { name, disk } = server;
   const { currentEpoch: current, acceptedEpoch: accepted } = disk;
@@ -72,7 +72,7 @@ export function epochs(server: ServerLog): DiskFinding[] {
     const details = { server: name, accepted: accepted.epoch, current: current.epoch };
     findings.push({ ...found, kind: "accepted-epoch-behind", file: accepted.path, details });
   }
-  const zxid = reached(server);
+  const zxid = reachedZxid(server);
   if (current !== undefined && epochOf(zxid) > (disk.unfinishedEpoch ?? current).epoch) {
     const details = { server: name, current: current.epoch, zxid };
     findings.push({ ...found, kind: "current-epoch-behind", file: current.path, zxid, details });
@@ -85,19 +85,19 @@ export function epochs(server: ServerLog): DiskFinding[] {
  * goes back and logs several records again loses nothing if it reaches the end. If it stops in the middle, it restarts with
  * older data. `replaced` is the point at which another server's tree replaced its log.
  */
-export function order(server: ServerLog, replaced: Zxid): DiskFinding[] {
+export function checkZxidOrder(server: ServerLog, replaced: Zxid): DiskFinding[] {
   const findings: DiskFinding[] = [];
   const { name } = server;
   let highest = server.entries[0];
-  let again: LoggedRecord[] = [];
+  let repeated: LoggedRecord[] = [];
   for (const entry of server.entries) {
     const first = server.byZxid.get(entry.zxid) as LoggedRecord;
     if (first !== entry && first.record.content === entry.record.content) {
-      again.push(entry);
+      repeated.push(entry);
       continue;
     }
-    findings.push(...loggedAgain(server, again));
-    again = [];
+    findings.push(...reportRepeated(server, repeated));
+    repeated = [];
     if (highest === undefined || entry.zxid > highest.zxid || entry === highest) {
       highest = entry;
       continue;
@@ -105,22 +105,27 @@ export function order(server: ServerLog, replaced: Zxid): DiskFinding[] {
     const record = referToRecord(entry);
     if (first === entry) {
       const details = { server: name, record, behind: referToRecord(highest) };
-      findings.push({ kind: "logged-out-of-order", severity: "violation", ...at(name, entry), details });
+      findings.push({
+        kind: "logged-out-of-order",
+        severity: "violation",
+        ...recordLocation(name, entry),
+        details,
+      });
     } else {
       const isReplaced = entry.zxid <= replaced;
       const severity = isReplaced ? "warning" : "violation";
       const details = { server: name, first: referToRecord(first), record, isReplaced };
-      findings.push({ kind: "zxid-logged-differently", severity, ...at(name, entry), details });
+      findings.push({ kind: "zxid-logged-differently", severity, ...recordLocation(name, entry), details });
     }
   }
-  return [...findings, ...loggedAgain(server, again)];
+  return [...findings, ...reportRepeated(server, repeated)];
 }
 
 /** Consecutive records that repeat the content of earlier ones. */
-function loggedAgain(server: ServerLog, again: readonly LoggedRecord[]): DiskFinding[] {
-  const [first] = again;
+function reportRepeated(server: ServerLog, repeated: readonly LoggedRecord[]): DiskFinding[] {
+  const [first] = repeated;
   if (first === undefined) return [];
-  const last = again.at(-1) as LoggedRecord;
+  const last = repeated.at(-1) as LoggedRecord;
   const original = server.byZxid.get(first.zxid) as LoggedRecord;
   const before = server.entries[server.entries.indexOf(first) - 1];
   const wentBack = before !== undefined && before.zxid > first.zxid;
@@ -130,10 +135,10 @@ function loggedAgain(server: ServerLog, again: readonly LoggedRecord[]): DiskFin
     original: referToRecord(original),
     copy: referToRecord(first),
     to: last.zxid,
-    count: again.length,
+    count: repeated.length,
     wentBack,
   };
-  return [{ kind: "logged-twice", severity, ...at(server.name, first), to: last.zxid, details }];
+  return [{ kind: "logged-twice", severity, ...recordLocation(server.name, first), to: last.zxid, details }];
 }
 
 /**

@@ -26,13 +26,11 @@ export function runsOf({ skimmed = [], logs }: ServerDisk): readonly LogRuns[] {
   return [...skimmed, ...whole];
 }
 
-/** 0 for a disk that was read whole. */
+/** The number of records on a skimmed disk; 0 for a disk that was read completely. */
 export function countOfRecords(disk: ServerDisk): number {
-  return disk.skimmed === undefined
-    ? 0
-    : runsOf(disk)
-        .flatMap(({ runs }) => runs)
-        .reduce((sum, { from, to }) => sum + to - from + 1, 0);
+  if (disk.skimmed === undefined) return 0;
+  const runs = runsOf(disk).flatMap((log) => log.runs);
+  return runs.reduce((sum, { from, to }) => sum + to - from + 1, 0);
 }
 
 /**
@@ -41,10 +39,10 @@ export function countOfRecords(disk: ServerDisk): number {
  */
 export function checkSkimmedLogs(disks: readonly ServerDisk[]): readonly DiskFinding[] {
   const large = disks.filter(({ skimmed }) => skimmed !== undefined);
-  return [...large.flatMap((disk) => [...damageIn(disk), ...holesIn(disk)]), ...differingBlocks(large)];
+  return [...large.flatMap((disk) => [...findDamage(disk), ...findHoles(disk)]), ...differingBlocks(large)];
 }
 
-function damageIn({ name, skimmed = [] }: ServerDisk): readonly DiskFinding[] {
+function findDamage({ name, skimmed = [] }: ServerDisk): readonly DiskFinding[] {
   return skimmed.flatMap(({ path, end }) => {
     if (end.kind === "clean") return [];
     return [
@@ -66,7 +64,7 @@ function damageIn({ name, skimmed = [] }: ServerDisk): readonly DiskFinding[] {
   });
 }
 
-function holesIn(disk: ServerDisk): readonly DiskFinding[] {
+function findHoles(disk: ServerDisk): readonly DiskFinding[] {
   const { name, snapshots, logs } = disk;
   const runs = runsOf(disk).flatMap((log) => log.runs);
   const findings: DiskFinding[] = [];
@@ -97,39 +95,53 @@ function holesIn(disk: ServerDisk): readonly DiskFinding[] {
 
 function differingBlocks(disks: readonly ServerDisk[]): readonly DiskFinding[] {
   const first = new Map<Zxid, { readonly name: string; readonly sum: number }>();
-  return disks.flatMap(({ name, skimmed = [] }) => {
-    // Servers begin new files at different zxids.
-    const blocks = new Map<Zxid, { count: number; sum: number; next: Zxid }>();
-    for (const { from, to, sum } of skimmed.flatMap(({ runs }) => runs)) {
-      const start = from - (from % runLengthMax);
-      const block = blocks.get(start) ?? { count: 0, sum: 0, next: from };
-      blocks.set(
-        start,
-        block.next === from
-          ? { count: block.count + to - from + 1, sum: block.sum + sum, next: to + 1 }
-          : { ...block, count: NaN },
-      );
-    }
-    return [...blocks].flatMap(([start, { count, sum }]): readonly DiskFinding[] => {
-      if (count !== runLengthMax - (counterOf(start) === 0 ? 1 : 0)) return [];
+  const findings: DiskFinding[] = [];
+  for (const { name, skimmed = [] } of disks) {
+    for (const { start, sum } of completeBlocks(skimmed)) {
       const other = first.get(start) ?? { name, sum };
       first.set(start, other);
-      return other.sum === sum
-        ? []
-        : [
-            {
-              kind: "conflicting-transactions",
-              severity: "violation",
-              server: name,
-              or: other.name,
-              zxid: start,
-              details: {
-                case: "blocks-differ",
-                servers: [name, other.name],
-                range: [start, start + runLengthMax - 1],
-              },
-            },
-          ];
-    });
-  });
+      if (other.sum === sum) continue;
+      findings.push({
+        kind: "conflicting-transactions",
+        severity: "violation",
+        server: name,
+        otherServer: other.name,
+        zxid: start,
+        details: {
+          case: "blocks-differ",
+          servers: [name, other.name],
+          range: [start, start + runLengthMax - 1],
+        },
+      });
+    }
+  }
+  return findings;
+}
+
+/** The zxids from a multiple of `runLengthMax` to the next, with the checksum of their headers. */
+interface Block {
+  readonly start: Zxid;
+  count: number;
+  sum: number;
+  next: Zxid;
+  isContiguous: boolean;
+}
+
+/** Joins runs into aligned blocks, because servers begin new files at different zxids. */
+function completeBlocks(logs: readonly SkimmedLog[]): readonly Block[] {
+  const blocks = new Map<Zxid, Block>();
+  for (const { from, to, sum } of logs.flatMap(({ runs }) => runs)) {
+    const start = from - (from % runLengthMax);
+    const block = blocks.get(start) ?? { start, count: 0, sum: 0, next: from, isContiguous: true };
+    blocks.set(start, block);
+    block.isContiguous &&= block.next === from;
+    block.count += to - from + 1;
+    block.sum += sum;
+    block.next = to + 1;
+  }
+  // No transaction has the counter 0.
+  const fullCount = (start: Zxid): number => (counterOf(start) === 0 ? runLengthMax - 1 : runLengthMax);
+  return [...blocks.values()].filter(
+    ({ start, count, isContiguous }) => isContiguous && count === fullCount(start),
+  );
 }

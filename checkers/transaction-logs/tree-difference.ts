@@ -8,19 +8,19 @@ interface NamedTree {
 }
 
 /** A difference that clients see immediately, if there is one; otherwise the first. */
-export function plainestDifference(one: NamedTree, other: NamedTree): TreeDifference | undefined {
+export function mostVisibleDifference(one: NamedTree, other: NamedTree): TreeDifference | undefined {
   const differences = [...treeDifferences(one, other)];
-  return differences.find(isPlain) ?? differences[0];
+  return differences.find(isClientVisible) ?? differences[0];
 }
 
-function isPlain({ field }: TreeDifference): boolean {
+function isClientVisible({ field }: TreeDifference): boolean {
   return field === "missing" || field === "data";
 }
 
 const differencesMax = 100;
 
 /**
- * The reachable znodes, the ACLs and the sessions that differ, the plainest first. Each needs its own cause, so that a known defect
+ * The reachable znodes, the ACLs and the sessions that differ, the most visible first. Each needs its own cause, so that a known defect
  * in one znode does not hide a new one in another.
  */
 export function stateDifferences(found: NamedTree, expected: NamedTree): readonly TreeDifference[] {
@@ -34,12 +34,15 @@ export function stateDifferences(found: NamedTree, expected: NamedTree): readonl
     const values = [aclText(node), aclText(other)] as const;
     if (values[0] !== values[1]) all.push({ path, field: "ACL", on, values });
   }
-  const [own, due] = [found.tree.sessions, expected.tree.sessions];
-  for (const session of new Set([...own.keys(), ...due.keys()])) {
-    const values = [own.get(session) ?? null, due.get(session) ?? null] as const;
+  const foundSessions = found.tree.sessions;
+  const expectedSessions = expected.tree.sessions;
+  for (const session of new Set([...foundSessions.keys(), ...expectedSessions.keys()])) {
+    const values = [foundSessions.get(session) ?? null, expectedSessions.get(session) ?? null] as const;
     if (values[0] !== values[1]) all.push({ field: "session", session, on, values });
   }
-  return all.toSorted((a, b) => Number(isPlain(b)) - Number(isPlain(a))).slice(0, differencesMax);
+  return all
+    .toSorted((a, b) => Number(isClientVisible(b)) - Number(isClientVisible(a)))
+    .slice(0, differencesMax);
 }
 
 function isReachable(tree: ZnodeTree, path: string): boolean {
@@ -58,7 +61,8 @@ export function* treeDifferences(one: NamedTree, other: NamedTree): Generator<Tr
   const paths = new Set([...one.tree.entries(), ...other.tree.entries()].map(([path]) => path));
   for (const path of [...paths].sort()) {
     if (path.startsWith("/zookeeper/")) continue;
-    const [a, b] = [one.tree.node(path), other.tree.node(path)];
+    const a = one.tree.node(path);
+    const b = other.tree.node(path);
     if (a === undefined || b === undefined) {
       const [having, without] = b === undefined ? [one, other] : [other, one];
       const node = (a ?? b) as Znode;
@@ -66,7 +70,8 @@ export function* treeDifferences(one: NamedTree, other: NamedTree): Generator<Tr
     } else if (a.data !== b.data) {
       yield { path, field: "data", on, values: [a.data, b.data], written: [a.mzxid, b.mzxid] };
     } else {
-      const [left, right] = [statOf(a), statOf(b)];
+      const left = statOf(a);
+      const right = statOf(b);
       const field = (Object.keys(left) as (keyof Stat)[]).find((key) => left[key] !== right[key]);
       if (field === undefined) continue;
       yield { path, field, on, values: [left[field], right[field]] };

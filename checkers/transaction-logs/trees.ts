@@ -8,10 +8,10 @@ import {
   epochOf,
 } from "../../model/index.ts";
 import type { LoggedEnsemble } from "./ensemble.ts";
-import { at, type DiskFinding, type LoggedRecord, referToRecord } from "./findings.ts";
+import { recordLocation, type DiskFinding, type LoggedRecord, referToRecord } from "./findings.ts";
 import { fuzzyEnds, lastShown } from "./fuzzy-range.ts";
-import { reached, type ServerLog } from "./server-log.ts";
-import { plainestDifference, stateDifferences, treeDifferences } from "./tree-difference.ts";
+import { reachedZxid, type ServerLog } from "./server-log.ts";
+import { mostVisibleDifference, stateDifferences, treeDifferences } from "./tree-difference.ts";
 
 /** The znodes that result from a server's log and snapshots. */
 export interface RebuiltTree {
@@ -42,8 +42,9 @@ const nodesMax = 2 ** 20;
 class Rebuilder {
   #tree: ZnodeTree | undefined;
   /** False after a snapshot took over, until a digest agrees. */
-  #settled = true;
-  #unsettled: LoggedRecord | undefined;
+  #isVerified = true;
+  /** The first wrong digest since a snapshot took over. It is reported unless a later digest agrees. */
+  #unverifiedMismatch: LoggedRecord | undefined;
   /** The newest transaction that shows in the snapshot that took over. */
   #fuzzyTo: Zxid = 0;
   /** The trees of the snapshots whose fuzzy ranges are being applied. */
@@ -72,7 +73,7 @@ class Rebuilder {
   }
 
   /** A snapshot that was written when `previous` was the newest record in the log. */
-  meet(snapshot: SnapshotFile, previous: Zxid): void {
+  addSnapshot(snapshot: SnapshotFile, previous: Zxid): void {
     const tree = snapshot.readTree?.();
     if (this.#tree !== undefined && snapshot.zxid === previous) {
       if (tree !== undefined) this.#fuzzy.set(snapshot, tree);
@@ -80,6 +81,7 @@ class Rebuilder {
         this.#fuzzy.delete(snapshot);
       return;
     }
+
     this.#fuzzy.clear();
     if (this.#tree !== undefined && snapshot.treeDigest === this.#tree.digest) {
       // The digest does not cover sessions.
@@ -87,15 +89,16 @@ class Rebuilder {
       return;
     }
     this.#tree = tree;
-    this.#settled = snapshot.newestZxid === 0;
+    this.#isVerified = snapshot.newestZxid === 0;
     this.#fuzzyTo = snapshot.newestZxid;
-    this.#unsettled = undefined;
+    this.#unverifiedMismatch = undefined;
   }
 
   #compare(snapshot: SnapshotFile): readonly DiskFinding[] {
     const tree = this.#fuzzy.get(snapshot);
     if (tree === undefined || this.#tree === undefined) return [];
-    const [server, { path: file, zxid, digest }] = [this.#name, snapshot];
+    const server = this.#name;
+    const { path: file, zxid, digest } = snapshot;
     const differences = stateDifferences({ name: "snapshot", tree }, { name: "log", tree: this.#tree });
     // Before 3.6, which brought digests, a server enters a session into its table before that is committed.
     return differences
@@ -110,8 +113,8 @@ class Rebuilder {
       }));
   }
 
-  /** `behind` says that the server had logged a later transaction before this one. */
-  apply(entry: LoggedRecord, behind: boolean): void {
+  /** `isOutOfOrder` says that the server had logged a later transaction before this one. */
+  apply(entry: LoggedRecord, isOutOfOrder: boolean): void {
     const { transaction, digest } = entry.record;
     this.#tree?.applyUnasked(transaction.header, transaction.body);
     for (const [snapshot, tree] of this.#fuzzy) {
@@ -120,7 +123,8 @@ class Rebuilder {
       this.#wrongSnapshots.push(...this.#compare(snapshot));
       this.#fuzzy.delete(snapshot);
     }
-    if (this.#tree === undefined || digest?.version !== digestVersion || behind) return;
+
+    if (this.#tree === undefined || digest?.version !== digestVersion || isOutOfOrder) return;
     if (this.#mismatch !== undefined) return;
     if (this.#tree.size > nodesMax) {
       this.#tree = undefined;
@@ -128,10 +132,10 @@ class Rebuilder {
     }
     this.#compared += 1;
     if (Number(digest.value) === this.#tree.digest) {
-      this.#settled = true;
-      this.#unsettled = undefined;
-    } else if (this.#settled) this.#mismatch = entry;
-    else this.#unsettled ??= entry;
+      this.#isVerified = true;
+      this.#unverifiedMismatch = undefined;
+    } else if (this.#isVerified) this.#mismatch = entry;
+    else this.#unverifiedMismatch ??= entry;
   }
 
   result(server: ServerLog, digests: ReadonlyMap<Zxid, number>): RebuiltTree {
@@ -142,7 +146,7 @@ class Rebuilder {
       tree: this.#tree,
       digests,
       compared: this.#compared,
-      mismatch: this.#mismatch ?? this.#unsettled,
+      mismatch: this.#mismatch ?? this.#unverifiedMismatch,
       wrongSnapshots: [...this.#wrongSnapshots, ...last.flatMap((snapshot) => this.#compare(snapshot))],
     };
   }
@@ -153,26 +157,29 @@ function rebuild(server: ServerLog, marks: ReadonlySet<Zxid>): RebuiltTree {
   const snapshots = server.snapshots.filter(({ unread }) => unread === undefined);
   const rebuilder = new Rebuilder(server);
   const digests = new Map<Zxid, number>();
-  const note = (zxid: Zxid): void => {
+  const recordDigest = (zxid: Zxid): void => {
     const digest = marks.has(zxid) ? rebuilder.digest(zxid) : undefined;
     if (digest !== undefined) digests.set(zxid, digest);
   };
-  let [previous, met] = [0, 0];
-  const meetSnapshotsBefore = (next: Zxid): void => {
-    for (; (snapshots[met]?.zxid ?? Infinity) < next; met += 1) {
-      const snapshot = snapshots[met] as SnapshotFile;
-      if (snapshot.zxid >= previous) rebuilder.meet(snapshot, previous);
+
+  let previous = 0;
+  let nextSnapshot = 0;
+  const addSnapshotsBefore = (next: Zxid): void => {
+    for (; (snapshots[nextSnapshot]?.zxid ?? Infinity) < next; nextSnapshot += 1) {
+      const snapshot = snapshots[nextSnapshot] as SnapshotFile;
+      if (snapshot.zxid >= previous) rebuilder.addSnapshot(snapshot, previous);
     }
   };
+
   for (const entry of server.entries) {
-    meetSnapshotsBefore(entry.zxid);
+    addSnapshotsBefore(entry.zxid);
     rebuilder.apply(entry, entry.zxid < previous);
     if (entry.zxid < previous) continue;
-    note(entry.zxid);
+    recordDigest(entry.zxid);
     previous = entry.zxid;
   }
-  meetSnapshotsBefore(Infinity);
-  note(reached(server));
+  addSnapshotsBefore(Infinity);
+  recordDigest(reachedZxid(server));
   return rebuilder.result(server, digests);
 }
 
@@ -181,12 +188,12 @@ export function compareTrees({ servers }: LoggedEnsemble): {
   readonly trees: readonly RebuiltTree[];
   readonly findings: readonly DiskFinding[];
 } {
-  const marks = new Set(servers.map(reached));
+  const marks = new Set(servers.map(reachedZxid));
   const trees = servers.map((server) => rebuild(server, marks));
   const findings = [
     ...trees.flatMap((rebuilt) => [...unexplainedDigest(rebuilt, trees), ...rebuilt.wrongSnapshots]),
     ...[...marks].flatMap((zxid) => differingTrees(trees, zxid)),
-    ...differingNotes(servers),
+    ...differingDigests(servers),
     ...differingSnapshots(servers),
   ];
   return { trees, findings };
@@ -214,29 +221,29 @@ function unexplainedDigest({ server, mismatch }: RebuiltTree, trees: readonly Re
     witness: witness?.server.name,
     followsRepeat,
   };
-  return [{ kind: "digest-unexplained", severity, ...at(server.name, mismatch), details }];
+  return [{ kind: "digest-unexplained", severity, ...recordLocation(server.name, mismatch), details }];
 }
 
 /** All servers that have reached `zxid` have equal trees at that zxid. */
 function differingTrees(trees: readonly RebuiltTree[], zxid: Zxid): DiskFinding[] {
-  const there = trees.filter(({ digests }) => digests.has(zxid));
-  const alike = (one: RebuiltTree): number =>
-    there.filter((other) => other.digests.get(zxid) === one.digests.get(zxid)).length;
-  const most = there.toSorted((a, b) => alike(b) - alike(a))[0];
-  if (most === undefined) return [];
-  return there.flatMap((other): DiskFinding[] => {
-    if (other.digests.get(zxid) === most.digests.get(zxid)) return [];
-    const difference = [most, other].every((each) => reached(each.server) === zxid)
-      ? plainestDifference(namedTree(most), namedTree(other))
+  const reaching = trees.filter(({ digests }) => digests.has(zxid));
+  const countEqual = (one: RebuiltTree): number =>
+    reaching.filter((other) => other.digests.get(zxid) === one.digests.get(zxid)).length;
+  const majority = reaching.toSorted((a, b) => countEqual(b) - countEqual(a))[0];
+  if (majority === undefined) return [];
+  return reaching.flatMap((other): DiskFinding[] => {
+    if (other.digests.get(zxid) === majority.digests.get(zxid)) return [];
+    const difference = [majority, other].every((rebuilt) => reachedZxid(rebuilt.server) === zxid)
+      ? mostVisibleDifference(namedTree(majority), namedTree(other))
       : undefined;
     return [
       {
         kind: "trees-differ",
         severity: "violation",
         server: other.server.name,
-        or: most.server.name,
+        otherServer: majority.server.name,
         zxid,
-        details: { servers: [other.server.name, most.server.name], zxid, difference },
+        details: { servers: [other.server.name, majority.server.name], zxid, difference },
       },
     ];
   });
@@ -250,7 +257,7 @@ function namedTree({ server, tree }: RebuiltTree): { name: string; tree: ZnodeTr
  * All digests of the tree after one transaction are equal: those in the logs, which come from the leader, and those at the
  * end of snapshots, which come from the server's memory (3.6 and later).
  */
-function differingNotes(servers: readonly ServerLog[]): DiskFinding[] {
+function differingDigests(servers: readonly ServerLog[]): DiskFinding[] {
   const findings: DiskFinding[] = [];
   const compare = (
     server: ServerLog,
@@ -268,7 +275,7 @@ function differingNotes(servers: readonly ServerLog[]): DiskFinding[] {
       kind: "digests-differ",
       severity: "violation",
       server: server.name,
-      or: otherName,
+      otherServer: otherName,
       zxid,
       file: path,
       details: {
@@ -279,6 +286,7 @@ function differingNotes(servers: readonly ServerLog[]): DiskFinding[] {
       },
     });
   };
+
   for (const [index, server] of servers.entries()) {
     const others = servers.slice(0, index);
     for (const { zxid, record, file } of index === 0 ? [] : server.byZxid.values()) {
@@ -307,10 +315,11 @@ function differingSnapshots(servers: readonly ServerLog[]): DiskFinding[] {
       const other = first.get(zxid);
       if (other === undefined) first.set(zxid, { server, snapshot });
       if (other === undefined || other.snapshot.treeDigest === treeDigest) continue;
-      const [one, two] = [other.snapshot.readTree?.(), snapshot.readTree?.()];
-      if (one === undefined || two === undefined) continue;
+      const otherTree = other.snapshot.readTree?.();
+      const tree = snapshot.readTree?.();
+      if (otherTree === undefined || tree === undefined) continue;
       const difference = [
-        ...treeDifferences({ name: other.server.name, tree: one }, { name: server.name, tree: two }),
+        ...treeDifferences({ name: other.server.name, tree: otherTree }, { name: server.name, tree: tree }),
       ].find(
         ({ field }) => field === "data" || field === "mzxid" || field === "version" || field === "czxid",
       );
@@ -319,7 +328,7 @@ function differingSnapshots(servers: readonly ServerLog[]): DiskFinding[] {
         kind: "snapshots-differ",
         severity: "violation",
         server: server.name,
-        or: other.server.name,
+        otherServer: other.server.name,
         file: path,
         zxid,
         details: { servers: [server.name, other.server.name], file: path, difference },

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { type Json, type TransactionBody, pairOperations } from "../../model/index.ts";
 import { type ShortLog, creation, request, snap, txn, zx } from "./testing/rows.ts";
-import { plainestDifference, treeDifferences } from "./tree-difference.ts";
-import { whereGone } from "./written-effects.ts";
+import { mostVisibleDifference, treeDifferences } from "./tree-difference.ts";
+import { findMissingEffects } from "./written-effects.ts";
 
 const treeOf = (log: ShortLog) => snap(0, log).readTree!();
 const made = (digits: number, path = "/a", data = "") => txn(digits, creation(path, data));
@@ -12,7 +12,7 @@ const multi = (...transactions: readonly object[]) => ({ type: "multi", transact
 
 /** How many effects of the write 1:5 the tree lacks. */
 function lacking(body: TransactionBody | undefined, log: ShortLog, f = "sync", value: Json = null): number {
-  return whereGone(pairOperations(request(15, { f, value }))[0]!, body, zx(15), treeOf(log)).length;
+  return findMissingEffects(pairOperations(request(15, { f, value }))[0]!, body, zx(15), treeOf(log)).length;
 }
 
 test.each<readonly [string, number, object, ShortLog]>([
@@ -62,5 +62,5 @@ test.each<readonly [string, string | undefined, ShortLog, ShortLog]>([
     { name: "s2", tree: treeOf(second) },
   ];
   expect([...treeDifferences(one, other)].map(({ path, field }) => `${path} ${field}`).join(", ")).toBe(all);
-  expect(plainestDifference(one, other)?.path).toBe(plainest);
+  expect(mostVisibleDifference(one, other)?.path).toBe(plainest);
 });

@@ -11,14 +11,14 @@ interface Effect {
  * Finds effects of an acknowledged write that are missing from a tree that is past it: "/a was last written by 1:2".
  * `body` is the logged transaction, if a log still has it. Effects on ACLs leave no zxid and are not checked.
  */
-export function whereGone(
+export function findMissingEffects(
   operation: Operation,
   body: TransactionBody | undefined,
   zxid: Zxid,
   tree: ZnodeTree,
 ): MissingEffect[] {
-  const effects = body === undefined ? effectsAskedFor(operation) : effectsOf(body);
-  return effects.flatMap((effect) => goneFrom(tree, effect, zxid) ?? []);
+  const effects = body === undefined ? requestedEffects(operation) : effectsOf(body);
+  return effects.flatMap((effect) => findMissingEffect(tree, effect, zxid) ?? []);
 }
 
 function effectsOf(body: TransactionBody): Effect[] {
@@ -42,14 +42,15 @@ function effectsOf(body: TransactionBody): Effect[] {
   }
 }
 
-function effectsAskedFor({ f, invocation }: Operation): Effect[] {
+function requestedEffects({ f, invocation }: Operation): Effect[] {
   const value = invocation.value as { readonly [name: string]: Json } | null;
-  const [path, mode] = [value?.["path"], value?.["mode"]];
+  const path = value?.["path"];
+  const mode = value?.["mode"];
   if (typeof path !== "string" || (typeof mode === "string" && mode.includes("sequential"))) return [];
   return f === "create" || f === "setData" || f === "delete" ? [{ kind: f, path }] : [];
 }
 
-function goneFrom(tree: ZnodeTree, { kind, path }: Effect, zxid: Zxid): MissingEffect | undefined {
+function findMissingEffect(tree: ZnodeTree, { kind, path }: Effect, zxid: Zxid): MissingEffect | undefined {
   const node = tree.node(path);
   if (node !== undefined) {
     // If the node was created again, that happened later.

@@ -4,6 +4,7 @@ import { type Event, parseFaultEvent } from "../../model/history/index.ts";
 import { unknownBlame } from "../blame.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
 import type { Verdict } from "../verdict.ts";
+import { nsPerMs } from "../time-units.ts";
 
 export interface AvailabilityOptions {
   readonly voters: readonly ServerName[];
@@ -26,19 +27,15 @@ export function checkAvailability(
     "availability",
     "A server without a fault answers writes while a majority has no fault.",
   );
-  const inForce = new Map<number, readonly ServerName[]>();
+  const activeFaults = new Map<number, readonly ServerName[]>();
   const lastResponses = new Map<ServerName, Event>();
   const evaluate = (server: ServerName, now: Event): void => {
     const last = lastResponses.get(server);
-    const faulty = [...inForce.values()].flat();
-    if (
-      last === undefined ||
-      faulty.includes(server) ||
-      2 * voters.filter((each) => !faulty.includes(each)).length <= voters.length
-    )
-      return;
+    const faulty = [...activeFaults.values()].flat();
+    const hasHealthyMajority = 2 * voters.filter((voter) => !faulty.includes(voter)).length > voters.length;
+    if (last === undefined || faulty.includes(server) || !hasHealthyMajority) return;
     guarantee.checked();
-    const waitedMs = Math.round((Math.min(now.time, untilNs) - last.time) / 1e6);
+    const waitedMs = Math.round((Math.min(now.time, untilNs) - last.time) / nsPerMs);
     if (waitedMs > boundMs)
       guarantee.broken({
         kind: "unavailable",
@@ -48,15 +45,16 @@ export function checkAvailability(
         blame: unknownBlame,
       });
   };
+
   for (const event of events) {
     const { type, f, server, time } = event;
     const change = parseFaultEvent(event);
     if (change !== undefined || time > untilNs) {
-      for (const each of lastResponses.keys()) evaluate(each, event);
+      for (const waiting of lastResponses.keys()) evaluate(waiting, event);
       lastResponses.clear();
       if (time > untilNs) break;
-      if (change?.fault !== undefined) inForce.set(change.id, serversOf(change.fault));
-      if (change?.action === "undone" || change?.action === "skipped") inForce.delete(change.id);
+      if (change?.fault !== undefined) activeFaults.set(change.id, serversOf(change.fault));
+      if (change?.action === "undone" || change?.action === "skipped") activeFaults.delete(change.id);
     } else if (type === "ok" && f === "setData" && server !== undefined) {
       evaluate(server, event);
       lastResponses.set(server, event);

@@ -3,10 +3,10 @@ import { GuaranteeCheck } from "../guarantee-check.ts";
 import type { Verdict } from "../verdict.ts";
 import { unknownOperation } from "./history/operation-kinds.ts";
 import { readEvents } from "./history/read-events.ts";
-import { showSteps } from "./history/show-steps.ts";
+import { visitSteps } from "./history/show-steps.ts";
 import type { Step } from "./history/steps.ts";
 import type { ZookeeperHistory } from "./history/zookeeper-history.ts";
-import { acknowledgedWrites } from "./guarantees/acknowledged-writes.ts";
+import { checkAcknowledgedWrites } from "./guarantees/acknowledged-writes.ts";
 import { ClientOrderCheck } from "./guarantees/client-order.ts";
 import { checkFinalReads } from "./guarantees/final-agreement.ts";
 import { findLostWrites } from "./guarantees/lost-writes.ts";
@@ -18,7 +18,7 @@ import { SessionOrderCheck, VersionOrderCheck } from "./guarantees/session-order
 import { StalenessCheck } from "./guarantees/staleness.ts";
 import { StatFieldsCheck } from "./guarantees/stat-fields.ts";
 import { checkSyncedReads } from "./guarantees/synced-reads.ts";
-import { writeOrder } from "./guarantees/write-order.ts";
+import { writeOrderVisitor } from "./guarantees/write-order.ts";
 import { KnownWrites } from "./replay/known-writes.ts";
 import { replayHistory, type ReplayResult } from "./replay/replay.ts";
 import { WritesByZxid } from "./replay/writes-by-zxid.ts";
@@ -59,24 +59,32 @@ export function analyzeZookeeper(history: ZookeeperHistory, options: ZookeeperOp
   }
   const missed = new Map<Step, readonly MissedChange[]>();
   const replay = replayHistory(history, {
-    look: (step, tree) => {
+    afterStep: (step, tree) => {
       if (step.op === "setWatches") missed.set(step, missedChanges(step, tree));
     },
-    wants: watchedChanges(history),
+    keepsChange: watchedChanges(history),
   });
   const { acknowledged, writes, reads, multi, ephemerals } = checkTree(history, replay);
+
   const sessionOrder = new SessionOrderCheck();
   const versionOrder = new VersionOrderCheck(history);
   const future = new FutureCheck(history);
   const staleness = new StalenessCheck(history, options);
   const sessionEnds = new SessionEndCheck(history);
-  showSteps(history.steps, [sessionOrder.see, versionOrder.see, future.see, staleness.see, sessionEnds.see]);
+  visitSteps(history.steps, [
+    sessionOrder.visit,
+    versionOrder.visit,
+    future.visit,
+    staleness.visit,
+    sessionEnds.visit,
+  ]);
   sessionEnds.checkExpiries(certainExpiries(replay), options);
+
   return [
     acknowledged,
     writes,
     reads,
-    ...verdictsOfOrder(sessionOrder),
+    ...sessionOrderVerdicts(sessionOrder),
     checkClientOrder(history, replay),
     versionOrder.verdict(),
     future.verdict(),
@@ -99,7 +107,7 @@ function checkTree(
   history: ZookeeperHistory,
   replay: ReplayResult,
 ): Readonly<Record<"acknowledged" | keyof TreeGuarantees, Verdict>> {
-  const { writes, reads } = guaranteesOfReplay();
+  const { writes, reads } = createReplayChecks();
   const multi = new GuaranteeCheck("multi", "The operations of a multi take effect together or not at all.");
   const ephemerals = new GuaranteeCheck("ephemerals", "An ephemeral znode lives as long as its session.");
   const guarantees = { writes, reads, multi, ephemerals };
@@ -107,14 +115,16 @@ function checkTree(
   const isExplained = contradictions.length === 0;
   const known = new KnownWrites(isExplained ? [] : history.positioned, happened);
   reportReplay(history, replay, known, guarantees);
+
   if (happened.length > 0) writes.count("unanswered writes found to have happened", happened.length);
-  showSteps(history.positioned, [writeOrder(history, replay.acknowledged, writes)]);
-  showSteps(history.steps, [
+  visitSteps(history.positioned, [writeOrderVisitor(history, replay.acknowledged, writes)]);
+  visitSteps(history.steps, [
     (step) => countCases(step, history.floor, guarantees),
-    new StatFieldsCheck(reads, writes).see,
+    new StatFieldsCheck(reads, writes).visit,
   ]);
+
   return {
-    acknowledged: acknowledgedWrites(history, isExplained ? [] : findLostWrites(history, replay, known)),
+    acknowledged: checkAcknowledgedWrites(history, isExplained ? [] : findLostWrites(history, replay, known)),
     writes: writes.verdict(
       "acknowledged writes have one order that fits real time and explains every response",
       "writes",
@@ -131,7 +141,7 @@ function checkTree(
 function checkClientOrder({ positioned }: ZookeeperHistory, { happened }: ReplayResult): Verdict {
   const placed = happened.filter(({ place }) => place.exact && place.guessed !== true);
   const check = new ClientOrderCheck(placed.map(({ candidate, place }) => ({ candidate, zxid: place.zxid })));
-  showSteps(positioned, [check.see]);
+  visitSteps(positioned, [check.visit]);
   check.checkUnanswered();
   return check.guarantee.verdict(
     "a client's writes apply in the order in which it sent them",
@@ -153,19 +163,17 @@ export function checkOrderOfReplies(events: readonly Event[]): Verdict[] {
 
 /** Like `checkOrderOfReplies`, for a history that was read before. */
 export function analyzeOrderOfReplies(history: ZookeeperHistory): Verdict[] {
-  const { writes } = guaranteesOfReplay();
-  showSteps(history.positioned, [writeOrder(history, new WritesByZxid(history.positioned), writes)]);
-  const [sessionOrder, future, staleness] = [
-    new SessionOrderCheck(),
-    new FutureCheck(history),
-    new StalenessCheck(history),
-  ];
+  const { writes } = createReplayChecks();
+  visitSteps(history.positioned, [writeOrderVisitor(history, new WritesByZxid(history.positioned), writes)]);
+  const sessionOrder = new SessionOrderCheck();
+  const future = new FutureCheck(history);
+  const staleness = new StalenessCheck(history);
   const sessionEnds = new SessionEndCheck(history);
-  showSteps(history.steps, [sessionOrder.see, future.see, staleness.see, sessionEnds.see]);
+  visitSteps(history.steps, [sessionOrder.visit, future.visit, staleness.visit, sessionEnds.visit]);
   sessionEnds.checkExpiries([], {});
   return [
     writes.verdict("acknowledged writes have one order that fits real time", "writes"),
-    ...verdictsOfOrder(sessionOrder),
+    ...sessionOrderVerdicts(sessionOrder),
     future.verdict(),
     checkSyncedReads(history),
     staleness.verdict(),
@@ -173,7 +181,7 @@ export function analyzeOrderOfReplies(history: ZookeeperHistory): Verdict[] {
   ];
 }
 
-function verdictsOfOrder({ sameServer, acrossServers }: SessionOrderCheck): Verdict[] {
+function sessionOrderVerdicts({ sameServer, acrossServers }: SessionOrderCheck): Verdict[] {
   return [
     sameServer.verdict("a session never sees older data than before", "pairs of replies"),
     acrossServers.verdict("a session that moves never sees older data than before", "moves"),
@@ -184,9 +192,9 @@ function verdictsOfOrder({ sameServer, acrossServers }: SessionOrderCheck): Verd
 function withoutZxids(history: ZookeeperHistory): Verdict[] {
   const versionOrder = new VersionOrderCheck(history);
   const sessionEnds = new SessionEndCheck(history);
-  showSteps(history.steps, [versionOrder.see, sessionEnds.see]);
+  visitSteps(history.steps, [versionOrder.visit, sessionEnds.visit]);
   sessionEnds.checkExpiries([], {});
-  const { writes, reads } = guaranteesOfReplay();
+  const { writes, reads } = createReplayChecks();
   const { sameServer, acrossServers } = new SessionOrderCheck();
   const unknown = ({ name, meaning }: GuaranteeCheck): Verdict => ({
     name,
@@ -205,7 +213,7 @@ function withoutZxids(history: ZookeeperHistory): Verdict[] {
   ];
 }
 
-function guaranteesOfReplay(): { readonly writes: GuaranteeCheck; readonly reads: GuaranteeCheck } {
+function createReplayChecks(): { readonly writes: GuaranteeCheck; readonly reads: GuaranteeCheck } {
   return {
     writes: new GuaranteeCheck(
       "writes-linearizable",

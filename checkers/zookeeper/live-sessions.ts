@@ -10,8 +10,8 @@ import {
 import { unknownBlame } from "../blame.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
 import type { Verdict } from "../verdict.ts";
+import { nsPerMs } from "../time-units.ts";
 
-const nsPerMs = 1e6;
 const writes: ReadonlySet<string> = new Set(["create", "setData", "delete", "multi"]);
 
 type Answered = Operation & { readonly completion: Event };
@@ -34,83 +34,95 @@ export function checkLiveSessions(events: readonly Event[]): Verdict {
     "A session expires only if it was silent, or out of reach, for its timeout.",
   );
   const answered = pairOperations(events).filter(
-    (each): each is Answered => each.completion !== undefined && isResponse(each.completion),
+    (operation): operation is Answered =>
+      operation.completion !== undefined && isResponse(operation.completion),
   );
-  const closed = new Set(
-    events.flatMap(({ f, type, session }) => (f === "closeSession" && type !== "invoke" ? [session] : [])),
-  );
-  for (const { f, value } of events)
-    if (f === "session-ended" && typeof value === "string") closed.add(value);
+  const closed = closedSessions(events);
   const faults = faultPeriods(events);
   const timeouts = new Map<string, number>();
   let from = 0;
   for (const event of events) {
-    const said = parseSessionEvent(event);
-    if (said?.f === "connect") timeouts.set(said.session, said.timeoutMs * nsPerMs);
-    if (said?.f !== "session-expired" || closed.has(said.session) || closed.has(undefined)) continue;
-    const timeoutNs = timeouts.get(said.session);
-    timeouts.delete(said.session);
-    if (
-      timeoutNs === undefined ||
-      faults.some(([begin, end]) => begin <= event.time && end >= event.time - 2 * timeoutNs)
-    )
+    const sessionEvent = parseSessionEvent(event);
+    if (sessionEvent?.f === "connect") timeouts.set(sessionEvent.session, sessionEvent.timeoutMs * nsPerMs);
+    if (sessionEvent?.f !== "session-expired" || closed.has(sessionEvent.session) || closed.has(undefined))
       continue;
+    const timeoutNs = timeouts.get(sessionEvent.session);
+    timeouts.delete(sessionEvent.session);
+    if (timeoutNs === undefined) continue;
+    const isNearFault = faults.some(
+      ([begin, end]) => begin <= event.time && end >= event.time - 2 * timeoutNs,
+    );
+    if (isNearFault) continue;
+
     guarantee.checked();
     while (from < answered.length && answered[from]!.invocation.time <= event.time - timeoutNs) from++;
     let to = from;
     while (to < answered.length && answered[to]!.invocation.index < event.index) to++;
-    const heard = heardOf(said.session, answered.slice(from, to), timeoutNs);
-    if (heard === undefined) continue;
-    const { invocation, completion } = heard[0];
+    const proof = findProofOfActivity(sessionEvent.session, answered.slice(from, to), timeoutNs);
+    if (proof === undefined) continue;
+    const { invocation, completion } = proof[0];
     guarantee.broken({
       kind: "live-session-expired",
       details: {
-        session: said.session,
+        session: sessionEvent.session,
         timeoutNs,
         afterNs: event.time - invocation.time,
         server: completion.server!,
       },
       at: event,
-      with: heard.map((each) => each.completion),
+      with: proof.map((operation) => operation.completion),
       blame: unknownBlame,
     });
   }
   return guarantee.verdict("sessions that expire without a fault were silent", "expired sessions");
 }
 
+/** The sessions that a client or a fault has closed. Undefined stands for an unknown session. */
+function closedSessions(events: readonly Event[]): ReadonlySet<string | undefined> {
+  const closed = new Set(
+    events.flatMap(({ f, type, session }) => (f === "closeSession" && type !== "invoke" ? [session] : [])),
+  );
+  for (const { f, value } of events)
+    if (f === "session-ended" && typeof value === "string") closed.add(value);
+  return closed;
+}
+
 /** The first response, the write and the last response of the conditions above; undefined if there are none. */
-function heardOf(
+function findProofOfActivity(
   session: string,
   recent: readonly Answered[],
   timeoutNs: number,
 ): readonly [Answered, Answered, Answered] | undefined {
-  const own = recent.filter(({ completion }) => completion.session === session);
-  const [first, last] = [own[0], own.at(-1)];
+  const ofSession = recent.filter(({ completion }) => completion.session === session);
+  const first = ofSession[0];
+  const last = ofSession.at(-1);
   if (first === undefined || last === undefined) return undefined;
   const { server, zxid = 0, time } = first.completion;
-  const isBeside = ({ completion }: Answered): boolean =>
+  const hasSameServerAndEpoch = ({ completion }: Answered): boolean =>
     completion.server === server && epochOf(completion.zxid ?? -1) === epochOf(zxid);
   const write = recent.find(
-    (each) =>
-      writes.has(each.completion.f) &&
-      each.completion.type === "ok" &&
-      isBeside(each) &&
-      each.invocation.time >= time + timeoutNs / 4 &&
-      each.completion.index < last.invocation.index,
+    (operation) =>
+      writes.has(operation.completion.f) &&
+      operation.completion.type === "ok" &&
+      hasSameServerAndEpoch(operation) &&
+      operation.invocation.time >= time + timeoutNs / 4 &&
+      operation.completion.index < last.invocation.index,
   );
-  return write === undefined || server === undefined || !own.every(isBeside)
+  return write === undefined || server === undefined || !ofSession.every(hasSameServerAndEpoch)
     ? undefined
     : [first, write, last];
 }
 
-/** In ns. What a fault did to a clock may last. */
+/**
+ * When each fault was active, in ns. A clock fault never ends, because its effect may outlast its undo.
+ */
 function faultPeriods(events: readonly Event[]): readonly (readonly [begin: number, end: number])[] {
   const all = faultEvents(events);
   return all.flatMap(({ id, fault, time }) => {
     if (fault === undefined) return [];
     const end = fault.kind.startsWith("clock")
       ? undefined
-      : all.find((each) => each.id === id && ["undone", "skipped"].includes(each.action));
+      : all.find((event) => event.id === id && ["undone", "skipped"].includes(event.action));
     return [[time, end?.time ?? Infinity] as const];
   });
 }

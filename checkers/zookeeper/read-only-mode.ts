@@ -17,17 +17,17 @@ export function checkReadOnlyMode(events: readonly Event[]): readonly Verdict[] 
   const suspects = new Map<string, readonly { readonly server: string; readonly event: Event }[]>();
   let accepted = 0;
   for (const event of events) {
-    const said = parseSessionEvent(event);
-    if (said?.f !== "connect") continue;
-    const { session, server, withoutLeader, lastZxidSeen } = said;
+    const sessionEvent = parseSessionEvent(event);
+    if (sessionEvent?.f !== "connect") continue;
+    const { session, server, withoutLeader, lastZxidSeen } = sessionEvent;
     const earlier = suspects.get(session) ?? [];
     if (withoutLeader === true) accepted++;
     if (withoutLeader !== true) {
-      for (const each of earlier)
+      for (const suspect of earlier)
         guarantee.broken({
           kind: "leaderless-session",
-          details: { server: each.server, session },
-          at: each.event,
+          details: { server: suspect.server, session },
+          at: suspect.event,
         });
       suspects.delete(session);
     } else if (lastZxidSeen > 0) suspects.set(session, [...earlier, { server, event }]);

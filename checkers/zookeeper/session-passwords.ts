@@ -9,8 +9,8 @@ export function checkSessionPasswords(events: readonly Event[]): readonly Verdic
     "A client can resume a session only with its password.",
   );
   const attempts = events.flatMap((event) => {
-    const said = parseSessionEvent(event);
-    return said?.f === "wrong-password" ? { ...said, event } : [];
+    const sessionEvent = parseSessionEvent(event);
+    return sessionEvent?.f === "wrong-password" ? { ...sessionEvent, event } : [];
   });
   for (const { accepted, server, session, event } of attempts) {
     guarantee.checked();

@@ -25,26 +25,26 @@ export function leakedSessions({ cons, wchc }: WatchLists): readonly string[] {
  * servers that gave no lists. The verdict is vacuous if none did.
  */
 export function checkWatchLeaks(lists: readonly WatchLists[], skipped: readonly ServerName[] = []): Verdict {
-  const leaks = lists.flatMap((each) => {
-    const details = { server: each.server, sessions: leakedSessions(each) };
+  const leaks = lists.flatMap((list) => {
+    const details = { server: list.server, sessions: leakedSessions(list) };
     if (details.sessions.length === 0) return [];
-    return [toFinding({ kind: "leaked-watches", details, blame: { all: [each.server] } })];
+    return [toFinding({ kind: "leaked-watches", details, blame: { all: [list.server] } })];
   });
-  const named = {
+  const common = {
     name: "watch-leaks",
     meaning: "A server drops the watches of a connection that has ended.",
     findings: leaks,
     coverage: { examined: lists.length, skipped: skipped.length },
   };
-  if (leaks.length > 0) return { ...named, ...violatedWith(leaks.map(describeFinding).join("; ")) };
+  if (leaks.length > 0) return { ...common, ...violatedWith(leaks.map(describeFinding).join("; ")) };
   const reason = "A server is skipped if it does not answer, or has TLS or the optimized watch manager.";
   if (lists.length === 0)
-    return { ...named, verdict: "holds", vacuous: true, detail: `No server's watches were read. ${reason}` };
+    return { ...common, verdict: "holds", vacuous: true, detail: `No server's watches were read. ${reason}` };
   const detail = `At the end, ${lists.map(({ server }) => server).join(", ")} had data watches only for open connections.`;
   return skipped.length === 0
-    ? { ...named, verdict: "holds", detail }
+    ? { ...common, verdict: "holds", detail }
     : {
-        ...named,
+        ...common,
         verdict: "holds",
         detail: `${detail} Not checked: ${skipped.join(", ")}. ${reason}`,
         counts: { "not checked": skipped.length },

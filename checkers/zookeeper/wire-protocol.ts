@@ -11,14 +11,16 @@ export function checkWireProtocol(events: readonly Event[]): Verdict {
   );
   const unanswered = events.filter(({ type, xid }) => type === "info" && xid !== undefined);
   for (const event of events) {
-    const said = parseSessionEvent(event);
-    if (said?.f === "connect") guarantee.checked();
-    if (said?.f !== "disconnect") continue;
-    const { breach, reason, server, session } = said;
+    const sessionEvent = parseSessionEvent(event);
+    if (sessionEvent?.f === "connect") guarantee.checked();
+    if (sessionEvent?.f !== "disconnect") continue;
+    const { breach, reason, server, session } = sessionEvent;
     if (breach?.kind === "skipped") {
       const { skippedXid, answeredXid } = breach;
       const [skipped, answered] = [skippedXid, answeredXid].map((xid) =>
-        unanswered.find((each) => each.index > event.index && each.session === session && each.xid === xid),
+        unanswered.find(
+          (request) => request.index > event.index && request.session === session && request.xid === xid,
+        ),
       );
       guarantee.broken({
         kind: "skipped-response",

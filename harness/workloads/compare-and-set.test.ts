@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { checkExchangesBySearch } from "../../checkers/index.ts";
+import { checkCasBySearch } from "../../checkers/index.ts";
 import { HistoryBuilder } from "../../model/index.ts";
 import { trial, trouble } from "../testing/trial.ts";
 
 const exchanged = { path: "/a", old: "initial", new: "1" };
 
-const checked = ({ events }: HistoryBuilder): string => checkExchangesBySearch(events, "initial").verdict;
+const checked = ({ events }: HistoryBuilder): string => checkCasBySearch(events, "initial").verdict;
 
 test("exchanges values under faults, each for the one before", async () => {
   const { verdicts, violated, outcome, events } = await trial("compare-and-set", { faults: trouble });

@@ -1,4 +1,4 @@
-import { checkExchangesBySearch } from "../../checkers/index.ts";
+import { checkCasBySearch } from "../../checkers/index.ts";
 import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import type { Session } from "../clients/session.ts";
@@ -32,7 +32,7 @@ const pathOf = (key: number): string => `${casPrefix}${key}`;
 
 const exchangesLinearizable: Check = {
   name: "cas-by-search",
-  run: (history) => checkExchangesBySearch(history, initialValue),
+  run: (history) => checkCasBySearch(history, initialValue),
 };
 
 const isExchanged: ResponseShape = {

@@ -25,7 +25,8 @@ function decideList(operations: readonly TimedOperation[], initial: Json): Speci
   const shownBy = (read: number): readonly Json[] =>
     (operations[read] as TimedOperation).result as readonly Json[];
   reads.sort((a, b) => shownBy(a).length - shownBy(b).length || a - b);
-  const takings: Taking[] = [];
+
+  const dequeues: Dequeue[] = [];
   let list = (initial as readonly Json[]).map((element) => JSON.stringify(element));
   let before: number | undefined;
   for (const read of reads) {
@@ -34,25 +35,30 @@ function decideList(operations: readonly TimedOperation[], initial: Json): Speci
       return { verdict: "violated", involved: before === undefined ? [read] : [before, read] };
     const { call, return: end, ...others } = operations[read] as TimedOperation;
     for (const element of [...shown.slice(list.length), null])
-      takings.push({ ...others, f: "dequeue", argument: null, result: element, call, return: end, read });
+      dequeues.push({ ...others, f: "dequeue", argument: null, result: element, call, return: end, read });
     list = shown;
     before = read;
   }
+
   const appends = operations.flatMap((operation, append): Append[] =>
     operation.f === "append"
       ? [{ ...operation, f: "enqueue", argument: JSON.stringify(operation.argument), append }]
       : [],
   );
-  const all = [...appends, ...takings];
+  const all = [...appends, ...dequeues];
   const decision = decideByOrder(new DequeueOrder(all, () => 0), all.length, stepsMax);
   if (decision?.verdict !== "holds") return decision;
-  const found = decision.order.map((at) => all[at] as Append | Taking);
-  return {
-    verdict: "holds",
-    order: found.flatMap((one) => ("append" in one ? [one.append] : one.result === null ? [one.read] : [])),
-  };
+
+  const found = decision.order.map((at) => all[at] as Append | Dequeue);
+  const order: number[] = [];
+  for (const operation of found) {
+    if ("append" in operation) order.push(operation.append);
+    // A read takes effect with its last dequeue, which finds the queue empty.
+    else if (operation.result === null) order.push(operation.read);
+  }
+  return { verdict: "holds", order };
 }
 
 /** An element that a read was the first to show, or null for its end. */
-type Taking = TimedOperation & { readonly read: number };
+type Dequeue = TimedOperation & { readonly read: number };
 type Append = TimedOperation & { readonly append: number };

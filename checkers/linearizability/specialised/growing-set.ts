@@ -1,6 +1,7 @@
 import type { Json } from "../../../model/index.ts";
 import type { TimedOperation } from "../operations.ts";
 import type { SpecialisedDecision, SpecialisedAlgorithm } from "./algorithm.ts";
+import { orderByPoints, type Point } from "./points.ts";
 
 /**
  * Sets from which nothing is removed, read whole or element by element. The results of whole reads can only grow. That
@@ -20,7 +21,7 @@ export const growingSet: SpecialisedAlgorithm = {
 /** What is known about one element. */
 interface Element {
   /** The answered operations on only this element. */
-  readonly own: number[];
+  readonly operations: number[];
   /** The operation that added it; undefined if the set began with it, or if no operation can have added it. */
   added: number | undefined;
   /** True if that operation reported that it added the element. */
@@ -30,16 +31,16 @@ interface Element {
   until: number;
 }
 
-/** The place of an operation: by rank, then by turn. */
-type Point = readonly [rank: number, turn: number, operation: number];
+/** Additions and whole reads have integer phases. A lookup goes just before or after the addition. */
+const lookupOffset = { absent: -0.5, present: 0.25 };
 
 class GrowingSet {
   readonly #operations: readonly TimedOperation[];
   readonly #elements: Map<string, Element> = new Map();
   readonly #initial: ReadonlySet<string>;
-  readonly #inside: Set<string> = new Set();
+  readonly #present: Set<string> = new Set();
   readonly #points: Point[] = [];
-  #turn: number = 0;
+  #phase: number = 0;
   /** The rank that the ordered operations have reached, and the operation that reached it. */
   #now: number = -1;
   #latest: number | undefined;
@@ -49,20 +50,20 @@ class GrowingSet {
     this.#initial = new Set(initial.map((value) => JSON.stringify(value)));
     for (const key of this.#initial) this.#elements.set(key, newElement(-1));
     operations.forEach((operation, at) => {
-      if (operation.f !== "read") this.#note(operation, at);
+      if (operation.f !== "read") this.#recordOperation(operation, at);
     });
   }
 
   decide(): SpecialisedDecision {
-    return this.#add(this.#initial) ?? this.#readAll() ?? this.#addRest() ?? this.#found();
+    return this.#add(this.#initial) ?? this.#placeReads() ?? this.#addRest() ?? this.#linearize();
   }
 
-  #note({ f, argument, result, call, return: end }: TimedOperation, at: number): void {
+  #recordOperation({ f, argument, result, call, return: end }: TimedOperation, at: number): void {
     const key = JSON.stringify(argument);
     const element = this.#elements.get(key) ?? newElement(Infinity);
     this.#elements.set(key, element);
     const isAnswered = end !== Infinity;
-    if (isAnswered) element.own.push(at);
+    if (isAnswered) element.operations.push(at);
     if (f === "contains" && result === false) {
       if (isAnswered) element.from = Math.max(element.from, call);
       return;
@@ -79,7 +80,7 @@ class GrowingSet {
   }
 
   /** Orders the whole reads, and puts before each one the additions that it shows. */
-  #readAll(): SpecialisedDecision | undefined {
+  #placeReads(): SpecialisedDecision | undefined {
     const shown = new Map<number, readonly string[]>();
     this.#operations.forEach(({ f, result, return: end }, at) => {
       if (f !== "read" || end === Infinity) return;
@@ -89,15 +90,20 @@ class GrowingSet {
       );
     });
     const reads = [...shown.keys()].sort(
-      (a, b) => keysOf(shown, a).length - keysOf(shown, b).length || this.#at(a).call - this.#at(b).call,
+      (a, b) =>
+        keysOf(shown, a).length - keysOf(shown, b).length ||
+        this.#operation(a).call - this.#operation(b).call,
     );
+
     let before: number | undefined;
     for (const read of reads) {
       const keys = keysOf(shown, read);
-      const fresh = new Set(keys.filter((key) => !this.#inside.has(key)));
-      const isTwice = new Set(keys).size < keys.length;
-      if (isTwice || keys.length - fresh.size < this.#inside.size) return this.#violated(before, read);
-      const refuted = this.#add(fresh, read) ?? this.#place(read, this.#at(read).call, this.#at(read).return);
+      const fresh = new Set(keys.filter((key) => !this.#present.has(key)));
+      const hasDuplicates = new Set(keys).size < keys.length;
+      if (hasDuplicates || keys.length - fresh.size < this.#present.size) return this.#violated(before, read);
+      const refuted =
+        this.#add(fresh, read) ??
+        this.#placeRead(read, this.#operation(read).call, this.#operation(read).return);
       if (refuted !== undefined) return refuted;
       before = read;
     }
@@ -107,62 +113,75 @@ class GrowingSet {
   /** Additions that were answered, and that no read shows, come last. */
   #addRest(): SpecialisedDecision | undefined {
     const isLeft = ([key, { until }]: readonly [string, Element]): boolean =>
-      until !== Infinity && !this.#inside.has(key);
+      until !== Infinity && !this.#present.has(key);
     return this.#add([...this.#elements].filter(isLeft).map(([key]) => key));
   }
 
   /** Adds elements at the same moment, in any order. The read that requires them is optional. */
   #add(keys: Iterable<string>, read?: number): SpecialisedDecision | undefined {
-    const [start, latest] = [this.#now, this.#latest];
-    let [now, last] = [start, latest];
+    const start = this.#now;
+    const latest = this.#latest;
+    let now = start;
+    let last = latest;
     for (const key of keys) {
       const element = this.#elements.get(key);
       if (element === undefined) return this.#violated(read);
-      const { added, own, from, until } = element;
-      const call = added === undefined ? -1 : this.#at(added).call;
+      const { added, operations, from, until } = element;
+      const call = added === undefined ? -1 : this.#operation(added).call;
       const rank = Math.max(start, from, call);
       if ((added === undefined && !this.#initial.has(key)) || rank > until)
-        return this.#violated(...own, added, latest, read);
-      this.#inside.add(key);
-      this.#turn++;
-      if (added !== undefined) this.#points.push([rank, this.#turn, added]);
-      for (const at of own) {
-        const { f, result, call: called } = this.#at(at);
+        return this.#violated(...operations, added, latest, read);
+
+      this.#present.add(key);
+      this.#phase++;
+      if (added !== undefined) this.#points.push({ rank, phase: this.#phase, operation: added });
+      for (const at of operations) {
+        const { f, result, call: called } = this.#operation(at);
         const isMissing = f === "contains" && result === false;
-        if (isMissing) this.#points.push([called, this.#turn - 0.5, at]);
-        else if (at !== added) this.#points.push([Math.max(rank, called), this.#turn + 0.25, at]);
+        const phase = this.#phase + (isMissing ? lookupOffset.absent : lookupOffset.present);
+        if (isMissing) this.#points.push({ rank: called, phase, operation: at });
+        else if (at !== added) this.#points.push({ rank: Math.max(rank, called), phase, operation: at });
       }
-      if (rank > now) [now, last] = [rank, added];
+      if (rank > now) {
+        now = rank;
+        last = added;
+      }
     }
-    [this.#now, this.#latest] = [now, last];
+    this.#now = now;
+    this.#latest = last;
     return undefined;
   }
 
-  #place(read: number, call: number, end: number): SpecialisedDecision | undefined {
-    if (call > this.#now) [this.#now, this.#latest] = [call, read];
+  #placeRead(read: number, call: number, end: number): SpecialisedDecision | undefined {
+    if (call > this.#now) {
+      this.#now = call;
+      this.#latest = read;
+    }
     if (this.#now > end) return this.#violated(this.#latest, read);
-    this.#points.push([this.#now, ++this.#turn, read]);
+    this.#points.push({ rank: this.#now, phase: ++this.#phase, operation: read });
     return undefined;
   }
 
-  #found(): SpecialisedDecision {
-    for (const [key, { own }] of this.#elements)
-      if (!this.#inside.has(key)) for (const at of own) this.#points.push([this.#at(at).call, 0, at]);
-    const order = this.#points.sort((a, b) => a[0] - b[0] || a[1] - b[1]).map(([, , operation]) => operation);
-    return { verdict: "holds", order };
+  #linearize(): SpecialisedDecision {
+    for (const [key, { operations }] of this.#elements) {
+      if (this.#present.has(key)) continue;
+      for (const operation of operations)
+        this.#points.push({ rank: this.#operation(operation).call, phase: 0, operation });
+    }
+    return { verdict: "holds", order: orderByPoints(this.#points) };
   }
 
   #violated(...involved: readonly (number | undefined)[]): SpecialisedDecision {
     return { verdict: "violated", involved: [...new Set(involved.filter((at) => at !== undefined))] };
   }
 
-  #at(operation: number): TimedOperation {
+  #operation(operation: number): TimedOperation {
     return this.#operations[operation] as TimedOperation;
   }
 }
 
 function newElement(until: number): Element {
-  return { own: [], added: undefined, isCertain: false, from: -1, until };
+  return { operations: [], added: undefined, isCertain: false, from: -1, until };
 }
 
 function keysOf(shown: ReadonlyMap<number, readonly string[]>, read: number): readonly string[] {

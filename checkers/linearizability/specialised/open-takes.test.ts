@@ -10,7 +10,7 @@ import {
 } from "../testing/random-histories.ts";
 import { isLinearizableSlowly } from "../testing/slow-twin.ts";
 import { decideSpecialised } from "./index.ts";
-import { LeastFrom } from "./open-takes.ts";
+import { SuffixMinimum } from "./open-takes.ts";
 
 describe("a queue", () => {
   const [name, put, take] = ["queue", "enqueue", "dequeue"];
@@ -110,7 +110,7 @@ describe("a queue", () => {
 
 test("the least number at or after a rank matches a linear scan", () => {
   const draw = drawFrom(3);
-  const tree = new LeastFrom(50);
+  const tree = new SuffixMinimum(50);
   const added: { readonly rank: number; readonly number: number }[] = [];
   for (let i = 0; i < 200; i++) {
     const [rank, number] = [draw(50), draw(1000)];

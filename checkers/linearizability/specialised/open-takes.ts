@@ -1,7 +1,7 @@
 import type { Json } from "../../../model/index.ts";
 import type { TimedOperation } from "../operations.ts";
 import type { SpecialisedDecision } from "./algorithm.ts";
-import { contentsOf, type Container, type ValueLifetime } from "./values.ts";
+import { groupByValue, type Container, type ValueLifetime } from "./values.ts";
 
 /** The rank before which a value must have been taken, if no answered take returned it; Infinity if it may stay. */
 export type Deadlines = (value: ValueLifetime) => number;
@@ -25,13 +25,13 @@ function assign(
     const deadline = value.take === undefined ? deadlineOf(value) : Infinity;
     if (deadline !== Infinity) needed.push({ value, deadline });
   }
-  needed.sort((x, y) => x.deadline - y.deadline || x.value.a - y.value.a);
+  needed.sort((x, y) => x.deadline - y.deadline || x.value.putFrom - y.value.putFrom);
   const assigned = new Map<ValueLifetime, ValueLifetime>();
   for (const [i, { value, deadline }] of needed.entries()) {
     const take = openTakes[i];
     const call = take === undefined ? Infinity : (operations[take] as TimedOperation).call;
     if (call >= deadline) return { missed: deadline };
-    assigned.set(value, { ...value, take, c: Math.max(call, value.a), d: Infinity });
+    assigned.set(value, { ...value, take, takeFrom: Math.max(call, value.putFrom), takeUntil: Infinity });
   }
   return { values: values.map((value) => assigned.get(value) ?? value) };
 }
@@ -68,7 +68,7 @@ export function decideContainer(
   initial: Json,
 ): SpecialisedDecision | undefined {
   if ((initial as readonly Json[]).length > 0) return undefined;
-  const container = contentsOf(operations, kind.put, kind.take);
+  const container = groupByValue(operations, kind.put, kind.take);
   if (container === undefined) return undefined;
   if ("involved" in container) return { verdict: "violated", involved: container.involved };
 
@@ -77,17 +77,19 @@ export function decideContainer(
   const asSeen = arrange(container.values);
   if (asSeen !== undefined && "order" in asSeen) return { verdict: "holds", ...asSeen };
   if (container.openTakes.length === 0) return asSeen && { verdict: "violated", ...asSeen };
+
   // An open take that knows its response does not own that value: an unanswered one may have taken it earlier.
-  const isOpen = (each: TimedOperation): boolean =>
-    each.f === kind.take && each.return === Infinity && each.result !== undefined;
+  const isOpen = (operation: TimedOperation): boolean =>
+    operation.f === kind.take && operation.return === Infinity && operation.result !== undefined;
   if (operations.some(isOpen)) {
     const relaxed = decideContainer(
       kind,
-      operations.map((each) => (isOpen(each) ? { ...each, result: undefined } : each)),
+      operations.map((operation) => (isOpen(operation) ? { ...operation, result: undefined } : operation)),
       initial,
     );
     return relaxed?.verdict === "violated" ? relaxed : undefined;
   }
+
   const taken = arrange(container.values.filter(({ take }) => take !== undefined));
   if (taken !== undefined && "involved" in taken) return { verdict: "violated", ...taken };
   const necessary = kind.deadlines(container, operations, false);
@@ -95,6 +97,7 @@ export function decideContainer(
   if ("missed" in first) return { verdict: "violated", involved: calledBefore(first.missed, operations) };
   const found = arrange(first.values);
   if (found !== undefined && "order" in found) return { verdict: "holds", ...found };
+
   const loose = assign(container, operations, kind.deadlines(container, operations, true));
   const other = "values" in loose ? arrange(loose.values) : undefined;
   return other !== undefined && "order" in other ? { verdict: "holds", ...other } : undefined;
@@ -107,7 +110,7 @@ function calledBefore(rank: number, operations: readonly TimedOperation[]): numb
 /**
  * Stores a number for each rank, and finds the least number at or after a rank (a Fenwick tree; Fenwick, SP&E 24(3), 1994).
  */
-export class LeastFrom {
+export class SuffixMinimum {
   readonly #least: Float64Array;
 
   /** For ranks below `end`. */
@@ -130,7 +133,7 @@ export class LeastFrom {
 }
 
 /** A rank after those of all operations. */
-export function endOf(operations: readonly TimedOperation[]): number {
+export function rankAfterAll(operations: readonly TimedOperation[]): number {
   let end = 1;
   for (const { call, return: returned } of operations)
     end = Math.max(end, call + 2, returned === Infinity ? 0 : returned + 2);
@@ -146,10 +149,10 @@ export function emptinessDeadlines(
   operations: readonly TimedOperation[],
   isLoose: boolean,
 ): Deadlines {
-  const least = new LeastFrom(endOf(operations));
+  const least = new SuffixMinimum(rankAfterAll(operations));
   for (const empty of empties) {
     const { call, return: returned } = operations[empty] as TimedOperation;
     least.add(isLoose ? returned : call, returned);
   }
-  return ({ b }) => (b === Infinity ? Infinity : least.least(b + 1));
+  return ({ putUntil }) => (putUntil === Infinity ? Infinity : least.least(putUntil + 1));
 }

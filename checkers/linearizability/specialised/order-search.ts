@@ -23,7 +23,11 @@ interface Node<Step> {
 }
 
 /** The steps of the first round: a constant, and a factor for the number of operations. */
-const [firstRound, firstRoundTimes] = [500, 5];
+const firstRound = { steps: 500, stepsPerOperation: 5 };
+/** Each round has this many times the steps of the previous one. */
+const roundGrowth = 1.5;
+/** A restart moves each step by fewer places than this. */
+const shuffleDistance = 2.5;
 
 /** Decides by searching for an order of the operations; undefined after `stepsMax` steps. */
 export function decideByOrder<Step>(
@@ -48,26 +52,27 @@ function completeOrder<Step>(
   operations: number,
   stepsMax: number,
 ): boolean | undefined {
-  const dead = new Set<string>();
+  const deadEnds = new Set<string>();
   const random = new Random(1);
-  let left = stepsMax;
-  for (let round = 0, turn = firstRound + firstRoundTimes * operations; left > 0; round++, turn *= 1.5) {
+  let stepsLeft = stepsMax;
+  let turn = firstRound.steps + firstRound.stepsPerOperation * operations;
+  for (let round = 0; stepsLeft > 0; round++, turn *= roundGrowth) {
     const node = (): Node<Step> => {
       const steps = ordering.steps();
-      return { key: ordering.key, steps: round === 0 ? steps : nearly(steps, random), next: 0 };
+      return { key: ordering.key, steps: round === 0 ? steps : shuffleSlightly(steps, random), next: 0 };
     };
     const path = [node()];
-    const end = Math.max(0, left - turn);
-    for (; left > end; left--) {
+    const end = Math.max(0, stepsLeft - turn);
+    for (; stepsLeft > end; stepsLeft--) {
       if (ordering.isComplete) return true;
       const last = path.at(-1);
       if (last === undefined) return false;
       if (last.next === last.steps.length) {
-        dead.add(last.key);
+        deadEnds.add(last.key);
         path.pop();
         if (path.length > 0) ordering.undo();
       } else if (ordering.take(last.steps[last.next++] as Step)) {
-        if (dead.has(ordering.key)) ordering.undo();
+        if (deadEnds.has(ordering.key)) ordering.undo();
         else path.push(node());
       }
     }
@@ -77,8 +82,8 @@ function completeOrder<Step>(
 }
 
 /** The same steps, with some moved by a place or two. */
-function nearly<Step>(steps: readonly Step[], random: Random): readonly Step[] {
+function shuffleSlightly<Step>(steps: readonly Step[], random: Random): readonly Step[] {
   if (steps.length < 2) return steps;
-  const places = new Map(steps.map((step, at) => [step, at + 2.5 * random.fraction()]));
+  const places = new Map(steps.map((step, at) => [step, at + shuffleDistance * random.fraction()]));
   return steps.toSorted((a, b) => (places.get(a) as number) - (places.get(b) as number));
 }

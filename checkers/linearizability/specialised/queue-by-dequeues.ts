@@ -3,6 +3,7 @@ import { partOfDrain } from "../../../model/sequential/data-types/index.ts";
 import type { TimedOperation } from "../operations.ts";
 import type { SpecialisedAlgorithm } from "./algorithm.ts";
 import { decideByOrder, type Ordering } from "./order-search.ts";
+import { orderByPoints, type Point } from "./points.ts";
 import { Remaining } from "./remaining.ts";
 
 const stepsMax = 100_000;
@@ -20,14 +21,20 @@ export const queueByDequeues: SpecialisedAlgorithm = {
   name: "queue by dequeues",
   source: "after Wing & Gong, JPDC 1993, and Lowe, Concurrency & Computation 29, 2017",
   decide: (operations, initial) => {
-    if ((initial as readonly Json[]).length > 0 || operations.some((each) => partOfDrain(each)?.place === -1))
+    if (
+      (initial as readonly Json[]).length > 0 ||
+      operations.some((operation) => partOfDrain(operation)?.place === -1)
+    )
       return undefined;
     const order = new DequeueOrder(operations, (dequeue) => partOfDrain(dequeue)?.drain);
     return decideByOrder(order, operations.length, stepsMax);
   },
 };
 
-/** A dequeue and the enqueue of its value; -1 where it found the queue empty. */
+/** The `enqueue` of a dequeue that found the queue empty. */
+const noEnqueue = -1;
+
+/** A dequeue and the enqueue of its value. */
 interface Choice {
   readonly dequeue: number;
   readonly enqueue: number;
@@ -35,8 +42,8 @@ interface Choice {
 
 /** A choice that was made, and the ranks that enqueues and dequeues had reached before. */
 interface Step extends Choice {
-  readonly put: number;
-  readonly taken: number;
+  readonly enqueueRank: number;
+  readonly dequeueRank: number;
 }
 
 /** Puts the operations on a queue in order. Answered dequeues with the same `sequenceOf` keep their order. */
@@ -45,10 +52,10 @@ export class DequeueOrder implements Ordering<Choice> {
   readonly #enqueues: Remaining;
   readonly #dequeues: Remaining;
   /** Unanswered dequeues. */
-  readonly #open: Remaining;
+  readonly #unanswered: Remaining;
   /** The ranks that the last enqueue and the last dequeue have reached. */
-  #put: number = -1;
-  #taken: number = -1;
+  #enqueueRank: number = -1;
+  #dequeueRank: number = -1;
   readonly #path: Step[] = [];
 
   constructor(
@@ -65,7 +72,7 @@ export class DequeueOrder implements Ordering<Choice> {
       valueOf,
       sequenceOf,
     });
-    this.#open = new Remaining(operations, {
+    this.#unanswered = new Remaining(operations, {
       wants: (operation) => isOpen(operation) && operation.result !== null,
       valueOf,
     });
@@ -76,41 +83,46 @@ export class DequeueOrder implements Ordering<Choice> {
   }
 
   get key(): string {
-    return `${this.#put} ${this.#taken} ${this.#dequeues.key} ${this.#enqueues.key} ${this.#open.key}`;
+    return `${this.#enqueueRank} ${this.#dequeueRank} ${this.#dequeues.key} ${this.#enqueues.key} ${this.#unanswered.key}`;
   }
 
   steps(): readonly Choice[] {
     const steps: Choice[] = [];
-    for (const dequeue of this.#dequeues.possible(this.#taken)) {
+    for (const dequeue of this.#dequeues.possible(this.#dequeueRank)) {
       const value = this.#dequeues.valueOf(dequeue);
       if (value === "null") {
         // If the queue is already empty, nothing changes, so no other step needs to be tried.
-        if (this.#at(dequeue).call <= this.#taken && this.#enqueues.deadline >= this.#taken)
-          return [{ dequeue, enqueue: -1 }];
-        steps.push({ dequeue, enqueue: -1 });
+        if (
+          this.#operation(dequeue).call <= this.#dequeueRank &&
+          this.#enqueues.deadline >= this.#dequeueRank
+        )
+          return [{ dequeue, enqueue: noEnqueue }];
+        steps.push({ dequeue, enqueue: noEnqueue });
       } else
-        for (const enqueue of this.#enqueues.possible(this.#put, value)) steps.push({ dequeue, enqueue });
+        for (const enqueue of this.#enqueues.possible(this.#enqueueRank, value))
+          steps.push({ dequeue, enqueue });
     }
     const blocking = this.#enqueues.next;
     if (blocking === undefined || this.#enqueues.deadline === Infinity) return steps;
     for (const value of ["null", this.#enqueues.valueOf(blocking)]) {
-      const [dequeue] = this.#open.possible(this.#taken, value);
+      const [dequeue] = this.#unanswered.possible(this.#dequeueRank, value);
       if (dequeue !== undefined) steps.push({ dequeue, enqueue: blocking });
     }
     return steps;
   }
 
   take({ dequeue, enqueue }: Choice): boolean {
-    const put = enqueue === -1 ? this.#put : Math.max(this.#put, this.#at(enqueue).call);
-    const taken = Math.max(this.#taken, this.#at(dequeue).call, put);
-    if (taken > this.#dequeues.deadline) return false;
-    this.#path.push({ dequeue, enqueue, put: this.#put, taken: this.#taken });
-    (this.#isOpen(dequeue) ? this.#open : this.#dequeues).take(dequeue);
-    if (enqueue !== -1) this.#enqueues.take(enqueue);
-    this.#taken = taken;
+    const enqueueRank =
+      enqueue === noEnqueue ? this.#enqueueRank : Math.max(this.#enqueueRank, this.#operation(enqueue).call);
+    const dequeueRank = Math.max(this.#dequeueRank, this.#operation(dequeue).call, enqueueRank);
+    if (dequeueRank > this.#dequeues.deadline) return false;
+    this.#path.push({ dequeue, enqueue, enqueueRank: this.#enqueueRank, dequeueRank: this.#dequeueRank });
+    (this.#isOpen(dequeue) ? this.#unanswered : this.#dequeues).take(dequeue);
+    if (enqueue !== noEnqueue) this.#enqueues.take(enqueue);
+    this.#dequeueRank = dequeueRank;
     // A value that is enqueued after the queue was found empty takes effect after that moment.
-    this.#put = enqueue === -1 ? taken : put;
-    if (this.#enqueues.deadline >= this.#put) return true;
+    this.#enqueueRank = enqueue === noEnqueue ? dequeueRank : enqueueRank;
+    if (this.#enqueues.deadline >= this.#enqueueRank) return true;
     this.undo();
     return false;
   }
@@ -118,36 +130,44 @@ export class DequeueOrder implements Ordering<Choice> {
   undo(): void {
     const step = this.#path.pop();
     if (step === undefined) return;
-    const { dequeue, enqueue, put, taken } = step;
-    (this.#isOpen(dequeue) ? this.#open : this.#dequeues).giveBack(dequeue);
-    if (enqueue !== -1) this.#enqueues.giveBack(enqueue);
-    [this.#put, this.#taken] = [put, taken];
+    const { dequeue, enqueue, enqueueRank, dequeueRank } = step;
+    (this.#isOpen(dequeue) ? this.#unanswered : this.#dequeues).restore(dequeue);
+    if (enqueue !== noEnqueue) this.#enqueues.restore(enqueue);
+    this.#enqueueRank = enqueueRank;
+    this.#dequeueRank = dequeueRank;
   }
 
   /** The order found, as indexes, followed by the enqueues of values that were never taken. */
   linearization(): number[] {
-    const points: (readonly [rank: number, phase: number, operation: number])[] = [];
-    let [put, taken, phase] = [-1, -1, 0];
+    const points: Point[] = [];
+    // At equal ranks, enqueues come before dequeues. Each empty dequeue begins a new pair of phases.
+    let enqueueRank = -1;
+    let dequeueRank = -1;
+    let phase = 0;
     for (const { dequeue, enqueue } of this.#path) {
-      if (enqueue !== -1) points.push([(put = Math.max(put, this.#at(enqueue).call)), phase, enqueue]);
-      taken = Math.max(taken, this.#at(dequeue).call, put);
-      points.push([taken, phase + 1, dequeue]);
-      if (enqueue !== -1) continue;
-      put = taken;
+      if (enqueue !== noEnqueue) {
+        enqueueRank = Math.max(enqueueRank, this.#operation(enqueue).call);
+        points.push({ rank: enqueueRank, phase, operation: enqueue });
+      }
+      dequeueRank = Math.max(dequeueRank, this.#operation(dequeue).call, enqueueRank);
+      points.push({ rank: dequeueRank, phase: phase + 1, operation: dequeue });
+      if (enqueue !== noEnqueue) continue;
+      enqueueRank = dequeueRank;
       phase += 2;
     }
-    const done = new Set(points.map(([, , operation]) => operation));
+
+    const done = new Set(points.map(({ operation }) => operation));
     for (const [at, { f, call, return: end }] of this.#operations.entries())
-      if (f === "enqueue" && end !== Infinity && !done.has(at)) points.push([Math.max(put, call), phase, at]);
-    // Sorting keeps the order of the path where ranks and phases are equal.
-    return points.sort((a, b) => a[0] - b[0] || a[1] - b[1]).map(([, , operation]) => operation);
+      if (f === "enqueue" && end !== Infinity && !done.has(at))
+        points.push({ rank: Math.max(enqueueRank, call), phase, operation: at });
+    return orderByPoints(points);
   }
 
   #isOpen(dequeue: number): boolean {
-    return this.#at(dequeue).return === Infinity;
+    return this.#operation(dequeue).return === Infinity;
   }
 
-  #at(operation: number): TimedOperation {
+  #operation(operation: number): TimedOperation {
     return this.#operations[operation] as TimedOperation;
   }
 }

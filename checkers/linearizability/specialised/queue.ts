@@ -9,9 +9,10 @@ import {
   decideContainer,
   type Deadlines,
   emptinessDeadlines,
-  endOf,
-  LeastFrom,
+  rankAfterAll,
+  SuffixMinimum,
 } from "./open-takes.ts";
+import { orderByPoints, type Point } from "./points.ts";
 import { operationsOn, type Container, type ValueLifetime } from "./values.ts";
 
 /**
@@ -34,16 +35,16 @@ export const distinctQueue: SpecialisedAlgorithm = {
       : decideContainer(queue, operations, initial),
 };
 
-const queue: ContainerKind = { put: "enqueue", take: "dequeue", arrange: orderOf, deadlines };
+const queue: ContainerKind = { put: "enqueue", take: "dequeue", arrange: arrangeQueue, deadlines };
 
 /** An order of the values, or operations that rule out every order; undefined if this algorithm can't decide. */
-function orderOf(
+function arrangeQueue(
   all: readonly ValueLifetime[],
   empties: readonly number[],
   operations: readonly TimedOperation[],
 ): Arranged {
   const values = withoutIdleTakes(all, operations);
-  const involved = wrongOrder(values);
+  const involved = findFifoViolation(values);
   if (involved !== undefined) return { involved };
   const cuts = emptyCuts(values, empties, operations);
   if ("involved" in cuts) return cuts;
@@ -57,10 +58,10 @@ function deadlines(
   operations: readonly TimedOperation[],
   isLoose: boolean,
 ): Deadlines {
-  const later = new LeastFrom(endOf(operations));
-  for (const { a, take, d } of values) if (take !== undefined) later.add(a, d);
+  const later = new SuffixMinimum(rankAfterAll(operations));
+  for (const { putFrom, take, takeUntil } of values) if (take !== undefined) later.add(putFrom, takeUntil);
   const emptied = emptinessDeadlines(empties, operations, isLoose);
-  return (value) => Math.min(later.least(value.b + 1), emptied(value));
+  return (value) => Math.min(later.least(value.putUntil + 1), emptied(value));
 }
 
 /** An unanswered take can't have removed a value that is behind one that stays. */
@@ -72,24 +73,24 @@ function withoutIdleTakes(
     value.take !== undefined && operations[value.take]?.return === Infinity;
   const staying = values
     .filter(({ take }) => take === undefined)
-    .reduce((least, { b }) => Math.min(least, b), Infinity);
+    .reduce((least, { putUntil }) => Math.min(least, putUntil), Infinity);
   return values.map((value) =>
-    isIdle(value) && staying < value.a ? { ...value, take: undefined, c: Infinity } : value,
+    isIdle(value) && staying < value.putFrom ? { ...value, take: undefined, takeFrom: Infinity } : value,
   );
 }
 
 /** Two values, one of which went in first but came out last or never. */
-function wrongOrder(values: readonly ValueLifetime[]): readonly number[] | undefined {
-  const byCall = [...values].sort((x, y) => x.a - y.a);
-  const byReturn = [...values].sort((x, y) => x.b - y.b);
+function findFifoViolation(values: readonly ValueLifetime[]): readonly number[] | undefined {
+  const byCall = [...values].sort((x, y) => x.putFrom - y.putFrom);
+  const byReturn = [...values].sort((x, y) => x.putUntil - y.putUntil);
   let latest: ValueLifetime | undefined;
   let at = 0;
   for (const value of byCall) {
-    for (; (byReturn[at]?.b ?? Infinity) < value.a; at++) {
+    for (; (byReturn[at]?.putUntil ?? Infinity) < value.putFrom; at++) {
       const earlier = byReturn[at] as ValueLifetime;
-      if (latest === undefined || earlier.c > latest.c) latest = earlier;
+      if (latest === undefined || earlier.takeFrom > latest.takeFrom) latest = earlier;
     }
-    if (latest !== undefined && value.d < latest.c) return operationsOn([latest, value]);
+    if (latest !== undefined && value.takeUntil < latest.takeFrom) return operationsOn([latest, value]);
   }
   return undefined;
 }
@@ -106,16 +107,23 @@ function emptyCuts(
   operations: readonly TimedOperation[],
 ): readonly Cut[] | { readonly involved: readonly number[] } {
   if (empties.length === 0) return [];
-  const end = endOf(operations);
+  const end = rankAfterAll(operations);
   const cuts = new Cuts(end);
-  for (const { b, c } of values) cuts.add(b, Math.min(c, end) - 1, 1);
+  for (const { putUntil, takeFrom } of values) cuts.add(putUntil, Math.min(takeFrom, end) - 1, 1);
   const result: Cut[] = [];
   for (const empty of empties) {
     const { call, return: returned } = operations[empty] as TimedOperation;
     const at = cuts.firstFree(call, returned - 1);
     if (at === -1)
       return {
-        involved: [empty, ...operationsOn(values.filter(({ b, c }) => b < returned && c > call && b < c))],
+        involved: [
+          empty,
+          ...operationsOn(
+            values.filter(
+              ({ putUntil, takeFrom }) => putUntil < returned && takeFrom > call && putUntil < takeFrom,
+            ),
+          ),
+        ],
       };
     result.push({ at, empty });
   }
@@ -127,9 +135,9 @@ function arrange(values: readonly ValueLifetime[], cuts: readonly Cut[]): number
   const atCut: ValueLifetime[][] = cuts.map(() => []);
   for (const value of values) {
     // The first cut that the value need not follow. The value goes before that cut or, if it need not, at the cut itself.
-    const at = firstThat(cuts.length, (i) => cuts[i]!.at >= Math.min(value.b, value.c));
+    const at = firstThat(cuts.length, (i) => cuts[i]!.at >= Math.min(value.putUntil, value.takeFrom));
     const cut = cuts[at];
-    if (cut !== undefined && cut.at >= value.c && cut.at < value.b)
+    if (cut !== undefined && cut.at >= value.takeFrom && cut.at < value.putUntil)
       (atCut[at] as ValueLifetime[]).push(value);
     else (segments[at] as ValueLifetime[]).push(value);
   }
@@ -145,36 +153,55 @@ function arrange(values: readonly ValueLifetime[], cuts: readonly Cut[]): number
   return order;
 }
 
-/** Orders the values so that each may be put and taken before all later ones. */
+/**
+ * Orders the values so that each may be put and taken before all later ones. A value is ready if its put
+ * begins before any remaining put ends, and its take begins before any remaining take ends.
+ */
 function firstInFirstOut(values: readonly ValueLifetime[]): number[] | undefined {
   const by = (rank: (value: ValueLifetime) => number): ValueLifetime[] =>
     [...values].sort((x, y) => rank(x) - rank(y));
-  const [byA, byB, byC, byD] = [by(({ a }) => a), by(({ b }) => b), by(({ c }) => c), by(({ d }) => d)];
-  const gone = new Set<ValueLifetime>();
-  const half = new Set<ValueLifetime>();
+  const byPutFrom = by((value) => value.putFrom);
+  const byPutUntil = by((value) => value.putUntil);
+  const byTakeFrom = by((value) => value.takeFrom);
+  const byTakeUntil = by((value) => value.takeUntil);
+  const cursor = { putFrom: 0, putUntil: 0, takeFrom: 0, takeUntil: 0 };
+
+  const halfReady = new Set<ValueLifetime>();
   const ready: ValueLifetime[] = [];
-  let [a, b, c, d] = [0, 0, 0, 0];
-  const eligible = (value: ValueLifetime): void => {
-    if (half.delete(value)) ready.push(value);
-    else half.add(value);
+  const meetCondition = (value: ValueLifetime): void => {
+    if (halfReady.delete(value)) ready.push(value);
+    else halfReady.add(value);
   };
-  const points: [time: number, operation: number][] = [];
-  let [putTime, takeTime] = [-1, -1];
-  while (gone.size < values.length) {
-    while (b < byB.length && gone.has(byB[b] as ValueLifetime)) b++;
-    while (d < byD.length && gone.has(byD[d] as ValueLifetime)) d++;
-    while (a < byA.length && (byA[a] as ValueLifetime).a <= (byB[b] as ValueLifetime).b)
-      eligible(byA[a++] as ValueLifetime);
-    while (c < byC.length && (byC[c] as ValueLifetime).c <= (byD[d] as ValueLifetime).d)
-      eligible(byC[c++] as ValueLifetime);
+
+  const ordered = new Set<ValueLifetime>();
+  while (ordered.size < values.length) {
+    while (ordered.has(byPutUntil[cursor.putUntil]!)) cursor.putUntil++;
+    while (ordered.has(byTakeUntil[cursor.takeUntil]!)) cursor.takeUntil++;
+    const { putUntil } = byPutUntil[cursor.putUntil]!;
+    const { takeUntil } = byTakeUntil[cursor.takeUntil]!;
+    while (cursor.putFrom < values.length && byPutFrom[cursor.putFrom]!.putFrom <= putUntil)
+      meetCondition(byPutFrom[cursor.putFrom++]!);
+    while (cursor.takeFrom < values.length && byTakeFrom[cursor.takeFrom]!.takeFrom <= takeUntil)
+      meetCondition(byTakeFrom[cursor.takeFrom++]!);
+
     const next = ready.pop();
     if (next === undefined) return undefined;
-    gone.add(next);
-    putTime = Math.max(putTime, next.a);
-    points.push([putTime, next.put]);
-    if (next.take === undefined) continue;
-    takeTime = Math.max(takeTime, next.c, putTime);
-    points.push([takeTime, next.take]);
+    ordered.add(next);
   }
-  return points.sort((x, y) => x[0] - y[0]).map(([, operation]) => operation);
+  return interleave(ordered);
+}
+
+/** Linearizes the puts and the takes of values in this order, each as early as possible. */
+function interleave(values: Iterable<ValueLifetime>): number[] {
+  const points: Point[] = [];
+  let putRank = -1;
+  let takeRank = -1;
+  for (const { put, take, putFrom, takeFrom } of values) {
+    putRank = Math.max(putRank, putFrom);
+    points.push({ rank: putRank, phase: 0, operation: put });
+    if (take === undefined) continue;
+    takeRank = Math.max(takeRank, takeFrom, putRank);
+    points.push({ rank: takeRank, phase: 0, operation: take });
+  }
+  return orderByPoints(points);
 }

@@ -15,11 +15,11 @@ import { RegisterSearch } from "./register-search.ts";
  *
  * That loses no linearization. Among all continuations of a configuration, take one in which the fewest operations take
  * effect before the next completion. Its last operation is the one that completes, or supplies the value that the completing
- * read needs. If it only covers a completing write, that write can take its place. The operation before an answered exchange
- * supplies the value that the exchange waits for. Otherwise the first operation supplies a value that a read waits for,
- * directly or through a chain of unanswered exchanges; any write within the chain would make the earlier operations
+ * read needs. If it only covers a completing write, that write can take its place. The operation before an answered cas
+ * supplies the value that the cas waits for. Otherwise the first operation supplies a value that a read waits for,
+ * directly or through a chain of unanswered cas operations; any write within the chain would make the earlier operations
  * superfluous. So following the sources of the awaited values leads to the first operation. That path passes through the
- * current value only if a due write makes it worthwhile. If nothing is left to try, there is no linearization.
+ * current value only if a pending write makes it worthwhile. If nothing is left to try, there is no linearization.
  */
 export const registerByCompletions: SpecialisedAlgorithm = {
   name: "register by completions",

@@ -3,19 +3,19 @@ export class RegisterConfigurations {
   level: Int32Array = new Int32Array(capacityMin);
   value: Int32Array = new Int32Array(capacityMin);
   /** Bits of open operations that have yet to be linearized, and of open writes that can't be used any more. */
-  due: Int32Array = new Int32Array(capacityMin);
-  spent: Int32Array = new Int32Array(capacityMin);
+  pending: Int32Array = new Int32Array(capacityMin);
+  consumed: Int32Array = new Int32Array(capacityMin);
   /** The unanswered operations used. */
   used: Int32Array = new Int32Array(capacityMin);
   /** Where it came from, and the operation that took effect. */
   parent: Int32Array = new Int32Array(capacityMin);
   move: Int32Array = new Int32Array(capacityMin);
   /** 1 when the write that completes has to be used before it does. */
-  isBound: Uint8Array = new Uint8Array(capacityMin);
+  isCommitted: Uint8Array = new Uint8Array(capacityMin);
   /** The previously visited configuration of the same level; -1 for the first. */
   earlier: Int32Array = new Int32Array(capacityMin);
   /** While it waits: the next configuration in the queue. */
-  behind: Int32Array = new Int32Array(capacityMin);
+  nextInQueue: Int32Array = new Int32Array(capacityMin);
   size: number = 0;
 
   /** The number of a new configuration. The caller must set all its columns. */
@@ -27,16 +27,16 @@ export class RegisterConfigurations {
   #grow(): void {
     this.level = doubled(this.level);
     this.value = doubled(this.value);
-    this.due = doubled(this.due);
-    this.spent = doubled(this.spent);
+    this.pending = doubled(this.pending);
+    this.consumed = doubled(this.consumed);
     this.used = doubled(this.used);
     this.parent = doubled(this.parent);
     this.move = doubled(this.move);
     this.earlier = doubled(this.earlier);
-    this.behind = doubled(this.behind);
-    const isBound = new Uint8Array(2 * this.isBound.length);
-    isBound.set(this.isBound);
-    this.isBound = isBound;
+    this.nextInQueue = doubled(this.nextInQueue);
+    const isBound = new Uint8Array(2 * this.isCommitted.length);
+    isBound.set(this.isCommitted);
+    this.isCommitted = isBound;
   }
 }
 
@@ -60,10 +60,10 @@ export class RegisterAgenda {
   }
 
   push(configuration: number, uses: number): void {
-    const { level, behind } = this.#configurations;
+    const { level, nextInQueue } = this.#configurations;
     const rank = this.#levels - (level[configuration] as number) + levelsPerUse * uses;
     while (rank >= this.#next.length) this.#next = doubled(this.#next, -1);
-    behind[configuration] = this.#next[rank] as number;
+    nextInQueue[configuration] = this.#next[rank] as number;
     this.#next[rank] = configuration;
     if (rank < this.#first) this.#first = rank;
   }
@@ -73,7 +73,7 @@ export class RegisterAgenda {
     for (; this.#first < this.#next.length; this.#first++) {
       const configuration = this.#next[this.#first] as number;
       if (configuration === -1) continue;
-      this.#next[this.#first] = this.#configurations.behind[configuration] as number;
+      this.#next[this.#first] = this.#configurations.nextInQueue[configuration] as number;
       return configuration;
     }
     return -1;

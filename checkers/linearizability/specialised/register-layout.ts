@@ -8,7 +8,7 @@ export const kinds = {
   idle: 0,
   read: 1,
   write: 2,
-  exchange: 3,
+  cas: 3,
 } as const;
 
 /** A register's operations as integers, by operation; values are numbered. */
@@ -16,10 +16,10 @@ export interface RegisterOperations {
   readonly count: number;
   readonly kind: Uint8Array;
   readonly isAnswered: Uint8Array;
-  /** The value that a read and an exchange need; -1 for writes. */
-  readonly needed: Int32Array;
-  /** The value that a write and an exchange leave; -1 for reads. */
-  readonly left: Int32Array;
+  /** The value that a read and a cas need; -1 for writes. */
+  readonly expected: Int32Array;
+  /** The value that a write and a cas leave; -1 for reads. */
+  readonly written: Int32Array;
   readonly values: number;
   readonly initial: number;
 }
@@ -35,8 +35,8 @@ export interface RegisterLayout extends RegisterOperations {
   /** Answered operations open at the end of a level, earliest completion first: `open[openFrom[L]..openFrom[L+1]]`. */
   readonly open: Int32Array;
   readonly openFrom: Int32Array;
-  /** By level: the bits of the exchanges among them. */
-  readonly exchanges: Int32Array;
+  /** By level: the bits of the cas operations among them. */
+  readonly casBits: Int32Array;
 }
 
 /**
@@ -59,29 +59,29 @@ function numberedOperations(
   const count = operations.length;
   const kind = new Uint8Array(count);
   const isAnswered = new Uint8Array(count);
-  const needed = new Int32Array(count).fill(-1);
-  const left = new Int32Array(count).fill(-1);
+  const expected = new Int32Array(count).fill(-1);
+  const written = new Int32Array(count).fill(-1);
   const initialId = ids.idOf(initial);
   for (let at = 0; at < count; at++) {
     const { f, argument, result, return: returned } = operations[at] as TimedOperation;
     if (returned !== Infinity) isAnswered[at] = 1;
     if (f === "write") {
       kind[at] = kinds.write;
-      left[at] = ids.idOf(argument);
+      written[at] = ids.idOf(argument);
     } else if (f === "read") {
       if (returned === Infinity) continue;
       kind[at] = kinds.read;
-      needed[at] = ids.idOf(result as Json);
+      expected[at] = ids.idOf(result as Json);
     } else if (result === false) {
       if (returned !== Infinity) return undefined;
     } else {
-      const [old, exchanged] = argument as readonly Json[];
-      kind[at] = kinds.exchange;
-      needed[at] = ids.idOf(old as Json);
-      left[at] = ids.idOf(exchanged as Json);
+      const [old, replacement] = argument as readonly Json[];
+      kind[at] = kinds.cas;
+      expected[at] = ids.idOf(old as Json);
+      written[at] = ids.idOf(replacement as Json);
     }
   }
-  return { count, kind, isAnswered, needed, left, values: ids.size, initial: initialId };
+  return { count, kind, isAnswered, expected, written, values: ids.size, initial: initialId };
 }
 
 function withLevels(
@@ -92,28 +92,30 @@ function withLevels(
   const returning = new Int32Array(count);
   const called = new Int32Array(count);
   const openFrom = new Int32Array(count + 1);
-  const exchanges = new Int32Array(count + 1);
+  const casBits = new Int32Array(count + 1);
   const bitOf = new Int32Array(count);
   const open: number[] = [];
-  /** Open operations by their return, and the ends of the earliest. */
+  /** The open operations, in the order of their returns. */
   const current: number[] = [];
   let levels = 0;
   let freeBits = ~0;
+
   const returnOf = (at: number): number => (operations[at] as TimedOperation).return;
   const endLevel = (before: number): void => {
     const first = current[0] as number;
     let bits = 0;
     for (const operation of current) {
       open.push(operation);
-      if (kind[operation] === kinds.exchange) bits |= bitOf[operation] as number;
+      if (kind[operation] === kinds.cas) bits |= bitOf[operation] as number;
     }
-    exchanges[levels] = bits;
+    casBits[levels] = bits;
     returning[levels] = first;
     called[levels++] = before;
     openFrom[levels] = open.length;
     freeBits |= bitOf[first] as number;
     current.shift();
   };
+
   for (let at = 0; at < count; at++) {
     const { call, return: returned } = operations[at] as TimedOperation;
     while (current.length > 0 && returnOf(current[0] as number) < call) endLevel(at);
@@ -128,5 +130,5 @@ function withLevels(
     current[place] = at;
   }
   while (current.length > 0) endLevel(count);
-  return { ...numbered, levels, returning, bitOf, called, open: Int32Array.from(open), openFrom, exchanges };
+  return { ...numbered, levels, returning, bitOf, called, open: Int32Array.from(open), openFrom, casBits };
 }

@@ -3,7 +3,7 @@ import { kinds, type RegisterOperations } from "./register-layout.ts";
 /** No uses. */
 export const noUses = -1;
 
-const nowhere: readonly number[] = [];
+const noSources: readonly number[] = [];
 
 /**
  * The unanswered operations that a configuration has used. Among equivalent operations, the first one called is used first.
@@ -12,8 +12,8 @@ const nowhere: readonly number[] = [];
 export class Uses {
   readonly #operations: RegisterOperations;
   /** The unanswered operations, grouped by effect, in call order. */
-  readonly #alike: Map<number, number[]> = new Map();
-  /** By value: the values from which an unanswered exchange leads to it. */
+  readonly #byEffect: Map<number, number[]> = new Map();
+  /** By value: the values from which an unanswered cas leads to it. */
   readonly #sources: Map<number, number[]> = new Map();
   /** By link: the previous link, what was used, and how many equivalent uses there are including this one. */
   readonly #before: number[] = [];
@@ -23,17 +23,17 @@ export class Uses {
 
   constructor(operations: RegisterOperations) {
     this.#operations = operations;
-    const { count, kind, isAnswered, needed, left } = operations;
+    const { count, kind, isAnswered, expected, written } = operations;
     for (let at = 0; at < count; at++) {
       if (isAnswered[at] === 1 || kind[at] === kinds.idle) continue;
       const key = this.#keyOf(at);
-      const alike = this.#alike.get(key);
-      if (alike !== undefined) {
-        alike.push(at);
+      const equivalent = this.#byEffect.get(key);
+      if (equivalent !== undefined) {
+        equivalent.push(at);
         continue;
       }
-      this.#alike.set(key, [at]);
-      if (kind[at] === kinds.exchange) this.#addSource(needed[at] as number, left[at] as number);
+      this.#byEffect.set(key, [at]);
+      if (kind[at] === kinds.cas) this.#addSource(expected[at] as number, written[at] as number);
     }
   }
 
@@ -43,9 +43,9 @@ export class Uses {
     else sources.push(from);
   }
 
-  /** The values from which some unanswered exchange, called or not yet, leads to a value. */
+  /** The values from which some unanswered cas, called or not yet, leads to a value. */
   sources(to: number): readonly number[] {
-    return this.#sources.size === 0 ? nowhere : (this.#sources.get(to) ?? nowhere);
+    return this.#sources.size === 0 ? noSources : (this.#sources.get(to) ?? noSources);
   }
 
   /** An unused write of a value among the first `called` operations; -1 if there is none. */
@@ -53,8 +53,8 @@ export class Uses {
     return this.#unused(uses, called, this.#key(-1, value));
   }
 
-  /** The same for exchanges from one value to another. */
-  findExchange(uses: number, called: number, from: number, to: number): number {
+  /** Like `findWrite`, for a cas from one value to another. */
+  findCas(uses: number, called: number, from: number, to: number): number {
     return this.#sources.size === 0 ? -1 : this.#unused(uses, called, this.#key(from, to));
   }
 
@@ -73,16 +73,16 @@ export class Uses {
   }
 
   /** True if the uses `few` are a prefix of `many`, and so are known to be among them. */
-  isPart(few: number, many: number): boolean {
+  isPrefix(few: number, many: number): boolean {
     let at = many;
     while (at > few) at = this.#before[at] as number;
     return at === few;
   }
 
   #unused(uses: number, called: number, key: number): number {
-    const alike = this.#alike.get(key);
-    if (alike === undefined) return -1;
-    const operation = alike[this.#count(uses, key)];
+    const equivalent = this.#byEffect.get(key);
+    if (equivalent === undefined) return -1;
+    const operation = equivalent[this.#count(uses, key)];
     return operation !== undefined && operation < called ? operation : -1;
   }
 
@@ -93,9 +93,9 @@ export class Uses {
   }
 
   #keyOf(operation: number): number {
-    const { kind, needed, left } = this.#operations;
-    const from = kind[operation] === kinds.exchange ? (needed[operation] as number) : -1;
-    return this.#key(from, left[operation] as number);
+    const { kind, expected, written } = this.#operations;
+    const from = kind[operation] === kinds.cas ? (expected[operation] as number) : -1;
+    return this.#key(from, written[operation] as number);
   }
 
   #key(from: number, to: number): number {

@@ -37,16 +37,16 @@ function decideRegister(
   operations: readonly TimedOperation[],
   initial: Json,
 ): SpecialisedDecision | undefined {
-  const stages = stagesOf(operations, initial);
+  const stages = buildStages(operations, initial);
   if (stages === undefined) return undefined;
   if ("involved" in stages) return { verdict: "violated", involved: stages.involved };
   const clusters: Cluster[] = [];
   for (const stage of stages.roots) {
-    const cluster = clusterOf(stage, stages.byValue, operations);
+    const cluster = buildCluster(stage, stages.byValue, operations);
     if ("involved" in cluster) return { verdict: "violated", involved: cluster.involved };
     if (cluster.order.length > 0) clusters.push(cluster);
   }
-  return ordered(clusters, operations, stages.byValue);
+  return orderClusters(clusters, operations, stages.byValue);
 }
 
 interface Contradiction {
@@ -58,17 +58,21 @@ interface Stages {
   readonly roots: readonly Stage[];
 }
 
-const oldOf = (operation: TimedOperation): string =>
+const expectedValue = (operation: TimedOperation): string =>
   textOf((operation.argument as readonly Json[])[0] as Json);
-const newOf = (operation: TimedOperation): string =>
+const writtenValue = (operation: TimedOperation): string =>
   textOf(operation.f === "write" ? operation.argument : ((operation.argument as readonly Json[])[1] as Json));
 const textOf = (value: Json): string => JSON.stringify(value);
 
-function stagesOf(operations: readonly TimedOperation[], initial: Json): Stages | Contradiction | undefined {
+function buildStages(
+  operations: readonly TimedOperation[],
+  initial: Json,
+): Stages | Contradiction | undefined {
   const writers = writersOf(operations, initial);
   if (writers === undefined) return undefined;
   const seen = seenValues(operations, writers, textOf(initial));
   if ("involved" in seen) return seen;
+
   const byValue = new Map<string, Stage>([
     [textOf(initial), { value: textOf(initial), writer: undefined, reads: [], next: undefined }],
   ]);
@@ -76,6 +80,7 @@ function stagesOf(operations: readonly TimedOperation[], initial: Json): Stages 
     const happened = operations[writer]?.return !== Infinity || seen.seen.has(value);
     if (happened) byValue.set(value, { value, writer, reads: [], next: undefined });
   }
+
   const roots: Stage[] = [];
   for (const stage of byValue.values()) {
     const writer = stage.writer === undefined ? undefined : operations[stage.writer];
@@ -83,7 +88,7 @@ function stagesOf(operations: readonly TimedOperation[], initial: Json): Stages 
       roots.push(stage);
       continue;
     }
-    const before = byValue.get(oldOf(writer)) as Stage;
+    const before = byValue.get(expectedValue(writer)) as Stage;
     if (before.next !== undefined) {
       const involved = [before.next, stage.writer as number];
       const evidence = involved.flatMap((at) => witnesses(at, operations, byValue));
@@ -91,23 +96,34 @@ function stagesOf(operations: readonly TimedOperation[], initial: Json): Stages 
     }
     before.next = stage.writer;
   }
+
   operations.forEach((operation, at) => {
     if (operation.f === "read" && operation.return !== Infinity)
       byValue.get(textOf(operation.result as Json))?.reads.push(at);
   });
+
+  const stages = { byValue, roots };
+  return findCycle(stages, operations) ?? stages;
+}
+
+/** A stage that no write leads to lies on a cycle of cas operations. */
+function findCycle(
+  { byValue, roots }: Stages,
+  operations: readonly TimedOperation[],
+): Contradiction | undefined {
   const reached = new Set<Stage>();
   for (const root of roots) {
     for (
       let stage: Stage | undefined = root;
       stage !== undefined;
-      stage = following(stage, byValue, operations)
+      stage = nextStage(stage, byValue, operations)
     )
       reached.add(stage);
   }
   const loop = [...byValue.values()].filter((stage) => !reached.has(stage));
   if (loop.length > 0)
     return { involved: loop.flatMap(({ writer }) => (writer === undefined ? [] : [writer])) };
-  return { byValue, roots };
+  return undefined;
 }
 
 /** The writer of each value; undefined if the algorithm does not apply. */
@@ -116,9 +132,12 @@ function writersOf(operations: readonly TimedOperation[], initial: Json): Map<st
   for (let at = 0; at < operations.length; at++) {
     const operation = operations[at] as TimedOperation;
     if (operation.f === "read") continue;
-    if (operation.f === "cas" && (operation.result === false || oldOf(operation) === newOf(operation)))
+    if (
+      operation.f === "cas" &&
+      (operation.result === false || expectedValue(operation) === writtenValue(operation))
+    )
       return undefined;
-    const value = newOf(operation);
+    const value = writtenValue(operation);
     if (writers.has(value) || value === textOf(initial)) return undefined;
     writers.set(value, at);
   }
@@ -138,7 +157,7 @@ function seenValues(
   });
   for (let at = pending.pop(); at !== undefined; at = pending.pop()) {
     const operation = operations[at] as TimedOperation;
-    const value = operation.f === "read" ? textOf(operation.result as Json) : oldOf(operation);
+    const value = operation.f === "read" ? textOf(operation.result as Json) : expectedValue(operation);
     const writer = writers.get(value);
     if (writer === undefined && value !== initial) return { involved: [at] };
     if (seen.has(value)) continue;
@@ -157,7 +176,7 @@ function witnesses(
 ): number[] {
   const operation = operations[at] as TimedOperation;
   if (operation.return !== Infinity) return [];
-  const value = newOf(operation);
+  const value = writtenValue(operation);
   const read = operations.findIndex(
     (other) => other.f === "read" && other.return !== Infinity && textOf(other.result as Json) === value,
   );
@@ -166,21 +185,23 @@ function witnesses(
     .map(({ writer }) => writer)
     .find((writer) => {
       const other = writer === undefined ? undefined : operations[writer];
-      return other?.f === "cas" && oldOf(other) === value;
+      return other?.f === "cas" && expectedValue(other) === value;
     });
   return next === undefined ? [] : [next, ...witnesses(next, operations, byValue)];
 }
 
-function following(
+function nextStage(
   stage: Stage,
   byValue: ReadonlyMap<string, Stage>,
   operations: readonly TimedOperation[],
 ): Stage | undefined {
-  return stage.next === undefined ? undefined : byValue.get(newOf(operations[stage.next] as TimedOperation));
+  return stage.next === undefined
+    ? undefined
+    : byValue.get(writtenValue(operations[stage.next] as TimedOperation));
 }
 
 /** A cluster in its own order, if real time allows it. */
-function clusterOf(
+function buildCluster(
   root: Stage,
   byValue: ReadonlyMap<string, Stage>,
   operations: readonly TimedOperation[],
@@ -200,7 +221,7 @@ function clusterOf(
         if (returnOf(at) < returnOf(firstReturning)) firstReturning = at;
       }
     }
-    stage = following(stage, byValue, operations);
+    stage = nextStage(stage, byValue, operations);
   }
   const isInitial = root.writer === undefined;
   return {
@@ -212,7 +233,11 @@ function clusterOf(
   };
 }
 
-function ordered(
+/**
+ * A cluster is *forward* if one of its operations returns before another is called. The register then
+ * holds its values throughout that interval, and no other cluster fits inside.
+ */
+function orderClusters(
   clusters: readonly Cluster[],
   operations: readonly TimedOperation[],
   byValue: ReadonlyMap<string, Stage>,

@@ -79,7 +79,7 @@ export class Remaining {
 
   /** A key that is equal only for the same operations. */
   get key(): string {
-    return `${String(this.#next)}:${this.#doneAfter.join()}`;
+    return `${this.#next}:${this.#doneAfter.join()}`;
   }
 
   valueOf(item: number): string {
@@ -101,18 +101,18 @@ export class Remaining {
       const call = this.#callOf(item);
       if (call > this.deadline) break;
       if (this.#isDone[item] === 1) continue;
-      const own = this.#values[item] as string;
-      const last = lastOf.get(own);
+      const itemValue = this.#values[item] as string;
+      const last = lastOf.get(itemValue);
       if (last !== undefined && this.#returnOf(found[last] as number) <= this.#returnOf(item)) continue;
       if (last !== undefined && call <= time) found[last] = item;
-      else lastOf.set(own, found.push(item) - 1);
+      else lastOf.set(itemValue, found.push(item) - 1);
     }
     return found;
   }
 
   take(item: number): void {
     this.#isDone[item] = 1;
-    this.#proceed(item);
+    this.#advanceSequence(item);
     const place = this.#placeByReturn[item] as number;
     if (place !== this.#next) {
       let at = this.#doneAfter.length;
@@ -127,7 +127,7 @@ export class Remaining {
   }
 
   /** Puts back the operation that was taken last. */
-  giveBack(item: number): void {
+  restore(item: number): void {
     this.#isDone[item] = 0;
     if (this.#place[item] === -1) {
       this.#heads.delete(this.#following[item] as number);
@@ -147,7 +147,7 @@ export class Remaining {
   }
 
   /** If the item is in a sequence, its successor becomes the next one. */
-  #proceed(item: number): void {
+  #advanceSequence(item: number): void {
     if (!this.#heads.delete(item)) return;
     const following = this.#following[item] as number;
     if (following !== -1) this.#heads.add(following);

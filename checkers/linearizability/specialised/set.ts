@@ -1,6 +1,7 @@
 import type { Json } from "../../../model/index.ts";
 import type { TimedOperation } from "../operations.ts";
 import type { SpecialisedDecision, SpecialisedAlgorithm } from "./algorithm.ts";
+import { orderByPoints, type Point } from "./points.ts";
 
 /** If elements times whole reads exceeds this, the elements are not checked one by one. */
 const lookupsMax = 10_000_000;
@@ -34,17 +35,18 @@ function refuteElements(
   const shown = operations.map(({ f, result }) =>
     f === "read" && Array.isArray(result) ? new Set(result.map((value) => JSON.stringify(value))) : undefined,
   );
-  const own = new Map<string, number[]>([...elements].map((element) => [element, []]));
+  const byElement = new Map<string, number[]>([...elements].map((element) => [element, []]));
   const reads: number[] = [];
   operations.forEach(({ f, argument }, at) =>
-    (f === "read" ? reads : (own.get(JSON.stringify(argument)) as number[])).push(at),
+    (f === "read" ? reads : (byElement.get(JSON.stringify(argument)) as number[])).push(at),
   );
-  const fromNowhere = shown.findIndex((keys) => [...(keys ?? [])].some((key) => !elements.has(key)));
-  if (fromNowhere !== -1 && isAnswered(operations, fromNowhere))
-    return { verdict: "violated", involved: [fromNowhere] };
-  for (const [element, about] of own) {
-    const indexes = [...about, ...reads].sort((a, b) => a - b);
-    const argument = (operations[about[0] as number] as TimedOperation).argument;
+  const phantomRead = shown.findIndex((keys) => [...(keys ?? [])].some((key) => !elements.has(key)));
+  if (phantomRead !== -1 && isAnswered(operations, phantomRead))
+    return { verdict: "violated", involved: [phantomRead] };
+
+  for (const [element, elementOperations] of byElement) {
+    const indexes = [...elementOperations, ...reads].sort((a, b) => a - b);
+    const argument = (operations[elementOperations[0] as number] as TimedOperation).argument;
     const decision = decideElement(
       indexes.map((at): TimedOperation => {
         const operation = operations[at] as TimedOperation;
@@ -62,7 +64,11 @@ function refuteElements(
   return undefined;
 }
 
-interface Parts {
+/** The order of the operations on an element that take effect at the same rank. */
+const phases = { missedBefore: 0, add: 1, found: 2, remove: 3, missedAfter: 4 };
+
+/** The indexes of the operations on one element. Lookups have either `found` or `missed` it. */
+interface ElementOperations {
   readonly add: number | undefined;
   readonly remove: number | undefined;
   readonly found: readonly number[];
@@ -70,66 +76,76 @@ interface Parts {
 }
 
 function decideElement(operations: readonly TimedOperation[]): SpecialisedDecision | undefined {
-  const parts = partsOf(operations);
+  const parts = classifyOperations(operations);
   if (parts === undefined) return undefined;
   const { add, remove, found, missed } = parts;
   if (add === undefined) {
     const impossible =
       found[0] ?? (remove !== undefined && isAnswered(operations, remove) ? remove : undefined);
     if (impossible !== undefined) return { verdict: "violated", involved: [impossible] };
-    return { verdict: "holds", order: byPoint(missed.map((at) => [callOf(operations, at), 0, at])) };
+    return {
+      verdict: "holds",
+      order: missed.toSorted((a, b) => callOf(operations, a) - callOf(operations, b)),
+    };
   }
+
   const earliest = (a: number, b: number): number =>
     returnOf(operations, b) < returnOf(operations, a) ? b : a;
   const latest = (a: number, b: number): number => (callOf(operations, b) > callOf(operations, a) ? b : a);
-  const needsAdd = found.reduce(earliest, add);
-  if (returnOf(operations, needsAdd) < callOf(operations, add))
-    return { verdict: "violated", involved: [add, needsAdd] };
-  let added = returnOf(operations, needsAdd);
-  if (remove === undefined) return withoutRemove(operations, parts, add, needsAdd, added);
-  const needsRemove = found.reduce(latest, remove);
-  let removed = callOf(operations, needsRemove);
+  // The element is present at the latest when this operation returns.
+  const firstWitness = found.reduce(earliest, add);
+  if (returnOf(operations, firstWitness) < callOf(operations, add))
+    return { verdict: "violated", involved: [add, firstWitness] };
+  let added = returnOf(operations, firstWitness);
+  if (remove === undefined) return decideWithoutRemove(operations, parts, add, firstWitness, added);
+
+  // The element is present at least until this operation is called.
+  const lastWitness = found.reduce(latest, remove);
+  let removed = callOf(operations, lastWitness);
   if (returnOf(operations, remove) < removed)
-    return { verdict: "violated", involved: [add, remove, needsRemove] };
+    return { verdict: "violated", involved: [add, remove, lastWitness] };
   if (returnOf(operations, remove) < callOf(operations, add))
     return { verdict: "violated", involved: [add, remove] };
   if (added > removed) added = removed = Math.max(removed, callOf(operations, add));
-  const caught = missed.find((at) => callOf(operations, at) > added && returnOf(operations, at) < removed);
-  if (caught !== undefined)
-    return { verdict: "violated", involved: [add, remove, needsAdd, needsRemove, caught] };
-  return arranged(operations, parts, added, removed);
+  const wrongMiss = missed.find((at) => callOf(operations, at) > added && returnOf(operations, at) < removed);
+  if (wrongMiss !== undefined)
+    return { verdict: "violated", involved: [add, remove, firstWitness, lastWitness, wrongMiss] };
+  return linearize(operations, parts, added, removed);
 }
 
-function withoutRemove(
+function decideWithoutRemove(
   operations: readonly TimedOperation[],
-  parts: Parts,
+  parts: ElementOperations,
   add: number,
-  needsAdd: number,
+  firstWitness: number,
   added: number,
 ): SpecialisedDecision {
-  const caught = parts.missed.find((at) => callOf(operations, at) > added);
-  if (caught !== undefined) return { verdict: "violated", involved: [add, needsAdd, caught] };
-  return arranged(operations, parts, added, Infinity);
+  const wrongMiss = parts.missed.find((at) => callOf(operations, at) > added);
+  if (wrongMiss !== undefined) return { verdict: "violated", involved: [add, firstWitness, wrongMiss] };
+  return linearize(operations, parts, added, Infinity);
 }
 
-function arranged(
+function linearize(
   operations: readonly TimedOperation[],
-  parts: Parts,
+  parts: ElementOperations,
   added: number,
   removed: number,
 ): SpecialisedDecision {
-  const points: [number, number, number][] = [[added, 1, parts.add as number]];
-  if (parts.remove !== undefined) points.push([removed, 3, parts.remove]);
-  for (const at of parts.found) points.push([Math.max(callOf(operations, at), added), 2, at]);
-  for (const at of parts.missed) {
-    const call = callOf(operations, at);
-    points.push(call <= added ? [call, 0, at] : [Math.max(call, removed), 4, at]);
+  const points: Point[] = [{ rank: added, phase: phases.add, operation: parts.add! }];
+  if (parts.remove !== undefined)
+    points.push({ rank: removed, phase: phases.remove, operation: parts.remove });
+  for (const operation of parts.found)
+    points.push({ rank: Math.max(callOf(operations, operation), added), phase: phases.found, operation });
+  for (const operation of parts.missed) {
+    const call = callOf(operations, operation);
+    if (call <= added) points.push({ rank: call, phase: phases.missedBefore, operation });
+    else points.push({ rank: Math.max(call, removed), phase: phases.missedAfter, operation });
   }
-  return { verdict: "holds", order: byPoint(points) };
+  return { verdict: "holds", order: orderByPoints(points) };
 }
 
 /** Undefined if the element may have been added or removed twice, or a response leaves open whether it was. */
-function partsOf(operations: readonly TimedOperation[]): Parts | undefined {
+function classifyOperations(operations: readonly TimedOperation[]): ElementOperations | undefined {
   let add: number | undefined;
   let remove: number | undefined;
   const found: number[] = [];
@@ -160,7 +176,3 @@ const returnOf = (operations: readonly TimedOperation[], at: number): number =>
   (operations[at] as TimedOperation).return;
 const isAnswered = (operations: readonly TimedOperation[], at: number): boolean =>
   returnOf(operations, at) !== Infinity;
-
-function byPoint(points: readonly (readonly [point: number, rank: number, operation: number])[]): number[] {
-  return [...points].sort((a, b) => a[0] - b[0] || a[1] - b[1]).map(([, , operation]) => operation);
-}

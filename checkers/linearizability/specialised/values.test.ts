@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { HistoryBuilder } from "../../../model/index.ts";
 import { operationsOf } from "../operations.ts";
-import { type Contents, contentsOf } from "./values.ts";
+import { type Contents, groupByValue } from "./values.ts";
 
 /** "put:1" and "take:1" come one after the other. "take:1?" knows its response, but is still open; "take" has no response. */
 function contentsIn(words: string): Contents {
@@ -16,15 +16,33 @@ function contentsIn(words: string): Contents {
   const operations = operationsOf(history.events).map((each, at) =>
     calls[at]!.endsWith("?") ? { ...each, return: Infinity } : each,
   );
-  return contentsOf(operations, "put", "take");
+  return groupByValue(operations, "put", "take");
 }
 
 const nothing = { values: [], empties: [], openTakes: [] };
 
 test.each<readonly [string, Contents]>([
-  ["put:1 take:1", { ...nothing, values: [{ value: 1, put: 0, take: 1, a: 0, b: 1, c: 2, d: 3 }] }],
-  ["put:1? take:1", { ...nothing, values: [{ value: 1, put: 0, take: 1, a: 0, b: 3, c: 2, d: 3 }] }],
-  ["take:1? put:1", { ...nothing, values: [{ value: 1, put: 1, take: 0, a: 2, b: 3, c: 2, d: Infinity }] }],
+  [
+    "put:1 take:1",
+    {
+      ...nothing,
+      values: [{ value: 1, put: 0, take: 1, putFrom: 0, putUntil: 1, takeFrom: 2, takeUntil: 3 }],
+    },
+  ],
+  [
+    "put:1? take:1",
+    {
+      ...nothing,
+      values: [{ value: 1, put: 0, take: 1, putFrom: 0, putUntil: 3, takeFrom: 2, takeUntil: 3 }],
+    },
+  ],
+  [
+    "take:1? put:1",
+    {
+      ...nothing,
+      values: [{ value: 1, put: 1, take: 0, putFrom: 2, putUntil: 3, takeFrom: 2, takeUntil: Infinity }],
+    },
+  ],
   ["put:1? take:1? take:2?", nothing],
   ["take:null take:null? take", { values: [], empties: [0], openTakes: [2] }],
   ["take:1", { involved: [0] }],

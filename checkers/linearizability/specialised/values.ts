@@ -1,18 +1,21 @@
 import type { Json } from "../../../model/index.ts";
 import type { TimedOperation } from "../operations.ts";
 
-/** What happened to one value of a container: put in during [a, b], taken out during [c, d], by these operations. */
+/**
+ * The operations that put one value into a container and took it out, and the ranks between which they
+ * did.
+ */
 export interface ValueLifetime {
   readonly value: Json;
   readonly put: number;
   /** Undefined if it was never taken. */
   readonly take: number | undefined;
-  readonly a: number;
+  readonly putFrom: number;
   /** Not after the take's return, because the put came first. */
-  readonly b: number;
+  readonly putUntil: number;
   /** Not before the put's call. Infinity if it was never taken. */
-  readonly c: number;
-  readonly d: number;
+  readonly takeFrom: number;
+  readonly takeUntil: number;
 }
 
 export interface Container {
@@ -31,7 +34,7 @@ export type Contents = Container | { readonly involved: readonly number[] } | un
  * taken. In a part of a longer history, an unanswered take may know its response. If that value was put in, the take removed
  * it at an arbitrary later time, which is the same as never.
  */
-export function contentsOf(
+export function groupByValue(
   operations: readonly TimedOperation[],
   putName: string,
   takeName: string,
@@ -42,8 +45,7 @@ export function contentsOf(
   const openTakes: number[] = [];
   for (let at = 0; at < operations.length; at++) {
     const { f, argument, result, return: end } = operations[at] as TimedOperation;
-    const by = f === putName ? puts : f === takeName ? takes : undefined;
-    if (by === undefined) return undefined;
+    if (f !== putName && f !== takeName) return undefined;
     if (f === takeName && result === undefined) {
       openTakes.push(at);
       continue;
@@ -52,21 +54,38 @@ export function contentsOf(
       if (end !== Infinity) empties.push(at);
       continue;
     }
+
+    const byValue = f === putName ? puts : takes;
     const key = JSON.stringify(f === putName ? argument : result);
     if (key === "null") return undefined;
-    const other = by.get(key);
+    const other = byValue.get(key);
     if (other !== undefined) {
       if (f === putName) return undefined;
       // Taken twice: an unanswered take need not have happened.
       if (end === Infinity || operations[other]?.return === Infinity) return undefined;
       const put = puts.get(key);
       // A second put may come later in the history: then the values are not distinct.
-      if (operations.filter((each) => each.f === putName && JSON.stringify(each.argument) === key).length > 1)
+      if (
+        operations.filter(
+          (operation) => operation.f === putName && JSON.stringify(operation.argument) === key,
+        ).length > 1
+      )
         return undefined;
       return { involved: put === undefined ? [other, at] : [put, other, at] };
     }
-    by.set(key, at);
+    byValue.set(key, at);
   }
+
+  const values = pairPutsWithTakes(operations, puts, takes);
+  return "involved" in values ? values : { values, empties, openTakes };
+}
+
+/** Finds a contradiction instead if a value was taken before it was put. The maps have indexes by value. */
+function pairPutsWithTakes(
+  operations: readonly TimedOperation[],
+  puts: ReadonlyMap<string, number>,
+  takes: ReadonlyMap<string, number>,
+): readonly ValueLifetime[] | { readonly involved: readonly number[] } {
   for (const [key, take] of takes) {
     if (puts.has(key)) continue;
     if (operations[take]?.return !== Infinity) return { involved: [take] };
@@ -78,19 +97,19 @@ export function contentsOf(
     const taking = take === undefined ? undefined : (operations[take] as TimedOperation);
     const isTaken = taking !== undefined && taking.return !== Infinity;
     if (putting.return === Infinity && !isTaken) continue;
-    const d = taking?.return ?? Infinity;
-    if (d < putting.call) return { involved: [put, take as number] };
+    const takeUntil = taking?.return ?? Infinity;
+    if (takeUntil < putting.call) return { involved: [put, take as number] };
     values.push({
       value: putting.argument,
       put,
       take,
-      a: putting.call,
-      b: Math.min(putting.return, d),
-      c: taking === undefined ? Infinity : Math.max(taking.call, putting.call),
-      d,
+      putFrom: putting.call,
+      putUntil: Math.min(putting.return, takeUntil),
+      takeFrom: taking === undefined ? Infinity : Math.max(taking.call, putting.call),
+      takeUntil,
     });
   }
-  return { values, empties, openTakes };
+  return values;
 }
 
 /** The operations of values. */

@@ -13,45 +13,48 @@ import type { LostWrite } from "./lost-writes.ts";
 const evidenceMax = 1000;
 
 /** Every acknowledged write is visible in all later responses. */
-export function acknowledgedWrites(history: ZookeeperHistory, lost: readonly LostWrite[]): Verdict {
+export function checkAcknowledgedWrites(history: ZookeeperHistory, lost: readonly LostWrite[]): Verdict {
   const writes = history.positioned.filter(({ outcome }) => outcome === "ok").length;
-  const named = {
+  const common = {
     name: "acknowledged-writes",
     meaning: "A write that was acknowledged, or that somebody has read, is never lost.",
-    findings: lost.map((each) => toFinding(observationOf(each, history))),
+    findings: lost.map((loss) => toFinding(reportLoss(loss, history))),
     coverage: { examined: writes, skipped: 0 },
   };
 
-  const everywhere = lost.filter((each) => isEverywhere(each, history));
+  const everywhere = lost.filter((loss) => isLostEverywhere(loss, history));
   const counts = { checked: writes, violations: lost.length, "lost everywhere": everywhere.length };
   if (writes === 0 && lost.length === 0)
-    return { ...named, verdict: "holds", vacuous: true, detail: "no write was acknowledged", counts };
+    return { ...common, verdict: "holds", vacuous: true, detail: "no write was acknowledged", counts };
   const [first] = everywhere.length > 0 ? everywhere : lost;
   if (first === undefined) {
     const detail = `no response lacks an acknowledged write: ${plural(writes, "write")}`;
-    return { ...named, verdict: "holds", detail, counts };
+    return { ...common, verdict: "holds", detail, counts };
   }
-  const others = (everywhere.length > 0 ? everywhere : lost).slice(1).map((each) => lossOf(each, history));
-  const detail = describeLosses(lossOf(first, history), others, lost.length - others.length - 1);
-  const evidence: Json = lost.slice(0, evidenceMax).map((each) => ({
-    write: describeWrite(each.write),
-    zxid: each.write.exact ? hexZxid(each.write.zxid) : null,
-    events: [each.write.step.invokedAt, each.write.knownAt],
-    missingFrom: each.first.completedAt,
-    missingOn: [...each.missing.keys()],
-    shownBy: each.showing,
+
+  const others = (everywhere.length > 0 ? everywhere : lost)
+    .slice(1)
+    .map((loss) => lossDetails(loss, history));
+  const detail = describeLosses(lossDetails(first, history), others, lost.length - others.length - 1);
+  const evidence: Json = lost.slice(0, evidenceMax).map((loss) => ({
+    write: describeWrite(loss.write),
+    zxid: loss.write.exact ? hexZxid(loss.write.zxid) : null,
+    events: [loss.write.step.invokedAt, loss.write.knownAt],
+    missingFrom: loss.first.completedAt,
+    missingOn: [...loss.missing.keys()],
+    shownBy: loss.showing,
   }));
   return {
-    ...named,
+    ...common,
     verdict: "violated",
     detail,
     counts,
-    violation: { ...toViolation(observationOf(first, history)), summary: detail },
+    violation: { ...toViolation(reportLoss(first, history)), summary: detail },
     evidence,
   };
 }
 
-function lossOf(lost: LostWrite, history: ZookeeperHistory): WriteLoss {
+function lossDetails(lost: LostWrite, history: ZookeeperHistory): WriteLoss {
   const { write, first, missing, isReplaced } = lost;
   const servers = missing.size === 0 ? [first.server] : [...missing.keys()];
   return {
@@ -60,8 +63,8 @@ function lossOf(lost: LostWrite, history: ZookeeperHistory): WriteLoss {
     isAcknowledged: write.step.isAnswered,
     sentNs: history.events.timeAt(write.step.invokedAt),
     knownNs: history.events.timeAt(write.knownAt),
-    missingNs: history.events.timeAt(sinceOf(lost).completedAt),
-    missingOn: isEverywhere(lost, history) ? "all" : servers.filter((server) => server !== ""),
+    missingNs: history.events.timeAt(missingSince(lost).completedAt),
+    missingOn: isLostEverywhere(lost, history) ? "all" : servers.filter((server) => server !== ""),
     isHealed: missing.size === 0 && !isReplaced,
   };
 }
@@ -70,26 +73,26 @@ function lossOf(lost: LostWrite, history: ZookeeperHistory): WriteLoss {
  * True if a later write has taken the lost write's version, or if none of the servers that were asked shows it any
  * more. There must be more than one such server if the ensemble has more.
  */
-function isEverywhere({ missing, showing, isReplaced }: LostWrite, history: ZookeeperHistory): boolean {
+function isLostEverywhere({ missing, showing, isReplaced }: LostWrite, history: ZookeeperHistory): boolean {
   if (isReplaced) return true;
   if (showing.length > 0 || missing.size === 0) return false;
   return missing.size > 1 || history.steps.every(({ server }) => server === "" || missing.has(server));
 }
 
 /** The first response from which the write is missing everywhere. */
-function sinceOf({ first, missing }: LostWrite): Step {
+function missingSince({ first, missing }: LostWrite): Step {
   const [since] = [...missing.values()].toSorted((a, b) => a.completedAt - b.completedAt);
   return since ?? first;
 }
 
-/** Its events are the write, the response that acknowledges it, and the first response of each server that lacks it. */
-function observationOf(lost: LostWrite, history: ZookeeperHistory): BrokenGuarantee {
+/** The evidence is the write, the response that acknowledges it, and the first response of each server that lacks it. */
+function reportLoss(lost: LostWrite, history: ZookeeperHistory): BrokenGuarantee {
   const { write, first, missing, lacking } = lost;
-  const isGone = isEverywhere(lost, history);
+  const isGone = isLostEverywhere(lost, history);
   const known = new EventReference(history.events, write.knownAt);
   const responses = [first, ...missing.values()].flatMap((step) => [step.invocation, step.reply]);
   const common = {
-    details: lossOf(lost, history),
+    details: lossDetails(lost, history),
     at: first.reply,
     with: [write.step.invocation, write.step.completion, known, ...responses],
     path: write.path,

@@ -2,13 +2,13 @@ import type { Zxid } from "../../../model/zxid.ts";
 import { firstAtLeast } from "../../ascending.ts";
 import { blameAll, unknownBlame } from "../../blame.ts";
 import { GuaranteeCheck } from "../../guarantee-check.ts";
-import type { See } from "../history/show-steps.ts";
+import type { StepVisitor } from "../history/show-steps.ts";
 import { isUnknownSession, type Step } from "../history/steps.ts";
 import type { UnansweredWrite } from "../replay/unanswered-writes.ts";
 import { referTo } from "./describe.ts";
 
 /** An unanswered write that took effect, with its zxid. */
-export interface Happened {
+export interface AppliedWrite {
   readonly candidate: UnansweredWrite;
   readonly zxid: Zxid;
 }
@@ -25,15 +25,15 @@ export class ClientOrderCheck {
   readonly #last = new Map<string, Step>();
   /** The acknowledged writes of sessions in which an unanswered write took effect. */
   readonly #bySession: ReadonlyMap<string, Step[]>;
-  readonly #happened: readonly Happened[];
+  readonly #happened: readonly AppliedWrite[];
 
-  constructor(happened: readonly Happened[]) {
+  constructor(happened: readonly AppliedWrite[]) {
     this.#happened = happened;
     this.#bySession = new Map(happened.map(({ candidate }) => [candidate.step.session, []]));
   }
 
   /** Receives the steps of `positioned`, in the order of their invocations. */
-  readonly see: See = (step) => {
+  readonly visit: StepVisitor = (step) => {
     if (isUnknownSession(step.session)) return;
     this.#bySession.get(step.session)?.push(step);
     const before = this.#last.get(step.session);
@@ -52,13 +52,14 @@ export class ClientOrderCheck {
 
   /** Call it after all steps have been seen. */
   checkUnanswered(): void {
-    const byOwner = new Map<string, OwnWrites>();
+    const byOwner = new Map<string, SessionWrites>();
     for (const { candidate, zxid } of this.#happened) {
       const { session, invokedAt } = candidate.step;
       this.guarantee.checked();
-      let own = byOwner.get(session);
-      if (own === undefined) byOwner.set(session, (own = new OwnWrites(this.#bySession.get(session) ?? [])));
-      const early = own.overtaken(invokedAt, zxid);
+      let writes = byOwner.get(session);
+      if (writes === undefined)
+        byOwner.set(session, (writes = new SessionWrites(this.#bySession.get(session) ?? [])));
+      const early = writes.findOvertaking(invokedAt, zxid);
       if (early === undefined) continue;
       this.guarantee.broken({
         kind: "late-write",
@@ -79,7 +80,7 @@ export class ClientOrderCheck {
 }
 
 /** The acknowledged writes of one session, in the order in which it sent them. */
-class OwnWrites {
+class SessionWrites {
   readonly #writes: readonly Step[];
   readonly #invoked: readonly number[];
   /** For each write: the least zxid among it and all later ones. */
@@ -94,7 +95,7 @@ class OwnWrites {
   }
 
   /** The first write that was sent after an event but took effect at or before a zxid. */
-  overtaken(index: number, zxid: Zxid): Step | undefined {
+  findOvertaking(index: number, zxid: Zxid): Step | undefined {
     const next = firstAtLeast(this.#invoked, index);
     if ((this.#least[next] as number) > zxid) return undefined;
     return this.#writes.find((step, i) => i >= next && step.zxid <= zxid);

@@ -30,7 +30,7 @@ export function checkFinalReads(history: ZookeeperHistory): Verdict {
     if (first === undefined) continue;
     for (const other of others) {
       guarantee.checked();
-      const difference = differenceOf(first, other);
+      const difference = compareReads(first, other);
       if (difference === undefined) continue;
       guarantee.broken({
         kind: "replicas-diverge",
@@ -49,17 +49,19 @@ export function checkFinalReads(history: ZookeeperHistory): Verdict {
 const fields = ["czxid", "mzxid", "version", "aversion", "ctime", "mtime"] as const;
 
 /** How the second response differs from the first; undefined if they agree. */
-function differenceOf(first: Step, other: Step): Divergence | undefined {
+function compareReads(first: Step, other: Step): Divergence | undefined {
   if (first.error !== other.error) return { errors: [first.error ?? null, other.error ?? null] };
   const children = listDifference(first.children ?? [], other.children ?? []);
   if (children !== undefined) return children;
-  const [one, two] = [first.dataRead ?? null, other.dataRead ?? null];
-  if (one !== two) return { data: [one, two] };
+  const firstData = first.dataRead ?? null;
+  const otherData = other.dataRead ?? null;
+  if (firstData !== otherData) return { data: [firstData, otherData] };
   return statDifference(first.stat, other.stat);
 }
 
 function listDifference(first: readonly string[], other: readonly string[]): Divergence | undefined {
-  const [expected, found] = [new Set(first), new Set(other)];
+  const expected = new Set(first);
+  const found = new Set(other);
   const lacks = first.filter((name) => !found.has(name)).toSorted();
   const besides = other.filter((name) => !expected.has(name)).toSorted();
   return lacks.length + besides.length === 0 ? undefined : { lacks, besides };

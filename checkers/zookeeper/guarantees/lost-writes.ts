@@ -3,7 +3,8 @@ import { childPath, countFrom } from "../../../model/sequential/znodes/index.ts"
 import type { Zxid } from "../../../model/zxid.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { eachSighting } from "../replay/implied-transactions.ts";
+import { beforeInferred } from "../replay/fractional-zxids.ts";
+import { forEachStat } from "../replay/implied-transactions.ts";
 import type { KnownWrite, KnownWrites } from "../replay/known-writes.ts";
 import type { ReplayResult } from "../replay/replay.ts";
 import type { CandidateKind } from "../replay/unanswered-writes.ts";
@@ -41,7 +42,7 @@ export function findLostWrites(
   return new LostWritesSearch(history, replay, writes).run();
 }
 
-interface Found {
+interface LossEvidence {
   readonly first: Step;
   readonly missing: Map<string, Step>;
   readonly lacking: Set<string>;
@@ -57,8 +58,8 @@ class LostWritesSearch {
   /** Nodes with an unexplained response, and nodes whose lists of children may show them. */
   readonly #paths = new Set<string>();
   readonly #parents = new Set<string>();
-  readonly #found = new Map<KnownWrite, Found>();
-  readonly #rising = new Map<string, readonly number[]>();
+  readonly #found = new Map<KnownWrite, LossEvidence>();
+  readonly #runStartsByPath = new Map<string, readonly number[]>();
   #lookups = 0;
 
   constructor(history: ZookeeperHistory, replay: ReplayResult, writes: KnownWrites) {
@@ -75,33 +76,33 @@ class LostWritesSearch {
   run(): readonly LostWrite[] {
     for (const parent of this.#parents)
       for (const name of this.#writes.namesBelow(parent)) this.#paths.add(childPath(parent, name));
-    this.#history.answered.forEach((step) => this.#look(step));
+    this.#history.answered.forEach((step) => this.#visitStep(step));
     const lost = [...this.#found].map(([write, found]) => ({ write, ...found, showing: [...found.showing] }));
     return lost.sort((a, b) => a.write.zxid - b.write.zxid);
   }
 
-  #look(step: Step): void {
+  #visitStep(step: Step): void {
     const { op, path, zxid, error, children } = step;
     if (zxid <= 0) return;
-    eachSighting(step, this.#seeStat);
+    forEachStat(step, this.#visitStat);
     if (error === "NoNode" && op !== "create" && op !== "multi" && this.#paths.has(path))
-      this.#seeNone(path, step);
-    if (error === "NodeExists" && this.#paths.has(path)) this.#seeNode(path, step);
+      this.#visitAbsent(path, step);
+    if (error === "NodeExists" && this.#paths.has(path)) this.#visitPresent(path, step);
     if (children === undefined || !this.#parents.has(path) || this.#lookups > lookupsMax) return;
     const listed = new Set(children);
     const names = this.#writes.namesBelow(path);
     this.#lookups += names.length;
     for (const name of names)
-      if (listed.has(name)) this.#seeNode(childPath(path, name), step);
-      else this.#seeNone(childPath(path, name), step);
+      if (listed.has(name)) this.#visitPresent(childPath(path, name), step);
+      else this.#visitAbsent(childPath(path, name), step);
   }
 
-  readonly #seeStat = (path: string, { czxid, mzxid, version }: Stat, step: Step): void => {
+  readonly #visitStat = (path: string, { czxid, mzxid, version }: Stat, step: Step): void => {
     if (!this.#paths.has(path)) return;
-    // It did not exist before it was created.
-    this.#seeNone(path, step, czxid - 0.75);
-    const writes = this.#writes.of(path);
-    for (let at = this.#writes.countOf(path, step.zxid) - 1; at >= 0; at--) {
+    // The znode did not exist before its creation.
+    this.#visitAbsent(path, step, beforeInferred(czxid));
+    const writes = this.#writes.forPath(path);
+    for (let at = this.#writes.countUpTo(path, step.zxid) - 1; at >= 0; at--) {
       const write = writes[at]!;
       if (write.zxid < czxid && write.zxid < mzxid) break;
       if (!write.exact) continue;
@@ -111,71 +112,75 @@ class LostWritesSearch {
         write.version !== undefined &&
         write.kind === "setData" &&
         countFrom(version, write.version) >= 0;
-      if (write.kind === "delete" ? write.zxid > czxid : write.zxid > mzxid || isReplaced)
-        this.#misses(write, step, isReplaced);
-      else if (write.zxid === mzxid) this.#shows(write, step);
+      const isMissing = write.kind === "delete" ? write.zxid > czxid : write.zxid > mzxid || isReplaced;
+      if (isMissing) this.#markMissing(write, step, isReplaced);
+      else if (write.zxid === mzxid) this.#markVisible(write, step);
       // If this version was not replaced, then neither were the lower ones before it.
-      else if (write.kind === "setData") at = this.#risingSince(path)[at]!;
+      else if (write.kind === "setData") at = this.#versionRunStarts(path)[at]!;
     }
   };
 
   /** For each write of a path: where its series of setData with consecutive versions begins. */
-  #risingSince(path: string): readonly number[] {
-    const known = this.#rising.get(path);
+  #versionRunStarts(path: string): readonly number[] {
+    const known = this.#runStartsByPath.get(path);
     if (known !== undefined) return known;
-    const writes = this.#writes.of(path);
+    const writes = this.#writes.forPath(path);
     const since: number[] = [];
     for (const [at, { czxid, version = Number.NaN }] of writes.entries()) {
       const before = writes[at - 1];
       const rises = before?.kind === "setData" && before.czxid === czxid && before.version === version - 1;
       since.push(rises ? since[at - 1]! : at);
     }
-    this.#rising.set(path, since);
+    this.#runStartsByPath.set(path, since);
     return since;
   }
 
   /** The node exists. Nothing more is known. */
-  #seeNode(path: string, step: Step): void {
-    const last = this.#writes.lastOf(path, step.zxid);
+  #visitPresent(path: string, step: Step): void {
+    const last = this.#writes.lastUpTo(path, step.zxid);
     if (last === undefined) return;
-    if (last.kind !== "delete") this.#shows(last, step);
-    else if (!this.#mayHave("create", path, step, last.zxid)) this.#misses(last, step);
+    if (last.kind !== "delete") this.#markVisible(last, step);
+    else if (!this.#mayHaveUnseenWrite("create", path, step, last.zxid)) this.#markMissing(last, step);
   }
 
   /** The node does not exist. */
-  #seeNone(path: string, step: Step, upTo: Zxid = step.zxid): void {
-    const writes = this.#writes.of(path);
-    const last = this.#writes.countOf(path, upTo) - 1;
+  #visitAbsent(path: string, step: Step, upTo: Zxid = step.zxid): void {
+    const writes = this.#writes.forPath(path);
+    const last = this.#writes.countUpTo(path, upTo) - 1;
     if (last === -1) return;
-    if (writes[last]?.kind === "delete") return this.#shows(writes[last], step);
+    if (writes[last]?.kind === "delete") return this.#markVisible(writes[last], step);
     const created = writes.findLastIndex(({ kind }, i) => i <= last && kind === "create");
     const since = writes.slice(Math.max(0, created), last + 1);
     const [first] = since as [KnownWrite];
     // A node that is older than the history may disappear by itself.
-    if (first.kind !== "create" || first.isMortal || this.#mayHave("delete", path, step, first.zxid)) return;
-    for (const write of since) this.#misses(write, step);
+    if (
+      first.kind !== "create" ||
+      first.canExpire ||
+      this.#mayHaveUnseenWrite("delete", path, step, first.zxid)
+    )
+      return;
+    for (const write of since) this.#markMissing(write, step);
   }
 
-  /** True if an unanswered write may have done it since a zxid, and was not found to have taken effect elsewhere. */
-  #mayHave(kind: CandidateKind, path: string, step: Step, since: Zxid): boolean {
+  /** True if an unanswered write may have made this kind of change since a zxid, and was not found to have taken effect elsewhere. */
+  #mayHaveUnseenWrite(kind: CandidateKind, path: string, step: Step, since: Zxid): boolean {
     const candidates = this.#replay.unanswered.find(kind, path, step.zxid, step.completedAt);
     return candidates.some((candidate) => !this.#used.has(candidate.step) && candidate.below > since);
   }
 
-  #misses(write: KnownWrite, step: Step, isReplaced = false): void {
+  #markMissing(write: KnownWrite, step: Step, isReplaced = false): void {
     let found = this.#found.get(write);
-    if (found === undefined)
-      this.#found.set(
-        write,
-        (found = { first: step, missing: new Map(), lacking: new Set(), showing: new Set(), isReplaced }),
-      );
+    if (found === undefined) {
+      found = { first: step, missing: new Map(), lacking: new Set(), showing: new Set(), isReplaced };
+      this.#found.set(write, found);
+    }
     found.isReplaced ||= isReplaced;
     if (!found.missing.has(step.server)) found.missing.set(step.server, step);
     if (!step.isWrite) found.lacking.add(step.server);
     found.showing.delete(step.server);
   }
 
-  #shows(write: KnownWrite, step: Step): void {
+  #markVisible(write: KnownWrite, step: Step): void {
     const found = this.#found.get(write);
     if (found === undefined) return;
     found.missing.delete(step.server);

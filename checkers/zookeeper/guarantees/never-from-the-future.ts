@@ -1,9 +1,9 @@
 import { unknownBlame } from "../../blame.ts";
 import { GuaranteeCheck } from "../../guarantee-check.ts";
 import type { Verdict } from "../../verdict.ts";
-import type { See } from "../history/show-steps.ts";
+import type { StepVisitor } from "../history/show-steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { eachSighting, type SeeStat } from "../replay/implied-transactions.ts";
+import { forEachStat, type StatVisitor } from "../replay/implied-transactions.ts";
 import { referTo } from "./describe.ts";
 
 /**
@@ -16,11 +16,11 @@ export class FutureCheck {
     "No response shows a write that had not happened yet.",
   );
   /** Receives all steps in the order of their invocations. */
-  readonly see: See;
+  readonly visit: StepVisitor;
 
-  constructor({ knowledge }: Pick<ZookeeperHistory, "knowledge">) {
+  constructor({ newestReplies }: Pick<ZookeeperHistory, "newestReplies">) {
     const { guarantee } = this;
-    const see: SeeStat = (path, { czxid, mzxid, pzxid }, step) => {
+    const checkStat: StatVisitor = (path, { czxid, mzxid, pzxid }, step) => {
       guarantee.checked();
       if (mzxid <= step.zxid && pzxid <= step.zxid && czxid <= step.zxid) return;
       guarantee.broken({
@@ -31,8 +31,8 @@ export class FutureCheck {
         path,
       });
     };
-    const newestBefore = knowledge.reads.along();
-    this.see = (step) => {
+    const newestBefore = newestReplies.reads.cursor();
+    this.visit = (step) => {
       if (!step.isAnswered || step.zxid <= 0) return;
       if (step.hasPosition) {
         const reader = newestBefore(step.invokedAt);
@@ -47,7 +47,7 @@ export class FutureCheck {
           });
         }
       }
-      eachSighting(step, see);
+      forEachStat(step, checkStat);
     };
   }
 

@@ -5,8 +5,8 @@ import { EventReference } from "../../recorded-events.ts";
 import { asKind } from "../../sentences/index.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { type Contradiction, isPredictable, isServersOwn } from "../replay/attempt.ts";
-import { eachSighting } from "../replay/implied-transactions.ts";
+import { type Contradiction, isPredictable, isServerManaged } from "../replay/step-replayer.ts";
+import { forEachStat } from "../replay/implied-transactions.ts";
 import type { KnownWrites } from "../replay/known-writes.ts";
 import type { ReplayResult } from "../replay/replay.ts";
 import { SuspectServers } from "../replay/suspects.ts";
@@ -21,30 +21,32 @@ export function reportReplay(
   known: KnownWrites,
   guarantees: TreeGuarantees,
 ): void {
-  const { contradictions, fromNowhere, attempts } = replay;
-  if (contradictions.length === 0 && fromNowhere.length === 0) return;
-  const shown = partsShown(history.steps, replay.acknowledged);
+  const { contradictions, unrequested, attempts } = replay;
+  if (contradictions.length === 0 && unrequested.length === 0) return;
+  const shown = observedMultiParts(history.steps, replay.acknowledged);
   const keyOf = ({ step, path }: UnwrittenData): string => `${step.invokedAt} ${path}`;
-  const unwritten = new Map(findUnwrittenData(history).map((each) => [keyOf(each), each]));
+  const unwritten = new Map(findUnwrittenData(history).map((read) => [keyOf(read), read]));
   const suspects = new SuspectServers();
   for (const found of contradictions) {
     const { step, path, witness, isDoubtful } = found;
     const contradiction = { ...found, because: found.because ?? lastWriteOf(found, known, history) };
     const witnesses = witness === -1 ? [] : [history.events.at(witness).server];
     const observation: BrokenGuarantee = unwritten.delete(keyOf(found))
-      ? asKind("unwritten-data", evidenceOf(contradiction))
+      ? asKind("unwritten-data", reportContradiction(contradiction))
       : {
-          ...evidenceOf(contradiction),
+          ...reportContradiction(contradiction),
           blame: step.isWrite ? unknownBlame : blameOneOf([step.server, ...witnesses, ...suspects.of(path)]),
           doubt: isDoubtful ? { attempts } : undefined,
         };
-    for (const guarantee of guaranteesOf(contradiction, guarantees, shown)) guarantee.broken(observation);
+    for (const guarantee of selectChecks(contradiction, guarantees, shown)) guarantee.broken(observation);
     suspects.add(found);
   }
+
   // The tree has adopted the first of several equal wrong responses, so the others do not contradict it.
-  for (const each of unwritten.values()) guarantees.reads.broken(describeUnwritten(each));
-  for (const { mention, isDoubtful } of fromNowhere) {
-    const { path, zxid, type, seenAt } = mention;
+  for (const read of unwritten.values()) guarantees.reads.broken(describeUnwritten(read));
+
+  for (const { change, isDoubtful } of unrequested) {
+    const { path, zxid, type, seenAt } = change;
     const at = new EventReference(history.events, seenAt);
     guarantees.reads.broken({
       kind: "unrequested-change",
@@ -65,7 +67,7 @@ export function countCases(
   { reads, writes, multi, ephemerals }: TreeGuarantees,
 ): void {
   if (step.readsTree && step.isAnswered) {
-    if (isServersOwn(step.path))
+    if (isServerManaged(step.path))
       reads.count("compared with their own Stat only, as servers write them without a transaction");
     if (step.zxid >= floor) reads.checked();
     else if (step.zxid > 0) reads.count("older than the first write");
@@ -87,7 +89,7 @@ function lastWriteOf(
   known: KnownWrites,
   { closings }: ZookeeperHistory,
 ): Step | undefined {
-  const last = known.lastOf(path, step.zxid)?.step;
+  const last = known.lastUpTo(path, step.zxid)?.step;
   const closing = closings.find(({ session, outcome }) => session === ephemeralOwner && outcome === "ok");
   return closing !== undefined && closing.zxid > (last?.zxid ?? 0) ? closing : last;
 }
@@ -101,14 +103,14 @@ export interface TreeGuarantees {
 }
 
 /** For each multi, by its zxid: the paths that reads have shown as the multi left them. */
-function partsShown(
+function observedMultiParts(
   steps: readonly Step[],
   acknowledged: WritesByZxid,
 ): ReadonlyMap<Zxid, ReadonlySet<string>> {
   const shown = new Map<Zxid, Set<string>>();
   for (const step of steps) {
     if (step.isWrite || step.outcome !== "ok") continue;
-    eachSighting(step, (path, stat) => {
+    forEachStat(step, (path, stat) => {
       if (acknowledged.at(stat.mzxid)?.op !== "multi") return;
       const paths = shown.get(stat.mzxid);
       if (paths === undefined) shown.set(stat.mzxid, new Set([path]));
@@ -118,8 +120,8 @@ function partsShown(
   return shown;
 }
 
-/** The guarantees that an unexplained response breaks: that of its operation, and that of its subject. */
-function guaranteesOf(
+/** The guarantees that an unexplained response breaks: that of its operation, and that of the znode in question. */
+function selectChecks(
   { step, path, because, ephemeralOwner }: Contradiction,
   all: TreeGuarantees,
   shown: ReadonlyMap<Zxid, ReadonlySet<string>>,
@@ -131,7 +133,7 @@ function guaranteesOf(
   return broken;
 }
 
-function evidenceOf({ kind, step, path, expected, found, because }: Contradiction): BrokenGuarantee {
+function reportContradiction({ kind, step, path, expected, found, because }: Contradiction): BrokenGuarantee {
   const given = because === undefined || because === step ? undefined : referTo(because);
   return {
     kind,

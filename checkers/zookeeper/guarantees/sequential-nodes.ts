@@ -29,7 +29,7 @@ export function checkSequentialNodes(history: ZookeeperHistory): Verdict {
     "Each sequential znode gets a greater number than its siblings before it.",
   );
   const byParent = new Map<string, Numbered[]>();
-  const created = (step: Step, requested: string, path: string): void => {
+  const addNode = (step: Step, requested: string, path: string): void => {
     const parent = parentPath(path);
     // A parent that was deleted and created again starts from 0 again.
     if (history.deletedPaths.has(parent)) return;
@@ -50,15 +50,17 @@ export function checkSequentialNodes(history: ZookeeperHistory): Verdict {
     if (siblings === undefined) byParent.set(parent, [{ step, path, number }]);
     else siblings.push({ step, path, number });
   };
+
   history.steps.forEach((step) => {
     if (step.outcome !== "ok") return;
-    if (step.createsSequential) created(step, step.path, step.created);
+    if (step.createsSequential) addNode(step, step.path, step.created);
     step.results?.forEach((result, i) => {
       const request = step.operations[i];
       if (result.op === "create" && request?.op === "create" && isSequential(request.mode))
-        created(step, request.path, result.path);
+        addNode(step, request.path, result.path);
     });
   });
+
   for (const siblings of byParent.values()) {
     checkUnique(siblings, guarantee);
     checkGrowing(siblings, guarantee);

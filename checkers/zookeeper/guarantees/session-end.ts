@@ -2,12 +2,13 @@ import type { Zxid } from "../../../model/index.ts";
 import { blameFor, unknownBlame } from "../../blame.ts";
 import { GuaranteeCheck } from "../../guarantee-check.ts";
 import type { Verdict } from "../../verdict.ts";
-import type { See } from "../history/show-steps.ts";
+import type { StepVisitor } from "../history/show-steps.ts";
 import { isUnknownSession } from "../history/steps.ts";
 import { EventReference, type RecordedEvents } from "../../recorded-events.ts";
 import { referTo } from "./describe.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { placeOfEvent } from "../../event-names.ts";
+import { nsPerMs } from "../../time-units.ts";
 
 /** A session that exited unexpectedly, according to the replay. */
 export interface Expiry {
@@ -50,12 +51,12 @@ export class SessionEndCheck {
 
   constructor({ sessions, closings, events }: Pick<ZookeeperHistory, "sessions" | "closings" | "events">) {
     this.#events = events;
-    for (const { index, what } of sessions) {
-      const { f, session } = what;
+    for (const { index, event } of sessions) {
+      const { f, session } = event;
       if (f === "connect") {
-        if (what.resumed) continue;
+        if (event.resumed) continue;
         const known = this.#connected.get(session);
-        const opening = { index, timeoutMs: what.timeoutMs };
+        const opening = { index, timeoutMs: event.timeoutMs };
         if (known === undefined) this.#connected.set(session, [opening]);
         else known.push(opening);
       } else if (f === "session-expired" && !this.#ended.has(session)) {
@@ -74,7 +75,7 @@ export class SessionEndCheck {
   }
 
   /** Receives all steps. */
-  readonly see: See = (step) => {
+  readonly visit: StepVisitor = (step) => {
     if (step.outcome !== "ok") return;
     const end = this.#ended.get(step.session);
     if (end === undefined || step.invokedAt < end) return;
@@ -90,7 +91,7 @@ export class SessionEndCheck {
   /** Checks that no session expired too early: those reported as expired, and the `expiries` that the replay found. */
   checkExpiries(expiries: readonly Expiry[], options: ExpiryOptions): void {
     this.guarantee.checked(this.#ended.size + expiries.length);
-    const slackNs = (options.expirySlackMs ?? 1000) * 1e6;
+    const slackNs = (options.expirySlackMs ?? 1000) * nsPerMs;
     for (const { session, seenAt } of expiries) this.#checkExpiry(session, seenAt, slackNs);
     for (const session of this.#expired)
       this.#checkExpiry(session, this.#ended.get(session) as number, slackNs);
@@ -105,10 +106,10 @@ export class SessionEndCheck {
     const last = this.#connected.get(session)?.findLast(({ index }) => index < seenAt);
     if (last === undefined) return;
     const ns = this.#events.timeAt(seenAt) - this.#events.timeAt(last.index);
-    if (ns + slackNs >= last.timeoutMs * 1e6) return;
+    if (ns + slackNs >= last.timeoutMs * nsPerMs) return;
     this.guarantee.broken({
       kind: "early-expiry",
-      details: { session, timeoutMs: last.timeoutMs, afterMs: ns / 1e6 },
+      details: { session, timeoutMs: last.timeoutMs, afterMs: ns / nsPerMs },
       at: new EventReference(this.#events, seenAt),
       with: [new EventReference(this.#events, last.index)],
       blame: unknownBlame,

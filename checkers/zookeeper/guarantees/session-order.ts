@@ -2,7 +2,7 @@ import { countFrom } from "../../../model/sequential/znodes/index.ts";
 import { blameFor } from "../../blame.ts";
 import { GuaranteeCheck } from "../../guarantee-check.ts";
 import type { Verdict } from "../../verdict.ts";
-import type { See } from "../history/show-steps.ts";
+import type { StepVisitor } from "../history/show-steps.ts";
 import { isUnknownSession, type Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "./describe.ts";
@@ -24,7 +24,7 @@ export class SessionOrderCheck {
   readonly #newest = new Map<string, Step>();
 
   /** Receives all steps in the order of their invocations. */
-  readonly see: See = (step) => {
+  readonly visit: StepVisitor = (step) => {
     if (!step.isAnswered || step.op === "addAuth") return;
     // Recordings erase this zxid if the session may be local.
     if (step.op === "closeSession" && step.zxid === 0) return;
@@ -36,8 +36,8 @@ export class SessionOrderCheck {
       const moved = last.server !== step.server && last.server !== "" && step.server !== "";
       const guarantee = moved ? this.acrossServers : this.sameServer;
       guarantee.checked();
-      const back = step.hasPosition ? step.zxid <= last.zxid : step.zxid < last.zxid;
-      if (back) {
+      const goesBack = step.hasPosition ? step.zxid <= last.zxid : step.zxid < last.zxid;
+      if (goesBack) {
         guarantee.broken({
           kind: moved ? "stale-after-move" : "session-goes-back",
           details: { session: step.session, earlier: referTo(last), later: referTo(step) },
@@ -62,24 +62,20 @@ export class VersionOrderCheck {
     "session-order-by-version",
     "A session never sees the version of a znode decrease.",
   );
-  readonly #mortalPaths: ReadonlySet<string>;
+  readonly #deletablePaths: ReadonlySet<string>;
   /** By session and path. */
   readonly #newest = new Map<string, Map<string, Step>>();
 
-  constructor({ mortalPaths }: Pick<ZookeeperHistory, "mortalPaths">) {
-    this.#mortalPaths = mortalPaths;
+  constructor({ deletablePaths }: Pick<ZookeeperHistory, "deletablePaths">) {
+    this.#deletablePaths = deletablePaths;
   }
 
   /** Receives all steps in the order of their invocations. */
-  readonly see: See = (step) => {
+  readonly visit: StepVisitor = (step) => {
     const { stat, session, path } = step;
-    if (
-      stat === undefined ||
-      isUnknownSession(session) ||
-      step.op === "create" ||
-      this.#mortalPaths.has(path)
-    )
-      return;
+    if (stat === undefined || isUnknownSession(session)) return;
+    if (step.op === "create" || this.#deletablePaths.has(path)) return;
+
     let seen = this.#newest.get(session);
     if (seen === undefined) this.#newest.set(session, (seen = new Map()));
     const last = seen.get(path);

@@ -4,8 +4,9 @@ import { GuaranteeCheck } from "../../guarantee-check.ts";
 import type { RecordedEvents } from "../../recorded-events.ts";
 import { type Verdict, withDetail } from "../../verdict.ts";
 import type { NewestReplies } from "../history/newest-replies.ts";
-import type { See } from "../history/show-steps.ts";
+import type { StepVisitor } from "../history/show-steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
+import { nsPerMs } from "../../time-units.ts";
 import { referTo } from "./describe.ts";
 
 export interface StalenessOptions {
@@ -20,7 +21,7 @@ const percentiles = [50, 90, 99, 99.9, 100] as const;
  * to the beginning of the read; 0 if there is none.
  */
 export class StalenessCheck {
-  readonly #knowledge: NewestReplies;
+  readonly #newestReplies: NewestReplies;
   readonly #events: RecordedEvents;
   readonly #ages: number[] = [];
   readonly #boundMs: number;
@@ -30,20 +31,20 @@ export class StalenessCheck {
   );
 
   constructor(
-    { knowledge, events }: Pick<ZookeeperHistory, "knowledge" | "events">,
+    { newestReplies, events }: Pick<ZookeeperHistory, "newestReplies" | "events">,
     { staleMsMax = Infinity }: StalenessOptions = {},
   ) {
     this.#boundMs = staleMsMax;
-    this.#knowledge = knowledge;
+    this.#newestReplies = newestReplies;
     this.#events = events;
   }
 
   /** Receives all steps. */
-  readonly see: See = (step) => {
+  readonly visit: StepVisitor = (step) => {
     if (!step.readsTree || step.outcome !== "ok" || step.zxid <= 0 || step.syncedSince !== undefined) return;
-    const missed = this.#knowledge.writes.firstAbove(step.zxid);
+    const missed = this.#newestReplies.writes.firstAbove(step.zxid);
     const isStale = missed !== undefined && missed.completedAt < step.invokedAt;
-    const ms = isStale ? this.#nsBetween(missed.completedAt, step.invokedAt) / 1e6 : 0;
+    const ms = isStale ? this.#nsBetween(missed.completedAt, step.invokedAt) / nsPerMs : 0;
     this.#ages.push(ms);
     this.#guarantee.checked();
     if (isStale && ms > this.#boundMs)
@@ -64,15 +65,15 @@ export class StalenessCheck {
     const ages = this.#ages;
     if (ages.length === 0) return { ...verdict, detail: "no plain read was answered" };
     const sorted = Float64Array.from(ages).sort();
-    const at = (percent: number): number =>
+    const percentile = (percent: number): number =>
       sorted[Math.min(sorted.length - 1, Math.floor((sorted.length * percent) / 100))] ?? 0;
     const stale = sorted.length - firstAtLeast(sorted, Number.MIN_VALUE);
     const counts: { [name: string]: number } = { reads: ages.length, stale };
-    for (const percent of percentiles) counts[`p${percent} ms`] = at(percent);
+    for (const percent of percentiles) counts[`p${percent} ms`] = percentile(percent);
     const share = ((100 * stale) / ages.length).toFixed(1);
-    const told = `${share} % of ${plural(ages.length, "plain read")} are stale, at most by ${at(100).toFixed(1)} ms`;
+    const summary = `${share} % of ${plural(ages.length, "plain read")} are stale, at most by ${percentile(100).toFixed(1)} ms`;
     return {
-      ...withDetail(verdict, verdict.verdict === "holds" ? told : `${told}: above the bound`),
+      ...withDetail(verdict, verdict.verdict === "holds" ? summary : `${summary}: above the bound`),
       counts,
     };
   }

@@ -2,9 +2,9 @@ import { byteLength, noOwner } from "../../../model/sequential/znodes/index.ts";
 import type { Stat } from "../../../model/history/index.ts";
 import { blameOneOf } from "../../blame.ts";
 import type { StatMisfit, DetailsOf } from "../../sentences/index.ts";
-import type { See } from "../history/show-steps.ts";
+import type { StepVisitor } from "../history/show-steps.ts";
 import type { Step } from "../history/steps.ts";
-import { eachSighting } from "../replay/implied-transactions.ts";
+import { forEachStat } from "../replay/implied-transactions.ts";
 import { referTo } from "./describe.ts";
 import type { GuaranteeCheck } from "../../guarantee-check.ts";
 
@@ -24,15 +24,15 @@ export class StatFieldsCheck {
   }
 
   /** Receives all steps. */
-  readonly see: See = (step) => eachSighting(step, this.#seeStat);
+  readonly visit: StepVisitor = (step) => forEachStat(step, this.#checkStat);
 
-  readonly #seeStat = (path: string, stat: Stat, step: Step): void => {
+  readonly #checkStat = (path: string, stat: Stat, step: Step): void => {
     // Servers write below /zookeeper without a transaction.
     const last = path.startsWith("/zookeeper") ? undefined : this.#last.get(path);
     // Equal consecutive Stats are one object.
     if (last?.stat !== stat) this.#last.set(path, { stat, step });
     const guarantee = step.isWrite ? this.#writes : this.#reads;
-    const wrong = inItself(stat) ?? inResponse(stat, step);
+    const wrong = findInconsistentCounts(stat) ?? findWrongLengths(stat, step);
     if (wrong !== undefined)
       guarantee.broken({
         kind: "inconsistent-stat",
@@ -56,14 +56,17 @@ export class StatFieldsCheck {
 }
 
 /** `cversion` counts creates and deletes, so it is even if and only if `numChildren` is even. */
-function inItself({ cversion, numChildren, ephemeralOwner }: Stat): StatMisfit | undefined {
+function findInconsistentCounts({ cversion, numChildren, ephemeralOwner }: Stat): StatMisfit | undefined {
   if (((cversion + numChildren) & 1) !== 0) return { cversion, numChildren };
   if (ephemeralOwner !== noOwner && numChildren !== 0) return { ephemeralOwner, numChildren };
   return undefined;
 }
 
 /** The data and children in a response must fit its Stat. */
-function inResponse({ dataLength, numChildren }: Stat, { dataRead, children }: Step): StatMisfit | undefined {
+function findWrongLengths(
+  { dataLength, numChildren }: Stat,
+  { dataRead, children }: Step,
+): StatMisfit | undefined {
   // U+FFFD stands for bytes that are not valid UTF-8.
   const isText = dataRead !== undefined && dataRead?.includes("\ufffd") !== true;
   if (isText && byteLength(dataRead) !== dataLength) return { dataLength, bytes: byteLength(dataRead) };

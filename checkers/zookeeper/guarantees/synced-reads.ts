@@ -16,8 +16,8 @@ import { referTo } from "./describe.ts";
  */
 export function checkSyncedReads({
   synced: reads,
-  knowledge,
-}: Pick<ZookeeperHistory, "synced" | "knowledge">): Verdict {
+  newestReplies,
+}: Pick<ZookeeperHistory, "synced" | "newestReplies">): Verdict {
   const guarantee = new GuaranteeCheck(
     "synced-reads",
     "A read after a sync shows all that was written before, unless its leader was deposed.",
@@ -27,12 +27,12 @@ export function checkSyncedReads({
   );
   guarantee.checked(checked.length);
   const stale = checked.flatMap((step): StaleRead[] => {
-    const missed = knowledge.writes.before(step.syncedSince!);
+    const missed = newestReplies.writes.before(step.syncedSince!);
     return missed !== undefined && missed.zxid > step.zxid ? [{ step, missed }] : [];
   });
   const inEpoch = stale.filter((read) => !isDeposed(read) && read.step.server !== "");
-  for (const own of groupBy(inEpoch, ({ step }) => String(epochOf(step.zxid))).values())
-    checkEpoch(own, guarantee);
+  for (const staleReads of groupBy(inEpoch, ({ step }) => String(epochOf(step.zxid))).values())
+    checkEpoch(staleReads, guarantee);
   const verdict = guarantee.verdict("reads after a sync are current", "reads");
   return {
     ...verdict,
@@ -54,9 +54,9 @@ function isDeposed({ step, missed }: StaleRead): boolean {
 
 /** Reports the stale reads of one epoch, unless one server has answered all of them. */
 function checkEpoch(stale: readonly StaleRead[], guarantee: GuaranteeCheck): void {
-  const oneOfEach = [...new Map(stale.map(({ step }) => [step.server, step])).values()];
+  const onePerServer = [...new Map(stale.map(({ step }) => [step.server, step])).values()];
   for (const { step, missed } of stale) {
-    const other = oneOfEach.find(({ server }) => server !== step.server);
+    const other = onePerServer.find(({ server }) => server !== step.server);
     if (other === undefined) return;
     guarantee.broken({
       kind: "stale-sync-in-epoch",

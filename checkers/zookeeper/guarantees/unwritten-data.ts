@@ -62,7 +62,7 @@ export function checkWrittenData(history: ZookeeperHistory): Verdict {
   guarantee.checked(
     history.steps.filter(({ dataRead, children }) => dataRead !== undefined || children !== undefined).length,
   );
-  for (const each of findUnwrittenData(history)) guarantee.broken(describeUnwritten(each));
+  for (const read of findUnwrittenData(history)) guarantee.broken(describeUnwritten(read));
   return guarantee.verdict("reads show only what clients have sent", "reads");
 }
 

@@ -1,6 +1,6 @@
 import { unknownBlame } from "../../blame.ts";
 import type { GuaranteeCheck } from "../../guarantee-check.ts";
-import type { See } from "../history/show-steps.ts";
+import type { StepVisitor } from "../history/show-steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import type { WritesByZxid } from "../replay/writes-by-zxid.ts";
 import { referTo } from "./describe.ts";
@@ -9,12 +9,12 @@ import { referTo } from "./describe.ts";
  * Writes take effect in real-time order: a write that began after another was acknowledged has a greater zxid, and no
  * two writes have the same one. Receives the steps of `positioned` in the order of their invocations.
  */
-export function writeOrder(
-  { knowledge }: Pick<ZookeeperHistory, "knowledge">,
+export function writeOrderVisitor(
+  { newestReplies }: Pick<ZookeeperHistory, "newestReplies">,
   acknowledged: WritesByZxid,
   guarantee: GuaranteeCheck,
-): See {
-  const newestBefore = knowledge.writes.along();
+): StepVisitor {
+  const newestBefore = newestReplies.writes.cursor();
   return (step) => {
     guarantee.checked();
     const before = newestBefore(step.invokedAt);

@@ -44,7 +44,7 @@ test.each([
 
 test("knows the times of more events than fit on a page", () => {
   const filed = new FiledEvents(file);
-  for (let index = 0; index < 70_000; index++) filed.note(index, 2 * index, 0);
+  for (let index = 0; index < 70_000; index++) filed.add(index, 2 * index, 0);
   expect([65_535, 65_536, 69_999, 70_000].map((index) => filed.timeAt(index))).toEqual([
     131_070,
     131_072,

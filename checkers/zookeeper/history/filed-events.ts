@@ -16,21 +16,21 @@ export class FiledEvents implements RecordedEvents {
   readonly #file: string;
   readonly #indexes = new Column();
   readonly #times = new Column();
-  readonly #lines = new Column();
+  readonly #lineOffsets = new Column();
 
   constructor(file: string) {
     this.#file = file;
   }
 
   /** Adds the next event, with the byte of the file at which its line begins. */
-  note(index: number, time: number, lineAt: number): void {
+  add(index: number, time: number, lineAt: number): void {
     this.#indexes.push(index);
     this.#times.push(time);
-    this.#lines.push(lineAt);
+    this.#lineOffsets.push(lineAt);
   }
 
   at(index: number): Event {
-    const line = this.#lines.at(this.#find(index));
+    const line = this.#lineOffsets.at(this.#find(index));
     let event: Event | undefined;
     try {
       event = parseExactJson(this.#read(line)) as Event;

@@ -4,23 +4,23 @@ import type { OtherResponse, WatchStep, ZookeeperHistory } from "./zookeeper-his
 
 /** Something that happened at one event of a history. */
 export type HistoryMoment = { readonly index: number } & (
-  | { readonly asked: Step }
+  | { readonly invoked: Step }
   | { readonly answered: Step }
   | { readonly other: OtherResponse }
   | { readonly watch: WatchStep }
-  | { readonly life: SessionEvent }
+  | { readonly sessionEvent: SessionEvent }
 );
 
-/** All responses, watch events and events of sessions, and the invocations of the steps in `asked`, in order. */
+/** All responses, watch events and events of sessions, and the invocations of the steps in `invoked`, in order. */
 export function* inOrderOfEvents(
   { answered, otherResponses, watches, sessions }: ZookeeperHistory,
-  asked: readonly Step[] = [],
+  invoked: readonly Step[] = [],
 ): Generator<HistoryMoment> {
   const others: HistoryMoment[] = [
-    ...asked.map((step) => ({ index: step.invokedAt, asked: step })),
+    ...invoked.map((step) => ({ index: step.invokedAt, invoked: step })),
     ...otherResponses.map((other) => ({ index: other.index, other })),
     ...watches.map((watch) => ({ index: watch.index, watch })),
-    ...sessions.map(({ index, what }) => ({ index, life: what })),
+    ...sessions.map(({ index, event }) => ({ index, sessionEvent: event })),
   ].sort((a, b) => b.index - a.index);
   for (const step of answered) {
     while ((others.at(-1)?.index ?? Infinity) < step.completedAt) yield others.pop()!;

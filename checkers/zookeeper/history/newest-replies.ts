@@ -3,7 +3,7 @@ import { firstAtLeast } from "../../ascending.ts";
 import type { Step } from "./steps.ts";
 
 /** The newest zxid of one kind of reply, at each event of the history. */
-class Newest {
+class NewestReplyIndex {
   readonly #indexes: number[] = [];
   readonly #zxids: Zxid[] = [];
   readonly #steps: Step[] = [];
@@ -23,7 +23,7 @@ class Newest {
   }
 
   /** Like `before`, for calls with indexes that never decrease. */
-  along(): (index: number) => Step | undefined {
+  cursor(): (index: number) => Step | undefined {
     let next = 0;
     return (index) => {
       while ((this.#indexes[next] ?? Infinity) < index) next++;
@@ -39,8 +39,8 @@ class Newest {
 
 /** The newest zxid that replies had shown at each moment. */
 export class NewestReplies {
-  readonly writes: Newest = new Newest();
-  readonly reads: Newest = new Newest();
+  readonly writes: NewestReplyIndex = new NewestReplyIndex();
+  readonly reads: NewestReplyIndex = new NewestReplyIndex();
 
   /** Steps must be added in the order of their completions. */
   add(step: Step): void {

@@ -93,11 +93,11 @@ export function checksRequest(f: string): boolean {
 }
 
 /** Undefined for names that are not operations of ZooKeeper. */
-export function kindNamed(f: string): OperationKind | undefined {
+export function findOperationKind(f: string): OperationKind | undefined {
   return byName.get(f);
 }
 
 /** Who sent a response or a watch event, and whether it is the result of a write. */
 export function responseIn({ f, server }: Event): ServerResponse {
-  return { server, isWrite: kindNamed(f)?.isWrite === true };
+  return { server, isWrite: findOperationKind(f)?.isWrite === true };
 }

@@ -13,11 +13,11 @@ import {
   parseWatchEvent,
   type ZnodeRequest,
 } from "../../../model/sequential/znodes/index.ts";
-import { isUncheckedRead, kindNamed, type OperationKind } from "./operation-kinds.ts";
+import { isUncheckedRead, findOperationKind, type OperationKind } from "./operation-kinds.ts";
 import { ListedEvents, type RecordedEvents } from "../../recorded-events.ts";
 import { SeenPaths } from "./seen-paths.ts";
-import { Lists } from "./step-lists.ts";
-import { anybody, isUnknownSession, Step } from "./steps.ts";
+import { StepListsBuilder } from "./step-lists.ts";
+import { superUser, isUnknownSession, Step } from "./steps.ts";
 import type { OtherResponse, SessionStep, WatchStep, ZookeeperHistory } from "./zookeeper-history.ts";
 
 /**
@@ -25,11 +25,11 @@ import type { OtherResponse, SessionStep, WatchStep, ZookeeperHistory } from "./
  * such as faults. Throws InputError if the history or a value does not have that form.
  */
 export function readEvents(events: readonly Event[]): ZookeeperHistory {
-  const intake = new StepReader(new ListedEvents(events));
+  const reader = new StepReader(new ListedEvents(events));
   // forEach is faster here: V8 does not optimise a loop that runs only once, and would create an object for each
   // element.
-  events.forEach((event) => intake.take(event));
-  return intake.end();
+  events.forEach((event) => reader.take(event));
+  return reader.end();
 }
 
 /** Turns a history's events into steps, one event after the other. */
@@ -37,7 +37,7 @@ export class StepReader {
   readonly #events: RecordedEvents;
   readonly #rules: HistoryRules<Step | undefined>;
   readonly #paths = new SeenPaths();
-  readonly #lists = new Lists();
+  readonly #lists = new StepListsBuilder();
   readonly #steps: Step[] = [];
   readonly #watches: WatchStep[] = [];
   readonly #sessions: SessionStep[] = [];
@@ -53,43 +53,55 @@ export class StepReader {
   constructor(events: RecordedEvents, locate: (event: EventHead) => string = byIndex) {
     this.#events = events;
     this.#locate = locate;
-    this.#rules = new HistoryRules(locate, (event: Event) => this.#invoked(event));
+    this.#rules = new HistoryRules(locate, (event: Event) => this.#createStep(event));
   }
 
   take(event: Event): void {
     const step = this.#rules.check(event);
     if (step !== undefined) {
       step.complete(event, this.#paths);
-      this.#lists.completes(step);
+      this.#lists.addCompleted(step);
       return;
     }
     const { index, f, session = "", server = "", zxid = 0 } = event;
     const watch = parseWatchEvent(event);
-    const life = parseSessionEvent(event);
+    const sessionEvent = parseSessionEvent(event);
     if (watch !== undefined) this.#watches.push({ ...watch, index, server });
-    if (life !== undefined && life.f !== "connect-failed" && life.f !== "wrong-password")
-      this.#sessions.push({ index, what: life });
+    if (
+      sessionEvent !== undefined &&
+      sessionEvent.f !== "connect-failed" &&
+      sessionEvent.f !== "wrong-password"
+    )
+      this.#sessions.push({ index, event: sessionEvent });
     if (zxid > 0 && isResponse(event) && isUncheckedRead(f))
       this.#otherResponses.push({ index, f, session, server, zxid });
   }
 
   end(): ZookeeperHistory {
     const steps = this.#steps;
-    const [lists, watches, sessions, others] = [this.#lists, this.#watches, this.#sessions, this.#others];
-    if (this.#ops.has("sync")) noteSyncs(steps);
-    if (this.#ops.has("addAuth")) noteIdentities(steps, sessions);
-    steps.forEach((step) => lists.add(step));
-    const [events, otherResponses, unknown] = [this.#events, this.#otherResponses, this.#unknown];
-    return Object.assign(lists, { events, steps, watches, sessions, others, otherResponses, unknown });
+    const lists = this.#lists;
+    const sessions = this.#sessions;
+    if (this.#ops.has("sync")) markSyncedReads(steps);
+    if (this.#ops.has("addAuth")) assignIdentities(steps, sessions);
+    steps.forEach((step) => lists.addInvoked(step));
+    return Object.assign(lists, {
+      events: this.#events,
+      steps,
+      watches: this.#watches,
+      sessions,
+      others: this.#others,
+      otherResponses: this.#otherResponses,
+      unknown: this.#unknown,
+    });
   }
 
-  #invoked(event: Event): Step | undefined {
+  #createStep(event: Event): Step | undefined {
     this.operations++;
     if (checkedOperation(event) === undefined) {
       this.#noteOther(event);
       return undefined;
     }
-    const step = new Step(event, kindNamed(event.f) as OperationKind, this.#paths, this.#events);
+    const step = new Step(event, findOperationKind(event.f) as OperationKind, this.#paths, this.#events);
     this.#ops.add(step.op);
     this.#steps.push(step);
     return step;
@@ -104,21 +116,23 @@ export class StepReader {
   }
 }
 
-const nobody: readonly AuthId[] = [];
-function noteIdentities(steps: readonly Step[], sessions: readonly SessionStep[]): void {
+const noIdentities: readonly AuthId[] = [];
+
+/** Gives each step the identities that its connection had added with addAuth. A reconnect resets them. */
+function assignIdentities(steps: readonly Step[], sessions: readonly SessionStep[]): void {
   if (steps.some((step) => isUnknownSession(step.session))) {
-    for (const step of steps) step.identities = anybody;
+    for (const step of steps) step.identities = superUser;
     return;
   }
   const identities = new Map<string, readonly AuthId[]>();
   let connected = 0;
   for (const step of steps) {
     for (; connected < sessions.length; connected++) {
-      const { index, what } = sessions[connected] as SessionStep;
+      const { index, event } = sessions[connected] as SessionStep;
       if (index > step.invokedAt) break;
-      if (what.f === "connect") identities.delete(what.session);
+      if (event.f === "connect") identities.delete(event.session);
     }
-    const known = identities.get(step.session) ?? nobody;
+    const known = identities.get(step.session) ?? noIdentities;
     step.identities = known;
     if (step.op !== "addAuth" || step.outcome !== "ok") continue;
     const identity = authenticate(String(step.request["scheme"]), String(step.request["auth"]));
@@ -128,7 +142,7 @@ function noteIdentities(steps: readonly Step[], sessions: readonly SessionStep[]
 }
 
 /** Marks reads that directly follow a sync on the same connection. */
-function noteSyncs(steps: readonly Step[]): void {
+function markSyncedReads(steps: readonly Step[]): void {
   const lastSync = new Map<string, Step>();
   for (const step of steps) {
     step.syncedSince ??= syncBefore(lastSync.get(step.session), step);
@@ -137,6 +151,7 @@ function noteSyncs(steps: readonly Step[]): void {
   }
 }
 
+/** The index of the sync's invocation, if the step follows that sync on the same connection. */
 function syncBefore(sync: Step | undefined, { invokedAt, process, server }: Step): number | undefined {
   if (sync === undefined) return undefined;
   // A connection answers in order, so a pipelined read need not wait for the response to its sync.

@@ -43,11 +43,11 @@ function told(step: Step): unknown {
 
 /** Everything that checks use. */
 function whole(history: ZookeeperHistory): unknown {
-  const { steps, watches, sessions, floor, lastAlive, deletedPaths, mortalPaths } = history;
+  const { steps, watches, sessions, floor, lastAlive, deletedPaths, deletablePaths } = history;
   const { completed, answered, determined, positioned, open, creates, closings, watching, synced } = history;
   const lists = [completed, answered, determined, positioned, open, creates, closings, watching, synced];
   const places = lists.map((list) => list.map((step) => step.invokedAt));
-  return [steps.map(told), watches, sessions, floor, lastAlive, deletedPaths, mortalPaths, places];
+  return [steps.map(told), watches, sessions, floor, lastAlive, deletedPaths, deletablePaths, places];
 }
 
 /** The slow twin. It decodes every line. */

@@ -27,14 +27,14 @@ export interface FiledHistory {
  */
 export function readZookeeperFile(file: string): FiledHistory {
   const events = new FiledEvents(file);
-  const intake = new StepReader(events, () => lines.location);
+  const reader = new StepReader(events, () => lines.location);
   const lines = new HistoryLines(
     { file },
     {
       needsOffsets: true,
       take: (event) => {
-        intake.take(event);
-        events.note(event.index, event.time, lines.lineAt);
+        reader.take(event);
+        events.add(event.index, event.time, lines.lineAt);
       },
     },
   );
@@ -48,8 +48,8 @@ export function readZookeeperFile(file: string): FiledHistory {
     throw new InputError(`${lines.location}: ${error.problem}`, error.hint, error);
   }
   return {
-    history: intake.end(),
-    operations: intake.operations,
+    history: reader.end(),
+    operations: reader.operations,
     warnings: tornWarnings(file, torn),
     partial: lines.partial,
   };

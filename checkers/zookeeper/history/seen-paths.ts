@@ -9,8 +9,8 @@ export class SeenPath {
     this.path = path;
   }
 
-  /** Returns an object with the given Stat. The caller may reuse the given one. */
-  shows(stat: Stat): Stat {
+  /** Returns a shared copy of the Stat. The caller may reuse the argument. */
+  internStat(stat: Stat): Stat {
     if (this.#stat === undefined || !areEqual(this.#stat, stat)) this.#stat = { ...stat };
     return this.#stat;
   }
@@ -23,7 +23,7 @@ export class SeenPath {
 export class SeenPaths {
   readonly #paths = new Map<string, SeenPath>();
 
-  of(path: string): SeenPath {
+  intern(path: string): SeenPath {
     let seen = this.#paths.get(path);
     if (seen === undefined) this.#paths.set(path, (seen = new SeenPath(path)));
     return seen;

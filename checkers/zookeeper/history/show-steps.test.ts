@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { showSteps } from "./show-steps.ts";
+import { visitSteps } from "./show-steps.ts";
 import type { Step } from "./steps.ts";
 
 test("shows every step once and in order to every check", () => {
@@ -8,7 +8,7 @@ test("shows every step once and in order to every check", () => {
     fc.property(fc.nat(2000), fc.nat(3), (count, viewers) => {
       const steps = Array.from({ length: count }, (_, at) => ({ invokedAt: at }) as Step);
       const seen = Array.from({ length: viewers }, (): Step[] => []);
-      showSteps(
+      visitSteps(
         steps,
         seen.map((list) => (step) => list.push(step)),
       );

@@ -1,7 +1,7 @@
 import type { Step } from "./steps.ts";
 
 /** A check that receives the steps in order. */
-export type See = (step: Step) => void;
+export type StepVisitor = (step: Step) => void;
 
 /** This many steps, with everything that they refer to, fit into a processor's cache. */
 const blockSteps = 512;
@@ -10,9 +10,9 @@ const blockSteps = 512;
  * Passes the steps to all checks, in order and block by block. So the processor fetches what the steps refer to only
  * once.
  */
-export function showSteps(steps: readonly Step[], viewers: readonly See[]): void {
+export function visitSteps(steps: readonly Step[], visitors: readonly StepVisitor[]): void {
   for (let from = 0; from < steps.length; from += blockSteps) {
     const block = steps.slice(from, from + blockSteps);
-    for (const see of viewers) block.forEach(see);
+    for (const visit of visitors) block.forEach(visit);
   }
 }

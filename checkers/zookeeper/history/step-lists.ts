@@ -17,7 +17,7 @@ export interface StepLists {
   readonly determined: readonly Step[];
   /** Transactions below this zxid may be older than the history. Infinity if no response has a zxid. */
   readonly floor: Zxid;
-  readonly knowledge: NewestReplies;
+  readonly newestReplies: NewestReplies;
   /** By session: the greatest zxid at which a response shows it alive. */
   readonly lastAlive: ReadonlyMap<string, { readonly zxid: Zxid }>;
   /** Writes whose reply carries the zxid of their own transaction. */
@@ -33,7 +33,7 @@ export interface StepLists {
   /** Paths that a client tried to delete. */
   readonly deletedPaths: ReadonlySet<string>;
   /** Paths at which several nodes may have existed, one after the other. */
-  readonly mortalPaths: ReadonlySet<string>;
+  readonly deletablePaths: ReadonlySet<string>;
   readonly unreadable: UnreadablePaths;
 }
 
@@ -41,13 +41,13 @@ export interface StepLists {
  * Sorts operations into the lists. It does so when their outcome becomes known, while they are in the processor's
  * caches, and then again in the order of their invocations.
  */
-export class Lists implements StepLists {
+export class StepListsBuilder implements StepLists {
   readonly completed: Step[] = [];
   readonly answered: Step[] = [];
   readonly determined: Step[] = [];
   #firstWrite: Zxid = Infinity;
   #firstRead: Zxid = Infinity;
-  readonly knowledge: NewestReplies = new NewestReplies();
+  readonly newestReplies: NewestReplies = new NewestReplies();
   readonly lastAlive: Map<string, { zxid: Zxid }> = new Map();
   readonly positioned: Step[] = [];
   readonly open: Step[] = [];
@@ -56,7 +56,7 @@ export class Lists implements StepLists {
   readonly watching: Step[] = [];
   readonly synced: Step[] = [];
   readonly deletedPaths: Set<string> = new Set();
-  readonly mortalPaths: Set<string> = new Set();
+  readonly deletablePaths: Set<string> = new Set();
   readonly unreadable: UnreadablePaths = new UnreadablePaths();
 
   get floor(): Zxid {
@@ -65,7 +65,7 @@ export class Lists implements StepLists {
   }
 
   /** Adds a step whose outcome is known. Call it in the order of the completions. */
-  completes(step: Step): void {
+  addCompleted(step: Step): void {
     this.completed.push(step);
     if (!step.isAnswered) return;
     this.answered.push(step);
@@ -73,7 +73,7 @@ export class Lists implements StepLists {
     if (zxid <= 0) return;
     if (step.hasPosition) this.#firstWrite = Math.min(this.#firstWrite, zxid);
     else this.#firstRead = Math.min(this.#firstRead, zxid);
-    this.knowledge.add(step);
+    this.newestReplies.add(step);
     if (step.isDetermined) this.determined.push(step);
     if (step.outcome !== "ok" || op === "closeSession" || isUnknownSession(session)) return;
     const last = this.lastAlive.get(session);
@@ -82,7 +82,7 @@ export class Lists implements StepLists {
   }
 
   /** Adds a step. Call it in the order of the invocations. */
-  add(step: Step): void {
+  addInvoked(step: Step): void {
     const { op } = step;
     if (step.hasPosition) this.positioned.push(step);
     else if (step.outcome === "unknown" || (step.outcome === "ok" && step.isWrite)) this.open.push(step);
@@ -90,29 +90,29 @@ export class Lists implements StepLists {
     if (step.syncedSince !== undefined) this.synced.push(step);
     if (op === "create") {
       this.creates.push(step);
-      if (step.mode !== "persistent") this.mortalPaths.add(step.path);
-      if (step.hasAcl) this.#acl(step);
-    } else if (op === "delete") this.#deleted(step.path);
-    else if (op === "multi") this.#multi(step.operations);
+      if (step.mode !== "persistent") this.deletablePaths.add(step.path);
+      if (step.hasAcl) this.#addAcl(step);
+    } else if (op === "delete") this.#addDeletion(step.path);
+    else if (op === "multi") this.#addMulti(step.operations);
     else if (op === "closeSession") this.closings.push(step);
-    else if (op === "setACL") this.#acl(step);
+    else if (op === "setACL") this.#addAcl(step);
   }
 
-  #acl({ path, request, createsSequential }: Step): void {
+  #addAcl({ path, request, createsSequential }: Step): void {
     this.unreadable.note(path, request["acl"] as unknown as readonly Acl[], createsSequential);
   }
 
-  #multi(parts: readonly SubRequest[]): void {
+  #addMulti(parts: readonly SubRequest[]): void {
     for (const part of parts) {
-      if (part.op === "delete") this.#deleted(part.path);
+      if (part.op === "delete") this.#addDeletion(part.path);
       if (part.op !== "create") continue;
-      this.mortalPaths.add(part.path);
+      this.deletablePaths.add(part.path);
       this.unreadable.note(part.path, part.acl, isSequential(part.mode));
     }
   }
 
-  #deleted(path: string): void {
+  #addDeletion(path: string): void {
     this.deletedPaths.add(path);
-    this.mortalPaths.add(path);
+    this.deletablePaths.add(path);
   }
 }

@@ -38,7 +38,7 @@ export class Step {
   /** The index of the invocation of the sync that this read follows; undefined for plain reads. */
   syncedSince: number | undefined;
   /** The identities with which the connection was authenticated when it sent the request. */
-  identities: readonly AuthId[] = nobody;
+  identities: readonly AuthId[] = noIdentities;
   /** The indexes of the invocation and of the completion; `neverCompleted` if there is no completion. */
   readonly invokedAt: number;
   completedAt: number = neverCompleted;
@@ -52,9 +52,9 @@ export class Step {
   /** The Stat that the response shows of `path` or of the created node; undefined for other answers. */
   stat: Stat | undefined = undefined;
   /** The error of a rejected request, or the path of the created node. */
-  #answered = "";
+  #errorOrCreatedPath = "";
   /** The names that a getChildren returned, or the results of a multi's parts. */
-  #list: readonly string[] | readonly SubResult[] | undefined = undefined;
+  #childrenOrResults: readonly string[] | readonly SubResult[] | undefined = undefined;
   #flags = 0;
   readonly #seen: SeenPath;
   readonly #request: JsonObject | undefined;
@@ -69,7 +69,7 @@ export class Step {
     const asksForWatch = watch === true || op === "addWatch" || op === "setWatches";
     this.kind = kind;
     this.process = process;
-    this.#seen = paths.of(typeof path === "string" ? path : "");
+    this.#seen = paths.intern(typeof path === "string" ? path : "");
     this.data = op === "create" || op === "setData" ? (data as string | null) : undefined;
     this.version = typeof version === "number" ? version : -1;
     this.mode = op === "create" ? (mode as CreateMode) : undefined;
@@ -92,17 +92,19 @@ export class Step {
     this.server = server || this.server;
     this.outcome = outcomeIn(completion);
     if (!this.isAnswered) return;
+
     checkResponse(completion, op);
     const { path, data, stat, children, results } = fieldsOf(completion.value) as ZnodeResult;
-    if (op === "multi") this.#list = results;
+    if (op === "multi") this.#childrenOrResults = results;
     if (this.outcome === "ok") {
-      const seen = op === "create" ? paths.of(path!) : this.#seen;
-      if (op === "create") this.#answered = seen.path;
+      const seen = op === "create" ? paths.intern(path!) : this.#seen;
+      if (op === "create") this.#errorOrCreatedPath = seen.path;
       else if (op === "getData") this.data = data;
-      else if (op === "getChildren") this.#list = children;
-      if (stat !== undefined) this.#show(seen, stat);
-      else if (zxid === -1) this.zxid = zxidOf(this.results);
-    } else this.#answered = error;
+      else if (op === "getChildren") this.#childrenOrResults = children;
+      if (stat !== undefined) this.#recordStat(seen, stat);
+      else if (zxid === -1) this.zxid = zxidInResults(this.results);
+    } else this.#errorOrCreatedPath = error;
+
     if (this.isWrite && this.zxid > 0 && (this.outcome === "ok" || leaderErrors.has(error)))
       this.#flags |= flags.hasPosition;
   }
@@ -111,8 +113,8 @@ export class Step {
    * Takes the Stat in a response. It also reveals the zxid of a write, and the session of an ephemeral node, if
    * nothing else does.
    */
-  #show(seen: SeenPath, stat: Stat): void {
-    this.stat = seen.shows(stat);
+  #recordStat(seen: SeenPath, stat: Stat): void {
+    this.stat = seen.internStat(stat);
     const { op } = this;
     if (this.zxid === -1 && op === "create") this.zxid = stat.czxid;
     else if (this.zxid === -1 && op === "setData") this.zxid = stat.mzxid;
@@ -159,22 +161,22 @@ export class Step {
   }
 
   get error(): ErrorCode | undefined {
-    return this.outcome === "rejected" ? (this.#answered as ErrorCode) : undefined;
+    return this.outcome === "rejected" ? (this.#errorOrCreatedPath as ErrorCode) : undefined;
   }
 
   /** The path that a successful create returned; "" for other steps. */
   get created(): string {
-    return this.outcome === "ok" ? this.#answered : "";
+    return this.outcome === "ok" ? this.#errorOrCreatedPath : "";
   }
 
   /** The names that a getChildren returned. */
   get children(): readonly string[] | undefined {
-    return this.op === "getChildren" ? (this.#list as readonly string[] | undefined) : undefined;
+    return this.op === "getChildren" ? (this.#childrenOrResults as readonly string[] | undefined) : undefined;
   }
 
   /** The results of a multi's parts. */
   get results(): readonly SubResult[] | undefined {
-    return this.op === "multi" ? (this.#list as readonly SubResult[] | undefined) : undefined;
+    return this.op === "multi" ? (this.#childrenOrResults as readonly SubResult[] | undefined) : undefined;
   }
 
   get invocation(): EventReference {
@@ -258,7 +260,7 @@ export function isUnknownSession(session: string): boolean {
 }
 
 /** The zxid of a multi according to its results; -1 if they do not contain it. */
-function zxidOf(results: readonly SubResult[] | undefined): Zxid {
+function zxidInResults(results: readonly SubResult[] | undefined): Zxid {
   for (const result of results ?? []) {
     if (result.op === "setData") return result.stat.mzxid;
     if (result.op === "create" && result.stat !== undefined) return result.stat.czxid;
@@ -269,9 +271,9 @@ function zxidOf(results: readonly SubResult[] | undefined): Zxid {
 const flags = { setsWatches: 1, isFinal: 2, hasPosition: 4 } as const;
 
 const noFields: JsonObject = {};
-const nobody: readonly AuthId[] = [];
+const noIdentities: readonly AuthId[] = [];
 /**
  * The identities of a connection about whose authentication the history says nothing. With them, nothing is
  * forbidden.
  */
-export const anybody: readonly AuthId[] = [{ scheme: "super", id: "" }];
+export const superUser: readonly AuthId[] = [{ scheme: "super", id: "" }];

@@ -18,7 +18,7 @@ export interface WatchStep {
 export interface SessionStep {
   /** The index of the event. */
   readonly index: number;
-  readonly what: SessionEvent;
+  readonly event: SessionEvent;
 }
 
 /** The response to a read that is not a step, or to a ping. Its zxid shows how far its server was. */

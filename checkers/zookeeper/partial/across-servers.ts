@@ -6,6 +6,7 @@ import type { Verdict } from "../../verdict.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "../guarantees/describe.ts";
+import { nsPerMs } from "../../time-units.ts";
 
 /** A handshake names the newest zxid that its client has seen, on whichever server. No response after it may be older. O(n). */
 export function checkResumedSessions({ steps, sessions, events }: ZookeeperHistory): GuaranteeCheck {
@@ -16,14 +17,10 @@ export function checkResumedSessions({ steps, sessions, events }: ZookeeperHisto
   const seen = new Map<string, { readonly zxid: Zxid; readonly index: number }>();
   let next = 0;
   for (const step of steps) {
-    for (
-      let life = sessions[next];
-      life !== undefined && life.index < step.invokedAt;
-      life = sessions[++next]
-    ) {
-      const { what, index } = life;
-      if (what.f === "connect" && what.lastZxidSeen > 0)
-        seen.set(`${what.session} ${what.server}`, { zxid: what.lastZxidSeen, index });
+    while (next < sessions.length && sessions[next]!.index < step.invokedAt) {
+      const { event, index } = sessions[next++]!;
+      if (event.f === "connect" && event.lastZxidSeen > 0)
+        seen.set(`${event.session} ${event.server}`, { zxid: event.lastZxidSeen, index });
     }
     const before = step.zxid > 0 ? seen.get(`${step.session} ${step.server}`) : undefined;
     if (before === undefined) continue;
@@ -52,13 +49,11 @@ export function checkWritesAcrossClocks(
   let newest: Step | undefined;
   let next = 0;
   for (const step of positioned) {
-    const surelyBefore = events.timeAt(step.invokedAt) - 1e6 * errorMs;
-    for (
-      let old = answered[next];
-      old !== undefined && events.timeAt(old.completedAt) < surelyBefore;
-      old = answered[++next]
-    )
-      if (old.zxid > (newest?.zxid ?? 0)) newest = old;
+    const surelyBefore = events.timeAt(step.invokedAt) - nsPerMs * errorMs;
+    while (next < answered.length && events.timeAt(answered[next]!.completedAt) < surelyBefore) {
+      const earlier = answered[next++]!;
+      if (earlier.zxid > (newest?.zxid ?? 0)) newest = earlier;
+    }
     if (newest === undefined) continue;
     guarantee.checked();
     if (step.zxid <= newest.zxid)

@@ -14,7 +14,7 @@ import { HistoryFacts } from "./facts.ts";
 import { checkKnownWatches } from "./known-watches.ts";
 import { checkResumedSessions, checkWritesAcrossClocks } from "./across-servers.ts";
 import { checkBusyExpiries, checkRollback } from "./suspicions.ts";
-import { Lists } from "../history/step-lists.ts";
+import { StepListsBuilder } from "../history/step-lists.ts";
 
 export interface PartialOptions extends Partiality {
   /** Committed transactions from a server's log, in order and without gaps. They are trusted. */
@@ -38,41 +38,45 @@ export function analyzePartial(history: ZookeeperHistory, options: PartialOption
   const { hasOneClock, logged = [], clockErrorMs } = options;
   if (history.unknown !== undefined) throw unknownOperation(history.unknown);
   const facts = new HistoryFacts(history, logged);
-  const ofOrder = groupBy(
-    (hasOneClock ? [history] : byServer(history)).flatMap(analyzeOrderOfReplies),
+  const orderVerdicts = groupBy(
+    (hasOneClock ? [history] : splitByServer(history)).flatMap(analyzeOrderOfReplies),
     ({ name }) => name,
   );
-  return [
-    coverageOf(history, facts, options),
+  const verdicts = [
+    coverageVerdict(history, facts, options),
     checkFacts(facts, history.positioned).verdict("no fact about a znode contradicts another", "facts"),
     checkKnownWatches(history, facts).verdict("watches report known changes, once and in time", "events"),
-    ...[...ofOrder.values()].map((parts) => ({ ...together(parts), ...combinedFindings(parts) })),
+    ...[...orderVerdicts.values()].map((parts) => ({ ...mergeVerdicts(parts), ...combinedFindings(parts) })),
     checkResumedSessions(history).verdict(
       "each server is at least as recent as the clients that it accepts",
       "resumed sessions",
     ),
     checkEpochs(history, clockErrorMs),
-    ...(options.reportsSuspicions === true ? [checkBusyExpiries(history)] : []),
-    ...(options.reportsSuspicions === true && logged.length === 0 ? [checkRollback(history, facts)] : []),
-    ...(hasOneClock || clockErrorMs === undefined ? [] : [checkWritesAcrossClocks(history, clockErrorMs)]),
   ];
+  if (options.reportsSuspicions === true) {
+    verdicts.push(checkBusyExpiries(history));
+    if (logged.length === 0) verdicts.push(checkRollback(history, facts));
+  }
+  if (!hasOneClock && clockErrorMs !== undefined)
+    verdicts.push(checkWritesAcrossClocks(history, clockErrorMs));
+  return verdicts;
 }
 
 /** What each server saw. */
-function byServer(history: ZookeeperHistory): readonly ZookeeperHistory[] {
+function splitByServer(history: ZookeeperHistory): readonly ZookeeperHistory[] {
   const { events, watches, others, otherResponses, unknown } = history;
   const completed = groupBy(history.completed, ({ server }) => server);
   return [...groupBy(history.steps, ({ server }) => server)].map(([server, steps]) => {
-    const lists = new Lists();
-    for (const step of completed.get(server) ?? []) lists.completes(step);
-    for (const step of steps) lists.add(step);
-    const sessions = history.sessions.filter(({ what }) => "server" in what && what.server === server);
+    const lists = new StepListsBuilder();
+    for (const step of completed.get(server) ?? []) lists.addCompleted(step);
+    for (const step of steps) lists.addInvoked(step);
+    const sessions = history.sessions.filter(({ event }) => "server" in event && event.server === server);
     return Object.assign(lists, { events, steps, watches, sessions, others, otherResponses, unknown });
   });
 }
 
 /** One verdict for a guarantee that was checked for each server. */
-function together(verdicts: readonly Verdict[]): Verdict {
+function mergeVerdicts(verdicts: readonly Verdict[]): Verdict {
   const outcome = worst(verdicts.map(({ verdict }) => verdict));
   const tested = verdicts.filter(({ verdict, vacuous }) => verdict === outcome && vacuous !== true);
   const [first = verdicts[0]!] = tested;
@@ -81,7 +85,7 @@ function together(verdicts: readonly Verdict[]): Verdict {
     : first;
 }
 
-function coverageOf(
+function coverageVerdict(
   { steps, answered, sessions, others }: ZookeeperHistory,
   facts: HistoryFacts,
   options: PartialOptions,
@@ -95,16 +99,18 @@ function coverageOf(
     ranges.set(epochOf(zxid), [Math.min(from, zxid), Math.max(to, zxid)]);
     if (hasPosition) written.add(zxid);
   }
+
   const counts = {
     servers: new Set(steps.map(({ server }) => server)).size,
     answered: answered.length,
     unanswered: steps.length - answered.length,
     "not checked": [...others.values()].reduce((sum, count) => sum + count, 0),
-    gaps: sessions.filter(({ what }) => what.f === "disconnect" && what.reason === missingPackets).length,
+    gaps: sessions.filter(({ event }) => event.f === "disconnect" && event.reason === missingPackets).length,
     transactions: [...ranges.values()].reduce((sum, [from, to]) => sum + to - from + 1, 0),
     written: written.size,
     known: facts.known,
   };
+
   const share = Math.floor((100 * counts.written) / Math.max(1, counts.transactions));
   const detail = [
     `The history is partial: ${counts.answered} responses of ${counts.servers} ${counts.servers === 1 ? "server" : "servers"}, with ${counts.gaps} ${counts.gaps === 1 ? "gap" : "gaps"}.`,

@@ -29,12 +29,12 @@ export function checkFacts(facts: HistoryFacts, writes: readonly Step[]): Guaran
     "consistent-facts",
     "All responses and watch events agree on the state of a znode at each zxid.",
   );
-  for (const [path, own] of facts.byPath) {
-    guarantee.checked(own.sightings.length + own.presences.length + own.lists.length);
-    checkChanges(path, own, facts, guarantee);
-    checkSightings(path, own, facts, guarantee);
-    checkPresences(path, own, facts, guarantee);
-    checkLists(path, own, guarantee);
+  for (const [path, pathFacts] of facts.byPath) {
+    guarantee.checked(pathFacts.sightings.length + pathFacts.presences.length + pathFacts.lists.length);
+    checkChanges(path, pathFacts, facts, guarantee);
+    checkSightings(path, pathFacts, facts, guarantee);
+    checkPresences(path, pathFacts, facts, guarantee);
+    checkLists(path, pathFacts, guarantee);
   }
   for (const step of writes) if (step.op === "multi" && step.outcome === "ok") checkMulti(step, guarantee);
   return guarantee;
@@ -47,7 +47,8 @@ function checkMulti(step: Step, guarantee: GuaranteeCheck): void {
     const { path } = part;
     if (part.op !== "check" && part.op !== "setData") versions.delete(path);
     else if (part.version >= 0 && !versions.has(path)) versions.set(path, part.version);
-    const [result, replaced] = [step.results?.[at], versions.get(path)];
+    const result = step.results?.[at];
+    const replaced = versions.get(path);
     if (result?.op !== "setData") continue;
     versions.delete(path);
     const { version } = result.stat;
@@ -66,8 +67,8 @@ function checkMulti(step: Step, guarantee: GuaranteeCheck): void {
 /** The blame for events that contradict each other. A fact from the log has no event, and is trusted. */
 function blameShown(...shownBy: readonly (EventReference | undefined)[]): Blame {
   const [wrong, ...others] = shownBy
-    .filter((each) => each !== undefined)
-    .map((each) => responseIn(each.read()));
+    .filter((event) => event !== undefined)
+    .map((event) => responseIn(event.read()));
   return blameFor(wrong!, ...others);
 }
 
@@ -90,77 +91,95 @@ function checkChanges(
   }
 }
 
-/** A Stat has every change up to the zxid of its response, and each write of a znode makes the next version. */
+/** Checks each Stat of a znode against the known changes, its own request, and the previous Stat. */
 function checkSightings(
   path: string,
-  { sightings, changes, childChanges }: PathFacts,
+  pathFacts: PathFacts,
   facts: HistoryFacts,
   guarantee: GuaranteeCheck,
 ): void {
-  let before: SeenStat | undefined;
-  for (const sighting of sightings) {
+  let previous: SeenStat | undefined;
+  for (const sighting of pathFacts.sightings) {
     const { stat, step } = sighting;
-    const seen = () => ({ operation: referTo(step), path });
-    const report = (what: RuleReport, other: EventReference | undefined): void =>
+    const report = (violation: RuleReport, evidence?: EventReference): void =>
       guarantee.broken({
-        ...what,
+        ...violation,
         at: step.reply,
-        with: [step.invocation, other],
-        blame: blameShown(step.reply, other),
+        with: [step.invocation, evidence],
+        blame: blameShown(step.reply, evidence),
         path,
       });
-    // The parts of a multi show states in the middle of their transaction.
-    const upTo = step.op === "multi" ? step.zxid - 1 : step.zxid;
-    const missed = [
-      changeAfter(changes, stat.mzxid),
-      changeAfter(childChanges, stat.pzxid),
-      facts.endOfOwner(stat),
-    ].find((change) => change !== undefined && change.zxid <= upTo);
+
+    const missed = findMissedChange(sighting, pathFacts, facts);
     if (missed !== undefined) {
       const kind = missed === facts.endOfOwner(stat) ? "surviving-ephemeral" : "stat-lacks-change";
+      const seen = { operation: referTo(step), path };
       report(
-        { kind, details: { case: "stat-lacks-change", seen: seen(), change: referToChange(missed) } },
+        { kind, details: { case: "stat-lacks-change", seen, change: referToChange(missed) } },
         missed.shownBy,
       );
       continue;
     }
     if (step.op === "multi") continue;
-    if (
-      step.op === "setData" &&
-      step.version !== -1 &&
-      countFrom(step.version, stat.version) !== 1 &&
-      step.version !== -2
-    )
-      report(
-        {
-          kind: "wrong-write-result",
-          details: { case: "version-skipped", seen: seen(), version: stat.version, replaced: step.version },
-        },
-        undefined,
-      );
-    if (before?.stat.czxid === stat.czxid) {
-      const [gap, isSame] = [countFrom(before.stat.version, stat.version), before.stat.mzxid === stat.mzxid];
-      const [old, data] = [dataOf(before.step), dataOf(step)];
-      if (isSame ? gap !== 0 : gap <= 0)
-        report(
-          {
-            kind: "wrong-version",
-            details: {
-              seen: seen(),
-              earlier: referTo(before.step),
-              versions: [before.stat.version, stat.version],
-            },
-          },
-          before.step.reply,
-        );
-      else if (isSame && old !== undefined && data !== undefined && old !== data)
-        report(
-          { kind: "data-differ", details: { seen: seen(), earlier: referTo(before.step) } },
-          before.step.reply,
-        );
+
+    const skipped = findSkippedVersion(path, sighting);
+    if (skipped !== undefined) report(skipped);
+
+    if (previous?.stat.czxid === stat.czxid) {
+      const conflict = compareSightings(path, previous, sighting);
+      if (conflict !== undefined) report(conflict, previous.step.reply);
     }
-    if (before?.stat.mzxid !== stat.mzxid || dataOf(step) !== undefined) before = sighting;
+    // Of several sightings of one version, keep one that shows the data.
+    if (previous?.stat.mzxid !== stat.mzxid || dataOf(step) !== undefined) previous = sighting;
   }
+}
+
+/** A Stat must reflect every change up to the zxid of its response. */
+function findMissedChange(
+  { stat, step }: SeenStat,
+  { changes, childChanges }: PathFacts,
+  facts: HistoryFacts,
+): KnownChange | undefined {
+  // The parts of a multi show states in the middle of their transaction.
+  const upTo = step.op === "multi" ? step.zxid - 1 : step.zxid;
+  const nextChanges = [
+    changeAfter(changes, stat.mzxid),
+    changeAfter(childChanges, stat.pzxid),
+    facts.endOfOwner(stat),
+  ];
+  return nextChanges.find((change) => change !== undefined && change.zxid <= upTo);
+}
+
+/** A conditional setData must create the version after the one that it expects. */
+function findSkippedVersion(path: string, { stat, step }: SeenStat): RuleReport | undefined {
+  // -1 matches any version. The successor of -2 depends on the release, because 3.10 skips -1.
+  if (step.op !== "setData" || step.version === -1 || step.version === -2) return undefined;
+  if (countFrom(step.version, stat.version) === 1) return undefined;
+  const seen = { operation: referTo(step), path };
+  return {
+    kind: "wrong-write-result",
+    details: { case: "version-skipped", seen, version: stat.version, replaced: step.version },
+  };
+}
+
+/** Two Stats of one znode with equal mzxids have equal versions and data. Otherwise the version grows. */
+function compareSightings(path: string, earlier: SeenStat, later: SeenStat): RuleReport | undefined {
+  const references = () => ({
+    seen: { operation: referTo(later.step), path },
+    earlier: referTo(earlier.step),
+  });
+  const isSameWrite = earlier.stat.mzxid === later.stat.mzxid;
+  const increase = countFrom(earlier.stat.version, later.stat.version);
+  if (isSameWrite ? increase !== 0 : increase <= 0)
+    return {
+      kind: "wrong-version",
+      details: { ...references(), versions: [earlier.stat.version, later.stat.version] },
+    };
+
+  const oldData = dataOf(earlier.step);
+  const newData = dataOf(later.step);
+  const dataDiffer = oldData !== undefined && newData !== undefined && oldData !== newData;
+  return isSameWrite && dataDiffer ? { kind: "data-differ", details: references() } : undefined;
 }
 
 function dataOf({ op, data }: Step): string | null | undefined {
@@ -180,7 +199,7 @@ function checkPresences(
   const plain = ({ exists, zxid, shownBy }: Presence) => ({ exists, zxid, shownBy: shownBy?.place });
   let before: Presence | undefined;
   for (const now of all) {
-    const next = firstFrom(sightings, now.zxid + 1);
+    const next = firstSightingFrom(sightings, now.zxid + 1);
     const isAlive = next !== undefined && next.stat.czxid <= now.zxid;
     if (!now.exists && isAlive)
       guarantee.broken({
@@ -206,20 +225,19 @@ function checkPresences(
     before = now;
   }
 
+  /** True if a transaction in this range of zxids can have created or deleted the znode. */
   function mayChange(after: Zxid, upTo: Zxid): boolean {
-    for (
-      let at = firstThat(changes.length, (i) => changes[i]!.zxid > after);
-      (changes[at]?.zxid ?? Infinity) <= upTo;
-      at++
-    )
+    const first = firstThat(changes.length, (index) => changes[index]!.zxid > after);
+    for (let at = first; (changes[at]?.zxid ?? Infinity) <= upTo; at++)
       if (changes[at]!.type !== "data") return true;
-    const above = firstFrom(parent?.sightings ?? [], upTo + 1);
-    const isParentUnchanged = above !== undefined && above.stat.czxid <= after && above.stat.pzxid <= after;
+    const parentStat = firstSightingFrom(parent?.sightings ?? [], upTo + 1);
+    const isParentUnchanged =
+      parentStat !== undefined && parentStat.stat.czxid <= after && parentStat.stat.pzxid <= after;
     return after !== upTo && !isParentUnchanged && !facts.knowsAll(after, upTo);
   }
 }
 
-function firstFrom(sightings: readonly SeenStat[], zxid: Zxid): SeenStat | undefined {
+function firstSightingFrom(sightings: readonly SeenStat[], zxid: Zxid): SeenStat | undefined {
   return sightings[firstThat(sightings.length, (at) => sightings[at]!.step.zxid >= zxid)];
 }
 
@@ -243,11 +261,10 @@ function listedAfterChanges(
 function checkLists(path: string, { lists }: PathFacts, guarantee: GuaranteeCheck): void {
   for (const [at, step] of lists.entries()) {
     const before = lists[at - 1];
-    if (
-      before === undefined ||
-      (before.zxid !== step.zxid && (step.stat === undefined || step.stat.pzxid > before.zxid))
-    )
-      continue;
+    if (before === undefined) continue;
+    const mayHaveChanged =
+      before.zxid !== step.zxid && (step.stat === undefined || step.stat.pzxid > before.zxid);
+    if (mayHaveChanged) continue;
     const names = new Set(before.children);
     if (names.size !== step.children?.length || step.children.some((name) => !names.has(name)))
       guarantee.broken({

@@ -4,6 +4,7 @@ import { GuaranteeCheck } from "../../guarantee-check.ts";
 import { EventReference } from "../../recorded-events.ts";
 import type { Verdict } from "../../verdict.ts";
 import type { OtherResponse, ZookeeperHistory } from "../history/zookeeper-history.ts";
+import { nsPerMs } from "../../time-units.ts";
 
 /** A server without a quorum stops serving after syncLimit ticks. This is one tick more than in zoo_sample.cfg. */
 const failoverMs = 12_000;
@@ -25,9 +26,9 @@ function responsesIn({ answered, otherResponses }: ZookeeperHistory): readonly O
 
 /** True if answers at these ascending times continue after `sinceNs` for longer than a failover explains. */
 export function outlastsFailover(timesNs: readonly number[], sinceNs: number, clockErrorMs = 0): boolean {
-  const later = timesNs.filter((time) => time > sinceNs + 1e6 * clockErrorMs);
+  const later = timesNs.filter((time) => time > sinceNs + nsPerMs * clockErrorMs);
   // One long silence is not enough: a frozen server answers what has queued up before it notices anything.
-  const pausesMs = later.slice(1).map((time, at) => Math.min((time - later[at]!) / 1e6, failoverMs / 2));
+  const pausesMs = later.slice(1).map((time, at) => Math.min((time - later[at]!) / nsPerMs, failoverMs / 2));
   return pausesMs.reduce((sum, ms) => sum + ms, 0) > failoverMs;
 }
 
@@ -56,7 +57,7 @@ export function checkEpochs(history: ZookeeperHistory, clockErrorMs: number | un
         details: {
           servers: [last.server, newer.server],
           epochs: [epochOf(last.zxid), epochOf(newer.zxid)],
-          overlapMs: Math.round((timeOf(last) - timeOf(newer)) / 1e6),
+          overlapMs: Math.round((timeOf(last) - timeOf(newer)) / nsPerMs),
         },
         at: eventOf(last),
         with: [eventOf(newer)],

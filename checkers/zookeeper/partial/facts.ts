@@ -15,9 +15,9 @@ import { groupBy } from "../../group-by.ts";
 import { EventReference } from "../../recorded-events.ts";
 import { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { isServersOwn } from "../replay/attempt.ts";
-import { type ChangeType, eachSighting } from "../replay/implied-transactions.ts";
-import { changeOf } from "../watches/watch-kinds.ts";
+import { isServerManaged } from "../replay/step-replayer.ts";
+import { type ChangeType, forEachStat } from "../replay/implied-transactions.ts";
+import { changeByEvent } from "../watches/watch-kinds.ts";
 
 /** Something that a transaction did to a znode. */
 export interface KnownChange {
@@ -61,14 +61,16 @@ export class PathFacts {
   readonly lists: Step[] = [];
   #undated: { readonly data: readonly KnownChange[]; readonly children: readonly KnownChange[] } | undefined;
   /** The zxids of the creations and deletions. */
-  #turns: readonly Zxid[] | undefined;
+  #lifetimeBounds: readonly Zxid[] | undefined;
 
   /** The lifetime of the znode that a change is about. Call it when all facts are collected. */
   lifetimeAt({ type, zxid, after }: KnownChange): Lifetime {
-    this.#turns ??= this.changes.filter((each) => each.type !== "data").map((each) => each.zxid);
+    this.#lifetimeBounds ??= this.changes
+      .filter((change) => change.type !== "data")
+      .map((change) => change.zxid);
     const aliveAt = after ?? (type === "deleted" ? zxid - 1 : zxid);
-    const next = firstAtLeast(this.#turns, aliveAt + 1);
-    return { from: this.#turns[next - 1] ?? 0, to: this.#turns[next] ?? Infinity };
+    const next = firstAtLeast(this.#lifetimeBounds, aliveAt + 1);
+    return { from: this.#lifetimeBounds[next - 1] ?? 0, to: this.#lifetimeBounds[next] ?? Infinity };
   }
 
   /** The changes that answers show although no zxid is known for them. Call it when all facts are collected. */
@@ -79,24 +81,29 @@ export class PathFacts {
     const isUndated = (known: readonly KnownChange[], { after = 0, zxid }: KnownChange): boolean =>
       after < zxid && (changeAfter(known, after)?.zxid ?? Infinity) > zxid;
     this.#undated = {
-      data: presences
-        .flatMap(({ exists, zxid, shownBy }, at): KnownChange[] =>
-          !exists && presences[at - 1]?.exists === true
-            ? [{ type: "deleted", after: presences[at - 1]!.zxid, zxid, shownBy }]
-            : [],
-        )
-        .filter((change) => isUndated(deletions, change)),
-      children: lists
-        .flatMap(({ children = [], zxid, reply }, at): KnownChange[] => {
-          const before = new Set(lists[at - 1]?.children ?? children);
-          return before.size === children.length && children.every((name) => before.has(name))
-            ? []
-            : [{ type: "children", after: lists[at - 1]!.zxid, zxid, shownBy: reply }];
-        })
-        .filter((change) => isUndated(this.childChanges, change)),
+      data: deletionsBetween(presences).filter((change) => isUndated(deletions, change)),
+      children: changesBetween(lists).filter((change) => isUndated(this.childChanges, change)),
     };
     return this.#undated[kind];
   }
+}
+
+/** A znode that is present and then absent was deleted in between. */
+function deletionsBetween(presences: readonly Presence[]): KnownChange[] {
+  return presences.flatMap(({ exists, zxid, shownBy }, index): KnownChange[] => {
+    const previous = presences[index - 1];
+    if (exists || previous?.exists !== true) return [];
+    return [{ type: "deleted", after: previous.zxid, zxid, shownBy }];
+  });
+}
+
+/** If two consecutive lists differ, the children changed in between. */
+function changesBetween(lists: readonly Step[]): KnownChange[] {
+  return lists.flatMap(({ children = [], zxid, reply }, index): KnownChange[] => {
+    const before = new Set(lists[index - 1]?.children ?? children);
+    if (before.size === children.length && children.every((name) => before.has(name))) return [];
+    return [{ type: "children", after: lists[index - 1]!.zxid, zxid, shownBy: reply }];
+  });
 }
 
 /** The first of the changes that come after a zxid. */
@@ -116,9 +123,11 @@ function addUpTimes(changes: readonly KnownChange[]): void {
   }
 }
 
-const typeOf = { create: "created", delete: "deleted", setData: "data" } as const;
-const typeOfBody: { readonly [type in TransactionBody["type"]]?: ChangeType } = {
-  ...typeOf,
+type SingleWrite = Exclude<WriteRequest, { op: "multi" | "reconfig" | "closeSession" }>;
+
+const changeByOp = { create: "created", delete: "deleted", setData: "data" } as const;
+const changeByBody: { readonly [type in TransactionBody["type"]]?: ChangeType } = {
+  ...changeByOp,
   createContainer: "created",
   createTTL: "created",
   deleteContainer: "deleted",
@@ -128,10 +137,10 @@ const typeOfBody: { readonly [type in TransactionBody["type"]]?: ChangeType } = 
 export class HistoryFacts {
   readonly byPath: Map<string, PathFacts> = new Map();
   /** The transactions of which all is known. */
-  readonly #whole = new Set<Zxid>();
-  readonly #known: Float64Array;
+  readonly #fullyKnown = new Set<Zxid>();
+  readonly #fullyKnownSorted: Float64Array;
   /** By session: its acknowledged end. */
-  readonly #ends = new Map<string, KnownChange>();
+  readonly #sessionEnds = new Map<string, KnownChange>();
   /** The creations whose ACL is known to let everybody read, as "zxid path". */
   readonly #openlyCreated = new Set<string>();
   readonly #withNewAcl = new Set<string>();
@@ -139,60 +148,62 @@ export class HistoryFacts {
 
   /** `logged` are committed transactions from a server's log. */
   constructor({ answered, open, watches, events }: ZookeeperHistory, logged: readonly Transaction[]) {
-    for (const transaction of logged) this.#logged(transaction);
-    for (const step of answered) if (step.zxid > 0 && !isServersOwn(step.path)) this.#answered(step);
+    for (const transaction of logged) this.#addLogged(transaction);
+    for (const step of answered) if (step.zxid > 0 && !isServerManaged(step.path)) this.#addStep(step);
     for (const step of open) {
       const request = step.op === "setACL" ? step.writeRequest : undefined;
-      if (request?.op === "setACL") this.#noteAcl(step.zxid, step.path, false, request.acl);
+      if (request?.op === "setACL") this.#noteAcl(step.zxid, step.path, "setACL", request.acl);
     }
     for (const { type, path, zxid, index } of watches) {
-      const change = changeOf[type];
+      const change = changeByEvent[type];
       if (change !== undefined && zxid > 0)
-        this.#change(path, { zxid, type: change, shownBy: new EventReference(events, index) });
+        this.#addChange(path, { zxid, type: change, shownBy: new EventReference(events, index) });
     }
-    for (const own of this.byPath.values()) {
-      for (const list of [own.changes, own.childChanges, own.presences, own.lists])
+
+    for (const facts of this.byPath.values()) {
+      for (const list of [facts.changes, facts.childChanges, facts.presences, facts.lists])
         list.sort((a, b) => a.zxid - b.zxid);
-      addUpTimes(own.changes);
-      addUpTimes(own.childChanges);
-      own.sightings.sort((a, b) => a.step.zxid - b.step.zxid);
+      addUpTimes(facts.changes);
+      addUpTimes(facts.childChanges);
+      facts.sightings.sort((a, b) => a.step.zxid - b.step.zxid);
     }
-    this.#known = Float64Array.from(this.#whole).sort();
+    this.#fullyKnownSorted = Float64Array.from(this.#fullyKnown).sort();
   }
 
   /** The number of transactions of which all is known. */
   get known(): number {
-    return this.#known.length;
+    return this.#fullyKnownSorted.length;
   }
 
   /** For the Stat of an ephemeral znode: the end of its session, by which it is deleted. */
   endOfOwner(stat: Stat | undefined): KnownChange | undefined {
-    return stat === undefined ? undefined : this.#ends.get(stat.ephemeralOwner);
+    return stat === undefined ? undefined : this.#sessionEnds.get(stat.ephemeralOwner);
   }
 
   isOpenlyCreated(path: string, zxid: Zxid): boolean {
     return this.#openlyCreated.has(`${zxid} ${path}`);
   }
 
-  /** True if a known transaction or an unanswered request restricts who may read it. */
+  /** True if a known transaction or an unanswered request restricts who may read the znode. */
   hasNewAcl(path: string): boolean {
     return this.#withNewAcl.has(path);
   }
 
-  #noteAcl(zxid: Zxid, path: string, isCreation: boolean, acl: readonly Acl[] | undefined): void {
-    if (acl !== undefined && !isPermitted(acl, permission.read, [])) {
-      if (!isCreation) this.#withNewAcl.add(path);
-    } else if (isCreation) this.#openlyCreated.add(`${zxid} ${path}`);
+  #noteAcl(zxid: Zxid, path: string, op: "create" | "setACL", acl: readonly Acl[] | undefined): void {
+    const isWorldReadable = acl === undefined || isPermitted(acl, permission.read, []);
+    if (op === "create" && isWorldReadable) this.#openlyCreated.add(`${zxid} ${path}`);
+    if (op === "setACL" && !isWorldReadable) this.#withNewAcl.add(path);
   }
 
   /** True if that transaction is known, and did not make this change. */
   rulesOut({ zxid, times = 0 }: KnownChange): boolean {
-    return times === 0 && this.#whole.has(zxid);
+    return times === 0 && this.#fullyKnown.has(zxid);
   }
 
   /** True if every transaction after one zxid and up to the other is known. */
   knowsAll(after: Zxid, upTo: Zxid): boolean {
-    const count = firstAtLeast(this.#known, upTo + 1) - firstAtLeast(this.#known, after + 1);
+    const count =
+      firstAtLeast(this.#fullyKnownSorted, upTo + 1) - firstAtLeast(this.#fullyKnownSorted, after + 1);
     return epochOf(after) === epochOf(upTo)
       ? count === upTo - after
       : this.#isLogged(after) && this.#isLogged(upTo);
@@ -202,14 +213,14 @@ export class HistoryFacts {
     return this.#loggedRange[0] <= zxid && zxid <= this.#loggedRange[1];
   }
 
-  #of(path: string): PathFacts {
-    let own = this.byPath.get(path);
-    if (own === undefined) this.byPath.set(path, (own = new PathFacts()));
-    return own;
+  #factsFor(path: string): PathFacts {
+    let facts = this.byPath.get(path);
+    if (facts === undefined) this.byPath.set(path, (facts = new PathFacts()));
+    return facts;
   }
 
-  #change(path: string, change: KnownChange): void {
-    const { changes, childChanges } = this.#of(path);
+  #addChange(path: string, change: KnownChange): void {
+    const { changes, childChanges } = this.#factsFor(path);
     const list = change.type === "children" ? childChanges : changes;
     const last = list.at(-1);
     const isRepeated = last?.zxid === change.zxid && last.type === change.type;
@@ -217,21 +228,21 @@ export class HistoryFacts {
     if (isRepeated) last.times = (last.times ?? 0) + change.times!;
     else list.push(change);
     if (change.type === "created" || change.type === "deleted")
-      this.#change(parentPath(path), { ...change, type: "children" });
+      this.#addChange(parentPath(path), { ...change, type: "children" });
   }
 
   /** Notes all changes of one transaction, in their order. */
-  #transaction(
+  #addTransaction(
     zxid: Zxid,
     changes: readonly (readonly [ChangeType, string])[],
     shownBy: EventReference | undefined,
   ): void {
     // If a log disagrees with a response, the response is the one to be refuted.
-    const times = this.#whole.has(zxid) ? undefined : 1;
-    this.#whole.add(zxid);
+    const times = this.#fullyKnown.has(zxid) ? undefined : 1;
+    this.#fullyKnown.add(zxid);
     for (const [type, path] of changes) {
-      this.#change(path, { zxid, type, shownBy, times });
-      const { presences } = this.#of(path);
+      this.#addChange(path, { zxid, type, shownBy, times });
+      const { presences } = this.#factsFor(path);
       // Only the last change of a znode in a multi counts. The entries of one transaction share their reference.
       const last = presences.at(-1);
       if (last?.zxid === zxid && last.shownBy === shownBy) presences.pop();
@@ -239,64 +250,70 @@ export class HistoryFacts {
     }
   }
 
-  #logged({ header: { zxid }, body }: Transaction): void {
+  #addLogged({ header: { zxid }, body }: Transaction): void {
     const [from, to] = this.#loggedRange;
-    // Before 3.6, the end of a session does not list its znodes. So the range without surprises begins again.
+    // Before 3.6, the end of a session does not list its znodes. So the fully known range begins again.
     const isUnlisted = body.type === "closeSession" && body.paths === null;
     this.#loggedRange = [isUnlisted ? zxid : Math.min(from, zxid), Math.max(to, zxid)];
     if (body.type === "closeSession") {
       if (body.paths !== null)
-        this.#transaction(
+        this.#addTransaction(
           zxid,
           body.paths.map((path) => ["deleted", path]),
           undefined,
         );
       return;
     }
-    const parts = refusalIn(body) !== undefined ? [] : body.type === "multi" ? body.transactions : [body];
+    if (refusalIn(body) !== undefined) return this.#addTransaction(zxid, [], undefined);
+
+    const parts = body.type === "multi" ? body.transactions : [body];
     const changes = parts.flatMap((part) => {
-      const type = typeOfBody[part.type];
-      if ("acl" in part) this.#noteAcl(zxid, part.path, part.type !== "setACL", part.acl);
+      const type = changeByBody[part.type];
+      if ("acl" in part)
+        this.#noteAcl(zxid, part.path, part.type === "setACL" ? "setACL" : "create", part.acl);
       return type === undefined || !("path" in part) ? [] : [[type, part.path] as const];
     });
-    this.#transaction(zxid, changes, undefined);
+    this.#addTransaction(zxid, changes, undefined);
   }
 
-  #answered(step: Step): void {
+  #addStep(step: Step): void {
     const { op, path, zxid, error, reply } = step;
-    if (step.outcome === "ok" && (op === "multi" || op in typeOf || op === "setACL")) {
-      const parts =
-        op === "multi"
-          ? step.operations
-          : [step.writeRequest as Exclude<WriteRequest, { op: "multi" | "reconfig" | "closeSession" }>];
-      const changes = parts.flatMap((part, i) => {
-        const result = step.results?.[i];
-        const created = op === "multi" ? (result?.op === "create" ? result.path : "") : step.created;
-        if (part.op === "create" || part.op === "setACL")
-          this.#noteAcl(zxid, part.op === "create" ? created : part.path, part.op === "create", part.acl);
-        return part.op in typeOf
-          ? [[typeOf[part.op as keyof typeof typeOf], part.op === "create" ? created : part.path] as const]
-          : [];
-      });
-      this.#transaction(zxid, changes, reply);
-    } else if (step.hasPosition && error !== undefined) this.#transaction(zxid, [], reply);
+    const isTreeWrite = op === "multi" || op in changeByOp || op === "setACL";
+    if (step.outcome === "ok" && isTreeWrite) this.#addWrite(step, reply);
+    else if (step.hasPosition && error !== undefined) this.#addTransaction(zxid, [], reply);
     if (op === "closeSession" && step.hasPosition && error === undefined)
-      this.#ends.set(step.session, { zxid, type: "deleted", shownBy: reply });
+      this.#sessionEnds.set(step.session, { zxid, type: "deleted", shownBy: reply });
+
     const isAboutPath = step.readsTree || ["getACL", "setData", "delete", "setACL", "check"].includes(op);
     if (isAboutPath && error === "NoNode")
-      this.#of(path).presences.push({ zxid, exists: false, shownBy: reply });
-    const isThere =
+      this.#factsFor(path).presences.push({ zxid, exists: false, shownBy: reply });
+    const exists =
       (step.readsTree && error === undefined) ||
       (error === "NodeExists" && op === "create" && !step.createsSequential) ||
       (isAboutPath && error === "BadVersion");
-    if (isThere) this.#of(path).presences.push({ zxid, exists: true, shownBy: reply });
-    if (step.children !== undefined) this.#of(path).lists.push(step);
-    eachSighting(step, (seen, stat) => {
-      if (isServersOwn(seen)) return;
-      this.#of(seen).sightings.push({ stat, step });
-      if (stat.czxid > 0) this.#change(seen, { zxid: stat.czxid, type: "created", shownBy: reply });
-      if (stat.mzxid > stat.czxid) this.#change(seen, { zxid: stat.mzxid, type: "data", shownBy: reply });
-      if (stat.pzxid > stat.czxid) this.#change(seen, { zxid: stat.pzxid, type: "children", shownBy: reply });
+    if (exists) this.#factsFor(path).presences.push({ zxid, exists: true, shownBy: reply });
+
+    if (step.children !== undefined) this.#factsFor(path).lists.push(step);
+    forEachStat(step, (seen, stat) => {
+      if (isServerManaged(seen)) return;
+      this.#factsFor(seen).sightings.push({ stat, step });
+      if (stat.czxid > 0) this.#addChange(seen, { zxid: stat.czxid, type: "created", shownBy: reply });
+      if (stat.mzxid > stat.czxid) this.#addChange(seen, { zxid: stat.mzxid, type: "data", shownBy: reply });
+      if (stat.pzxid > stat.czxid)
+        this.#addChange(seen, { zxid: stat.pzxid, type: "children", shownBy: reply });
     });
+  }
+
+  #addWrite(step: Step, reply: EventReference): void {
+    const parts = step.op === "multi" ? step.operations : [step.writeRequest as SingleWrite];
+    const changes: [ChangeType, string][] = [];
+    for (const [index, part] of parts.entries()) {
+      const result = step.results?.[index];
+      const createdPath = result?.op === "create" ? result.path : step.created;
+      const path = part.op === "create" ? createdPath : part.path;
+      if (part.op === "create" || part.op === "setACL") this.#noteAcl(step.zxid, path, part.op, part.acl);
+      if (part.op in changeByOp) changes.push([changeByOp[part.op as keyof typeof changeByOp], path]);
+    }
+    this.#addTransaction(step.zxid, changes, reply);
   }
 }

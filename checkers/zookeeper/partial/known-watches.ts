@@ -7,54 +7,54 @@ import { inOrderOfEvents } from "../history/moments.ts";
 import type { Step } from "../history/steps.ts";
 import type { OtherResponse, WatchStep, ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "../guarantees/describe.ts";
-import { eventOf, isSet, pathsUpwards, watchesOf } from "../watches/watch-kinds.ts";
+import { eventByChange, confirmsWatches, pathsUpwards, watchesOf } from "../watches/watch-kinds.ts";
 import { referToChange } from "./contradictions.ts";
 import { type HistoryFacts, type KnownChange, type Lifetime, PathFacts, changeAfter } from "./facts.ts";
 import { placeOfEvent } from "../../event-names.ts";
 
 /** A known change that a watch has to report. */
-interface Owed {
+interface ExpectedEvent {
   readonly step: Step;
   readonly path: string;
   readonly change: KnownChange;
 }
 
 /** The changes that a persistent watch has to report, in order, and how many of them are past. */
-interface Standing {
-  readonly owed: readonly Owed[];
+interface PersistentWatch {
+  readonly expected: readonly ExpectedEvent[];
   next: number;
 }
 
 /** What is known of the watches of one connection. Its keys are "data PATH" and "children PATH". */
 class ConnectionWatches {
-  /** True if the history has it from its handshake on. */
-  readonly isWhole: boolean;
-  readonly owed = new Map<string, Owed>();
-  /** The least zxid in `owed`, or a smaller one. */
-  firstOwed: Zxid = Infinity;
+  /** True if the history includes the handshake, and therefore all watches of the connection. */
+  readonly hasHandshake: boolean;
+  readonly expected = new Map<string, ExpectedEvent>();
+  /** The least zxid in `expected`, or a smaller one. */
+  firstExpected: Zxid = Infinity;
   /** By path. */
-  readonly standing = new Map<string, Standing>();
+  readonly persistentWatches = new Map<string, PersistentWatch>();
   /** The one-shot watches that may be set. */
   readonly armed = new Set<string>();
   /** The paths that may have a persistent watch. */
-  readonly persistent = new Set<string>();
+  readonly persistentPaths = new Set<string>();
   /** The zxids of the events since the last response, by "type path"; -1 if the server sends none. */
   readonly received = new Map<string, Zxid[]>();
   /** By "type path": the zxid of the last such event; Infinity if the server sends none. */
   readonly lastEvent = new Map<string, Zxid>();
   /** The watches of requests without a response yet, with the number of these requests. */
-  readonly asked = new Map<string, number>();
+  readonly requested = new Map<string, number>();
   /** The path of the last event, if it was a deletion that ended both a data watch and a child watch. */
   endedBoth: string | undefined;
 
   constructor(isWhole: boolean) {
-    this.isWhole = isWhole;
+    this.hasHandshake = isWhole;
   }
 
-  /** The watches on this path may be gone, and owe nothing. */
+  /** Stops expecting events for the path, because its watches may be gone. */
   forget(path: string): void {
-    for (const kind of ["data", "children"]) this.owed.delete(`${kind} ${path}`);
-    this.standing.delete(path);
+    for (const kind of ["data", "children"]) this.expected.delete(`${kind} ${path}`);
+    this.persistentWatches.delete(path);
   }
 }
 
@@ -88,106 +88,118 @@ class KnownWatches {
     const { watching } = this.#history;
     if (watching.length === 0) return this.#guarantee;
     for (const moment of inOrderOfEvents(this.#history, watching)) {
-      if ("life" in moment) {
-        const { life } = moment;
-        if ("server" in life) this.#restart(life.session, life.server, life.f === "connect");
+      if ("sessionEvent" in moment) {
+        const { sessionEvent } = moment;
+        if ("server" in sessionEvent)
+          this.#restart(sessionEvent.session, sessionEvent.server, sessionEvent.f === "connect");
       } else if ("watch" in moment)
-        this.#fired(this.#of(moment.watch.session, moment.watch.server), moment.watch);
-      else if ("asked" in moment) this.#ask(moment.asked, 1);
-      else if ("answered" in moment) this.#answered(moment.answered);
+        this.#onEvent(this.#connectionFor(moment.watch.session, moment.watch.server), moment.watch);
+      else if ("invoked" in moment) this.#countRequest(moment.invoked, 1);
+      else if ("answered" in moment) this.#onReply(moment.answered);
       else {
-        const own = this.#of(moment.other.session, moment.other.server);
-        this.#findSilent(own, moment.other);
-        own.received.clear();
+        const connection = this.#connectionFor(moment.other.session, moment.other.server);
+        this.#reportMissedEvents(connection, moment.other);
+        connection.received.clear();
       }
     }
     return this.#guarantee;
   }
 
   #restart(session: string, server: string, isConnect: boolean): void {
-    const [before, own] = [this.#of(session, server), new ConnectionWatches(isConnect)];
-    this.#connections.set(`${session} ${server}`, own);
-    if (!isConnect || before.isWhole) return;
+    const before = this.#connectionFor(session, server);
+    const connection = new ConnectionWatches(isConnect);
+    this.#connections.set(`${session} ${server}`, connection);
+    if (!isConnect || before.hasHandshake) return;
     // A client may send requests before its handshake is answered.
-    for (const [key, count] of before.asked) own.asked.set(key, count);
-    for (const path of before.persistent) own.persistent.add(path);
+    for (const [key, count] of before.requested) connection.requested.set(key, count);
+    for (const path of before.persistentPaths) connection.persistentPaths.add(path);
   }
 
-  #of(session: string, server: string): ConnectionWatches {
-    let own = this.#connections.get(`${session} ${server}`);
-    if (own === undefined)
-      this.#connections.set(`${session} ${server}`, (own = new ConnectionWatches(false)));
-    return own;
+  #connectionFor(session: string, server: string): ConnectionWatches {
+    let connection = this.#connections.get(`${session} ${server}`);
+    if (connection === undefined)
+      this.#connections.set(`${session} ${server}`, (connection = new ConnectionWatches(false)));
+    return connection;
   }
 
   /** An event may overtake the response to the request that set its watch. */
-  #ask(step: Step, by: 1 | -1): void {
-    const own = this.#of(step.session, step.server);
-    for (const {
-      kinds: [kind],
-      path,
-    } of watchesOf(step)) {
+  #countRequest(step: Step, by: 1 | -1): void {
+    const connection = this.#connectionFor(step.session, step.server);
+    for (const { kinds, path } of watchesOf(step)) {
+      const [kind] = kinds;
       const key = `${kind} ${path}`;
-      if (kind === "data" || kind === "children") own.asked.set(key, (own.asked.get(key) ?? 0) + by);
-      else own.persistent.add(path);
-      if (own.asked.get(key) === 0) own.asked.delete(key);
+      if (kind === "data" || kind === "children")
+        connection.requested.set(key, (connection.requested.get(key) ?? 0) + by);
+      else connection.persistentPaths.add(path);
+      if (connection.requested.get(key) === 0) connection.requested.delete(key);
     }
   }
 
-  #fired(own: ConnectionWatches, { type, path, index, zxid }: WatchStep): void {
+  #onEvent(connection: ConnectionWatches, { type, path, index, zxid }: WatchStep): void {
     const keys = kindsEndedBy(type).map((kind) => `${kind} ${path}`);
     const isExplained =
-      keys.some((key) => own.armed.has(key) || own.asked.has(key)) ||
-      pathsUpwards(path).some((above) => own.persistent.has(above));
-    if (own.isWhole && keys.length > 0 && !isExplained)
+      keys.some((key) => connection.armed.has(key) || connection.requested.has(key)) ||
+      pathsUpwards(path).some((above) => connection.persistentPaths.has(above));
+    if (connection.hasHandshake && keys.length > 0 && !isExplained)
       this.#guarantee.broken({
         kind:
-          type === "NodeDeleted" && own.endedBoth === path ? "wrong-child-watch" : "unexpected-watch-event",
+          type === "NodeDeleted" && connection.endedBoth === path
+            ? "wrong-child-watch"
+            : "unexpected-watch-event",
         details: { case: "unwatched-event", event: placeOfEvent(this.#history.events.at(index)), type, path },
         at: new EventReference(this.#history.events, index),
         path,
       });
-    if (own.isWhole || keys.some((key) => own.owed.has(key))) this.#guarantee.checked();
-    own.endedBoth = keys.filter((key) => own.armed.has(key)).length === 2 ? path : undefined;
-    for (const key of keys) own.owed.delete(key);
-    for (const key of keys) own.armed.delete(key);
+    if (connection.hasHandshake || keys.some((key) => connection.expected.has(key)))
+      this.#guarantee.checked();
+
+    connection.endedBoth = keys.filter((key) => connection.armed.has(key)).length === 2 ? path : undefined;
+    for (const key of keys) connection.expected.delete(key);
+    for (const key of keys) connection.armed.delete(key);
     const key = `${type} ${path}`;
-    if (own.received.get(key)?.push(zxid) === undefined) own.received.set(key, [zxid]);
-    own.lastEvent.set(key, zxid > 0 ? zxid : Infinity);
+    const zxids = connection.received.get(key);
+    if (zxids === undefined) connection.received.set(key, [zxid]);
+    else zxids.push(zxid);
+    connection.lastEvent.set(key, zxid > 0 ? zxid : Infinity);
   }
 
-  #answered(step: Step): void {
-    const own = this.#of(step.session, step.server);
+  #onReply(step: Step): void {
+    const connection = this.#connectionFor(step.session, step.server);
     const { op, path, zxid } = step;
     // A server removes the watches of a session before it deletes its znodes.
-    if (zxid > 0 && op !== "closeSession") this.#findSilent(own, { index: step.completedAt, f: op, zxid });
-    const wanted = watchesOf(step);
-    if (op === "removeWatches") own.forget(path);
-    for (const {
-      kinds: [kind],
-      path: watched,
-      list,
-    } of isSet(step) ? wanted : []) {
+    if (zxid > 0 && op !== "closeSession")
+      this.#reportMissedEvents(connection, { index: step.completedAt, f: op, zxid });
+    const confirmed = confirmsWatches(step) ? watchesOf(step) : [];
+    if (op === "removeWatches") connection.forget(path);
+    for (const { kinds, path: watched, list } of confirmed) {
+      const [kind] = kinds;
       const isOneShot = kind === "data" || kind === "children";
-      if (isOneShot) own.armed.add(`${kind} ${watched}`);
+      if (isOneShot) connection.armed.add(`${kind} ${watched}`);
       if (!this.#modesCoexist) {
         // Within setWatches too, where the persistent watches come last.
-        if (isOneShot) own.standing.delete(watched);
-        else own.forget(watched);
+        if (isOneShot) connection.persistentWatches.delete(watched);
+        else connection.forget(watched);
       }
       if (zxid <= 0) continue;
       // An old server reports the changes that setWatches finds with the mode that the path had last.
       if (!isOneShot && (this.#modesCoexist || list === undefined))
-        own.standing.set(watched, this.#standing(step, watched, kind === "recursive"));
-      else if (isOneShot) this.#owe(own, step, kind, watched);
+        connection.persistentWatches.set(
+          watched,
+          this.#createPersistentWatch(step, watched, kind === "recursive"),
+        );
+      else if (isOneShot) this.#expectOneShotEvent(connection, step, kind, watched);
     }
-    this.#ask(step, -1);
-    if (zxid > 0) own.received.clear();
+    this.#countRequest(step, -1);
+    if (zxid > 0) connection.received.clear();
   }
 
-  #findSilent(own: ConnectionWatches, response: Pick<OtherResponse, "index" | "f" | "zxid">): void {
+  /** A reply must follow the events of all changes up to its zxid. */
+  #reportMissedEvents(
+    connection: ConnectionWatches,
+    response: Pick<OtherResponse, "index" | "f" | "zxid">,
+  ): void {
     const { index, f, zxid } = response;
-    const report = ({ step: setting, path, change }: Owed): void =>
+    const report = ({ step: setting, path, change }: ExpectedEvent): void =>
       this.#guarantee.broken({
         kind: "missed-watch-event",
         details: {
@@ -202,59 +214,68 @@ class KnownWatches {
         path,
         zxid: change.zxid,
       });
-    if (own.firstOwed <= zxid) {
-      own.firstOwed = Infinity;
-      for (const [key, owed] of own.owed) {
-        if (owed.change.zxid > zxid) own.firstOwed = Math.min(own.firstOwed, owed.change.zxid);
-        else if (own.owed.delete(key)) report(owed);
+
+    if (connection.firstExpected <= zxid) {
+      connection.firstExpected = Infinity;
+      for (const [key, expected] of connection.expected) {
+        if (expected.change.zxid > zxid)
+          connection.firstExpected = Math.min(connection.firstExpected, expected.change.zxid);
+        else if (connection.expected.delete(key)) report(expected);
       }
     }
-    for (const watch of own.standing.values()) {
+
+    for (const watch of connection.persistentWatches.values()) {
       // One event serves all watches of a connection.
-      const left = new Map<string, Zxid[]>();
-      for (
-        let owed = watch.owed[watch.next];
-        owed !== undefined && owed.change.zxid <= zxid;
-        owed = watch.owed[++watch.next]
-      )
-        if (!hasReceived(own, owed, left)) report(owed);
+      const unmatched = new Map<string, Zxid[]>();
+      while ((watch.expected[watch.next]?.change.zxid ?? Infinity) <= zxid) {
+        const expected = watch.expected[watch.next++]!;
+        if (!consumeEvent(connection, expected, unmatched)) report(expected);
+      }
     }
   }
 
-  #owe(own: ConnectionWatches, step: Step, kind: "data" | "children", path: string): void {
+  /** A one-shot watch must report the first known change after the reply that set it. */
+  #expectOneShotEvent(
+    connection: ConnectionWatches,
+    step: Step,
+    kind: "data" | "children",
+    path: string,
+  ): void {
     const facts = this.#facts.byPath.get(path);
     const key = `${kind} ${path}`;
+    if (facts === undefined || connection.expected.has(key)) return;
     // setWatches reports a missed change at once, instead of setting the watch.
-    if (
-      facts === undefined ||
-      own.owed.has(key) ||
-      (step.op === "setWatches" && [...own.received.keys()].some((each) => each.endsWith(` ${path}`)))
-    )
-      return;
+    const hasFiredAtOnce =
+      step.op === "setWatches" && [...connection.received.keys()].some((event) => event.endsWith(` ${path}`));
+    if (hasFiredAtOnce) return;
+
     const undated = facts.undated(kind);
     const changes = [
       undated[firstThat(undated.length, (at) => undated[at]!.after! >= step.zxid)],
       changeAfter(kind === "children" ? facts.childChanges : facts.changes, step.zxid),
       kind === "data" ? this.#facts.endOfOwner(step.stat) : undefined,
     ];
-    const [change] = changes.filter((each) => each !== undefined).sort((a, b) => a.zxid - b.zxid);
+    const [change] = changes.filter((change) => change !== undefined).sort((a, b) => a.zxid - b.zxid);
     if (change === undefined || change.zxid <= step.zxid) return;
     // The event may have overtaken this response.
-    if (own.received.get(`${eventOf[change.type]} ${path}`)?.includes(change.zxid) === true) return;
+    if (connection.received.get(`${eventByChange[change.type]} ${path}`)?.includes(change.zxid) === true)
+      return;
+
     if (this.#mayBeHidden(step, path, facts.lifetimeAt(change)))
       return this.#guarantee.notChecked("an ACL may hide them");
-    own.owed.set(key, { step, path, change });
-    own.firstOwed = Math.min(own.firstOwed, change.zxid);
+    connection.expected.set(key, { step, path, change });
+    connection.firstExpected = Math.min(connection.firstExpected, change.zxid);
   }
 
-  #standing(step: Step, watched: string, isRecursive: boolean): Standing {
+  /** A persistent watch must report every later known change that no ACL can hide. */
+  #createPersistentWatch(step: Step, watched: string, isRecursive: boolean): PersistentWatch {
     const { byPath } = this.#facts;
     const paths = isRecursive
       ? [...byPath.keys()].filter(
           (path) => path === watched || path.startsWith(watched === "/" ? watched : `${watched}/`),
         )
       : [watched];
-    const owed = paths.flatMap((path) => {
+    const expected = paths.flatMap((path) => {
       const facts = byPath.get(path) ?? new PathFacts();
       const later = [
         ...facts.changes,
@@ -272,7 +293,7 @@ class KnownWatches {
         Array.from({ length: Math.max(1, change.times ?? 1) }, () => ({ step, path, change })),
       );
     });
-    return { owed: owed.sort((a, b) => a.change.zxid - b.change.zxid), next: 0 };
+    return { expected: expected.sort((a, b) => a.change.zxid - b.change.zxid), next: 0 };
   }
 
   /**
@@ -303,16 +324,16 @@ function isSameReader(read: Step, watch: Step): boolean {
   );
 }
 
-/** Looks for the event of a change, and takes it out of `left`, which has the events that no earlier change has taken. */
-function hasReceived(
+/** Removes the event of a change from `unmatched`. Returns false if the event was not received. */
+function consumeEvent(
   { received, lastEvent }: ConnectionWatches,
-  { path, change }: Owed,
-  left: Map<string, Zxid[]>,
+  { path, change }: ExpectedEvent,
+  unmatched: Map<string, Zxid[]>,
 ): boolean {
-  const key = `${eventOf[change.type]} ${path}`;
+  const key = `${eventByChange[change.type]} ${path}`;
   if (change.after !== undefined) return (lastEvent.get(key) ?? 0) > change.after;
-  if (!left.has(key)) left.set(key, [...(received.get(key) ?? [])]);
-  const zxids = left.get(key)!;
+  if (!unmatched.has(key)) unmatched.set(key, [...(received.get(key) ?? [])]);
+  const zxids = unmatched.get(key)!;
   const at = zxids.findIndex((zxid) => zxid === change.zxid || zxid <= 0);
   if (at === -1) return false;
   zxids.splice(at, 1);

@@ -14,16 +14,18 @@ export class ServerGroups {
   add({ answered }: ZookeeperHistory): void {
     for (const { server } of answered) if (!this.#groupOf.has(server)) this.#groupOf.set(server, server);
     if (this.groups.length === 1) return;
-    const firstWith = new Map<string, string>();
-    const shows = (server: string, sign: string): void => {
-      if (!firstWith.has(sign)) firstWith.set(sign, server);
-      const [own, other] = [this.#groupOf.get(server)!, this.#groupOf.get(firstWith.get(sign)!)!];
-      if (own === other) return;
-      for (const [each, group] of this.#groupOf) if (group === own) this.#groupOf.set(each, other);
+    const firstServerByKey = new Map<string, string>();
+    const mergeByKey = (server: string, key: string): void => {
+      if (!firstServerByKey.has(key)) firstServerByKey.set(key, server);
+      const oldGroup = this.#groupOf.get(server)!;
+      const newGroup = this.#groupOf.get(firstServerByKey.get(key)!)!;
+      if (oldGroup === newGroup) return;
+      for (const [member, group] of this.#groupOf)
+        if (group === oldGroup) this.#groupOf.set(member, newGroup);
     };
     for (const { server, session, stat } of answered) {
-      shows(server, session);
-      if (stat !== undefined && stat.czxid > 0) shows(server, `${stat.czxid} ${stat.ctime}`);
+      mergeByKey(server, session);
+      if (stat !== undefined && stat.czxid > 0) mergeByKey(server, `${stat.czxid} ${stat.ctime}`);
     }
   }
 }

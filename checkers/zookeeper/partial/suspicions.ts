@@ -8,6 +8,7 @@ import { inOrderOfEvents } from "../history/moments.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "../guarantees/describe.ts";
+import { nsPerMs } from "../../time-units.ts";
 import type { HistoryFacts } from "./facts.ts";
 
 /* Signs of a fault that something outside the history could also explain. Their verdict is at worst `unknown`. */
@@ -25,12 +26,12 @@ export function checkBusyExpiries(history: ZookeeperHistory): Verdict {
   const ended = new Set(closings.map(({ session }) => session));
   const timeouts = new Map<string, number>();
   const served = new Map<string, number>();
-  const expired = (session: string, index: number): void => {
+  const checkExpiry = (session: string, index: number): void => {
     const last = served.get(session);
     if (last === undefined || ended.has(session)) return;
     ended.add(session);
     guarantee.checked();
-    const afterMs = (events.timeAt(index) - events.timeAt(last)) / 1e6;
+    const afterMs = (events.timeAt(index) - events.timeAt(last)) / nsPerMs;
     if (afterMs < (timeouts.get(session) ?? shortestTimeoutMs) / 2)
       guarantee.broken({
         kind: "live-session-expired",
@@ -41,15 +42,17 @@ export function checkBusyExpiries(history: ZookeeperHistory): Verdict {
         doubt: "unseen-partition",
       });
   };
+
   for (const moment of inOrderOfEvents(history)) {
     if ("other" in moment) served.set(moment.other.session, moment.index);
     else if ("answered" in moment) {
       const { session, error, invokedAt } = moment.answered;
-      if (error === "SessionExpired") expired(session, moment.index);
+      if (error === "SessionExpired") checkExpiry(session, moment.index);
       else served.set(session, invokedAt);
-    } else if ("life" in moment) {
-      if (moment.life.f === "connect") timeouts.set(moment.life.session, moment.life.timeoutMs);
-      if (moment.life.f === "session-expired") expired(moment.life.session, moment.index);
+    } else if ("sessionEvent" in moment) {
+      if (moment.sessionEvent.f === "connect")
+        timeouts.set(moment.sessionEvent.session, moment.sessionEvent.timeoutMs);
+      if (moment.sessionEvent.f === "session-expired") checkExpiry(moment.sessionEvent.session, moment.index);
     }
   }
   return guarantee.verdict("sessions expire only after a silence", "expired sessions");
@@ -58,19 +61,21 @@ export function checkBusyExpiries(history: ZookeeperHistory): Verdict {
 /** Finds what a restored backup leaves: a new epoch gives out a sequential name again, or lacks a persistent znode. */
 export function checkRollback({ creates }: ZookeeperHistory, facts: HistoryFacts): Verdict {
   const guarantee = new GuaranteeCheck("no-rollback", "A new epoch continues where the one before it ended.");
-  const named = new Map<string, Step>();
+  const createsByPath = new Map<string, Step>();
   const vanished: string[] = [];
   for (const step of creates.filter(({ outcome }) => outcome === "ok")) {
     const path = step.created;
-    const [earlier, own] = [named.get(path), facts.byPath.get(path)];
-    named.set(path, step);
-    const isLasting = step.mode === "persistent" || step.mode === "persistent-sequential";
-    const deletions = isLasting && earlier === undefined ? (own?.undated("data") ?? []) : [];
+    const earlier = createsByPath.get(path);
+    const pathFacts = facts.byPath.get(path);
+    createsByPath.set(path, step);
+    const isPersistent = step.mode === "persistent" || step.mode === "persistent-sequential";
+    const deletions = isPersistent && earlier === undefined ? (pathFacts?.undated("data") ?? []) : [];
     if (deletions.some(({ after = 0, zxid }) => epochOf(after) < epochOf(zxid))) vanished.push(path);
+
     if (!step.createsSequential) continue;
     guarantee.checked();
     if (earlier === undefined || epochOf(earlier.zxid) >= epochOf(step.zxid)) continue;
-    const changes = [path, parentPath(path)].flatMap((each) => facts.byPath.get(each)?.changes ?? []);
+    const changes = [path, parentPath(path)].flatMap((znode) => facts.byPath.get(znode)?.changes ?? []);
     if (!changes.some(({ type, zxid }) => type !== "data" && earlier.zxid < zxid && zxid < step.zxid))
       guarantee.broken({
         kind: "wrong-write-result",
@@ -82,6 +87,7 @@ export function checkRollback({ creates }: ZookeeperHistory, facts: HistoryFacts
         doubt: "unseen-deletions",
       });
   }
+
   const why = `a later epoch lacks them, such as ${vanished[0]}, and only --logs can tell whether somebody deleted them`;
   guarantee.notChecked(why, vanished.length);
   return guarantee.verdict("no epoch repeats a sequential name", "created znodes");

@@ -3,9 +3,9 @@ import { fieldsOf } from "../../../model/json.ts";
 import { sessionsProcess, watchesProcess } from "../../../model/sequential/znodes/index.ts";
 
 /** The shares of a full window that stay: its newest events, and chosen older ones. */
-const stays = { newest: 1 / 8, chosen: 1 / 4 };
-/** Their effect depends on every watch event since. */
-const lastingWatches: ReadonlySet<string> = new Set(["setWatches", "addWatch"]);
+const retainedShares = { newest: 1 / 8, chosen: 1 / 4 };
+/** The effect of these operations depends on all later watch events, so the window never retains them. */
+const longLivedWatchOps: ReadonlySet<string> = new Set(["setWatches", "addWatch"]);
 
 /**
  * The part of an endless partial history that is in memory. It is a partial history itself: it has the newest events, and of the
@@ -16,7 +16,7 @@ const lastingWatches: ReadonlySet<string> = new Set(["setWatches", "addWatch"]);
  */
 export class HistoryWindow {
   events: Event[] = [];
-  /** The operations that have left it, and the watches that may have been waiting then. */
+  /** How many operations were evicted, and how many of their watches may still have been pending. */
   readonly forgotten: { operations: number; watches: number } = { operations: 0, watches: 0 };
   readonly #size: number;
   #weight = 0;
@@ -38,24 +38,28 @@ export class HistoryWindow {
     this.#weight += weightOf(event);
   }
 
-  /** Makes room. O(n). */
+  /** Evicts most of the old events. O(n). */
   forget(): void {
     const { events } = this;
     let cut = events.length;
-    for (let room = stays.newest * this.#size; cut > 0 && room > 0;) room -= weightOf(events[--cut]!);
-    this.events = this.#chosenOf(events.slice(0, cut), events.slice(cut));
+    for (let capacity = retainedShares.newest * this.#size; cut > 0 && capacity > 0;)
+      capacity -= weightOf(events[--cut]!);
+    this.events = this.#selectRetained(events.slice(0, cut), events.slice(cut));
     this.#weight = this.events.reduce((sum, event) => sum + weightOf(event), 0);
     for (const event of events.slice(cut)) this.add(event);
   }
 
-  /** Goes back in time, so that whatever may excuse an operation is chosen before it. */
-  #chosenOf(old: readonly Event[], newest: readonly Event[]): Event[] {
+  /**
+   * Selects from newest to oldest, so that a retained operation keeps the later ones that may explain it.
+   */
+  #selectRetained(old: readonly Event[], newest: readonly Event[]): Event[] {
     const later = new Map(newest.toReversed().map((event) => [event.process, event]));
     const waiting = waitingWatches(old);
     const completions = new Map<Event["process"], Event>();
-    const topics = new Set<string>();
+    const keys = new Set<string>();
     const chosen: Event[] = [];
-    let room = stays.chosen * this.#size;
+    let capacity = retainedShares.chosen * this.#size;
+
     for (const event of old.toReversed()) {
       if (event.type !== "invoke") {
         completions.set(event.process, event);
@@ -65,19 +69,22 @@ export class HistoryWindow {
       // A request that came before the reply to its handshake names another session than its watch events do.
       const keepsWatch =
         waiting.has(event) && event.session === (completion ?? later.get(event.process))?.session;
-      const known = topics.size;
-      if (completion !== undefined && room > 0) for (const topic of topicsOf(completion)) topics.add(topic);
-      const isWanted = completion === undefined || topics.size > known || keepsWatch;
-      if (isWanted && room > 0 && event.f !== "sync" && !lastingWatches.has(event.f)) {
-        for (const each of completion === undefined ? [event] : [event, completion]) {
-          chosen.push(keepsWatch ? each : withoutWatch(each));
-          room -= weightOf(each);
+
+      const known = keys.size;
+      if (completion !== undefined && capacity > 0)
+        for (const key of retentionKeys(completion)) keys.add(key);
+      const isWanted = completion === undefined || keys.size > known || keepsWatch;
+      if (isWanted && capacity > 0 && event.f !== "sync" && !longLivedWatchOps.has(event.f)) {
+        for (const retained of completion === undefined ? [event] : [event, completion]) {
+          chosen.push(keepsWatch ? retained : withoutWatch(retained));
+          capacity -= weightOf(retained);
         }
         if (waiting.has(event) && !keepsWatch) this.forgotten.watches++;
         continue;
       }
+
       this.forgotten.operations++;
-      if (waiting.has(event) || lastingWatches.has(event.f)) this.forgotten.watches++;
+      if (waiting.has(event) || longLivedWatchOps.has(event.f)) this.forgotten.watches++;
       if (completion === undefined) this.#orphans.add(event.process);
     }
     return chosen.sort((a, b) => a.index - b.index);
@@ -85,18 +92,18 @@ export class HistoryWindow {
 }
 
 /** An operation stays if it is the last one with any of these. */
-function topicsOf(completion: Event): readonly string[] {
+function retentionKeys(completion: Event): readonly string[] {
   const { f, type, value, session = "", server, time } = completion;
   const { operations } = fieldsOf(value);
-  const topics = (Array.isArray(operations) ? operations : [value]).map((part) => {
+  const keys = (Array.isArray(operations) ? operations : [value]).map((part) => {
     const { op = f, path, acl } = fieldsOf(part) as { op?: string; path?: string; acl?: unknown };
     // An ACL that was replaced since may have hidden a watch event.
     return `${type} ${op} ${path} ${acl === undefined ? "" : JSON.stringify(acl)}`;
   });
-  topics.push(f === "ping" ? `ping ${session}` : session);
+  keys.push(f === "ping" ? `ping ${session}` : session);
   // One response for each second of a minute shows for how long a server has served an epoch.
-  if (isResponse(completion)) topics.push(`${server} ${Math.floor(time / 1e9) % 60}`);
-  return topics;
+  if (isResponse(completion)) keys.push(`${server} ${Math.floor(time / 1e9) % 60}`);
+  return keys;
 }
 
 /** The invocations with a one-shot watch that nothing since can have ended. */
@@ -112,7 +119,7 @@ function waitingWatches(events: readonly Event[]): ReadonlySet<Event> {
     else if (watch === true && type === "invoke")
       bySession.set(session, (bySession.get(session) ?? new Map()).set(`${f} ${path}`, event));
   }
-  return new Set([...bySession.values()].flatMap((own) => [...own.values()]));
+  return new Set([...bySession.values()].flatMap((watches) => [...watches.values()]));
 }
 
 function withoutWatch(event: Event): Event {
@@ -120,15 +127,18 @@ function withoutWatch(event: Event): Event {
   return fields["watch"] === true ? { ...event, value: { ...fields, watch: false } } : event;
 }
 
-/** An ordinary event takes about 500 bytes. */
+/** Rough sizes on the heap, in bytes. */
+const heapBytes = { ordinaryEvent: 500, header: 24, primitive: 8 };
+
+/** The size of an event, in ordinary events. */
 function weightOf({ value }: Event): number {
-  return Math.max(1, bytesOf(value) / 500);
+  return Math.max(1, estimateBytes(value) / heapBytes.ordinaryEvent);
 }
 
-function bytesOf(value: unknown): number {
-  if (typeof value === "string") return 24 + value.length;
-  if (typeof value !== "object" || value === null) return 8;
-  let bytes = 24;
-  for (const name in value) bytes += bytesOf(value[name as keyof object]);
+function estimateBytes(value: unknown): number {
+  if (typeof value === "string") return heapBytes.header + value.length;
+  if (typeof value !== "object" || value === null) return heapBytes.primitive;
+  let bytes = heapBytes.header;
+  for (const name in value) bytes += estimateBytes(value[name as keyof object]);
   return bytes;
 }

@@ -14,19 +14,19 @@ export function mayCreate(request: SubRequest, path: string, data: string | null
 }
 
 /** True if the write would cause the change that was seen. */
-export function explains(candidate: UnansweredWrite, mention: ImpliedChange): boolean {
-  const { type, path } = mention;
+export function explains(candidate: UnansweredWrite, change: ImpliedChange): boolean {
+  const { type, path } = change;
   return candidate.requests.some((request) => {
     if (type === "created") {
       if (!createsPath(request, path) || request.op !== "create") return false;
-      if (!showsData(request, mention)) return false;
-      if (mention.owner === undefined) return true;
+      if (!showsData(request, change)) return false;
+      if (change.owner === undefined) return true;
       const { session } = candidate.step;
-      if (!request.mode.startsWith("ephemeral")) return mention.owner === noOwner;
-      return mention.owner === session || (isUnknownSession(session) && mention.owner !== noOwner);
+      if (!request.mode.startsWith("ephemeral")) return change.owner === noOwner;
+      return change.owner === session || (isUnknownSession(session) && change.owner !== noOwner);
     }
     if (type === "data")
-      return request.op === "setData" && request.path === path && showsData(request, mention);
+      return request.op === "setData" && request.path === path && showsData(request, change);
     if (type === "deleted") return request.op === "delete" && request.path === path;
     return (request.op === "create" || request.op === "delete") && parentPath(request.path) === path;
   });
@@ -37,13 +37,24 @@ function showsData(request: { readonly data: string | null }, { data, dataLength
   return dataLength === undefined || byteLength(request.data) === dataLength;
 }
 
-/** Writes that fit nowhere else come first. Writes that would overtake a later write of their session come last. */
-export function rank(candidate: UnansweredWrite, since: Zxid, path: string): number {
-  if (candidate.below <= since) return 2;
-  const bound = candidate.requests.some(
+/** How likely an explanation is. The replay tries lower ranks first. */
+export const ranks = {
+  /** A write that expects a version, and so fits nowhere else. */
+  conditional: 0,
+  ordinary: 1,
+  /** A write that would take effect after a later write of its session. */
+  outOfOrder: 2,
+  /** An explanation that needs further assumptions. */
+  speculative: 3,
+} as const;
+
+/** Ranks a write as the explanation of a change of `path` at or after the zxid `since`. */
+export function rankCandidate(candidate: UnansweredWrite, since: Zxid, path: string): number {
+  if (candidate.below <= since) return ranks.outOfOrder;
+  const isConditional = candidate.requests.some(
     (part) => part.path === path && "version" in part && part.version !== -1,
   );
-  return bound ? 0 : 1;
+  return isConditional ? ranks.conditional : ranks.ordinary;
 }
 
 /** Unanswered writes whose data was read, with the zxid at which it was written. */
@@ -52,14 +63,14 @@ export function reservedCandidates(
   unanswered: UnansweredWrites,
 ): ReadonlyMap<UnansweredWrite, Zxid> {
   const reserved = new Map<UnansweredWrite, Zxid>();
-  for (const { zxid, mentions } of groups) {
-    for (const mention of mentions) {
-      const { type, path, data, seenAt } = mention;
+  for (const { zxid, changes } of groups) {
+    for (const change of changes) {
+      const { type, path, data, seenAt } = change;
       if (data === undefined || (type !== "created" && type !== "data")) continue;
       const kind = type === "created" ? "create" : "setData";
       const writers = unanswered
         .find(kind, path, zxid, seenAt)
-        .filter((candidate) => explains(candidate, mention));
+        .filter((candidate) => explains(candidate, change));
       const [only] = writers;
       if (only !== undefined && writers.length === 1) reserved.set(only, zxid);
     }

@@ -9,15 +9,15 @@ export interface ChoicePoint {
 }
 
 /** The choices of one attempt up to a choice point, and a different one there. */
-export interface OtherWay {
+export interface Alternative {
   readonly chosen: readonly number[];
   readonly at: number;
-  readonly other: number;
+  readonly option: number;
 }
 
 /** The prefix for an attempt that makes the different choice. */
-export function prefixOf({ chosen, at, other }: OtherWay): readonly number[] {
-  return [...chosen.slice(0, at), other];
+export function prefixOf({ chosen, at, option }: Alternative): readonly number[] {
+  return [...chosen.slice(0, at), option];
 }
 
 /** The choices of one attempt: first those of a given prefix, then always the first option. */
@@ -50,17 +50,18 @@ export class Choices {
    * of `related` paths count. Those that affect `path` itself come last, in order of time, so that a stack tries the
    * latest of them first.
    */
-  others(path: string, related: (path: string) => boolean): OtherWay[] {
-    const [far, near]: [OtherWay[], OtherWay[]] = [[], []];
+  alternatives(path: string, related: (path: string) => boolean): Alternative[] {
+    const onOtherPaths: Alternative[] = [];
+    const onSamePath: Alternative[] = [];
     const { chosen } = this;
     for (let at = this.#prefix.length; at < this.taken.length; at++) {
       const point = this.taken[at] as ChoicePoint;
       if (!related(point.path)) continue;
-      const list = point.path === path ? near : far;
-      for (let other = point.options - 1; other >= 0; other--) {
-        if (other !== point.chosen) list.push({ chosen, at, other });
+      const list = point.path === path ? onSamePath : onOtherPaths;
+      for (let option = point.options - 1; option >= 0; option--) {
+        if (option !== point.chosen) list.push({ chosen, at, option });
       }
     }
-    return [...far, ...near];
+    return [...onOtherPaths, ...onSamePath];
   }
 }

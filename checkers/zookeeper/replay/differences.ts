@@ -13,7 +13,7 @@ import type { ResponsePart } from "../../sentences/index.ts";
 import type { Step } from "../history/steps.ts";
 
 /** How the response to a write differs from the transaction that the replay prepares. */
-export interface Difference {
+export interface WriteDifference {
   readonly request: SubRequest | { readonly op: "setACL"; readonly path: string; readonly version: number };
   readonly path: string;
   readonly predicted: ErrorCode | undefined;
@@ -34,7 +34,7 @@ export interface ReadDifference {
   readonly found: ResponsePart;
 }
 
-/** The Stat of a node of which only its existence is known. */
+/** The Stat of a node that is only known to exist. Its zxids differ from all real ones, and from -1. */
 export const unknownStat: Stat = {
   czxid: -2,
   mzxid: -2,
@@ -53,11 +53,11 @@ export const unknownStat: Stat = {
 export const unknownData = "\0unknown";
 
 /** Undefined if the response fits the prepared transaction. */
-export function differenceOf(
+export function writeDifference(
   step: Step,
   request: WriteRequest,
   body: TransactionBody,
-): Difference | undefined {
+): WriteDifference | undefined {
   if (request.op === "multi") return multiDifference(step, request.operations, body);
   if (request.op === "reconfig" || request.op === "closeSession") return undefined;
   const predicted = body.type === "error" ? body.error : undefined;
@@ -71,7 +71,7 @@ export function differenceOf(
     return { ...shared, expected: { created: body.path }, found: { created } };
   const { stat } = step;
   if (body.type === "setData" && stat !== undefined && stat.version !== body.version) {
-    return { ...shared, version: stat.version, ...inField("version", body.version, stat.version) };
+    return { ...shared, version: stat.version, ...fieldMismatch("version", body.version, stat.version) };
   }
   return undefined;
 }
@@ -80,7 +80,7 @@ function multiDifference(
   step: Step,
   operations: readonly SubRequest[],
   body: TransactionBody,
-): Difference | undefined {
+): WriteDifference | undefined {
   if (body.type !== "multi") return undefined;
   const { results } = step;
   for (let i = 0; i < operations.length; i++) {
@@ -89,17 +89,17 @@ function multiDifference(
     const result = results?.[i];
     const predicted = sub?.type === "error" ? sub.error : undefined;
     const answered = result?.op === "error" && result.error !== "ok" ? result.error : undefined;
-    const culprit =
+    const actualError =
       results === undefined && step.error !== undefined && predicted !== undefined ? step.error : answered;
     const created = result?.op === "create" ? { created: result.path } : {};
-    const shared = { request, path: request.path, predicted, actual: culprit, ...created };
-    const inMulti = (expected: ResponsePart, found: ResponsePart): Difference => ({
+    const shared = { request, path: request.path, predicted, actual: actualError, ...created };
+    const inMulti = (expected: ResponsePart, found: ResponsePart): WriteDifference => ({
       ...shared,
       expected: { op: request.op, path: request.path, result: expected },
       found,
     });
-    if (predicted !== culprit) {
-      return inMulti({ outcome: predicted ?? "ok" }, { outcome: culprit ?? "ok" });
+    if (predicted !== actualError) {
+      return inMulti({ outcome: predicted ?? "ok" }, { outcome: actualError ?? "ok" });
     }
     if (predicted !== undefined) return undefined;
     if (result?.op === "create" && sub !== undefined && "path" in sub && sub.path !== result.path) {
@@ -107,17 +107,17 @@ function multiDifference(
     }
     if (result?.op === "setData" && sub?.type === "setData" && sub.version !== result.stat.version) {
       const { version } = result.stat;
-      const { expected, found } = inField("version", sub.version, version);
+      const { expected, found } = fieldMismatch("version", sub.version, version);
       return { ...inMulti(expected, found), version };
     }
   }
   return undefined;
 }
 
-export type Told = { readonly expected: ResponsePart; readonly found: ResponsePart };
+export type Mismatch = { readonly expected: ResponsePart; readonly found: ResponsePart };
 
 /** True if the node agrees with a Stat, apart from its children. This is the common case, and it needs no new Stat. */
-export function showsNode(node: Readonly<Znode>, seen: Stat): boolean {
+export function matchesNode(node: Readonly<Znode>, seen: Stat): boolean {
   return (
     node.mzxid === seen.mzxid &&
     node.version === seen.version &&
@@ -128,8 +128,8 @@ export function showsNode(node: Readonly<Znode>, seen: Stat): boolean {
   );
 }
 
-/** Like `showsNode`, for the fields about children. */
-export function showsChildren(node: Readonly<Znode>, seen: Stat): boolean {
+/** Like `matchesNode`, for the fields about children. */
+export function matchesChildren(node: Readonly<Znode>, seen: Stat): boolean {
   const count = node.children === undefined ? 0 : node.children.size;
   return (
     node.pzxid === seen.pzxid &&
@@ -141,19 +141,19 @@ export function showsChildren(node: Readonly<Znode>, seen: Stat): boolean {
 const nodeFields = ["czxid", "mzxid", "version", "aversion", "ephemeralOwner", "dataLength"] as const;
 const childrenFields = ["numChildren", "cversion", "pzxid"] as const;
 
-export function nodeDifference(own: Stat, seen: Stat): Told | undefined {
-  return fieldDifference(own, seen, nodeFields);
+export function nodeDifference(replayed: Stat, seen: Stat): Mismatch | undefined {
+  return fieldDifference(replayed, seen, nodeFields);
 }
 
-export function childrenDifference(own: Stat, seen: Stat): Told | undefined {
-  return fieldDifference(own, seen, childrenFields);
+export function childrenDifference(replayed: Stat, seen: Stat): Mismatch | undefined {
+  return fieldDifference(replayed, seen, childrenFields);
 }
 
 /**
  * Describes a difference between a node's counts of children and a Stat. Some children may have disappeared with
  * their sessions. That leaves the count of creates unchanged and does not increase the number of children.
  */
-export function countsDifference(node: Readonly<Znode>, seen: Stat): Told | undefined {
+export function countsDifference(node: Readonly<Znode>, seen: Stat): Mismatch | undefined {
   const { numChildren, cversion } = seen;
   const count = node.children?.size ?? 0;
   if (numChildren > count)
@@ -162,15 +162,15 @@ export function countsDifference(node: Readonly<Znode>, seen: Stat): Told | unde
       found: { field: "numChildren", value: numChildren },
     };
   const expected = cversionOf(node.creates, numChildren);
-  return expected === cversion ? undefined : inField("cversion", expected, cversion);
+  return expected === cversion ? undefined : fieldMismatch("cversion", expected, cversion);
 }
 
-function fieldDifference(own: Stat, seen: Stat, fields: readonly (keyof Stat)[]): Told | undefined {
+function fieldDifference(replayed: Stat, seen: Stat, fields: readonly (keyof Stat)[]): Mismatch | undefined {
   for (const field of fields) {
-    if (own[field] === seen[field]) continue;
+    if (replayed[field] === seen[field]) continue;
     // A write that was inserted without its zxid has none to compare.
-    if (typeof own[field] === "number" && !Number.isInteger(own[field])) continue;
-    return inField(field, own[field], seen[field]);
+    if (typeof replayed[field] === "number" && !Number.isInteger(replayed[field])) continue;
+    return fieldMismatch(field, replayed[field], seen[field]);
   }
   return undefined;
 }
@@ -181,13 +181,13 @@ export function listDifference(
   path: string,
   names: readonly string[],
 ): ReadDifference | undefined {
-  const own = node.children;
-  if (own !== undefined && listsInOrder(own, names)) return undefined;
+  const replayed = node.children;
+  if (replayed !== undefined && listsInOrder(replayed, names)) return undefined;
   const listed = new Set(names);
   if (listed.size < names.length)
     return { path, kind: "children", expected: { children: "distinct" }, found: { children: names } };
   for (const name of names) {
-    if (own?.has(name) === true) continue;
+    if (replayed?.has(name) === true) continue;
     const child = childPath(path, name);
     return {
       path: child,
@@ -196,7 +196,7 @@ export function listDifference(
       found: { child, isListed: true },
     };
   }
-  for (const name of own ?? []) {
+  for (const name of replayed ?? []) {
     if (listed.has(name)) continue;
     const child = childPath(path, name);
     return {
@@ -217,7 +217,7 @@ function listsInOrder(children: ReadonlySet<string>, names: readonly string[]): 
   return true;
 }
 
-function inField(field: keyof Stat, expected: number | string, found: number | string): Told {
+function fieldMismatch(field: keyof Stat, expected: number | string, found: number | string): Mismatch {
   return { expected: { field, value: expected }, found: { field, value: found } };
 }
 

@@ -94,7 +94,7 @@ test("a session ends after its last response, and before the writes that follow 
     ),
   );
   expect(
-    ["0x1", "0x2", "0x3", "0x4"].map((session) => [lives.lastAlive(session), lives.overAt(session)]),
+    ["0x1", "0x2", "0x3", "0x4"].map((session) => [lives.lastAlive(session), lives.endedBefore(session)]),
   ).toEqual([
     [at(1), at(3) + 0.5],
     [at(2), Infinity],

@@ -1,6 +1,6 @@
 import type { Stat, Zxid } from "../../../model/index.ts";
 import type { WritesByZxid } from "./writes-by-zxid.ts";
-import type { See } from "../history/show-steps.ts";
+import type { StepVisitor } from "../history/show-steps.ts";
 import type { Step } from "../history/steps.ts";
 import type { WatchStep } from "../history/zookeeper-history.ts";
 
@@ -24,25 +24,25 @@ export interface ImpliedChange {
 /** Everything that is known about one unacknowledged transaction. */
 export interface ImpliedTransaction {
   readonly zxid: Zxid;
-  readonly mentions: readonly ImpliedChange[];
+  readonly changes: readonly ImpliedChange[];
 }
 
 /** Receives a Stat, its path, and the step whose response contains it. */
-export type SeeStat = (path: string, stat: Stat, step: Step) => void;
+export type StatVisitor = (path: string, stat: Stat, step: Step) => void;
 
-/** Calls `see` for every Stat in a response. */
-export function eachSighting(step: Step, see: SeeStat): void {
+/** Calls `visit` for every Stat in a response. */
+export function forEachStat(step: Step, visit: StatVisitor): void {
   const { op, stat } = step;
-  if (op === "multi") eachOfMulti(step, see);
-  else if (stat !== undefined) see(op === "create" ? step.created : step.path, stat, step);
+  if (op === "multi") forEachStatInMulti(step, visit);
+  else if (stat !== undefined) visit(op === "create" ? step.created : step.path, stat, step);
 }
 
 /** A separate function, because a function that contains a closure allocates its context on every call. */
-function eachOfMulti(step: Step, see: SeeStat): void {
+function forEachStatInMulti(step: Step, visit: StatVisitor): void {
   const { results, operations } = step;
   results?.forEach((result, i) => {
-    if (result.op === "create" && result.stat !== undefined) see(result.path, result.stat, step);
-    else if (result.op === "setData") see(operations[i]?.path ?? "", result.stat, step);
+    if (result.op === "create" && result.stat !== undefined) visit(result.path, result.stat, step);
+    else if (result.op === "setData") visit(operations[i]?.path ?? "", result.stat, step);
   });
 }
 
@@ -57,7 +57,7 @@ const changeTypes: { readonly [type: string]: ChangeType } = {
 export class ImpliedTransactions {
   readonly #acknowledged: WritesByZxid;
   readonly #floor: Zxid;
-  readonly #mentions = new Map<string, ImpliedChange>();
+  readonly #changes = new Map<string, ImpliedChange>();
 
   constructor(acknowledged: WritesByZxid, floor: Zxid) {
     this.#acknowledged = acknowledged;
@@ -65,52 +65,52 @@ export class ImpliedTransactions {
   }
 
   /** Receives the answered steps. */
-  readonly see: See = (step) => eachSighting(step, this.#seeStat);
+  readonly visit: StepVisitor = (step) => forEachStat(step, this.#visitStat);
 
-  readonly #seeStat: SeeStat = (path, stat, step) => {
+  readonly #visitStat: StatVisitor = (path, stat, step) => {
     const { czxid, mzxid, pzxid } = stat;
     if (this.#isKnown(mzxid) && this.#isKnown(pzxid) && this.#isKnown(czxid)) return;
     const seenAt = step.completedAt;
-    const created = this.#mention(czxid, path, "created", seenAt);
+    const created = this.#addChange(czxid, path, "created", seenAt);
     if (created !== undefined) created.owner ??= stat.ephemeralOwner;
-    const written = mzxid > czxid ? this.#mention(mzxid, path, "data", seenAt) : created;
+    const written = mzxid > czxid ? this.#addChange(mzxid, path, "data", seenAt) : created;
     if (written !== undefined) {
       written.data ??= step.dataRead;
       written.dataLength ??= stat.dataLength;
       if (mzxid > czxid) written.version ??= stat.version;
     }
-    if (pzxid > czxid) this.#mention(pzxid, path, "children", seenAt);
+    if (pzxid > czxid) this.#addChange(pzxid, path, "children", seenAt);
   };
 
-  seeEvents(watches: readonly WatchStep[]): void {
+  addWatchEvents(watches: readonly WatchStep[]): void {
     for (const { index, type, path, zxid } of watches) {
       const change = changeTypes[type];
-      if (zxid > 0 && change !== undefined) this.#mention(zxid, path, change, index);
+      if (zxid > 0 && change !== undefined) this.#addChange(zxid, path, change, index);
     }
   }
 
   /** What is known about each transaction, by zxid. */
-  groups(): ImpliedTransaction[] {
+  sorted(): ImpliedTransaction[] {
     const rank = { deleted: 0, created: 1, data: 2, children: 3 };
     const groups = new Map<Zxid, ImpliedChange[]>();
-    for (const each of this.#mentions.values()) {
-      const group = groups.get(each.zxid);
-      if (group === undefined) groups.set(each.zxid, [each]);
-      else group.push(each);
+    for (const change of this.#changes.values()) {
+      const group = groups.get(change.zxid);
+      if (group === undefined) groups.set(change.zxid, [change]);
+      else group.push(change);
     }
     return [...groups]
       .sort((a, b) => a[0] - b[0])
-      .map(([zxid, group]) => ({ zxid, mentions: group.sort((a, b) => rank[a.type] - rank[b.type]) }));
+      .map(([zxid, group]) => ({ zxid, changes: group.sort((a, b) => rank[a.type] - rank[b.type]) }));
   }
 
   #isKnown(zxid: Zxid): boolean {
     return zxid < this.#floor || this.#acknowledged.at(zxid) !== undefined;
   }
 
-  #mention(zxid: Zxid, path: string, type: ChangeType, seenAt: number): ImpliedChange | undefined {
+  #addChange(zxid: Zxid, path: string, type: ChangeType, seenAt: number): ImpliedChange | undefined {
     if (this.#isKnown(zxid)) return undefined;
     const key = `${zxid} ${type} ${path}`;
-    const known = this.#mentions.get(key);
+    const known = this.#changes.get(key);
     if (known !== undefined) {
       if (seenAt < known.seenAt) known.seenAt = seenAt;
       return known;
@@ -125,7 +125,7 @@ export class ImpliedTransactions {
       dataLength: undefined,
       owner: undefined,
     };
-    this.#mentions.set(key, first);
+    this.#changes.set(key, first);
     return first;
   }
 }

@@ -1,4 +1,5 @@
 import type { RequestPreparation, ZnodeTree, Zxid } from "../../../model/index.ts";
+import { halfBefore, prerequisiteZxid } from "./fractional-zxids.ts";
 import type { LaterEvidence } from "./later-evidence.ts";
 import type { ImpliedTransaction } from "./implied-transactions.ts";
 import type { SequenceBounds } from "./sequence-bounds.ts";
@@ -11,7 +12,7 @@ export interface InferenceSources {
   readonly unanswered: UnansweredWrites;
   readonly lives: SessionLives;
   readonly bounds: SequenceBounds;
-  readonly facts: LaterEvidence;
+  readonly laterEvidence: LaterEvidence;
   /** Unanswered writes whose data was read at a zxid, so that they took effect there. */
   readonly reserved: ReadonlyMap<UnansweredWrite, Zxid>;
 }
@@ -25,15 +26,25 @@ export interface TransactionPlace {
   /** The index of the event that shows it. */
   readonly seenAt: number;
   /** Everything that is known about the transaction at an exact zxid. */
-  readonly group?: ImpliedTransaction;
+  readonly transaction?: ImpliedTransaction;
+}
+
+/** The place right before a known zxid. */
+export function placeBefore(zxid: Zxid, seenAt: number): TransactionPlace {
+  return { zxid: halfBefore(zxid), exact: false, seenAt };
+}
+
+/** The place of a transaction that the inferred transaction at the given place depends on. */
+export function prerequisitePlace({ zxid, seenAt }: TransactionPlace): TransactionPlace {
+  return { zxid: prerequisiteZxid(zxid), exact: false, seenAt };
 }
 
 export interface InferenceListener {
   /** Called before the tree is changed. */
-  placing(place: TransactionPlace): void;
-  happened(candidate: UnansweredWrite, place: TransactionPlace): void;
+  beforeApply(place: TransactionPlace): void;
+  writeApplied(candidate: UnansweredWrite, place: TransactionPlace): void;
   /** Called before a session is ended. */
-  ending(session: string): void;
+  beforeExpiry(session: string): void;
   expired(session: string, place: TransactionPlace): void;
 }
 
@@ -42,9 +53,9 @@ export interface InferenceHost {
   readonly tree: ZnodeTree;
   readonly preparation: RequestPreparation;
   readonly unanswered: UnansweredWrites;
-  readonly trail: UndoLog;
+  readonly undoLog: UndoLog;
   /** Assumes that a node is older than the history. Returns false if it cannot be. */
-  assumeThere(path: string): boolean;
+  assumePreexisting(path: string): boolean;
   /** True if the node may have unknown children. */
   isPartial(path: string): boolean;
 }

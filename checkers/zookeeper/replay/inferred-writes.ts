@@ -11,36 +11,46 @@ import {
 } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
 import { isUnknownSession } from "../history/steps.ts";
-import { explains, mayCreate, rank } from "./candidate-matching.ts";
+import { explains, mayCreate, rankCandidate, ranks } from "./candidate-matching.ts";
 import type { Choices } from "./choices.ts";
-import type { ImpliedChange } from "./implied-transactions.ts";
+import { canExpiryExplain } from "./expiry-matching.ts";
 import {
   type InferenceSources,
   type TransactionPlace,
   type InferenceListener,
   type InferenceHost,
   headerOf,
+  prerequisitePlace,
 } from "./inference.ts";
-import { bodyFor } from "./prepared-writes.ts";
-import { type UnansweredWrite, type CandidateKind, createsPath } from "./unanswered-writes.ts";
+import { prepareCandidate } from "./prepared-writes.ts";
+import { type UnansweredWrite, type CandidateKind } from "./unanswered-writes.ts";
 
 /** The limit of unanswered writes that are inserted before each other to make one of them possible. */
 const depthMax = 3;
 
-/** Options at an inferred zxid come before all others. */
-const refinedRanks = 4;
+/** Added to the rank of an explanation without a zxid, so that all those with one are tried first. */
+const inexactPenalty = ranks.speculative + 1;
 
 /** One possible explanation of a change. The one with the least `rank` is the most likely. */
-interface Option {
+interface Explanation {
   /** The unanswered write, session or path that the option uses. */
-  readonly of: UnansweredWrite | string;
+  readonly cause: UnansweredWrite | string;
   readonly rank: number;
-  readonly take: () => void;
+  readonly apply: () => void;
 }
 
 /**
- * Inserts transactions into a replay that nobody acknowledged: unanswered writes, ends of sessions, and deletions by
- * the leader.
+ * Inserts transactions into a replay that nobody acknowledged: unanswered writes, session expiries, and
+ * the leader's deletions of containers and TTL nodes.
+ *
+ * When a reply shows a change that the tree lacks, the replay calls `create`, `setData` or `delete`.
+ * These methods list all explanations of the change, rank them, and apply the one that `Choices` selects.
+ * If the attempt fails later, the next attempt selects another one. They return false if there is no
+ * explanation.
+ *
+ * For example, a read no longer finds the ephemeral node /lock. Either a delete that timed out took
+ * effect, or the owner's session expired. If a later read still finds another node of that session, only
+ * the delete remains.
  */
 export class InferredWrites {
   readonly #host: InferenceHost;
@@ -48,20 +58,20 @@ export class InferredWrites {
   readonly #choices: Choices;
   readonly #listener: InferenceListener;
   readonly #used = new Set<UnansweredWrite>();
-  readonly #over = new Set<string>();
+  readonly #endedSessions = new Set<string>();
   /** Zxids whose transaction was found. */
   readonly #placed = new Set<Zxid>();
   /**
    * For each path: the number of creates below it that the numbers of sequential nodes reveal and that are not
    * inserted yet.
    */
-  readonly #owed = new Map<string, number>();
+  readonly #precountedCreates = new Map<string, number>();
   /** For each node: the zxids at which its children changed and the cause is not known yet. */
-  readonly #pending = new Map<string, readonly Zxid[]>();
+  readonly #unexplainedChildChanges = new Map<string, readonly Zxid[]>();
   /** The number of unanswered writes that are being inserted to make another one possible. */
   #depth = 0;
   /** A multi for which other writes are being inserted. */
-  #put: UnansweredWrite | undefined;
+  #waitingMulti: UnansweredWrite | undefined;
 
   constructor(host: InferenceHost, sources: InferenceSources, choices: Choices, listener: InferenceListener) {
     this.#host = host;
@@ -74,38 +84,48 @@ export class InferredWrites {
     return this.#placed.has(zxid);
   }
 
-  isOver(session: string): boolean {
-    return this.#over.has(session);
+  hasEnded(session: string): boolean {
+    return this.#endedSessions.has(session);
   }
 
   /** Notes that the session's end is acknowledged. */
-  ended(session: string): void {
-    this.#host.trail.add(this.#over, session);
+  markEnded(session: string): void {
+    this.#host.undoLog.add(this.#endedSessions, session);
   }
 
   /** Notes that the children of the path changed at the zxid. */
-  pendingChildren(path: string, zxid: Zxid): void {
-    const pending = this.#pending.get(path) ?? [];
-    this.#host.trail.set(this.#pending, path, pending.filter((each) => !this.#placed.has(each)).concat(zxid));
+  addChildChange(path: string, zxid: Zxid): void {
+    const pending = this.#unexplainedChildChanges.get(path) ?? [];
+    this.#host.undoLog.set(
+      this.#unexplainedChildChanges,
+      path,
+      pending.filter((earlier) => !this.#placed.has(earlier)).concat(zxid),
+    );
   }
 
   /** Notes that the children of the path were seen as the replay has them. So no change up to here is unknown. */
-  settledChildren(path: string): void {
-    if (this.#pending.get(path)?.length) this.#host.trail.set(this.#pending, path, []);
+  clearChildChanges(path: string): void {
+    if (this.#unexplainedChildChanges.get(path)?.length)
+      this.#host.undoLog.set(this.#unexplainedChildChanges, path, []);
   }
 
   /** Notes that this many unknown creates below the path are already counted. */
-  owe(parent: string, creates: number): void {
-    if (creates > 0) this.#host.trail.set(this.#owed, parent, (this.#owed.get(parent) ?? 0) + creates);
+  addPrecountedCreates(parent: string, creates: number): void {
+    if (creates > 0)
+      this.#host.undoLog.set(
+        this.#precountedCreates,
+        parent,
+        (this.#precountedCreates.get(parent) ?? 0) + creates,
+      );
   }
 
   /** Inserts a create of the path. Returns false if there is none. */
   create(path: string, place: TransactionPlace, data?: string | null): boolean {
     if (this.#host.tree.node(path) !== undefined) return false;
     const fits = (request: SubRequest): boolean => mayCreate(request, path, data);
-    return this.#take(
+    return this.#applyChosen(
       path,
-      this.#refinedOptions(path, place, (at) => this.#options("create", path, at, fits)),
+      this.#explainChildChange(path, place, (at) => this.#explainByWrites("create", path, at, fits)),
     );
   }
 
@@ -117,7 +137,7 @@ export class InferredWrites {
       request.path === path &&
       (request.version === -1 || countFrom(version, request.version) >= 0) &&
       (data === undefined || request.data === data);
-    return this.#take(path, this.#options("setData", path, place, fits));
+    return this.#applyChosen(path, this.#explainByWrites("setData", path, place, fits));
   }
 
   /** Inserts `gap` changes of the data. */
@@ -137,46 +157,50 @@ export class InferredWrites {
       this.#host.tree.containers.has(path) ||
       this.#host.tree.ttls.has(path) ||
       this.#mayBeOldContainer(path, node);
-    const before = justBefore(place);
+    const before = prerequisitePlace(place);
     for (const name of isCollected ? [...(node.children ?? [])] : [])
       if (!this.delete(childPath(path, name), before)) return false;
-    return this.#take(
+    return this.#applyChosen(
       path,
-      this.#refinedOptions(path, place, (at) => this.#deletions(path, node, at)),
+      this.#explainChildChange(path, place, (at) => this.#explainDeletion(path, node, at)),
     );
   }
 
   /**
-   * The options at the zxid of a change of the parent's children, if one of them may be that change, and those that
-   * cannot be it.
+   * Explains a creation or deletion. A pzxid of the parent may reveal its exact zxid. The explanations that
+   * fit this zxid come first.
    */
-  #refinedOptions(
+  #explainChildChange(
     path: string,
     place: TransactionPlace,
-    optionsAt: (at: TransactionPlace) => readonly Option[],
-  ): readonly Option[] {
-    const at = this.#refined(parentPath(path), place);
-    const refined = optionsAt(at);
+    explainAt: (at: TransactionPlace) => readonly Explanation[],
+  ): readonly Explanation[] {
+    const at = this.#guessExactPlace(parentPath(path), place);
+    const refined = explainAt(at);
     if (at === place) return refined;
-    const known = new Set(refined.map((option) => option.of));
-    const others = optionsAt(place).filter((option) => !known.has(option.of));
-    return [...refined, ...others.map((option) => ({ ...option, rank: option.rank + refinedRanks }))];
+    const known = new Set(refined.map((option) => option.cause));
+    const others = explainAt(place).filter((option) => !known.has(option.cause));
+    return [...refined, ...others.map((option) => ({ ...option, rank: option.rank + inexactPenalty }))];
   }
 
-  #deletions(path: string, node: Readonly<Znode>, place: TransactionPlace): Option[] {
-    if (!this.#sources.facts.mayDelete(path, node, place.zxid)) return [];
+  #explainDeletion(path: string, node: Readonly<Znode>, place: TransactionPlace): Explanation[] {
+    if (!this.#sources.laterEvidence.mayDelete(path, node, place.zxid)) return [];
     const childless = (node.children?.size ?? 0) === 0;
-    const options = this.#options("delete", path, place, (request) => {
+    const options = this.#explainByWrites("delete", path, place, (request) => {
       const fits = request.op === "delete" && (request.version === -1 || request.version === node.version);
       return fits && childless && request.path === path;
     });
     const owner = node.ephemeralOwner;
     const kind = ownerKind(owner);
     if (kind === "session" && this.#mayExpire(owner, place))
-      options.push({ of: owner, rank: 1, take: () => this.#expire(owner, place) });
+      options.push({ cause: owner, rank: ranks.ordinary, apply: () => this.#expire(owner, place) });
     const isCollected = kind === "container" || kind === "ttl";
     if ((isCollected || this.#mayBeOldContainer(path, node)) && childless)
-      options.push({ of: path, rank: isCollected ? 1 : 3, take: () => this.#collect(path, place) });
+      options.push({
+        cause: path,
+        rank: isCollected ? ranks.ordinary : ranks.speculative,
+        apply: () => this.#deleteContainer(path, place),
+      });
     return options;
   }
 
@@ -186,85 +210,90 @@ export class InferredWrites {
     return isOld && (ephemeralOwner === noOwner || isUnknownSession(ephemeralOwner));
   }
 
-  #take(path: string, options: readonly Option[]): boolean {
+  #applyChosen(path: string, options: readonly Explanation[]): boolean {
     const ranked = options.toSorted((a, b) => a.rank - b.rank);
     const option = ranked[this.#choices.choose(ranked.length, path)];
-    option?.take();
+    option?.apply();
     return option !== undefined;
   }
 
   /** The unanswered writes that can have changed the path, the most likely first. */
-  #options(
+  #explainByWrites(
     kind: CandidateKind,
     path: string,
     place: TransactionPlace,
     fits: (request: SubRequest) => boolean,
-  ): Option[] {
-    const options: Option[] = [];
+  ): Explanation[] {
+    const options: Explanation[] = [];
     const candidates = this.#sources.unanswered.find(kind, path, place.zxid, place.seenAt);
-    const open = candidates.filter((candidate) => this.#isOpen(candidate, place));
+    const open = candidates.filter((candidate) => this.#isAvailable(candidate, place));
     // If only the order is known, it may have happened at any time since the last change.
     const since = place.exact ? place.zxid : (this.#host.tree.node(path)?.mzxid ?? 0);
-    open.sort((a, b) => rank(a, since, path) - rank(b, since, path) || a.below - b.below);
-    let isSingle = false;
+    open.sort((a, b) => rankCandidate(a, since, path) - rankCandidate(b, since, path) || a.below - b.below);
+
+    let hasSingleWrite = false;
     for (const candidate of open) {
       const request = candidate.requests.find((part) => part.op === kind && fits(part));
-      if (request === undefined || !this.#fitsNumber(candidate, request, path, place)) continue;
-      if (!this.#fitsFacts(candidate, place) || !this.#mayOwn(candidate, request, path, place)) continue;
-      const body = bodyFor(this.#host, candidate, request, path, place);
+      if (request === undefined || !this.#fitsSequenceNumber(candidate, request, path, place)) continue;
+      if (!this.#fitsLaterEvidence(candidate, place) || !this.#mayOwn(candidate, request, path, place))
+        continue;
+      const body = prepareCandidate(this.#host, candidate, request, path, place);
       if (body === undefined) {
-        options.push(...this.#afterOthers(candidate, request, path, place));
+        options.push(...this.#explainWithPrerequisites(candidate, request, path, place));
         continue;
       }
+
       // Writes that do only this one thing are equivalent. The first of them is the one that can explain the fewest
       // other changes.
       if (kind !== "create" && candidate.requests.length === 1) {
-        if (isSingle) continue;
-        isSingle = true;
+        if (hasSingleWrite) continue;
+        hasSingleWrite = true;
       }
       // It may be one of the creates that are already counted.
-      if (kind === "create") options.push(...this.#counted(candidate, place, path, body));
+      if (kind === "create") options.push(...this.#explainAsPrecounted(candidate, place, path, body));
       options.push({
-        of: candidate,
-        rank: rank(candidate, since, path),
-        take: () => this.#apply(candidate, place, body),
+        cause: candidate,
+        rank: rankCandidate(candidate, since, path),
+        apply: () => this.#applyWrite(candidate, place, body),
       });
-      options.push(...this.#behindOthers(candidate, request, path, place));
+      options.push(...this.#explainAfterCompetingWrite(candidate, request, path, place));
     }
     return options;
   }
 
-  /** An unanswered write to another path of this multi may have taken effect just before it, and then not after it. */
-  #behindOthers(
+  /**
+   * Explanations in which another unanswered setData changes a second path of this multi just before it.
+   */
+  #explainAfterCompetingWrite(
     candidate: UnansweredWrite,
     request: SubRequest,
     path: string,
     place: TransactionPlace,
-  ): Option[] {
+  ): Explanation[] {
     if (candidate.requests.length < 2 || this.#depth >= depthMax) return [];
-    const before = justBefore(place);
-    const options: Option[] = [];
+    const before = prerequisitePlace(place);
+    const options: Explanation[] = [];
     for (const part of candidate.requests) {
       if (part.op !== "setData" || part.path === path) continue;
       const others = this.#sources.unanswered.find("setData", part.path, before.zxid, place.seenAt);
-      if (!others.some((other) => other !== candidate && this.#isOpen(other, before))) continue;
-      const take = (): void => {
-        const outer = this.#put;
-        this.#put = candidate;
+      if (!others.some((other) => other !== candidate && this.#isAvailable(other, before))) continue;
+      const apply = (): void => {
+        const outer = this.#waitingMulti;
+        this.#waitingMulti = candidate;
         this.#depth++;
         const isDone = this.setData(part.path, before);
         this.#depth--;
-        this.#put = outer;
-        const body = isDone ? bodyFor(this.#host, candidate, request, path, place) : undefined;
-        if (body !== undefined && !this.#used.has(candidate)) this.#apply(candidate, place, body);
+        this.#waitingMulti = outer;
+        const body = isDone ? prepareCandidate(this.#host, candidate, request, path, place) : undefined;
+        if (body !== undefined && !this.#used.has(candidate)) this.#applyWrite(candidate, place, body);
       };
-      options.push({ of: candidate, rank: 3, take });
+      options.push({ cause: candidate, rank: ranks.speculative, apply });
     }
     return options;
   }
 
   /** True if the candidate can have got this number, at this place, for its sequential node. */
-  #fitsNumber(
+  #fitsSequenceNumber(
     candidate: UnansweredWrite,
     request: SubRequest,
     path: string,
@@ -277,179 +306,154 @@ export class InferredWrites {
   }
 
   /** True if later responses allow everything that the candidate changes. */
-  #fitsFacts({ requests }: UnansweredWrite, place: TransactionPlace): boolean {
-    const { facts } = this.#sources;
+  #fitsLaterEvidence({ requests }: UnansweredWrite, place: TransactionPlace): boolean {
+    const { laterEvidence } = this.#sources;
     return requests.every((part) => {
       const node = this.#host.tree.node(part.path);
       if (node === undefined) return true;
-      if (part.op === "setData") return facts.mayChangeData(part.path, node, place.zxid);
-      return part.op !== "delete" || facts.mayDelete(part.path, node, place.zxid);
+      if (part.op === "setData") return laterEvidence.mayChangeData(part.path, node, place.zxid);
+      return part.op !== "delete" || laterEvidence.mayDelete(part.path, node, place.zxid);
     });
   }
 
   /** True if the node is seen to exist and disappear as one of the candidate's session would. */
   #mayOwn(candidate: UnansweredWrite, request: SubRequest, path: string, place: TransactionPlace): boolean {
     if (request.op !== "create" || request.mode !== "ephemeral-sequential") return true;
-    return this.#sources.facts.mayOwn(path, candidate.step.session, place.zxid);
+    return this.#sources.laterEvidence.mayOwn(path, candidate.step.session, place.zxid);
   }
 
   /** The candidate would be refused now, but not after other unanswered writes. */
-  #afterOthers(
+  #explainWithPrerequisites(
     candidate: UnansweredWrite,
     request: SubRequest,
     path: string,
     place: TransactionPlace,
-  ): Option[] {
-    const before = justBefore(place);
-    const needs: (() => boolean)[] = [];
+  ): Explanation[] {
+    const before = prerequisitePlace(place);
+    const prerequisites: (() => boolean)[] = [];
     for (const part of candidate.requests) {
       const node = this.#host.tree.node(part.path);
       if (part.op === "create") {
         const parent = parentPath(part.path);
-        if (this.#host.tree.node(parent) === undefined) needs.push(() => this.#bring(parent, before));
-        if (node !== undefined) needs.push(() => this.delete(part.path, before));
-      } else if (node === undefined) needs.push(() => this.#bring(part.path, before));
+        if (this.#host.tree.node(parent) === undefined)
+          prerequisites.push(() => this.#ensureExists(parent, before));
+        if (node !== undefined) prerequisites.push(() => this.delete(part.path, before));
+      } else if (node === undefined) prerequisites.push(() => this.#ensureExists(part.path, before));
       else if (part.version !== -1) {
         const gap = countFrom(node.version, part.version);
-        if (gap > 0) needs.push(() => this.fillVersions(part.path, gap, before));
+        if (gap > 0) prerequisites.push(() => this.fillVersions(part.path, gap, before));
       }
     }
-    if (needs.length === 0 || this.#depth >= depthMax) return [];
-    const take = (): void => {
+    if (prerequisites.length === 0 || this.#depth >= depthMax) return [];
+
+    const apply = (): void => {
       this.#depth++;
-      const isReady = !this.#used.has(candidate) && needs.every((need) => need());
+      const isReady = !this.#used.has(candidate) && prerequisites.every((insert) => insert());
       this.#depth--;
       if (!isReady) return;
-      const body = bodyFor(this.#host, candidate, request, path, place);
-      if (body !== undefined && !this.#used.has(candidate)) this.#apply(candidate, place, body);
+      const body = prepareCandidate(this.#host, candidate, request, path, place);
+      if (body !== undefined && !this.#used.has(candidate)) this.#applyWrite(candidate, place, body);
     };
-    return [{ of: candidate, rank: 3, take }];
+    return [{ cause: candidate, rank: ranks.speculative, apply }];
   }
 
   /** Makes a node exist: by an unanswered create, or because it is older than the history. */
-  #bring(path: string, place: TransactionPlace): boolean {
-    return this.create(path, place) || this.#host.assumeThere(path);
+  #ensureExists(path: string, place: TransactionPlace): boolean {
+    return this.create(path, place) || this.#host.assumePreexisting(path);
   }
 
-  #counted(
+  /**
+   * Explains a create as one that the parent's cversion already includes, so that it is not counted twice.
+   */
+  #explainAsPrecounted(
     candidate: UnansweredWrite,
     place: TransactionPlace,
     path: string,
     body: TransactionBody,
-  ): Option[] {
-    const above = parentPath(path);
-    const owed = this.#owed.get(above) ?? 0;
-    const parent = this.#host.tree.node(above);
-    if (owed === 0 || parent === undefined || !("parentCversion" in body)) return [];
+  ): Explanation[] {
+    const parentName = parentPath(path);
+    const precounted = this.#precountedCreates.get(parentName) ?? 0;
+    const parent = this.#host.tree.node(parentName);
+    if (precounted === 0 || parent === undefined || !("parentCversion" in body)) return [];
     if (body.parentCversion === parent.creates) return [];
-    const take = (): void => {
-      this.#host.trail.set(this.#owed, above, owed - 1);
-      this.#apply(candidate, place, { ...body, parentCversion: parent.creates });
+    const apply = (): void => {
+      this.#host.undoLog.set(this.#precountedCreates, parentName, precounted - 1);
+      this.#applyWrite(candidate, place, { ...body, parentCversion: parent.creates });
     };
-    return [{ of: candidate, rank: rank(candidate, place.exact ? place.zxid : 0, path), take }];
+    return [{ cause: candidate, rank: rankCandidate(candidate, place.exact ? place.zxid : 0, path), apply }];
   }
 
-  #isOpen(candidate: UnansweredWrite, place: TransactionPlace): boolean {
-    if (this.#used.has(candidate) || candidate === this.#put) return false;
+  #isAvailable(candidate: UnansweredWrite, place: TransactionPlace): boolean {
+    if (this.#used.has(candidate) || candidate === this.#waitingMulti) return false;
     // A guessed zxid must not contradict the order of the session's writes.
-    if (place.exact && place.group === undefined && candidate.below <= place.zxid) return false;
+    if (place.exact && place.transaction === undefined && candidate.below <= place.zxid) return false;
     const reserved = this.#sources.reserved.get(candidate);
     if (reserved !== undefined && !(place.exact && reserved === place.zxid)) return false;
-    return place.group === undefined || place.group.mentions.every((mention) => explains(candidate, mention));
+    return (
+      place.transaction === undefined ||
+      place.transaction.changes.every((change) => explains(candidate, change))
+    );
   }
 
-  #apply(candidate: UnansweredWrite, place: TransactionPlace, body: TransactionBody): void {
-    this.#host.trail.add(this.#used, candidate);
-    this.#settle(candidate, body);
-    this.#change(candidate.step.session, place, body);
-    this.#listener.happened(candidate, place);
+  #applyWrite(candidate: UnansweredWrite, place: TransactionPlace, body: TransactionBody): void {
+    this.#host.undoLog.add(this.#used, candidate);
+    this.#countSkippedNumbers(candidate, body);
+    this.#applyTransaction(candidate.step.session, place, body);
+    this.#listener.writeApplied(candidate, place);
   }
 
-  /** Counts the creates that the number of a sequential node reveals, or removes it from those already counted. */
-  #settle(candidate: UnansweredWrite, body: TransactionBody): void {
+  /** The number of a sequential node reveals how many unknown creates came before it. */
+  #countSkippedNumbers(candidate: UnansweredWrite, body: TransactionBody): void {
     const [request] = candidate.requests;
     if (request?.op !== "create" || !request.mode.includes("sequential") || !("parentCversion" in body))
       return;
-    const above = parentPath(body.path);
-    const creates = this.#host.tree.node(above)?.creates ?? 0;
+    const parentName = parentPath(body.path);
+    const creates = this.#host.tree.node(parentName)?.creates ?? 0;
     const number = sequenceNumber(body.path, request.path) ?? creates;
-    this.owe(above, countFrom(creates, number));
+    this.addPrecountedCreates(parentName, countFrom(creates, number));
   }
 
-  #change(session: string, place: TransactionPlace, body: TransactionBody): void {
-    if (place.exact) this.#host.trail.add(this.#placed, place.zxid);
-    this.#listener.placing(place);
+  #applyTransaction(session: string, place: TransactionPlace, body: TransactionBody): void {
+    if (place.exact) this.#host.undoLog.add(this.#placed, place.zxid);
+    this.#listener.beforeApply(place);
     this.#host.tree.applyUnasked(headerOf(session, place.zxid), body);
   }
 
   #mayExpire(session: string, place: TransactionPlace): boolean {
-    if (this.#over.has(session) || !this.#sources.lives.mayEnd(session, place.zxid)) return false;
-    const own = this.#host.tree.ephemeralsOf(session);
-    for (const path of own) {
+    if (this.#endedSessions.has(session) || !this.#sources.lives.mayEnd(session, place.zxid)) return false;
+    for (const path of this.#host.tree.ephemeralsOf(session)) {
       const node = this.#host.tree.node(path);
-      if (node !== undefined && !this.#sources.facts.mayDelete(path, node, place.zxid)) return false;
+      if (node !== undefined && !this.#sources.laterEvidence.mayDelete(path, node, place.zxid)) return false;
     }
-    // The owner of a node that is older than the history may be any session.
-    const isOlder = (path: string): boolean =>
-      isUnknownSession(this.#host.tree.node(path)?.ephemeralOwner ?? noOwner);
-    // A session that is older than the history may own nodes that no response has shown.
-    const isOldSession = [...own].some(
-      (path) => (this.#host.tree.node(path)?.czxid ?? Infinity) < this.#sources.unanswered.floor,
-    );
-    const explained = ({ type, path }: ImpliedChange): boolean => {
-      if (type === "deleted" && isOlder(path)) return true;
-      const isUnknown =
-        this.#host.tree.node(path) === undefined || (type === "children" && this.#host.isPartial(path));
-      if (isOldSession && isUnknown && (type === "deleted" || type === "children")) return true;
-      const children = type === "children" ? this.#host.tree.node(path)?.children : undefined;
-      for (const name of children ?? []) if (isOlder(childPath(path, name))) return true;
-      if (type === "deleted") return own.has(path) || mayOwn((request) => createsPath(request, path));
-      if (type !== "children") return false;
-      const isBelow = (child: string): boolean => parentPath(child) === path;
-      return [...own].some(isBelow) || mayOwn((request) => isBelow(request.path));
-    };
-    // The session may also delete nodes that its own unanswered writes had created.
-    const mayOwn = (creates: (request: SubRequest) => boolean): boolean =>
-      this.#sources.unanswered
-        .ephemeralsOf(session)
-        .some(
-          (candidate) =>
-            !this.#used.has(candidate) &&
-            candidate.above < place.zxid &&
-            candidate.requests.some((request) => request.op === "create" && creates(request)),
-        );
-    return place.group === undefined || place.group.mentions.every(explained);
+    if (place.transaction === undefined) return true;
+
+    const possibleWrites = this.#sources.unanswered
+      .ephemeralsOf(session)
+      .filter((candidate) => !this.#used.has(candidate) && candidate.above < place.zxid);
+    return canExpiryExplain(this.#host, session, possibleWrites, place.transaction);
   }
 
   /** Ends a session. All its ephemeral nodes disappear in this one step. */
   #expire(session: string, place: TransactionPlace): void {
-    this.#host.trail.add(this.#over, session);
-    this.#listener.ending(session);
+    this.#host.undoLog.add(this.#endedSessions, session);
+    this.#listener.beforeExpiry(session);
     const body = this.#host.preparation.closeSession(headerOf(session, place.zxid));
-    this.#change(session, place, body);
+    this.#applyTransaction(session, place, body);
     this.#listener.expired(session, place);
   }
 
-  #collect(path: string, place: TransactionPlace): void {
-    this.#change("0x0", place, { type: "deleteContainer", path });
+  #deleteContainer(path: string, place: TransactionPlace): void {
+    this.#applyTransaction("0x0", place, { type: "deleteContainer", path });
   }
 
   /** The exact zxid of a change of the children, if only one such change has no known cause yet. */
-  #refined(parent: string, place: TransactionPlace): TransactionPlace {
+  #guessExactPlace(parent: string, place: TransactionPlace): TransactionPlace {
     if (place.exact) return place;
-    const pending = this.#pending
+    const pending = this.#unexplainedChildChanges
       .get(parent)
       ?.filter((zxid) => zxid <= place.zxid && !this.#placed.has(zxid));
     const [zxid] = pending ?? [];
     if (zxid === undefined || pending?.length !== 1) return place;
     return { ...place, zxid, exact: true, guessed: true };
   }
-}
-
-/**
- * The place of a transaction that another inferred one needs. A fraction of a zxid says that only the order is known. Repairs
- * use the half before a response, so a quarter before that still follows the previous zxid.
- */
-function justBefore({ zxid, seenAt }: TransactionPlace): TransactionPlace {
-  return { zxid: zxid - 0.25, exact: false, seenAt };
 }

@@ -7,7 +7,7 @@ import {
 import type { Zxid } from "../../../model/zxid.ts";
 import { firstThat } from "../../ascending.ts";
 import type { Step } from "../history/steps.ts";
-import type { Happening } from "./state.ts";
+import type { InferredWrite } from "./state.ts";
 
 /** A change of one node that certainly happened, because it was acknowledged or seen. */
 export interface KnownWrite {
@@ -25,7 +25,7 @@ export interface KnownWrite {
   /** The index of the event that acknowledged it or showed it first. */
   readonly knownAt: number;
   /** True if the created node can disappear without a request: with its session, or because its time is over. */
-  readonly isMortal: boolean;
+  readonly canExpire: boolean;
 }
 
 const none: readonly KnownWrite[] = [];
@@ -35,7 +35,7 @@ export class KnownWrites {
   readonly #byPath = new Map<string, KnownWrite[]>();
   readonly #children = new Map<string, string[]>();
 
-  constructor(acknowledged: readonly Step[], happened: readonly Happening[]) {
+  constructor(acknowledged: readonly Step[], happened: readonly InferredWrite[]) {
     acknowledged.forEach((step) => {
       if (step.outcome !== "ok") return;
       const { op, zxid, completedAt: knownAt } = step;
@@ -60,7 +60,7 @@ export class KnownWrites {
     for (const writes of this.#byPath.values()) writes.sort((a, b) => a.zxid - b.zxid);
   }
 
-  of(path: string): readonly KnownWrite[] {
+  forPath(path: string): readonly KnownWrite[] {
     return this.#byPath.get(path) ?? none;
   }
 
@@ -70,13 +70,13 @@ export class KnownWrites {
   }
 
   /** The last write of the path up to a zxid. */
-  lastOf(path: string, upTo: Zxid): KnownWrite | undefined {
-    return this.of(path)[this.countOf(path, upTo) - 1];
+  lastUpTo(path: string, upTo: Zxid): KnownWrite | undefined {
+    return this.forPath(path)[this.countUpTo(path, upTo) - 1];
   }
 
   /** The number of writes of the path up to a zxid. */
-  countOf(path: string, upTo: Zxid): number {
-    const writes = this.of(path);
+  countUpTo(path: string, upTo: Zxid): number {
+    const writes = this.forPath(path);
     return firstThat(writes.length, (at) => writes[at]!.zxid > upTo);
   }
 
@@ -96,7 +96,7 @@ export class KnownWrites {
       data: "data" in request ? request.data : null,
       version: isCreate ? 0 : stat?.version,
       czxid: isCreate && common.exact ? common.zxid : stat?.czxid,
-      isMortal: isCreate && request.mode !== "persistent" && request.mode !== "persistent-sequential",
+      canExpire: isCreate && request.mode !== "persistent" && request.mode !== "persistent-sequential",
     };
     const known = this.#byPath.get(path);
     if (known !== undefined) {

@@ -10,7 +10,7 @@ import type { Zxid } from "../../../model/zxid.ts";
 import { firstAtLeast } from "../../ascending.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { eachSighting, type SeeStat } from "./implied-transactions.ts";
+import { forEachStat, type StatVisitor } from "./implied-transactions.ts";
 import type { SessionLives } from "./session-lives.ts";
 import type { UnansweredWrite } from "./unanswered-writes.ts";
 
@@ -22,13 +22,13 @@ interface Versions {
 }
 
 /** The lists of one node's children that answers show, in the order of their zxids. */
-interface Lists {
+interface ChildLists {
   zxids: Zxid[];
   names: (readonly string[])[];
 }
 
 /** A node in the replay for which a change is considered. */
-interface Present {
+interface ReplayedNode {
   readonly czxid: Zxid;
   readonly version: number;
 }
@@ -41,8 +41,8 @@ interface Present {
 export class LaterEvidence {
   readonly #versions = new Map<string, Versions>();
   /** By path and czxid: the greatest zxid at which that node was seen. */
-  readonly #lives = new Map<string, Map<Zxid, Zxid>>();
-  readonly #lists = new Map<string, Lists>();
+  readonly #lastSeen = new Map<string, Map<Zxid, Zxid>>();
+  readonly #lists = new Map<string, ChildLists>();
   /** Paths that a client tried to delete. */
   readonly #deletedByClients: ReadonlySet<string>;
   readonly #sessions: SessionLives;
@@ -66,24 +66,24 @@ export class LaterEvidence {
       }
     }
     for (const step of answered) {
-      eachSighting(step, this.#seeStat);
-      this.#list(step);
+      forEachStat(step, this.#visitStat);
+      this.#addList(step);
     }
     for (const versions of this.#versions.values()) sortByMzxid(versions);
     for (const lists of this.#lists.values()) sortByZxid(lists);
   }
 
-  readonly #seeStat: SeeStat = (path, stat, { zxid }) => {
-    if (stat.ephemeralOwner !== noOwner || this.#deleted.has(path)) this.#live(path, stat.czxid, zxid);
+  readonly #visitStat: StatVisitor = (path, stat, { zxid }) => {
+    if (stat.ephemeralOwner !== noOwner || this.#deleted.has(path)) this.#markAlive(path, stat.czxid, zxid);
     if (!this.#written.has(path)) return;
     const last = this.#latest.get(path);
     if (last === stat) return;
     this.#latest.set(path, stat);
-    this.#note(path, stat.mzxid, stat.czxid, stat.version);
+    this.#addVersion(path, stat.mzxid, stat.czxid, stat.version);
   };
 
   /** True if another change of the data at `zxid` does not contradict the versions that are seen later. */
-  mayChangeData(path: string, node: Present, zxid: Zxid): boolean {
+  mayChangeData(path: string, node: ReplayedNode, zxid: Zxid): boolean {
     const known = this.#versions.get(path);
     if (known === undefined) return true;
     const next = firstAtLeast(known.mzxids, zxid);
@@ -94,9 +94,9 @@ export class LaterEvidence {
   }
 
   /** True if the node may be gone from `zxid` on. */
-  mayDelete(path: string, node: Present, zxid: Zxid): boolean {
-    if ((this.#lives.get(path)?.get(node.czxid) ?? 0) >= zxid) return false;
-    return !isUnique(path) || this.#isListed(path, zxid) !== true;
+  mayDelete(path: string, node: ReplayedNode, zxid: Zxid): boolean {
+    if ((this.#lastSeen.get(path)?.get(node.czxid) ?? 0) >= zxid) return false;
+    return !isSequentialName(path) || this.#isListed(path, zxid) !== true;
   }
 
   /**
@@ -112,7 +112,7 @@ export class LaterEvidence {
     while (at < lists.zxids.length && (lists.names[at] as readonly string[]).includes(name)) at++;
     const seenAt = at === 0 ? 0 : (lists.zxids[at - 1] as Zxid);
     const goneAt = lists.zxids[at] ?? Infinity;
-    if (this.#sessions.overAt(session) <= seenAt) return false;
+    if (this.#sessions.endedBefore(session) <= seenAt) return false;
     return this.#sessions.lastAlive(session) < goneAt || this.#deletedByClients.has(path);
   }
 
@@ -122,7 +122,7 @@ export class LaterEvidence {
     return lists?.names[firstAtLeast(lists.zxids, zxid)]?.includes(nodeName(path));
   }
 
-  #list({ path, zxid, children }: Step): void {
+  #addList({ path, zxid, children }: Step): void {
     if (children === undefined || zxid <= 0) return;
     let lists = this.#lists.get(path);
     if (lists === undefined) this.#lists.set(path, (lists = { zxids: [], names: [] }));
@@ -130,7 +130,7 @@ export class LaterEvidence {
     lists.names.push(children);
   }
 
-  #note(path: string, mzxid: Zxid, czxid: Zxid, version: number): void {
+  #addVersion(path: string, mzxid: Zxid, czxid: Zxid, version: number): void {
     let known = this.#versions.get(path);
     if (known === undefined) this.#versions.set(path, (known = { mzxids: [], czxids: [], versions: [] }));
     known.mzxids.push(mzxid);
@@ -138,31 +138,31 @@ export class LaterEvidence {
     known.versions.push(version);
   }
 
-  #live(path: string, czxid: Zxid, zxid: Zxid): void {
-    const lives = this.#lives.get(path) ?? new Map<Zxid, Zxid>();
-    this.#lives.set(path, lives.set(czxid, Math.max(zxid, lives.get(czxid) ?? 0)));
+  #markAlive(path: string, czxid: Zxid, zxid: Zxid): void {
+    const lives = this.#lastSeen.get(path) ?? new Map<Zxid, Zxid>();
+    this.#lastSeen.set(path, lives.set(czxid, Math.max(zxid, lives.get(czxid) ?? 0)));
   }
 }
 
 /** True for the name of a sequential node. It never occurs again while its parent exists. */
-function isUnique(path: string): boolean {
+function isSequentialName(path: string): boolean {
   return sequenceNumber(path) !== undefined;
 }
 
 function sortByMzxid(versions: Versions): void {
-  const order = ascending(versions.mzxids);
+  const order = sortedIndexes(versions.mzxids);
   for (const list of [versions.mzxids, versions.czxids, versions.versions]) {
     const sorted = order.map((at) => list[at] as number);
     for (let i = 0; i < sorted.length; i++) list[i] = sorted[i] as number;
   }
 }
 
-function sortByZxid(lists: Lists): void {
-  const order = ascending(lists.zxids);
+function sortByZxid(lists: ChildLists): void {
+  const order = sortedIndexes(lists.zxids);
   lists.names = order.map((at) => lists.names[at] as readonly string[]);
   lists.zxids = order.map((at) => lists.zxids[at] as Zxid);
 }
 
-function ascending(numbers: readonly number[]): number[] {
+function sortedIndexes(numbers: readonly number[]): number[] {
   return numbers.map((_, i) => i).sort((a, b) => (numbers[a] as number) - (numbers[b] as number));
 }

@@ -4,7 +4,7 @@ import {
   type WriteRequest,
   parentPath,
 } from "../../../model/sequential/znodes/index.ts";
-import { Step, anybody } from "../history/steps.ts";
+import { Step, superUser } from "../history/steps.ts";
 import type { InferenceHost } from "./inference.ts";
 import { UnansweredWrites } from "./unanswered-writes.ts";
 
@@ -27,13 +27,14 @@ export function hasDoubtfulAcl(
   );
 }
 
-/** The same for a write. A leader keeps using an old ACL for as long as other changes of that znode are outstanding. */
+/** Like `hasDoubtfulAcl`, for all znodes of a write. A leader keeps using an old ACL for as long as other changes of that znode are outstanding. */
 export function hasDoubtfulPermission(
   host: Pick<InferenceHost, "tree">,
   unanswered: UnansweredWrites,
   request: WriteRequest,
 ): boolean {
-  const parts = request.op === "multi" ? request.operations : "path" in request ? [request] : [];
+  if (request.op !== "multi" && !("path" in request)) return false;
+  const parts = request.op === "multi" ? request.operations : [request];
   return parts
     .flatMap(({ path }) => [path, parentPath(path)])
     .some((path) => hasDoubtfulAcl(host, unanswered, path) || (host.tree.node(path)?.aversion ?? 0) > 0);
@@ -41,7 +42,7 @@ export function hasDoubtfulPermission(
 
 /** The identities of a step, and the permission to do anything. */
 export function unrestricted({ identities }: Step): readonly AuthId[] {
-  return [...identities, ...anybody];
+  return [...identities, ...superUser];
 }
 
 /**
@@ -58,7 +59,7 @@ export function withKnownSchemes<Request extends WriteRequest>(
   const isKnown = ({ scheme }: Acl): boolean =>
     knownSchemes.has(scheme) ||
     scheme === "ip" ||
-    (scheme === "auth" && identities.some((each) => each.scheme === "digest"));
+    (scheme === "auth" && identities.some((identity) => identity.scheme === "digest"));
   if (acl === undefined || acl.every(isKnown)) return request;
   return {
     ...request,

@@ -15,22 +15,23 @@ import type { UnansweredWrite } from "./unanswered-writes.ts";
 type Replayed = Pick<InferenceHost, "tree" | "preparation" | "unanswered">;
 
 /** The transaction of an unanswered write, if it took effect there; undefined if the leader would have refused it. */
-export function bodyFor(
+export function prepareCandidate(
   host: Replayed,
   candidate: UnansweredWrite,
   request: SubRequest,
   path: string,
   place: TransactionPlace,
 ): TransactionBody | undefined {
-  if (candidate.step.op !== "multi") return bodyOf(host, candidate, request, path, place.zxid);
+  if (candidate.step.op !== "multi") return prepareSingleWrite(host, candidate, request, path, place.zxid);
   // If only the order is known, the multi may have happened earlier, when its checks succeeded.
   const operations = place.exact
     ? candidate.requests
     : candidate.requests.filter((part) => part.op !== "check");
-  return prepared(host, candidate, { op: "multi", operations }, place.zxid);
+  return prepareRequest(host, candidate, { op: "multi", operations }, place.zxid);
 }
 
-function bodyOf(
+/** A sequential create is prepared as a plain create of the name that was observed. */
+function prepareSingleWrite(
   host: Replayed,
   candidate: UnansweredWrite,
   request: SubRequest,
@@ -38,20 +39,20 @@ function bodyOf(
   zxid: Zxid,
 ): TransactionBody | undefined {
   if (request.op !== "create" || !request.mode.includes("sequential")) {
-    return prepared(host, candidate, request, zxid);
+    return prepareRequest(host, candidate, request, zxid);
   }
   const parent = host.tree.node(parentPath(path));
   const number = sequenceNumber(path, request.path);
   if (parent === undefined || number === undefined) return undefined;
   const mode = request.mode.replace("-sequential", "") as CreateMode;
-  const body = prepared(host, candidate, { ...request, path, mode }, zxid);
+  const body = prepareRequest(host, candidate, { ...request, path, mode }, zxid);
   if (body === undefined || !("parentCversion" in body)) return undefined;
   const last = countFrom(parent.creates, number) > 0 ? number : parent.creates;
   return { ...body, parentCversion: (last + 1) | 0 };
 }
 
 /** The transaction that the leader would have made; undefined if it would have refused the request. */
-function prepared(
+function prepareRequest(
   host: Replayed,
   candidate: UnansweredWrite,
   request: WriteRequest,

@@ -7,15 +7,15 @@ import type { UnansweredWrite } from "./unanswered-writes.ts";
  * deleted and its parent, and the ephemeral nodes of one session. Union-find (Tarjan, JACM 22(2), 1975).
  */
 export class RelatedPaths {
-  readonly #above = new Map<string, string>();
+  readonly #links = new Map<string, string>();
 
   constructor(candidates: readonly UnansweredWrite[], creates: readonly Step[]) {
     for (const { requests } of candidates) {
       const [first] = requests;
       for (const request of requests) {
         if (request.op === "create" || request.op === "delete")
-          this.#join(request.path, parentPath(request.path));
-        if (first !== undefined) this.#join(first.path, request.path);
+          this.#union(request.path, parentPath(request.path));
+        if (first !== undefined) this.#union(first.path, request.path);
       }
     }
     const sessionsOf = new Map<string, Set<string>>();
@@ -27,16 +27,16 @@ export class RelatedPaths {
       let sessions = sessionsOf.get(path);
       if (sessions === undefined) {
         sessionsOf.set(path, (sessions = new Set()));
-        this.#join(path, parentPath(path));
+        this.#union(path, parentPath(path));
       }
       if (!sessions.has(session)) {
         sessions.add(session);
         const first = firstOf.get(session);
         if (first === undefined) firstOf.set(session, path);
-        else this.#join(path, first);
+        else this.#union(path, first);
       }
       // A sequential node that nothing else affects belongs to its parent's group, and so does the requested path.
-      if (step.outcome === "ok" && this.#above.has(step.created)) this.#join(path, step.created);
+      if (step.outcome === "ok" && this.#links.has(step.created)) this.#union(path, step.created);
     }
   }
 
@@ -46,24 +46,24 @@ export class RelatedPaths {
 
   /** A child that no unseen transaction affects directly belongs to its parent's group. */
   #known(path: string): string {
-    return this.#above.has(path) ? path : parentPath(path);
+    return this.#links.has(path) ? path : parentPath(path);
   }
 
   #find(path: string): string {
     let root = path;
-    for (let next = this.#above.get(root); next !== undefined && next !== root; next = this.#above.get(root))
+    for (let next = this.#links.get(root); next !== undefined && next !== root; next = this.#links.get(root))
       root = next;
-    for (let each = path; each !== root;) {
-      const next = this.#above.get(each) ?? root;
-      this.#above.set(each, root);
-      each = next;
+    for (let current = path; current !== root;) {
+      const next = this.#links.get(current) ?? root;
+      this.#links.set(current, root);
+      current = next;
     }
     return root;
   }
 
-  #join(a: string, b: string): void {
-    if (!this.#above.has(a)) this.#above.set(a, a);
-    if (!this.#above.has(b)) this.#above.set(b, b);
-    this.#above.set(this.#find(a), this.#find(b));
+  #union(a: string, b: string): void {
+    if (!this.#links.has(a)) this.#links.set(a, a);
+    if (!this.#links.has(b)) this.#links.set(b, b);
+    this.#links.set(this.#find(a), this.#find(b));
   }
 }

@@ -10,9 +10,9 @@ import {
 } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
 import { isUnknownSession, type Step } from "../history/steps.ts";
-import { type Difference, type ReadDifference, unknownStat } from "./differences.ts";
-import { eachSighting } from "./implied-transactions.ts";
-import type { TransactionPlace } from "./inference.ts";
+import { type WriteDifference, type ReadDifference, unknownStat } from "./differences.ts";
+import { forEachStat } from "./implied-transactions.ts";
+import { placeBefore, type TransactionPlace } from "./inference.ts";
 import type { ReplayState } from "./state.ts";
 
 /*
@@ -21,43 +21,47 @@ import type { ReplayState } from "./state.ts";
  */
 
 /** Inserts unseen transactions that remove the difference. Returns true if anything was inserted. */
-export function repairWrite(state: ReplayState, step: Step, difference: Difference): boolean {
-  const { tree, unseen } = state;
+export function repairWrite(state: ReplayState, step: Step, difference: WriteDifference): boolean {
+  const { tree, inferred } = state;
   const { request, predicted, actual, version, path } = difference;
   const place = beforeStep(step);
   const target = request.op === "create" ? parentPath(path) : path;
   const current = tree.node(path)?.version ?? 0;
-  if (learn(state, difference) || learnSequence(state, difference)) return true;
-  if (predicted === "NoNode") return unseen.create(target, place) || state.assumeThere(target);
-  if (actual === "NoNode" && unseen.delete(target, place)) return true;
-  if (predicted === "NodeExists") return unseen.delete(createdPath(state, difference), place);
+  if (learnVersion(state, difference) || learnSequence(state, difference)) return true;
+
+  // The replay predicts an error that the server did not return, or they disagree on whether the node exists.
+  if (predicted === "NoNode") return inferred.create(target, place) || state.assumePreexisting(target);
+  if (actual === "NoNode" && inferred.delete(target, place)) return true;
+  if (predicted === "NodeExists") return inferred.delete(createdPath(state, difference), place);
   if (predicted === "NoChildrenForEphemerals") return learnOwner(state, target);
   if (predicted === "NotEmpty") {
     // A multi may delete some children itself.
-    const own =
+    const deletedByMulti =
       step.op === "multi" ? step.operations.filter(({ op }) => op === "delete").map((part) => part.path) : [];
     const children = [...(tree.node(path)?.children ?? [])].map((name) => childPath(path, name));
-    const other = children.find((child) => !own.includes(child));
-    return other !== undefined && unseen.delete(other, place);
+    const remaining = children.find((child) => !deletedByMulti.includes(child));
+    return remaining !== undefined && inferred.delete(remaining, place);
   }
   if (predicted === "BadVersion" && "version" in request) {
-    return unseen.fillVersions(path, countFrom(current, request.version), place);
+    return inferred.fillVersions(path, countFrom(current, request.version), place);
   }
   if (predicted !== undefined) return false;
-  if (actual === "BadVersion") return unseen.setData(path, place);
 
+  // The replay predicts success, but the server returned an error or another version.
+  if (actual === "BadVersion") return inferred.setData(path, place);
   if (actual === "NodeExists") {
-    const there = createdPath(state, difference);
-    return unseen.create(there, place) || assumeChild(state, there);
+    const existing = createdPath(state, difference);
+    return inferred.create(existing, place) || assumeChild(state, existing);
   }
   if (actual === "NotEmpty")
     return (
-      state.unanswered.childrenOf(path).some((child) => unseen.create(child, place)) ||
-      (state.isPartial(path) && state.assumeThere(`${path}/unknown`))
+      state.unanswered.childrenOf(path).some((child) => inferred.create(child, place)) ||
+      (state.isPartial(path) && state.assumePreexisting(`${path}/unknown`))
     );
   if (version === undefined) return false;
   return (
-    state.learnRelease(current, version) || unseen.fillVersions(path, countFrom(current, version) - 1, place)
+    state.learnRelease(current, version) ||
+    inferred.fillVersions(path, countFrom(current, version) - 1, place)
   );
 }
 
@@ -68,36 +72,37 @@ export function repairRead(
   { path, kind }: ReadDifference,
   floor: Zxid,
 ): boolean {
-  const { tree, unseen } = state;
+  const { tree, inferred } = state;
   const place = beforeStep(step);
-  const own = path === step.path ? step.stat : undefined;
+  const stat = path === step.path ? step.stat : undefined;
   const data = step.dataRead;
-  if (kind === "missing") return unseen.delete(path, place);
+  if (kind === "missing") return inferred.delete(path, place);
   if (kind === "extra") {
     // An older node does not come back after an acknowledged write has deleted it.
-    const isDeleted = !state.isOlder(path) && state.witnessOf(path) === -1;
-    if (own !== undefined && own.czxid < floor && !isDeleted) {
-      state.observe(path, own, data);
+    const isDeleted = !state.mayPreexist(path) && state.witnessOf(path) === -1;
+    if (stat !== undefined && stat.czxid < floor && !isDeleted) {
+      state.observe(path, stat, data);
       state.noteWitness(path, step.completedAt);
       return true;
     }
-    return unseen.create(path, place) || (own === undefined && assumeChild(state, path));
+    return inferred.create(path, place) || (stat === undefined && assumeChild(state, path));
   }
+
   const node = tree.node(path);
-  if (kind !== "node" || own === undefined || node === undefined) return false;
+  if (kind !== "node" || stat === undefined || node === undefined) return false;
   if (node.czxid === unknownStat.czxid) {
-    tree.observe(path, own, data);
+    tree.observe(path, stat, data);
     state.noteWitness(path, step.completedAt);
     return true;
   }
-  if (own.czxid > node.czxid) return unseen.delete(path, place);
-  return unseen.fillVersions(path, countFrom(node.version, own.version), place);
+  if (stat.czxid > node.czxid) return inferred.delete(path, place);
+  return inferred.fillVersions(path, countFrom(node.version, stat.version), place);
 }
 
 /** Makes the tree agree with the response, so that one contradiction does not cause others. */
 export function adoptWrite(state: ReplayState, step: Step): void {
   if (step.outcome !== "ok") return;
-  eachSighting(step, (path, stat) => {
+  forEachStat(step, (path, stat) => {
     const writes = step.op === "create" || step.op === "setData";
     state.observe(path, stat, writes ? step.data : undefined);
   });
@@ -111,7 +116,10 @@ export function adoptRead(state: ReplayState, step: Step, { kind, path }: ReadDi
 }
 
 /** Learns from a response about a node of which only its existence was known. */
-function learn(state: ReplayState, { request, path, predicted, actual, version }: Difference): boolean {
+function learnVersion(
+  state: ReplayState,
+  { request, path, predicted, actual, version }: WriteDifference,
+): boolean {
   const node = state.tree.node(path);
   if (node === undefined || node.czxid !== unknownStat.czxid) return false;
   // Unanswered writes may have continued from the unknown version. Then only a Stat shows the current one.
@@ -135,32 +143,32 @@ function learnOwner({ tree }: ReplayState, path: string): boolean {
 }
 
 function assumeChild(state: ReplayState, path: string): boolean {
-  return state.mayHold(path) && state.assumeThere(path);
+  return state.mayExistUnseen(path) && state.assumePreexisting(path);
 }
 
 /** The number of a sequential node reveals how many were created before it, including unanswered creates. */
-function learnSequence(state: ReplayState, { request, created }: Difference): boolean {
+function learnSequence(state: ReplayState, { request, created }: WriteDifference): boolean {
   if (created === undefined) return false;
   const parent = parentPath(created);
   const node = state.tree.node(parent);
   const number = sequenceNumber(created, request.path);
   if (node === undefined || number === undefined || number === node.creates) return false;
-  const more = countFrom(node.creates, number);
+  const unseenCreates = countFrom(node.creates, number);
   // A Stat does not show whether the count has advanced by half the range.
-  const isSure = !state.isPartial(parent) && more !== -(2 ** 31);
-  if (isSure && (more < 0 || !state.mayChangeChildren(parent))) return false;
-  if (isSure) state.unseen.owe(parent, more);
+  const isSure = !state.isPartial(parent) && unseenCreates !== -(2 ** 31);
+  if (isSure && (unseenCreates < 0 || !state.mayChangeChildren(parent))) return false;
+  if (isSure) state.inferred.addPrecountedCreates(parent, unseenCreates);
   state.tree.countCreates(parent, number);
   return true;
 }
 
 /** The path of the node that a create makes. */
-function createdPath({ tree }: ReplayState, { request }: Difference): string {
+function createdPath({ tree }: ReplayState, { request }: WriteDifference): string {
   if (request.op !== "create" || !isSequential(request.mode)) return request.path;
   return request.path + sequenceSuffix(tree.node(parentPath(request.path))?.creates ?? 0);
 }
 
 /** The position right before a response that shows an unseen change. */
 function beforeStep(step: Step): TransactionPlace {
-  return { zxid: step.zxid - 0.5, exact: false, seenAt: step.completedAt };
+  return placeBefore(step.zxid, step.completedAt);
 }

@@ -13,7 +13,7 @@ import {
 import { readEvents } from "../history/read-events.ts";
 import type { Step } from "../history/steps.ts";
 import { simulatedHistory, stepChoices } from "../testing/simulated-history.ts";
-import { differenceOf, nodeDifference } from "./differences.ts";
+import { writeDifference, nodeDifference } from "./differences.ts";
 import { replayHistory } from "./replay.ts";
 
 /*
@@ -76,7 +76,7 @@ function fits(answered: readonly Step[], placed: readonly Placed[]): boolean {
       const header = { session: step.session, cxid: 0, zxid, timeMs: 0 };
       const body = preparation.prepare(header, request);
       const hidden = step.outcome === "unknown";
-      if (hidden ? body.type === "error" : differenceOf(step, request, body) !== undefined) return false;
+      if (hidden ? body.type === "error" : writeDifference(step, request, body) !== undefined) return false;
       tree.apply(header, body);
       preparation.applied(zxid);
     } else if (!readFits(step, tree, placed)) return false;
@@ -121,13 +121,13 @@ describe("the replay and its slow twin", () => {
         const options = { steps, losses: 40, expiries: 20, clients: 6 };
         const history = readEvents(simulatedHistory(defect === undefined ? options : { ...options, defect }));
         const [fast, slow] = [{}, { fromTheBeginning: true }].map((how) => {
-          const { contradictions, fromNowhere, happened, attempts } = replayHistory(history, {
-            wants: () => true,
+          const { contradictions, unrequested, happened, attempts } = replayHistory(history, {
+            keepsChange: () => true,
             ...how,
           });
           if (attempts > 1) several++;
           const found = contradictions.map(({ step, path, expected }) => [step.invokedAt, path, expected]);
-          return [found, fromNowhere.length, happened.map(({ place }) => place.zxid), attempts];
+          return [found, unrequested.length, happened.map(({ place }) => place.zxid), attempts];
         });
         expect(fast).toEqual(slow);
       }),
@@ -146,8 +146,8 @@ describe("the replay and its slow twin", () => {
         const events = kind < 4 ? withMistake(history, at, kind) : history;
         const expected = explainable(events);
         if (expected === undefined) return;
-        const { contradictions, fromNowhere } = replayHistory(readEvents(events));
-        expect(contradictions.length === 0 && fromNowhere.length === 0).toBe(expected);
+        const { contradictions, unrequested } = replayHistory(readEvents(events));
+        expect(contradictions.length === 0 && unrequested.length === 0).toBe(expected);
         if (expected) good++;
         else bad++;
       }),

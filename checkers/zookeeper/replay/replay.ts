@@ -1,10 +1,10 @@
 import { WritesByZxid } from "./writes-by-zxid.ts";
-import { type OtherWay, prefixOf } from "./choices.ts";
+import { type Alternative, prefixOf } from "./choices.ts";
 import { RelatedPaths } from "./related-paths.ts";
 import { reservedCandidates } from "./candidate-matching.ts";
 import { LaterEvidence } from "./later-evidence.ts";
 import { ImpliedTransactions } from "./implied-transactions.ts";
-import { showSteps } from "../history/show-steps.ts";
+import { visitSteps } from "../history/show-steps.ts";
 import { type AttemptResult, Replay, type ReplayInput, type ReplayOptions } from "./attempt.ts";
 import { SequenceBounds } from "./sequence-bounds.ts";
 import { SessionLives } from "./session-lives.ts";
@@ -29,7 +29,7 @@ const replayedMax = 20_000_000;
  * got furthest continues after it. A history without such choices needs one attempt.
  */
 export function replayHistory(history: ZookeeperHistory, options: ReplayOptions = {}): ReplayResult {
-  const input = inputOf(history);
+  const input = prepareInput(history);
   const search = new Search(history, input, options);
   const attempt = search.run();
   const { acknowledged, unanswered } = input;
@@ -56,12 +56,16 @@ class Search {
     let settled: readonly number[] = [];
     let isDoubtful = false;
     for (;;) {
-      const found = this.#furthest(settled, isDoubtful);
+      const found = this.#searchFrom(settled, isDoubtful);
       if (found.attempt !== undefined) return found.attempt;
       isDoubtful ||= found.isCut;
-      if (this.#isSpent) {
-        const [prefix, count] = [found.chosen, found.chosen.length];
-        return this.#replay.run({ prefix, settled: count, isDoubtful, toTheEnd: true });
+      if (this.#isBudgetSpent) {
+        return this.#replay.run({
+          prefix: found.chosen,
+          settled: found.chosen.length,
+          isDoubtful,
+          toTheEnd: true,
+        });
       }
       settled = found.chosen;
     }
@@ -71,8 +75,8 @@ class Search {
    * Tries the combinations that begin with the final choices. Returns the attempt that reaches the end, or the choices of
    * the one that got furthest.
    */
-  #furthest(settled: readonly number[], isDoubtful: boolean): Furthest {
-    const stack: OtherWay[] = [];
+  #searchFrom(settled: readonly number[], isDoubtful: boolean): Furthest {
+    const stack: Alternative[] = [];
     let prefix = settled;
     let best: { readonly chosen: readonly number[]; readonly replayed: number } | undefined;
     for (;;) {
@@ -82,15 +86,15 @@ class Search {
       const { stuckAt, choices, replayed } = attempt;
       if (stuckAt === undefined) return { attempt };
       if (best === undefined || replayed > best.replayed) best = { chosen: choices.chosen, replayed };
-      stack.push(...choices.others(stuckAt, (path) => this.#areRelated(path, stuckAt)));
-      const next = this.#isSpent ? undefined : stack.pop();
+      stack.push(...choices.alternatives(stuckAt, (path) => this.#areRelated(path, stuckAt)));
+      const next = this.#isBudgetSpent ? undefined : stack.pop();
       if (next === undefined) break;
       prefix = prefixOf(next);
     }
     return { attempt: undefined, chosen: best?.chosen ?? settled, isCut: stack.length > 0 };
   }
 
-  get #isSpent(): boolean {
+  get #isBudgetSpent(): boolean {
     return this.#spent > replayedMax || this.attempts >= this.#attemptsMax;
   }
 
@@ -105,7 +109,7 @@ type Furthest =
   | { readonly attempt: AttemptResult }
   | { readonly attempt: undefined; readonly chosen: readonly number[]; readonly isCut: boolean };
 
-function inputOf(history: ZookeeperHistory): ReplayInput {
+function prepareInput(history: ZookeeperHistory): ReplayInput {
   const { answered, floor, positioned } = history;
   const acknowledged = new WritesByZxid(positioned);
   // Below the floor, any number of transactions may have happened between two reads.
@@ -113,26 +117,26 @@ function inputOf(history: ZookeeperHistory): ReplayInput {
     .filter(({ zxid }) => zxid >= floor || positioned.length === 0)
     .sort(inReplayOrder);
   const unanswered = new UnansweredWrites(history);
-  const mentions = new ImpliedTransactions(acknowledged, floor);
+  const collector = new ImpliedTransactions(acknowledged, floor);
   const lives = new SessionLives(history);
   let bounds: SequenceBounds | undefined;
   let facts: LaterEvidence | undefined;
-  showSteps(answered, [mentions.see]);
-  mentions.seeEvents(history.watches);
-  const groups = mentions.groups();
+  visitSteps(answered, [collector.visit]);
+  collector.addWatchEvents(history.watches);
+  const implied = collector.sorted();
   return {
     steps,
-    groups,
+    implied,
     acknowledged,
     floor,
     unanswered,
-    reserved: reservedCandidates(groups, unanswered),
+    reserved: reservedCandidates(implied, unanswered),
     lives,
     // Only needed for unseen transactions.
     get bounds() {
       return (bounds ??= new SequenceBounds(history));
     },
-    get facts() {
+    get laterEvidence() {
       return (facts ??= new LaterEvidence(history, unanswered.candidates, lives));
     },
   };

@@ -101,10 +101,10 @@ const table = [
 for (const [seed, steps, losses, expected] of table) {
   const events = simulatedHistory({ seed: 7919 * seed, steps, losses, expiries: 40 });
   test(`the replay explains a legal history with no more work than before: seed ${seed}`, () => {
-    const { contradictions, fromNowhere, attempts, choices, happened, expired, spent } = replayHistory(
+    const { contradictions, unrequested, attempts, choices, happened, expired, spent } = replayHistory(
       readEvents(events),
     );
-    assert.deepEqual([contradictions.length, fromNowhere.length], [0, 0]);
+    assert.deepEqual([contradictions.length, unrequested.length], [0, 0]);
     const inferred = [...happened, ...expired];
     const figures = {
       attempts,

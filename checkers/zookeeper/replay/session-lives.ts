@@ -2,6 +2,7 @@ import type { Zxid } from "../../../model/index.ts";
 import { firstAtLeast } from "../../ascending.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
+import { halfAfter } from "./fractional-zxids.ts";
 
 type SessionSources = Pick<ZookeeperHistory, "lastAlive" | "closings" | "positioned" | "sessions">;
 
@@ -10,21 +11,21 @@ export class SessionLives {
   readonly #lastAlive: ZookeeperHistory["lastAlive"];
   readonly #closed = new Set<string>();
   /** For each ended session: a zxid above its end. */
-  readonly #overAt = new Map<string, Zxid>();
+  readonly #endedBefore = new Map<string, Zxid>();
 
   constructor({ lastAlive, closings, positioned, sessions }: SessionSources) {
     this.#lastAlive = lastAlive;
     for (const { outcome, session, zxid } of closings) {
       if (outcome !== "ok") continue;
       this.#closed.add(session);
-      if (zxid > 0) this.#overAt.set(session, zxid + 0.5);
+      if (zxid > 0) this.#endedBefore.set(session, halfAfter(zxid));
     }
-    const told = sessions.filter(({ what }) => what.f === "session-expired");
-    if (told.length === 0) return;
+    const expiries = sessions.filter(({ event }) => event.f === "session-expired");
+    if (expiries.length === 0) return;
     const later = new LaterWrites(positioned);
-    for (const { index, what } of told) {
-      const known = this.#overAt.get(what.session) ?? Infinity;
-      this.#overAt.set(what.session, Math.min(known, later.leastAfter(index)));
+    for (const { index, event } of expiries) {
+      const known = this.#endedBefore.get(event.session) ?? Infinity;
+      this.#endedBefore.set(event.session, Math.min(known, later.leastAfter(index)));
     }
   }
 
@@ -41,8 +42,8 @@ export class SessionLives {
   }
 
   /** A zxid before which the session ended; Infinity if none is known. */
-  overAt(session: string): Zxid {
-    return this.#overAt.get(session) ?? Infinity;
+  endedBefore(session: string): Zxid {
+    return this.#endedBefore.get(session) ?? Infinity;
   }
 }
 

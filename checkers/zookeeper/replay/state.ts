@@ -35,20 +35,20 @@ export interface ZnodeChange {
    * True if the created node, here or as a child, can disappear without a request: with its session, or because its
    * time is over.
    */
-  readonly isMortal: boolean;
+  readonly canExpire: boolean;
 }
 
 /** Returns true if changes of this path are kept. */
-export type WantsChange = (path: string, type: ChangeType) => boolean;
+export type ChangeFilter = (path: string, type: ChangeType) => boolean;
 
 /** An unanswered write that took effect, according to the replay. */
-export interface Happening {
+export interface InferredWrite {
   readonly candidate: UnansweredWrite;
   readonly place: TransactionPlace;
 }
 
-/** A session that exited unexpectedly, according to the replay. */
-export interface SessionEnding {
+/** A session that ended by itself, according to the replay. */
+export interface InferredExpiry {
   readonly session: string;
   readonly place: TransactionPlace;
 }
@@ -56,7 +56,7 @@ export interface SessionEnding {
 /** A state that a replay can restore. It has its own copy of the tree. */
 export interface SavedState {
   readonly tree: ZnodeTree;
-  readonly trail: number;
+  readonly undoMark: number;
   readonly changes: number;
 }
 
@@ -67,17 +67,17 @@ export interface SavedState {
 export class ReplayState implements TreeListener {
   tree: ZnodeTree;
   preparation: RequestPreparation;
-  readonly unseen: InferredWrites;
-  readonly trail: UndoLog = new UndoLog();
-  readonly happened: Happening[] = [];
-  readonly expired: SessionEnding[] = [];
+  readonly inferred: InferredWrites;
+  readonly undoLog: UndoLog = new UndoLog();
+  readonly happened: InferredWrite[] = [];
+  readonly expired: InferredExpiry[] = [];
   readonly changes: Map<string, ZnodeChange[]> = new Map();
-  /** The unseen transaction for which the order of its session's writes was broken. */
-  disorder: string | undefined;
+  /** The path of an inferred write that breaks the order of its session's writes. */
+  outOfOrderPath: string | undefined;
   /** True if a node is older than the history. Then the history does not begin with the ensemble. */
   isExcerpt = false;
   readonly #sources: InferenceSources;
-  readonly #wants: WantsChange;
+  readonly #keepsChange: ChangeFilter;
   /** The paths of the changes that are kept, in order, one for each change. */
   readonly #changed: string[] = [];
   readonly #touched = new Set<string>();
@@ -87,30 +87,29 @@ export class ReplayState implements TreeListener {
     ["/zookeeper", true],
   ]);
   /** Nodes with children that can disappear without a request: with their session, as empty containers, or by their TTL. */
-  readonly #mortalParents = new Set<string>();
+  readonly #parentsOfExpiring = new Set<string>();
   /** Nodes that disappeared with their session, and that session. */
-  readonly #goneWith = new Map<string, string>();
+  readonly #formerOwners = new Map<string, string>();
   /** For nodes whose last change was not acknowledged: the index of the event that revealed it. Otherwise -1 or nothing. */
   readonly #witnesses = new Map<string, number>();
-  /** The same for the transaction that is being applied. */
+  /** The witness of the transaction that is being applied, and whether its zxid is exact. */
   #witness = -1;
   #exact = true;
   #features = latestFeatures;
 
-  /** `wants` selects the changes to keep. */
-  constructor(sources: InferenceSources, choices: Choices, wants: WantsChange) {
+  constructor(sources: InferenceSources, choices: Choices, keepsChange: ChangeFilter) {
     this.#sources = sources;
-    this.#wants = wants;
+    this.#keepsChange = keepsChange;
     this.tree = new ZnodeTree({ listener: this });
-    this.preparation = preparationOf(this.tree, this.#features);
-    this.unseen = new InferredWrites(this, sources, choices, {
-      placing: (place) => {
+    this.preparation = createPreparation(this.tree, this.#features);
+    this.inferred = new InferredWrites(this, sources, choices, {
+      beforeApply: (place) => {
         this.#witness = place.seenAt;
         this.#exact = place.exact && place.guessed !== true;
       },
-      happened: (candidate, place) => this.#noteHappening(candidate, place),
-      ending: (session) => this.#noteEphemerals(session),
-      expired: (session, place) => this.trail.push(this.expired, { session, place }),
+      writeApplied: (candidate, place) => this.#recordInferredWrite(candidate, place),
+      beforeExpiry: (session) => this.#noteEphemerals(session),
+      expired: (session, place) => this.undoLog.push(this.expired, { session, place }),
     });
   }
 
@@ -119,29 +118,29 @@ export class ReplayState implements TreeListener {
   }
 
   save(): SavedState {
-    return { tree: this.tree.copy(), trail: this.trail.mark, changes: this.#changed.length };
+    return { tree: this.tree.copy(), undoMark: this.undoLog.mark, changes: this.#changed.length };
   }
 
-  restore({ tree, trail, changes }: SavedState): void {
+  restore({ tree, undoMark, changes }: SavedState): void {
     this.tree = tree.copy(this);
-    this.preparation = preparationOf(this.tree, this.#features);
-    this.trail.backTo(trail);
+    this.preparation = createPreparation(this.tree, this.#features);
+    this.undoLog.backTo(undoMark);
     while (this.#changed.length > changes) this.changes.get(this.#changed.pop() as string)?.pop();
-    this.disorder = undefined;
+    this.outOfOrderPath = undefined;
   }
 
   created(path: string, parent: string, zxid: Zxid): void {
-    this.#change(path, zxid, "created", path);
-    this.#change(parent, zxid, "children", path);
+    this.#recordChange(path, zxid, "created", path);
+    this.#recordChange(parent, zxid, "children", path);
   }
 
   deleted(path: string, parent: string, zxid: Zxid): void {
-    this.#change(path, zxid, "deleted");
-    this.#change(parent, zxid, "children");
+    this.#recordChange(path, zxid, "deleted");
+    this.#recordChange(parent, zxid, "children");
   }
 
   dataChanged(path: string, zxid: Zxid): void {
-    this.#change(path, zxid, "data");
+    this.#recordChange(path, zxid, "data");
   }
 
   /** Applies an acknowledged write. */
@@ -157,12 +156,12 @@ export class ReplayState implements TreeListener {
   /** Takes a node from a response that shows it. Some of its children may be unknown. */
   observe(path: string, stat: Stat, data: string | null | undefined): void {
     const isNew = this.tree.node(path) === undefined;
-    if (isNew) this.assumeThere(parentPath(path));
+    if (isNew) this.assumePreexisting(parentPath(path));
     this.tree.observe(path, stat, isNew && data === undefined ? unknownData : data);
-    this.trail.set(this.#partial, path, true);
+    this.undoLog.set(this.#partial, path, true);
     // It may be a container or a TTL node, or belong to a session that the history does not have.
     if (stat.czxid < this.unanswered.floor && !path.startsWith("/zookeeper"))
-      this.trail.add(this.#mortalParents, parentPath(path));
+      this.undoLog.add(this.#parentsOfExpiring, parentPath(path));
     this.isExcerpt ||= !path.startsWith("/zookeeper/");
   }
 
@@ -178,47 +177,48 @@ export class ReplayState implements TreeListener {
     const known = this.tree.node(path)?.children;
     for (const name of names) {
       const child = childPath(path, name);
-      if (known?.has(name) === true || !this.isOlder(child)) continue;
+      if (known?.has(name) === true || !this.mayPreexist(child)) continue;
       this.#observeOlder(child);
     }
   }
 
   /** True if the nearest known node above the path may have unknown children. */
-  mayHold(path: string): boolean {
+  mayExistUnseen(path: string): boolean {
     const parent = parentPath(path);
-    return this.tree.node(parent) === undefined ? this.mayHold(parent) : this.isPartial(parent);
+    return this.tree.node(parent) === undefined ? this.mayExistUnseen(parent) : this.isPartial(parent);
   }
 
-  /** It may disappear with an unknown session. */
+  /** Adds a node that is older than the history. It may be an ephemeral node of an unknown session. */
   #observeOlder(path: string): void {
     this.observe(path, { ...unknownStat, ephemeralOwner: unknownOwner(path) }, undefined);
   }
 
   /** From now on, all children of the node are known, and so is the number of creates below it. */
-  completes(path: string, stat: Stat): void {
+  markComplete(path: string, stat: Stat): void {
     const node = this.tree.node(path);
     if (node === undefined) return;
     const { pzxid, cversion, numChildren } = stat;
     this.tree.observe(path, { ...statOf(node), pzxid, cversion, numChildren }, undefined);
-    this.trail.set(this.#partial, path, false);
+    this.undoLog.set(this.#partial, path, false);
   }
 
   /** Assumes that a node is older than the history. Returns false if the history contains its creation or deletion. */
-  assumeThere(path: string): boolean {
-    if (this.tree.node(path) !== undefined || !this.isOlder(path)) return false;
+  assumePreexisting(path: string): boolean {
+    if (this.tree.node(path) !== undefined || !this.mayPreexist(path)) return false;
     const parent = parentPath(path);
-    if (parent !== path && this.tree.node(parent) === undefined && !this.assumeThere(parent)) return false;
+    if (parent !== path && this.tree.node(parent) === undefined && !this.assumePreexisting(parent))
+      return false;
     this.#observeOlder(path);
     return true;
   }
 
   /** True if nothing in the history has touched the node, so that it may be older. */
-  isOlder(path: string): boolean {
+  mayPreexist(path: string): boolean {
     return !this.#touched.has(path);
   }
 
   mayChangeChildren(path: string): boolean {
-    return this.#sources.unanswered.mayChangeChildren(path) || this.#mortalParents.has(path);
+    return this.#sources.unanswered.mayChangeChildren(path) || this.#parentsOfExpiring.has(path);
   }
 
   /**
@@ -230,7 +230,7 @@ export class ReplayState implements TreeListener {
     const features = after === 0 ? skipsMinusOne : latestFeatures;
     if (this.#features === features) return false;
     this.#features = features;
-    this.preparation = preparationOf(this.tree, features);
+    this.preparation = createPreparation(this.tree, features);
     return true;
   }
 
@@ -240,8 +240,8 @@ export class ReplayState implements TreeListener {
   }
 
   /** The session with which the node disappeared, if any. */
-  goneWith(path: string): string | undefined {
-    return this.#goneWith.get(path);
+  formerOwner(path: string): string | undefined {
+    return this.#formerOwners.get(path);
   }
 
   /** The index of the event from which the node's state is known; -1 if an acknowledged write has made it. */
@@ -250,17 +250,18 @@ export class ReplayState implements TreeListener {
   }
 
   noteWitness(path: string, index: number): void {
-    if (this.witnessOf(path) !== index) this.trail.set(this.#witnesses, path, index);
+    if (this.witnessOf(path) !== index) this.undoLog.set(this.#witnesses, path, index);
   }
 
-  #change(path: string, zxid: Zxid, type: ChangeType, created?: string): void {
+  #recordChange(path: string, zxid: Zxid, type: ChangeType, created?: string): void {
     if (type !== "children") this.noteWitness(path, this.#witness);
-    if (!this.#touched.has(path)) this.trail.add(this.#touched, path);
-    if (!this.#wants(path, type)) return;
+    if (!this.#touched.has(path)) this.undoLog.add(this.#touched, path);
+    if (!this.#keepsChange(path, type)) return;
     const owner = created === undefined ? undefined : this.tree.node(created)?.ephemeralOwner;
-    const isMortal = owner !== undefined && ownerKind(owner) !== "none";
-    const [exact, order] = [this.#exact, this.#changed.length];
-    const change: ZnodeChange = { path, zxid, type, exact, order, isMortal };
+    const canExpire = owner !== undefined && ownerKind(owner) !== "none";
+    const exact = this.#exact;
+    const order = this.#changed.length;
+    const change: ZnodeChange = { path, zxid, type, exact, order, canExpire };
     const changes = this.changes.get(path);
     if (changes === undefined) this.changes.set(path, [change]);
     else changes.push(change);
@@ -273,23 +274,23 @@ export class ReplayState implements TreeListener {
       body.type === "createTTL" ||
       (body.type === "create" && body.ephemeral)
     )
-      this.trail.add(this.#mortalParents, parentPath(body.path));
+      this.undoLog.add(this.#parentsOfExpiring, parentPath(body.path));
   }
 
-  #noteHappening(candidate: UnansweredWrite, place: TransactionPlace): void {
-    this.trail.push(this.happened, { candidate, place });
+  #recordInferredWrite(candidate: UnansweredWrite, place: TransactionPlace): void {
+    this.undoLog.push(this.happened, { candidate, place });
     // This would break the order of its session's writes, so other explanations are tried first.
-    if (place.exact && place.zxid >= candidate.below) this.disorder ??= candidate.requests[0]?.path;
+    if (place.exact && place.zxid >= candidate.below) this.outOfOrderPath ??= candidate.requests[0]?.path;
   }
 
   #noteEphemerals(session: string): void {
-    for (const path of this.tree.ephemeralsOf(session)) this.trail.set(this.#goneWith, path, session);
+    for (const path of this.tree.ephemeralsOf(session)) this.undoLog.set(this.#formerOwners, path, session);
   }
 }
 
 const skipsMinusOne = serverFeatures("3.10.0");
 
-function preparationOf(tree: ZnodeTree, features: ServerFeatures): RequestPreparation {
+function createPreparation(tree: ZnodeTree, features: ServerFeatures): RequestPreparation {
   return new RequestPreparation(tree, {
     features,
     checkSessions: false,

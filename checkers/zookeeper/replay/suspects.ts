@@ -1,5 +1,5 @@
 import { parentPath } from "../../../model/sequential/znodes/index.ts";
-import type { Contradiction } from "./attempt.ts";
+import type { Contradiction } from "./step-replayer.ts";
 
 /**
  * The servers whose wrong responses the replayed tree has adopted, by path. After that, a correct response of another server
@@ -11,7 +11,7 @@ export class SuspectServers {
   readonly #ofSubtree = new Map<string, Set<string>>();
 
   constructor(contradictions: readonly Contradiction[] = []) {
-    for (const each of contradictions) this.add(each);
+    for (const contradiction of contradictions) this.add(contradiction);
   }
 
   /** Call it in the order of the replay. */
@@ -19,13 +19,14 @@ export class SuspectServers {
     // The result of a write comes from an unknown leader. If the tree is already suspect, that explains the contradiction.
     const earlier = this.of(path);
     const servers = step.isWrite ? (earlier.length > 0 ? earlier : [""]) : [step.server];
-    note(this.#ofZnode, path, servers);
+    addSuspects(this.#ofZnode, path, servers);
     if (isAboutExistence) {
-      note(this.#ofZnode, parentPath(path), servers);
-      note(this.#ofSubtree, path, servers);
+      addSuspects(this.#ofZnode, parentPath(path), servers);
+      addSuspects(this.#ofSubtree, path, servers);
     }
     // The replay has not applied a contradicted multi, so its other znodes are wrong too.
-    if (step.op === "multi") for (const part of step.operations) note(this.#ofZnode, part.path, servers);
+    if (step.op === "multi")
+      for (const part of step.operations) addSuspects(this.#ofZnode, part.path, servers);
   }
 
   of(path: string): readonly string[] {
@@ -36,6 +37,6 @@ export class SuspectServers {
   }
 }
 
-function note(byPath: Map<string, Set<string>>, path: string, servers: readonly string[]): void {
+function addSuspects(byPath: Map<string, Set<string>>, path: string, servers: readonly string[]): void {
   byPath.set(path, new Set([...(byPath.get(path) ?? []), ...servers]));
 }

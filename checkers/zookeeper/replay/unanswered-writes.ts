@@ -66,7 +66,7 @@ export class UnansweredWrites {
   /** The children of the path that unanswered writes would create. */
   childrenOf(path: string): readonly string[] {
     return this.#parents.has(path)
-      ? [...this.#byPath.create.keys()].filter((each) => parentPath(each) === path)
+      ? [...this.#byPath.create.keys()].filter((child) => parentPath(child) === path)
       : [];
   }
 
@@ -100,16 +100,16 @@ export class UnansweredWrites {
     if (request.op === "check") return;
     if (request.op !== "setData") this.#parents.add(parentPath(request.path));
     if (request.op === "create" && request.mode.startsWith("ephemeral"))
-      note(this.#ephemerals, candidate.step.session, candidate);
+      addToIndex(this.#ephemerals, candidate.step.session, candidate);
     const sequential = request.op === "create" && request.mode.includes("sequential");
     const index = sequential ? this.#byPrefix : this.#byPath[request.op];
-    note(index, request.path, candidate);
+    addToIndex(index, request.path, candidate);
   }
 }
 
 const none: readonly UnansweredWrite[] = [];
 
-function note(index: Map<string, UnansweredWrite[]>, key: string, candidate: UnansweredWrite): void {
+function addToIndex(index: Map<string, UnansweredWrite[]>, key: string, candidate: UnansweredWrite): void {
   const list = index.get(key);
   if (list === undefined) index.set(key, [candidate]);
   else if (list.at(-1) !== candidate) list.push(candidate);
@@ -136,7 +136,8 @@ export function requestsOf(step: Step): readonly SubRequest[] {
 /** For each open step: the newest zxid in a reply before its invocation. */
 function newestSeen(open: readonly Step[], answered: readonly Step[]): Float64Array {
   const seen = new Float64Array(open.length);
-  let [newest, next] = [0, 0];
+  let newest = 0;
+  let next = 0;
   open.forEach((step, i) => {
     for (; next < answered.length; next++) {
       const reply = answered[next] as Step;

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { kindNamed } from "../history/operation-kinds.ts";
+import { findOperationKind } from "../history/operation-kinds.ts";
 import { WritesByZxid } from "./writes-by-zxid.ts";
 import { ListedEvents } from "../../recorded-events.ts";
 import { SeenPaths } from "../history/seen-paths.ts";
@@ -13,7 +13,7 @@ const zxid = fc
 
 function write(at: number, completedAt: number): Step {
   const invocation = { index: 0, time: 0, process: 0, type: "invoke", f: "closeSession", value: {} } as const;
-  const made = new Step(invocation, kindNamed(invocation.f)!, new SeenPaths(), new ListedEvents([]));
+  const made = new Step(invocation, findOperationKind(invocation.f)!, new SeenPaths(), new ListedEvents([]));
   made.zxid = at;
   made.completedAt = completedAt;
   return made;

@@ -30,8 +30,8 @@ export function compare(plan: Plan, alter: (event: Event) => Event = (event) => 
   const whole = readEvents(events);
   const byStep: (readonly MissedChange[])[] = [];
   const replay = replayHistory(whole, {
-    wants: watchedChanges(whole),
-    look: (step, tree) => {
+    keepsChange: watchedChanges(whole),
+    afterStep: (step, tree) => {
       if (step.op === "setWatches") byStep[step.invokedAt] = missedChanges(step, tree);
     },
   });

@@ -19,7 +19,7 @@ export interface MissedChange {
 export function missedChanges(step: Step, tree: ZnodeTree): readonly MissedChange[] {
   const relative = step.request["relativeZxid"] as number;
   const missed: MissedChange[] = [];
-  const look = (list: WatchList, typeOf: (path: string) => WatchEventType | undefined): void => {
+  const checkList = (list: WatchList, typeOf: (path: string) => WatchEventType | undefined): void => {
     for (const path of pathsOf(step, list)) {
       const type = typeOf(path);
       if (type !== undefined) missed.push({ list, path, type });
@@ -29,8 +29,8 @@ export function missedChanges(step: Step, tree: ZnodeTree): readonly MissedChang
     if (zxid === undefined) return "NodeDeleted";
     return zxid > relative ? type : undefined;
   };
-  look("data", (path) => changed(tree.node(path)?.mzxid, "NodeDataChanged"));
-  look("exists", (path) => (tree.node(path) === undefined ? undefined : "NodeCreated"));
-  look("children", (path) => changed(tree.node(path)?.pzxid, "NodeChildrenChanged"));
+  checkList("data", (path) => changed(tree.node(path)?.mzxid, "NodeDataChanged"));
+  checkList("exists", (path) => (tree.node(path) === undefined ? undefined : "NodeCreated"));
+  checkList("children", (path) => changed(tree.node(path)?.pzxid, "NodeChildrenChanged"));
   return missed;
 }

@@ -5,15 +5,22 @@ import type { Step } from "../history/steps.ts";
 import type { WatchStep } from "../history/zookeeper-history.ts";
 import { firstAfter, type WatchedChanges } from "./watched-changes.ts";
 import type { WatchViolations } from "./violations.ts";
-import { eventOf, kinds, removedKinds, type WantedWatch, watchesOf, type WatchKind } from "./watch-kinds.ts";
+import {
+  eventByChange,
+  kinds,
+  removedKinds,
+  type RequestedWatch,
+  watchesOf,
+  type WatchKind,
+} from "./watch-kinds.ts";
 import { Registration, WatchTable } from "./watch-table.ts";
 
-const nothing: readonly ZnodeChange[] = [];
-const nobody: readonly Registration[] = [];
+const noChanges: readonly ZnodeChange[] = [];
+const noWatches: readonly Registration[] = [];
 
 export interface HeldWatchesOptions {
   readonly changes: WatchedChanges;
-  readonly found: WatchViolations;
+  readonly violations: WatchViolations;
   /** True if watches of several modes coexist on the server, as they do since 3.9. */
   readonly modesCoexist: () => boolean;
 }
@@ -21,48 +28,50 @@ export interface HeldWatchesOptions {
 /** The watches that a server holds for a connection: the certain ones, and those that may exist. */
 export class HeldWatches {
   readonly certain: ServerWatches;
-  #maybe: WatchTable | undefined;
+  #possible: WatchTable | undefined;
   readonly #options: HeldWatchesOptions;
-  #hasLasting = false;
+  #hasPersistent = false;
 
   constructor(options: HeldWatchesOptions) {
     this.#options = options;
-    this.certain = new ServerWatches(options.found);
+    this.certain = new ServerWatches(options.violations);
   }
 
-  get hasMaybes(): boolean {
-    return this.#maybe !== undefined;
+  get hasPossible(): boolean {
+    return this.#possible !== undefined;
   }
 
   /** Watches that may exist and that may have sent the event. */
-  maybes(type: WatchEventType, path: string): readonly Registration[] {
-    return this.#maybe === undefined ? nobody : this.#maybe.matching(type, path);
+  matchingPossible(type: WatchEventType, path: string): readonly Registration[] {
+    return this.#possible === undefined ? noWatches : this.#possible.matching(type, path);
   }
 
   /** Every watch that may have sent the event. */
   sourcesOf({ type, path }: WatchStep): readonly Registration[] {
     const certain = this.certain.matching(type, path);
-    return this.#maybe === undefined ? certain : [...certain, ...this.maybes(type, path)];
+    return this.#possible === undefined ? certain : [...certain, ...this.matchingPossible(type, path)];
   }
 
   /** A watch that may exist and explains the event, if no certain watch has to send it. */
-  unlessExpected({ type, path }: WatchStep): Registration | undefined {
-    if (this.certain.matching(type, path).some((each) => each.expects(type, path) !== undefined))
+  findPossibleSource({ type, path }: WatchStep): Registration | undefined {
+    if (this.certain.matching(type, path).some((watch) => watch.expects(type, path) !== undefined))
       return undefined;
-    return this.maybes(type, path).find(({ step }) => type !== "NodeCreated" || step.op !== "getData");
+    return this.matchingPossible(type, path).find(
+      ({ step }) => type !== "NodeCreated" || step.op !== "getData",
+    );
   }
 
   /** Adds a watch that a request sets. If that is doubtful, the watch only may exist. */
   register(kind: WatchKind, path: string, step: Step, isDoubtful: boolean): void {
     const { changes } = this.#options;
     const modesCoexist = this.#options.modesCoexist();
-    if (!kinds[kind].isOneShot) this.#hasLasting = true;
+    if (!kinds[kind].isOneShot) this.#hasPersistent = true;
     if (kind === "recursive-children" && modesCoexist) return;
-    if (this.#hasLasting && !modesCoexist)
+    if (this.#hasPersistent && !modesCoexist)
       for (const other of kinds[kind].manager) this.#replace(other, kind, path, isDoubtful);
-    if (isDoubtful) return this.setMaybe([{ kinds: [kind], path }], step);
-    const told = changes.visible(kind, path);
-    this.certain.set(new Registration(kind, path, step, step.zxid, told));
+    if (isDoubtful) return this.addPossible([{ kinds: [kind], path }], step);
+    const reportable = changes.visible(kind, path);
+    this.certain.set(new Registration(kind, path, step, step.zxid, reportable));
   }
 
   /** A watch of another mode replaces the existing one. */
@@ -73,18 +82,18 @@ export class HeldWatches {
     else if (old !== by) this.demote(watch);
   }
 
-  setMaybe(wanted: readonly WantedWatch[], step: Step): void {
-    for (const { kinds: of, path } of wanted)
-      for (const kind of of) {
-        this.#maybe ??= new WatchTable();
-        this.#maybe.set(new Registration(kind, path, step, -1, nothing));
+  addPossible(wanted: readonly RequestedWatch[], step: Step): void {
+    for (const { kinds: watchKinds, path } of wanted)
+      for (const kind of watchKinds) {
+        this.#possible ??= new WatchTable();
+        this.#possible.set(new Registration(kind, path, step, -1, noChanges));
       }
   }
 
   /** From now on, the watch only may exist. */
   demote(watch: Registration): void {
     this.end(watch);
-    this.setMaybe([{ kinds: [watch.kind], path: watch.path }], watch.step);
+    this.addPossible([{ kinds: [watch.kind], path: watch.path }], watch.step);
   }
 
   /** It is no longer known which watches still exist, nor which events are due. */
@@ -102,13 +111,13 @@ export class HeldWatches {
         continue;
       }
       this.end(watch);
-      this.end(this.#maybe?.get(kind, step.path));
+      this.end(this.#possible?.get(kind, step.path));
     }
   }
 
   end(watch: Registration | undefined): void {
     this.certain.end(watch);
-    this.#maybe?.end(watch);
+    this.#possible?.end(watch);
   }
 
   /** An event may be the next one that this watch has to send. */
@@ -121,13 +130,13 @@ export class HeldWatches {
   }
 
   /**
-   * True if a watch that may exist would have to send the event at that zxid. Then the watch exists and has sent it.
+   * Makes a possible watch certain if it would have to send this event at this zxid. Returns true if so.
    */
-  isFrom(maybe: Registration, { type, path }: WatchStep, zxid: Zxid): boolean {
-    const { step } = maybe;
+  confirmIfSource(possible: Registration, { type, path }: WatchStep, zxid: Zxid): boolean {
+    const { step } = possible;
     // A read that finds no node sets no watch.
     if (type === "NodeCreated" && step.op === "getData") return false;
-    const together = this.#setTogether(maybe);
+    const together = this.#setTogether(possible);
     const watches = together.map(({ kind, path: at }) => {
       return new Registration(kind, at, step, zxid - 1, this.#options.changes.visible(kind, at));
     });
@@ -135,19 +144,19 @@ export class HeldWatches {
     next.sort((a, b) => a.order - b.order);
     // It has sent these events together with other watches.
     const first = next.find((change) => change.path === path && !this.certain.isFired(change));
-    if (first === undefined || eventOf[first.type] !== type) return false;
-    if (maybe.isOneShot && first !== next[0]) return false;
-    for (const each of together) this.end(each);
+    if (first === undefined || eventByChange[first.type] !== type) return false;
+    if (possible.isOneShot && first !== next[0]) return false;
+    for (const watch of together) this.end(watch);
     for (const watch of watches) this.certain.setLate(watch, zxid);
     return true;
   }
 
   /** The watches that exist if this one does. One request sets a watch in both managers, or in neither. */
-  #setTogether(maybe: Registration): readonly Registration[] {
-    const isThis = ({ kinds: of, path }: WantedWatch): boolean =>
-      path === maybe.path && of.includes(maybe.kind);
-    const all = watchesOf(maybe.step).find(isThis)?.kinds ?? [];
-    const together = all.map((kind) => this.#maybe?.get(kind, maybe.path));
-    return together.filter((each): each is Registration => each?.step === maybe.step);
+  #setTogether(possible: Registration): readonly Registration[] {
+    const isThis = ({ kinds: watchKinds, path }: RequestedWatch): boolean =>
+      path === possible.path && watchKinds.includes(possible.kind);
+    const all = watchesOf(possible.step).find(isThis)?.kinds ?? [];
+    const together = all.map((kind) => this.#possible?.get(kind, possible.path));
+    return together.filter((watch): watch is Registration => watch?.step === possible.step);
   }
 }

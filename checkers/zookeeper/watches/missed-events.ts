@@ -3,7 +3,7 @@ import { MinHeap } from "../../min-heap.ts";
 import type { ZnodeChange } from "../replay/state.ts";
 import type { WatchStep } from "../history/zookeeper-history.ts";
 import type { WatchViolations } from "./violations.ts";
-import { eventOf } from "./watch-kinds.ts";
+import { eventByChange } from "./watch-kinds.ts";
 import { type Registration, WatchTable } from "./watch-table.ts";
 
 /**
@@ -12,17 +12,17 @@ import { type Registration, WatchTable } from "./watch-table.ts";
  * triggers.
  */
 export class ServerWatches extends WatchTable {
-  readonly #findings: WatchViolations;
+  readonly #violations: WatchViolations;
   readonly #due = new MinHeap<Registration>(({ due }) => due);
   /** Events that must be delivered before anything with a later zxid, each with a watch that sends it. In order. */
   readonly #fired = new Map<ZnodeChange, Registration>();
   /** All events of the transaction at `#firedAt`, the last one that triggered a watch, whether delivered or not. */
-  readonly #firedThen = new Set<ZnodeChange>();
+  readonly #firedInTransaction = new Set<ZnodeChange>();
   #firedAt: Zxid = -1;
 
-  constructor(findings: WatchViolations) {
+  constructor(violations: WatchViolations) {
     super();
-    this.#findings = findings;
+    this.#violations = violations;
   }
 
   override set(watch: Registration): void {
@@ -43,18 +43,18 @@ export class ServerWatches extends WatchTable {
 
   /** True if the transaction has already triggered the event. */
   isFired(change: ZnodeChange): boolean {
-    return this.#firedThen.has(change);
+    return this.#firedInTransaction.has(change);
   }
 
   /** Forgets all events, whether due or delivered. Another server may lag behind, and send the same ones. */
   forget(): void {
     this.#fired.clear();
-    this.#firedThen.clear();
+    this.#firedInTransaction.clear();
     this.#firedAt = -1;
   }
 
   /** Applies all transactions up to a zxid. The events of earlier ones must have been delivered. */
-  goTo(zxid: Zxid, seenAt: number): void {
+  advanceTo(zxid: Zxid, seenAt: number): void {
     if (this.#firedAt < zxid) this.#reportMissed(seenAt);
     for (;;) {
       const watch = this.#due.popUntil(zxid);
@@ -71,8 +71,8 @@ export class ServerWatches extends WatchTable {
   }
 
   /** A reply with that zxid is delivered. All events up to it must have been delivered. */
-  passed(zxid: Zxid, seenAt: number): void {
-    this.goTo(zxid, seenAt);
+  advanceToReply(zxid: Zxid, seenAt: number): void {
+    this.advanceTo(zxid, seenAt);
     if (this.#firedAt <= zxid) this.#reportMissed(seenAt);
   }
 
@@ -87,10 +87,10 @@ export class ServerWatches extends WatchTable {
    * Takes an event as one of those that are due. Undefined if it is not, or if another event of its path must come
    * first.
    */
-  take({ type, path }: WatchStep): ZnodeChange | undefined {
+  consume({ type, path }: WatchStep): ZnodeChange | undefined {
     for (const change of this.#fired.keys()) {
       if (change.path !== path) continue;
-      if (eventOf[change.type] !== type) return undefined;
+      if (eventByChange[change.type] !== type) return undefined;
       this.#fired.delete(change);
       return change;
     }
@@ -100,13 +100,13 @@ export class ServerWatches extends WatchTable {
   /** Sends the changes of the transaction: a one-shot watch the first one, other watches all of them. */
   #fire(watch: Registration, zxid: Zxid): void {
     const { changes } = watch;
-    if (this.#firedAt !== zxid) this.#firedThen.clear();
+    if (this.#firedAt !== zxid) this.#firedInTransaction.clear();
     this.#firedAt = zxid;
     while (watch.due === zxid) {
       const change = changes[watch.next++] as ZnodeChange;
       // Several watches on a change send one event.
-      if (!this.#firedThen.has(change)) this.#fired.set(change, watch);
-      this.#firedThen.add(change);
+      if (!this.#firedInTransaction.has(change)) this.#fired.set(change, watch);
+      this.#firedInTransaction.add(change);
       if (watch.isOneShot) return this.end(watch);
     }
     if (watch.due < Infinity) this.#due.push(watch);
@@ -122,7 +122,7 @@ export class ServerWatches extends WatchTable {
   /** An event of the history proves that all events that were due should have been delivered. */
   #reportMissed(seenAt: number): void {
     if (this.#fired.size === 0) return;
-    for (const [change, watch] of this.#fired) this.#findings.left(change, watch, seenAt);
+    for (const [change, watch] of this.#fired) this.#violations.missedEvent(change, watch, seenAt);
     this.#fired.clear();
   }
 }

@@ -11,8 +11,8 @@ interface Missed {
   /** Undefined if unknown. */
   readonly type: WatchEventType | undefined;
   /** True if it must be reported. */
-  readonly isOwed: boolean;
-  isTold: boolean;
+  readonly isRequired: boolean;
+  isDelivered: boolean;
 }
 
 /**
@@ -23,7 +23,7 @@ export class AnsweredSetWatches {
   readonly step: Step;
   /** By path. */
   readonly #missed = new Map<string, Missed[]>();
-  readonly #toldOf = new Set<string>();
+  readonly #deliveredPaths = new Set<string>();
   /** Paths of events that may be one of these reports, or may come from a watch that exists by now. */
   readonly doubtful: string[] = [];
 
@@ -35,16 +35,16 @@ export class AnsweredSetWatches {
     mayHide: (path: string) => boolean,
   ) {
     this.step = step;
-    for (const each of missed ?? []) {
-      const { list, path } = each;
+    for (const change of missed ?? []) {
+      const { list, path } = change;
       if (changes.isUncertain(path) || mayHide(path)) continue;
-      this.#add({ list, path, type: each.type, isOwed: true, isTold: false });
+      this.#add({ list, path, type: change.type, isRequired: true, isDelivered: false });
     }
     for (const list of ["data", "exists", "children"] as const) {
       for (const path of pathsOf(step, list)) {
         if (missed !== undefined && !changes.isUncertain(path) && !mayHide(path)) continue;
-        const isOwed = !mayHide(path) && list !== "exists" && hasChanged(step, list, path, changes);
-        this.#add({ list, path, type: undefined, isOwed, isTold: false });
+        const isRequired = !mayHide(path) && list !== "exists" && hasChanged(step, list, path, changes);
+        this.#add({ list, path, type: undefined, isRequired, isDelivered: false });
       }
     }
   }
@@ -55,55 +55,61 @@ export class AnsweredSetWatches {
     else known.push(missed);
   }
 
-  #of(path: string): readonly Missed[] {
+  #missedAt(path: string): readonly Missed[] {
     return this.#missed.get(path) ?? [];
   }
 
   /** Takes an event as the report of a missed change. Returns false if none is left. */
-  tell(type: WatchEventType, path: string): boolean {
-    const found = this.#of(path).filter((each) => !each.isTold && mayBe(each, type));
-    const one = found.find(({ isOwed }) => isOwed) ?? found[0];
-    if (one === undefined) return false;
-    one.isTold = true;
-    this.#toldOf.add(path);
+  consume(type: WatchEventType, path: string): boolean {
+    const found = this.#missedAt(path).filter((change) => !change.isDelivered && mayReportAs(change, type));
+    const match = found.find(({ isRequired }) => isRequired) ?? found[0];
+    if (match === undefined) return false;
+    match.isDelivered = true;
+    this.#deliveredPaths.add(path);
     return true;
   }
 
   /** Missed changes that must still be reported. */
-  owed(): readonly Missed[] {
+  undelivered(): readonly Missed[] {
     return [...this.#missed.values()]
       .flat()
-      .filter(({ isOwed, isTold, path }) => isOwed && !isTold && !this.doubtful.includes(path));
+      .filter(
+        ({ isRequired, isDelivered, path }) => isRequired && !isDelivered && !this.doubtful.includes(path),
+      );
   }
 
-  doubt(path: string): void {
+  markDoubtful(path: string): void {
     this.doubtful.push(path);
   }
 
   /** True if the watch is set. It is not set if it reported a missed change. Undefined if that is unknown. */
   sets(list: WatchList, path: string): boolean | undefined {
     if (this.doubtful.includes(path)) return undefined;
-    const missed = this.#of(path).find((each) => each.list === list);
+    const missed = this.#missedAt(path).find((change) => change.list === list);
     if (missed === undefined) return true;
-    if (missed.isTold || missed.isOwed) return this.#isOneOfSeveral(missed) ? undefined : false;
-    return this.#toldOf.has(path) ? undefined : true;
+    if (missed.isDelivered || missed.isRequired) return this.#isOneOfSeveral(missed) ? undefined : false;
+    return this.#deliveredPaths.has(path) ? undefined : true;
   }
 
   /** True if another watch of the path may have sent this report. */
   #isOneOfSeveral({ path, type }: Missed): boolean {
-    return type === undefined && this.#of(path).some((each) => !each.isTold && !each.isOwed);
+    return (
+      type === undefined && this.#missedAt(path).some((change) => !change.isDelivered && !change.isRequired)
+    );
   }
 }
 
-function mayBe({ list, type }: Missed, told: WatchEventType): boolean {
-  if (type !== undefined) return type === told;
-  if (list === "exists") return told === "NodeCreated";
-  return told === "NodeDeleted" || told === (list === "data" ? "NodeDataChanged" : "NodeChildrenChanged");
+function mayReportAs({ list, type }: Missed, delivered: WatchEventType): boolean {
+  if (type !== undefined) return type === delivered;
+  if (list === "exists") return delivered === "NodeCreated";
+  return (
+    delivered === "NodeDeleted" || delivered === (list === "data" ? "NodeDataChanged" : "NodeChildrenChanged")
+  );
 }
 
 /** True if something certainly changed between what the client had seen and the response. */
 function hasChanged(step: Step, list: "data" | "children", path: string, changes: WatchedChanges): boolean {
-  const told = changes.of(list, path);
-  const first = told[firstAfter(told, step.request["relativeZxid"] as Zxid)];
+  const reportable = changes.reportable(list, path);
+  const first = reportable[firstAfter(reportable, step.request["relativeZxid"] as Zxid)];
   return first !== undefined && first.zxid <= step.zxid;
 }

@@ -9,7 +9,7 @@ import type { WatchStep } from "../history/zookeeper-history.ts";
 import { referTo } from "../guarantees/describe.ts";
 import type { ZnodeChange } from "../replay/state.ts";
 import type { SuspectServers } from "../replay/suspects.ts";
-import { eventOf, type WatchList } from "./watch-kinds.ts";
+import { eventByChange, type WatchList } from "./watch-kinds.ts";
 import type { Registration } from "./watch-table.ts";
 
 /** An event that was delivered. */
@@ -45,14 +45,14 @@ export class WatchViolations {
   }
 
   /** An event of the history proves that a watch should have reported a change before it. */
-  left(change: ZnodeChange, { kind, path, step, zxid }: Registration, seenAt: number): void {
+  missedEvent(change: ZnodeChange, { kind, path, step, zxid }: Registration, seenAt: number): void {
     const others = [step.invocation, step.completion];
     this.#guarantee.broken({
       kind: "missed-watch-event",
       details: {
         watch: { kind, path, zxid },
         setBy: referTo(step),
-        event: { type: eventOf[change.type], path: change.path, zxid: change.zxid },
+        event: { type: eventByChange[change.type], path: change.path, zxid: change.zxid },
         shownBy: this.#event(seenAt).place,
       },
       at: this.#event(seenAt),
@@ -91,10 +91,10 @@ export class WatchViolations {
     });
   }
 
-  responseAfterEvent(step: Step, told: DeliveredEvent): void {
+  responseAfterEvent(step: Step, delivered: DeliveredEvent): void {
     this.#guarantee.broken({
       kind: "response-behind-watch-event",
-      details: { operation: referTo(step), told: told.zxid, toldAt: this.#event(told.index).place },
+      details: { operation: referTo(step), told: delivered.zxid, toldAt: this.#event(delivered.index).place },
       at: step.reply,
       doubt: this.#doubt,
     });
@@ -102,22 +102,22 @@ export class WatchViolations {
 
   noWatch(watch: WatchStep): void {
     if (this.#mayHaveOlder(watch.session)) return;
-    this.#broken("unexpected-watch-event", watch);
+    this.#report("unexpected-watch-event", watch);
   }
 
-  notMade(watch: WatchStep): void {
-    this.#broken("watch-event-without-change", watch);
+  withoutChange(watch: WatchStep): void {
+    this.#report("watch-event-without-change", watch);
   }
 
-  tooOften(watch: WatchStep): void {
-    this.#broken("repeated-watch-event", watch);
+  repeated(watch: WatchStep): void {
+    this.#report("repeated-watch-event", watch);
   }
 
   withoutZxid(watch: WatchStep): void {
-    this.#broken("watch-event-without-zxid", watch);
+    this.#report("watch-event-without-zxid", watch);
   }
 
-  missedUntold(step: Step, list: WatchList, path: string, seenAt: number): void {
+  missedOnReconnect(step: Step, list: WatchList, path: string, seenAt: number): void {
     const others = [step.invocation, step.completion];
     this.#guarantee.broken({
       kind: "missed-change-on-reconnect",
@@ -138,7 +138,7 @@ export class WatchViolations {
     return blameOneOf([this.#events.at(index).server, ...this.#suspects.of(path)]);
   }
 
-  #broken(kind: KindWith<WrongNotice>, watch: WatchStep): void {
+  #report(kind: KindWith<WrongNotice>, watch: WatchStep): void {
     this.#guarantee.broken({
       kind,
       details: { session: watch.session, event: noticeOf(watch) },

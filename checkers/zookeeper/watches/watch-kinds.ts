@@ -23,18 +23,21 @@ interface KindOfWatch {
 const dataKinds: readonly WatchKind[] = ["data", "persistent", "recursive"];
 const childKinds: readonly WatchKind[] = ["children", "persistent-children", "recursive-children"];
 
-function kindOf(tells: readonly ChangeType[], manager: readonly WatchKind[], name: WatchKind): KindOfWatch {
-  const isOneShot = name === manager[0];
-  return { reports: new Set(tells), isOneShot, isRecursive: name === manager[2], manager };
-}
+const dataManager = { manager: dataKinds, reports: new Set<ChangeType>(["created", "deleted", "data"]) };
+const childManager = { manager: childKinds, reports: new Set<ChangeType>(["children", "deleted"]) };
 
 export const kinds: { readonly [kind in WatchKind]: KindOfWatch } = {
-  data: kindOf(["created", "deleted", "data"], dataKinds, "data"),
-  persistent: kindOf(["created", "deleted", "data"], dataKinds, "persistent"),
-  recursive: kindOf(["created", "deleted", "data"], dataKinds, "recursive"),
-  children: kindOf(["children", "deleted"], childKinds, "children"),
-  "persistent-children": kindOf(["children", "deleted"], childKinds, "persistent-children"),
-  "recursive-children": kindOf(["deleted"], childKinds, "recursive-children"),
+  data: { ...dataManager, isOneShot: true, isRecursive: false },
+  persistent: { ...dataManager, isOneShot: false, isRecursive: false },
+  recursive: { ...dataManager, isOneShot: false, isRecursive: true },
+  children: { ...childManager, isOneShot: true, isRecursive: false },
+  "persistent-children": { ...childManager, isOneShot: false, isRecursive: false },
+  "recursive-children": {
+    ...childManager,
+    reports: new Set(["deleted"]),
+    isOneShot: false,
+    isRecursive: true,
+  },
 };
 
 /** A map by kind and path. Maps are created when needed, because most connections have few kinds. */
@@ -62,14 +65,14 @@ export class ByKind<T> {
   }
 }
 
-export const changeOf: { readonly [type in string]?: ChangeType } = {
+export const changeByEvent: { readonly [type in string]?: ChangeType } = {
   NodeCreated: "created",
   NodeDeleted: "deleted",
   NodeDataChanged: "data",
   NodeChildrenChanged: "children",
 };
 
-export const eventOf: { readonly [type in ChangeType]: WatchEventType } = {
+export const eventByChange: { readonly [type in ChangeType]: WatchEventType } = {
   created: "NodeCreated",
   deleted: "NodeDeleted",
   data: "NodeDataChanged",
@@ -80,7 +83,7 @@ export const eventOf: { readonly [type in ChangeType]: WatchEventType } = {
 export type WatchList = "data" | "exists" | "children" | "persistent" | "persistentRecursive";
 
 /** A watch that a request sets: its kinds, and for a setWatches the list that contains it. */
-export interface WantedWatch {
+export interface RequestedWatch {
   readonly kinds: readonly WatchKind[];
   readonly path: string;
   readonly list?: WatchList;
@@ -98,17 +101,17 @@ const byList: { readonly [list in WatchList]: readonly WatchKind[] } = {
   persistentRecursive: byRecursive,
 };
 const lists = Object.keys(byList) as readonly WatchList[];
-const none: readonly WantedWatch[] = [];
+const none: readonly RequestedWatch[] = [];
 
 /** The watches that a request sets, in the order in which a server sets them. */
-export function watchesOf(step: Step): readonly WantedWatch[] {
+export function watchesOf(step: Step): readonly RequestedWatch[] {
   if (!step.setsWatches) return none;
   const { op, path } = step;
   if (op === "addWatch")
     return [{ kinds: step.request["mode"] === "persistent" ? byPersistent : byRecursive, path }];
   if (op === "setWatches")
     return lists.flatMap((list) =>
-      pathsOf(step, list).map((each) => ({ kinds: byList[list], path: each, list })),
+      pathsOf(step, list).map((watched) => ({ kinds: byList[list], path: watched, list })),
     );
   return [{ kinds: op === "getChildren" ? byChildren : byData, path }];
 }
@@ -119,7 +122,7 @@ export function pathsOf(step: Step, list: WatchList): readonly string[] {
 }
 
 /** True if the response confirms that the watches are set. */
-export function isSet(step: Step): boolean {
+export function confirmsWatches(step: Step): boolean {
   return step.outcome === "ok" || (step.op === "exists" && step.error === "NoNode");
 }
 

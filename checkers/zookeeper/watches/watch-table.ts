@@ -2,7 +2,7 @@ import type { WatchEventType, Zxid } from "../../../model/index.ts";
 import type { ZnodeChange } from "../replay/state.ts";
 import type { Step } from "../history/steps.ts";
 import { firstAfter } from "./watched-changes.ts";
-import { ByKind, changeOf, kinds, pathsUpwards, type WatchKind } from "./watch-kinds.ts";
+import { ByKind, changeByEvent, kinds, pathsUpwards, type WatchKind } from "./watch-kinds.ts";
 
 /** A watch that a server holds for a connection. */
 export class Registration {
@@ -39,20 +39,20 @@ export class Registration {
   /** The next change that it has to report, if it has this type and path. */
   expects(type: WatchEventType, path: string): ZnodeChange | undefined {
     const change = this.changes[this.next];
-    return change?.path === path && change.type === changeOf[type] ? change : undefined;
+    return change?.path === path && change.type === changeByEvent[type] ? change : undefined;
   }
 }
 
 /** True if a watch of this kind reports such a change. */
-export function reports(kind: WatchKind, at: string, type: WatchEventType, path: string): boolean {
-  const change = changeOf[type];
-  return change !== undefined && kinds[kind].reports.has(change) && covers(kind, at, path);
+export function reports(kind: WatchKind, watchedPath: string, type: WatchEventType, path: string): boolean {
+  const change = changeByEvent[type];
+  return change !== undefined && kinds[kind].reports.has(change) && covers(kind, watchedPath, path);
 }
 
 /** True if a watch of this kind at one path also covers another path. */
-export function covers(kind: WatchKind, at: string, path: string): boolean {
-  if (at === path) return true;
-  return kinds[kind].isRecursive && (at === "/" || path.startsWith(`${at}/`));
+export function covers(kind: WatchKind, watchedPath: string, path: string): boolean {
+  if (watchedPath === path) return true;
+  return kinds[kind].isRecursive && (watchedPath === "/" || path.startsWith(`${watchedPath}/`));
 }
 
 const allKinds = Object.keys(kinds) as readonly WatchKind[];
@@ -89,9 +89,9 @@ export class WatchTable {
     const found: Registration[] = [];
     for (const kind of allKinds) {
       if (!this.#watches.has(kind)) continue;
-      for (const at of kinds[kind].isRecursive ? pathsUpwards(path) : [path]) {
-        const registration = this.#watches.get(kind, at);
-        if (registration !== undefined && reports(kind, at, type, path)) found.push(registration);
+      for (const watchedPath of kinds[kind].isRecursive ? pathsUpwards(path) : [path]) {
+        const registration = this.#watches.get(kind, watchedPath);
+        if (registration !== undefined && reports(kind, watchedPath, type, path)) found.push(registration);
       }
     }
     return found;

@@ -4,13 +4,13 @@ import { firstThat } from "../../ascending.ts";
 import type { Step } from "../history/steps.ts";
 import { UnreadablePaths } from "../history/unreadable-paths.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import type { Contradiction } from "../replay/attempt.ts";
+import type { Contradiction } from "../replay/step-replayer.ts";
 import type { ChangeType } from "../replay/implied-transactions.ts";
-import type { ZnodeChange, SessionEnding, WantsChange } from "../replay/state.ts";
+import type { ZnodeChange, InferredExpiry, ChangeFilter } from "../replay/state.ts";
 import type { WritesByZxid } from "../replay/writes-by-zxid.ts";
 import type { MissedChange } from "./changes-while-disconnected.ts";
 import { UnansweredChanges } from "./unanswered-changes.ts";
-import { ByKind, changeOf, kinds, pathsUpwards, type WatchKind, watchesOf } from "./watch-kinds.ts";
+import { ByKind, changeByEvent, kinds, pathsUpwards, type WatchKind, watchesOf } from "./watch-kinds.ts";
 
 /** What the check of watches needs from a replay. */
 export interface WatchedReplay {
@@ -21,7 +21,7 @@ export interface WatchedReplay {
   /** True if the ensemble existed before the history began. */
   readonly isExcerpt: boolean;
   /** Sessions that ended by themselves, according to the replay. */
-  readonly expired: readonly SessionEnding[];
+  readonly expired: readonly InferredExpiry[];
   /** By setWatches. */
   readonly missed: ReadonlyMap<Step, readonly MissedChange[]>;
 }
@@ -31,7 +31,7 @@ export class WatchedChanges {
   readonly #changes: ReadonlyMap<string, readonly ZnodeChange[]>;
   readonly #acknowledged: WritesByZxid;
   /** By kind and path: the changes that a watch reports. */
-  readonly #told = new ByKind<readonly ZnodeChange[]>();
+  readonly #reportable = new ByKind<readonly ZnodeChange[]>();
   readonly #visible = new ByKind<readonly ZnodeChange[]>();
   readonly #unreadable: UnreadablePaths;
   readonly #uncertain = new Map<string, boolean>();
@@ -60,23 +60,23 @@ export class WatchedChanges {
    * change, unless it has already done so. Deletions at the end of a session are also left out if unanswered writes
    * may have deleted the nodes before.
    */
-  of(kind: WatchKind, path: string): readonly ZnodeChange[] {
-    const known = this.#told.get(kind, path);
+  reportable(kind: WatchKind, path: string): readonly ZnodeChange[] {
+    const known = this.#reportable.get(kind, path);
     if (known !== undefined) return known;
     const { reports, isRecursive } = kinds[kind];
-    const all = isRecursive ? this.#below(path) : (this.#changes.get(path) ?? []);
+    const all = isRecursive ? this.#subtreeChanges(path) : (this.#changes.get(path) ?? []);
     const list = all.filter(
       (change) => change.exact && reports.has(change.type) && !this.#mayBeGoneBefore(change),
     );
-    this.#told.set(kind, path, list);
+    this.#reportable.set(kind, path, list);
     return list;
   }
 
-  /** Like `of`, without the changes that an ACL may hide. */
+  /** Like `reportable`, without the changes that an ACL may hide. */
   visible(kind: WatchKind, path: string): readonly ZnodeChange[] {
     const list =
       this.#visible.get(kind, path) ??
-      this.of(kind, path).filter((change) => !this.#unreadable.has(change.path));
+      this.reportable(kind, path).filter((change) => !this.#unreadable.has(change.path));
     this.#visible.set(kind, path, list);
     return list;
   }
@@ -87,7 +87,7 @@ export class WatchedChanges {
   }
 
   /** The number of changes of the path itself after one zxid, up to another. */
-  between(path: string, after: Zxid, upTo: Zxid): number {
+  countBetween(path: string, after: Zxid, upTo: Zxid): number {
     const changes = this.#changes.get(path) ?? [];
     return firstAfter(changes, upTo) - firstAfter(changes, after);
   }
@@ -101,7 +101,7 @@ export class WatchedChanges {
     if (known === undefined) {
       const changes = this.#changes.get(path) ?? [];
       known =
-        changes.some(({ exact, isMortal }) => !exact || isMortal) ||
+        changes.some(({ exact, canExpire }) => !exact || canExpire) ||
         this.#mayBeOlder(path) ||
         this.unanswered.mayChange(path);
       this.#uncertain.set(path, known);
@@ -115,14 +115,14 @@ export class WatchedChanges {
    */
   timesMade(type: WatchEventType, path: string, zxid: Zxid): number | undefined {
     const step = this.#acknowledged.at(zxid);
-    const change = changeOf[type];
+    const change = changeByEvent[type];
     if (change === undefined) return undefined;
     // The end of a session may delete unknown nodes.
     if (step === undefined || step.op === "closeSession" || step.op === "reconfig")
       return this.isUncertain(path) ? undefined : this.#timesReplayed(change, path, zxid);
     let times = 0;
     if (step.outcome === "ok")
-      eachChange(step, (at, made) => {
+      forEachChange(step, (at, made) => {
         if (at === path && made === change) times++;
       });
     // After a contradiction, the replay may lack changes that were acknowledged.
@@ -138,24 +138,24 @@ export class WatchedChanges {
   }
 
   #mayBeOlder(path: string): boolean {
-    const first = (each: string): ChangeType | undefined => this.#changes.get(each)?.[0]?.type;
+    const first = (znode: string): ChangeType | undefined => this.#changes.get(znode)?.[0]?.type;
     if (path.startsWith("/zookeeper")) return true;
     if (first(path) !== undefined) return first(path) !== "created";
     return !pathsUpwards(path).some((above) => first(above) === "created");
   }
 
   /** The changes of the path and of all nodes below it. */
-  #below(path: string): readonly ZnodeChange[] {
+  #subtreeChanges(path: string): readonly ZnodeChange[] {
     if (this.#byAncestor.size === 0)
-      for (const each of this.#changes.keys())
-        for (const above of pathsUpwards(each)) {
+      for (const znode of this.#changes.keys())
+        for (const above of pathsUpwards(znode)) {
           const paths = this.#byAncestor.get(above);
-          if (paths === undefined) this.#byAncestor.set(above, [each]);
-          else paths.push(each);
+          if (paths === undefined) this.#byAncestor.set(above, [znode]);
+          else paths.push(znode);
         }
     const found: ZnodeChange[] = [];
-    for (const each of this.#byAncestor.get(path) ?? [])
-      for (const change of this.#changes.get(each) ?? []) found.push(change);
+    for (const znode of this.#byAncestor.get(path) ?? [])
+      for (const change of this.#changes.get(znode) ?? []) found.push(change);
     return found.sort((a, b) => a.order - b.order);
   }
 }
@@ -169,24 +169,24 @@ export function firstAfter(changes: readonly ZnodeChange[], zxid: Zxid): number 
  * Selects the changes that the check of watches needs: those of every watched path, and of all nodes below a recursive
  * watch. It also needs the creations of their ancestors, because the nodes below them cannot be older than the history.
  */
-export function watchedChanges(history: Pick<ZookeeperHistory, "watching">): WantsChange {
+export function watchedChanges(history: Pick<ZookeeperHistory, "watching">): ChangeFilter {
   const paths = new Set<string>();
   const above = new Set<string>();
   const trees = new Set<string>();
   for (const step of history.watching)
-    for (const { kinds: of, path } of watchesOf(step)) {
-      const isTree = of.includes("recursive");
+    for (const { kinds: watchKinds, path } of watchesOf(step)) {
+      const isTree = watchKinds.includes("recursive");
       if ((isTree ? trees : paths).has(path)) continue;
       (isTree ? trees : paths).add(path);
-      for (const each of pathsUpwards(path)) above.add(each);
+      for (const znode of pathsUpwards(path)) above.add(znode);
     }
-  const isWanted: WantsChange = (path, type) => paths.has(path) || (type === "created" && above.has(path));
+  const isWanted: ChangeFilter = (path, type) => paths.has(path) || (type === "created" && above.has(path));
   if (trees.size === 0) return isWanted;
-  return (path, type) => isWanted(path, type) || pathsUpwards(path).some((each) => trees.has(each));
+  return (path, type) => isWanted(path, type) || pathsUpwards(path).some((znode) => trees.has(znode));
 }
 
 /** Calls `made` for each change of an acknowledged write, in order. */
-function eachChange(step: Step, made: (path: string, type: ChangeType) => void): void {
+function forEachChange(step: Step, made: (path: string, type: ChangeType) => void): void {
   const change = (op: string, path: string): void => {
     if (op === "create") made(path, "created");
     else if (op === "delete") made(path, "deleted");

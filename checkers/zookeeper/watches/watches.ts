@@ -30,7 +30,7 @@ import { pathsOf } from "./watch-kinds.ts";
  * up to z, and before those of later ones. Replies with the same zxid are in the order of their requests, and the
  * reports of a setWatches come right before its reply. This determines the one sequence that the server must have
  * sent (`Connection`). A history is accepted if and only if the delivered messages are a beginning of that sequence,
- * contain all replies, and each reply lies between its invocation and its note. The zxids of events are not needed
+ * contain all replies, and each reply lies between its invocation and its completion. The zxids of events are not needed
  * for that, but they must fit. Servers before 3.9 send none, and replace a watch's mode by the next one. A connection
  * counts as one to such a server if none of its events has a zxid.
  *
@@ -58,35 +58,35 @@ class WatchCheck {
     "A watch reports every change once, in order, and before its client can read the change.",
   );
   readonly #history: ZookeeperHistory;
-  readonly #facts: ConnectionContext;
+  readonly #context: ConnectionContext;
   readonly #connections = new Map<string, Connection>();
   /** The sessions with a connection that began in the history. */
   readonly #begun = new Set<string>();
 
   constructor(history: ZookeeperHistory, replay: WatchedReplay) {
     this.#history = history;
-    let telling: ConnectionsWithZxids | undefined;
-    this.#facts = {
+    let withZxids: ConnectionsWithZxids | undefined;
+    this.#context = {
       changes: new WatchedChanges(replay, history),
       missed: replay.missed,
       mayHide: (path) => history.unreadable.has(path),
-      found: new WatchViolations(
+      violations: new WatchViolations(
         this.#guarantee,
         history.events,
         new SuspectServers(replay.contradictions),
         (session) => replay.isExcerpt && !this.#begun.has(session),
-        doubtOf(history),
+        findDoubt(history),
       ),
-      sendsZxids: (session, index) => (telling ??= new ConnectionsWithZxids(history)).has(session, index),
+      sendsZxids: (session, index) => (withZxids ??= new ConnectionsWithZxids(history)).has(session, index),
     };
   }
 
   run(): GuaranteeCheck {
-    tellInOrder(this.#history, {
-      invoked: (step) => this.#of(step.session, step.invokedAt).invoked(step),
+    visitInOrder(this.#history, {
+      invoked: (step) => this.#connectionFor(step.session, step.invokedAt).invoked(step),
       completed: (step) => this.#completed(step),
-      told: (watch) => this.#told(watch),
-      parted: (session) => {
+      delivered: (watch) => this.#delivered(watch),
+      connectionChanged: (session) => {
         this.#begun.add(session);
         this.#connections.delete(session);
       },
@@ -100,42 +100,42 @@ class WatchCheck {
       if (step.outcome === "unknown") this.#connections.get(step.session)?.lost();
       return;
     }
-    if (step.op === "setWatches" && step.outcome === "ok") this.#noteSettingAgain(step);
-    else if (step.setsWatches && this.#facts.mayHide(step.path))
+    if (step.op === "setWatches" && step.outcome === "ok") this.#countMissedChanges(step);
+    else if (step.setsWatches && this.#context.mayHide(step.path))
       this.#guarantee.notChecked(
         "their znodes have ACLs that may hide them, so a missing one proves nothing",
       );
-    this.#of(step.session, step.completedAt).answered(step);
+    this.#connectionFor(step.session, step.completedAt).answered(step);
   }
 
-  #told(watch: WatchStep): void {
+  #delivered(watch: WatchStep): void {
     if (watch.type.endsWith("Removed")) return;
     this.#guarantee.checked();
-    this.#of(watch.session, watch.index).delivered(watch);
+    this.#connectionFor(watch.session, watch.index).delivered(watch);
   }
 
-  #of(session: string, index: number): Connection {
+  #connectionFor(session: string, index: number): Connection {
     let connection = this.#connections.get(session);
     if (connection === undefined) {
-      connection = new Connection(this.#facts, session, index);
+      connection = new Connection(this.#context, session, index);
       this.#connections.set(session, connection);
     }
     return connection;
   }
 
-  #noteSettingAgain(step: Step): void {
-    const { missed, changes, mayHide } = this.#facts;
+  #countMissedChanges(step: Step): void {
+    const { missed, changes, mayHide } = this.#context;
     this.#guarantee.checked(missed.get(step)?.filter(({ path }) => !mayHide(path)).length ?? 0);
     const relative = step.request["relativeZxid"] as number;
     let gap = 0;
     for (const list of ["persistent", "persistentRecursive"] as const)
-      for (const path of pathsOf(step, list)) gap += changes.between(path, relative, step.zxid);
+      for (const path of pathsOf(step, list)) gap += changes.countBetween(path, relative, step.zxid);
     if (gap > 0) this.#guarantee.count("changes missed by persistent watches", gap);
   }
 }
 
 /** The reason why it is not certain which connection has which watches; undefined if it is. */
-function doubtOf({ watching, open }: ZookeeperHistory): Doubt | undefined {
+function findDoubt({ watching, open }: ZookeeperHistory): Doubt | undefined {
   const isUnknown = ({ session }: Step): boolean => isUnknownSession(session);
   const unknown = watching.find(isUnknown) ?? open.find(isUnknown);
   return unknown && { withoutSession: referTo(unknown) };
@@ -144,20 +144,21 @@ function doubtOf({ watching, open }: ZookeeperHistory): Doubt | undefined {
 /** The connections that deliver events with zxids. */
 class ConnectionsWithZxids {
   /** By session: the indexes at which a connection began or ended, or an event with a zxid was delivered. */
-  readonly #partings = new Map<string, number[]>();
-  readonly #told = new Map<string, number[]>();
+  readonly #boundaries = new Map<string, number[]>();
+  readonly #eventIndexes = new Map<string, number[]>();
 
   constructor({ watches, sessions, open, steps }: ZookeeperHistory) {
-    for (const { index, session, zxid } of watches) if (zxid > 0) note(this.#told, session, index);
-    for (const { index, what } of sessions) note(this.#partings, what.session, index);
+    for (const { index, session, zxid } of watches) if (zxid > 0) append(this.#eventIndexes, session, index);
+    for (const { index, event } of sessions) append(this.#boundaries, event.session, index);
     const lost = open.filter(({ isAnswered }) => !isAnswered);
-    for (const { session, invokedAt } of nextRequests(lost, steps)) note(this.#partings, session, invokedAt);
-    for (const partings of this.#partings.values()) partings.sort((a, b) => a - b);
+    for (const { session, invokedAt } of nextRequests(lost, steps))
+      append(this.#boundaries, session, invokedAt);
+    for (const boundaries of this.#boundaries.values()) boundaries.sort((a, b) => a - b);
   }
 
   has(session: string, since: number): boolean {
-    const told = firstFrom(this.#told.get(session) ?? [], since);
-    return told < firstFrom(this.#partings.get(session) ?? [], since + 1);
+    const firstEvent = firstFrom(this.#eventIndexes.get(session) ?? [], since);
+    return firstEvent < firstFrom(this.#boundaries.get(session) ?? [], since + 1);
   }
 }
 
@@ -175,7 +176,7 @@ function nextRequests(lost: readonly Step[], steps: readonly Step[]): readonly S
   return found;
 }
 
-function note(lists: Map<string, number[]>, name: string, index: number): void {
+function append(lists: Map<string, number[]>, name: string, index: number): void {
   const list = lists.get(name);
   if (list === undefined) lists.set(name, [index]);
   else list.push(index);
@@ -187,38 +188,42 @@ function firstFrom(indexes: readonly number[], since: number): number {
 }
 
 /** What happens to the sessions with watches, in the order of the history. */
-interface Moments {
+interface SessionVisitor {
   invoked(step: Step): void;
   completed(step: Step): void;
-  told(watch: WatchStep): void;
+  delivered(watch: WatchStep): void;
   /** A connection began or ended. */
-  parted(session: string): unknown;
+  connectionChanged(session: string): unknown;
 }
 
-function tellInOrder(history: ZookeeperHistory, moments: Moments): void {
-  const { watching: setting, completed, watches, sessions } = history;
+/** Merges requests, completions, watch events and session events by their index in the history. */
+function visitInOrder(history: ZookeeperHistory, visitor: SessionVisitor): void {
+  const { watching: requests, completed, watches, sessions } = history;
   const watching = new Set<string>();
-  for (const { session } of setting) watching.add(session);
+  for (const { session } of requests) watching.add(session);
   for (const { session } of watches) watching.add(session);
   if (watching.size === 0) return;
-  const parting = sessions.filter(({ what }) => watching.has(what.session));
-  let [set, watch, part, next] = [0, 0, 0, -1];
-  const tellBefore = (index: number): void => {
+  const boundaries = sessions.filter(({ event }) => watching.has(event.session));
+  let requestIndex = 0;
+  let watchIndex = 0;
+  let boundaryIndex = 0;
+  let next = -1;
+  const visitBefore = (index: number): void => {
     while (next < index) {
-      const nextSet = setting[set]?.invokedAt ?? Infinity;
-      const nextWatch = watches[watch]?.index ?? Infinity;
-      const nextPart = parting[part]?.index ?? Infinity;
-      next = Math.min(nextSet, nextWatch, nextPart);
+      const nextRequest = requests[requestIndex]?.invokedAt ?? Infinity;
+      const nextWatch = watches[watchIndex]?.index ?? Infinity;
+      const nextBoundary = boundaries[boundaryIndex]?.index ?? Infinity;
+      next = Math.min(nextRequest, nextWatch, nextBoundary);
       if (next >= index) return;
-      if (next === nextSet) moments.invoked(setting[set++] as Step);
-      else if (next === nextWatch) moments.told(watches[watch++] as WatchStep);
-      else moments.parted((parting[part++] as SessionStep).what.session);
+      if (next === nextRequest) visitor.invoked(requests[requestIndex++] as Step);
+      else if (next === nextWatch) visitor.delivered(watches[watchIndex++] as WatchStep);
+      else visitor.connectionChanged((boundaries[boundaryIndex++] as SessionStep).event.session);
     }
   };
   completed.forEach((step) => {
     if (!watching.has(step.session)) return;
-    tellBefore(step.completedAt);
-    moments.completed(step);
+    visitBefore(step.completedAt);
+    visitor.completed(step);
   });
-  tellBefore(Infinity);
+  visitBefore(Infinity);
 }

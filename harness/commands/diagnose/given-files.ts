@@ -5,7 +5,7 @@ import {
   type ReadServerLog,
   type SavedStatus,
   type ServerLogOptions,
-  headOf,
+  parseEntryHead,
   parseSavedStatus,
   readServerLines,
   unpackedChunksOf,
@@ -249,7 +249,7 @@ async function sourcesIn(
   let beginning = "";
   for await (const line of linesOf(path)) {
     const { source, lines } = unwrap(line);
-    const head = sources.has(source) ? undefined : headOf(lines[0] ?? "");
+    const head = sources.has(source) ? undefined : parseEntryHead(lines[0] ?? "");
     if (head?.level !== undefined) sources.set(source, head.timeMs ?? statSync(path).mtimeMs);
     if (sources.size === 0) beginning += `${line}\n`;
     if (sources.has(undefined) || beginning.length > beginningCharacters) break;
