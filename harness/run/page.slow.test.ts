@@ -5,7 +5,7 @@ import { pageTests } from "../../results/page/testing/index.ts";
 import { main } from "../main.ts";
 import { catchPrinted, stdout } from "../testing/printed.ts";
 
-const { store, served, test } = pageTests();
+const { store, served, reported, test } = pageTests();
 catchPrinted();
 
 test("the page of a run shows what its servers did, and a lost write in the tree", async () => {
@@ -17,7 +17,7 @@ test("the page of a run shows what its servers did, and a lost write in the tree
     const [, lost = ""] = /writes were lost:\s+([\d.]+) to /.exec(await text("Why this is a violation"))!;
     await page.waitForURL(/from=/);
     expect(await page.locator(".figures .bad").innerText()).toMatch(/^Lost writes\s+[1-9]/);
-    expect(await flaws(".figures", "#timeline .rows", "#evidence li")).toEqual([]);
+    expect(await flaws(".figures", "#timeline .rows", "#evidence li", ".log-lines")).toEqual([]);
 
     const bands = page.locator(".timeline > canvas").first();
     const pointAtFirstServer = async (): Promise<string> => {
@@ -28,7 +28,7 @@ test("the page of a run shows what its servers did, and a lost write in the tree
     await expect.poll(pointAtFirstServer).toContain("follows s2, epoch 2");
 
     await page.getByRole("button", { name: "show operation 1 in the timeline" }).first().click();
-    await page.getByText("The tree then").click();
+    await page.getByText("Show the znodes").click();
     await text("This source has no transaction");
     await page.getByLabel("Read from").selectOption("responses");
     await text("What clients' responses showed");
@@ -50,6 +50,29 @@ test("two leaders in a run open as a counterexample", async () => {
     // Of ten clients, only the two leaders and the one that left have a lane.
     expect(await page.locator(".lanes b").count()).toBe(4);
     expect(await flaws(".state-pane")).toEqual([]);
+  });
+});
+
+test("a diagnosis shows the broken server and the next step on its first screen", async () => {
+  const disks = ["zk1", "zk2", "zk3"].map((name) => `examples/broken-ensemble/${name}.tar.gz`);
+  const diagnose = (file: string): Promise<number> => main(["diagnose", ...disks, "--report", file]);
+  await reported(diagnose, async ({ page, flaws }) => {
+    expect(await flaws("tr.marked", ".broken", "#repair li")).toEqual([]);
+    expect(await page.locator("tr.marked td:first-child").allInnerTexts()).toEqual(["zk1"]);
+    expect(await page.locator("#repair li").first().innerText()).toContain("Copy dataDir");
+    for (const tab of await page.getByRole("tab").all()) {
+      await tab.click();
+      await page.locator("tbody tr, .verdict").first().waitFor();
+    }
+  });
+});
+
+test("the page of a capture counts its sessions, and has no empty figure", async () => {
+  const check = (file: string): Promise<number> =>
+    main(["check", "clusters/capture/testing/recipes/capture.pcap.gz", "--report", file]);
+  await reported(check, async ({ page, text }) => {
+    expect(await text("Latency, p99")).toMatch(/Sessions\s+13 /);
+    expect(await page.locator(".figures dt").allInnerTexts()).toEqual(["Sessions", "Latency, p99"]);
   });
 });
 

@@ -34,8 +34,8 @@ test("a history with two leaders shows the list that was not read again", async 
     c3 creates c3.1-candidate-2.
     c3 reads the list: c1.1-candidate-0, c2.1-candidate-1, c3.1-candidate-2.
     c3 sees that c2.1-candidate-1 exists, and watches it.
-    c2 loses its session, and is not told yet.
-    c2 is told that its session has expired.
+    c2 loses its session, and does not know it yet.
+    c2 learns that its session has expired.
     c2 opens a session.
     c3 receives NodeDeleted for c2.1-candidate-1.
     c3 sees that c3.1-candidate-2 exists. c3 is now leading, with token 4294967308.

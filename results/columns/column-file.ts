@@ -9,7 +9,7 @@ import type { ReadHistory } from "./operation-table.ts";
 export const columnFile = "history.columns";
 
 /** Increase this when the columns change. The page then ignores older files. */
-const version = 1;
+const version = 2;
 const arrayTypes = { Uint8Array, Int32Array, Float64Array } as const;
 
 interface Place {

@@ -15,12 +15,20 @@ export interface SharedTexts {
   readonly keys: Names;
   /** Number 0 is "", for an unknown one. */
   readonly servers: Names;
+  /** Number 0 is "", for an unknown session. */
+  readonly sessions: Names;
 }
 
 export function newVocabulary(): SharedTexts {
-  const vocabulary = { functions: new Names(), keys: new Names(), servers: new Names() };
+  const vocabulary = {
+    functions: new Names(),
+    keys: new Names(),
+    servers: new Names(),
+    sessions: new Names(),
+  };
   vocabulary.keys.numberOf("");
   vocabulary.servers.numberOf("");
+  vocabulary.sessions.numberOf("");
   return vocabulary;
 }
 
@@ -37,11 +45,25 @@ const texts = {
   path: encoder.encode('{"path":"'),
 };
 const lastOfStat = [...encoder.encode('"numChildren":')];
-const [quote, comma, colon, minus, digit0, digit9, backslash, closeBrace, lineFeed] = [
-  34, 44, 58, 45, 48, 57, 92, 125, 10,
-];
-const [openBrace, openBracket] = [123, 91];
-const [letterF, letterI, letterO, letterV, letterZ] = [102, 105, 111, 118, 122];
+
+const ascii = (character: string): number => character.charCodeAt(0);
+const quote = ascii('"');
+const comma = ascii(",");
+const colon = ascii(":");
+const minus = ascii("-");
+const digit0 = ascii("0");
+const digit9 = ascii("9");
+const backslash = ascii("\\");
+const lineFeed = ascii("\n");
+const openBrace = ascii("{");
+const closeBrace = ascii("}");
+const openBracket = ascii("[");
+const letterF = ascii("f");
+const letterI = ascii("i");
+const letterO = ascii("o");
+const letterV = ascii("v");
+const letterZ = ascii("z");
+
 /** An integer with this many digits is exact. */
 const digitsMax = 15;
 
@@ -61,6 +83,7 @@ export class EventScanner {
   /** Only for invocations. */
   key = 0;
   server = 0;
+  session = 0;
   /** -1 if unknown. */
   zxid = -1;
   readonly #vocabulary: SharedTexts;
@@ -75,31 +98,31 @@ export class EventScanner {
   read(bytes: Uint8Array, from: number): number {
     this.#bytes = bytes;
     this.#at = from;
-    if (!this.#is(texts.index) || !this.#count()) return -1;
+    if (!this.#consume(texts.index) || !this.#readInteger()) return -1;
     this.index = this.#number;
-    if (!this.#is(texts.time) || !this.#count()) return -1;
+    if (!this.#consume(texts.time) || !this.#readInteger()) return -1;
     this.time = this.#number;
-    if (!this.#is(texts.process)) return -1;
-    if (this.#is(texts.watches)) return this.#watchEvent();
-    if (!this.#count()) return -1;
+    if (!this.#consume(texts.process)) return -1;
+    if (this.#consume(texts.watches)) return this.#watchEvent();
+    if (!this.#readInteger()) return -1;
     this.process = this.#number;
-    if (!this.#is(texts.type) || !this.#type() || !this.#is(texts.f)) return -1;
+    if (!this.#consume(texts.type) || !this.#readType() || !this.#consume(texts.f)) return -1;
     const name = this.#at;
-    if (!this.#text()) return -1;
+    if (!this.#skipString()) return -1;
     this.f = this.#vocabulary.functions.find(bytes, name, this.#at);
-    if (!this.#is(texts.value)) return -1;
+    if (!this.#consume(texts.value)) return -1;
     this.key = 0;
-    if (this.type === "invoke" && !this.#key()) return -1;
+    if (this.type === "invoke" && !this.#readKey()) return -1;
     const end = this.#lineEnd();
-    return this.#tail(end) ? end : -1;
+    return this.#readTrailingFields(end) ? end : -1;
   }
 
   /** Reads the znode at the beginning of a value. False for other objects and lists. */
-  #key(): boolean {
+  #readKey(): boolean {
     const bytes = this.#bytes;
-    if (!this.#is(texts.path)) return bytes[this.#at] !== openBrace && bytes[this.#at] !== openBracket;
+    if (!this.#consume(texts.path)) return bytes[this.#at] !== openBrace && bytes[this.#at] !== openBracket;
     const start = this.#at;
-    if (!this.#text()) return false;
+    if (!this.#skipString()) return false;
     this.key = this.#vocabulary.keys.find(bytes, start, this.#at);
     return true;
   }
@@ -117,7 +140,7 @@ export class EventScanner {
 
   #number = 0;
 
-  #is(expected: Uint8Array): boolean {
+  #consume(expected: Uint8Array): boolean {
     const bytes = this.#bytes;
     const at = this.#at;
     for (let i = 0; i < expected.length; i++) if (bytes[at + i] !== expected[i]) return false;
@@ -126,7 +149,7 @@ export class EventScanner {
   }
 
   /** Reads a non-negative integer. */
-  #count(): boolean {
+  #readInteger(): boolean {
     const bytes = this.#bytes;
     const from = this.#at;
     let at = from;
@@ -142,18 +165,18 @@ export class EventScanner {
     return at > from && at - from <= digitsMax;
   }
 
-  #type(): boolean {
+  #readType(): boolean {
     const first = this.#bytes[this.#at];
     if (first === letterO) this.type = "ok";
     else if (first === letterF) this.type = "fail";
     else if (first === letterI) this.type = this.#bytes[this.#at + 2] === letterV ? "invoke" : "info";
     else return false;
-    this.#at += this.type === "ok" ? 2 : this.type === "invoke" ? 6 : 4;
+    this.#at += this.type.length;
     return true;
   }
 
   /** Moves to the closing quote. False if there is a character that JSON escapes. */
-  #text(): boolean {
+  #skipString(): boolean {
     const bytes = this.#bytes;
     let at = this.#at;
     for (;;) {
@@ -167,10 +190,11 @@ export class EventScanner {
   }
 
   /** Reads the fields after the value, from the last to the first: xid, session, server, zxid, error. */
-  #tail(lineEnd: number): boolean {
+  #readTrailingFields(lineEnd: number): boolean {
     const bytes = this.#bytes;
     this.zxid = -1;
     this.server = 0;
+    this.session = 0;
     let end = lineEnd - 1;
     if (bytes[end] !== closeBrace) return false;
     for (;;) {
@@ -190,16 +214,20 @@ export class EventScanner {
       if (bytes[start - 1] !== colon || bytes[nameEnd] !== quote) return false;
       let name = nameEnd - 1;
       while (name > this.#at && bytes[name] !== quote) name--;
+      // The length of a name, and at most its first letter, identify the field.
       const length = nameEnd - name - 1;
-      if (length === 4 && bytes[name + 1] === letterZ) {
+      if (length === "zxid".length && bytes[name + 1] === letterZ) {
         if (bytes[start] === minus) return false;
         let zxid = 0;
         for (let at = start; at < end; at++) zxid = zxid * 10 + ((bytes[at] as number) - digit0);
         this.zxid = zxid;
-      } else if (length === 6 && isText) {
+      } else if (length === "server".length && isText) {
         this.server = this.#vocabulary.servers.find(bytes, start + 1, end - 1);
-      } else if (!(length === 7 || length === 3 || (length === 5 && isText && bytes[name + 1] !== letterV))) {
-        break;
+      } else if (length === "session".length) {
+        if (isText) this.session = this.#vocabulary.sessions.find(bytes, start + 1, end - 1);
+      } else {
+        const isError = length === "error".length && isText && bytes[name + 1] !== letterV;
+        if (!isError && length !== "xid".length) break;
       }
       if (bytes[name - 1] !== comma) return false;
       end = name - 1;

@@ -28,6 +28,7 @@ function rowsOf({ operations }: ReadHistory): readonly unknown[] {
     f: new NameList(names.functions),
     key: new NameList(names.keys),
     server: new NameList(names.servers),
+    session: new NameList(names.sessions),
   };
   return Array.from({ length: count }, (_, row) =>
     Object.fromEntries(

@@ -19,7 +19,8 @@ const others =
 export function kindOf(f: string, type: EventType | undefined): Kind {
   if (type === "fail") return "fail";
   if (type !== "ok") return "info";
-  return reads.test(f) ? "read" : others.test(f) ? "other" : "write";
+  if (reads.test(f)) return "read";
+  return others.test(f) ? "other" : "write";
 }
 
 /** The columns while they grow. */
@@ -31,6 +32,7 @@ function newColumns(rows: number) {
     f: new Int32Array(rows),
     key: new Int32Array(rows),
     server: new Int32Array(rows),
+    session: new Int32Array(rows),
     kind: new Uint8Array(rows).fill(kinds.indexOf("info")),
     zxid: new Float64Array(rows).fill(-1),
     index: new Float64Array(rows),
@@ -120,12 +122,13 @@ export class HistoryIntake {
       Object.entries(this.#columns).map(([name, column]) => [name, column.slice(0, rows)]),
     ) as unknown as ReturnType<typeof newColumns>;
     for (let row = 0; row < rows; row++) if (cut.end[row] === -1) cut.end[row] = spanNs;
-    const { functions, keys, servers } = this.#vocabulary;
+    const { functions, keys, servers, sessions } = this.#vocabulary;
     const names = {
       processes: this.#processes.data,
       functions: functions.data,
       keys: keys.data,
       servers: servers.data,
+      sessions: sessions.data,
     };
     return {
       operations: { count: rows, ...cut, names },
@@ -157,7 +160,7 @@ export class HistoryIntake {
     head.process = scanned.process;
     head.type = scanned.type;
     head.f = this.#functionOf(scanned.f);
-    this.#add(scanned.f, scanned.key, scanned.server, scanned.zxid);
+    this.#add(scanned.f, scanned.key, scanned.server, scanned.session, scanned.zxid);
     return end;
   }
 
@@ -166,16 +169,22 @@ export class HistoryIntake {
   }
 
   #take(event: Event): void {
-    const { index, time, process, type, f, value, server = "", zxid = -1 } = event;
+    const { index, time, process, type, f, value, server = "", session = "", zxid = -1 } = event;
     Object.assign(this.#head, { index, time, process, type, f });
-    const { functions, keys, servers } = this.#vocabulary;
+    const { functions, keys, servers, sessions } = this.#vocabulary;
     const key = type === "invoke" ? keys.numberOf(keyOf(value)) : 0;
-    const row = this.#add(functions.numberOf(f), key, servers.numberOf(server), zxid);
+    const row = this.#add(
+      functions.numberOf(f),
+      key,
+      servers.numberOf(server),
+      sessions.numberOf(session),
+      zxid,
+    );
     if (row === -1 && process !== watchesProcess) this.#others.push(event);
   }
 
   /** Adds the event in `head`. Returns the row of its operation, or -1 if it belongs to none. */
-  #add(f: number, key: number, server: number, zxid: number): number {
+  #add(f: number, key: number, server: number, session: number, zxid: number): number {
     const head = this.#head;
     this.#originNs ??= head.time >= 0 && head.time < clockOfRunMaxNs ? 0 : head.time;
     this.#events++;
@@ -191,6 +200,7 @@ export class HistoryIntake {
       columns.f[before] = f;
       columns.key[before] = key;
       columns.server[before] = server;
+      columns.session[before] = session;
       columns.index[before] = head.index;
       columns.invokedAt[before] = this.#lines.lineAt;
       return before;
@@ -202,6 +212,7 @@ export class HistoryIntake {
         ? (this.#kindsOfOk[f] ??= kinds.indexOf(kindOf(head.f, "ok")))
         : kinds.indexOf(kindOf(head.f, head.type));
     if (server !== 0) columns.server[completed] = server;
+    if (session !== 0) columns.session[completed] = session;
     columns.zxid[completed] = zxid;
     columns.completedAt[completed] = this.#lines.lineAt;
     return completed;

@@ -22,6 +22,8 @@ export interface OperationTable {
   readonly key: Int32Array<ArrayBuffer>;
   /** Numbers in `names.servers`. */
   readonly server: Int32Array<ArrayBuffer>;
+  /** Numbers in `names.sessions`. */
+  readonly session: Int32Array<ArrayBuffer>;
   /** Positions in `kinds`. */
   readonly kind: Uint8Array<ArrayBuffer>;
   /** -1 if unknown. */
@@ -37,6 +39,7 @@ export interface OperationTable {
     readonly functions: NameData;
     readonly keys: NameData;
     readonly servers: NameData;
+    readonly sessions: NameData;
   };
 }
 

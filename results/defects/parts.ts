@@ -35,7 +35,7 @@ export function placeOf({ file, method, release, line }: SourcePlace): {
   };
 }
 
-/** Steps stand at the left, and messages are indented. */
+/** One line for each step and each message. Messages are indented. */
 export function timelineLines(excerpt: RunExcerpt): readonly string[] {
   const servers = serversOf(excerpt);
   const named = (text: string): string =>

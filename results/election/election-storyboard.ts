@@ -18,9 +18,19 @@ import { ElectionScene, service } from "./scene.ts";
 import { narrationOf } from "./sentences.ts";
 import type { Storyboard, StoryboardFrame } from "./storyboard.ts";
 
-/** The findings whose `path` is their election, and the others. */
-const withPath: readonly FindingKind[] = ["two-holders", "unaware-holder", "unguarded-write"];
-const others: readonly FindingKind[] = [
+/*
+ * The history of an election has thousands of events, but only a few explain why two clients were both leader.
+ * This file selects those events, and turns them into a storyboard: the frames and arrows that also show the
+ * counterexample of a model.
+ *
+ * The events that the finding names are the anchors. For the client of each anchor, the storyboard begins where
+ * that client last joined. For example: c1 creates n-1 and leads, c2 creates n-2, c3 creates n-3, c2 leaves,
+ * c3 receives NodeDeleted and leads, too. The omitted events still update the znodes in each frame.
+ */
+
+/** The kinds of findings whose `path` is the znode of the election. */
+const kindsWithPath: readonly FindingKind[] = ["two-holders", "unaware-holder", "unguarded-write"];
+const otherKinds: readonly FindingKind[] = [
   "no-progress",
   "herd",
   "repeated-token",
@@ -29,14 +39,14 @@ const others: readonly FindingKind[] = [
   "overlapping-writers",
 ];
 
-/** With more clients than this, those that the finding does not name appear only where they matter to it. */
+/** With more clients than this, a client outside the finding appears only where it removes a relevant znode. */
 const lanesMax = 3;
-/** A longer story keeps this many events of its beginning, where it goes wrong, and of its end, where that shows. */
+/** A long storyboard keeps this many events at its start (the cause) and at its end (the symptom). */
 const keptAtEachEnd = 24;
 
 /** True if `electionStoryboard` can explain such a finding, in the history of an election or a lock. */
 export function isAboutElection({ kind, severity, events }: Finding): boolean {
-  return severity === "violation" && events.length > 0 && [...withPath, ...others].includes(kind);
+  return severity === "violation" && events.length > 0 && [...kindsWithPath, ...otherKinds].includes(kind);
 }
 
 /**
@@ -49,14 +59,15 @@ export function electionStoryboard(given: readonly Event[], finding: Finding): S
   const role = events.some(({ f }) => f.startsWith("acquire")) ? "holding" : "leading";
   const scene = new ElectionScene(history);
   for (const event of events) scene.take(event);
+
   const named = events.filter(({ index }) => finding.events.includes(index));
   const anchors = finding.kind === "no-progress" ? [...named, ...blockingCreation(scene)] : named;
-  const told = events.filter(
+  const narrated = events.filter(
     (event) => scene.clientOf(event) !== undefined && narrationOf(event, role) !== undefined,
   );
-  const shown = withoutRepeats(eventsThatMatter(told, anchors, scene), scene);
+  const shown = withoutRepeats(selectRelevantEvents(narrated, anchors, scene), scene);
   const marked = named.flatMap((event) => scene.clientOf(event) ?? []);
-  return { ...draw(events, shown, new ElectionScene(history), role), marked };
+  return { ...buildFrames(events, shown, new ElectionScene(history), role), marked };
 }
 
 /** In a capture, a session that is no candidate may be the culprit. It becomes a client, too. */
@@ -78,7 +89,7 @@ function withoutTakeovers(events: readonly Event[]): readonly Event[] {
   });
 }
 
-/** The events up to the finding, without requests about other znodes, and without those that only make sure of parents. */
+/** The events up to the finding, without requests about other znodes, and without requests that only ensure that a parent exists. */
 function withinElection(
   history: readonly Event[],
   { kind, path: root, events: named }: Finding,
@@ -97,7 +108,7 @@ function withinElection(
     if (path === undefined) return event.f !== "ping";
     if (parents.has(path) && (event.f === "create" || event.f === "exists") && event.type !== "info")
       return false;
-    return root === undefined || !withPath.includes(kind) || path === root || parentPath(path) === root;
+    return root === undefined || !kindsWithPath.includes(kind) || path === root || parentPath(path) === root;
   });
 }
 
@@ -107,17 +118,18 @@ const pauseNs = 5e8;
 /** Others may hear of a deletion before its reply arrives. So that reply moves up to its request, unless it was delayed. */
 function inCausalOrder(events: readonly Event[]): readonly Event[] {
   const invocations = invocationsOf(events);
-  const placeOf = (event: Event): number => {
+  const sortKey = (event: Event): number => {
     const { index, time } = invocations.get(event) ?? event;
     const removes = event.f === "delete" || event.f === "closeSession";
     return removes && event.time - time < pauseNs ? index : event.index;
   };
-  return events.toSorted((a, b) => placeOf(a) - placeOf(b));
+  return events.toSorted((a, b) => sortKey(a) - sortKey(b));
 }
 
 /** The request of each reply. */
 function invocationsOf(events: readonly Event[]): ReadonlyMap<Event, Event | undefined> {
-  const [open, invocations] = [new Map<Event["process"], Event>(), new Map<Event, Event | undefined>()];
+  const open = new Map<Event["process"], Event>();
+  const invocations = new Map<Event, Event | undefined>();
   for (const event of events.filter(({ process }) => typeof process === "number")) {
     if (event.type === "invoke") open.set(event.process, event);
     else invocations.set(event, open.get(event.process));
@@ -136,31 +148,33 @@ function blockingCreation({ znodes }: ElectionScene): readonly Event[] {
   return head?.[1].creation === undefined ? [] : [head[1].creation];
 }
 
-function eventsThatMatter(
-  told: readonly Event[],
+function selectRelevantEvents(
+  narrated: readonly Event[],
   anchors: readonly Event[],
   scene: ElectionScene,
 ): readonly Event[] {
   const begins = new Map<string | undefined, number>();
   for (const anchor of anchors.toSorted((a, b) => b.index - a.index)) {
     const client = scene.clientOf(anchor);
-    const own = told.filter((event) => event.index <= anchor.index && scene.clientOf(event) === client);
+    const own = narrated.filter((event) => event.index <= anchor.index && scene.clientOf(event) === client);
     const created = own.findLast(({ f }) => f === "create") ?? anchor;
     const asked = own.findLast(
       ({ f, type, index }) => type === "invoke" && isWaiting(f) && index <= created.index,
     );
     begins.set(client, (asked ?? created).index);
   }
+
   const begin = Math.min(...begins.values());
-  const recent = told.filter(({ index }) => index >= begin);
+  const recent = narrated.filter(({ index }) => index >= begin);
   if (new Set(recent.map((event) => scene.clientOf(event))).size <= lanesMax) return recent;
+
   const isOwn = (event: Event): boolean => event.index >= (begins.get(scene.clientOf(event)) ?? Infinity);
   const touched = new Set(recent.filter(isOwn).flatMap((event) => pathOf(event) ?? []));
   const changes = (event: Event): boolean =>
     event.type !== "fail" &&
     (event.f === "create" || event.f === "delete") &&
     touched.has(pathOf(event) ?? "");
-  const owners = new Set(told.filter(changes).map(({ session }) => session));
+  const owners = new Set(narrated.filter(changes).map(({ session }) => session));
   const endsOwner = ({ f, session, value }: Event): boolean =>
     ["closeSession", "session-expired", "session-ended"].includes(f) && owners.has(session ?? String(value));
   return recent.filter(
@@ -170,16 +184,17 @@ function eventsThatMatter(
 
 /** A client that polls is shown with its first two equal responses. */
 function withoutRepeats(events: readonly Event[], scene: ElectionScene): readonly Event[] {
-  const said = new Map<string | undefined, readonly string[]>();
+  const lastTwoTexts = new Map<string | undefined, readonly string[]>();
   return events.filter((event, at) => {
-    const [client, { text }] = [scene.clientOf(event), narrationOf(event, "")!];
-    const [last = "", before = ""] = said.get(client) ?? [];
-    said.set(client, [text, last]);
+    const client = scene.clientOf(event);
+    const { text } = narrationOf(event, "")!;
+    const [last = "", before = ""] = lastTwoTexts.get(client) ?? [];
+    lastTwoTexts.set(client, [text, last]);
     return text !== last || text !== before || at === events.length - 1;
   });
 }
 
-function draw(
+function buildFrames(
   events: readonly Event[],
   chosen: readonly Event[],
   scene: ElectionScene,
@@ -188,13 +203,14 @@ function draw(
   const leftOut = Math.max(0, chosen.length - 2 * keptAtEachEnd);
   const shown = chosen.toSpliced(keptAtEachEnd, leftOut);
   const clients = [...new Set(shown.map((event) => scene.clientOf(event)!))].sort();
-  const still = (text: string): StoryboardFrame => ({
+  const captionFrame = (text: string): StoryboardFrame => ({
     text,
     title: text,
     lane: service,
     isFault: false,
     picture: scene.picture(clients, role),
   });
+
   const frames: StoryboardFrame[] = [];
   const arrows: MessageArrow[] = [];
   const invocations = invocationsOf(events);
@@ -203,17 +219,18 @@ function draw(
   let next = 0;
   for (const event of events) {
     const isShown = event === shown[next];
-    if (isShown && next === 0) frames.push(still(`The state at ${secondsOf(event)}`));
+    if (isShown && next === 0) frames.push(captionFrame(`The state at ${secondsOf(event)}`));
     if (isShown && next === keptAtEachEnd && leftOut > 0)
-      frames.push(still(`${leftOut} events are left out.`));
+      frames.push(captionFrame(`${leftOut} events are left out.`));
     const remark = isShown ? remarkOn(event, scene) : "";
     scene.take(event);
     if (event.type === "invoke" && next > 0) sent.set(event, frames.length - 1);
     if (!isShown) continue;
+
     const lane = scene.clientOf(event)!;
     const { text, isFault = false } = narrationOf(event, role)!;
     const frame = {
-      ...still(`${lane} ${text}.${remark}`),
+      ...captionFrame(`${lane} ${text}.${remark}`),
       title: `event ${event.index} at ${secondsOf(event)}`,
       lane,
       isFault,
@@ -225,11 +242,11 @@ function draw(
   return {
     lanes: [...clients, service],
     arrows,
-    frames: frames.length === 0 ? [still("No client took part.")] : frames,
+    frames: frames.length === 0 ? [captionFrame("No client took part.")] : frames,
   };
 }
 
-/** What the client cannot see in a reply. */
+/** Remarks on an outdated list, or on the deletion of another client's znode. */
 function remarkOn(event: Event, before: ElectionScene): string {
   if (event.type !== "ok") return "";
   if (event.f.endsWith("getChildren") && before.isOutdated(event))
@@ -238,7 +255,7 @@ function remarkOn(event: Event, before: ElectionScene): string {
   return owner === undefined || owner === before.clientOf(event) ? "" : ` That znode belongs to ${owner}.`;
 }
 
-/** What follows at once from a client's last step belongs to that step. */
+/** Appends a frame, or merges it into the same client's previous frame if it is an immediate consequence. */
 function addFrame(frames: StoryboardFrame[], frame: StoryboardFrame, { f }: Event, afterNs: number): void {
   const last = frames.at(-1)!;
   if (afterNs >= pauseNs)

@@ -27,14 +27,14 @@ interface Znode {
 interface Client {
   claims: boolean;
   waits: boolean;
-  trouble: string | undefined;
+  condition: string | undefined;
   session?: string;
   readonly watches: Set<string>;
 }
 
-const troubles: ReadonlyMap<string, string | undefined> = new Map([
+const conditionAfter: ReadonlyMap<string, string | undefined> = new Map([
   ["session-ended", "its session has ended, and it does not know"],
-  ["session-expired", "it was told that its session has expired"],
+  ["session-expired", "it knows that its session has expired"],
   ["disconnect", "disconnected"],
   ["frozen", "frozen"],
   ["awake", undefined],
@@ -82,8 +82,8 @@ export class ElectionScene {
     if (name === undefined) return;
     this.#changeClient(this.#client(name), event);
     const { type, f, session, value, zxid = 0 } = event;
-    if (f === "session-ended") this.#end(String(value));
-    else if (f === "session-expired" || (f === "closeSession" && type === "ok")) this.#end(session);
+    if (f === "session-ended") this.#endSession(String(value));
+    else if (f === "session-expired" || (f === "closeSession" && type === "ok")) this.#endSession(session);
     else if (f === "create" && type === "info") this.#unanswered.push(event);
     else if (type !== "invoke") this.#changeZnodes(event);
     this.#zxid = Math.max(this.#zxid, zxid);
@@ -101,7 +101,7 @@ export class ElectionScene {
 
   #client(name: string): Client {
     if (!this.#clients.has(name))
-      this.#clients.set(name, { claims: false, waits: false, trouble: undefined, watches: new Set() });
+      this.#clients.set(name, { claims: false, waits: false, condition: undefined, watches: new Set() });
     return this.#clients.get(name)!;
   }
 
@@ -110,7 +110,7 @@ export class ElectionScene {
     if (f === "believes" || f === "believes-no-more" || f === "killed") client.claims = f === "believes";
     if (f === "session") client.session = String(value);
     if (isWaiting(f)) client.waits = type === "invoke";
-    if (troubles.has(f)) client.trouble = troubles.get(f);
+    if (conditionAfter.has(f)) client.condition = conditionAfter.get(f);
     if (watch === true && (type === "ok" || (f.endsWith("exists") && error === "NoNode")))
       client.watches.add(String(path));
     if (process === watchesProcess) client.watches.delete(String(path));
@@ -128,13 +128,13 @@ export class ElectionScene {
     if (isGone && (!isLate || sequenceNumber(path) !== undefined)) this.znodes.delete(path);
     if (isLate) return;
     if (Array.isArray(children))
-      this.#list(path, new Set(children.map((name) => childPath(path, String(name)))));
+      this.#setChildren(path, new Set(children.map((name) => childPath(path, String(name)))));
     const { ephemeralOwner = noOwner } = fieldsOf(stat);
     if (error === "NodeExists" || ephemeralOwner !== noOwner) this.#discover(path);
     if (ephemeralOwner !== noOwner) this.znodes.get(path)!.session = String(ephemeralOwner);
   }
 
-  #list(parent: string, paths: ReadonlySet<string>): void {
+  #setChildren(parent: string, paths: ReadonlySet<string>): void {
     for (const path of this.znodes.keys())
       if (parentPath(path) === parent && !paths.has(path)) this.znodes.delete(path);
     for (const path of paths) this.#discover(path);
@@ -154,7 +154,7 @@ export class ElectionScene {
     this.znodes.set(path, { creation, session: isEphemeral ? creation?.session : undefined });
   }
 
-  #end(session: string | undefined): void {
+  #endSession(session: string | undefined): void {
     this.#ended.add(session);
     for (const [path, znode] of this.znodes) if (znode.session === session) this.znodes.delete(path);
   }
@@ -171,14 +171,14 @@ export class ElectionScene {
   }
 
   #part(name: string, role: string): PicturePart {
-    const { claims, waits, trouble, watches, session } = this.#client(name);
+    const { claims, waits, condition, watches, session } = this.#client(name);
     const paths = [...this.znodes.keys()];
     const exists = (path: string): boolean =>
       paths.some((each) => each === path || parentPath(each) === path);
     const facts = [...watches]
       .slice(-2)
       .map((path) => `watches ${shortName(path)}${exists(path) ? "" : ", which is gone"}`);
-    if (trouble !== undefined) facts.unshift(trouble);
+    if (condition !== undefined) facts.unshift(condition);
     if (session !== undefined) facts.push(`session ${session}`);
     if (claims) return { name, role, tone: "leads", facts };
     if (!waits) return { name, role: "out", facts };

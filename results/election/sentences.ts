@@ -1,7 +1,7 @@
 import { type Event, fieldsOf, formatZxid, nodeName, watchesProcess } from "../../model/index.ts";
 import { isWaiting } from "../../model/recipes/index.ts";
 
-/** What one event means for the reader, without its subject: "creates n-1". */
+/** What one event means for the reader, without the name of the client: "creates n-1". */
 export interface Narration {
   readonly text: string;
   readonly isFault?: boolean;
@@ -20,12 +20,12 @@ export function shortName(path: string): string {
 
 const eventsOfClients: { readonly [f: string]: Narration } = {
   "believes-no-more": { text: "steps down" },
-  "session-ended": { text: "loses its session, and is not told yet", isFault: true },
-  "session-expired": { text: "is told that its session has expired", isFault: true },
+  "session-ended": { text: "loses its session, and does not know it yet", isFault: true },
+  "session-expired": { text: "learns that its session has expired", isFault: true },
   disconnect: { text: "is disconnected" },
   frozen: { text: "is frozen", isFault: true },
   awake: { text: "runs again" },
-  cut: { text: "is cut off from the servers", isFault: true },
+  cut: { text: "is partitioned from the servers", isFault: true },
   mended: { text: "can reach the servers again" },
   killed: { text: "dies", isFault: true },
 };
@@ -34,7 +34,7 @@ const eventsOfClients: { readonly [f: string]: Narration } = {
 export function narrationOf(event: Event, role: string): Narration | undefined {
   const { process, type, f, value } = event;
   const { path, resumed, token } = fieldsOf(value);
-  if (typeof process === "number") return type === "invoke" ? undefined : outcomeOf(event);
+  if (typeof process === "number") return type === "invoke" ? undefined : describeCompletion(event);
   if (process === watchesProcess) return { text: `receives ${f} for ${shortName(String(path))}` };
   if (type === "invoke")
     return f === "start" ? undefined : { text: `is asked to ${f === "lead" ? "join" : f}` };
@@ -46,7 +46,7 @@ export function narrationOf(event: Event, role: string): Narration | undefined {
   return Object.hasOwn(eventsOfClients, f) ? eventsOfClients[f] : undefined;
 }
 
-function outcomeOf(event: Event): Narration {
+function describeCompletion(event: Event): Narration {
   const { type, f, value, error } = event;
   const { path, watch } = fieldsOf(value);
   const request = [f, typeof path === "string" && shortName(path), watch === true && "with a watch"]
@@ -54,10 +54,10 @@ function outcomeOf(event: Event): Narration {
     .join(" ");
   if (type === "info") return { text: `sends ${request}, and gets no reply`, isFault: true };
   if (type === "fail") return { text: `sends ${request}, and gets ${error}` };
-  return { text: successOf(event) ?? `sends ${request}` };
+  return { text: describeSuccess(event) ?? `sends ${request}` };
 }
 
-function successOf({ f, value, server, zxid = 0 }: Event): string | undefined {
+function describeSuccess({ f, value, server, zxid = 0 }: Event): string | undefined {
   const { path, watch, children, mode, data } = fieldsOf(value);
   const name = shortName(String(path));
   const watches = watch === true ? ", and watches it" : "";
@@ -74,7 +74,7 @@ function successOf({ f, value, server, zxid = 0 }: Event): string | undefined {
     case "setData":
       return `writes ${contents} to ${name}`;
     case "getChildren":
-      return `reads the list${watches}: ${listed(Array.isArray(children) ? children.map(String) : [])}`;
+      return `reads the list${watches}: ${formatChildren(Array.isArray(children) ? children.map(String) : [])}`;
     case "ping":
       return `is still served by ${server}, at zxid ${formatZxid(zxid)}`;
     case "setWatches":
@@ -87,7 +87,7 @@ function successOf({ f, value, server, zxid = 0 }: Event): string | undefined {
 }
 
 /** In the server's order, because a program may forget to sort. */
-function listed(names: readonly string[]): string {
+function formatChildren(names: readonly string[]): string {
   const more = names.length > namesMax ? ` and ${names.length - namesMax} more` : "";
   return names.length === 0 ? "it is empty" : names.slice(0, namesMax).map(shortName).join(", ") + more;
 }

@@ -24,7 +24,8 @@ export interface BegunExploration {
 }
 
 /** Lines become less frequent over time, but one is written at least every 30 s as a heartbeat. */
-const [intervalMsMin, intervalMsMax] = [1000, 30_000];
+const intervalMsMin = 1000;
+const intervalMsMax = 30_000;
 const intervalShare = 1 / 200;
 
 /**

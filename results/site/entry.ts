@@ -43,19 +43,24 @@ export function describeEntry(directory: string, id: string, isAlive: IsAlive): 
 function describeRun(directory: string, id: string, isAlive: IsAlive): Entry {
   const manifest = readManifest(directory);
   const state = stateOf(manifest, directory, isAlive);
-  const { kind, outcome, startedAt, endedAt } = manifest;
+  const { kind, startedAt, endedAt } = manifest;
   return {
     id,
     kind: kind === "exploration" ? "exploration" : "run",
     state,
     title: titleOf(manifest),
     setup: setupOf(manifest),
-    headline: sentence(manifest, state),
-    // The search for a witness checks no property.
-    outcome: showsWitness(manifest) ? null : showsDefect(manifest) ? "known-defect" : outcome,
+    headline: describeState(manifest, state),
+    outcome: displayedOutcome(manifest),
     startedAt,
     endedAt,
   };
+}
+
+function displayedOutcome(manifest: Manifest): Entry["outcome"] {
+  // The search for a witness checks no property.
+  if (showsWitness(manifest)) return null;
+  return showsDefect(manifest) ? "known-defect" : manifest.outcome;
 }
 
 function setupOf(manifest: Manifest): string {
@@ -68,7 +73,7 @@ function setupOf(manifest: Manifest): string {
     );
   }
   const { spec, origin, seed } = manifest;
-  const told = (name: string, word = name): readonly string[] => {
+  const describeOption = (name: string, word = name): readonly string[] => {
     const value = spec[name];
     const text = Array.isArray(value) ? value.map(String).join(",") : value;
     return typeof text === "string" ? [`${word} ${text}`] : [];
@@ -78,8 +83,9 @@ function setupOf(manifest: Manifest): string {
   );
   return [
     ...(origin === undefined ? [] : [`${origin.kind} of ${basename(origin.of)}`]),
-    ...[told("program", "program"), told("app", "application")].flat(),
-    ...(spec["schedule"] === undefined ? told("faults", "faults:") : ["a fixed schedule"]),
+    ...describeOption("program"),
+    ...describeOption("app", "application"),
+    ...(spec["schedule"] === undefined ? describeOption("faults", "faults:") : ["a fixed schedule"]),
     ...options,
     `seed ${seed}`,
   ].join(", ");
@@ -101,11 +107,11 @@ function showsWitness(manifest: Manifest): boolean {
 function stateOf({ status, writer }: Manifest, directory: string, isAlive: IsAlive): EntryState {
   if (status === "complete") return "ended";
   if (status === "interrupted" || status === "failed") return status;
-  const isGoingOn = (writer === undefined ? undefined : isAlive(writer)) ?? wroteLately(directory);
-  return isGoingOn ? "going on" : "killed";
+  const isRunning = (writer === undefined ? undefined : isAlive(writer)) ?? wasWrittenRecently(directory);
+  return isRunning ? "going on" : "killed";
 }
 
-function sentence(manifest: Manifest, state: EntryState): string {
+function describeState(manifest: Manifest, state: EntryState): string {
   const { status, verdicts, kind: what, error } = manifest;
   switch (state) {
     case "going on":
@@ -125,7 +131,7 @@ function sentence(manifest: Manifest, state: EntryState): string {
 }
 
 /** True for a minute after the last change of a file that grows. */
-function wroteLately(directory: string): boolean {
+function wasWrittenRecently(directory: string): boolean {
   const changed = [runFiles.history, progressFile, runFiles.manifest].map(
     (name) => statSync(join(directory, name), { throwIfNoEntry: false })?.mtimeMs ?? 0,
   );

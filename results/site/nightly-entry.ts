@@ -30,11 +30,11 @@ export function describeNightlyRun(directory: string, id: string, isAlive: IsAli
     title: `nightly run of the plan "${nightlyRun.name}"`,
     startedAt: nightlyRun.startedAt,
   } as const;
-  const isGoingOn =
+  const isRunning =
     !state.finished &&
     state.owner !== undefined &&
-    (isAlive(state.owner) ?? wroteLately(join(directory, nightlyFiles.journal)));
-  const summary = isGoingOn ? undefined : readSummary(directory);
+    (isAlive(state.owner) ?? wasWrittenRecently(join(directory, nightlyFiles.journal)));
+  const summary = isRunning ? undefined : readSummary(directory);
   // A nightly run that was resumed and then killed has an old summary.
   if (summary !== undefined && summary.endedAt >= state.lastAt) {
     const { verdict, ending, endedAt } = summary;
@@ -48,8 +48,8 @@ export function describeNightlyRun(directory: string, id: string, isAlive: IsAli
   }
   return {
     ...common,
-    state: isGoingOn ? "going on" : "killed",
-    headline: headlineSoFar(nightlyRun.jobs.length, state, isGoingOn),
+    state: isRunning ? "going on" : "killed",
+    headline: headlineSoFar(nightlyRun.jobs.length, state, isRunning),
     outcome: outcomeSoFar(nightlyRun, state),
     endedAt: null,
   };
@@ -72,6 +72,6 @@ function journalOf(directory: string): readonly JournalLine[] {
 /** A journal gets a line at least when a job ends. */
 const quietMsMax = 15 * 60_000;
 
-function wroteLately(journal: string): boolean {
+function wasWrittenRecently(journal: string): boolean {
   return Date.now() - (statSync(journal, { throwIfNoEntry: false })?.mtimeMs ?? 0) < quietMsMax;
 }

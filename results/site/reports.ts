@@ -79,15 +79,22 @@ export interface CheckedHistory {
   readonly observations?: readonly Observation[] | undefined;
   /** By default, the worst verdict gives it. */
   readonly headline?: string;
-  readonly tables?: CheckedFile["tables"];
+  readonly diagnosis?: CheckedFile["diagnosis"];
   /** More files of the entry, by their paths. */
   readonly files?: { readonly [path: string]: string };
 }
 
 /** The page about a history that was checked without a run, as one self-contained file. */
 export function renderHistory(checked: CheckedHistory): string {
-  const { events, files = {}, ...told } = checked;
-  const { title, notes, verdicts, observations, tables, headline = headlineOf(verdicts) } = redactData(told);
+  const { events, files = {}, ...description } = checked;
+  const {
+    title,
+    notes,
+    verdicts,
+    observations,
+    diagnosis,
+    headline = headlineOf(verdicts),
+  } = redactData(description);
   const id = "history";
   const entry: Entry = {
     id,
@@ -99,7 +106,7 @@ export function renderHistory(checked: CheckedHistory): string {
     startedAt: "",
     endedAt: null,
   };
-  const facts: CheckedFile = { verdicts, notes, observations, tables };
+  const facts: CheckedFile = { verdicts, notes, observations, diagnosis };
   const history = Buffer.concat(
     [encodeHeader(), ...events.map(encodeEvent)].map((line) => Buffer.from(redact(line))),
   );

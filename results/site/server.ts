@@ -17,7 +17,7 @@ export interface PageServer {
 const comparisonMs = 700;
 
 /**
- * Serves the page and the store on the loopback interface. It answers only requests that name it as their host, so
+ * Serves the page and the store on the loopback interface. It serves only requests that name it as their host, so
  * another site cannot read results through a name that resolves here. Port 0 picks a free port. Throws the error from
  * `listen` if the port is taken.
  */
@@ -27,9 +27,9 @@ export async function servePage(
 ): Promise<PageServer> {
   const server = createServer((request, response) => {
     try {
-      respond({ reader, page, server }, request, response);
+      handleRequest({ reader, page, server }, request, response);
     } catch (error) {
-      if (!response.headersSent) say(response, 500, messageOf(error));
+      if (!response.headersSent) sendText(response, 500, messageOf(error));
       else response.destroy();
     }
   });
@@ -58,21 +58,27 @@ function portOf(server: Server): number {
   return (server.address() as AddressInfo).port;
 }
 
-function respond({ reader, page, server }: Served, request: IncomingMessage, response: ServerResponse): void {
+function handleRequest(
+  { reader, page, server }: Served,
+  request: IncomingMessage,
+  response: ServerResponse,
+): void {
   response.setHeader("x-content-type-options", "nosniff");
   response.setHeader("cross-origin-resource-policy", "same-origin");
   response.setHeader("referrer-policy", "no-referrer");
   response.setHeader("cache-control", "no-cache");
+
   const hosts = ["127.0.0.1", "localhost"].map((name) => `${name}:${portOf(server)}`);
   if (!hosts.includes(request.headers.host ?? "")) {
-    return say(response, 421, `This server answers only to http://${hosts[0]}/.`);
+    return sendText(response, 421, `This server responds only to http://${hosts[0]}/.`);
   }
   if (request.method !== "GET" && request.method !== "HEAD")
-    return say(response, 405, "Only GET is allowed.");
+    return sendText(response, 405, "Only GET is allowed.");
+
   const [path = "", query = ""] = (request.url ?? "").split("?", 2);
   const parts = path.slice(1).split("/").map(decode);
   if (parts.some((part) => part === undefined || part.includes("/")))
-    return say(response, 400, "Not a valid address.");
+    return sendText(response, 400, "Not a valid address.");
   const [first = "", ...rest] = parts as string[];
   const name = rest.join("/");
   if (rest.length === 0) {
@@ -95,7 +101,7 @@ function respond({ reader, page, server }: Served, request: IncomingMessage, res
     if (listing !== undefined) return send(response, "application/json", JSON.stringify(listing));
   }
   const file = first === "store" ? reader.file(name) : undefined;
-  if (file === undefined) return say(response, 404, "There is nothing here.");
+  if (file === undefined) return sendText(response, 404, "There is nothing here.");
   sendFile(file, request, response);
 }
 
@@ -107,7 +113,7 @@ function decode(part: string): string | undefined {
   }
 }
 
-function say(response: ServerResponse, status: number, text: string): void {
+function sendText(response: ServerResponse, status: number, text: string): void {
   response.writeHead(status, { "content-type": "text/plain; charset=utf-8" }).end(`${text}\n`);
 }
 
@@ -129,6 +135,7 @@ function sendFile(path: string, request: IncomingMessage, response: ServerRespon
   );
   response.setHeader("content-type", `${isPage ? "text/html" : "text/plain"}; charset=utf-8`);
   response.setHeader("accept-ranges", "bytes");
+
   const from = Number(/^bytes=(\d{1,15})-$/.exec(request.headers.range ?? "")?.[1] ?? Number.NaN);
   const isPart = !Number.isNaN(from);
   if (isPart && from >= size) {
@@ -144,7 +151,7 @@ function sendFile(path: string, request: IncomingMessage, response: ServerRespon
     response.end();
     return;
   }
-  // The file may grow meanwhile. Send only the guaranteed length.
+  // The file may grow meanwhile. Send only the announced length.
   const stream = createReadStream("", { fd: descriptor, start, end: size - 1, highWaterMark: 1 << 20 });
   stream.on("error", () => response.destroy());
   response.on("close", () => stream.destroy());

@@ -81,8 +81,8 @@ test("a process that is killed at any moment leaves every appended event", { tim
     child.process.kill("SIGKILL");
     const { stdout, signal } = await child.ended;
     expect(signal).toBe("SIGKILL");
-    const told = Number(stdout.trimEnd().split("\n").at(-1));
-    expect(told).toBeGreaterThan(0);
-    expect(read(path).events).toBeGreaterThanOrEqual(told);
+    const reported = Number(stdout.trimEnd().split("\n").at(-1));
+    expect(reported).toBeGreaterThan(0);
+    expect(read(path).events).toBeGreaterThanOrEqual(reported);
   }
 });

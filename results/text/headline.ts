@@ -3,9 +3,12 @@ import { byWeight, type Verdict } from "../../checkers/verdict.ts";
 /** The worst first, new findings before known defects, and causes before their consequences. */
 export function fromTheWorst(verdicts: readonly Verdict[]): readonly Verdict[] {
   const causes = new Set(verdicts.map(({ sameCauseAs }) => sameCauseAs));
-  const rank = ({ verdict, name, causedBy }: Verdict): number =>
-    4 * byWeight.indexOf(verdict) + (causedBy === undefined ? 0 : 2) + (causes.has(name) ? 0 : 1);
-  return verdicts.toSorted((one, other) => rank(one) - rank(other));
+  const weight = ({ verdict }: Verdict): number => byWeight.indexOf(verdict);
+  const isKnown = ({ causedBy }: Verdict): number => Number(causedBy !== undefined);
+  const isCause = ({ name }: Verdict): number => Number(causes.has(name));
+  return verdicts.toSorted(
+    (a, b) => weight(a) - weight(b) || isKnown(a) - isKnown(b) || isCause(b) - isCause(a),
+  );
 }
 
 /** The verdict that a reader should see first; undefined if there are none. */
@@ -21,12 +24,14 @@ export function headlineOf(verdicts: readonly Verdict[]): string {
     case "violated":
       return worst.violation?.summary ?? worst.detail;
     case "known-defect":
-      return `No guarantee was broken, but the servers showed a known defect: ${worst.detail}`;
+      return `No guarantee was violated, but the servers showed a known defect: ${worst.detail}`;
     case "unknown":
-      return `Inconclusive (${worst.name}): ${worst.detail}`;
+      return `Inconclusive${worst.name === "run-coverage" ? "" : ` (${worst.name})`}: ${worst.detail}`;
     case "holds": {
       const tested = verdicts.filter(({ vacuous }) => vacuous !== true).length;
-      return tested === 0 ? "Nothing was tested." : `All ${tested} properties that this run tested hold.`;
+      return tested === 0
+        ? "No property was exercised."
+        : `All ${tested} properties that this run exercised hold.`;
     }
   }
 }

@@ -18,24 +18,22 @@ export function ticketOf(title: string, manifest: Manifest): string {
   const caused = verdicts.filter(
     ({ sameCauseAs }) => sameCauseAs !== undefined && sameCauseAs === worst?.name,
   );
-  return [
+
+  const lines = [
     manifest.kind === "run" ? `${title}, seed ${manifest.seed}` : title,
     "",
     headlineOf(verdicts),
-    ...(worst?.meaning === undefined || worst.verdict === "holds" ? [] : [`Expected: ${worst.meaning}`]),
-    ...(worst?.issues ?? []).map((issue) => `Known as ${describeIssue(issue)}`),
-    ...(worst?.resembles ?? []).map((issue) => `Resembles ${describeIssue(issue)}`),
-    ...(caused.length === 0 ? [] : [`The same cause violates ${caused.map(({ name }) => name).join(", ")}.`]),
-    ...evidenceOf(worst),
-    ...(others.length === 0
-      ? []
-      : [
-          "",
-          "Also:",
-          ...others.map(({ root: { name, verdict, detail } }) => `- ${name} (${verdict}): ${detail}`),
-        ]),
-    ...(command === null ? [] : ["", `Reproduce: ${command}`]),
-  ].join("\n");
+  ];
+  if (worst?.meaning !== undefined && worst.verdict !== "holds") lines.push(`Expected: ${worst.meaning}`);
+  for (const issue of worst?.issues ?? []) lines.push(`Known as ${describeIssue(issue)}`);
+  for (const issue of worst?.resembles ?? []) lines.push(`Resembles ${describeIssue(issue)}`);
+  if (caused.length > 0) lines.push(`The same cause violates ${caused.map(({ name }) => name).join(", ")}.`);
+  lines.push(...evidenceOf(worst));
+
+  if (others.length > 0) lines.push("", "Also:");
+  for (const { root } of others) lines.push(`- ${root.name} (${root.verdict}): ${root.detail}`);
+  if (command !== null) lines.push("", `Reproduce: ${command}`);
+  return lines.join("\n");
 }
 
 /** The events of a violation as lines of text. */

@@ -1,4 +1,5 @@
 import type { Diagnosis, GivenServer } from "../../../checkers/index.ts";
+import { describeFinding } from "../../../checkers/sentences/index.ts";
 import { renderHistory } from "../../../results/index.ts";
 import { readableLogs } from "../../analysis/readable-log.ts";
 import { cautions, serverTable, timelineRows, warningColumns, warningRows } from "./text.ts";
@@ -10,19 +11,8 @@ const eventsMax = 5000;
 export function diagnosisPage(diagnosis: Diagnosis, servers: readonly GivenServer[], title: string): string {
   const { summary, checks, remedies, differences, timeline } = diagnosis;
   const [columns = [], ...rows] = serverTable(diagnosis);
-  const list = (name: string, column: string, lines: readonly string[]) => ({
-    ...{ name, summary: "", columns: [column] },
-    rows: lines.map((line) => [line]),
-  });
   const tables = [
-    { name: "Servers", summary: "", columns, rows },
-    list(
-      "What to do",
-      "in this order",
-      diagnosis.steps.map(({ text }, at) => `${at + 1}. ${text}`),
-    ),
-    list("Remedies", "for each server", remedies),
-    list("Znodes that differ", "znode", differences),
+    { name: "Znodes that differ", summary: "", columns: ["znode"], rows: differences.map((line) => [line]) },
     { name: "Warnings", summary: "", columns: warningColumns, rows: warningRows(diagnosis.warnings) },
     {
       name: "Timeline",
@@ -37,12 +27,35 @@ export function diagnosisPage(diagnosis: Diagnosis, servers: readonly GivenServe
     notes: cautions(diagnosis),
     verdicts: checks,
     events: [],
-    tables: tables.filter((table) => table.rows.length > 0),
+    diagnosis: {
+      servers: { name: "Servers", summary: "", columns, rows },
+      broken: findBrokenServers(diagnosis),
+      steps: diagnosis.steps.map(({ text }) => text),
+      remedies,
+      tables,
+    },
     files: Object.fromEntries(
       readableLogs(servers.flatMap(({ disk }) => disk ?? [])).map(([path, text]) => [
         `servers/${path}`,
         text,
       ]),
     ),
+  });
+}
+
+/** The servers that a violation blames for certain, and those whose data the repair replaces. */
+function findBrokenServers({
+  overview,
+  checks,
+  steps,
+}: Diagnosis): readonly { readonly server: string; readonly reason: string }[] {
+  const violations = checks
+    .flatMap(({ findings = [] }) => findings)
+    .filter(({ severity }) => severity === "violation");
+  const replaced = steps.flatMap((step) => (step.kind === "move-aside" ? step.servers : []));
+  return overview.flatMap(({ name: server }) => {
+    const violation = violations.find(({ blame }) => "all" in blame && blame.all.includes(server));
+    if (violation !== undefined) return { server, reason: describeFinding(violation) };
+    return replaced.includes(server) ? { server, reason: "The repair replaces its data." } : [];
   });
 }

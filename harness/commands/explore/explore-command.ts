@@ -24,7 +24,7 @@ import { parametersFrom } from "./parameter-options.ts";
 import { progressOf } from "./progress-text.ts";
 import { exploreSelected } from "./selection.ts";
 import { explorationTerminalSummary } from "./summary.ts";
-import { tellingOf } from "./telling.ts";
+import { labelSteps } from "./step-labels.ts";
 import { watchOf } from "./watched.ts";
 import { type Why, whyBroken } from "./why-broken.ts";
 import { writeFiles, writeTests } from "./written-files.ts";
@@ -72,16 +72,16 @@ async function exploreNamed(name: string, rest: readonly string[]): Promise<void
     await exploreWithProgress(found, model, parameters, flags, keeping?.log),
   );
   const { result } = explored;
-  const telling = tellingOf(model, result);
+  const labels = labelSteps(model, result);
   const whyOf = (counterexample: Counterexample): Why | undefined => explain(model, counterexample);
   const written = await writeFiles(found, model, explored, flags);
   const directory = (await keeping?.finish(explored)) ?? null;
-  if (flags.json === true) printJson(outputOf(explored, telling, whyOf, directory));
+  if (flags.json === true) printJson(outputOf(explored, labels, whyOf, directory));
   else {
     const variant = found.definition.variants?.[flags.variant ?? ""]?.summary;
     const hidden = hiddenVariables(model, flags.hide ?? []);
     const shown = {
-      ...telling,
+      ...labels,
       changes: flags.changes === true,
       hidden,
       watch,

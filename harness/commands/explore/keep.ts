@@ -13,7 +13,7 @@ import {
   type ShownExploration,
 } from "./histories.ts";
 import type { FoundModel } from "./load-model.ts";
-import { tellingOf } from "./telling.ts";
+import { labelSteps } from "./step-labels.ts";
 import { sampleWalk } from "./written-files.ts";
 
 /** Stores an exploration: its progress while it runs, and its result at the end. */
@@ -70,7 +70,7 @@ async function keep(
       ...(variant === undefined ? {} : { variant }),
       isBuiltIn: module === null,
     },
-    measures: tellingOf(model, result).measures,
+    measures: labelSteps(model, result).measures,
     histories: keptHistories(explored),
     command,
     startedAt,

@@ -1,19 +1,19 @@
 import { worst } from "../../../checkers/verdict.ts";
 import type { Counterexample } from "../../../checkers/exploration/index.ts";
 import type { ShownExploration } from "./histories.ts";
-import type { Telling } from "./telling.ts";
+import type { StepLabels } from "./step-labels.ts";
 import type { Why } from "./why-broken.ts";
 
 /** An exploration as `--json` prints it. `directory`: where it is kept. */
 export function outputOf(
   { result, examples }: ShownExploration,
-  { words, measures }: Telling,
+  { words, measures }: StepLabels,
   whyOf: (counterexample: Counterexample) => Why | undefined,
   directory: string | null,
 ): object {
   const { verdicts, counterexample, ...rest } = result;
   const verdict = worst(verdicts.map((each) => each.verdict));
-  const told = counterexample === null ? null : { ...counterexample, words, why: whyOf(counterexample) };
+  const labelled = counterexample === null ? null : { ...counterexample, words, why: whyOf(counterexample) };
   const histories = examples.map(({ guarantee, kind, counterexample: { length }, events }) => ({
     property: guarantee.name,
     kind,
@@ -25,7 +25,7 @@ export function outputOf(
     verdict,
     checks: verdicts,
     ...rest,
-    counterexample: told,
+    counterexample: labelled,
     measures,
     ...(histories.length === 0 ? {} : { histories }),
     ...(directory === null ? {} : { directory }),

@@ -26,7 +26,7 @@ import { type DefectChoice, defectLines } from "./known-defects.ts";
 import { counterexamplesOf, linesOf, pathHeading, type ShownDetails, whyLines } from "./text.ts";
 
 /** An exploration, and all that is needed to tell it. */
-export interface ToldExploration {
+export interface ExplorationView {
   readonly definition: ModelDefinition;
   readonly model: Model<unknown>;
   readonly explored: ShownExploration;
@@ -44,8 +44,8 @@ export interface ToldExploration {
 }
 
 /** What an exploration prints at its end. */
-export function explorationTerminalSummary(told: ToldExploration): TerminalSummary {
-  const { explored, shown, written, directory, words, choice } = told;
+export function explorationTerminalSummary(view: ExplorationView): TerminalSummary {
+  const { explored, shown, written, directory, words, choice } = view;
   const { result } = explored;
   const { counterexample, distinct, seconds, ending } = result;
   const states = `${ending === "complete" ? "all " : ""}${plural(distinct, "state")} in ${seconds.toFixed(1)} s`;
@@ -61,7 +61,7 @@ export function explorationTerminalSummary(told: ToldExploration): TerminalSumma
   const isHarmless = result.variant !== null && outcome === "holds";
   const subject = isHarmless ? `the variant ${result.variant} does no harm` : result.model;
   return {
-    brief: () => briefLines(told, [...defects(true), ...written]),
+    brief: () => briefLines(view, [...defects(true), ...written]),
     full: () => [...linesOf(explored, shown, directory), ...defects(false), ...written],
     outcome,
     about:
@@ -75,27 +75,27 @@ export function explorationTerminalSummary(told: ToldExploration): TerminalSumma
   };
 }
 
-function briefLines(told: ToldExploration, last: readonly string[]): readonly string[] {
-  const { result } = told.explored;
-  const { variant, whyOf } = told.shown;
+function briefLines(view: ExplorationView, last: readonly string[]): readonly string[] {
+  const { result } = view.explored;
+  const { variant, whyOf } = view.shown;
   const paths = counterexamplesOf(result);
-  const verdicts = result.verdicts.map((verdict) => briefly(verdict, told));
+  const verdicts = result.verdicts.map((verdict) => briefly(verdict, view));
   // Models that have sentences for their steps need no expressions.
   const why = ({ name }: Verdict): readonly string[] => {
     const path = paths.find(({ property }) => property === name);
-    const { step, explanation } = told.model.presentation ?? {};
+    const { step, explanation } = view.model.presentation ?? {};
     if (path === undefined || (step ?? explanation) !== undefined) return [];
     return whyLines(whyOf(path)).flatMap((line) => wrap(`     ${/^ */.exec(line)![0]}`, line, 2));
   };
   const bounds = `${result.model}: `;
   const head = [
     // Bounds limit a pass, but say little about a counterexample.
-    ...(paths.length === 0 ? wrapList(bounds, boundsOf(told)) : wrap(bounds, boundsOf(told), 1)),
+    ...(paths.length === 0 ? wrapList(bounds, boundsOf(view)) : wrap(bounds, boundsOf(view), 1)),
     ...(variant === undefined ? [] : wrap(`variant ${result.variant}: `, variant, 2)),
   ];
   const violated = verdicts.filter(({ verdict }) => verdict === "violated");
   const tail = [
-    ...(paths.length === 0 ? coverageLines(told) : []),
+    ...(paths.length === 0 ? coverageLines(view) : []),
     ...[...new Set(result.notChecked.map(({ reason }) => reason))].flatMap((reason) =>
       namesLine(
         "skipped",
@@ -113,7 +113,7 @@ function briefLines(told: ToldExploration, last: readonly string[]): readonly st
     ...paths.flatMap((path, index) => [
       ...(index === 0 ? [] : [""]),
       ...(paths.length > 1 || path.kind === "witness" ? wrap("", pathHeading(path, result.mode)) : []),
-      ...briefPath(path, told),
+      ...briefPath(path, view),
     ]),
     ...tail,
   ];
@@ -133,7 +133,7 @@ function othersLine(verdicts: readonly Verdict[], { ending }: ExplorationResult)
 }
 
 /** The bounds, without the switches that are off as usual. The variant has a line of its own. */
-function boundsOf({ definition, explored: { result }, choice }: ToldExploration): string {
+function boundsOf({ definition, explored: { result }, choice }: ExplorationView): string {
   // A bound of 0 limits a pass, but says nothing about a counterexample.
   const off: readonly unknown[] = result.counterexample === null ? [false] : [false, 0, "none"];
   const parameters = Object.entries(result.parameters)
@@ -144,7 +144,7 @@ function boundsOf({ definition, explored: { result }, choice }: ToldExploration)
 }
 
 /** The first line has the bounds, so a verdict need not repeat them. A model may have a sentence for what broke. */
-function briefly(verdict: Verdict, { model, explored: { result } }: ToldExploration): Verdict {
+function briefly(verdict: Verdict, { model, explored: { result } }: ExplorationView): Verdict {
   const { name, violation } = verdict;
   const detail = verdict.brief ?? verdict.detail;
   if (violation === undefined) return { ...verdict, detail };
@@ -162,7 +162,7 @@ function briefly(verdict: Verdict, { model, explored: { result } }: ToldExplorat
 }
 
 /** What the search never met. After a violation that says little, because the search has ended early. */
-function coverageLines({ explored: { result }, shown: { measures } }: ToldExploration): readonly string[] {
+function coverageLines({ explored: { result }, shown: { measures } }: ExplorationView): readonly string[] {
   const unseen = result.witnesses.filter(({ name, seen }) => !seen && !isMeasuring(measures, name));
   const idle = result.actions.filter(({ generated }) => generated === 0);
   return [
@@ -173,7 +173,7 @@ function coverageLines({ explored: { result }, shown: { measures } }: ToldExplor
 }
 
 /** A sentence for each step. None is left out: a shortest path needs every one of them. */
-function briefPath(path: Counterexample, { model, shown, wantsValues }: ToldExploration): readonly string[] {
+function briefPath(path: Counterexample, { model, shown, wantsValues }: ExplorationView): readonly string[] {
   const words = shown.wordsOf(path);
   const details = detailsOf(model, path);
   const sentences = details.steps.map(({ explanation }, index) => explanation ?? words[index] ?? null);

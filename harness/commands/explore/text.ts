@@ -12,11 +12,11 @@ import type { Verdict } from "../../../checkers/verdict.ts";
 import { isMeasuring, type Event, formatZxid, plural } from "../../../model/index.ts";
 import { allVerdictLines } from "../../terminal/verdicts.ts";
 import { historyFiles, type ShownExploration } from "./histories.ts";
-import type { Telling } from "./telling.ts";
+import type { StepLabels } from "./step-labels.ts";
 import type { Why } from "./why-broken.ts";
 
 /** What is reported about an exploration besides its result. */
-export interface ShownDetails extends Telling, StepDetails {
+export interface ShownDetails extends StepLabels, StepDetails {
   readonly watch: ShownExpressions;
   /** What the variant changes. */
   readonly variant: string | undefined;

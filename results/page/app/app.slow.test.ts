@@ -45,7 +45,7 @@ test("a self-contained file shows the same from the disk, and hostile text as te
 
 test("an address that leads nowhere says so", async () => {
   await served({ hash: "#/nowhere" }, async ({ text, go }) => {
-    await text("This address leads nowhere.");
+    await text("There is no page at this address.");
     await go("#/run/register/none");
     await text("does not exist in this store");
   });

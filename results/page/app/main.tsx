@@ -29,7 +29,7 @@ function Page(): ComponentChild {
       </nav>
       <main id="main">
         {View === undefined ? (
-          <Problem title="This address leads nowhere.">
+          <Problem title="There is no page at this address.">
             <a href={hrefOf("")}>Go to the list of results.</a>
           </Problem>
         ) : (
@@ -48,7 +48,7 @@ function Connection(): ComponentChild {
   const [isLost, setLost] = useState(false);
   useEffect(() => store.followConnection(setLost), []);
   return isLost ? (
-    <span class="lost">zabcheck serve does not answer. This page continues when it runs again.</span>
+    <span class="lost">zabcheck serve does not respond. This page continues when it runs again.</span>
   ) : null;
 }
 
@@ -57,7 +57,7 @@ function Guarded({ children }: { readonly children: ComponentChild }): Component
   const [error, again] = useErrorBoundary();
   if (error === undefined) return children;
   return (
-    <Problem title="This view has failed. That is a defect of zabcheck." error={error}>
+    <Problem title="This view has failed. That is a bug in zabcheck." error={error}>
       <button type="button" onClick={again}>
         Try again
       </button>

@@ -25,13 +25,13 @@ export function CopyButton({
   readonly text: () => string;
   readonly children: ComponentChild;
 }): ComponentChild {
-  const [said, say] = useState("");
+  const [status, setStatus] = useState("");
   const copy = async (): Promise<void> => {
     try {
       await navigator.clipboard.writeText(text());
-      say("copied");
+      setStatus("copied");
     } catch {
-      say("The browser does not allow it: select the text and copy it.");
+      setStatus("The browser denies access to the clipboard: select the text and copy it.");
     }
   };
   return (
@@ -39,7 +39,7 @@ export function CopyButton({
       <button type="button" onClick={() => void copy()}>
         {children}
       </button>
-      <span role="status">{said}</span>
+      <span role="status">{status}</span>
     </span>
   );
 }

@@ -28,7 +28,7 @@ export interface Entry {
   readonly state: EntryState;
   /** "register on zookeeper 3.9.5", "the model zab, variant half-quorum", `nightly run of the plan "release"`. */
   readonly title: string;
-  /** What tells it from others with the same title: "faults kill, seed 7". */
+  /** Distinguishes entries with the same title: "faults kill, seed 7". */
   readonly setup?: string;
   /** One sentence that says what happened. */
   readonly headline: string;
@@ -69,8 +69,21 @@ export interface CheckedFile {
   /** Sentences about the history and how it was read. */
   readonly notes: readonly string[];
   readonly observations?: readonly Observation[] | undefined;
-  /** The parts of a diagnosis. Its history is empty. */
-  readonly tables?: readonly Observation[] | undefined;
+  /** Present for `zabcheck diagnose`, whose history is empty. */
+  readonly diagnosis?: DiagnosisView | undefined;
+}
+
+/** What the page of a diagnosis shows besides the verdicts. */
+export interface DiagnosisView {
+  /** A row for each server, which begins with its name. */
+  readonly servers: Observation;
+  /** The servers at fault, each with one sentence that says why. */
+  readonly broken: readonly { readonly server: string; readonly reason: string }[];
+  /** The steps of the repair, in order. */
+  readonly steps: readonly string[];
+  readonly remedies: readonly string[];
+  /** Each table that has rows gets a tab. */
+  readonly tables: readonly Observation[];
 }
 
 /** A message of the server: these parts of the store have changed. An entry's id, or "" for the index. */

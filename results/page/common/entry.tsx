@@ -27,8 +27,8 @@ export function Badge({ outcome }: { readonly outcome: Outcome }): ComponentChil
 const stateWords: { readonly [state in EntryState]: string } = {
   "going on": "running",
   ended: "no verdict",
-  killed: "was killed",
-  interrupted: "ended early",
+  killed: "killed",
+  interrupted: "interrupted",
   failed: "failed",
   unreadable: "cannot be read",
 };
@@ -45,16 +45,16 @@ const longSentence = 92;
 /** The head of a page, in two lines: what happened, and below it what that is about. */
 export function Head({
   badge,
-  says,
+  headline,
   children,
 }: {
   readonly badge?: ComponentChild;
-  readonly says: string;
+  readonly headline: string;
   readonly children: ComponentChild;
 }): ComponentChild {
   // A long text often has its point before a colon, or in its first sentence.
-  const [, point = says, details] =
-    (says.length > longSentence && /^([^`]{15,90}?[:.]) (.+)$/s.exec(says)) || [];
+  const [, point = headline, details] =
+    (headline.length > longSentence && /^([^`]{15,90}?[:.]) (.+)$/s.exec(headline)) || [];
   return (
     <header class="top">
       {badge}
@@ -83,7 +83,7 @@ export function EntryHead({
   readonly children?: ComponentChild;
 }): ComponentChild {
   return (
-    <Head badge={<EntryBadge entry={entry} />} says={entry.headline}>
+    <Head badge={<EntryBadge entry={entry} />} headline={entry.headline}>
       <b>
         <Data text={entry.title} />
       </b>

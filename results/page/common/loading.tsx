@@ -17,7 +17,7 @@ export function useLoaded<T>(load: () => Promise<T>, inputs: readonly unknown[],
   const [loaded, setLoaded] = useState<Loaded<T>>({ state: "loading" });
   const round = useRef(0);
   useEffect(() => {
-    const again = (isUpdate = true): void => {
+    const reload = (isUpdate = true): void => {
       const mine = ++round.current;
       const isLast = (): boolean => mine === round.current;
       load().then(
@@ -27,8 +27,8 @@ export function useLoaded<T>(load: () => Promise<T>, inputs: readonly unknown[],
           setLoaded((old) => (isUpdate && old.state === "loaded" ? old : { state: "failed", error })),
       );
     };
-    again(false);
-    const end = follow === undefined ? undefined : store.follow(follow, again);
+    reload(false);
+    const end = follow === undefined ? undefined : store.follow(follow, reload);
     return () => {
       round.current++;
       end?.();

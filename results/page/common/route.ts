@@ -50,7 +50,7 @@ export function setParameters(
   dispatchEvent(new HashChangeEvent("hashchange"));
 }
 
-/** A segment with a invalid encoding stays as it is. */
+/** A segment with an invalid encoding stays as it is. */
 function decode(segment: string): string {
   try {
     return decodeURIComponent(segment);

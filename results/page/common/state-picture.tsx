@@ -23,7 +23,7 @@ export function StatePicture({
   const transactions = items.filter(({ state }) => state !== undefined);
   const columns = [...new Set(transactions.map(({ text }) => text))].toSorted(byNumbers);
   const used = states.filter((state) => transactions.some((item) => item.state === state));
-  const things = marked.filter((text) => !picture.some(({ name }) => name === text));
+  const markedItems = marked.filter((text) => !picture.some(({ name }) => name === text));
   const longest = Math.max(3, ...columns.map(({ length }) => length));
   return (
     <div class="picture" style={{ "--column": `${longest}ch` }}>
@@ -33,7 +33,7 @@ export function StatePicture({
           part={part}
           old={before === undefined ? part : before.find(({ name }) => name === part.name)}
           isMarked={marked.includes(part.name)}
-          marked={things}
+          marked={markedItems}
           columns={columns}
         />
       ))}
@@ -45,13 +45,15 @@ export function StatePicture({
               {state === "lost" ? "lost, or never received" : state}
             </span>
           ))}
-          {items.some(({ text }) => things.includes(text)) ? (
+          {items.some(({ text }) => markedItems.includes(text)) ? (
             <span>
               <i class="item marked" />
               in the violation
             </span>
           ) : null}
-          {columns.some((text) => text.includes(":")) ? <span>2:1 is write 1 of epoch 2</span> : null}
+          {columns.some((text) => text.includes(":")) ? (
+            <span>zxid 2:1 is transaction 1 of epoch 2</span>
+          ) : null}
         </p>
       )}
     </div>

@@ -78,7 +78,7 @@ async function get(url: string, name: string, init?: RequestInit): Promise<Respo
     response = await fetch(url, init);
   } catch (error) {
     throw new Error(
-      `${name} cannot be loaded: the server does not answer. Is zabcheck serve still running?`,
+      `${name} cannot be loaded: the server does not respond. Is zabcheck serve still running?`,
       {
         cause: error,
       },
@@ -165,7 +165,7 @@ function connect(): void {
 }
 
 /** The self-contained file of each kind of entry. */
-const pageFile = { run: "report.html", exploration: "report.html", nightlyRun: "summary.html" } as const;
+const pageFile = { run: "report.html", exploration: "report.html", nightly: "summary.html" } as const;
 
 function inlinedStore({ index, listings, files }: Inlined): Store {
   const urls = new Map<string, Promise<string>>();
@@ -205,7 +205,8 @@ function inlinedStore({ index, listings, files }: Inlined): Store {
 
 /** The relative path from a folder to a file: "../b/report.html" from "runs/a" to "runs/b/report.html". */
 function pathBetween(folder: string, file: string): string {
-  const [from, to] = [folder.split("/"), file.split("/")];
+  const from = folder.split("/");
+  const to = file.split("/");
   let shared = 0;
   while (shared < from.length && from[shared] === to[shared]) shared++;
   return "../".repeat(from.length - shared) + encodePath(to.slice(shared).join("/"));

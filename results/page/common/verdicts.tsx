@@ -19,21 +19,24 @@ const alikeMin = 3;
  * properties share one line at the end.
  */
 export function VerdictSection({ verdicts }: { readonly verdicts: readonly Verdict[] }): ComponentChild {
-  const { groups, untested: idle } = groupByCause(verdicts);
+  const { groups, untested } = groupByCause(verdicts);
   const roots = groups.map(({ root }) => root);
-  const open = roots.filter(({ verdict }) => verdict === "unknown");
-  const reason = open[0]?.detail ?? "";
-  const areAlike = open.length >= alikeMin && open.every(({ detail }) => detail === reason);
+  const inconclusive = roots.filter(({ verdict }) => verdict === "unknown");
+  const reason = inconclusive[0]?.detail ?? "";
+  const areAlike = inconclusive.length >= alikeMin && inconclusive.every(({ detail }) => detail === reason);
   const describe = describeEachOnce();
   return (
     <section id="verdicts">
       <h2>Verdicts</h2>
       <Verdicts
-        verdicts={roots.filter((verdict) => !(areAlike && open.includes(verdict)))}
+        verdicts={roots.filter((verdict) => !(areAlike && inconclusive.includes(verdict)))}
         more={(root) => (
           <>
-            <More verdict={root} describe={describe} />
-            <Caused caused={groups.find((group) => group.root === root)?.caused ?? []} describe={describe} />
+            <VerdictDetails verdict={root} describe={describe} />
+            <Consequences
+              caused={groups.find((group) => group.root === root)?.caused ?? []}
+              describe={describe}
+            />
           </>
         )}
       />
@@ -43,18 +46,20 @@ export function VerdictSection({ verdicts }: { readonly verdicts: readonly Verdi
             <Badge outcome="unknown" />
           </div>
           <div class="wide">
-            {open.map(({ name }) => name).join(", ")}: <Data text={reason} max={600} />
+            {inconclusive.map(({ name }) => name).join(", ")}: <Data text={reason} max={600} />
           </div>
         </div>
       ) : null}
-      {idle.length === 0 ? null : <p class="note">Not tested: {idle.map(({ name }) => name).join(", ")}.</p>}
+      {untested.length === 0 ? null : (
+        <p class="note">Not exercised: {untested.map(({ name }) => name).join(", ")}.</p>
+      )}
     </section>
   );
 }
 
 type Describe = (issue: KnownIssue) => string;
 
-function Caused({
+function Consequences({
   caused,
   describe,
 }: {
@@ -65,12 +70,15 @@ function Caused({
   return (
     <details>
       <summary>The same cause violates {caused.map(({ name }) => name).join(", ")}.</summary>
-      <Verdicts verdicts={caused} more={(verdict) => <More verdict={verdict} describe={describe} />} />
+      <Verdicts
+        verdicts={caused}
+        more={(verdict) => <VerdictDetails verdict={verdict} describe={describe} />}
+      />
     </details>
   );
 }
 
-function More({
+function VerdictDetails({
   verdict,
   describe,
 }: {
@@ -80,7 +88,15 @@ function More({
   const { name, violation, issues = [], resembles = [], findings = [], messages = [], evidence } = verdict;
   const show = (): void => {
     setParameters(
-      { tab: undefined, verdict: name, event: undefined, from: undefined, to: undefined },
+      {
+        tab: undefined,
+        verdict: name,
+        event: undefined,
+        zxid: undefined,
+        at: undefined,
+        from: undefined,
+        to: undefined,
+      },
       { asNewPage: true },
     );
     scrollTo({ top: 0 });
@@ -103,22 +119,7 @@ function More({
           Show its evidence
         </button>
       )}
-      {findings.length < 2 ? null : (
-        <details>
-          <summary>the findings, with their causes</summary>
-          <ul>
-            {findings.map((finding, index) => (
-              <li key={index}>
-                <Data
-                  text={`${finding.kind}, ${finding.causes?.join(" or ") ?? "no known cause"}: ${describeFinding(finding)}`}
-                  max={600}
-                  isSentence
-                />
-              </li>
-            ))}
-          </ul>
-        </details>
-      )}
+      {findings.length < 2 ? null : <Findings findings={findings} />}
       {messages.length === 0 ? null : (
         <details>
           <summary>the messages between the servers</summary>
@@ -137,21 +138,40 @@ function More({
   );
 }
 
+function Findings({ findings }: { readonly findings: NonNullable<Verdict["findings"]> }): ComponentChild {
+  return (
+    <details>
+      <summary>the findings, with their causes</summary>
+      <ul>
+        {findings.map((finding, index) => (
+          <li key={index}>
+            <Data
+              text={`${finding.kind}, ${finding.causes?.join(" or ") ?? "no known cause"}: ${describeFinding(finding)}`}
+              max={600}
+              isSentence
+            />
+          </li>
+        ))}
+      </ul>
+    </details>
+  );
+}
+
 /** Counts that are usually 0. */
 const usuallyNone: ReadonlySet<string> = new Set(["violations", "violated", "undecided", "failed"]);
 /** Counts that the verdict's sentence already contains. */
-const toldAlready: ReadonlySet<string> = new Set(["checked", "planned", "applied"]);
+const inSentence: ReadonlySet<string> = new Set(["checked", "planned", "applied"]);
 
 function Counts({ verdict: { counts = {} } }: { readonly verdict: Verdict }): ComponentChild {
   const entries = Object.entries(counts).filter(
-    ([name, value]) => !toldAlready.has(name) && (value !== 0 || !usuallyNone.has(name)),
+    ([name, value]) => !inSentence.has(name) && (value !== 0 || !usuallyNone.has(name)),
   );
   if (entries.length === 0) return null;
   return (
     <div class="counts">
       {entries.map(([name, value]) => (
         <span key={name}>
-          {words(name)} <b>{Number.isInteger(value) ? count(value) : Number(value.toPrecision(4))}</b>
+          {splitWords(name)} <b>{Number.isInteger(value) ? count(value) : Number(value.toPrecision(4))}</b>
         </span>
       ))}
     </div>
@@ -159,7 +179,7 @@ function Counts({ verdict: { counts = {} } }: { readonly verdict: Verdict }): Co
 }
 
 /** Turns "staleReads" and "stale-reads" into "stale reads". */
-function words(name: string): string {
+function splitWords(name: string): string {
   return name
     .replaceAll(/([a-z])([A-Z])/g, "$1 $2")
     .replaceAll(/[-_]/g, " ")
@@ -181,7 +201,7 @@ function Verdicts({
         <div class="verdict" key={verdict.name}>
           <div>
             {verdict.vacuous === true ? (
-              <span class="badge plain">not tested</span>
+              <span class="badge plain">not exercised</span>
             ) : (
               <Badge outcome={verdict.verdict} />
             )}

@@ -15,7 +15,8 @@ const pairsMax = 4_000_000;
  * are in the first row.
  */
 export function align(left: ShownPath, right: ShownPath): readonly AlignedRow[] {
-  const [a, b] = [callsOf(left), callsOf(right)];
+  const a = callsOf(left);
+  const b = callsOf(right);
   if (a.length * b.length > pairsMax) {
     return Array.from({ length: Math.max(a.length, b.length) + 1 }, (_, step) => ({
       left: step <= a.length ? step : null,

@@ -71,7 +71,8 @@ function reached(rows: readonly AlignedRow[], at: number, side: keyof AlignedRow
 type State = Parameters<typeof entriesOf>[0];
 
 function Differences({ left, right }: { readonly left: State; readonly right: State }): ComponentChild {
-  const [one, other] = [entriesOf(left), entriesOf(right)];
+  const one = entriesOf(left);
+  const other = entriesOf(right);
   const text = (entries: typeof one, name: string): string => {
     const value = entries.get(name);
     return value === undefined ? "(does not exist)" : showValue(value);

@@ -6,8 +6,22 @@ import { count, duration } from "../common/format.ts";
 import { Pairs } from "../common/pairs.tsx";
 import "./coverage.css";
 
+/** The size of the state space, and the coverage of actions and witnesses. */
+export function BoundsAndCoverage({
+  exploration,
+}: {
+  readonly exploration: KeptExploration;
+}): ComponentChild {
+  return (
+    <>
+      <Explored exploration={exploration} />
+      <Coverage exploration={exploration} />
+    </>
+  );
+}
+
 /** How much was explored, and within which bounds. */
-export function Explored({
+function Explored({
   exploration: { result, about },
 }: {
   readonly exploration: KeptExploration;
@@ -17,8 +31,8 @@ export function Explored({
     <section id="bounds">
       <h2>
         {ending === "complete"
-          ? "Everything within these bounds was explored"
-          : "Not everything was explored"}
+          ? "All reachable states within these bounds were explored"
+          : "The exploration is incomplete"}
       </h2>
       <Pairs
         facts={{
@@ -34,58 +48,28 @@ export function Explored({
   );
 }
 
-/** What each action contributed, and what was seen. */
-export function Coverage({
+/** The states that each action generated, and the witnesses that were reached. */
+function Coverage({
   exploration: { result, measures = [] },
 }: {
   readonly exploration: KeptExploration;
 }): ComponentChild {
   const { actions, notChecked, ending, view } = result;
   const witnesses = result.witnesses.filter(({ name }) => !isMeasuring(measures, name));
-  const most = Math.max(1, ...actions.map(({ generated }) => generated));
   return (
     <section id="coverage">
       <h2>Coverage</h2>
-      <div class="scroll" tabIndex={0}>
-        <table class="coverage">
-          <thead>
-            <tr>
-              <th>action</th>
-              <th class="number">generated</th>
-              <th class="number">new</th>
-              <th />
-            </tr>
-          </thead>
-          <tbody>
-            {actions.map(({ name, generated, distinct, fault }) => (
-              <tr key={name}>
-                <td>
-                  {name} {fault ? <span class="badge plain">fault</span> : null}
-                </td>
-                <td class="number">{count(generated)}</td>
-                <td class="number">{count(distinct)}</td>
-                <td class="share">
-                  {generated === 0 ? (
-                    "never enabled"
-                  ) : (
-                    <i style={{ width: `${(100 * generated) / most}%` }} />
-                  )}
-                </td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </div>
+      <ActionTable actions={actions} />
       {witnesses.map(({ name, meaning, seen }) => (
         <p key={name}>
-          <span class={`badge ${seen ? "holds" : "unknown"}`}>{seen ? "seen" : "not seen"}</span> {name}
+          <span class={`badge ${seen ? "holds" : "unknown"}`}>{seen ? "reached" : "not reached"}</span> {name}
           {meaning === undefined ? null : <span class="note"> {meaning}</span>}
         </p>
       ))}
       {measures.map(({ name, greatest }) => (
         <p key={name} class="note">
           {name}: {greatest} at most
-          {ending === "complete" && view.length === 0 ? "" : ", in what was explored"}.
+          {ending === "complete" && view.length === 0 ? "" : ", in the explored states"}.
         </p>
       ))}
       {notChecked.map(({ name, reason }) => (
@@ -94,5 +78,38 @@ export function Coverage({
         </p>
       ))}
     </section>
+  );
+}
+
+function ActionTable({ actions }: Pick<KeptExploration["result"], "actions">): ComponentChild {
+  const most = Math.max(1, ...actions.map(({ generated }) => generated));
+
+  return (
+    <div class="scroll" tabIndex={0}>
+      <table class="coverage">
+        <thead>
+          <tr>
+            <th>action</th>
+            <th class="number">generated</th>
+            <th class="number">distinct</th>
+            <th />
+          </tr>
+        </thead>
+        <tbody>
+          {actions.map(({ name, generated, distinct, fault }) => (
+            <tr key={name}>
+              <td>
+                {name} {fault ? <span class="badge plain">fault</span> : null}
+              </td>
+              <td class="number">{count(generated)}</td>
+              <td class="number">{count(distinct)}</td>
+              <td class="share">
+                {generated === 0 ? "never enabled" : <i style={{ width: `${(100 * generated) / most}%` }} />}
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
   );
 }

@@ -88,8 +88,8 @@ test("the page alone explains the defect: what is expected, what happens instead
     const source = page.getByRole("link", { name: "Follower.processPacket" });
     expect(await source.getAttribute("href")).toContain("/quorum/Follower.java#L");
     await page.getByRole("tab", { name: "Properties" }).click();
-    const broken = await page.locator(".property.broken").first().innerText();
-    expect(broken).toMatch(/Agreement broken/);
+    const broken = await page.locator(".property.violated").first().innerText();
+    expect(broken).toMatch(/Agreement violated/);
     expect(broken).toMatch(/for\s+s3/);
     await page.getByRole("tab", { name: "Changes" }).click();
     expect(await page.locator(".guards").innerText()).toContain('receive(zab.toFollower, s3, "PROPOSE")');
@@ -97,7 +97,7 @@ test("the page alone explains the defect: what is expected, what happens instead
   await served(
     { hash: `#/exploration/${noProtection}?step=2`, width: 390, scheme: "dark" },
     async ({ page, text }) => {
-      const all = await text("From here on, there is no way out.");
+      const all = await text("From here on, the goal is unreachable.");
       expect(all).toContain("ZooKeeper creates candidate-0 for c1, but the reply is lost.");
       expect(await page.locator(".item.marked").innerText()).toMatch(/candidate-0\s+owner c1/);
       expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
@@ -160,9 +160,19 @@ test("two counterexamples appear side by side, and matching steps share a row", 
   );
 });
 
+test("Compare opens with another counterexample, and is left out if there is none", async () => {
+  await served({ hash: `#/exploration/${halfQuorum}?tab=compare` }, async ({ text }) => {
+    await text("0 steps agree.");
+  });
+  await inlined(halfQuorum, {}, async ({ page }) => {
+    await page.locator(".space-time").waitFor();
+    expect(await page.getByRole("tab").allInnerTexts()).not.toContain("Compare");
+  });
+});
+
 test("a recipe's diagram shows ZooKeeper, the lost reply, the guards and the goal", async () => {
   await served({ hash: `#/exploration/${noProtection}?pane=step` }, async ({ page, text }) => {
-    await text("Why it could happen");
+    await text("Enabling conditions");
     await page.getByRole("tab", { name: "Properties" }).click();
     expect(await text("After the last failure")).toMatch(/SomebodyWillLead not reached/);
     const diagram = page.locator(".space-time");

@@ -9,7 +9,7 @@ import type { ChosenPath } from "../walk/walk.ts";
 import type { ShownPath } from "../workspace/path.ts";
 import { Workspace } from "../workspace/workspace.tsx";
 
-/** A longer path needs the room of the choices, so they are folded at first. */
+/** A longer path needs the space of the choices, so they are folded at first. */
 const shortPathMax = 13;
 
 /** A counterexample, and what could happen instead or after it. */

@@ -3,13 +3,13 @@ import { formatZxid } from "../../../model/zxid.ts";
 import type { KeptHistory } from "../../exploration/kept-exploration.ts";
 import { Data } from "../common/text.tsx";
 
-/** Histories that an exploration found worth showing, as their clients saw them. */
+/** The histories with a violation or an anomaly, as their clients saw them. */
 export function Histories({ histories }: { readonly histories: readonly KeptHistory[] }): ComponentChild {
   return histories.map(({ property, kind, anomaly, events }, index) => (
     <section key={index} class="history">
       <h2>
         {kind === "violation"
-          ? `A history that breaks ${property}`
+          ? `A history that violates ${property}`
           : `A history that shows ${anomaly ?? "an anomaly"}`}
       </h2>
       <div class="scroll" tabIndex={0}>

@@ -17,7 +17,7 @@ import { LiveExploration } from "../live/exploration.tsx";
 import type { ShownPath } from "../workspace/path.ts";
 import { Save } from "../workspace/save.tsx";
 import { Compare } from "./compare.tsx";
-import { Coverage, Explored } from "./coverage.tsx";
+import { BoundsAndCoverage } from "./coverage.tsx";
 import { Found } from "./found.tsx";
 import { Histories } from "./histories.tsx";
 
@@ -56,31 +56,21 @@ function Loaded(props: Props): ComponentChild {
   );
 }
 
-function Details({
-  listing,
-  parameters,
-  exploration,
-}: Props & { readonly exploration: KeptExploration }): ComponentChild {
+interface DetailsProps extends Props {
+  readonly exploration: KeptExploration;
+}
+
+function Details(props: DetailsProps): ComponentChild {
+  const { listing, parameters, exploration } = props;
   const { entry } = listing;
   const { result, histories = [], others = [] } = exploration;
   const paths = useMemo(() => [pathIn(exploration) ?? [], others].flat(), [exploration]);
   const shown = paths.find(({ path }) => path.property === parameters.get("property")) ?? paths[0];
-  const again = (): ComponentChild => (
-    <>
-      <section id="again">
-        <h2>How to run it again</h2>
-        <CommandLine command={exploration.command} />
-      </section>
-      {shown === undefined ? null : (
-        <section>
-          <h2>Save the path</h2>
-          <Save shown={shown} name={`${result.model}-${shown.path.property}`} />
-        </section>
-      )}
-      <Files listing={listing} />
-    </>
+  const alternatives = useAlternatives(
+    entry.id,
+    paths.filter((path) => path !== shown),
   );
-  const verdicts = {
+  const verdicts = result.verdicts.length > 0 && {
     name: "verdicts",
     title: "Verdicts",
     content: () => <VerdictSection verdicts={result.verdicts} />,
@@ -91,7 +81,7 @@ function Details({
     <>
       {shown === undefined || isSample ? (
         <EntryHead entry={entry}>
-          <span>{count(result.distinct)} states</span>
+          <span>{count(result.distinct)} distinct states</span>
         </EntryHead>
       ) : (
         <PathHead entry={entry} exploration={exploration} shown={shown} paths={paths} />
@@ -103,15 +93,8 @@ function Details({
           isSample && verdicts,
           shown !== undefined && {
             name: "path",
-            title: isSample ? "A random walk" : shown.path.kind === "witness" ? "Path" : "Counterexample",
-            content: () => (
-              <Found
-                key={shown.path.property}
-                exploration={exploration}
-                shown={shown}
-                parameters={parameters}
-              />
-            ),
+            title: pathTitle(shown),
+            content: () => <Found key={shown.path.property} {...props} shown={shown} />,
           },
           !isSample && verdicts,
           histories.length > 0 && {
@@ -119,24 +102,47 @@ function Details({
             title: "Histories",
             content: () => <Histories histories={histories} />,
           },
+          { name: "coverage", title: "Bounds and coverage", content: () => <BoundsAndCoverage {...props} /> },
+          shown !== undefined &&
+            alternatives.length > 0 && {
+              name: "compare",
+              title: "Compare",
+              content: () => <CompareTab shown={shown} alternatives={alternatives} parameters={parameters} />,
+            },
           {
-            name: "coverage",
-            title: "Bounds and coverage",
-            content: () => (
-              <>
-                <Explored exploration={exploration} />
-                <Coverage exploration={exploration} />
-              </>
-            ),
+            name: "again",
+            title: "Repeat and save",
+            content: () => <RepeatAndSave {...props} shown={shown} />,
           },
-          shown !== undefined && {
-            name: "compare",
-            title: "Compare",
-            content: () => <Beside id={entry.id} shown={shown} paths={paths} parameters={parameters} />,
-          },
-          { name: "again", title: "Repeat and save", content: again },
         ]}
       />
+    </>
+  );
+}
+
+function pathTitle({ path: { kind } }: ShownPath): string {
+  if (kind === "walk") return "A random walk";
+  return kind === "witness" ? "Path" : "Counterexample";
+}
+
+function RepeatAndSave({
+  listing,
+  exploration,
+  shown,
+}: DetailsProps & { readonly shown: ShownPath | undefined }): ComponentChild {
+  return (
+    <>
+      <section id="again">
+        <h2>How to run it again</h2>
+        <CommandLine command={exploration.command} />
+      </section>
+      {shown === undefined ? null : (
+        <section>
+          <h2>Save the path</h2>
+          <Save shown={shown} name={`${exploration.result.model}-${shown.path.property}`} />
+        </section>
+      )}
+      <Files listing={listing} />
     </>
   );
 }
@@ -163,7 +169,7 @@ function PathHead({
   const { release } = result.parameters;
   const meaning = result.verdicts.find(({ name }) => name === path.property)?.meaning;
   return (
-    <Head badge={<EntryBadge entry={entry} />} says={details?.finding?.sentence ?? describeKind(path)}>
+    <Head badge={<EntryBadge entry={entry} />} headline={details?.finding?.sentence ?? describeKind(path)}>
       <b>
         <Data text={`The model ${result.model}${release === undefined ? "" : ` ${release}`}`} />
       </b>
@@ -180,7 +186,7 @@ function PathHead({
             aria-label="property"
             value={path.property}
             onChange={({ currentTarget }) =>
-              setParameters({ property: currentTarget.value, step: undefined })
+              setParameters({ property: currentTarget.value, step: undefined, with: undefined })
             }
           >
             {paths.map((each) => (
@@ -213,79 +219,85 @@ function Cause({
   );
 }
 
-/** A counterexample beside another one: of the same exploration, or of another. */
-function Beside({
-  id,
+/** A path that the counterexample can be compared with. */
+interface Alternative {
+  /** In the address: the id of another exploration, or a dot and a property of this exploration. */
+  readonly key: string;
+  readonly title: string;
+  readonly load: () => Promise<ShownPath | undefined>;
+}
+
+/** The other paths of this exploration, and then the paths of the other explorations in the store. */
+function useAlternatives(id: string, ownPaths: readonly ShownPath[]): readonly Alternative[] {
+  const index = useLoaded(() => store.index(), []);
+  const entries = index.state === "loaded" ? index.value.entries : [];
+  const own = ownPaths.map((shown) => ({
+    key: `.${shown.path.property}`,
+    title: `${shown.path.property} of this exploration`,
+    load: async () => shown,
+  }));
+  const stored = entries
+    .filter((entry) => entry.id !== id && hasPath(entry))
+    .map((entry) => ({
+      key: entry.id,
+      title: `${entry.title}, ${entry.id.slice(entry.id.lastIndexOf("/") + 1)}`,
+      load: () => loadPath(entry.id),
+    }));
+  return [...own, ...stored];
+}
+
+function hasPath({ kind, outcome, state }: Entry): boolean {
+  const showsWitness = outcome === null && state === "ended";
+  return kind === "exploration" && (outcome === "violated" || showsWitness);
+}
+
+async function loadPath(id: string): Promise<ShownPath | undefined> {
+  return pathIn(await store.json<KeptExploration>(id, "exploration.json"));
+}
+
+/** The counterexample beside another path, by default the first alternative. */
+function CompareTab({
   shown,
-  paths,
+  alternatives,
   parameters,
 }: {
-  readonly id: string;
   readonly shown: ShownPath;
-  readonly paths: readonly ShownPath[];
+  readonly alternatives: readonly Alternative[];
   readonly parameters: URLSearchParams;
 }): ComponentChild {
-  const wanted = parameters.get("with") ?? "";
-  const other = useLoaded(async (): Promise<ShownPath | undefined> => {
-    const own = paths.find(({ path }) => `.${path.property}` === wanted);
-    if (wanted === "" || own !== undefined) return own;
-    return pathIn(await store.json<KeptExploration>(wanted, "exploration.json"));
-  }, [id, wanted]);
+  const chosen = parameters.get("with") ?? alternatives[0]!.key;
+  const loaded = useLoaded(
+    () => alternatives.find(({ key }) => key === chosen)?.load() ?? loadPath(chosen),
+    [chosen],
+  );
   return (
     <section>
-      <CompareChoice id={id} own={paths.filter((each) => each !== shown)} wanted={wanted} />
-      <Show loaded={other} what="the other counterexample">
+      <p class="compare-choice">
+        <label>
+          Compare with{" "}
+          <select
+            value={chosen}
+            onChange={({ currentTarget }) =>
+              setParameters({ with: currentTarget.value, row: undefined }, { asNewPage: true })
+            }
+          >
+            {alternatives.map(({ key, title }) => (
+              <option key={key} value={key}>
+                {title}
+              </option>
+            ))}
+          </select>
+        </label>
+      </p>
+      <Show loaded={loaded} what="the other counterexample">
         {(right) =>
-          right === undefined ? null : <Compare left={shown} right={right} parameters={parameters} />
+          right === undefined ? (
+            <p>That exploration has no counterexample.</p>
+          ) : (
+            <Compare left={shown} right={right} parameters={parameters} />
+          )
         }
       </Show>
     </section>
-  );
-}
-
-/** Chooses what to show next to the counterexample. */
-function CompareChoice({
-  id,
-  own,
-  wanted,
-}: {
-  readonly id: string;
-  readonly own: readonly ShownPath[];
-  readonly wanted: string;
-}): ComponentChild {
-  const index = useLoaded(() => store.index(), []);
-  const entries = index.state === "loaded" ? index.value.entries : [];
-  // An exploration that has ended without an outcome shows a witness.
-  const others = entries.filter(
-    (entry) =>
-      entry.kind === "exploration" &&
-      entry.id !== id &&
-      (entry.outcome === "violated" || (entry.outcome === null && entry.state === "ended")),
-  );
-  if (own.length + others.length === 0) return <p>There is no other counterexample to compare it with.</p>;
-  return (
-    <p class="compare-choice">
-      <label>
-        Compare with{" "}
-        <select
-          value={wanted}
-          onChange={({ currentTarget: { value } }) =>
-            setParameters({ with: value === "" ? undefined : value, row: undefined }, { asNewPage: true })
-          }
-        >
-          <option value="">nothing</option>
-          {own.map(({ path }) => (
-            <option key={path.property} value={`.${path.property}`}>
-              {path.property} of this exploration
-            </option>
-          ))}
-          {others.map((entry) => (
-            <option key={entry.id} value={entry.id}>
-              {entry.title}, {entry.id.slice(entry.id.lastIndexOf("/") + 1)}
-            </option>
-          ))}
-        </select>
-      </label>
-    </p>
   );
 }

@@ -2,13 +2,13 @@ import type { ComponentChild } from "preact";
 import { Head } from "../common/entry.tsx";
 import { setParameters } from "../common/route.ts";
 import { hrefOfWalk } from "../walk/address.ts";
-import type { Offered, ChosenPath } from "../walk/walk.ts";
+import type { ModelOption, ChosenPath } from "../walk/walk.ts";
 
 /** The models that can be explored by hand. */
-export function ModelList({ offered }: { readonly offered: readonly Offered[] }): ComponentChild {
+export function ModelList({ offered }: { readonly offered: readonly ModelOption[] }): ComponentChild {
   return (
     <>
-      <Head says="Explore a model by hand">
+      <Head headline="Explore a model by hand">
         Choose a model, then take one step after the other and see what holds.
       </Head>
       <ul class="entries">
@@ -28,14 +28,14 @@ export function Choice({
   offered,
   walk,
 }: {
-  readonly offered: Offered;
+  readonly offered: ModelOption;
   readonly walk: ChosenPath;
 }): ComponentChild {
   const { source, variants, parameters } = offered;
   const variant = variants.find((each) => each.name === walk.variant);
-  const begin = (change: { readonly [name: string]: string | undefined }): void =>
+  const restart = (change: { readonly [name: string]: string | undefined }): void =>
     setParameters({ ...change, steps: undefined, step: undefined, initial: undefined }, { asNewPage: true });
-  const forget = Object.fromEntries(Object.keys(parameters).map((each) => [`p.${each}`, undefined]));
+  const defaults = Object.fromEntries(Object.keys(parameters).map((each) => [`p.${each}`, undefined]));
   return (
     <section class="model-choice">
       {source === undefined ? null : <p>The model follows: {source}</p>}
@@ -45,7 +45,7 @@ export function Choice({
           <select
             value={walk.variant ?? ""}
             onChange={({ currentTarget: { value } }) =>
-              begin({ ...forget, variant: value === "" ? undefined : value })
+              restart({ ...defaults, variant: value === "" ? undefined : value })
             }
           >
             <option value="">none</option>
@@ -61,36 +61,54 @@ export function Choice({
         const value = String(
           walk.parameters[parameter] ?? variant?.parameters[parameter] ?? declared.default,
         );
-        const change = (changed: string): void => begin({ [`p.${parameter}`]: changed });
+        const change = (changed: string): void => restart({ [`p.${parameter}`]: changed });
         return (
           <label key={parameter} title={declared.summary}>
-            {parameter}{" "}
-            {declared.kind === "flag" ? (
-              <input
-                type="checkbox"
-                checked={value === "true"}
-                onChange={(event) => change(String(event.currentTarget.checked))}
-              />
-            ) : declared.kind === "choice" ? (
-              <select value={value} onChange={(event) => change(event.currentTarget.value)}>
-                {declared.choices.map((choice) => (
-                  <option key={choice}>{choice}</option>
-                ))}
-              </select>
-            ) : declared.kind === "integer" ? (
-              <input
-                type="number"
-                min={declared.minimum}
-                max={declared.maximum}
-                value={value}
-                onChange={(event) => change(event.currentTarget.value)}
-              />
-            ) : (
-              <input type="text" value={value} onChange={(event) => change(event.currentTarget.value)} />
-            )}
+            {parameter} <ParameterInput declared={declared} value={value} change={change} />
           </label>
         );
       })}
     </section>
   );
+}
+
+function ParameterInput({
+  declared,
+  value,
+  change,
+}: {
+  readonly declared: ModelOption["parameters"][string];
+  readonly value: string;
+  readonly change: (value: string) => void;
+}): ComponentChild {
+  switch (declared.kind) {
+    case "flag":
+      return (
+        <input
+          type="checkbox"
+          checked={value === "true"}
+          onChange={(event) => change(String(event.currentTarget.checked))}
+        />
+      );
+    case "choice":
+      return (
+        <select value={value} onChange={(event) => change(event.currentTarget.value)}>
+          {declared.choices.map((choice) => (
+            <option key={choice}>{choice}</option>
+          ))}
+        </select>
+      );
+    case "integer":
+      return (
+        <input
+          type="number"
+          min={declared.minimum}
+          max={declared.maximum}
+          value={value}
+          onChange={(event) => change(event.currentTarget.value)}
+        />
+      );
+    default:
+      return <input type="text" value={value} onChange={(event) => change(event.currentTarget.value)} />;
+  }
 }

@@ -37,12 +37,12 @@ test("properties are checked, and a path to a violation is found and saved as a 
     await text("half of the servers count as a quorum");
     await page.getByLabel("what to look for").selectOption("Agreement");
     await page.getByRole("button", { name: "Find" }).click();
-    const broken = page.locator(".property.broken").first();
-    expect(await broken.innerText()).toContain("Agreement broken");
+    const broken = page.locator(".property.violated").first();
+    expect(await broken.innerText()).toContain("Agreement violated");
     expect(await page.locator("h1").innerText()).toMatch(/: two orders$/);
     await page.getByRole("button", { name: "Undo" }).click();
-    await page.getByRole("link", { name: "breaks Agreement" }).click();
-    expect(await broken.innerText()).toContain("Agreement broken");
+    await page.getByRole("link", { name: "violates Agreement" }).click();
+    expect(await broken.innerText()).toContain("Agreement violated");
     await page.getByRole("tab", { name: "Save" }).click();
     const download = page.waitForEvent("download");
     await page.getByRole("button", { name: "trace" }).click();
@@ -55,7 +55,7 @@ test("properties are checked, and a path to a violation is found and saved as a 
 
 test("an address that does not fit the model says so", async () => {
   await served({ hash: "#/explore/zab?steps=Nonsense(1)" }, async ({ text, go }) => {
-    await text("The first step that is not possible: Nonsense(1)");
+    await text("The first step that is not enabled: Nonsense(1)");
     await go("#/explore/nothing");
     await text("The model nothing is not part of zabcheck");
     await go("#/explore/zab?p.servers=99");

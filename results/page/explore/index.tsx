@@ -15,7 +15,7 @@ import { commandOf, hrefOfWalk, walkOf } from "../walk/address.ts";
 import { askModel } from "../walk/ask-model.ts";
 import { Choice, ModelList } from "./choice.tsx";
 import { NextSteps } from "../walk/next.tsx";
-import type { Offered, ChosenPath, Walked } from "../walk/walk.ts";
+import type { ModelOption, ChosenPath, WalkResult } from "../walk/walk.ts";
 import "./explore.css";
 
 /** Walks through a model by hand. The address is the path: the model's name, its parameters and the steps. */
@@ -38,20 +38,18 @@ export function Explore({ path, parameters }: ViewProps): ComponentChild {
   );
 }
 
-function ByHand({
-  offered,
-  walk,
-  parameters,
-}: {
-  readonly offered: Offered;
+interface ByHandProps {
+  readonly offered: ModelOption;
   readonly walk: ChosenPath;
   readonly parameters: URLSearchParams;
-}): ComponentChild {
+}
+
+function ByHand({ offered, walk, parameters }: ByHandProps): ComponentChild {
   const given = parameters.get("step");
   const at = given === null ? walk.steps.length : Number(given);
   const walked = useLoaded(() => askModel("walk", walk, at), [JSON.stringify(walk), at]);
   // The reader's display settings persist when the path changes.
-  const more = Object.fromEntries(
+  const settings = Object.fromEntries(
     ["hide", "watch", "pane"].map((name) => [name, parameters.get(name) ?? undefined]),
   );
   const left = usePathsLeft(walk);
@@ -60,44 +58,14 @@ function ByHand({
   const variant = offered.variants.find(({ name }) => name === walk.variant);
   const path = (): ComponentChild => (
     <Show loaded={walked} what="the path">
-      {(loaded) => (
-        <>
-          {loaded.impossible.length === 0 ? null : (
-            <Problem title="The rest of this path is not possible in this model.">
-              <p>
-                The first step that is not possible: <Data text={loaded.impossible[0] ?? ""} />
-              </p>
-            </Problem>
-          )}
-          <Workspace
-            shown={loaded.described}
-            parameters={parameters}
-            choices={(step) => (
-              <div class="next by-hand">
-                <PathTools walk={walk} walked={loaded} more={more} />
-                <div class="choices">
-                  <NextSteps chosen={walk} at={step} next={loaded.next} more={more} />
-                </div>
-              </div>
-            )}
-          />
-        </>
-      )}
+      {(loaded) => <WalkedPath walk={walk} walked={loaded} settings={settings} parameters={parameters} />}
     </Show>
-  );
-  const save = (): ComponentChild => (
-    <section>
-      <h2>Explore every state</h2>
-      <CommandLine command={commandOf(walk, offered)} />
-      <h3>Save this path</h3>
-      {found === undefined ? null : <Save shown={found.described} name={walk.model} trace={found.trace} />}
-    </section>
   );
   return (
     <>
       <Head
         badge={finding === undefined ? null : <Badge outcome="violated" />}
-        says={finding?.sentence ?? "Choose what happens next"}
+        headline={finding?.sentence ?? "Choose what happens next"}
       >
         <b>The model {offered.name}, by hand</b>
         <span>{offered.summary}</span>
@@ -113,7 +81,7 @@ function ByHand({
         }
         tabs={[
           { name: "path", title: "Your path", content: path },
-          {
+          offered.variants.length + Object.keys(offered.parameters).length > 0 && {
             name: "model",
             title: "Parameters and seeded defects",
             content: () => <Choice offered={offered} walk={walk} />,
@@ -121,105 +89,188 @@ function ByHand({
           left.length > 0 && {
             name: "left",
             title: "Paths that you left",
-            content: () => <Branches paths={left} more={more} />,
+            content: () => <Branches paths={left} settings={settings} />,
           },
-          { name: "save", title: "Save", content: save },
+          {
+            name: "save",
+            title: "Save",
+            content: () => <SaveTab walk={walk} offered={offered} found={found} />,
+          },
         ]}
       />
     </>
   );
 }
 
-type More = { readonly [name: string]: string | undefined };
+type DisplaySettings = { readonly [name: string]: string | undefined };
 
-/** Undoes steps, continues at random, and looks for a state that shows something. */
-function PathTools({
+interface PathProps {
+  readonly walk: ChosenPath;
+  readonly walked: WalkResult;
+  readonly settings: DisplaySettings;
+}
+
+function WalkedPath({
   walk,
-  walked: { described, initials },
-  more,
+  walked,
+  settings,
+  parameters,
+}: PathProps & { readonly parameters: URLSearchParams }): ComponentChild {
+  return (
+    <>
+      {walked.impossible.length === 0 ? null : (
+        <Problem title="The rest of this path is not possible in this model.">
+          <p>
+            The first step that is not enabled: <Data text={walked.impossible[0] ?? ""} />
+          </p>
+        </Problem>
+      )}
+      <Workspace
+        shown={walked.described}
+        parameters={parameters}
+        choices={(step) => (
+          <div class="next by-hand">
+            <PathTools walk={walk} walked={walked} settings={settings} />
+            <div class="choices">
+              <NextSteps chosen={walk} at={step} next={walked.next} settings={settings} />
+            </div>
+          </div>
+        )}
+      />
+    </>
+  );
+}
+
+function SaveTab({
+  walk,
+  offered,
+  found,
 }: {
   readonly walk: ChosenPath;
-  readonly walked: Walked;
-  readonly more: More;
+  readonly offered: ModelOption;
+  readonly found: WalkResult | undefined;
 }): ComponentChild {
-  const [state, say] = useState("");
-  const [sought, choose] = useState("");
-  const go = (steps: readonly string[]): void => {
-    say("");
-    location.hash = hrefOfWalk({ ...walk, steps }, more);
+  return (
+    <section>
+      <h2>Explore every state</h2>
+      <CommandLine command={commandOf(walk, offered)} />
+      <h3>Save this path</h3>
+      {found === undefined ? null : <Save shown={found.described} name={walk.model} trace={found.trace} />}
+    </section>
+  );
+}
+
+/** Undoes steps, continues at random, and searches for a witness or a violation. */
+function PathTools({ walk, walked: { described, initials }, settings }: PathProps): ComponentChild {
+  const [status, setStatus] = useState("");
+  const showPath = (steps: readonly string[]): void => {
+    setStatus("");
+    location.hash = hrefOfWalk({ ...walk, steps }, settings);
   };
-  const ask = async (question: string, response: Promise<readonly string[] | undefined>): Promise<void> => {
-    say(`${question} …`);
+  const extendPath = async (
+    activity: string,
+    extended: Promise<readonly string[] | undefined>,
+  ): Promise<void> => {
+    setStatus(`${activity} …`);
     try {
-      const steps = await response;
+      const steps = await extended;
       if (steps === undefined)
-        say("Not found in the states that are near. zabcheck explore searches all of them.");
-      else if (steps.length === walk.steps.length) say("Nothing more can happen here.");
-      else go(steps);
+        setStatus("Not found in the nearby states. zabcheck explore searches all states.");
+      else if (steps.length === walk.steps.length) setStatus("No action is enabled here.");
+      else showPath(steps);
     } catch (error) {
-      say(messageOf(error));
+      setStatus(messageOf(error));
     }
   };
   return (
     <div class="path-tools">
       <h2>What can happen next</h2>
-      <button type="button" disabled={walk.steps.length === 0} onClick={() => go(walk.steps.slice(0, -1))}>
+      <button
+        type="button"
+        disabled={walk.steps.length === 0}
+        onClick={() => showPath(walk.steps.slice(0, -1))}
+      >
         Undo
       </button>
-      <button type="button" disabled={walk.steps.length === 0} onClick={() => go([])}>
+      <button type="button" disabled={walk.steps.length === 0} onClick={() => showPath([])}>
         Start again
       </button>
       <button
         type="button"
-        onClick={() => void ask("Walking", askModel("wander", walk, Math.floor(Math.random() * 2 ** 31), 10))}
+        onClick={() =>
+          void extendPath("Walking", askModel("wander", walk, Math.floor(Math.random() * 2 ** 31), 10))
+        }
       >
         10 random steps
       </button>
-      <span>
-        <select
-          aria-label="what to look for"
-          value={sought}
-          onChange={(event) => choose(event.currentTarget.value)}
-        >
-          <option value="">Show a path to …</option>
-          {described.details.properties.map(({ name, kind }) => (
-            <option key={name} value={name}>
-              {kind === "witness" || kind === "goal" ? name : `${name} broken`}
-            </option>
-          ))}
-        </select>{" "}
-        <button
-          type="button"
-          disabled={sought === ""}
-          onClick={() => void ask("Searching", askModel("seek", walk, sought))}
-        >
-          Find
-        </button>
-      </span>
-      {initials < 2 ? null : (
-        <label>
-          initial state{" "}
-          <input
-            type="number"
-            min="1"
-            max={initials}
-            value={walk.initial + 1}
-            onChange={(event) => {
-              const initial = Number(event.currentTarget.value) - 1;
-              setParameters({
-                initial: initial === 0 ? undefined : initial,
-                steps: undefined,
-                step: undefined,
-              });
-            }}
-          />{" "}
-          of {initials}
-        </label>
-      )}
+      <PropertySearch
+        properties={described.details.properties}
+        search={(name) => void extendPath("Searching", askModel("seek", walk, name))}
+      />
+      {initials < 2 ? null : <InitialStateChoice walk={walk} initials={initials} />}
       <span role="status" class="note">
-        {state}
+        {status}
       </span>
     </div>
+  );
+}
+
+function PropertySearch({
+  properties,
+  search,
+}: {
+  readonly properties: WalkResult["described"]["details"]["properties"];
+  readonly search: (property: string) => void;
+}): ComponentChild {
+  const [sought, setSought] = useState("");
+
+  return (
+    <span>
+      <select
+        aria-label="what to look for"
+        value={sought}
+        onChange={(event) => setSought(event.currentTarget.value)}
+      >
+        <option value="">Show a path to …</option>
+        {properties.map(({ name, kind }) => (
+          <option key={name} value={name}>
+            {kind === "witness" || kind === "goal" ? name : `a violation of ${name}`}
+          </option>
+        ))}
+      </select>{" "}
+      <button type="button" disabled={sought === ""} onClick={() => search(sought)}>
+        Find
+      </button>
+    </span>
+  );
+}
+
+function InitialStateChoice({
+  walk,
+  initials,
+}: {
+  readonly walk: ChosenPath;
+  readonly initials: number;
+}): ComponentChild {
+  return (
+    <label>
+      initial state{" "}
+      <input
+        type="number"
+        min="1"
+        max={initials}
+        value={walk.initial + 1}
+        onChange={(event) => {
+          const initial = Number(event.currentTarget.value) - 1;
+          setParameters({
+            initial: initial === 0 ? undefined : initial,
+            steps: undefined,
+            step: undefined,
+          });
+        }}
+      />{" "}
+      of {initials}
+    </label>
   );
 }
 
@@ -231,8 +282,8 @@ function usePathsLeft(walk: ChosenPath): readonly ChosenPath[] {
   useEffect(() => {
     const before = last.current;
     last.current = walk;
-    const isBeginning = before.steps.every((step, index) => step === walk.steps[index]);
-    if (isBeginning) return;
+    const isPrefix = before.steps.every((step, index) => step === walk.steps[index]);
+    if (isPrefix) return;
     setLeft((known) =>
       [before, ...known.filter((each) => JSON.stringify(each) !== JSON.stringify(before))].slice(0, 9),
     );
@@ -242,17 +293,17 @@ function usePathsLeft(walk: ChosenPath): readonly ChosenPath[] {
 
 function Branches({
   paths,
-  more,
+  settings,
 }: {
   readonly paths: readonly ChosenPath[];
-  readonly more: More;
+  readonly settings: DisplaySettings;
 }): ComponentChild {
   return (
     <section>
       <ul class="branches">
         {paths.map((each) => (
           <li key={JSON.stringify(each)}>
-            <a href={hrefOfWalk(each, more)}>
+            <a href={hrefOfWalk(each, settings)}>
               {each.steps.length} steps, the last one <Data text={each.steps.at(-1) ?? ""} max={80} />
             </a>
           </li>

@@ -37,10 +37,11 @@ function RunSoFar({ lines }: { readonly lines: readonly ProgressLine[] }): Compo
   const rate = (last.distinct - before.distinct) / Math.max(0.001, last.seconds - before.seconds);
   return (
     <section class="live">
-      <h2>So far</h2>
+      <h2>Progress</h2>
       <p>
-        {count(last.distinct)} states in {duration(1000 * last.seconds)}, {count(Math.round(rate))} a second,
-        paths of {last.level - 1} steps, {count(last.waiting)} still to explore, {size(last.bytes)} of memory
+        {count(last.distinct)} states in {duration(1000 * last.seconds)}, {count(Math.round(rate))} per
+        second, paths of {last.level - 1} steps, {count(last.waiting)} left on the queue, {size(last.bytes)}{" "}
+        of memory
       </p>
       <Curve lines={lines} />
       <p class="legend">
@@ -48,14 +49,15 @@ function RunSoFar({ lines }: { readonly lines: readonly ProgressLine[] }): Compo
           <i class="states" /> states
         </span>
         <span>
-          <i class="left" /> still to explore
+          <i class="left" /> left on the queue
         </span>
       </p>
     </section>
   );
 }
 
-const [width, height] = [720, 80] as const;
+const width = 720;
+const height = 80;
 
 /** States found, and states left to explore, over time. */
 function Curve({ lines }: { readonly lines: readonly ProgressLine[] }): ComponentChild {

@@ -11,7 +11,7 @@ const { store, served, test } = pageTests();
 
 test("follows a run from its start to its verdict, beginning at the list", async () => {
   await served({}, async ({ page, text }) => {
-    await text("holds no results yet");
+    await text("has no results yet");
     const run = RunDirectory.create(
       store,
       manifestFor({ status: "running", endedAt: null, outcome: null, verdicts: [] }),
@@ -34,7 +34,7 @@ test("follows a run from its start to its verdict, beginning at the list", async
     expect(await text("2 operations in 4.0 s")).not.toContain("in force");
     recorder.close();
     run.update(manifestFor());
-    expect(await text("All 2 properties that this run tested hold.")).not.toContain("Going on");
+    expect(await text("All 2 properties that this run exercised hold.")).not.toContain("Running");
   });
 });
 
@@ -59,7 +59,7 @@ test("follows an exploration, and says so if it was killed", async () => {
     await text(/^1\D000 states in 1\.1 s/);
     log.add({ ...progress, distinct: 21_000, level: 4 }, 11_100);
     await text(
-      /^21\D000 states in 11 s, 2\D000 a second, paths of 3 steps, 400 still to explore, 5\.0 MB of memory/,
+      /^21\D000 states in 11 s, 2\D000 per second, paths of 3 steps, 400 left on the queue, 5\.0 MB of memory/,
     );
     const longAgo = new Date(Date.now() - 120_000);
     for (const file of ["progress.jsonl", "manifest.json"]) utimesSync(join(path, file), longAgo, longAgo);
@@ -82,15 +82,15 @@ test("the page stays open and continues after zabcheck serve was restarted", asy
     await text("1 operations in");
     await restart(async () => {
       write(1_000_000_000);
-      expect(await text("zabcheck serve does not answer")).toContain("1 operations in");
+      expect(await text("zabcheck serve does not respond")).toContain("1 operations in");
     });
     await text("2 operations in 1.0 s");
     // The page follows running entries again.
     write(2_000_000_000);
-    expect(await text("3 operations in 2.0 s")).not.toContain("does not answer");
+    expect(await text("3 operations in 2.0 s")).not.toContain("does not respond");
     recorder.close();
     run.update(manifestFor());
-    await text("All 2 properties that this run tested hold.");
+    await text("All 2 properties that this run exercised hold.");
   });
 });
 
@@ -108,6 +108,6 @@ test("a run that was killed shows what it wrote, up to the line that was torn", 
   await served({ hash: `#/run/register/${basename(run.path)}` }, async ({ text }) => {
     expect(await text("Line 6 is torn after 23 bytes and was left out")).toContain("2 operations");
     await text("The run was killed before it was checked.");
-    expect(await text("was killed")).not.toContain("Going on");
+    expect(await text("was killed")).not.toContain("Running");
   });
 });

@@ -15,15 +15,15 @@ export function LiveRun({ id }: { readonly id: string }): ComponentChild {
   );
   if (error !== undefined) return <Problem title="The history cannot be followed." error={error} />;
   const { progress } = state.counter;
-  const inForce = progress.faults.filter(({ isOver }) => !isOver);
+  const active = progress.faults.filter(({ isOver }) => !isOver);
   return (
     <section class="live" aria-live="off">
-      <h2>Going on</h2>
+      <h2>Running</h2>
       <p>
-        {count(progress.answered)} operations in {duration(1000 * progress.seconds)}, {progress.inFlight}{" "}
-        waiting for a response; {progress.faults.length} faults so far
-        {inForce.length === 0 ? "." : ", in force: "}
-        {inForce.map(({ label }) => (
+        {count(progress.answered)} operations in {duration(1000 * progress.seconds)}, {progress.inFlight} in
+        flight; {progress.faults.length} faults so far
+        {active.length === 0 ? "." : ", active: "}
+        {active.map(({ label }) => (
           <b key={label}>
             <Data text={label} />{" "}
           </b>

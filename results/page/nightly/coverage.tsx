@@ -8,7 +8,6 @@ export function Coverage({
 }: {
   readonly coverage: NightlyCoverage;
 }): ComponentChild {
-  if (figures.length === 0) return <p>No run has verdicts.</p>;
   return (
     <>
       <Effects cells={cells} />
@@ -19,12 +18,12 @@ export function Coverage({
 
 /** For each workload and fault: how many of the applied faults had an effect. */
 function Effects({ cells }: { readonly cells: readonly CoverageCell[] }): ComponentChild {
-  if (cells.length === 0) return <p>No fault was scheduled.</p>;
+  if (cells.length === 0) return null;
   const faults = [...new Set(cells.map(({ fault }) => fault))].toSorted();
   const workloads = [...new Set(cells.map(({ workload }) => workload))].toSorted();
   return (
     <>
-      <h3>Faults with an effect, of those applied</h3>
+      <h3>Faults with an effect, of those injected</h3>
       <div class="scroll" tabIndex={0}>
         <table class="effects">
           <thead>
@@ -59,7 +58,9 @@ function Effects({ cells }: { readonly cells: readonly CoverageCell[] }): Compon
 function Effect({ cell }: { readonly cell: CoverageCell | undefined }): ComponentChild {
   if (cell === undefined) return <td />;
   const { applied, effective, runs } = cell;
-  const shade = effective === 0 ? "none" : effective === applied ? "full" : "some";
+  let shade = "some";
+  if (effective === 0) shade = "none";
+  else if (effective === applied) shade = "full";
   return (
     <td class={`effect ${shade}`} title={`${runs} ${runs === 1 ? "run" : "runs"}`}>
       {effective}/{applied}
@@ -70,7 +71,7 @@ function Effect({ cell }: { readonly cell: CoverageCell | undefined }): Componen
 const columns: readonly (readonly [title: string, of: (figures: CoverageFigures) => number])[] = [
   ["runs", ({ runs }) => runs],
   ["operations", ({ operations }) => operations],
-  ["unanswered", ({ unanswered }) => unanswered],
+  ["indeterminate", ({ unanswered }) => unanswered],
   ["elections", ({ elections }) => elections],
   ["deposed leaders", ({ deposedLeaders }) => deposedLeaders],
   ["DIFF", ({ synchronizations }) => synchronizations.DIFF],
@@ -78,10 +79,10 @@ const columns: readonly (readonly [title: string, of: (figures: CoverageFigures)
   ["SNAP", ({ synchronizations }) => synchronizations.SNAP],
   ["disconnections", ({ disconnections }) => disconnections],
   ["moved sessions", ({ movedSessions }) => movedSessions],
-  ["expired", ({ expiredSessions }) => expiredSessions],
+  ["expired sessions", ({ expiredSessions }) => expiredSessions],
   ["stale reads", ({ staleReads }) => staleReads],
-  ["most in flight", ({ operationsInFlight }) => operationsInFlight],
-  ["most watches", ({ watchesPending }) => watchesPending],
+  ["max in flight", ({ operationsInFlight }) => operationsInFlight],
+  ["max watches", ({ watchesPending }) => watchesPending],
 ];
 
 function Experiences({ figures }: { readonly figures: readonly CoverageFigures[] }): ComponentChild {

@@ -32,7 +32,7 @@ export function Causes({
         </span>
       </h2>
       {causes.map((cause) => (
-        <Entry
+        <CauseEntry
           key={cause.groups[0]!.key}
           cause={cause}
           listing={listing}
@@ -55,37 +55,20 @@ function titleOf(failing: number, known: number): string {
   return `What failed: ${plural(failing, "cause")}${known === 0 ? "" : `, besides ${defects}`}`;
 }
 
-function Entry({
-  cause: { groups, jobs, isNew, where, others },
-  listing,
-  isCompared,
-}: {
+interface CauseProps {
   readonly cause: FailureCause;
   readonly listing: Listing;
   readonly isCompared: boolean;
-}): ComponentChild {
-  const { verdict, property, since, summary, meaning, baseline, shrunk } = groups[0]!;
-  const [first] = jobs;
-  const faults = [...new Set(jobs.map((job) => job.faults).filter((each) => each !== ""))];
-  const command = shrunk ?? first?.command ?? "";
+}
+
+function CauseEntry(props: CauseProps): ComponentChild {
+  const { listing, cause } = props;
+  const { groups, jobs, where, others } = cause;
+  const { verdict, summary, meaning, baseline, shrunk } = groups[0]!;
+  const command = shrunk ?? jobs[0]?.command ?? "";
   return (
     <div class="failure">
-      <div class="failure-head">
-        <Badge outcome={verdict} />
-        {isNew && isCompared ? <span class="badge new">new</span> : null}
-        <b>
-          <Data text={property} />
-        </b>
-        <span class="note">
-          <Data
-            text={`${plural(jobs.length, "job")}${faults.length === 0 ? "" : `, faults: ${faults.join("; ")}`}`}
-          />
-          {isNew ? "" : `, since ${since.slice(0, 10)}`}
-        </span>
-        <span class="links">
-          {first === undefined ? null : <JobLinks job={{ ...first, isDone: true }} listing={listing} />}
-        </span>
-      </div>
+      <CauseHead {...props} />
       <p class="note">
         <Data text={where} />
       </p>
@@ -112,12 +95,37 @@ function Entry({
         <summary>
           {shrunk === undefined
             ? "Every job, with its command"
-            : "That is a smaller run. The jobs themselves"}
+            : "The command above is shrunk. The original jobs"}
         </summary>
         {groups.map((group) => (
           <Commands key={group.key} group={group} listing={listing} />
         ))}
       </details>
+    </div>
+  );
+}
+
+function CauseHead({ cause: { groups, jobs, isNew }, listing, isCompared }: CauseProps): ComponentChild {
+  const { verdict, property, since } = groups[0]!;
+  const [first] = jobs;
+  const faults = [...new Set(jobs.map((job) => job.faults).filter((each) => each !== ""))];
+
+  return (
+    <div class="failure-head">
+      <Badge outcome={verdict} />
+      {isNew && isCompared ? <span class="badge new">new</span> : null}
+      <b>
+        <Data text={property} />
+      </b>
+      <span class="note">
+        <Data
+          text={`${plural(jobs.length, "job")}${faults.length === 0 ? "" : `, faults: ${faults.join("; ")}`}`}
+        />
+        {isNew ? "" : `, since ${since.slice(0, 10)}`}
+      </span>
+      <span class="links">
+        {first === undefined ? null : <JobLinks job={{ ...first, isDone: true }} listing={listing} />}
+      </span>
     </div>
   );
 }

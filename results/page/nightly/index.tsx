@@ -50,14 +50,48 @@ function Loaded(props: DetailsProps): ComponentChild {
   );
 }
 
-function Details({
-  listing,
-  parameters,
-  nightlyRun,
-}: DetailsProps & { readonly nightlyRun: ShownNightlyRun }): ComponentChild {
-  const { jobs, summary, seed, zabcheck } = nightlyRun;
+interface TabProps extends DetailsProps {
+  readonly nightlyRun: ShownNightlyRun;
+}
+
+function Details(props: TabProps): ComponentChild {
+  const { listing, parameters, nightlyRun } = props;
+  const { jobs, summary } = nightlyRun;
+  const everyJob = (): ComponentChild => (
+    <section id="jobs">
+      <h2>{countsOf({ jobs: jobs.flatMap(({ result }) => result ?? []) })}</h2>
+      <Jobs jobs={jobs} listing={listing} />
+    </section>
+  );
+  return (
+    <div class="nightly">
+      <Tabs
+        parameters={parameters}
+        tabs={[
+          { name: "overview", title: "Overview", content: () => <Overview {...props} /> },
+          jobs.length > 0 && { name: "jobs", title: "Jobs", content: everyJob },
+          summary !== null &&
+            summary.coverage.figures.length > 0 && {
+              name: "exercised",
+              title: "Coverage",
+              content: () => (
+                <section id="exercised">
+                  <Coverage coverage={summary.coverage} />
+                </section>
+              ),
+            },
+          { name: "again", title: "Repeat and files", content: () => <RepeatAndFiles {...props} /> },
+        ]}
+      />
+    </div>
+  );
+}
+
+function Overview({ listing, parameters, nightlyRun }: TabProps): ComponentChild {
+  const { jobs, summary } = nightlyRun;
   const running = jobs.filter(({ state }) => state === "running");
-  const overview = (): ComponentChild => (
+
+  return (
     <div class="nightly-overview">
       <div>
         <Matrices nightlyRun={nightlyRun} listing={listing} chosen={parameters.get("cell")} />
@@ -79,13 +113,10 @@ function Details({
       </div>
     </div>
   );
-  const everyJob = (): ComponentChild => (
-    <section id="jobs">
-      <h2>{countsOf({ jobs: jobs.flatMap(({ result }) => result ?? []) })}</h2>
-      <Jobs jobs={jobs} listing={listing} />
-    </section>
-  );
-  const again = (): ComponentChild => (
+}
+
+function RepeatAndFiles({ listing, nightlyRun: { summary, seed, zabcheck } }: TabProps): ComponentChild {
+  return (
     <>
       <section id="again">
         <h2>
@@ -102,27 +133,6 @@ function Details({
       </section>
       <Files listing={listing} />
     </>
-  );
-  return (
-    <div class="nightly">
-      <Tabs
-        parameters={parameters}
-        tabs={[
-          { name: "overview", title: "Overview", content: overview },
-          { name: "jobs", title: "Every job", content: everyJob },
-          summary !== null && {
-            name: "exercised",
-            title: "What it exercised",
-            content: () => (
-              <section id="exercised">
-                <Coverage coverage={summary.coverage} />
-              </section>
-            ),
-          },
-          { name: "again", title: "Repeat and files", content: again },
-        ]}
-      />
-    </div>
   );
 }
 

@@ -14,8 +14,10 @@ export function Jobs({
   readonly jobs: readonly ShownJob[];
   readonly listing: Listing;
 }): ComponentChild {
-  const rank = ({ state, result }: ShownJob): number =>
-    state === "running" ? -1 : result === null ? byWeight.length : byWeight.indexOf(result.verdict);
+  const rank = ({ state, result }: ShownJob): number => {
+    if (state === "running") return -1;
+    return result === null ? byWeight.length : byWeight.indexOf(result.verdict);
+  };
   return (
     <div class="scroll" tabIndex={0}>
       <table>
@@ -46,7 +48,7 @@ export function Jobs({
 function Row({ job, listing }: { readonly job: ShownJob; readonly listing: Listing }): ComponentChild {
   const { id, topic, state, result } = job;
   const { status = "done", detail = "" } = result ?? {};
-  const how = status === "done" ? "" : detail === "" || detail === status ? status : `${status}: ${detail}`;
+  const statusText = detail === "" || detail === status ? status : `${status}: ${detail}`;
   return (
     <tr>
       <td>
@@ -54,9 +56,9 @@ function Row({ job, listing }: { readonly job: ShownJob; readonly listing: Listi
       </td>
       <td>
         {topic.name}
-        {how === "" ? null : (
+        {status === "done" ? null : (
           <div class="note">
-            <Data text={how} />
+            <Data text={statusText} />
           </div>
         )}
       </td>
@@ -92,13 +94,8 @@ export function JobLinks({
   const log = files.find(({ path }) => path === `logs/${id}.log`);
   return (
     <>
-      {run === undefined ? (
-        directory === null ? null : (
-          <span class="note">deleted</span>
-        )
-      ) : (
-        <EntryLink entry={run}>report</EntryLink>
-      )}{" "}
+      {run === undefined ? null : <EntryLink entry={run}>report</EntryLink>}
+      {run === undefined && directory !== null ? <span class="note">deleted</span> : null}{" "}
       {isDone || log === undefined ? null : (
         <FileLink id={entry.id} path={log.path}>
           log

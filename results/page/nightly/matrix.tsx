@@ -47,7 +47,7 @@ export function Matrices({
 
 const faultGroups = {
   targeted: "faults that hit a chosen moment of the protocol",
-  disks: "full disks, disk errors and damaged files",
+  disks: "full disks, disk errors and corrupted files",
   "all-but-disk": "random faults that break no disk",
 };
 
@@ -117,6 +117,7 @@ function CellButton({ cell, isChosen }: { readonly cell: Cell; readonly isChosen
   const { key, jobs, outcome, history } = cell;
   const ran = jobs.flatMap(({ result }) => (result === null || result.status === "not run" ? [] : result));
   const same = ran.filter(({ verdict }) => verdict === outcome).length;
+  const pending = jobs.some(({ state }) => state === "running") ? "running" : "not run";
   const isComplete = jobs.every(({ state }) => state === "done");
   return (
     <button
@@ -126,8 +127,9 @@ function CellButton({ cell, isChosen }: { readonly cell: Cell; readonly isChosen
       onClick={() => setParameters({ cell: isChosen ? undefined : key })}
     >
       <span class="sum">
-        {outcome === null ? (jobs.some(({ state }) => state === "running") ? "running" : "not run") : null}
-        {outcome === null ? null : (
+        {outcome === null ? (
+          pending
+        ) : (
           <>
             <span aria-hidden="true">{outcomeMarks[outcome]}</span> {cellWords[outcome]}
             {ran.length === 1 ? "" : ` in ${same} of ${ran.length}`}
@@ -140,7 +142,7 @@ function CellButton({ cell, isChosen }: { readonly cell: Cell; readonly isChosen
   );
 }
 
-/** The heights tell the outcomes apart without their colours. */
+/** The heights distinguish the outcomes without their colours. */
 const heights: { readonly [outcome in Outcome]: number } = {
   holds: 3,
   unknown: 7,

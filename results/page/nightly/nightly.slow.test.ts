@@ -46,7 +46,7 @@ test("a nightly run shows its matrix, what broke, what is new, and each cell's h
     expect(await flaws(".matrix", ".failure")).toEqual([]);
     await page.getByText("Not covered yet").click();
     await text("The plan does not ask for the fault corrupt-log.");
-    await page.getByRole("tab", { name: "What it exercised" }).click();
+    await page.getByRole("tab", { name: "Coverage" }).click();
     expect(await text("7/9")).toContain("0/4");
     await page.getByRole("tab", { name: "Repeat and files" }).click();
     await text("zabcheck nightly release --fresh --seed 3");
@@ -68,7 +68,7 @@ test("a nightly run shows its matrix, what broke, what is new, and each cell's h
     await text("2026-01-03 22:00:00 UTC");
     await text("lock on zookeeper 3.6.4, faults: targeted");
     await page.getByRole("link", { name: "report" }).first().click();
-    await text("All 2 properties that this run tested hold.");
+    await text("All 2 properties that this run exercised hold.");
   });
   await inlined(idOf(nightlyRun), {}, async ({ page, text }) => {
     await text("What failed");
@@ -104,5 +104,17 @@ test("a nightly run is followed while it runs, and after its command was stopped
     nightlyRun.finish();
     await text("24 of 25 jobs hold, 1 violated");
     expect(await page.getByText("Running now").count()).toBe(0);
+  });
+});
+
+test("the Coverage tab is left out if no job was a run with verdicts", async () => {
+  const nightlyRun = beginNightlyRun(store, "2026-03-01T22:00:00.000Z");
+  for (const { id } of nightlyRun.plan.jobs) nightlyRun.end(id, "holds");
+  const summary = nightlyRun.finish();
+  const coverage = { ...summary.coverage, cells: [], figures: [] };
+  writeFileSync(join(nightlyRun.directory, "summary.json"), JSON.stringify({ ...summary, coverage }));
+  await inlined(idOf(nightlyRun), {}, async ({ page, text }) => {
+    await text("Nothing has failed");
+    expect(await page.getByRole("tab").allInnerTexts()).toEqual(["Overview", "Jobs", "Repeat and files"]);
   });
 });

@@ -10,29 +10,27 @@ import { groupings, outcomes, type Filter, type Grouping } from "./timeline/lane
 import type { Search } from "./timeline/search.tsx";
 import type { TimelineView } from "./timeline/timeline.tsx";
 import { timeText, type TimeWindow } from "./timeline/time-window.ts";
+import { clearSelection, selectOperation } from "./history/moment.ts";
 
-const wordOf: { readonly [grouping in Grouping]: string } = {
+const groupingLabels: { readonly [grouping in Grouping]: string } = {
   process: "client",
   key: "znode",
   server: "server",
 };
 
-/** Controls what the timeline shows, and which period. */
-export function Controls({
-  scene,
-  grouping,
-  filter,
-  search,
-}: {
-  readonly scene: TimelineView;
+interface ControlsProps {
+  readonly view: TimelineView;
   readonly grouping: Grouping;
   readonly filter: Filter;
   readonly search: Search;
-}): ComponentChild {
-  const { history, window, selected, focus } = scene;
+}
+
+/** Controls what the timeline shows, and which period. */
+export function Controls({ view, grouping, filter, search }: ControlsProps): ComponentChild {
+  const { history, window, selected, focus } = view;
   const isFiltered = grouping !== "process" || Object.keys(filter).length > 0;
-  const [hasMore, setMore] = useState(isFiltered);
-  useEffect(() => setMore((was) => was || isFiltered), [isFiltered]);
+  const [showsFilters, setShowsFilters] = useState(isFiltered);
+  useEffect(() => setShowsFilters((was) => was || isFiltered), [isFiltered]);
   return (
     <div class="controls">
       <div class="line">
@@ -46,68 +44,74 @@ export function Controls({
           Whole run
         </button>
         {focus === undefined ? null : (
-          <button type="button" class="to-violation" onClick={() => window.glideTo(focus.from, focus.to)}>
+          <button
+            type="button"
+            class="to-violation"
+            onClick={() => {
+              clearSelection();
+              window.glideTo(focus.from, focus.to);
+            }}
+          >
             Go to the violation
           </button>
         )}
-        <SeenTime window={window} />
+        <VisiblePeriod window={window} />
         <SearchBox search={search} history={history} selected={selected} />
-        <button type="button" aria-expanded={hasMore} onClick={() => setMore(!hasMore)}>
+        <button type="button" aria-expanded={showsFilters} onClick={() => setShowsFilters(!showsFilters)}>
           Filters
         </button>
       </div>
-      {hasMore ? (
-        <div class="line">
-          <fieldset>
-            <legend>Rows</legend>
-            {groupings.map((each) => (
-              <label key={each}>
-                <input
-                  type="radio"
-                  name="by"
-                  checked={each === grouping}
-                  onChange={() => setParameters({ by: each === "process" ? undefined : each })}
-                />
-                {wordOf[each]}
-              </label>
-            ))}
-          </fieldset>
-          <Choice
-            name="process"
-            word="process"
-            names={history.processes}
-            column={history.operations.process}
-            filter={filter}
-          />
-          <Choice
-            name="key"
-            word="znode"
-            names={history.keys}
-            column={history.operations.key}
-            filter={filter}
-          />
-          <Choice
-            name="server"
-            word="server"
-            names={history.servers}
-            column={history.operations.server}
-            filter={filter}
-          />
-          <select
-            aria-label="outcome"
-            value={filter.outcome ?? ""}
-            onChange={({ currentTarget }) => setParameters({ outcome: currentTarget.value || undefined })}
-          >
-            <option value="">any outcome</option>
-            {outcomes.map((each) => (
-              <option key={each} value={each}>
-                {each}
-              </option>
-            ))}
-          </select>
-          <Exports {...scene} />
-        </div>
-      ) : null}
+      {showsFilters ? <Filters view={view} grouping={grouping} filter={filter} /> : null}
+    </div>
+  );
+}
+
+function Filters({ view, grouping, filter }: Omit<ControlsProps, "search">): ComponentChild {
+  const { history } = view;
+  return (
+    <div class="line">
+      <fieldset>
+        <legend>Rows</legend>
+        {groupings.map((option) => (
+          <label key={option}>
+            <input
+              type="radio"
+              name="by"
+              checked={option === grouping}
+              onChange={() => setParameters({ by: option === "process" ? undefined : option })}
+            />
+            {groupingLabels[option]}
+          </label>
+        ))}
+      </fieldset>
+      <Choice
+        name="process"
+        word="process"
+        names={history.processes}
+        column={history.operations.process}
+        filter={filter}
+      />
+      <Choice name="key" word="znode" names={history.keys} column={history.operations.key} filter={filter} />
+      <Choice
+        name="server"
+        word="server"
+        names={history.servers}
+        column={history.operations.server}
+        filter={filter}
+      />
+      <select
+        aria-label="outcome"
+        value={filter.outcome ?? ""}
+        onChange={({ currentTarget }) => setParameters({ outcome: currentTarget.value || undefined })}
+      >
+        <option value="">any outcome</option>
+        {outcomes.map((option) => (
+          <option key={option} value={option}>
+            {option}
+          </option>
+        ))}
+      </select>
+      <Exports {...view} />
     </div>
   );
 }
@@ -138,10 +142,10 @@ function Choice({
       onChange={({ currentTarget }) => setParameters({ [name]: currentTarget.value || undefined })}
     >
       <option value="">every {word}</option>
-      {all.map((each) => (
-        <option key={each} value={each}>
+      {all.map((option) => (
+        <option key={option} value={option}>
           {name === "process" ? "process " : ""}
-          {visible(each.slice(0, 80))}
+          {visible(option.slice(0, 80))}
         </option>
       ))}
     </select>
@@ -171,18 +175,20 @@ function SearchBox({
   readonly selected: number;
 }): ComponentChild {
   const input = useRef<HTMLInputElement>(null);
-  const go = (step: 1 | -1): void => {
+  const selectMatch = (step: 1 | -1): void => {
     if (rows === undefined || rows.length === 0) return;
     const next = step === 1 ? rows.find((row) => row > selected) : rows.findLast((row) => row < selected);
     const row = next ?? (step === 1 ? rows[0]! : rows.at(-1)!);
-    setParameters({ event: history.operations.index[row] });
+    selectOperation(history, row);
   };
   const submit = (event: Event): void => {
     event.preventDefault();
     const wanted = input.current?.value ?? "";
-    if (wanted === text) go(1);
+    if (wanted === text) selectMatch(1);
     else setParameters({ find: wanted || undefined });
   };
+  const progress = rows === undefined ? "searching …" : `in ${count(rows.length)} operations`;
+
   return (
     <form class="search" role="search" onSubmit={submit}>
       <input
@@ -195,20 +201,14 @@ function SearchBox({
       />
       <button type="submit">Find</button>
       {text === "" ? null : (
-        <span role="status">
-          {error !== undefined
-            ? "The history cannot be searched."
-            : rows === undefined
-              ? "searching …"
-              : `in ${count(rows.length)} operations`}
-        </span>
+        <span role="status">{error === undefined ? progress : "The history cannot be searched."}</span>
       )}
       {rows === undefined || rows.length === 0 ? null : (
         <>
-          <button type="button" aria-label="previous one" onClick={() => go(-1)}>
+          <button type="button" aria-label="previous match" onClick={() => selectMatch(-1)}>
             ‹
           </button>
-          <button type="button" aria-label="next one" onClick={() => go(1)}>
+          <button type="button" aria-label="next match" onClick={() => selectMatch(1)}>
             ›
           </button>
         </>
@@ -218,9 +218,9 @@ function SearchBox({
 }
 
 /** The visible period. It renders separately, because it changes with every movement. */
-function SeenTime({ window }: { readonly window: TimeWindow }): ComponentChild {
-  const [, again] = useReducer((round: number) => round + 1, 0);
-  useEffect(() => window.follow(() => again(undefined)), [window]);
+function VisiblePeriod({ window }: { readonly window: TimeWindow }): ComponentChild {
+  const [, rerender] = useReducer((round: number) => round + 1, 0);
+  useEffect(() => window.follow(() => rerender(undefined)), [window]);
   const precision = (window.to - window.from) / 100;
   return (
     <span class="seen">

@@ -23,15 +23,19 @@ import { Logs } from "./facts/logs.tsx";
 import { Observations } from "./facts/observations.tsx";
 import { OtherRuns } from "./facts/other-runs.tsx";
 import { Tested } from "./facts/tested.tsx";
-import { useRunHistory } from "./history/use-run-history.ts";
+import { type OpenedHistory, useRunHistory } from "./history/use-run-history.ts";
 import { RunHistory, WithHistory } from "./run-history.tsx";
-import { Tree } from "./tree/tree.tsx";
+import type { RunFiles } from "./servers/use-servers.ts";
 
 type Facts = Manifest | CheckedFile;
 
 interface Props {
   readonly listing: Listing;
   readonly parameters: URLSearchParams;
+}
+
+interface ContentProps extends Props {
+  readonly facts: Facts;
 }
 
 /** A run on an ensemble, or a history that was checked without one. */
@@ -49,36 +53,92 @@ function Loaded({ listing, parameters }: Props): ComponentChild {
         <Files listing={listing} />
       ) : (
         <Show loaded={facts} what="the verdicts">
-          {(found) =>
-            has(listing, "history.jsonl") && !("tables" in found) ? (
-              <WithOperations listing={listing} parameters={parameters} facts={found} />
-            ) : (
-              <WithoutOperations listing={listing} parameters={parameters} facts={found} />
-            )
-          }
+          {(found) => <Content listing={listing} parameters={parameters} facts={found} />}
         </Show>
       )}
     </>
   );
 }
 
-function WithOperations({ listing, parameters, facts }: Props & { readonly facts: Facts }): ComponentChild {
-  const { id, state } = listing.entry;
+function Content(props: ContentProps): ComponentChild {
+  const { listing, facts } = props;
+  if ("notes" in facts && facts.diagnosis !== undefined)
+    return <Diagnosis {...props} facts={facts} diagnosis={facts.diagnosis} />;
+  return has(listing, "history.jsonl") ? <WithOperations {...props} /> : <WithoutOperations {...props} />;
+}
+
+function WithOperations(props: ContentProps): ComponentChild {
+  const { listing, parameters, facts } = props;
   const { verdicts } = facts;
   const manifest = "notes" in facts || facts.kind !== "run" ? undefined : facts;
   const files = useMemo(() => ({ listing, manifest }), [listing, manifest]);
   const opened = useRunHistory(listing);
-  const hasLogs = has(listing, "logs.json");
-  const loaded = useLoaded(
-    async () => (hasLogs ? store.json<LogPictures>(id, "logs.json") : undefined),
-    [id, hasLogs],
-  );
-  const logs = loaded.state === "loaded" ? loaded.value : undefined;
+  const logs = useLogPictures(listing);
   const verdict = violationInFocus(verdicts, parameters.get("verdict"));
-  const isOnDisks = diskViolationsOf(verdict).length > 0;
   const finding = electionFindingOf(verdict, verdicts);
-  const observations = "observations" in facts ? facts.observations : undefined;
-  const timeline = (): ComponentChild => (
+  const observations = ("observations" in facts && facts.observations) || [];
+  const hasOperations = opened.state !== "open" || opened.history.operations.count > 0;
+
+  const timeline = (): ComponentChild => <TimelineTab {...props} files={files} opened={opened} logs={logs} />;
+  const counterexample = (): ComponentChild => (
+    <WithHistory opened={opened}>
+      {(history) => (
+        <Counterexample
+          verdict={verdict!}
+          history={history}
+          finding={finding!}
+          verdicts={verdicts}
+          parameters={parameters}
+        />
+      )}
+    </WithHistory>
+  );
+  const exercised = (): ComponentChild => (
+    <>
+      {manifest?.evidence === undefined ? null : <Exercised evidence={manifest.evidence} />}
+      <WithHistory opened={opened}>{(history) => <LatencyTable history={history} />}</WithHistory>
+    </>
+  );
+  return (
+    <Tabs
+      parameters={parameters}
+      tabs={[
+        finding !== undefined && { name: "counterexample", title: "Counterexample", content: counterexample },
+        { name: "timeline", title: "Timeline", content: timeline },
+        verdicts.length > 0 && {
+          name: "verdicts",
+          title: "Verdicts",
+          content: () => <VerdictSection verdicts={verdicts} />,
+        },
+        observations.length > 0 && {
+          name: "application",
+          title: "Application",
+          content: () => <Observations observations={observations} />,
+        },
+        logs !== undefined && { name: "logs", title: "Disks", content: () => <Logs logs={logs} /> },
+        (hasOperations || manifest?.evidence !== undefined) && {
+          name: "exercised",
+          title: manifest?.evidence === undefined ? "Latency" : "Faults and latency",
+          content: exercised,
+        },
+        filesTab(listing, facts),
+      ]}
+    />
+  );
+}
+
+interface TimelineTabProps extends ContentProps {
+  readonly files: RunFiles;
+  readonly opened: OpenedHistory;
+  readonly logs: LogPictures | undefined;
+}
+
+function TimelineTab({ listing, parameters, facts, files, opened, logs }: TimelineTabProps): ComponentChild {
+  const { id, state } = listing.entry;
+  const { verdicts } = facts;
+  const { manifest } = files;
+  const isOnDisks = diskViolationsOf(violationInFocus(verdicts, parameters.get("verdict"))).length > 0;
+  return (
     <>
       {state === "going on" ? (
         <LiveRun id={id} />
@@ -103,79 +163,31 @@ function WithOperations({ listing, parameters, facts }: Props & { readonly facts
       </WithHistory>
     </>
   );
-  const exercised = (): ComponentChild => (
-    <>
-      {manifest?.evidence === undefined ? null : <Exercised evidence={manifest.evidence} />}
-      <WithHistory opened={opened}>{(history) => <LatencyTable history={history} />}</WithHistory>
-    </>
-  );
-  return (
-    <Tabs
-      parameters={parameters}
-      tabs={[
-        finding !== undefined && {
-          name: "counterexample",
-          title: "Counterexample",
-          content: () => (
-            <WithHistory opened={opened}>
-              {(history) => (
-                <Counterexample
-                  verdict={verdict!}
-                  history={history}
-                  finding={finding}
-                  verdicts={verdicts}
-                  parameters={parameters}
-                />
-              )}
-            </WithHistory>
-          ),
-        },
-        { name: "timeline", title: "Timeline", content: timeline },
-        { name: "verdicts", title: "Verdicts", content: () => <VerdictSection verdicts={verdicts} /> },
-        observations !== undefined && {
-          name: "application",
-          title: "Application",
-          content: () => <Observations observations={observations} />,
-        },
-        logs !== undefined && { name: "logs", title: "Logs", content: () => <Logs logs={logs} /> },
-        {
-          name: "znodes",
-          title: "Znodes",
-          content: () => (
-            <WithHistory opened={opened}>
-              {(history) => <Tree history={history} files={files} parameters={parameters} />}
-            </WithHistory>
-          ),
-        },
-        {
-          name: "exercised",
-          title: manifest === undefined ? "Latency" : "Faults and latency",
-          content: exercised,
-        },
-        filesTab(listing, facts),
-      ]}
-    />
-  );
 }
 
-/** A diagnosis, an entry that was checked from other runs, or a run that has not begun. */
-function WithoutOperations({
-  listing,
-  parameters,
-  facts,
-}: Props & { readonly facts: Facts }): ComponentChild {
+function useLogPictures(listing: Listing): LogPictures | undefined {
+  const { id } = listing.entry;
+  const hasLogs = has(listing, "logs.json");
+  const loaded = useLoaded(
+    async () => (hasLogs ? store.json<LogPictures>(id, "logs.json") : undefined),
+    [id, hasLogs],
+  );
+  return loaded.state === "loaded" ? loaded.value : undefined;
+}
+
+/** The reproduction of a defect, or a run that has not begun. */
+function WithoutOperations({ listing, parameters, facts }: ContentProps): ComponentChild {
   const overview = (): ComponentChild => (
     <>
       {"notes" in facts ? <p class="lead">{facts.notes.join(" ")}</p> : null}
-      {"tables" in facts && facts.tables !== undefined ? (
-        <Diagnosis tables={facts.tables} listing={listing} parameters={parameters} />
-      ) : null}
       {"report" in facts && facts.report !== undefined ? (
         <Defect report={facts.report} />
       ) : (
         <VerdictSection verdicts={facts.verdicts} />
       )}
-      {"runs" in facts ? <OtherRuns id={listing.entry.id} runs={facts.runs} /> : null}
+      {"runs" in facts && facts.runs.length > 0 ? (
+        <OtherRuns id={listing.entry.id} runs={facts.runs} />
+      ) : null}
     </>
   );
   return (

@@ -65,6 +65,61 @@ beforeAll(() => {
   ({ id } = storeRun(events, { outcome: "violated", verdicts: [verdict], operations: 400 }));
 });
 
+/** Write n sets /a to "value n", has the zxid 1:n, and ends at n s. Write 3 is a violation. Two servers log in between. */
+function storeRunWithLogs(): string {
+  const builder = new HistoryBuilder();
+  const logs = { s1: "", s2: "" };
+  for (let n = 1; n <= 9; n++) {
+    const zxid = 2 ** 32 + n;
+    const write = { path: "/a", data: `value ${n}` };
+    const stat = {
+      czxid: 1,
+      mzxid: zxid,
+      pzxid: 1,
+      ctime: 0,
+      mtime: 0,
+      version: n,
+      cversion: 0,
+      aversion: 0,
+      ephemeralOwner: "0x0",
+      dataLength: 7,
+      numChildren: 0,
+    };
+    builder.at(n * 1e9 - 1e8).invoke(0, "setData", write);
+    builder.at(n * 1e9).ok(0, { ...write, stat }, { zxid });
+    logs[n % 2 === 0 ? "s2" : "s1"] +=
+      `2026-01-02 00:00:0${n},500 [myid:1] - WARN  [main:Learner@1] - after write ${n}\njava.io.IOException: ${hostile}\n`;
+  }
+  const violation = { summary: "It is wrong.", events: builder.events.slice(4, 6) };
+  const { id, run } = storeRun(builder.events, {
+    seed: 4,
+    outcome: "violated",
+    verdicts: [{ name: "rule", verdict: "violated", detail: "", violation }],
+    cluster: { kind: "docker", version: "3.9.5", servers: ["s1", "s2"], voters: ["s1", "s2"] },
+    logsZeroMs: Date.parse("2026-01-02T00:00:00Z"),
+  });
+  for (const [server, text] of Object.entries(logs)) {
+    mkdirSync(join(run.file("servers"), server), { recursive: true });
+    writeFileSync(join(run.file("servers"), server, "server.log"), text);
+  }
+  return id;
+}
+
+/** Expects the znodes, the server logs and the timeline of that run to show this time. */
+async function expectMoment(page: Page, seconds: number): Promise<void> {
+  await page.getByRole("tab", { name: "Znodes" }).click();
+  await expect.poll(() => page.innerText("#tree tbody")).toContain(`value ${Math.floor(seconds)}`);
+  await page.getByRole("tab", { name: "Server logs" }).click();
+  await expect
+    .poll(() => page.innerText(".log-moment + .log-line"))
+    .toContain(`after write ${Math.round(seconds)}`);
+  const isInView = async (): Promise<boolean> => {
+    const { from, to } = Object.fromEntries(await parameters(page));
+    return Number(from) < seconds && seconds < Number(to);
+  };
+  await expect.poll(isInView).toBe(true);
+}
+
 function storeRun(events: readonly Event[], facts: Partial<RunManifest>): { id: string; run: RunDirectory } {
   const run = RunDirectory.create(store, manifestFor(facts));
   const recorder = new HistoryRecorder(run.file("history"), false);
@@ -87,7 +142,7 @@ async function clickOperations(page: Page, x: number, y: number): Promise<void> 
 test("a violation opens in focus, and its operations lead to their events", async () => {
   await served({ hash: `#/run/${id}` }, async ({ page, text }) => {
     const seen = await text("Why this is a violation");
-    expect(seen).toContain("Promised by acknowledged-writes: A write that was acknowledged is never lost.");
+    expect(seen).toContain("Guaranteed by acknowledged-writes: A write that was acknowledged is never lost.");
     expect(seen).toContain("400 operations");
     await page.locator(".znode svg text", { hasText: "setData" }).first().waitFor();
     expect(await page.locator(".says").innerText()).toBe("The write of 305 was lost, and `a`b` too.");
@@ -110,6 +165,48 @@ test("a violation opens in focus, and its operations lead to their events", asyn
   });
 });
 
+test("one moment drives the timeline, the znodes and the server logs, whichever of them selects it", async () => {
+  await inlined(storeRunWithLogs(), {}, async ({ page, text, flaws }) => {
+    await text("3.000 s: the violation");
+    expect(await flaws("#timeline", ".log-moment")).toEqual([]);
+    await expectMoment(page, 3);
+
+    await page.getByRole("button", { name: "6.500 s" }).click();
+    await expectMoment(page, 6.5);
+
+    await page.getByRole("tab", { name: "Znodes" }).click();
+    await page.getByRole("button", { name: "previous zxid" }).click();
+    await expectMoment(page, 5);
+
+    await page.getByRole("button", { name: "Go to the violation" }).click();
+    await expectMoment(page, 3);
+
+    await page.getByRole("button", { name: "show operation 1" }).click();
+    await page.getByRole("button", { name: "Previous of this process" }).click();
+    await expectMoment(page, 2);
+
+    await page.getByRole("button", { name: "Whole run" }).click();
+    await text("0.00 s to 9.00 s");
+    await clickOperations(page, 0.93, 0.5);
+    await text("At the selected time, 8.");
+    await expectMoment(page, 8.25);
+
+    await page.getByLabel("log of").selectOption("s2");
+    await expect.poll(() => page.locator(".log-line").count()).toBe(4);
+    await page.locator(".log-line summary").last().click();
+    expect(await page.innerText(".log-lines")).toMatch(/server.log:7\n.*Learner@1.*\njava.io.*<U\+202E>/);
+  });
+});
+
+test("a run shows no tab or figure for which it has no data", async () => {
+  const { id } = storeRun(new HistoryBuilder().invoke(0, "read").at(1e6).ok(0, 1).events, { seed: 5 });
+  await served({ hash: `#/run/${id}` }, async ({ page, text }) => {
+    await text("Latency, p99");
+    expect(await page.locator(".figures dt").allInnerTexts()).toEqual(["Latency, p99"]);
+    expect(await page.locator("#moment [role=tab]").allInnerTexts()).toEqual(["Latency and throughput"]);
+  });
+});
+
 test("rows, filters and the search change what is shown, and a link shows the same", async () => {
   await served({ hash: `#/run/${id}?from=0&to=4` }, async ({ page, text, go }) => {
     const rows = page.locator("#timeline .rows");
@@ -124,7 +221,7 @@ test("rows, filters and the search change what is shown, and a link shows the sa
     await page.getByRole("searchbox").fill("value 36");
     await page.getByRole("button", { name: "Find" }).click();
     await text("in 10 operations");
-    await page.getByRole("button", { name: "next one" }).click();
+    await page.getByRole("button", { name: "next match" }).click();
     expect(await text("Request")).toContain("value 36");
     await go(`#/run/${id}?event=602`);
     expect(await text("gnp.exe")).toContain("</script><script>document.title");
@@ -183,8 +280,9 @@ test("a large history opens from its columns, unless it has changed since", asyn
   const look = { hash: `#/run/${id}?find=value+36` };
   for (const open of [served, inlined.bind(undefined, id)]) {
     await open(look, async ({ page, text }) => {
-      expect(await text("in 10 operations")).toContain("400 operations");
-      await page.getByRole("button", { name: "next one" }).click();
+      await text("in 10 operations");
+      await page.getByLabel(/^400 operations in/).waitFor();
+      await page.getByRole("button", { name: "next match" }).click();
       await text(/"data": "value 36/);
     });
   }
@@ -258,7 +356,7 @@ for (const [what, evidence] of Object.entries(withoutOperations)) {
     ];
     const { id } = storeRun([...history(), { ...expiry, time: 60e9 }], { outcome: "violated", verdicts });
     await served({ hash: `#/run/${id}` }, async ({ page, text }) => {
-      expect(await text("The last fault before it: kill")).toContain("0 acknowledged: 72");
+      expect(await text("The last fault before it: kill")).toContain("0 of 72 acknowledged");
       await expect.poll(async () => Number((await parameters(page)).get("to") ?? 60)).toBeLessThan(11);
       const { from, to } = Object.fromEntries(await parameters(page));
       expect([Number(from) < 2.5, Number(to) > 2.5]).toEqual([true, true]);

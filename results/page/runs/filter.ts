@@ -31,5 +31,6 @@ export function choicesOf(entries: readonly Entry[]): {
 }
 
 function verdictOf({ outcome, state }: Entry): string {
-  return outcome === null || state === "going on" ? state : outcome;
+  if (state === "going on") return "running";
+  return outcome ?? state;
 }

@@ -18,7 +18,7 @@ export function Runs({ parameters }: ViewProps): ComponentChild {
     <Show loaded={index} what="the list of results">
       {(found) => (
         <>
-          <Head says={summaryOf(found)}>
+          <Head headline={summaryOf(found)}>
             <Data text={`The results in ${found.folder}`} />
           </Head>
           {found.entries.length === 0 ? (
@@ -40,9 +40,9 @@ export function Runs({ parameters }: ViewProps): ComponentChild {
 }
 
 function summaryOf({ entries, folder }: StoreIndex): string {
-  if (entries.length === 0) return `${folder} holds no results yet.`;
+  if (entries.length === 0) return `${folder} has no results yet.`;
   const violated = entries.filter(({ outcome }) => outcome === "violated").length;
-  return `${violated} of ${entries.length} results show a broken guarantee.`;
+  return `${violated} of ${entries.length} results show a violation.`;
 }
 
 function FirstSteps(): ComponentChild {
@@ -82,8 +82,8 @@ function List({
               <th>verdict</th>
               <th>what ran</th>
               <th>what happened</th>
-              <th class="number">took</th>
-              <th class="number">began, UTC</th>
+              <th class="number">duration</th>
+              <th class="number">started, UTC</th>
             </tr>
           </thead>
           <tbody>

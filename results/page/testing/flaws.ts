@@ -78,7 +78,8 @@ function textFlaws(): readonly string[] {
   const walker = document.createTreeWalker(document.querySelector("main")!, NodeFilter.SHOW_TEXT);
   const range = document.createRange();
   for (let node = walker.nextNode(); node !== null; node = walker.nextNode()) {
-    const [text, parent] = [node.textContent ?? "", node.parentElement!];
+    const text = node.textContent ?? "";
+    const parent = node.parentElement!;
     if (text.trim() === "" || !parent.checkVisibility() || parent.closest(".hidden-text, option") !== null)
       continue;
     // A longer word may not fit into any line.
@@ -99,14 +100,10 @@ function textFlaws(): readonly string[] {
     range.selectNodeContents(node);
     for (const box of range.getClientRects()) {
       const boxes = [box, ...frames];
-      const [left, top] = [
-        Math.max(...boxes.map((each) => each.left)),
-        Math.max(...boxes.map((each) => each.top)),
-      ];
-      const [right, bottom] = [
-        Math.min(...boxes.map((each) => each.right)),
-        Math.min(...boxes.map((each) => each.bottom)),
-      ];
+      const left = Math.max(...boxes.map((each) => each.left));
+      const top = Math.max(...boxes.map((each) => each.top));
+      const right = Math.min(...boxes.map((each) => each.right));
+      const bottom = Math.min(...boxes.map((each) => each.bottom));
       labels.push({ text, node, layer, left, right, top, bottom });
     }
   }

@@ -64,6 +64,8 @@ export interface PageTests {
   written(look: Look, test: (seen: Seen) => Promise<void>): Promise<void>;
   /** Opens a self-contained file with this entry's data from disk. */
   inlined(id: string, look: Look, test: (seen: Seen) => Promise<void>): Promise<void>;
+  /** Opens the file that `write` creates at the given path, such as the `--report` of a command. */
+  reported(write: (path: string) => Promise<unknown>, test: (seen: Seen) => Promise<void>): Promise<void>;
   /** A test in the browser. It is skipped if there is none; set CHROMIUM to the path of yours. */
   readonly test: (name: string, body: () => Promise<void>) => void;
 }
@@ -95,89 +97,116 @@ export function pageTests(): PageTests {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  const look = async (url: string, how: Look, body: (seen: Seen) => Promise<void>): Promise<void> => {
-    const { hash = "", width = 1280, scheme = "light" } = how;
-    const context = await browser!.newContext({ viewport: { width, height: 900 }, colorScheme: scheme });
-    // Chromium drops all requests when a test of Docker adds a network. vitest.config.ts repeats a test that fails this way.
-    let dropped: string | undefined;
-    context.on("requestfailed", (request) => {
-      dropped ??= /ERR_NETWORK_CHANGED/.exec(request.failure()?.errorText ?? "")?.[0];
-    });
-    try {
-      const page = await context.newPage();
-      page.setDefaultTimeout(60_000);
-      const complaints: string[] = [];
-      page.on("console", (message) => {
-        // Missing files and a stopped server are for the view to report.
-        const isForTheView = /^Failed to load resource: (the server responded|net::ERR_(CONN|INCOMP))/.test(
-          message.text(),
-        );
-        if (["error", "warning"].includes(message.type()) && !isForTheView) complaints.push(message.text());
-      });
-      page.on("pageerror", (error) => void complaints.push(error.message));
-      page.on("request", (request) => {
-        if (!request.url().startsWith(url.split("/", 3).join("/")) && !/^(blob|data):/.test(request.url())) {
-          complaints.push(`asks for ${request.url()}`);
-        }
-      });
-      await page.goto(url + hash);
-      await body({
-        page,
-        async text(expected) {
-          await page.getByText(expected).first().waitFor();
-          return page.innerText("body");
-        },
-        flaws: (...evidence) => flawsOf(page, evidence),
-        async go(to) {
-          await page.goto(url + to);
-        },
-      });
-      expect(complaints).toEqual([]);
-    } catch (error) {
-      throw dropped === undefined ? error : new Error(dropped, { cause: error });
-    } finally {
-      await context.close();
-    }
-  };
+  const look = (url: string, how: Look, body: (seen: Seen) => Promise<void>): Promise<void> =>
+    openPage(browser!, url, how, body);
   return {
     store,
     async served(how, body) {
-      let server = await servePage(reader, { page: files! });
-      const restart = async (meanwhile: () => Promise<void>): Promise<void> => {
-        const port = Number(new URL(server.url).port);
-        await server.close();
-        await meanwhile();
-        server = await servePage(reader, { page: files!, port });
-      };
-      try {
-        await look(server.url, how, (seen) => body({ ...seen, restart }));
-      } finally {
-        await server.close();
-      }
+      await withLiveServer(reader, files!, (url, restart) =>
+        look(url, how, (seen) => body({ ...seen, restart })),
+      );
     },
     async written(how, body) {
       const site = join(folder, "site");
       writeSite(reader, site, files!);
-      const server = createServer((request, response) => {
-        const { pathname } = new URL(request.url!, "http://x");
-        const path = join(site, decodeURIComponent(pathname === "/" ? "/index.html" : pathname));
-        createReadStream(path)
-          .on("error", () => response.writeHead(404).end())
-          .pipe(response);
-      });
-      await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-      try {
-        await look(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`, how, body);
-      } finally {
-        server.closeAllConnections();
-        server.close();
-      }
+      await withStaticServer(site, (url) => look(url, how, body));
     },
     async inlined(id, how, body) {
       const file = join(folder, "report.html");
       writeFileSync(file, inlineEntry(reader, id, { page: files! }));
       await look(pathToFileURL(file).href, { hash: "", ...how }, body);
     },
+    async reported(write, body) {
+      const file = join(mkdtempSync(join(folder, "report-")), "report.html");
+      await write(file);
+      await look(pathToFileURL(file).href, {}, body);
+    },
     test: (name, body) => test.skipIf(!hasBrowser)(name, { timeout: 600_000 }, body),
   };
+}
+
+async function openPage(
+  browser: Browser,
+  url: string,
+  how: Look,
+  body: (seen: Seen) => Promise<void>,
+): Promise<void> {
+  const { hash = "", width = 1280, scheme = "light" } = how;
+  const context = await browser.newContext({ viewport: { width, height: 900 }, colorScheme: scheme });
+  // Chromium drops all requests when a test of Docker adds a network. vitest.config.ts repeats a test that fails this way.
+  let dropped: string | undefined;
+  context.on("requestfailed", (request) => {
+    dropped ??= /ERR_NETWORK_CHANGED/.exec(request.failure()?.errorText ?? "")?.[0];
+  });
+  try {
+    const page = await context.newPage();
+    page.setDefaultTimeout(60_000);
+    const complaints: string[] = [];
+    page.on("console", (message) => {
+      // Missing files and a stopped server are for the view to report.
+      const isForTheView = /^Failed to load resource: (the server responded|net::ERR_(CONN|INCOMP))/.test(
+        message.text(),
+      );
+      if (["error", "warning"].includes(message.type()) && !isForTheView) complaints.push(message.text());
+    });
+    page.on("pageerror", (error) => void complaints.push(error.message));
+    page.on("request", (request) => {
+      if (!request.url().startsWith(url.split("/", 3).join("/")) && !/^(blob|data):/.test(request.url())) {
+        complaints.push(`asks for ${request.url()}`);
+      }
+    });
+    await page.goto(url + hash);
+    await body({
+      page,
+      async text(expected) {
+        await page.getByText(expected).first().waitFor();
+        return page.innerText("body");
+      },
+      flaws: (...evidence) => flawsOf(page, evidence),
+      async go(to) {
+        await page.goto(url + to);
+      },
+    });
+    expect(complaints).toEqual([]);
+  } catch (error) {
+    throw dropped === undefined ? error : new Error(dropped, { cause: error });
+  } finally {
+    await context.close();
+  }
+}
+
+async function withLiveServer(
+  reader: StoreReader,
+  files: PageFiles,
+  use: (url: string, restart: SeenServed["restart"]) => Promise<void>,
+): Promise<void> {
+  let server = await servePage(reader, { page: files });
+  const restart = async (meanwhile: () => Promise<void>): Promise<void> => {
+    const port = Number(new URL(server.url).port);
+    await server.close();
+    await meanwhile();
+    server = await servePage(reader, { page: files, port });
+  };
+  try {
+    await use(server.url, restart);
+  } finally {
+    await server.close();
+  }
+}
+
+async function withStaticServer(site: string, use: (url: string) => Promise<void>): Promise<void> {
+  const server = createServer((request, response) => {
+    const { pathname } = new URL(request.url!, "http://x");
+    const path = join(site, decodeURIComponent(pathname === "/" ? "/index.html" : pathname));
+    createReadStream(path)
+      .on("error", () => response.writeHead(404).end())
+      .pipe(response);
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  try {
+    await use(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
+  } finally {
+    server.closeAllConnections();
+    server.close();
+  }
 }

@@ -1,7 +1,7 @@
 import { optionName } from "../../../checkers/exploration/index.ts";
 import type { Parameters } from "../../../model/index.ts";
 import { hrefOf } from "../common/data.ts";
-import type { Offered, ChosenPath } from "./walk.ts";
+import type { ModelOption, ChosenPath } from "./walk.ts";
 
 /** Further parameters of the address, such as the hidden variables. */
 export type WalkParameters = { readonly [name: string]: string | number | undefined };
@@ -38,7 +38,7 @@ export function walkOf(model: string, address: URLSearchParams): ChosenPath {
 /** The command that explores every state of this model. */
 export function commandOf(
   { model, variant, parameters }: ChosenPath,
-  { parameters: declared }: Offered,
+  { parameters: declared }: ModelOption,
 ): string {
   const options = Object.entries(parameters).map(([name, value]) => {
     const option = optionName(name);

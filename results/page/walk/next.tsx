@@ -9,30 +9,30 @@ export function NextSteps({
   chosen,
   at,
   next,
-  more = {},
+  settings = {},
 }: {
   readonly chosen: ChosenPath;
   readonly at: number;
   readonly next: readonly NextStep[];
   /** Parameters of the address that stay. */
-  readonly more?: WalkParameters;
+  readonly settings?: WalkParameters;
 }): ComponentChild {
   const before = chosen.steps.slice(0, at);
   const taken = chosen.steps[at];
-  if (next.length === 0) return <p>Nothing. This is the end of every path that comes here.</p>;
+  if (next.length === 0) return <p>No action is enabled in this state.</p>;
   return (
     <ol>
       {next.map(({ call, words, fault, breaks }) => (
         <li key={call}>
           <a
-            href={hrefOfWalk({ ...chosen, steps: [...before, call] }, more)}
+            href={hrefOfWalk({ ...chosen, steps: [...before, call] }, settings)}
             class={fault ? "fault" : ""}
             title={call}
             aria-current={call === taken ? "step" : undefined}
           >
             <Data text={(words ?? call).slice(0, 300)} />
             {call === taken ? <span class="note"> this path takes it</span> : null}
-            {breaks.length === 0 ? null : <strong class="breaks"> breaks {breaks.join(", ")}</strong>}
+            {breaks.length === 0 ? null : <strong class="breaks"> violates {breaks.join(", ")}</strong>}
           </a>
         </li>
       ))}

@@ -48,7 +48,7 @@ export interface NextStep {
   readonly breaks: readonly string[];
 }
 
-export interface Walked {
+export interface WalkResult {
   readonly described: DescribedPath;
   /** What is possible after the first `at` steps. */
   readonly next: readonly NextStep[];
@@ -63,7 +63,7 @@ export interface Walked {
 const soughtStatesMax = 150_000;
 
 /** Walks along a path. Throws InputError if there is no such model. */
-export function walk(chosen: ChosenPath, at: number): Walked {
+export function walk(chosen: ChosenPath, at: number): WalkResult {
   const model = modelOf(chosen);
   const { initial, steps } = follow(model, chosen);
   const path = pathOf(model, initial, steps);
@@ -95,7 +95,7 @@ export function wander(chosen: ChosenPath, seed: number, length: number): readon
 export function seek(chosen: ChosenPath, property: string): readonly string[] | undefined {
   const model = modelOf(chosen);
   const { initial, steps } = follow(model, chosen);
-  const isFound = wanted(model, property);
+  const isFound = targetPredicate(model, property);
   const start = steps.at(-1)?.state ?? initial;
   const seen = new Set([stateKey(start)]);
   interface Reached {
@@ -138,13 +138,14 @@ function modelOf({ model: name, variant, parameters }: ChosenModel): Model<unkno
 function typedParameters({ parameters: declared }: ModelDefinition, given: Parameters): Parameters {
   const typed = (name: string, value: Parameters[string]): Parameters[string] => {
     const kind = declared[name]?.kind;
-    return kind === "integer" ? Number(value) : kind === "flag" ? String(value) === "true" : String(value);
+    if (kind === "integer") return Number(value);
+    return kind === "flag" ? String(value) === "true" : String(value);
   };
   return Object.fromEntries(Object.entries(given).map(([name, value]) => [name, typed(name, value)]));
 }
 
 /** The choices: the models with their parameters and seeded defects. */
-export interface Offered {
+export interface ModelOption {
   readonly name: string;
   readonly summary: string;
   readonly source: string | undefined;
@@ -156,7 +157,7 @@ export interface Offered {
   }[];
 }
 
-export function offered(): readonly Offered[] {
+export function offered(): readonly ModelOption[] {
   return models.map(({ name, summary, source, parameters, variants = {} }) => ({
     name,
     summary,
@@ -211,12 +212,12 @@ function describeNext(model: Model<unknown>, before: unknown, step: PathStep): N
     call: callOf(step),
     words: explanation?.(...given) ?? words?.(...given) ?? null,
     fault: step.action.fault === true,
-    breaks: brokenBy(model, before, step),
+    breaks: violatedBy(model, before, step),
   };
 }
 
 /** The properties that hold before a step and are false after it, or that the step itself breaks. */
-function brokenBy(
+function violatedBy(
   model: Model<unknown>,
   before: unknown,
   { action, parameters, state }: PathStep,
@@ -231,11 +232,14 @@ function brokenBy(
   return [...states, ...steps].map(({ name }) => name);
 }
 
-function wanted(model: Model<unknown>, property: string): (before: unknown, step: PathStep) => boolean {
+function targetPredicate(
+  model: Model<unknown>,
+  property: string,
+): (before: unknown, step: PathStep) => boolean {
   const witness = model.witnesses?.find(({ name }) => name === property);
   if (witness !== undefined) return (_, { state }) => witness.seen(state as Now<unknown>);
   const goal = model.recoverable?.find(({ name }) => name === property);
   if (goal !== undefined) return (_, { state }) => goal.to(state as Now<unknown>);
-  const checking = withProperties(model, (name) => name === property);
-  return (before, step) => brokenBy(checking, before, step).length > 0;
+  const restricted = withProperties(model, (name) => name === property);
+  return (before, step) => violatedBy(restricted, before, step).length > 0;
 }

@@ -16,24 +16,43 @@ export interface Geometry {
 
 const radius = 9;
 
-/**
- * The space-time diagram (Lamport 1978): a lane for each actor, time from top to bottom, messages as arrows. A lane has
- * the colour of its role, and shows each new epoch. What comes after the chosen step is pale.
- */
-export function Diagram({
-  board: { lanes, arrows, cuts = [], frames, marked },
-  rows,
-  step,
-  geometry: { width, tops },
-}: {
+interface DiagramProps {
   readonly board: Storyboard;
   readonly rows: readonly DiagramRow[];
   readonly step: number;
   readonly geometry: Geometry;
-}): ComponentChild {
+}
+
+/**
+ * The space-time diagram (Lamport 1978): a lane for each actor, time from top to bottom, messages as arrows. A lane has
+ * the colour of its role, and shows each new epoch. What comes after the chosen step is pale.
+ */
+export function Diagram(props: DiagramProps): ComponentChild {
+  const layer = { ...props, layout: layOut(props) };
+  return (
+    <svg
+      class="space-time"
+      xmlns="http://www.w3.org/2000/svg"
+      width={props.geometry.width}
+      height={layer.layout.height}
+      role="img"
+      aria-label="Space-time diagram. The list of steps says the same in words."
+    >
+      {arrowhead}
+      <Lanes {...layer} />
+      <Arrows {...layer} />
+      <Events {...layer} />
+      <Epochs {...layer} />
+      <Culprits {...layer} />
+      <Labels {...layer} />
+    </svg>
+  );
+}
+
+/** Computes the position of everything in the diagram. */
+function layOut({ board: { lanes, arrows, frames }, rows, geometry: { width, tops } }: DiagramProps) {
   const pictures = frames.map(({ picture }) => picture);
   const steps = frames.slice(1);
-  const last = steps.length;
   const laneWidth = width / Math.max(1, lanes.length);
   const height = tops.at(-1) ?? 0;
   const x = (lane: string): number => laneWidth * (Math.max(0, lanes.indexOf(lane)) + 0.5);
@@ -41,6 +60,7 @@ export function Diagram({
     rows.flatMap((row, at) => ("step" in row ? [[row.step, (tops[at]! + tops[at + 1]!) / 2]] : [])),
   );
   const y = (wanted: number): number => middles.get(wanted) ?? height;
+
   const partAt = (at: number, lane: string): PicturePart | undefined =>
     pictures[at]?.find(({ name }) => name === lane);
   const epochs = pictures.flatMap((_, at) =>
@@ -50,6 +70,7 @@ export function Diagram({
       return isNew ? [{ at, part, x: x(lane), y: y(at) }] : [];
     }),
   );
+
   const events = steps.map(({ lane }, index) => ({ x: x(lane), y: y(index + 1) }));
   const messages = bundled(arrows).map((arrow) => ({ ...arrow, ...segmentOf(arrow, x, y, height) }));
   const labels = placeLabels(
@@ -58,101 +79,142 @@ export function Diagram({
     lanes.map(x),
     width,
   );
-  const when = (at: number): string => (at > step ? "later" : at === step ? "now" : "");
-  return (
-    <svg
-      class="space-time"
-      xmlns="http://www.w3.org/2000/svg"
-      width={width}
-      height={height}
-      role="img"
-      aria-label="Space-time diagram. The list of steps says the same in words."
+  return { height, x, y, partAt, epochs, events, messages, labels };
+}
+
+interface LayerProps extends DiagramProps {
+  readonly layout: ReturnType<typeof layOut>;
+}
+
+/** The CSS class of an element that belongs to `step`. */
+function timeClass(selectedStep: number, step: number): string {
+  if (step === selectedStep) return "now";
+  return step > selectedStep ? "later" : "";
+}
+
+const arrowhead = (
+  <defs>
+    <marker
+      id="tip"
+      viewBox="0 0 8 8"
+      refX="7"
+      refY="4"
+      markerWidth="8"
+      markerHeight="8"
+      markerUnits="userSpaceOnUse"
+      orient="auto"
     >
-      <defs>
-        <marker
-          id="tip"
-          viewBox="0 0 8 8"
-          refX="7"
-          refY="4"
-          markerWidth="8"
-          markerHeight="8"
-          markerUnits="userSpaceOnUse"
-          orient="auto"
-        >
-          <path d="M0 0.5 L8 4 L0 7.5 z" fill="context-stroke" />
-        </marker>
-      </defs>
-      {lanes.flatMap((lane) =>
-        pictures.map((_, at) => (
-          <line
-            key={`${lane} ${at}`}
-            class={`lane tone-${partAt(at, lane)?.tone ?? "none"} ${at > step ? "later" : ""}`}
-            {...{ x1: x(lane), x2: x(lane), y1: at === 0 ? 0 : y(at), y2: y(at + 1) + 0.5 }}
-          />
-        )),
-      )}
-      {messages.map(({ x1, y1, x2, y2, kind, sent, taken, text }, index) => (
-        <g
-          key={index}
-          class={`message ${kind} ${taken === step ? "now" : when(sent)} ${mentions(text, marked) ? "marked" : ""}`}
-        >
-          <title>
-            {visible(capital(text)) +
-              { waiting: ", still in flight at the end", lost: ", lost", received: "" }[kind]}
-          </title>
-          <line {...{ x1, y1, x2, y2 }} {...(kind === "lost" ? {} : { "marker-end": "url(#tip)" })} />
-          {kind === "lost" ? <path class="cut" d={cross(x2, y2, 4)} /> : null}
-        </g>
-      ))}
-      {steps.map(({ isFault, title }, index) => {
-        const { x: cx, y: cy } = events[index]!;
-        const cut = cuts.find((each) => each.step === index + 1);
-        return (
-          <g key={index} class={`event ${when(index + 1)}`}>
-            <title>{`${index + 1}. ${title}`}</title>
-            {cut !== undefined ? (
-              <path class="cut link" d={brokenLink(x(cut.from), x(cut.to), cy)} />
-            ) : isFault ? (
-              <>
-                <circle class="fault" cx={cx} cy={cy} r={radius} />
-                <path class="fault" d={cross(cx, cy, 3.5)} />
-              </>
-            ) : (
-              <circle cx={cx} cy={cy} r="4.5" />
-            )}
-          </g>
-        );
-      })}
-      {epochs.map(({ at, part, x: cx, y: cy }) => (
-        <g key={`${part.name} ${at}`} class={`epoch tone-${part.tone ?? "none"} ${when(at)}`}>
-          <title>{`${part.name}: epoch ${part.epoch}`}</title>
-          <circle cx={cx} cy={cy} r={radius + 1} />
-          <text x={cx} y={cy + 4}>
-            {part.epoch}
-          </text>
-        </g>
-      ))}
-      {lanes
-        .filter((lane) => marked.includes(lane))
-        .map((lane) => (
-          <circle key={lane} class={`culprit ${when(last)}`} cx={x(lane)} cy={y(last)} r={radius + 5} />
-        ))}
-      {labels.map(({ message, text, box }, index) => (
-        <g key={index} class={`label ${when(message.sent)} ${mentions(text, marked) ? "marked" : ""}`}>
-          <rect
-            x={box.x - box.width / 2}
-            y={box.y - box.height / 2}
-            width={box.width}
-            height={box.height}
-            rx="3"
-          />
-          <text x={box.x} y={box.y + 4}>
-            {visible(text)}
-          </text>
-        </g>
-      ))}
-    </svg>
+      <path d="M0 0.5 L8 4 L0 7.5 z" fill="context-stroke" />
+    </marker>
+  </defs>
+);
+
+function Lanes({ board: { lanes, frames }, layout: { x, y, partAt }, step }: LayerProps): ComponentChild {
+  return lanes.flatMap((lane) =>
+    frames.map((_, at) => (
+      <line
+        key={`${lane} ${at}`}
+        class={`lane tone-${partAt(at, lane)?.tone ?? "none"} ${at > step ? "later" : ""}`}
+        {...{ x1: x(lane), x2: x(lane), y1: at === 0 ? 0 : y(at), y2: y(at + 1) + 0.5 }}
+      />
+    )),
   );
+}
+
+function Arrows({ board: { marked }, layout: { messages }, step }: LayerProps): ComponentChild {
+  return messages.map(({ x1, y1, x2, y2, kind, sent, taken, text }, index) => (
+    <g
+      key={index}
+      class={`message ${kind} ${taken === step ? "now" : timeClass(step, sent)} ${mentions(text, marked) ? "marked" : ""}`}
+    >
+      <title>
+        {visible(capital(text)) +
+          { waiting: ", still in flight at the end", lost: ", lost", received: "" }[kind]}
+      </title>
+      <line {...{ x1, y1, x2, y2 }} {...(kind === "lost" ? {} : { "marker-end": "url(#tip)" })} />
+      {kind === "lost" ? <path class="cut" d={cross(x2, y2, 4)} /> : null}
+    </g>
+  ));
+}
+
+function Events({ board: { frames, cuts = [] }, layout: { x, events }, step }: LayerProps): ComponentChild {
+  return frames.slice(1).map(({ isFault, title }, index) => {
+    const { x: cx, y: cy } = events[index]!;
+    const cut = cuts.find((each) => each.step === index + 1);
+    return (
+      <g key={index} class={`event ${timeClass(step, index + 1)}`}>
+        <title>{`${index + 1}. ${title}`}</title>
+        {cut !== undefined ? (
+          <path class="cut link" d={brokenLink(x(cut.from), x(cut.to), cy)} />
+        ) : (
+          <EventDot cx={cx} cy={cy} isFault={isFault} />
+        )}
+      </g>
+    );
+  });
+}
+
+function EventDot({
+  cx,
+  cy,
+  isFault,
+}: {
+  readonly cx: number;
+  readonly cy: number;
+  readonly isFault: boolean;
+}): ComponentChild {
+  return isFault ? (
+    <>
+      <circle class="fault" cx={cx} cy={cy} r={radius} />
+      <path class="fault" d={cross(cx, cy, 3.5)} />
+    </>
+  ) : (
+    <circle cx={cx} cy={cy} r="4.5" />
+  );
+}
+
+function Epochs({ layout: { epochs }, step }: LayerProps): ComponentChild {
+  return epochs.map(({ at, part, x: cx, y: cy }) => (
+    <g key={`${part.name} ${at}`} class={`epoch tone-${part.tone ?? "none"} ${timeClass(step, at)}`}>
+      <title>{`${part.name}: epoch ${part.epoch}`}</title>
+      <circle cx={cx} cy={cy} r={radius + 1} />
+      <text x={cx} y={cy + 4}>
+        {part.epoch}
+      </text>
+    </g>
+  ));
+}
+
+function Culprits({ board: { lanes, marked, frames }, layout: { x, y }, step }: LayerProps): ComponentChild {
+  const last = frames.length - 1;
+  return lanes
+    .filter((lane) => marked.includes(lane))
+    .map((lane) => (
+      <circle
+        key={lane}
+        class={`culprit ${timeClass(step, last)}`}
+        cx={x(lane)}
+        cy={y(last)}
+        r={radius + 5}
+      />
+    ));
+}
+
+function Labels({ board: { marked }, layout: { labels }, step }: LayerProps): ComponentChild {
+  return labels.map(({ message, text, box }, index) => (
+    <g key={index} class={`label ${timeClass(step, message.sent)} ${mentions(text, marked) ? "marked" : ""}`}>
+      <rect
+        x={box.x - box.width / 2}
+        y={box.y - box.height / 2}
+        width={box.width}
+        height={box.height}
+        rx="3"
+      />
+      <text x={box.x} y={box.y + 4}>
+        {visible(text)}
+      </text>
+    </g>
+  ));
 }
 
 /** A reply that arrives in the step that takes its request needs no label. */
@@ -188,12 +250,21 @@ function segmentOf(
   y: (step: number) => number,
   height: number,
 ): LineSegment & { readonly kind: "waiting" | "lost" | "received" } {
-  const [x1, y1] = [x(from), y(sent)];
-  const [dx, dy] = [x(to) - x1, (taken === null ? Math.min(height, y1 + 40) : y(taken)) - y1];
-  const part = taken === null ? 0.62 : lost ? 0.72 : 1 - 7 / Math.max(7, Math.hypot(dx, dy));
+  const x1 = x(from);
+  const y1 = y(sent);
+  const dx = x(to) - x1;
+  const dy = (taken === null ? Math.min(height, y1 + 40) : y(taken)) - y1;
+  const ending = lost ? "lost" : "received";
+  const kind = taken === null ? "waiting" : ending;
+  const dotGap = 7;
+  const drawnShares = {
+    waiting: 0.62,
+    lost: 0.72,
+    received: 1 - dotGap / Math.max(dotGap, Math.hypot(dx, dy)),
+  };
+  const part = drawnShares[kind];
   // A request and its reply may meet in one step. The reply runs a little lower, so that both can be seen.
   const drop = taken === sent ? 5 : 0;
-  const kind = taken === null ? "waiting" : lost ? "lost" : "received";
   return { x1, y1: y1 + drop, x2: x1 + dx * part, y2: y1 + dy * part + drop, kind };
 }
 
@@ -207,6 +278,7 @@ function cross(x: number, y: number, size: number): string {
  */
 function brokenLink(x1: number, x2: number, y: number): string {
   const side = Math.sign(x2 - x1);
-  const [near, far] = [x1 + 14 * side, x1 + 22 * side];
+  const near = x1 + 14 * side;
+  const far = x1 + 22 * side;
   return `M${x1} ${y} H${near} m-3 7 l6 -14 M${x2} ${y} H${far} m-3 7 l6 -14`;
 }

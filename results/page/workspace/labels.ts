@@ -25,7 +25,9 @@ interface Box {
 }
 
 /** The size of a character in the labels' monospaced font, and of an event's mark, in pixels. */
-const [characterWidth, lineHeight, markSize] = [6.4, 13, 20];
+const characterWidth = 6.4;
+const lineHeight = 13;
+const markSize = 20;
 /** Places along an arrow, the best first. Near its end, a label is in the row of the step that receives it. */
 const places = [0.62, 0.5, 0.75, 0.38, 0.85, 0.25, 0.15];
 

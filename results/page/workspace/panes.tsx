@@ -42,10 +42,11 @@ export function Panes({
   readonly board: Storyboard;
   readonly rows: readonly DiagramRow[];
   readonly parameters: URLSearchParams;
-  readonly tabs: readonly Tab[];
+  readonly tabs: readonly (Tab | false)[];
   readonly below?: ComponentChild;
 }): ComponentChild {
-  const [step, last] = [stepOf(board, parameters), board.frames.length - 1];
+  const step = stepOf(board, parameters);
+  const last = board.frames.length - 1;
   useStepKeys(step, last, chooseStep);
   return (
     <div class="workspace">

@@ -28,7 +28,7 @@ export function rowsOf({ path, details }: ShownPath): readonly DiagramRow[] {
     rows.push({ step });
     if (details?.departure?.step === step) rows.push({ remark: details.departure.sentence, tone: "loop" });
     if (trap !== undefined && step === length - 1 && step < steps.length) {
-      rows.push({ remark: "From here on, there is no way out. The next steps show why.", tone: "bad" });
+      rows.push({ remark: "From here on, the goal is unreachable. The next steps show why.", tone: "bad" });
     }
     if (loop !== undefined && loop.at === step && step < steps.length) {
       rows.push({ remark: "The next steps repeat forever.", tone: "loop" });
@@ -46,7 +46,7 @@ export function rowsOf({ path, details }: ShownPath): readonly DiagramRow[] {
 
 const ends: { readonly [end in NonNullable<Counterexample["trap"]>]: string } = {
   stuck: "Here nothing can happen any more.",
-  repeats: "From here on, only the same states come again and again.",
+  repeats: "From here on, the same states repeat forever.",
   cut: "Too many states follow to show why.",
 };
 

@@ -5,10 +5,10 @@ import type { ShownPath } from "./path.ts";
 import "./properties.css";
 
 const marks = {
-  invariant: { true: ["✓", "holds"], false: ["✕", "broken"] },
-  step: { true: ["✓", "holds"], false: ["✕", "broken"] },
+  invariant: { true: ["✓", "holds"], false: ["✕", "violated"] },
+  step: { true: ["✓", "holds"], false: ["✕", "violated"] },
   goal: { true: ["●", "reached"], false: ["○", "not reached"] },
-  witness: { true: ["●", "seen"], false: ["○", "not seen"] },
+  witness: { true: ["●", "reached"], false: ["○", "not reached"] },
 } as const;
 
 /** What each property says about the state after a step. The path's own property and the broken ones come first. */
@@ -20,9 +20,8 @@ export function Properties({
   readonly step: number;
 }): ComponentChild {
   const properties = shown.details?.properties ?? [];
-  if (properties.length === 0) return <p>The model has no properties.</p>;
   const first = properties.filter(
-    (each) => each.name === shown.path.property || (isPromise(each) && each.values[step] === false),
+    (each) => each.name === shown.path.property || (isSafetyProperty(each) && each.values[step] === false),
   );
   const others = properties.filter((each) => !first.includes(each));
   return (
@@ -34,7 +33,7 @@ export function Properties({
   );
 }
 
-function isPromise({ kind }: CheckedProperty): boolean {
+function isSafetyProperty({ kind }: CheckedProperty): boolean {
   return kind === "invariant" || kind === "step";
 }
 
@@ -46,7 +45,7 @@ function Property({
   readonly step: number;
 }): ComponentChild {
   const value = values[step] ?? null;
-  const [mark, word] = value === null ? ["–", "says nothing here"] : marks[kind][`${value}`];
+  const [mark, word] = value === null ? ["–", "not exercised"] : marks[kind][`${value}`];
   const why = broken[step];
   return (
     <div class={`property ${word.replaceAll(" ", "-")}`}>
@@ -71,16 +70,15 @@ function Why({ why: { of, part, values = [] } }: { readonly why: BrokenFor }): C
   return (
     <table class="why">
       <tbody>
-        {part === undefined ? (
-          of === "" ? null : (
-            <tr>
-              <th scope="row">for</th>
-              <td>
-                <Data text={of} />
-              </td>
-            </tr>
-          )
-        ) : (
+        {part !== undefined || of === "" ? null : (
+          <tr>
+            <th scope="row">for</th>
+            <td>
+              <Data text={of} />
+            </td>
+          </tr>
+        )}
+        {part === undefined ? null : (
           <tr>
             <th scope="row">false</th>
             <td>

@@ -20,7 +20,7 @@ export function Changes({
     .filter(({ entry }) => !hidden.includes(variableOf(entry)))
     .flatMap((change) => changedParts(change));
   if (step === 0) return null;
-  if (parts.length === 0) return <p class="note">It changes nothing that is shown.</p>;
+  if (parts.length === 0) return <p class="note">This step changes no visible variable.</p>;
   return (
     <table class="changes">
       <tbody>
@@ -116,7 +116,7 @@ export function VariableChoice({
   );
 }
 
-/** Variables that say nothing about this path: they have one value from its beginning to its end. */
+/** The variables that no step of the path changes. */
 export function unchangedVariables({ path }: ShownPath): readonly string[] {
   if (path.steps.length === 0) return [];
   const changed = new Set(path.steps.flatMap(({ changes }) => changes.map(({ entry }) => variableOf(entry))));

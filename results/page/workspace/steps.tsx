@@ -9,31 +9,28 @@ import { Diagram } from "./diagram.tsx";
 import type { DiagramRow } from "./path.ts";
 import "./steps.css";
 
-/** Below this width in pixels, a lane has room only for its name. */
+/** Below this width in pixels, a lane has space only for its name. */
 const wideLaneMin = 92;
 
-/**
- * The steps of a path in words, and the diagram beside them. They share their rows, so they stay in step. `head` stands
- * above the words, beside the names of the lanes.
- */
-export function Steps({
-  board,
-  rows,
-  step,
-  chooseRow,
-  head,
-}: {
+interface StepsProps {
   readonly board: Storyboard;
   readonly rows: readonly DiagramRow[];
   readonly step: number;
   readonly chooseRow: (row: number) => void;
   readonly head: ComponentChild;
-}): ComponentChild {
+}
+
+/**
+ * The steps of a path in words, and the diagram beside them. They share their rows, so they stay in step. `head` is
+ * above the words, beside the names of the lanes.
+ */
+export function Steps({ board, rows, step, chooseRow, head }: StepsProps): ComponentChild {
   const { lanes, frames, marked } = board;
   const pictures = frames.map(({ picture }) => picture);
-  const things = marked.filter((name) => !lanes.includes(name));
+  const markedItems = marked.filter((name) => !lanes.includes(name));
+
   const [list, listSize] = useSize<HTMLOListElement>();
-  const [room, { width }] = useSize<HTMLDivElement>();
+  const [diagram, { width }] = useSize<HTMLDivElement>();
   const [tops, setTops] = useState<readonly number[]>([]);
   useLayoutEffect(() => {
     const lines = [...list.current!.children] as HTMLElement[];
@@ -48,55 +45,27 @@ export function Steps({
     if (step === frames.length - 1) scroller.scrollTop = scroller.scrollHeight;
     else line?.scrollIntoView({ block: "nearest" });
   }, [step, tops]);
+
   return (
     <div class="steps" style={{ "--lanes": Math.max(1, lanes.length), "--rows": rows.length }}>
       <div class="steps-head">
         {head}
-        <div class="lanes">
-          {lanes.map((lane) => {
-            const part =
-              width / lanes.length < wideLaneMin
-                ? undefined
-                : pictures[step]?.find(({ name }) => name === lane);
-            return (
-              <div key={lane} title={visible(lane)}>
-                <b>{visible(lane) || "system"}</b>
-                {part?.epoch === undefined ? null : <small> epoch {part.epoch}</small>}
-                <div>{part === undefined ? null : <RoleTag part={part} />}</div>
-              </div>
-            );
-          })}
-        </div>
+        <LaneHeads lanes={lanes} picture={pictures[step]} width={width} />
       </div>
       <div class="steps-body">
         <ol ref={list}>
           {rows.map((row, index) => (
-            <li
+            <Row
               key={index}
-              class={"remark" in row ? `remark ${row.tone}` : "isAlone" in row && row.isAlone ? "alone" : ""}
-            >
-              {"isGap" in row ? null : "remark" in row ? (
-                <span>
-                  <Data text={row.remark} />
-                </span>
-              ) : (
-                <button
-                  type="button"
-                  class={frames[row.step]!.isFault ? "fault" : ""}
-                  title={visible(frames[row.step]!.title)}
-                  aria-current={row.step === step ? "step" : undefined}
-                  onClick={() => chooseRow(index)}
-                >
-                  <b>{row.step}</b>
-                  <span>
-                    <Data text={frames[row.step]!.text.slice(0, 600)} max={600} marked={things} />
-                  </span>
-                </button>
-              )}
-            </li>
+              row={row}
+              frames={frames}
+              step={step}
+              marked={markedItems}
+              choose={() => chooseRow(index)}
+            />
           ))}
         </ol>
-        <div class="diagram" ref={room}>
+        <div class="diagram" ref={diagram}>
           {tops.length === rows.length + 1 ? (
             <Diagram board={board} rows={rows} step={step} geometry={{ width, tops }} />
           ) : null}
@@ -106,9 +75,78 @@ export function Steps({
         pictures={pictures}
         lanes={lanes}
         hasFaults={frames.some(({ isFault }) => isFault)}
-        hasCulprits={things.length < marked.length}
+        hasCulprits={markedItems.length < marked.length}
       />
     </div>
+  );
+}
+
+function LaneHeads({
+  lanes,
+  picture,
+  width,
+}: {
+  readonly lanes: readonly string[];
+  readonly picture: Picture | undefined;
+  readonly width: number;
+}): ComponentChild {
+  return (
+    <div class="lanes">
+      {lanes.map((lane) => {
+        const part =
+          width / lanes.length < wideLaneMin ? undefined : picture?.find(({ name }) => name === lane);
+        return (
+          <div key={lane} title={visible(lane)}>
+            <b>{visible(lane) || "system"}</b>
+            {part?.epoch === undefined ? null : <small> epoch {part.epoch}</small>}
+            <div>{part === undefined ? null : <RoleTag part={part} />}</div>
+          </div>
+        );
+      })}
+    </div>
+  );
+}
+
+function Row({
+  row,
+  frames,
+  step,
+  marked,
+  choose,
+}: {
+  readonly row: DiagramRow;
+  readonly frames: Storyboard["frames"];
+  readonly step: number;
+  readonly marked: readonly string[];
+  readonly choose: () => void;
+}): ComponentChild {
+  if ("isGap" in row) return <li />;
+  if ("remark" in row) {
+    return (
+      <li class={`remark ${row.tone}`}>
+        <span>
+          <Data text={row.remark} />
+        </span>
+      </li>
+    );
+  }
+
+  const frame = frames[row.step]!;
+  return (
+    <li class={row.isAlone === true ? "alone" : ""}>
+      <button
+        type="button"
+        class={frame.isFault ? "fault" : ""}
+        title={visible(frame.title)}
+        aria-current={row.step === step ? "step" : undefined}
+        onClick={choose}
+      >
+        <b>{row.step}</b>
+        <span>
+          <Data text={frame.text.slice(0, 600)} max={600} marked={marked} />
+        </span>
+      </button>
+    </li>
   );
 }
 

@@ -10,7 +10,7 @@ import { rowsOf, wordsAt, type ShownPath } from "./path.ts";
 import { Properties } from "./properties.tsx";
 import { Changes, StateTable, unchangedVariables, VariableChoice } from "./state.tsx";
 
-/** A model's path, with its states and properties. `choices` stands below the steps. */
+/** A model's path, with its states and properties. `choices` is shown below the steps. */
 export function Workspace({
   shown,
   parameters,
@@ -37,8 +37,12 @@ export function Workspace({
           title: step === 0 ? "Initial state" : `After step ${step}`,
           content: () => <State shown={shown} pictures={pictures} step={step} />,
         },
-        { name: "step", title: "Changes", content: () => <Step shown={shown} step={step} hidden={hidden} /> },
-        {
+        shown.path.steps.length > 0 && {
+          name: "step",
+          title: "Changes",
+          content: () => <Step shown={shown} step={step} hidden={hidden} />,
+        },
+        (shown.details?.properties.length ?? 0) > 0 && {
           name: "properties",
           title: "Properties",
           content: () => <Properties shown={shown} step={step} />,
@@ -75,9 +79,9 @@ function State({
   readonly step: number;
 }): ComponentChild {
   const all = details?.finding?.marked ?? [];
-  const things = all.filter((name) => !spaceTime.lanes.includes(name));
+  const markedItems = all.filter((name) => !spaceTime.lanes.includes(name));
   // A transaction or a znode is marked from the start. A server or a client is marked once the property is broken.
-  const marked = step >= path.length - 1 ? all : things;
+  const marked = step >= path.length - 1 ? all : markedItems;
   const inFlight = spaceTime.arrows.filter(({ sent, taken }) => sent <= step && (taken ?? Infinity) > step);
   const sources = details?.steps[step - 1]?.sources ?? [];
   return (
@@ -95,7 +99,7 @@ function State({
                 <dd>
                   {messages.map(({ text }, index) => (
                     <span key={index}>
-                      <Data text={text} max={120} marked={things} />
+                      <Data text={text} max={120} marked={markedItems} />
                     </span>
                   ))}
                 </dd>
@@ -140,7 +144,7 @@ function Step({
       <Changes shown={shown} step={step} hidden={hidden} />
       {guards.length === 0 ? null : (
         <>
-          <h2>Why it could happen</h2>
+          <h2>Enabling conditions</h2>
           <ul class="guards">
             {guards.map((guard) => (
               <li key={guard}>

@@ -12,16 +12,17 @@ import "./charts.css";
 /** People with red-green colour blindness can distinguish violet, grey, yellow and black. */
 const lines = [
   { name: "median", colour: "var(--other)" },
-  { name: "95 %", colour: "var(--fail)" },
-  { name: "99 %", colour: "var(--info)" },
-  { name: "longest", colour: "var(--ink)" },
+  { name: "p95", colour: "var(--fail)" },
+  { name: "p99", colour: "var(--info)" },
+  { name: "max", colour: "var(--ink)" },
 ] as const;
 const colourOfOutcome = { ok: "var(--follows)", fail: "var(--fail)", info: "var(--info)" } as const;
 
 /** While the window moves, the charts are drawn this often. */
 const everyMs = 120;
 /** The charts of a larger history would cost frames. They wait until the window has rested this long. */
-const [operationsMax, restMs] = [100_000, 400];
+const operationsMax = 100_000;
+const restMs = 400;
 
 /** Latency and rate of the operations that pass the filters, on the same time axis as the timeline above. */
 export function Charts({ history, lanes, window, shades }: TimelineView): ComponentChild {
@@ -57,13 +58,13 @@ export function Charts({ history, lanes, window, shades }: TimelineView): Compon
     <figure class="rates">
       <figcaption>
         <span class="legend">
-          Latency of responses:
+          Latency:
           {lines.map(({ name, colour }) => (
             <Swatch key={name} name={name} colour={colour} />
           ))}
         </span>
         <span class="legend">
-          Operations a second:
+          Operations per second:
           {outcomes.map((name) => (
             <Swatch key={name} name={name} colour={colourOfOutcome[name]} />
           ))}
@@ -119,7 +120,7 @@ function rateChart(bins: readonly Bin[], frame: Frame): Element {
   );
   const most = bins.reduce((max, { rates: { ok, fail, info } }) => Math.max(max, ok + fail + info), 1) * 1.05;
   return chart(frame, {
-    ariaLabel: "operations a second",
+    ariaLabel: "operations per second",
     height: 70,
     y: { label: null, ticks: 2, domain: [0, most] },
     marks: [

@@ -9,6 +9,7 @@ import { quantiles } from "./rates.ts";
 
 /** Exact latencies of the whole run by operation. */
 export function LatencyTable({ history }: { readonly history: History }): ComponentChild {
+  if (history.operations.count === 0) return null;
   return (
     <section>
       <h2>Latency by operation</h2>
@@ -25,13 +26,11 @@ function Table({ history }: { readonly history: History }): ComponentChild {
         <thead>
           <tr>
             <th>operation</th>
-            {[...outcomes, ...["median", "95 %", "99 %", "longest"].map((name) => `${name}, ms`)].map(
-              (name) => (
-                <th class="number" key={name}>
-                  {name}
-                </th>
-              ),
-            )}
+            {[...outcomes, ...["median", "p95", "p99", "max"].map((name) => `${name}, ms`)].map((name) => (
+              <th class="number" key={name}>
+                {name}
+              </th>
+            ))}
           </tr>
         </thead>
         <tbody>

@@ -2,6 +2,7 @@ import { diskViolationsOf, type Verdict } from "../../../../checkers/verdict.ts"
 import { fromTheWorst } from "../../../text/headline.ts";
 import type { History } from "../history/history.ts";
 import type { Focus, Period } from "../timeline/time-window.ts";
+import { firstResponseTime } from "../history/zxid-times.ts";
 
 /** The violation that is in focus: the one that was chosen by name, or the worst. */
 export function violationInFocus(verdicts: readonly Verdict[], name: string | null): Verdict | undefined {
@@ -30,32 +31,25 @@ export function focusOf(verdict: Verdict | undefined, history: History): Focus |
       const row = history.rowOf(event);
       return row === -1 ? [event.time - read.originNs] : [operations.start[row]!, operations.end[row]!];
     });
-    return { ...periodAround(times), at: last.time - read.originNs };
+    return { ...periodAround(times), at: last.time - read.originNs, event: last };
   }
   const sent = messages.map(({ time }) => time * 1e9 - read.originNs);
   const wrong = sent[messages.findIndex(({ isUnexplained }) => isUnexplained === true)];
   if (wrong !== undefined) return { ...periodAround(sent), at: wrong };
   const at =
     violation.time === undefined
-      ? firstResponseFrom(diskViolationsOf(verdict)[0]?.zxid ?? Infinity, history)
+      ? firstResponseTime(operations, diskViolationsOf(verdict)[0]?.zxid ?? Infinity)
       : violation.time - read.originNs;
-  return at === Infinity ? undefined : { from: at - recoveryNs, to: at + recoveryNs, at };
+  return at === undefined ? undefined : { from: at - recoveryNs, to: at + recoveryNs, at };
 }
 
 /** A server goes wrong in a fault or in the recovery after it, which take seconds. */
 const recoveryNs = 5e9;
 
-/** When a client first saw this zxid or a later one; infinite if none did. */
-function firstResponseFrom(zxid: number, { operations }: History): number {
-  let first = Infinity;
-  for (let row = 0; row < operations.count; row++)
-    if (operations.zxid[row]! >= zxid) first = Math.min(first, operations.end[row]!);
-  return first;
-}
-
 /** The period with these times, and a margin on both sides. */
 export function periodAround(times: readonly number[]): Period {
-  const [from, to] = [Math.min(...times), Math.max(...times)];
+  const from = Math.min(...times);
+  const to = Math.max(...times);
   const margin = Math.max(2e6, (to - from) * 0.4);
   return { from: from - margin, to: to + margin };
 }

@@ -1,6 +1,5 @@
 import type { ComponentChild } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { setParameters } from "../../common/route.ts";
 import { useSize } from "../../common/size.ts";
 import { Data, visible } from "../../common/text.tsx";
 import { OperationTexts } from "../history/operation-texts.ts";
@@ -9,6 +8,7 @@ import { clientName } from "../timeline/lanes.ts";
 import { cut } from "../../../text/event-text.ts";
 import { kindOf } from "../../../columns/history-intake.ts";
 import { kinds } from "../../../columns/operation-table.ts";
+import { selectOperation } from "../history/moment.ts";
 
 /** Other writes fill the picture up to this many operations. More would push the evidence out of view. */
 const filledUpTo = 4;
@@ -20,33 +20,36 @@ const nameWidth = 84;
 /** A generous estimate of the width of one character, in pixels. */
 const characterWidth = 7;
 
+interface ZnodePictureProps {
+  readonly history: History;
+  readonly clients: number | undefined;
+  readonly numbers: ReadonlyMap<number, number>;
+}
+
 /**
  * Shows only the evidence and other writes to its znode. Each start and end has its own position, so the order is right
  * but the times are not to scale. Operations that overlap here really did overlap.
  */
-export function ZnodePicture({
-  history,
-  clients,
-  numbers,
-}: {
-  readonly history: History;
-  readonly clients: number | undefined;
-  readonly numbers: ReadonlyMap<number, number>;
-}): ComponentChild {
-  const [, again] = useState(0);
-  const [texts, setTexts] = useState(() => new OperationTexts(history, () => again((round) => round + 1)));
-  useEffect(() => setTexts(new OperationTexts(history, () => again((round) => round + 1))), [history]);
-  const { operations, keys, processes } = history;
+export function ZnodePicture({ history, clients, numbers }: ZnodePictureProps): ComponentChild {
+  const [, setRound] = useState(0);
+  const [texts, setTexts] = useState(() => new OperationTexts(history, () => setRound((round) => round + 1)));
+  useEffect(() => setTexts(new OperationTexts(history, () => setRound((round) => round + 1))), [history]);
+  const { operations, keys, processes, sessions } = history;
   const key = commonKey(history, numbers);
-  const shown = around(history, numbers, key);
-  const { start, end, process, kind } = operations;
+  const shown = operationsToShow(history, numbers, key);
+  const { start, end, process, session } = operations;
   const times = [...new Set(shown.flatMap((row) => [start[row]!, end[row]!]))].sort((a, b) => a - b);
-  const [room, { width: available }] = useSize<HTMLDivElement>();
+  const [container, { width: available }] = useSize<HTMLDivElement>();
   const isBusy = times
     .slice(1)
     .map((to, at) => shown.some((row) => start[row]! < to && end[row]! > times[at]!));
-  const places = placesOf(times, isBusy, available - 4);
-  const rows = [...new Set(shown.map((row) => process[row]!))];
+  const places = layOutTimes(times, isBusy, available - 4);
+  // In a capture, successive operations of one process can belong to different sessions.
+  const owner = (row: number): string => `${process[row]} ${clients === undefined ? session[row] : ""}`;
+  const label = (row: number): string =>
+    clientName(processes.at(process[row]!), clients, sessions.at(session[row]!));
+  const labels = new Map(shown.map((row) => [owner(row), label(row)]));
+  const rows = [...labels.keys()];
   const width = places.get(times.at(-1)!)! + 4;
   const height = rows.length * rowHeight + 6;
   return (
@@ -55,50 +58,30 @@ export function ZnodePicture({
         {key === 0 ? "The operations involved" : <Data text={keys.at(key)} max={120} />}
         <span class="note"> in order, not to scale</span>
       </figcaption>
-      <div class="scroll" ref={room}>
+      <div class="scroll" ref={container}>
         <svg width={width} height={height} role="group" aria-label="operations on the znode, by process">
-          {rows.map((number, row) => (
-            <g key={number}>
+          {rows.map((id, row) => (
+            <g key={id}>
               <line x1={nameWidth} x2={width} y1={(row + 0.5) * rowHeight} y2={(row + 0.5) * rowHeight} />
               <text class="name" x="0" y={(row + 0.5) * rowHeight + 4}>
-                {visible(cut(clientName(processes.at(number), clients), 12))}
+                {visible(cut(labels.get(id)!, 12))}
               </text>
             </g>
           ))}
           {shown.map((operation) => {
             const left = places.get(start[operation]!)! + 2;
-            const wide = places.get(end[operation]!)! - 2 - left;
-            const number = numbers.get(operation);
-            const text = texts.of(operation);
-            const [asked, answered] = withoutPath(text, keys.at(key)).split(" → ");
-            const top = rows.indexOf(process[operation]!) * rowHeight + 3;
+            const boxWidth = places.get(end[operation]!)! - 2 - left;
+            const top = rows.indexOf(owner(operation)) * rowHeight + 3;
             return (
-              <a
+              <OperationBox
                 key={operation}
-                tabIndex={0}
-                role="button"
-                onClick={() => setParameters({ event: operations.index[operation] }, { asNewPage: true })}
-                onKeyDown={({ key }) =>
-                  key === "Enter" && setParameters({ event: operations.index[operation] })
-                }
-              >
-                <title>{text}</title>
-                <svg x={left} y={top} width={Math.max(12, wide)} height={rowHeight - 6}>
-                  <rect
-                    class={`${kinds[kind[operation]!]!} ${number === undefined ? "" : "involved"}`}
-                    width="100%"
-                    height="100%"
-                    rx="4"
-                  />
-                  <text x="6" y="16">
-                    {number === undefined ? null : <tspan class="number">{number} </tspan>}
-                    {shortened(asked!, number === undefined ? wide : wide - 2 * characterWidth)}
-                  </text>
-                  <text x="6" y="31">
-                    {answered === undefined ? "" : shortened(`→ ${answered}`, wide)}
-                  </text>
-                </svg>
-              </a>
+                history={history}
+                operation={operation}
+                number={numbers.get(operation)}
+                text={texts.of(operation)}
+                path={keys.at(key)}
+                box={{ left, top, boxWidth }}
+              />
             );
           })}
         </svg>
@@ -107,8 +90,49 @@ export function ZnodePicture({
   );
 }
 
-/** Where each time is. `isBusy` says for each time whether an operation is in progress until the next one. */
-function placesOf(
+interface OperationBoxProps {
+  readonly history: History;
+  readonly operation: number;
+  /** The operation's number in the proof; undefined for other writes. */
+  readonly number: number | undefined;
+  readonly text: string;
+  /** The znode in the caption, which the label omits. */
+  readonly path: string;
+  readonly box: { readonly left: number; readonly top: number; readonly boxWidth: number };
+}
+
+function OperationBox({ history, operation, number, text, path, box }: OperationBoxProps): ComponentChild {
+  const { left, top, boxWidth } = box;
+  const [request, response] = withoutPath(text, path).split(" → ");
+  return (
+    <a
+      tabIndex={0}
+      role="button"
+      onClick={() => selectOperation(history, operation, { asNewPage: true })}
+      onKeyDown={({ key }) => key === "Enter" && selectOperation(history, operation)}
+    >
+      <title>{text}</title>
+      <svg x={left} y={top} width={Math.max(12, boxWidth)} height={rowHeight - 6}>
+        <rect
+          class={`${kinds[history.operations.kind[operation]!]!} ${number === undefined ? "" : "involved"}`}
+          width="100%"
+          height="100%"
+          rx="4"
+        />
+        <text x="6" y="16">
+          {number === undefined ? null : <tspan class="number">{number} </tspan>}
+          {shortened(request!, number === undefined ? boxWidth : boxWidth - 2 * characterWidth)}
+        </text>
+        <text x="6" y="31">
+          {response === undefined ? "" : shortened(`→ ${response}`, boxWidth)}
+        </text>
+      </svg>
+    </a>
+  );
+}
+
+/** The x coordinate of each time. `isBusy` says for each time whether an operation is in progress until the next one. */
+function layOutTimes(
   times: readonly number[],
   isBusy: readonly boolean[],
   width: number,
@@ -120,7 +144,12 @@ function placesOf(
     Math.min(busyMax, (width - nameWidth - idle * (isBusy.length - count)) / count),
   );
   let x = nameWidth;
-  return new Map(times.map((time, at) => [time, at === 0 ? x : (x += isBusy[at - 1] ? busy : idle)]));
+  const places = new Map<number, number>();
+  for (const [index, time] of times.entries()) {
+    places.set(time, x);
+    x += isBusy[index] ? busy : idle;
+  }
+  return places;
 }
 
 /** The znode with the most evidence; 0 for none. */
@@ -134,7 +163,11 @@ function commonKey({ operations }: History, numbers: ReadonlyMap<number, number>
 }
 
 /** The evidence, and the last other writes to the znode in the same period. */
-function around(history: History, numbers: ReadonlyMap<number, number>, key: number): readonly number[] {
+function operationsToShow(
+  history: History,
+  numbers: ReadonlyMap<number, number>,
+  key: number,
+): readonly number[] {
   const { operations, functions } = history;
   const involved = [...numbers.keys()];
   const until = involved.reduce((latest, row) => Math.max(latest, operations.end[row]!), 0);

@@ -12,41 +12,43 @@ const shivizMax = 1000;
 
 /** Saves what the timeline shows as a file for other programs. */
 export function Exports({ history, window, lanes, bands }: TimelineView): ComponentChild {
-  const [said, say] = useState("");
-  const exporting = async (program: "Perfetto" | "ShiViz"): Promise<void> => {
+  const [status, setStatus] = useState("");
+  const exportFor = async (program: "Perfetto" | "ShiViz"): Promise<void> => {
     try {
-      const seen = await seenOperations(history, lanes, window);
+      const operations = await seenOperations(history, lanes, window);
       if (program === "Perfetto") {
-        save("trace.json", perfettoTrace(seen, lanes.labels, bands));
-        say(
-          `Open trace.json in ui.perfetto.dev: ${count(seen.length)} operations. These are the ones in view.`,
-        );
-      } else if (seen.length > shivizMax) {
-        say(
-          `ShiViz can show ${count(shivizMax)} operations, and here are ${count(seen.length)}: zoom in, or filter.`,
+        save("trace.json", perfettoTrace(operations, lanes.labels, bands));
+        setStatus(`Open trace.json in ui.perfetto.dev: ${count(operations.length)} visible operations.`);
+      } else if (operations.length > shivizMax) {
+        setStatus(
+          `ShiViz can show ${count(shivizMax)} operations, but ${count(operations.length)} are visible: zoom in, or filter.`,
         );
       } else {
-        save("shiviz.log", [shivizLog(seen)]);
-        say(`Open shiviz.log in ShiViz: ${count(seen.length)} operations. These are the ones in view.`);
+        save("shiviz.log", [shivizLog(operations)]);
+        setStatus(`Open shiviz.log in ShiViz: ${count(operations.length)} visible operations.`);
       }
     } catch (error) {
-      say(`The operations cannot be read: ${messageOf(error)}`);
+      setStatus(`The operations cannot be read: ${messageOf(error)}`);
     }
   };
   return (
     <span class="exports">
       Save for
-      <button type="button" onClick={() => void exporting("Perfetto")} title="saves what is seen as a trace">
+      <button
+        type="button"
+        onClick={() => void exportFor("Perfetto")}
+        title="saves the visible operations as a trace"
+      >
         Perfetto
       </button>
       <button
         type="button"
-        onClick={() => void exporting("ShiViz")}
-        title="saves what is seen as a log with vector clocks"
+        onClick={() => void exportFor("ShiViz")}
+        title="saves the visible operations as a log with vector clocks"
       >
         ShiViz
       </button>
-      <span role="status">{said}</span>
+      <span role="status">{status}</span>
     </span>
   );
 }

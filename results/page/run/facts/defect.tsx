@@ -114,29 +114,33 @@ function Evidence({ excerpt }: { readonly excerpt: RunExcerpt }): ComponentChild
       ))}
       <p class="note">{legendOf(excerpt)}</p>
       {excerpt.timeline.length === 0 ? null : <Lines lines={timelineLines(excerpt)} />}
-      <h3>The disks at the end</h3>
-      <div class="scroll">
-        <table>
-          <thead>
-            <tr>
-              {titles.map((title) => (
-                <th key={title}>{title}</th>
-              ))}
-            </tr>
-          </thead>
-          <tbody>
-            {rows.map((row) => (
-              <tr key={row[0]}>
-                {row.map((cell, column) => (
-                  <td key={titles[column]}>
-                    <Data text={cell} />
-                  </td>
+      {rows.length === 0 ? null : (
+        <>
+          <h3>The disks at the end</h3>
+          <div class="scroll">
+            <table>
+              <thead>
+                <tr>
+                  {titles.map((title) => (
+                    <th key={title}>{title}</th>
+                  ))}
+                </tr>
+              </thead>
+              <tbody>
+                {rows.map((row) => (
+                  <tr key={row[0]}>
+                    {row.map((cell, column) => (
+                      <td key={titles[column]}>
+                        <Data text={cell} />
+                      </td>
+                    ))}
+                  </tr>
                 ))}
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </div>
+              </tbody>
+            </table>
+          </div>
+        </>
+      )}
     </section>
   );
 }

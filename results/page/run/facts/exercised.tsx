@@ -10,20 +10,22 @@ export function Exercised({ evidence }: { readonly evidence: RunEvidence }): Com
   return (
     <section id="exercised">
       <h2>
-        What it exercised{" "}
+        Faults and their effects{" "}
         <span class="note">
-          {faults.length === 0 ? "no faults" : `${applied} of ${faults.length} faults were applied`}
+          {faults.length === 0 ? "no faults" : `${applied} of ${faults.length} faults were injected`}
         </span>
       </h2>
       <div class="counts">
-        {figuresOf(evidence).map(([name, value]) => (
-          <span key={name}>
-            {name} <b>{value === null ? "not known" : count(value)}</b>
-          </span>
-        ))}
+        {figuresOf(evidence).map(([name, value]) =>
+          value === null ? null : (
+            <span key={name}>
+              {name} <b>{count(value)}</b>
+            </span>
+          ),
+        )}
         {evidence.longestOutage === undefined ? null : (
           <span>
-            longest time without an acknowledged write <b>{duration(evidence.longestOutage.ms)}</b>
+            longest outage <b>{duration(evidence.longestOutage.ms)}</b>
           </span>
         )}
       </div>
@@ -37,13 +39,13 @@ function figuresOf(evidence: RunEvidence): readonly (readonly [string, number | 
   return [
     ["elections", elections],
     ["deposed leaders", deposedLeaders],
-    ["by DIFF", synchronizations?.DIFF ?? null],
-    ["by TRUNC", synchronizations?.TRUNC ?? null],
-    ["by SNAP", synchronizations?.SNAP ?? null],
+    ["syncs by DIFF", synchronizations?.DIFF ?? null],
+    ["syncs by TRUNC", synchronizations?.TRUNC ?? null],
+    ["syncs by SNAP", synchronizations?.SNAP ?? null],
     ["disconnections", evidence.hasPrograms === true ? null : evidence.disconnections],
     ["moved sessions", evidence.hasPrograms === true ? null : evidence.movedSessions],
     ["expired sessions", evidence.hasPrograms === true ? null : evidence.expiredSessions],
-    ["unanswered operations", evidence.unanswered],
+    ["indeterminate operations", evidence.unanswered],
     ["stale reads", staleReads],
     ["stale reads after a sync", staleSyncedReads],
   ];
@@ -59,7 +61,7 @@ function Faults({ faults }: { readonly faults: readonly FaultEvidence[] }): Comp
             <th>fault</th>
             <th class="number">operations in flight</th>
             <th class="number">watches pending</th>
-            <th>while it was in force, or a little later</th>
+            <th>effects during or just after the fault</th>
           </tr>
         </thead>
         <tbody>
@@ -98,6 +100,6 @@ function Effects({
     const value = effects[name];
     return value === undefined ? [] : [`${name} ${count(value)}`];
   });
-  if (named.length === 0) return <span class="badge unknown">no effect was seen</span>;
+  if (named.length === 0) return <span class="badge unknown">no visible effect</span>;
   return named.join(", ");
 }

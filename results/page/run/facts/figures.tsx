@@ -1,16 +1,16 @@
 import type { ComponentChild } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import type { Verdict } from "../../../../checkers/verdict.ts";
 import { kinds } from "../../../columns/operation-table.ts";
-import { withoutEffect } from "../../../schemas/run-evidence.ts";
+import { type RunEvidence, withoutEffect } from "../../../schemas/run-evidence.ts";
 import type { RunManifest } from "../../../store/manifest.ts";
 import { count, duration } from "../../common/format.ts";
 import { Data } from "../../common/text.tsx";
 import type { History } from "../history/history.ts";
-import { outcomeOf } from "../timeline/lanes.ts";
+import { countSessions, countWorkers, outcomeOf } from "../timeline/lanes.ts";
 import { lengthText } from "../timeline/time-window.ts";
 
-/** The four figures that an operator asks for first. A dash means that the run did not measure one. */
+/** The figures that an operator asks for first. A figure that was not measured is left out. */
 export function Figures({
   verdicts,
   manifest,
@@ -29,42 +29,59 @@ export function Figures({
   const { lost, checked = 0 } = lossesIn(verdicts);
   const evidence = manifest?.evidence;
   const gap = evidence?.longestOutage;
-  const applied = evidence?.faults.filter(({ outcome }) => outcome === "applied");
-  const idle = evidence === undefined ? 0 : withoutEffect(evidence).length;
-  const families = [
-    ...new Set(applied?.map(({ family, label }) => (family === "step" ? label.split(" ")[0] : family))),
-  ];
+  const isTraffic = history !== undefined && countWorkers(manifest) === undefined;
+  const sessions = useMemo(() => (isTraffic ? countSessions(history) : 0), [history, isTraffic]);
+
   return (
     <dl class="figures">
-      <Figure name="Lost writes" value={lost === undefined ? undefined : count(lost)} isBad={(lost ?? 0) > 0}>
-        {lost === undefined ? "not counted" : `acknowledged: ${count(checked)}`}
-      </Figure>
-      <Figure name="Longest outage" value={gap && duration(gap.ms)}>
-        {gap === undefined
-          ? "not measured"
-          : `without writes, from ${(gap.fromMs / 1000).toFixed(1)}\u00a0s on`}
-      </Figure>
-      <Figure name="Faults" value={applied && count(applied.length)}>
-        {applied === undefined
-          ? "not known"
-          : idle > 0
-            ? `without a visible effect: ${idle}`
-            : families.length > 4
-              ? `of ${families.length} kinds`
-              : families.join(", ") || "none was applied"}
-      </Figure>
-      <Figure name="Latency, p99" value={hasLatencies ? quantile(0.99) : undefined}>
-        {hasLatencies ? `median ${quantile(0.5)}` : "no responses"}
-      </Figure>
+      {sessions === 0 ? null : (
+        <Figure name="Sessions" value={count(sessions)}>
+          with requests
+        </Figure>
+      )}
+      {lost === undefined ? null : (
+        <Figure
+          name="Lost writes"
+          value={count(lost)}
+          isBad={lost > 0}
+        >{`of ${count(checked)} acknowledged`}</Figure>
+      )}
+      {gap === undefined ? null : (
+        <Figure
+          name="Longest outage"
+          value={duration(gap.ms)}
+        >{`without writes, from ${(gap.fromMs / 1000).toFixed(1)}\u00a0s on`}</Figure>
+      )}
+      {evidence === undefined ? null : <FaultFigure evidence={evidence} />}
+      {hasLatencies ? (
+        <Figure name="Latency, p99" value={quantile(0.99)}>{`median ${quantile(0.5)}`}</Figure>
+      ) : null}
     </dl>
   );
 }
 
-/** By the clients' reads. If a workload has no such check, by the servers' disks. */
+const namedFamiliesMax = 4;
+
+function FaultFigure({ evidence }: { readonly evidence: RunEvidence }): ComponentChild {
+  const injected = evidence.faults.filter(({ outcome }) => outcome === "applied");
+  const ineffective = withoutEffect(evidence).length;
+  const families = new Set(
+    injected.map(({ family, label }) => (family === "step" ? label.split(" ")[0] : family)),
+  );
+  const summary =
+    families.size > namedFamiliesMax ? `injected, of ${families.size} kinds` : [...families].join(", ");
+  return (
+    <Figure name="Faults" value={count(injected.length)}>
+      {ineffective > 0 ? `without a visible effect: ${ineffective}` : summary || "none was injected"}
+    </Figure>
+  );
+}
+
+/** Counts lost writes by the clients' reads, or by the servers' disks if the workload has no such check. */
 function lossesIn(verdicts: readonly Verdict[]): { readonly lost?: number; readonly checked?: number } {
-  const checked = verdicts.filter(({ verdict, vacuous }) => verdict !== "unknown" && vacuous !== true);
+  const decided = verdicts.filter(({ verdict, vacuous }) => verdict !== "unknown" && vacuous !== true);
   const counts = ["acknowledged-writes", "acknowledged-on-disk", "disks"]
-    .map((check) => checked.find(({ name }) => name === check)?.counts)
+    .map((check) => decided.find(({ name }) => name === check)?.counts)
     .find((each) => each !== undefined);
   if (counts === undefined) return {};
   return { lost: counts["violations"] ?? 0, checked: counts["checked"] ?? counts["acknowledged"] ?? 0 };
@@ -72,12 +89,12 @@ function lossesIn(verdicts: readonly Verdict[]): { readonly lost?: number; reado
 
 function Figure({
   name,
-  value = "–",
+  value,
   isBad = false,
   children,
 }: {
   readonly name: string;
-  readonly value: string | undefined;
+  readonly value: string;
   readonly isBad?: boolean;
   readonly children: string;
 }): ComponentChild {
@@ -91,7 +108,7 @@ function Figure({
   );
 }
 
-/** Of the successful requests, ascending, in ns. What a client does above znodes, such as holding a lock, is no request. */
+/** The latencies of successful requests, ascending, in ns. Operations of a recipe do not count. */
 function latenciesOf({
   operations: { count: rows, kind, start, end, process, f },
   processes,

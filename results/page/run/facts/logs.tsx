@@ -17,7 +17,7 @@ export function Logs({
   return (
     <section class={isBrief ? "logs brief" : "logs"}>
       <div>
-        <h2>The {model === undefined ? "" : "real "}servers at the end</h2>
+        <h2>The {model === undefined ? "" : "real "}servers' transaction logs at the end</h2>
         <StatePicture {...servers} />
       </div>
       {model === undefined ? null : (

@@ -11,58 +11,64 @@ export function Observations({
   return (
     <section id="observations">
       <h2>
-        What the application did <span class="note">guessed from its requests; these are not verdicts</span>
+        What the application did <span class="note">inferred from its requests; these are not verdicts</span>
       </h2>
-      {observations.map((each, at) => (
-        <Table key={each.name} table={each} isOpen={at === 0} />
-      ))}
+      {observations.map((table, index) => {
+        const title = (
+          <>
+            <b>{table.name}</b> <Data text={table.summary} max={400} />
+          </>
+        );
+        if (table.rows.length === 0) return <p key={table.name}>{title}</p>;
+        return (
+          <details key={table.name} open={index === 0}>
+            <summary>{title}</summary>
+            <Table table={table} />
+          </details>
+        );
+      })}
     </section>
   );
 }
 
-/** A table that the reader can fold. */
+/** A table. Rows whose first cell is in `marked` are highlighted. */
 export function Table({
-  table: { name, summary, columns, rows },
-  isOpen,
+  table: { columns, rows },
+  marked = [],
 }: {
   readonly table: Observation;
-  readonly isOpen: boolean;
+  readonly marked?: readonly string[];
 }): ComponentChild {
   return (
-    <details open={isOpen}>
-      <summary>
-        <b>{name}</b> <Data text={summary} max={400} />
-      </summary>
-      <div class="scroll tall" tabIndex={0}>
-        <table>
-          <thead>
-            <tr>
-              {columns.map((column, i) => (
-                <th key={column} class={typeof rows[0]?.[i] === "number" ? "number" : undefined}>
-                  {column}
-                </th>
-              ))}
-            </tr>
-          </thead>
-          <tbody>
-            {rows.map((row, i) => (
-              <tr key={i}>
-                {row.map((cell, k) =>
-                  typeof cell === "number" ? (
-                    <td key={k} class="number">
-                      {cell}
-                    </td>
-                  ) : (
-                    <td key={k}>
-                      <Data text={cell} max={400} />
-                    </td>
-                  ),
-                )}
-              </tr>
+    <div class="scroll tall" tabIndex={0}>
+      <table>
+        <thead>
+          <tr>
+            {columns.map((column, i) => (
+              <th key={column} class={typeof rows[0]?.[i] === "number" ? "number" : undefined}>
+                {column}
+              </th>
             ))}
-          </tbody>
-        </table>
-      </div>
-    </details>
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map((row, i) => (
+            <tr key={i} class={marked.includes(String(row[0])) ? "marked" : undefined}>
+              {row.map((cell, k) =>
+                typeof cell === "number" ? (
+                  <td key={k} class="number">
+                    {cell}
+                  </td>
+                ) : (
+                  <td key={k}>
+                    <Data text={cell} max={400} />
+                  </td>
+                ),
+              )}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
   );
 }

@@ -5,7 +5,7 @@ import type { RunManifest } from "../../../store/manifest.ts";
 import { workSentence } from "../../../text/run-words.ts";
 import { Data } from "../../common/text.tsx";
 
-/** In three lines: what a run did, what it tested, and what it did not test. `facts` are a history's notes if it has no run. */
+/** What a run did, what it tested, and what it did not test. `facts` are a history's notes if it has no run. */
 export function Tested({
   verdicts,
   facts,
@@ -14,37 +14,26 @@ export function Tested({
   readonly facts: RunManifest | readonly string[] | undefined;
 }): ComponentChild {
   const { untested } = groupByCause(verdicts);
-  const those = (outcome: string): string =>
+  const namesWith = (outcome: string): string =>
     verdicts
       .filter((each) => each.verdict === outcome && !untested.includes(each))
-      // It only says that the run has tested something.
+      // This check only says that the run has tested something.
       .filter(({ name, verdict }) => name !== "run-coverage" || verdict !== "holds")
       .map(({ name }) => name)
       .join(", ");
   const manifest = facts !== undefined && "spec" in facts ? facts : undefined;
   const hasNoFaults = manifest?.evidence?.faults.every(({ outcome }) => outcome !== "applied") === true;
-  const lacking = [
-    ...untested.map(({ name }) => name),
-    ...(hasNoFaults ? ["any fault"] : []),
-    ...(manifest?.cluster.kind === "embedded" ? ["real servers"] : []),
-  ];
+  const notExercised = untested.map(({ name }) => name);
+  if (hasNoFaults) notExercised.push("faults");
+  if (manifest?.cluster.kind === "embedded") notExercised.push("real servers");
+
   const lines = [
-    [
-      "What ran",
-      facts !== undefined && !("spec" in facts)
-        ? facts.join(" ")
-        : manifest?.outcome
-          ? workSentence(manifest)
-          : "",
-    ],
-    ["Violated", those("violated")],
-    ["Tested, and holds", those("holds")],
-    ["Known defect", those("known-defect")],
-    ["Undecided", those("unknown")],
-    [
-      "Not tested",
-      `${lacking.length === 0 ? "" : `${lacking.join(", ")}. `}The verdicts are about this one history.`,
-    ],
+    ["What ran", describeWork(facts)],
+    ["Violated", namesWith("violated")],
+    ["Holds in this history", namesWith("holds")],
+    ["Known defect", namesWith("known-defect")],
+    ["Inconclusive", namesWith("unknown")],
+    ["Not exercised", notExercised.join(", ")],
   ] as const;
   return (
     <dl class="tested">
@@ -60,4 +49,10 @@ export function Tested({
       )}
     </dl>
   );
+}
+
+function describeWork(facts: RunManifest | readonly string[] | undefined): string {
+  if (facts === undefined) return "";
+  if (!("spec" in facts)) return facts.join(" ");
+  return facts.outcome === null ? "" : workSentence(facts);
 }

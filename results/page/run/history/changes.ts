@@ -37,7 +37,7 @@ export interface TreeHistory {
 }
 
 /** A znode at one zxid. */
-export interface ZnodeThen {
+export interface ZnodeState {
   readonly path: string;
   readonly data: string | null;
   readonly stat: Stat;
@@ -46,8 +46,8 @@ export interface ZnodeThen {
 }
 
 /** The znodes as they were right after this zxid, by their paths. */
-export function treeAt(changes: readonly Change[], zxid: Zxid): ReadonlyMap<string, ZnodeThen> {
-  const tree = new Map<string, ZnodeThen>();
+export function treeAt(changes: readonly Change[], zxid: Zxid): ReadonlyMap<string, ZnodeState> {
+  const tree = new Map<string, ZnodeState>();
   for (const change of changes) {
     if (change.zxid > zxid) break;
     const { path, data, stat, kind } = change;
@@ -62,20 +62,21 @@ export function treeAt(changes: readonly Change[], zxid: Zxid): ReadonlyMap<stri
 
 export interface ZnodeDifference {
   readonly path: string;
-  readonly before: ZnodeThen | undefined;
-  readonly after: ZnodeThen | undefined;
+  readonly before: ZnodeState | undefined;
+  readonly after: ZnodeState | undefined;
 }
 
 /** The znodes that differ between two zxids, in data or Stat. */
 export function differenceOf(changes: readonly Change[], from: Zxid, to: Zxid): readonly ZnodeDifference[] {
-  const [before, after] = [treeAt(changes, from), treeAt(changes, to)];
+  const before = treeAt(changes, from);
+  const after = treeAt(changes, to);
   const paths = [...new Set([...before.keys(), ...after.keys()])].sort();
   return paths
     .map((path) => ({ path, before: before.get(path), after: after.get(path) }))
     .filter(({ before, after }) => textOf(before) !== textOf(after));
 }
 
-function textOf(znode: ZnodeThen | undefined): string {
+function textOf(znode: ZnodeState | undefined): string {
   return znode === undefined ? "" : JSON.stringify([znode.data, znode.stat]);
 }
 

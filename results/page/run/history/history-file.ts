@@ -7,19 +7,23 @@ import type { Finding } from "../../../../model/index.ts";
 import type { Storyboard } from "../../../election/index.ts";
 import type { TreeHistory } from "./changes.ts";
 import { History, type HistoryDetails } from "./history.ts";
-import type { Reply, Question } from "./questions.ts";
+import type { WorkerResponse, WorkerRequest } from "./worker-messages.ts";
 
-/** A question without its number. */
-type Asked = Question extends infer Each ? (Each extends Question ? Omit<Each, "number"> : never) : never;
+/** A request without its number. */
+type UnnumberedRequest = WorkerRequest extends infer Each
+  ? Each extends WorkerRequest
+    ? Omit<Each, "number">
+    : never
+  : never;
 
 /** A history in its file, and the worker that reads it. */
 export class HistoryInWorker implements HistoryDetails {
   readonly #worker = new Worker();
-  readonly #waiting = new Map<number, (response: Reply) => void>();
+  readonly #waiting = new Map<number, (response: WorkerResponse) => void>();
   readonly #url: () => Promise<string>;
   readonly #progress: (bytes: number) => void;
   #number = 0;
-  #opening: Promise<Reply> | undefined;
+  #opening: Promise<WorkerResponse> | undefined;
 
   /**
    * `url` is called when the file is first needed, because a report must unpack it. `progress` is called from time to time
@@ -28,7 +32,7 @@ export class HistoryInWorker implements HistoryDetails {
   constructor(url: () => Promise<string>, progress: (bytes: number) => void) {
     this.#url = url;
     this.#progress = progress;
-    this.#worker.addEventListener("message", ({ data }: MessageEvent<Reply>) => {
+    this.#worker.addEventListener("message", ({ data }: MessageEvent<WorkerResponse>) => {
       if ("progress" in data) this.#progress(data.progress);
       else {
         this.#waiting.get(data.number)?.(data);
@@ -39,62 +43,62 @@ export class HistoryInWorker implements HistoryDetails {
 
   /** Reads the file, or what is new in it. `isGrowing` says that it may end in the middle of a line. */
   async read(isGrowing: boolean): Promise<History> {
-    const response = await this.#ask({ ask: "more", isGrowing });
-    return new History((response as Extract<Reply, { readonly history: unknown }>).history, this);
+    const response = await this.#ask({ kind: "more", isGrowing });
+    return new History((response as Extract<WorkerResponse, { readonly history: unknown }>).history, this);
   }
 
   async events(positions: readonly number[]): Promise<readonly (Event | string)[]> {
-    const response = await this.#ask({ ask: "events", positions });
-    return (response as Extract<Reply, { readonly events: unknown }>).events;
+    const response = await this.#ask({ kind: "events", positions });
+    return (response as Extract<WorkerResponse, { readonly events: unknown }>).events;
   }
 
   async find(text: string, { count, invokedAt, completedAt }: OperationTable): Promise<Int32Array> {
     // Without `slice`, the worker would get a copy of all columns that share their memory.
     const lines = { count, invokedAt: invokedAt.slice(), completedAt: completedAt.slice() };
-    const response = await this.#ask({ ask: "find", text, lines });
-    return (response as Extract<Reply, { readonly rows: unknown }>).rows;
+    const response = await this.#ask({ kind: "find", text, lines });
+    return (response as Extract<WorkerResponse, { readonly rows: unknown }>).rows;
   }
 
   async tree(): Promise<Pick<TreeHistory, "changes" | "watches">> {
-    const response = await this.#ask({ ask: "tree" });
-    return (response as Extract<Reply, { readonly tree: unknown }>).tree;
+    const response = await this.#ask({ kind: "tree" });
+    return (response as Extract<WorkerResponse, { readonly tree: unknown }>).tree;
   }
 
   async storyboard(finding: Finding, application?: ElectionOptions): Promise<Storyboard> {
-    const response = await this.#ask({ ask: "storyboard", finding, application });
-    return (response as Extract<Reply, { readonly storyboard: unknown }>).storyboard;
+    const response = await this.#ask({ kind: "storyboard", finding, application });
+    return (response as Extract<WorkerResponse, { readonly storyboard: unknown }>).storyboard;
   }
 
   async claims(application: ElectionOptions): Promise<readonly Event[]> {
-    const response = await this.#ask({ ask: "claims", application });
-    return (response as Extract<Reply, { readonly claims: unknown }>).claims;
+    const response = await this.#ask({ kind: "claims", application });
+    return (response as Extract<WorkerResponse, { readonly claims: unknown }>).claims;
   }
 
   close(): void {
     this.#worker.terminate();
   }
 
-  async #ask(question: Asked): Promise<Reply> {
+  async #ask(request: UnnumberedRequest): Promise<WorkerResponse> {
     await (this.#opening ??= this.#open());
-    return this.#send(question);
+    return this.#send(request);
   }
 
-  async #open(): Promise<Reply> {
+  async #open(): Promise<WorkerResponse> {
     const url = await this.#url();
     // In a page opened from disk, a worker may not read the page's own blobs by their addresses.
     return this.#send({
-      ask: "open",
+      kind: "open",
       source: url.startsWith("blob:") ? await (await fetch(url)).blob() : url,
     });
   }
 
-  #send(question: Asked): Promise<Reply> {
+  #send(request: UnnumberedRequest): Promise<WorkerResponse> {
     const number = this.#number++;
     return new Promise((resolve, reject) => {
       this.#waiting.set(number, (response) =>
         "failure" in response ? reject(new Error(response.failure)) : resolve(response),
       );
-      this.#worker.postMessage({ ...question, number } satisfies Question);
+      this.#worker.postMessage({ ...request, number } satisfies WorkerRequest);
     });
   }
 }

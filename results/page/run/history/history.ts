@@ -30,16 +30,18 @@ export class History {
   readonly functions: NameList;
   readonly keys: NameList;
   readonly servers: NameList;
+  readonly sessions: NameList;
 
   constructor(read: ReadHistory, file: HistoryDetails) {
     this.file = file;
     this.read = read;
     this.operations = read.operations;
-    const { processes, functions, keys, servers } = read.operations.names;
+    const { processes, functions, keys, servers, sessions } = read.operations.names;
     this.processes = new NameList(processes);
     this.functions = new NameList(functions);
     this.keys = new NameList(keys);
     this.servers = new NameList(servers);
+    this.sessions = new NameList(sessions);
   }
 
   /** The operation that this event begins or ends; -1 if there is none. */

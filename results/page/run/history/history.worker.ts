@@ -8,7 +8,7 @@ import { electionStoryboard, type Storyboard } from "../../../election/index.ts"
 import { ObservedTree } from "../tree/from-history.ts";
 import { FileParts } from "./file-parts.ts";
 import { findText } from "./find-text.ts";
-import type { Reply, Question } from "./questions.ts";
+import type { WorkerResponse, WorkerRequest } from "./worker-messages.ts";
 
 /** Reads a history in a worker, so that the page stays responsive. */
 const intake = new HistoryIntake("history.jsonl");
@@ -18,19 +18,21 @@ let address = "";
 /** How often to report progress to the page. */
 const progressBytes = 16 << 20;
 
-async function readOn(isGrowing: boolean): Promise<Reply> {
+async function readMore(isGrowing: boolean): Promise<WorkerResponse> {
   const from = intake.bytes;
   const headers = from === 0 ? {} : { range: `bytes=${from}-` };
   const response = await fetch(address, { headers, cache: "no-cache" });
   if (!response.ok && response.status !== 416) {
     throw new Error(
-      response.status === 404 ? "This run has no history." : `The server answers ${response.status}.`,
+      response.status === 404
+        ? "This run has no history."
+        : `The server responds with status ${response.status}.`,
     );
   }
   if (response.ok && response.body !== null) {
     // A server without range requests sends everything again.
     let skip = from > 0 && response.status === 200 ? from : 0;
-    let told = from;
+    let reportedBytes = from;
     const reader = response.body.getReader();
     for (;;) {
       const { done, value } = await reader.read();
@@ -38,9 +40,9 @@ async function readOn(isGrowing: boolean): Promise<Reply> {
       const fresh = value.subarray(Math.min(skip, value.length));
       skip -= value.length - fresh.length;
       intake.write(fresh);
-      if (intake.bytes - told < progressBytes) continue;
-      told = intake.bytes;
-      postMessage({ number: -1, progress: told } satisfies Reply);
+      if (intake.bytes - reportedBytes < progressBytes) continue;
+      reportedBytes = intake.bytes;
+      postMessage({ number: -1, progress: reportedBytes } satisfies WorkerResponse);
     }
   }
   if (!isGrowing) intake.finish();
@@ -59,14 +61,14 @@ async function eventsAt(positions: readonly number[]): Promise<readonly (Event |
     for (; at <= last; at++) {
       const start = ascending[at]!;
       const end = bytes.indexOf(10, start - first);
-      found.set(start, eventIn(end === -1 ? await file!.line(start) : bytes.subarray(start - first, end)));
+      found.set(start, parseEvent(end === -1 ? await file!.line(start) : bytes.subarray(start - first, end)));
     }
   }
   return positions.map((position) => found.get(position) ?? "");
 }
 
 /** Reads the responses once more, because the columns do not hold them. It stops at a line that cannot be read. */
-async function readAgain(take: (event: Event) => void): Promise<void> {
+async function forEachEvent(take: (event: Event) => void): Promise<void> {
   const lines = new HistoryLines({ file: "history.jsonl", isLenient: true }, { take });
   const reader = (await fetch(address, { cache: "no-cache" })).body!.getReader();
   try {
@@ -82,7 +84,7 @@ async function readAgain(take: (event: Event) => void): Promise<void> {
 
 async function readTree(): Promise<Pick<ObservedTree, "changes" | "watches">> {
   const observed = new ObservedTree();
-  await readAgain((event) => observed.take(event));
+  await forEachEvent((event) => observed.take(event));
   return { changes: observed.changes, watches: observed.watches };
 }
 
@@ -91,7 +93,7 @@ const contextMax = 200_000;
 
 async function readWithClaims(application: ElectionOptions): Promise<readonly Event[]> {
   const events: Event[] = [];
-  await readAgain((event) => events.push(event));
+  await forEachEvent((event) => events.push(event));
   return withImpliedClaims(events, application);
 }
 
@@ -100,16 +102,17 @@ async function readStoryboard(
   application: ElectionOptions | undefined,
 ): Promise<Storyboard> {
   if (application !== undefined) return electionStoryboard(await readWithClaims(application), finding);
-  const [first, last] = [finding.events[0]! - contextMax, finding.events.at(-1)!];
+  const first = finding.events[0]! - contextMax;
+  const last = finding.events.at(-1)!;
   const events: Event[] = [];
-  await readAgain((event) => {
+  await forEachEvent((event) => {
     if (event.f === "session" || (event.index >= first && event.index <= last)) events.push(event);
   });
   return electionStoryboard(events, finding);
 }
 
 /** Invalid UTF-8 becomes "\ufffd". A line that is not valid JSON stays text. */
-function eventIn(line: Uint8Array): Event | string {
+function parseEvent(line: Uint8Array): Event | string {
   const text = new TextDecoder().decode(line);
   try {
     return JSON.parse(text) as Event;
@@ -118,50 +121,50 @@ function eventIn(line: Uint8Array): Event | string {
   }
 }
 
-async function responseTo(question: Question): Promise<Reply> {
-  switch (question.ask) {
+async function handleRequest(request: WorkerRequest): Promise<WorkerResponse> {
+  switch (request.kind) {
     case "open":
-      address = typeof question.source === "string" ? question.source : URL.createObjectURL(question.source);
+      address = typeof request.source === "string" ? request.source : URL.createObjectURL(request.source);
       file = new FileParts(address);
       return { number: 0, isOpen: true };
     case "more":
-      return readOn(question.isGrowing);
+      return readMore(request.isGrowing);
     case "events":
-      return { number: 0, events: await eventsAt(question.positions) };
+      return { number: 0, events: await eventsAt(request.positions) };
     case "tree":
       return { number: 0, tree: await readTree() };
     case "storyboard":
-      return { number: 0, storyboard: await readStoryboard(question.finding, question.application) };
+      return { number: 0, storyboard: await readStoryboard(request.finding, request.application) };
     case "claims": {
-      const events = await readWithClaims(question.application);
+      const events = await readWithClaims(request.application);
       return {
         number: 0,
         claims: events.filter(({ process }) => /^(?:client|program)-/.test(String(process))),
       };
     }
     case "find":
-      return { number: 0, rows: await findText(address, question.text, question.lines) };
+      return { number: 0, rows: await findText(address, request.text, request.lines) };
   }
 }
 
 let last: Promise<void> = Promise.resolve();
-addEventListener("message", ({ data }: MessageEvent<Question>) => {
-  last = responseAfter(last, data);
+addEventListener("message", ({ data }: MessageEvent<WorkerRequest>) => {
+  last = handleAfter(last, data);
 });
 
-/** Handle questions one at a time, because reading changes the data that the others use. */
-async function responseAfter(before: Promise<void>, question: Question): Promise<void> {
+/** Handle requests one at a time, because reading changes the data that the others use. */
+async function handleAfter(before: Promise<void>, request: WorkerRequest): Promise<void> {
   await before;
-  const { number } = question;
+  const { number } = request;
   try {
-    const response = await responseTo(question);
+    const response = await handleRequest(request);
     postMessage(
       { ...response, number },
       { transfer: "history" in response ? buffersOf(response.history) : [] },
     );
   } catch (error) {
     const failure = messageOf(error);
-    postMessage({ number, failure } satisfies Reply);
+    postMessage({ number, failure } satisfies WorkerResponse);
   }
 }
 

@@ -30,7 +30,7 @@ export async function readPairs(
 }
 
 /** The greatest number of texts that are kept, and of those that are read at once. */
-const keptMax = 20_000;
+const cachedMax = 20_000;
 const readMax = 400;
 
 /** Short texts of operations, which are read from the file on demand. */
@@ -68,7 +68,7 @@ export class OperationTexts {
     this.#wanted.clear();
     try {
       const pairs = await readPairs(this.#history, wanted);
-      if (this.#texts.size > keptMax) this.#texts.clear();
+      if (this.#texts.size > cachedMax) this.#texts.clear();
       wanted.forEach((operation, at) => this.#texts.set(operation, visible(textOf(pairs[at]!))));
       this.#changed();
     } catch {
@@ -82,9 +82,10 @@ export class OperationTexts {
 export function textOf({ invocation, completion }: EventPair): string {
   if (typeof invocation === "string") return invocation.slice(0, 200);
   if (typeof invocation.process === "string" && isWaiting(invocation.f)) return `waits to ${invocation.f}`;
-  const asked = invocation.value === null ? invocation.f : `${invocation.f} ${brief(invocation.value)}`;
-  if (completion === undefined) return `${asked} → no response`;
-  if (typeof completion === "string") return asked;
+  const request = invocation.value === null ? invocation.f : `${invocation.f} ${brief(invocation.value)}`;
+  if (completion === undefined) return `${request} → no response`;
+  if (typeof completion === "string") return request;
   const { type, error, value } = completion;
-  return `${asked} → ${type === "ok" ? result(value) : `${type}${error === undefined ? "" : `: ${error}`}`}`;
+  if (type === "ok") return `${request} → ${result(value)}`;
+  return error === undefined ? `${request} → ${type}` : `${request} → ${type}: ${error}`;
 }

@@ -11,29 +11,22 @@ import { Data } from "../../common/text.tsx";
 import type { History } from "../history/history.ts";
 import { readPairs, type EventPair } from "../history/operation-texts.ts";
 import { lengthText, timeText, type TimeWindow } from "../timeline/time-window.ts";
+import { selectOperation, selectTime, timeOfOperation } from "../history/moment.ts";
 
-/** Everything that the history says about one operation: its request and its response. */
-export function OperationDetails({
-  history,
-  operation,
-  window,
-}: {
+interface OperationProps {
   readonly history: History;
   readonly operation: number;
   readonly window: TimeWindow;
-}): ComponentChild {
+}
+
+/** Everything that the history says about one operation: its request and its response. */
+export function OperationDetails({ history, operation, window }: OperationProps): ComponentChild {
   const pair = useLoaded(async () => (await readPairs(history, [operation]))[0]!, [history, operation]);
-  const { start, end, completedAt, index, process, key, zxid } = history.operations;
-  const go = (step: 1 | -1, column: Int32Array): void => {
-    const { count } = history.operations;
-    let row = operation + step;
-    while (row >= 0 && row < count && column[row] !== column[operation]) row += step;
-    if (row >= 0 && row < count) setParameters({ event: index[row] });
-  };
-  const close = (): void => setParameters({ event: undefined });
+  const { start, end, completedAt, process, key } = history.operations;
+  const close = (): void => selectTime(timeOfOperation(history, operation));
   useKeys({
-    n: () => go(1, process),
-    p: () => go(-1, process),
+    n: () => selectNeighbour(history, operation, 1, process),
+    p: () => selectNeighbour(history, operation, -1, process),
     Escape: close,
   });
   const box = useRef<HTMLDivElement>(null);
@@ -49,7 +42,7 @@ export function OperationDetails({
         </h3>
         <span class="note">
           {timeText(start[operation]!, 1e3)},{" "}
-          {completedAt[operation] === -1 ? "never answered" : `took ${lengthText(length)}`}
+          {completedAt[operation] === -1 ? "never completed" : `took ${lengthText(length)}`}
         </span>
         <button type="button" class="close" aria-label="close" onClick={close}>
           ✕
@@ -58,45 +51,60 @@ export function OperationDetails({
       <Show loaded={pair} what="the operation">
         {(found) => <Pair pair={found} />}
       </Show>
-      <div class="line">
-        <button type="button" onClick={() => go(-1, process)}>
-          Previous of this process
-        </button>
-        <button type="button" onClick={() => go(1, process)}>
-          Next
-        </button>
-        {znode === "" ? null : (
-          <>
-            <button type="button" onClick={() => go(-1, key)}>
-              Previous on this znode
-            </button>
-            <button type="button" onClick={() => go(1, key)}>
-              Next
-            </button>
-            <button type="button" onClick={() => setParameters({ key: znode })}>
-              Only this znode
-            </button>
-          </>
-        )}
-        <button
-          type="button"
-          onClick={() => window.glideTo(start[operation]! - 2 * length, end[operation]! + 2 * length)}
-        >
-          Zoom to it
-        </button>
-        {zxid[operation] === -1 ? null : (
-          <button type="button" onClick={() => showTree(zxid[operation]!)}>
-            The tree then
-          </button>
-        )}
-        <CopyButton text={() => location.href}>Copy a link</CopyButton>
-      </div>
+      <Actions history={history} operation={operation} window={window} />
     </div>
   );
 }
 
-function showTree(zxid: number): void {
-  setParameters({ tab: "znodes", zxid: formatZxid(zxid) }, { asNewPage: true });
+function Actions({ history, operation, window }: OperationProps): ComponentChild {
+  const { start, end, process, key, zxid } = history.operations;
+  const length = end[operation]! - start[operation]!;
+  const znode = history.keys.at(key[operation]!);
+  const select = (step: 1 | -1, column: Int32Array): void =>
+    selectNeighbour(history, operation, step, column);
+  return (
+    <div class="line">
+      <button type="button" onClick={() => select(-1, process)}>
+        Previous of this process
+      </button>
+      <button type="button" onClick={() => select(1, process)}>
+        Next
+      </button>
+      {znode === "" ? null : (
+        <>
+          <button type="button" onClick={() => select(-1, key)}>
+            Previous on this znode
+          </button>
+          <button type="button" onClick={() => select(1, key)}>
+            Next
+          </button>
+          <button type="button" onClick={() => setParameters({ key: znode })}>
+            Only this znode
+          </button>
+        </>
+      )}
+      <button
+        type="button"
+        onClick={() => window.glideTo(start[operation]! - 2 * length, end[operation]! + 2 * length)}
+      >
+        Zoom to it
+      </button>
+      {zxid[operation] === -1 ? null : (
+        <button type="button" onClick={() => setParameters({ below: "znodes" })}>
+          Show the znodes
+        </button>
+      )}
+      <CopyButton text={() => location.href}>Copy a link</CopyButton>
+    </div>
+  );
+}
+
+/** Selects the next or previous operation that has the same value in a column, such as the same process. */
+function selectNeighbour(history: History, operation: number, step: 1 | -1, column: Int32Array): void {
+  const { count } = history.operations;
+  let row = operation + step;
+  while (row >= 0 && row < count && column[row] !== column[operation]) row += step;
+  if (row >= 0 && row < count) selectOperation(history, row);
 }
 
 function Pair({ pair: { invocation, completion } }: { readonly pair: EventPair }): ComponentChild {
@@ -106,7 +114,7 @@ function Pair({ pair: { invocation, completion } }: { readonly pair: EventPair }
       {completion === undefined ? (
         <div>
           <h4>No response</h4>
-          <p class="note">The history ends before one came. Nobody knows whether it took effect.</p>
+          <p class="note">The history ends first. The operation may or may not have taken effect.</p>
         </div>
       ) : (
         <OneEvent title="Answer" event={completion} />

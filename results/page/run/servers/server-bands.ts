@@ -21,7 +21,7 @@ export interface ServerLogText {
 const serverStates = ["leads", "follows", "observes", "looks", "down", "paused"] as const;
 type ServerState = (typeof serverStates)[number];
 
-const stateOf: { readonly [kind in ServerEvent["kind"]]?: ServerState } = {
+const stateAfter: { readonly [kind in ServerEvent["kind"]]?: ServerState } = {
   leads: "leads",
   follows: "follows",
   observes: "observes",
@@ -30,16 +30,16 @@ const stateOf: { readonly [kind in ServerEvent["kind"]]?: ServerState } = {
   "is deposed": "looks",
 };
 
-const words: { readonly [state in ServerState]: string } = {
+const stateLabels: { readonly [state in ServerState]: string } = {
   leads: "leads",
   follows: "follows",
   observes: "observes",
   looks: "looks for a leader",
-  down: "is dead",
+  down: "is down",
   paused: "is paused",
 };
 
-const momentOf: { readonly [kind in ServerEvent["kind"]]?: string } = {
+const eventLabels: { readonly [kind in ServerEvent["kind"]]?: string } = {
   DIFF: "synchronized by DIFF",
   TRUNC: "synchronized by TRUNC",
   SNAP: "synchronized by SNAP",
@@ -48,7 +48,7 @@ const momentOf: { readonly [kind in ServerEvent["kind"]]?: string } = {
   "serves before it has caught up": "served before it had applied its synchronization",
 };
 
-interface Placed extends ServerEvent {
+interface TimedEvent extends ServerEvent {
   /** ns since the run's start. */
   readonly at: number;
 }
@@ -65,7 +65,7 @@ export async function serverBand(
   const log = await readServerLines(text.split(/\r?\n/), { server, kind });
   if (log === undefined) return undefined;
   const at = (timeMs: number): number => (timeMs - zeroMs) * 1e6 - originNs;
-  const placed = log.events.flatMap((event): readonly Placed[] =>
+  const placed = log.events.flatMap((event): readonly TimedEvent[] =>
     event.timeMs === undefined ? [] : [{ ...event, at: at(event.timeMs) }],
   );
   const complaints = log.complaints.flatMap(({ timeMs, text }) =>
@@ -74,58 +74,69 @@ export async function serverBand(
   const moments = [...momentsOf(placed), ...complaints].filter(({ at }) => at >= 0 && at <= spanNs);
   return {
     label: server,
-    spans: spansOf(placed, hitsOf(server, events, originNs, spanNs), spanNs),
+    spans: spansOf(placed, findDowntimes(server, events, originNs, spanNs), spanNs),
     moments: moments.toSorted((one, other) => one.at - other.at),
   };
 }
 
-function momentsOf(events: readonly Placed[]): Band["moments"] {
+function momentsOf(events: readonly TimedEvent[]): Band["moments"] {
   return events.flatMap(({ kind, at, ...event }) => {
     const details = describeDetails(event);
-    const label = momentOf[kind];
+    const label = eventLabels[kind];
     if (label === undefined) return [];
     return [{ at, label: details === undefined ? label : `${label}, ${details}` }];
   });
 }
 
 /** A period in which a fault kept a server from running. */
-interface Hit {
+interface Downtime {
   readonly state: "down" | "paused";
   readonly from: number;
   readonly to: number;
 }
 
-function spansOf(events: readonly Placed[], hits: readonly Hit[], spanNs: number): readonly Span[] {
+function spansOf(
+  events: readonly TimedEvent[],
+  downtimes: readonly Downtime[],
+  spanNs: number,
+): readonly Span[] {
   const changes = [
     ...events.flatMap(({ kind, at, epoch }) => {
-      const state = stateOf[kind];
+      const state = stateAfter[kind];
       return state === undefined ? [] : [{ state, at, epoch }];
     }),
-    ...hits.flatMap(({ state, from }) => (state === "down" ? [{ state, at: from, epoch: undefined }] : [])),
+    ...downtimes.flatMap(({ state, from }) =>
+      state === "down" ? [{ state, at: from, epoch: undefined }] : [],
+    ),
   ].toSorted((one, other) => one.at - other.at);
   const spans = changes.flatMap(({ state, at, epoch }, i) => {
     const from = Math.max(0, at);
     const to = Math.min(spanNs, changes[i + 1]?.at ?? spanNs);
     return to > from ? [spanOf(state, from, to, epoch)] : [];
   });
-  const paused = hits.filter(({ state }) => state === "paused");
+  const paused = downtimes.filter(({ state }) => state === "paused");
   return [...spans, ...paused.map(({ state, from, to }) => spanOf(state, from, to))];
 }
 
 function spanOf(state: ServerState, from: number, to: number, epoch?: number): Span {
-  const label = epoch === undefined ? words[state] : `${words[state]}, epoch ${epoch}`;
+  const label = epoch === undefined ? stateLabels[state] : `${stateLabels[state]}, epoch ${epoch}`;
   return { from, to, label, colour: `--${state}`, state, epoch };
 }
 
-const stops: { readonly [kind: string]: Hit["state"] } = {
+const stops: { readonly [kind: string]: Downtime["state"] } = {
   kill: "down",
   "power-cut": "down",
   pause: "paused",
 };
 
 /** The faults that stopped a server, according to the history. */
-function hitsOf(server: string, events: readonly Event[], originNs: number, spanNs: number): readonly Hit[] {
-  const stopping = new Map<number, Hit["state"]>();
+function findDowntimes(
+  server: string,
+  events: readonly Event[],
+  originNs: number,
+  spanNs: number,
+): readonly Downtime[] {
+  const stopping = new Map<number, Downtime["state"]>();
   for (const { id, fault } of faultEvents(events)) {
     if (fault === undefined) continue;
     const state = stops[fault.kind];
@@ -157,7 +168,7 @@ export function withLeaders(bands: readonly Band[], messages: readonly Arrow[]):
     const { state } = span;
     if (state !== "follows" && state !== "observes") return span;
     const term = termOf(server, span);
-    return term === undefined ? span : { ...span, label: `${words[state]} ${term}` };
+    return term === undefined ? span : { ...span, label: `${stateLabels[state]} ${term}` };
   };
   return bands.map((band) => ({ ...band, spans: band.spans.map((span) => named(band.label, span)) }));
 }

@@ -6,7 +6,7 @@ import { store } from "../../common/store.ts";
 import type { History } from "../history/history.ts";
 import type { Arrow, Band } from "../timeline/bands.ts";
 import { messagesIn } from "./messages.ts";
-import { serverBand, withLeaders, withPausesApart } from "./server-bands.ts";
+import { serverBand, type ServerLogText, withLeaders, withPausesApart } from "./server-bands.ts";
 
 /** What is known of a run besides its history. */
 export interface RunFiles {
@@ -41,7 +41,7 @@ export function useServers({ listing, manifest }: RunFiles, history: History): S
 
 async function readServers({ listing, manifest }: RunFiles, history: History): Promise<Servers> {
   if (manifest === undefined) return nothing;
-  const { logsZeroMs, messagesZeroMs, cluster } = manifest;
+  const { messagesZeroMs, cluster } = manifest;
   const { id } = listing.entry;
   const { others, originNs, spanNs } = history.read;
   const problems: string[] = [];
@@ -54,13 +54,8 @@ async function readServers({ listing, manifest }: RunFiles, history: History): P
     }
   };
   const bands: Band[] = [];
-  for (const { path } of logsZeroMs === undefined ? [] : listing.files) {
-    const [, server] = /^servers\/([^/]+)\/server\.log$/.exec(path) ?? [];
-    if (server === undefined) continue;
-    const kind = cluster.kind === "embedded" ? "embedded" : "zookeeper";
-    const band = await attempt(path, (text) =>
-      serverBand({ server, text, kind, zeroMs: logsZeroMs! }, others, { originNs, spanNs }),
-    );
+  for (const { path, ...log } of serverLogFiles({ listing, manifest })) {
+    const band = await attempt(path, (text) => serverBand({ ...log, text }, others, { originNs, spanNs }));
     if (band !== undefined) bands.push(band);
   }
   bands.sort((one, other) => one.label.localeCompare(other.label, "en", { numeric: true }));
@@ -72,4 +67,17 @@ async function readServers({ listing, manifest }: RunFiles, history: History): P
     : [];
   const messages = all.filter(({ at }) => at >= 0 && at <= spanNs);
   return { bands: withLeaders(bands, all).map(withPausesApart), messages, problems };
+}
+
+type ServerLogFile = Omit<ServerLogText, "text"> & { readonly path: string };
+
+/** The servers' log files; none if the manifest does not relate their clock to that of the history. */
+export function serverLogFiles({ listing, manifest }: RunFiles): readonly ServerLogFile[] {
+  const zeroMs = manifest?.logsZeroMs;
+  if (zeroMs === undefined) return [];
+  const kind = manifest?.cluster.kind === "embedded" ? "embedded" : "zookeeper";
+  return listing.files.flatMap(({ path, bytes }) => {
+    const [, server] = /^servers\/([^/]+)\/server\.log$/.exec(path) ?? [];
+    return server === undefined || bytes === 0 ? [] : [{ path, server, kind, zeroMs }];
+  });
 }

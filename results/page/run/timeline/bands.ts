@@ -69,7 +69,9 @@ function waitsIn(
 ): readonly Wait[] {
   const waits: Wait[] = [];
   for (let row = 0; row < operations.count; row++) {
-    const [f, from, to] = [functions.at(operations.f[row]!), operations.start[row]!, operations.end[row]!];
+    const f = functions.at(operations.f[row]!);
+    const from = operations.start[row]!;
+    const to = operations.end[row]!;
     if (isWaiting(f)) waits.push({ process: processes.at(operations.process[row]!), f, from, to });
   }
   const since = new Map<Event["process"], number>();
@@ -93,7 +95,8 @@ export function roleBands(history: History, implied: readonly Event[] = []): rea
     return { client, from, to, label: `${client} waits`, colour: "--looks" };
   });
   for (const { process, begin, end } of tenures) {
-    const [client, to] = [nameOfProcess(process), end === undefined ? spanNs : end.time - originNs];
+    const client = nameOfProcess(process);
+    const to = end === undefined ? spanNs : end.time - originNs;
     spans.push({ client, from: begin.time - originNs, to, label: `${client} ${role}`, colour: "--leads" });
   }
   spans.sort((a, b) => a.client.localeCompare(b.client, "en", { numeric: true }) || a.from - b.from);

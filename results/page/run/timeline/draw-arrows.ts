@@ -30,7 +30,8 @@ export function drawArrows(
   // A crowd of arrows is pale, so that the names of the roles can be read.
   context.globalAlpha = seen.length > 30 ? 0.22 : 0.8;
   for (const { at, from, to } of seen) {
-    const [begin, end] = [rows.get(from), rows.get(to)];
+    const begin = rows.get(from);
+    const end = rows.get(to);
     const px = x(at);
     if (begin === undefined || end === undefined || px < gutterOf(width)) continue;
     const tip = end > begin ? -5 : 5;

@@ -2,6 +2,7 @@ import { visible } from "../../common/text.tsx";
 import type { Band, Span } from "./bands.ts";
 import { axisOf, drawText, gutterOf, type Sheet } from "./drawing.ts";
 import { ticksOf, type Focus, type TimeWindow } from "./time-window.ts";
+import type { Moment } from "../history/moment.ts";
 
 export const axisHeight = 24;
 export const bandHeight = 20;
@@ -77,4 +78,18 @@ export function drawViolation(
   if (focus === undefined || focus.at < window.from || focus.at > window.to) return;
   context.fillStyle = colour("--violated");
   context.fillRect(axisOf(window, width).x(focus.at) - 1, top, 2, height - top);
+}
+
+/** A dashed line at the selected moment, from `top` down. The violation has its own line. */
+export function drawMoment(
+  { context, width, height, colour }: Sheet,
+  window: TimeWindow,
+  { kind, timeNs }: Moment,
+  top: number,
+): void {
+  if (kind === "violation" || timeNs < window.from || timeNs > window.to) return;
+  const x = axisOf(window, width).x(timeNs);
+  const dashLength = 4;
+  context.fillStyle = colour("--ink");
+  for (let y = top; y < height; y += 2 * dashLength) context.fillRect(x - 1, y, 2, dashLength);
 }

@@ -64,7 +64,8 @@ export function drawOperations(
       const left = x(lanes.start[at]!);
       const right = x(lanes.end[at]!);
       if (right - left >= widthOfBarMin) {
-        const [a, b] = [Math.max(gutter - 4, left), Math.min(width + 4, right)];
+        const a = Math.max(gutter - 4, left);
+        const b = Math.min(width + 4, right);
         drawBar(context, { kind, x: a, y, width: b - a - 1, height: bar, colours, hatching });
         if (rows.laneHeight >= 15 && b - a > 24) {
           const a = Math.max(gutter, left);
@@ -170,7 +171,8 @@ function drawMarks(
     const y = top + (lane - first) * laneHeight;
     if (lane === -1 || y < -laneHeight || y > height) return undefined;
     const at = positionOf(lanes, operation);
-    const [left, right] = [x(lanes.start[at]!), x(lanes.end[at]!)];
+    const left = x(lanes.start[at]!);
+    const right = x(lanes.end[at]!);
     if (right < gutter || left > width) return undefined;
     context.strokeStyle = colour(name);
     context.lineWidth = 2;

@@ -70,7 +70,8 @@ export function useDrawing(
 function sheetOf(canvas: HTMLCanvasElement): Sheet {
   const { clientWidth: width, clientHeight: height } = canvas;
   const ratio = devicePixelRatio;
-  const [wide, high] = [Math.round(width * ratio), Math.round(height * ratio)];
+  const wide = Math.round(width * ratio);
+  const high = Math.round(height * ratio);
   if (canvas.width !== wide) canvas.width = wide;
   if (canvas.height !== high) canvas.height = high;
   const context = canvas.getContext("2d")!;

@@ -9,6 +9,12 @@ export interface CanvasPoint {
   readonly y: number;
 }
 
+/** A horizontal range within the canvas. */
+export interface PixelRange {
+  readonly from: number;
+  readonly to: number;
+}
+
 export interface Gestures {
   readonly click?: (place: CanvasPoint) => void;
   /** Undefined when the pointer has left. */
@@ -16,11 +22,14 @@ export interface Gestures {
   /** The rows follow a drag, by this many pixels. */
   readonly scroll?: (pixels: number) => void;
   /** The range being selected with Shift, in pixels; undefined once the selection ends. */
-  readonly choose?: (part: { readonly from: number; readonly to: number } | undefined) => void;
+  readonly markRange?: (range: PixelRange | undefined) => void;
 }
 
 /** A movement below this many pixels is a click. */
 const dragMin = 4;
+/** Fingers count as at least this many pixels apart, so that the zoom factor stays bounded. */
+const pinchMin = 8;
+const zoomPerWheelPixel = 1.002;
 
 /**
  * Moves and zooms the time window by hand: drag to move, Shift and drag to zoom into a part, two fingers, the wheel with
@@ -41,70 +50,119 @@ export function useGestures(
       name: Name,
       act: (event: HTMLElementEventMap[Name]) => void,
     ): void => element.addEventListener(name, act, { signal: ends.signal, passive: false });
-    const placeOf = (event: MouseEvent): CanvasPoint => {
-      const { left, top } = element.getBoundingClientRect();
-      return { x: event.clientX - left, y: event.clientY - top };
-    };
-    const timeAt = (x: number): number => axisOf(window, element.clientWidth).timeAt(x);
-    const nsPerPixel = (): number =>
-      (window.to - window.from) / (element.clientWidth - gutterOf(element.clientWidth));
 
-    const fingers = new Map<number, CanvasPoint>();
-    let begin: (CanvasPoint & { readonly isChoosing: boolean }) | undefined;
-    let isDragging = false;
-    on("pointerdown", (event) => {
-      if (event.button !== 0) return;
-      fingers.set(event.pointerId, placeOf(event));
-      begin = { ...placeOf(event), isChoosing: event.shiftKey };
-      isDragging = fingers.size > 1;
-      element.setPointerCapture(event.pointerId);
-    });
-    on("pointermove", (event) => {
-      const place = placeOf(event);
-      const last = fingers.get(event.pointerId);
-      if (last === undefined || begin === undefined) return latest.current.hover?.(place, event);
-      if (!isDragging && Math.hypot(place.x - begin.x, place.y - begin.y) < dragMin) return;
-      isDragging = true;
-      latest.current.hover?.(undefined, event);
-      fingers.set(event.pointerId, place);
-      const others = [...fingers].filter(([id]) => id !== event.pointerId).map(([, other]) => other);
-      if (begin.isChoosing) {
-        latest.current.choose?.({ from: Math.min(begin.x, place.x), to: Math.max(begin.x, place.x) });
-      } else if (others[0] !== undefined) {
-        const [before, now] = [Math.abs(last.x - others[0].x), Math.abs(place.x - others[0].x)];
-        window.zoom(Math.max(8, before) / Math.max(8, now), timeAt(others[0].x));
-      } else {
-        const moved = (last.x - place.x) * nsPerPixel();
-        window.show(window.from + moved, window.to + moved);
-        if (event.pointerType !== "touch") latest.current.scroll?.(last.y - place.y);
-      }
-    });
-    on("pointerup", (event) => {
-      fingers.delete(event.pointerId);
-      const place = placeOf(event);
-      if (begin !== undefined && !isDragging) latest.current.click?.(place);
-      if (begin?.isChoosing === true && isDragging) {
-        latest.current.choose?.(undefined);
-        window.glideTo(timeAt(Math.min(begin.x, place.x)), timeAt(Math.max(begin.x, place.x)));
-      }
-      begin = undefined;
-    });
-    on("pointercancel", (event) => {
-      fingers.delete(event.pointerId);
-      begin = undefined;
-      latest.current.choose?.(undefined);
-    });
+    const tracker = new GestureTracker(element, window, latest);
+    on("pointerdown", (event) => tracker.press(event));
+    on("pointermove", (event) => tracker.move(event));
+    on("pointerup", (event) => tracker.release(event));
+    on("pointercancel", (event) => tracker.cancel(event));
     on("pointerleave", (event) => latest.current.hover?.(undefined, event));
-    on("dblclick", (event) => window.zoom(1 / 4, timeAt(placeOf(event).x), true));
-    on("wheel", (event) => {
-      const isSideways = Math.abs(event.deltaX) > Math.abs(event.deltaY) || event.shiftKey;
-      if (event.ctrlKey || event.metaKey) window.zoom(1.002 ** event.deltaY, timeAt(placeOf(event).x));
-      else if (isSideways) {
-        const moved = (event.deltaX || event.deltaY) * nsPerPixel();
-        window.show(window.from + moved, window.to + moved);
-      } else return;
-      event.preventDefault();
-    });
+    on("dblclick", (event) => tracker.doubleClick(event));
+    on("wheel", (event) => tracker.wheel(event));
     return () => ends.abort();
   }, [window]);
+}
+
+/** Recognises clicks, drags and pinches in the pointer events of one canvas. */
+class GestureTracker {
+  readonly #canvas: HTMLCanvasElement;
+  readonly #window: TimeWindow;
+  readonly #gestures: { readonly current: Gestures };
+  /** The last position of each pressed pointer, by its id. */
+  readonly #pointers = new Map<number, CanvasPoint>();
+  #start: (CanvasPoint & { readonly marksRange: boolean }) | undefined;
+  #isDragging = false;
+
+  constructor(canvas: HTMLCanvasElement, window: TimeWindow, gestures: { readonly current: Gestures }) {
+    this.#canvas = canvas;
+    this.#window = window;
+    this.#gestures = gestures;
+  }
+
+  press(event: PointerEvent): void {
+    if (event.button !== 0) return;
+    const point = this.#locate(event);
+    this.#pointers.set(event.pointerId, point);
+    this.#start = { ...point, marksRange: event.shiftKey };
+    this.#isDragging = this.#pointers.size > 1;
+    this.#canvas.setPointerCapture(event.pointerId);
+  }
+
+  move(event: PointerEvent): void {
+    const { hover, markRange, scroll } = this.#gestures.current;
+    const point = this.#locate(event);
+    const start = this.#start;
+    const last = this.#pointers.get(event.pointerId);
+    if (last === undefined || start === undefined) return hover?.(point, event);
+    if (!this.#isDragging && Math.hypot(point.x - start.x, point.y - start.y) < dragMin) return;
+
+    this.#isDragging = true;
+    hover?.(undefined, event);
+    this.#pointers.set(event.pointerId, point);
+
+    const secondFinger = [...this.#pointers.values()].find((pointer) => pointer !== point);
+    if (start.marksRange) {
+      markRange?.(rangeBetween(start, point));
+    } else if (secondFinger !== undefined) {
+      const distance = ({ x }: CanvasPoint): number => Math.max(pinchMin, Math.abs(x - secondFinger.x));
+      this.#window.zoom(distance(last) / distance(point), this.#timeAt(secondFinger.x));
+    } else {
+      this.#pan(last.x - point.x);
+      if (event.pointerType !== "touch") scroll?.(last.y - point.y);
+    }
+  }
+
+  release(event: PointerEvent): void {
+    const point = this.#locate(event);
+    const start = this.#start;
+    this.cancel(event);
+    if (start === undefined) return;
+
+    if (!this.#isDragging) {
+      this.#gestures.current.click?.(point);
+    } else if (start.marksRange) {
+      const { from, to } = rangeBetween(start, point);
+      this.#window.glideTo(this.#timeAt(from), this.#timeAt(to));
+    }
+  }
+
+  cancel(event: PointerEvent): void {
+    this.#pointers.delete(event.pointerId);
+    this.#start = undefined;
+    this.#gestures.current.markRange?.(undefined);
+  }
+
+  doubleClick(event: MouseEvent): void {
+    this.#window.zoom(1 / 4, this.#timeAt(this.#locate(event).x), true);
+  }
+
+  wheel(event: WheelEvent): void {
+    const isZoom = event.ctrlKey || event.metaKey;
+    const isSideways = Math.abs(event.deltaX) > Math.abs(event.deltaY) || event.shiftKey;
+    if (!isZoom && !isSideways) return;
+
+    event.preventDefault();
+    if (isZoom) this.#window.zoom(zoomPerWheelPixel ** event.deltaY, this.#timeAt(this.#locate(event).x));
+    else this.#pan(event.deltaX || event.deltaY);
+  }
+
+  #pan(pixels: number): void {
+    const { from, to } = this.#window;
+    const width = this.#canvas.clientWidth;
+    const movedNs = (pixels * (to - from)) / (width - gutterOf(width));
+    this.#window.show(from + movedNs, to + movedNs);
+  }
+
+  #locate(event: MouseEvent): CanvasPoint {
+    const { left, top } = this.#canvas.getBoundingClientRect();
+    return { x: event.clientX - left, y: event.clientY - top };
+  }
+
+  #timeAt(x: number): number {
+    return axisOf(this.#window, this.#canvas.clientWidth).timeAt(x);
+  }
+}
+
+function rangeBetween(a: CanvasPoint, b: CanvasPoint): PixelRange {
+  return { from: Math.min(a.x, b.x), to: Math.max(a.x, b.x) };
 }

@@ -21,6 +21,16 @@ test("in a run, a process gets the row of its own client, whichever row is free"
   expect([...laneOf].map((lane) => labels[lane])).toEqual(["harness", "c0", "c1", "c1"]);
 });
 
+test("in a capture, an operation gets the row of its session, whichever process number it has", () => {
+  const builder = new HistoryBuilder();
+  builder.invoke(0, "getData").ok(0, null, { session: "0x100000abcde0001" });
+  builder.invoke(0, "getData").ok(0, null, { session: "0x2" });
+  builder.invoke(1, "getData").ok(1, null, { session: "0x100000abcde0001" });
+  const { labels, laneOf } = arrangeLanes(historyOf(builder.events), "process");
+  expect(labels).toEqual(["0x100…0001", "0x2"]);
+  expect([...laneOf]).toEqual([0, 1, 0]);
+});
+
 test("rows by znode stack concurrent operations", () => {
   const builder = new HistoryBuilder();
   const get = (process: number, path: string): unknown => builder.invoke(process, "getData", { path });

@@ -1,7 +1,7 @@
-import { nameOfProcess, nameOfClient } from "../../../../model/history/index.ts";
-import { workerOf } from "../../../../model/history/index.ts";
+import { nameOfProcess, nameOfClient, workerOf } from "../../../../model/history/index.ts";
 import type { History } from "../history/history.ts";
 import { kinds, type Kind } from "../../../columns/operation-table.ts";
+import type { RunManifest } from "../../../store/manifest.ts";
 
 /** What a row of the timeline stands for. */
 export const groupings = ["process", "key", "server"] as const;
@@ -51,8 +51,8 @@ export function arrangeLanes(
   clients?: number,
 ): Lanes {
   const { count, start, end } = history.operations;
-  const passes = passesOf(history, filter);
-  const { groupOf, labels } = grouping === "process" ? workers(history, clients) : named(history, grouping);
+  const passes = compileFilter(history, filter);
+  const { groupOf, labels } = groupOperations(history, grouping, clients);
   const rowsOfGroups: { readonly freeAt: number[]; readonly lanes: number[] }[] = labels.map(() => ({
     freeAt: [],
     lanes: [],
@@ -76,11 +76,11 @@ export function arrangeLanes(
     const row = laneOf[operation]!;
     if (row !== -1) laneOf[operation] = rowsOfGroups[groupOf(operation)]!.lanes[row]!;
   }
-  return { labels: shown, laneOf, ...byLane(history, laneOf, shown.length) };
+  return { labels: shown, laneOf, ...sortByLane(history, laneOf, shown.length) };
 }
 
 /** Sorts the operations by lane; those of a lane keep their order. */
-function byLane(history: History, laneOf: Int32Array, lanes: number): Omit<Lanes, "labels" | "laneOf"> {
+function sortByLane(history: History, laneOf: Int32Array, lanes: number): Omit<Lanes, "labels" | "laneOf"> {
   const { start, end, kind } = history.operations;
   const begins = new Int32Array(lanes + 1);
   for (const lane of laneOf) if (lane !== -1) begins[lane + 1]!++;
@@ -105,7 +105,7 @@ function byLane(history: History, laneOf: Int32Array, lanes: number): Omit<Lanes
   return { begins, ...sorted };
 }
 
-function passesOf(
+function compileFilter(
   { operations, processes, keys, servers }: History,
   filter: Filter,
 ): (row: number) => boolean {
@@ -134,8 +134,50 @@ interface Groups {
   groupOf(operation: number): number;
 }
 
+function groupOperations(history: History, grouping: Grouping, clients: number | undefined): Groups {
+  if (grouping !== "process") return groupByName(history, grouping);
+  return clients === undefined && countSessions(history) > 0
+    ? groupBySession(history)
+    : groupByWorker(history, clients);
+}
+
+/** The number of zabcheck's own clients; undefined for a checked file, and for the traffic of an application. */
+export function countWorkers(manifest: RunManifest | undefined): number | undefined {
+  return manifest?.spec["app"] === undefined ? manifest?.clients : undefined;
+}
+
+/** The number of sessions that invoked an operation. */
+export function countSessions({ operations }: History): number {
+  const sessions = new Set(operations.session);
+  sessions.delete(noSession);
+  return sessions.size;
+}
+
+const noSession = 0;
+
+/**
+ * One group for each session. In a capture, a process is not a client: each request takes any process number
+ * that is free. Operations without a session come first, grouped by their process.
+ */
+function groupBySession({ operations, processes, sessions }: History): Groups {
+  const { process, session } = operations;
+  const labels = [
+    ...Array.from({ length: processes.length }, (_, number) => clientName(processes.at(number), undefined)),
+    ...Array.from({ length: sessions.length }, (_, number) => shortenSession(sessions.at(number))),
+  ];
+  return {
+    labels,
+    groupOf: (row) => (session[row] === noSession ? process[row]! : processes.length + session[row]!),
+  };
+}
+
+/** "0x100…002a". A session id begins with the id of a server, and ends with a counter. */
+function shortenSession(id: string): string {
+  return id.replace(/^(.{5}).{2,}(.{4})$/, "$1…$2");
+}
+
 /** One group for each znode or server, in the order of their names. Operations without one come last. */
-function named({ operations, keys, servers }: History, grouping: "key" | "server"): Groups {
+function groupByName({ operations, keys, servers }: History, grouping: "key" | "server"): Groups {
   const names = grouping === "key" ? keys : servers;
   const column = operations[grouping];
   const texts = Array.from({ length: names.length }, (_, number) => names.at(number));
@@ -158,7 +200,7 @@ function named({ operations, keys, servers }: History, grouping: "key" | "server
  * One group for each worker. An operation with an unknown outcome ends its process, and the worker continues under a new
  * number (Jepsen's rule). If the number of clients is unknown, a process takes the row of any that ended before it began.
  */
-function workers({ operations, processes }: History, clients: number | undefined): Groups {
+function groupByWorker({ operations, processes }: History, clients: number | undefined): Groups {
   const { count, process, start, end } = operations;
   const first = new Float64Array(processes.length).fill(-1);
   const last = new Float64Array(processes.length);
@@ -185,9 +227,12 @@ function workers({ operations, processes }: History, clients: number | undefined
     rows[row]!.until = last[number]!;
     groups[number] = row;
   }
-  // What clients do above znodes, such as holding a lock, comes before their requests.
+  // The operations of a recipe, such as acquiring a lock, come before the requests.
   const isOfRecipe = (row: number): boolean => /^(client|program)-/.test(rows[row]!.name);
-  const rank = (row: number): number => (isOfRecipe(row) ? 0 : rows[row]!.isNumber ? 1 : 2);
+  const rank = (row: number): number => {
+    if (isOfRecipe(row)) return 0;
+    return rows[row]!.isNumber ? 1 : 2;
+  };
   const suffix = rows.some((_, row) => isOfRecipe(row)) ? " requests" : "";
   const sorted = rows
     .map((_, row) => row)
@@ -208,10 +253,10 @@ function compare(one: string, other: string): number {
   return collator.compare(one, other);
 }
 
-/** A process as the row of its client is named: "c3". `clients` is undefined for a history without a run. */
-export function clientName(process: number | string, clients: number | undefined): string {
+/** The label of the row that shows a process: "c3". `clients` is undefined for a history without a run. */
+export function clientName(process: number | string, clients: number | undefined, session = ""): string {
   if (!/^\d+$/.test(String(process))) return nameOfProcess(process);
-  if (clients === undefined) return nameOfProcess(Number(process));
+  if (clients === undefined) return session === "" ? nameOfProcess(Number(process)) : shortenSession(session);
   const worker = workerOf(Number(process), clients);
   return worker === undefined ? "harness" : nameOfClient(worker);
 }

@@ -1,21 +1,16 @@
 import type { ComponentChild } from "preact";
+import type { TimelineView } from "./timeline.tsx";
 
 const entries = [
   ["read", "read"],
   ["write", "write"],
   ["other", "session, sync"],
-  ["fail", "failed"],
-  ["info", "unknown outcome"],
+  ["fail", "fail"],
+  ["info", "info (indeterminate)"],
 ] as const;
 
 /** What the bars mean, and how to move the timeline. */
-export function Legend({
-  hasMessages,
-  hasViolation,
-}: {
-  readonly hasMessages: boolean;
-  readonly hasViolation: boolean;
-}): ComponentChild {
+export function Legend({ bands, messages, focus }: TimelineView): ComponentChild {
   return (
     <div class="legend">
       {entries.map(([kind, text]) => (
@@ -24,16 +19,19 @@ export function Legend({
           {text}
         </span>
       ))}
-      <span>● a line of a log</span>
-      {hasMessages ? <span>↓ a message</span> : null}
-      {hasViolation ? (
+      {bands.some(({ moments }) => moments.length > 0) ? <span>● server event</span> : null}
+      {messages.length > 0 ? <span>↓ message</span> : null}
+      {focus !== undefined ? (
         <span>
           <i class="swatch moment" />
           the violation
         </span>
       ) : null}
-      <span class="hint" title="Shift and drag chooses a part. A click or Enter shows an operation.">
-        Drag to move, Ctrl and wheel to zoom
+      <span
+        class="hint"
+        title="Click to select, drag to move. Shift and drag zooms into a period. Enter selects the next operation."
+      >
+        Ctrl+wheel zooms
       </span>
     </div>
   );

@@ -7,20 +7,16 @@ import type { TimeWindow } from "./time-window.ts";
 
 const bins = 600;
 
-/** The whole run in one line, marking the part that is visible above. A click or a drag moves to another part. */
-export function Overview({
-  history,
-  window,
-  marked,
-  shades,
-  found,
-}: {
+interface OverviewProps {
   readonly history: History;
   readonly window: TimeWindow;
   readonly marked: ReadonlyMap<number, number>;
   readonly shades: readonly Span[];
   readonly found: Uint8Array | undefined;
-}): ComponentChild {
+}
+
+/** The whole run in one line, marking the part that is visible above. A click or a drag moves to another part. */
+export function Overview({ history, window, marked, shades, found }: OverviewProps): ComponentChild {
   const { start, count } = history.operations;
   const density = useMemo(() => {
     const counts = new Float64Array(bins);
@@ -31,22 +27,31 @@ export function Overview({
     const most = Math.max(1, ...counts);
     return counts.map((each) => each / most);
   }, [history, found]);
+
   const canvas = useDrawing(window, ({ context, width, height, colour }) => {
     const gutter = gutterOf(width);
     const x = (ns: number): number => gutter + (ns / window.spanNs) * (width - gutter);
     context.fillStyle = colour("--well");
     context.fillRect(gutter, 0, width - gutter, height);
+
     context.globalAlpha = 0.25;
     for (const { from, to, colour: name } of shades) {
       context.fillStyle = colour(name) || colour("--fault");
       context.fillRect(x(from), 0, Math.max(1, x(to) - x(from)), height);
     }
     context.globalAlpha = 1;
+
     context.fillStyle = colour("--faint");
-    const wide = (width - gutter) / bins;
+    const binWidth = (width - gutter) / bins;
     density.forEach((share, bin) =>
-      context.fillRect(gutter + bin * wide, height * (1 - share * 0.8), wide + 0.3, height * share * 0.8),
+      context.fillRect(
+        gutter + bin * binWidth,
+        height * (1 - share * 0.8),
+        binWidth + 0.3,
+        height * share * 0.8,
+      ),
     );
+
     context.fillStyle = colour("--violated");
     for (const row of marked.keys()) context.fillRect(x(start[row]!) - 1, 0, 2, height);
     context.fillStyle = colour("--soft");
@@ -60,28 +65,30 @@ export function Overview({
       height - 1.5,
     );
   });
-  useEffect(() => {
-    const element = canvas.current!;
-    const ends = new AbortController();
-    const go = (event: PointerEvent): void => {
-      const { left, width } = element.getBoundingClientRect();
-      const gutter = gutterOf(width);
-      const at = ((event.clientX - left - gutter) / (width - gutter)) * window.spanNs;
-      const half = (window.to - window.from) / 2;
-      window.show(at - half, at + half);
-    };
-    element.addEventListener(
-      "pointerdown",
-      (event) => {
-        element.setPointerCapture(event.pointerId);
-        go(event);
-      },
-      { signal: ends.signal },
-    );
-    element.addEventListener("pointermove", (event) => event.buttons === 1 && go(event), {
-      signal: ends.signal,
-    });
-    return () => ends.abort();
-  }, [window]);
+  useEffect(() => centreOnPointer(canvas.current!, window), [window]);
   return <canvas class="overview" ref={canvas} aria-hidden="true" />;
+}
+
+/** Centres the window where the reader clicks or drags. Returns a function that removes the listeners. */
+function centreOnPointer(element: HTMLCanvasElement, window: TimeWindow): () => void {
+  const listeners = new AbortController();
+  const centre = (event: PointerEvent): void => {
+    const { left, width } = element.getBoundingClientRect();
+    const gutter = gutterOf(width);
+    const at = ((event.clientX - left - gutter) / (width - gutter)) * window.spanNs;
+    const half = (window.to - window.from) / 2;
+    window.show(at - half, at + half);
+  };
+  element.addEventListener(
+    "pointerdown",
+    (event) => {
+      element.setPointerCapture(event.pointerId);
+      centre(event);
+    },
+    { signal: listeners.signal },
+  );
+  element.addEventListener("pointermove", (event) => event.buttons === 1 && centre(event), {
+    signal: listeners.signal,
+  });
+  return () => listeners.abort();
 }

@@ -1,3 +1,5 @@
+import type { Event } from "../../../../model/history/index.ts";
+
 /** The shortest time that can fill the whole width, in ns. */
 const spanMinNs = 1000;
 /** The duration of an animated movement, one that the reader did not make by hand. */
@@ -9,9 +11,11 @@ export interface Period {
   readonly to: number;
 }
 
-/** The period with a violation's evidence, and the moment at which the guarantee broke. */
+/** The period with a violation's evidence, and the moment of the violation. */
 export interface Focus extends Period {
   readonly at: number;
+  /** The first event that the checker cannot explain. */
+  readonly event?: Event;
 }
 
 /** The visible part of a run, in ns since its start. Everything on the time axis follows it, so it all moves together. */
@@ -72,7 +76,8 @@ export class TimeWindow {
       return;
     }
     const begun = performance.now();
-    const [oldFrom, oldTo] = [this.#from, this.#to];
+    const oldFrom = this.#from;
+    const oldTo = this.#to;
     const step = (now: number): void => {
       const part = Math.min(1, Math.max(0, (now - begun) / glideMs));
       const eased = part * (2 - part);
@@ -124,7 +129,9 @@ export function timeText(ns: number, precisionNs: number): string {
 
 /** "850 ns", "12.3 µs", "4.56 ms", "1.20 s". */
 export function lengthText(ns: number): string {
-  const [value, unit] =
-    ns < 1e3 ? [ns, "ns"] : ns < 1e6 ? [ns / 1e3, "µs"] : ns < 1e9 ? [ns / 1e6, "ms"] : [ns / 1e9, "s"];
-  return `${Number(value.toPrecision(3))} ${unit}`;
+  const format = (value: number, unit: string): string => `${Number(value.toPrecision(3))} ${unit}`;
+  if (ns < 1e3) return format(ns, "ns");
+  if (ns < 1e6) return format(ns / 1e3, "µs");
+  if (ns < 1e9) return format(ns / 1e6, "ms");
+  return format(ns / 1e9, "s");
 }

@@ -1,24 +1,26 @@
-import type { ComponentChild } from "preact";
+import type { ComponentChild, RefObject } from "preact";
 import { useEffect, useMemo, useReducer, useRef, useState } from "preact/hooks";
 import { formatZxid } from "../../../../model/zxid.ts";
 import { count } from "../../common/format.ts";
-import { setParameters } from "../../common/route.ts";
 import { visible } from "../../common/text.tsx";
 import type { History } from "../history/history.ts";
 import { OperationTexts } from "../history/operation-texts.ts";
 import type { Arrow, Band, Span } from "./bands.ts";
 import { drawArrows, seenArrows } from "./draw-arrows.ts";
-import { axisHeight, bandHeight, drawBands, drawGrid, drawViolation } from "./draw-bands.ts";
+import { axisHeight, bandHeight, drawBands, drawGrid, drawMoment, drawViolation } from "./draw-bands.ts";
 import { drawOperations, operationAt, positionOf } from "./draw-operations.ts";
-import { axisOf, drawText, gutterOf, useDrawing } from "./drawing.ts";
-import { useGestures, type CanvasPoint } from "./gestures.ts";
+import { axisOf, drawText, gutterOf, type Sheet, useDrawing } from "./drawing.ts";
+import { useGestures, type CanvasPoint, type PixelRange } from "./gestures.ts";
 import type { Lanes } from "./lanes.ts";
 import { Overview } from "./overview.tsx";
 import { lengthText, timeText, type Focus, type TimeWindow } from "./time-window.ts";
+import { type Moment, selectOperation, selectTime } from "../history/moment.ts";
 import "./timeline.css";
 
 /** The height of the part with the operations, in pixels. More rows can be scrolled. */
-const heightMax = 300;
+const heightMax = 232;
+/** The pointer hits anything within this distance. */
+const reachPixels = 5;
 
 /** What the timeline shows. */
 export interface TimelineView {
@@ -34,89 +36,170 @@ export interface TimelineView {
   readonly marked: ReadonlyMap<number, number>;
   /** When the violation happened; undefined if that is not known. */
   readonly focus: Focus | undefined;
-  /** -1 for none. */
+  readonly moment: Moment;
+  /** The row of the selected operation; -1 for none. */
   readonly selected: number;
   /** 1 for each operation that the search has found; undefined if there is no search. */
   readonly found: Uint8Array | undefined;
 }
 
 /** The operations of a run as bars on a time axis, with the faults above them and the whole run below. */
-export function Timeline(scene: TimelineView): ComponentChild {
-  const { history, lanes, bands, messages, window, marked, focus, selected, found, shades } = scene;
-  const [, drawAgain] = useReducer((round: number) => round + 1, 0);
-  const texts = useMemo(() => new OperationTexts(history, () => drawAgain(undefined)), [history]);
+export function Timeline(view: TimelineView): ComponentChild {
+  const { history, lanes } = view;
+  const [, nextRound] = useReducer((round: number) => round + 1, 0);
+  const redraw = (): void => nextRound(undefined);
+  const texts = useMemo(() => new OperationTexts(history, redraw), [history]);
   const [tip, setTip] = useState<Tip>();
-  const scroller = useRef<HTMLDivElement>(null);
-  const choice = useRef<HTMLDivElement>(null);
-  const laneHeight = lanes.labels.length <= 8 ? 26 : 19;
-  const height = Math.min(heightMax, lanes.labels.length * laneHeight + 4);
 
-  const above = useDrawing(window, (sheet) => {
+  const choice = useRef<HTMLDivElement>(null);
+  const markRange = (range: PixelRange | undefined): void => {
+    const { style } = choice.current!;
+    style.display = range === undefined ? "none" : "block";
+    if (range === undefined) return;
+    style.left = `${range.from}px`;
+    style.width = `${range.to - range.from}px`;
+  };
+
+  return (
+    <div class="timeline">
+      <BandCanvas view={view} markRange={markRange} setTip={setTip} />
+      {lanes.labels.length === 0 ? <p class="none">No operation matches.</p> : null}
+      <OperationCanvas view={view} markRange={markRange} setTip={setTip} texts={texts} redraw={redraw} />
+      <div class="choice" ref={choice} />
+      <Overview {...view} />
+      {tip === undefined ? null : <TipBox tip={tip} history={history} texts={texts} lanes={lanes} />}
+    </div>
+  );
+}
+
+interface CanvasProps {
+  readonly view: TimelineView;
+  readonly markRange: (range: PixelRange | undefined) => void;
+  readonly setTip: (tip: Tip | undefined) => void;
+}
+
+/** The time axis, the faults, the servers' roles and their messages. */
+function BandCanvas({ view, markRange, setTip }: CanvasProps): ComponentChild {
+  const { bands, messages, window, focus, moment } = view;
+  const canvas = useDrawing(window, (sheet) => {
     drawArrows(sheet, messages, bands, window);
     drawBands(sheet, bands, window);
     drawViolation(sheet, window, focus, axisHeight);
+    drawMoment(sheet, window, moment, axisHeight);
   });
-  const rowsFrom = (): { readonly first: number; readonly top: number; readonly laneHeight: number } => {
+  useGestures(canvas, window, {
+    markRange,
+    click: (point) => selectTimeAt(point, window, canvas.current!.clientWidth),
+    hover(point, event) {
+      const text = point === undefined ? "" : bandText(view, canvas.current!.clientWidth, point);
+      setTip(text === "" ? undefined : { x: event.clientX, y: event.clientY, text });
+    },
+  });
+  return (
+    <canvas
+      ref={canvas}
+      style={{ height: `${axisHeight + bands.length * bandHeight}px` }}
+      aria-hidden="true"
+    />
+  );
+}
+
+interface OperationCanvasProps extends CanvasProps {
+  readonly texts: OperationTexts;
+  readonly redraw: () => void;
+}
+
+/** The first lane in view, and the position of its upper edge, which may be above the canvas. */
+interface VisibleRows {
+  readonly first: number;
+  readonly top: number;
+  readonly laneHeight: number;
+}
+
+/** The lanes of operations. The canvas stays in place while they scroll, and draws only the visible ones. */
+function OperationCanvas({ view, markRange, setTip, texts, redraw }: OperationCanvasProps): ComponentChild {
+  const { history, lanes, window } = view;
+  const laneHeight = lanes.labels.length <= 8 ? 26 : 19;
+  const fullHeight = lanes.labels.length * laneHeight + 4;
+  const height = Math.min(heightMax, fullHeight);
+  const scroller = useLaneScroller(view, laneHeight);
+  const visibleRows = (): VisibleRows => {
     const scrolled = scroller.current?.scrollTop ?? 0;
     const first = Math.floor(scrolled / laneHeight);
     return { first, top: first * laneHeight - scrolled, laneHeight };
   };
-  const canvas = useDrawing(window, (sheet) => {
-    const rows = rowsFrom();
-    const { context, colour } = sheet;
-    drawGrid(sheet, window, shades);
-    drawViolation(sheet, window, focus, 0);
-    context.fillStyle = colour("--soft");
-    for (
-      let lane = rows.first, y = rows.top;
-      lane < lanes.labels.length && y < sheet.height;
-      lane++, y += laneHeight
-    ) {
-      // Paths differ at their ends.
-      const label = lanes.labels[lane]!.replace(/^\/.*\//s, "…/");
-      drawText(context, visible(label), 0, y + laneHeight / 2, gutterOf(sheet.width) - 20);
-    }
-    drawOperations(sheet, lanes, window, rows, { marked, selected, found }, (operation) =>
-      texts.of(operation),
-    );
-  });
+  const canvas = useDrawing(window, (sheet) => drawLanes(sheet, view, visibleRows(), texts));
 
-  const operationIn = ({ x, y }: CanvasPoint): number => {
-    const { first, top } = rowsFrom();
+  const operationUnder = ({ x, y }: CanvasPoint): number => {
+    const { first, top } = visibleRows();
     const width = canvas.current!.clientWidth;
     if (x < gutterOf(width)) return -1;
     const lane = first + Math.floor((y - top) / laneHeight);
     const { timeAt } = axisOf(window, width);
-    return operationAt(lanes, lane, timeAt(x), timeAt(5) - timeAt(0));
-  };
-  const choose = (part: { readonly from: number; readonly to: number } | undefined): void => {
-    const { style } = choice.current!;
-    style.display = part === undefined ? "none" : "block";
-    if (part === undefined) return;
-    style.left = `${part.from}px`;
-    style.width = `${part.to - part.from}px`;
+    return operationAt(lanes, lane, timeAt(x), timeAt(reachPixels) - timeAt(0));
   };
   useGestures(canvas, window, {
-    choose,
+    markRange,
     scroll: (pixels) => scroller.current?.scrollBy(0, pixels),
-    click(place) {
-      const operation = operationIn(place);
-      const index = operation === -1 ? undefined : history.operations.index[operation];
-      setParameters({ event: index }, { asNewPage: index !== undefined });
+    click(point) {
+      const operation = operationUnder(point);
+      if (operation === -1) selectTimeAt(point, window, canvas.current!.clientWidth);
+      else selectOperation(history, operation, { asNewPage: true });
     },
-    hover(place, event) {
-      const operation = place === undefined ? -1 : operationIn(place);
+    hover(point, event) {
+      const operation = point === undefined ? -1 : operationUnder(point);
       setTip(operation === -1 ? undefined : { x: event.clientX, y: event.clientY, operation });
     },
   });
-  useGestures(above, window, {
-    choose,
-    hover(place, event) {
-      const text = place === undefined ? "" : bandText(scene, above.current!.clientWidth, place);
-      setTip(text === "" ? undefined : { x: event.clientX, y: event.clientY, text });
-    },
-  });
-  // Scrolls to the selected operation, or else to the last one of the violation, or else to one from that time.
+
+  return (
+    <div
+      class="rows"
+      ref={scroller}
+      style={{ height: `${height}px` }}
+      tabIndex={0}
+      role="group"
+      aria-label={`${count(lanes.operations.length)} operations in ${lanes.labels.length} rows. Arrow keys move, plus and minus zoom, Home shows the whole run, Enter selects the next operation.`}
+      onKeyDown={(event) => handleKey(event, view)}
+      onScroll={redraw}
+    >
+      <div style={{ height: `${fullHeight}px` }}>
+        <canvas ref={canvas} style={{ height: `${height}px` }} />
+      </div>
+    </div>
+  );
+}
+
+function selectTimeAt({ x }: CanvasPoint, window: TimeWindow, width: number): void {
+  if (x >= gutterOf(width)) selectTime(axisOf(window, width).timeAt(x));
+}
+
+function drawLanes(sheet: Sheet, view: TimelineView, rows: VisibleRows, texts: OperationTexts): void {
+  const { lanes, window, shades, focus, moment, marked, selected, found } = view;
+  const { laneHeight } = rows;
+  const { context, colour } = sheet;
+  drawGrid(sheet, window, shades);
+  drawViolation(sheet, window, focus, 0);
+  context.fillStyle = colour("--soft");
+  for (
+    let lane = rows.first, y = rows.top;
+    lane < lanes.labels.length && y < sheet.height;
+    lane++, y += laneHeight
+  ) {
+    // Paths differ at their ends.
+    const label = lanes.labels[lane]!.replace(/^\/.*\//s, "…/");
+    drawText(context, visible(label), 0, y + laneHeight / 2, gutterOf(sheet.width) - 20);
+  }
+  drawOperations(sheet, lanes, window, rows, { marked, selected, found }, (operation) => texts.of(operation));
+  drawMoment(sheet, window, moment, 0);
+}
+
+/** Scrolls to the selected operation, or else to the last one of the violation, or else to one from that time. */
+function useLaneScroller(
+  { history, lanes, marked, focus, selected }: TimelineView,
+  laneHeight: number,
+): RefObject<HTMLDivElement | null> {
+  const scroller = useRef<HTMLDivElement>(null);
   useEffect(() => {
     const next = focus === undefined ? -1 : history.operations.start.findIndex((at) => at >= focus.at);
     const lane = lanes.laneOf[selected] ?? lanes.laneOf[[...marked.keys()].at(-1) ?? next] ?? -1;
@@ -126,55 +209,32 @@ export function Timeline(scene: TimelineView): ComponentChild {
     if (y < box.scrollTop || y + laneHeight > box.scrollTop + box.clientHeight)
       box.scrollTop = y - box.clientHeight / 2;
   }, [selected, lanes]);
+  return scroller;
+}
 
-  const press = (event: KeyboardEvent): void => {
-    const far = (window.to - window.from) / 4;
-    const actions: { readonly [key: string]: () => void } = {
-      ArrowLeft: () => window.glideTo(window.from - far, window.to - far),
-      ArrowRight: () => window.glideTo(window.from + far, window.to + far),
-      "+": () => window.zoom(0.5, undefined, true),
-      "-": () => window.zoom(2, undefined, true),
-      Home: () => window.glideTo(0, window.spanNs),
-      // Selects the next operation in view that passes the filters.
-      Enter() {
-        const { start, end, index } = history.operations;
-        const isSeen = (row: number): boolean =>
-          lanes.laneOf[row] !== -1 && end[row]! >= window.from && start[row]! <= window.to;
-        setParameters({ event: index.find((_, row) => row > selected && isSeen(row)) });
-      },
-    };
-    const action = event.ctrlKey || event.altKey || event.metaKey ? undefined : actions[event.key];
-    if (action === undefined) return;
-    event.preventDefault();
-    action();
+function handleKey(event: KeyboardEvent, { history, lanes, window, selected }: TimelineView): void {
+  const stepNs = (window.to - window.from) / 4;
+  const actions: { readonly [key: string]: () => void } = {
+    ArrowLeft: () => window.glideTo(window.from - stepNs, window.to - stepNs),
+    ArrowRight: () => window.glideTo(window.from + stepNs, window.to + stepNs),
+    "+": () => window.zoom(0.5, undefined, true),
+    "-": () => window.zoom(2, undefined, true),
+    Home: () => window.glideTo(0, window.spanNs),
+    // Selects the next operation in view that passes the filters.
+    Enter() {
+      const { start, end, index } = history.operations;
+      const isSeen = (row: number): boolean =>
+        lanes.laneOf[row] !== -1 && end[row]! >= window.from && start[row]! <= window.to;
+      selectOperation(
+        history,
+        index.findIndex((_, row) => row > selected && isSeen(row)),
+      );
+    },
   };
-  return (
-    <div class="timeline">
-      <canvas
-        ref={above}
-        style={{ height: `${axisHeight + bands.length * bandHeight}px` }}
-        aria-hidden="true"
-      />
-      {lanes.labels.length === 0 ? <p class="none">No operation passes these filters.</p> : null}
-      <div
-        class="rows"
-        ref={scroller}
-        style={{ height: `${height}px` }}
-        tabIndex={0}
-        role="group"
-        aria-label={`${count(lanes.operations.length)} operations in ${lanes.labels.length} rows. Arrow keys move, plus and minus zoom, Home shows the whole run, Enter selects the next operation.`}
-        onKeyDown={press}
-        onScroll={() => drawAgain(undefined)}
-      >
-        <div style={{ height: `${lanes.labels.length * laneHeight + 4}px` }}>
-          <canvas ref={canvas} style={{ height: `${height}px` }} />
-        </div>
-      </div>
-      <div class="choice" ref={choice} />
-      <Overview history={history} window={window} marked={marked} shades={shades} found={found} />
-      {tip === undefined ? null : <TipBox tip={tip} history={history} texts={texts} lanes={lanes} />}
-    </div>
-  );
+  const action = event.ctrlKey || event.altKey || event.metaKey ? undefined : actions[event.key];
+  if (action === undefined) return;
+  event.preventDefault();
+  action();
 }
 
 type Tip = { readonly x: number; readonly y: number } & (
@@ -186,7 +246,8 @@ function bandText({ bands, messages, window }: TimelineView, width: number, { x,
   const band = bands[Math.floor((y - axisHeight) / bandHeight)];
   if (y < axisHeight || band === undefined || x < gutterOf(width)) return "";
   const { timeAt } = axisOf(window, width);
-  const [at, reach] = [timeAt(x), timeAt(5) - timeAt(0)];
+  const at = timeAt(x);
+  const reach = timeAt(reachPixels) - timeAt(0);
   const spans = band.spans.filter(({ from, to }) => from - reach <= at && at <= to + reach);
   const moments = band.moments.filter((moment) => Math.abs(moment.at - at) <= reach);
   const arrows = seenArrows(messages, window).filter(
@@ -208,14 +269,13 @@ function TipBox(props: {
   readonly lanes: Lanes;
 }): ComponentChild {
   const { tip, history, texts, lanes } = props;
-  const box = useRef<HTMLDivElement>(null);
   const isLeft = tip.x > innerWidth / 2;
   const style = {
     top: `${tip.y + 16}px`,
     ...(isLeft ? { right: `${innerWidth - tip.x + 8}px` } : { left: `${tip.x + 12}px` }),
   };
   return (
-    <div class="tip" ref={box} style={style} role="tooltip">
+    <div class="tip" style={style} role="tooltip">
       {"text" in tip ? visible(tip.text) : operationText(tip.operation, history, texts, lanes)}
     </div>
   );
@@ -225,9 +285,13 @@ function operationText(operation: number, history: History, texts: OperationText
   const { start, end, process, server, zxid } = history.operations;
   const at = positionOf(lanes, operation);
   const where = history.servers.at(server[operation]!);
+  const origin = [`process ${visible(history.processes.at(process[operation]!))}`];
+  if (where !== "") origin.push(visible(where));
+  if (zxid[operation] !== -1) origin.push(`zxid ${formatZxid(zxid[operation]!)}`);
+
   return [
     texts.of(operation),
     `${timeText(start[operation]!, 1e3)}, took ${lengthText(lanes.end[at]! - start[operation]!)}${end[operation] === history.read.spanNs ? " or longer" : ""}`,
-    `process ${visible(history.processes.at(process[operation]!))}${where === "" ? "" : `, ${visible(where)}`}${zxid[operation] === -1 ? "" : `, zxid ${formatZxid(zxid[operation]!)}`}`,
+    origin.join(", "),
   ].join("\n");
 }

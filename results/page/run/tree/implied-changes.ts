@@ -16,13 +16,14 @@ export type TreeSighting =
   | { readonly kind: "ended"; readonly zxid: Zxid; readonly session: string };
 
 /**
- * The changes that observations imply, in the order of their zxids. A session takes its ephemerals with it, a znode that is
+ * The changes that observations imply, in the order of their zxids. The end of a session deletes its ephemerals, a znode that is
  * no longer listed is gone, and a parent counts its children.
  */
 export function impliedChanges(observations: readonly TreeSighting[]): readonly Change[] {
   const changes: Change[] = [];
   const znodes = new Map<string, Change & { readonly stat: Stat }>();
   const children = new Map<string, Set<string>>();
+
   const add = (change: Change): void => {
     const { path, stat } = change;
     changes.push(change);
@@ -44,29 +45,30 @@ export function impliedChanges(observations: readonly TreeSighting[]): readonly 
     const { kind, path, zxid } = change;
     // A multi can delete a znode and create it again. The watch event is then about the old znode.
     if (kind === "deleted" && change.session === undefined && znodes.get(path)?.stat.czxid === zxid) return;
-    const more = kind === "created" ? 1 : kind === "deleted" && znodes.has(path) ? -1 : 0;
+    const changesParent = kind === "created" || (kind === "deleted" && znodes.has(path));
     add(change);
-    if (more === 0) return;
+    if (!changesParent) return;
     setChildren(parentPath(path), zxid, ({ cversion, numChildren }) => ({
       cversion: cversion + 1,
-      numChildren: numChildren + more,
+      numChildren: numChildren + (kind === "created" ? 1 : -1),
     }));
   };
+
   // A write and a read of it have the same zxid. The write comes first.
   const isRead = ({ kind }: TreeSighting): number => Number(kind === "seen" || kind === "listed");
-  for (const each of observations.toSorted(
-    (one, other) => one.zxid - other.zxid || isRead(one) - isRead(other),
-  )) {
-    const { zxid } = each;
-    if (each.kind === "ended") {
+  const ordered = observations.toSorted((a, b) => a.zxid - b.zxid || isRead(a) - isRead(b));
+  for (const sighting of ordered) {
+    const { zxid } = sighting;
+    if (sighting.kind === "ended") {
       for (const [path, { stat }] of znodes)
-        if (stat.ephemeralOwner === each.session) apply({ ...deletion(path, zxid), session: each.session });
-    } else if (each.kind === "listed") {
-      const names = new Set(each.names);
-      for (const path of children.get(each.path) ?? [])
+        if (stat.ephemeralOwner === sighting.session)
+          apply({ ...deletion(path, zxid), session: sighting.session });
+    } else if (sighting.kind === "listed") {
+      const names = new Set(sighting.names);
+      for (const path of children.get(sighting.path) ?? [])
         if (!names.has(nodeName(path))) add(deletion(path, zxid));
-      setChildren(each.path, zxid, () => ({ cversion: each.stat.cversion, numChildren: names.size }));
-    } else apply(each);
+      setChildren(sighting.path, zxid, () => ({ cversion: sighting.stat.cversion, numChildren: names.size }));
+    } else apply(sighting);
   }
   return changes;
 }

@@ -1,7 +1,7 @@
 import type { ComponentChild } from "preact";
-import { useEffect, useMemo } from "preact/hooks";
+import { useMemo } from "preact/hooks";
 import { firstThat } from "../../../../checkers/ascending.ts";
-import { formatZxid, parseZxid } from "../../../../model/zxid.ts";
+import { counterOf, formatZxid, parseZxid } from "../../../../model/zxid.ts";
 import { count } from "../../common/format.ts";
 import { Show, useLoaded } from "../../common/loading.tsx";
 import { setParameters } from "../../common/route.ts";
@@ -12,23 +12,24 @@ import type { RunFiles } from "../servers/use-servers.ts";
 import { timeText } from "../timeline/time-window.ts";
 import { differenceOf, treeAt, watchesAt, type TreeHistory } from "../history/changes.ts";
 import { replayLog } from "./from-log.ts";
-import { appliedBy, momentOf } from "./moments.ts";
+import { appliedBy, firstResponseTime } from "../history/zxid-times.ts";
 import { Differences, Sessions, Znodes } from "./znodes.tsx";
+import { type Moment, selectZxid } from "../history/moment.ts";
 import "./tree.css";
 
-/** The znodes of a run as they were at any zxid. */
-export function Tree(props: {
+interface TreeProps {
   readonly history: History;
-  readonly files: RunFiles;
+  readonly moment: Moment;
   readonly parameters: URLSearchParams;
-}): ComponentChild {
-  return (
-    <section id="tree">
-      <h2>The znodes at any zxid</h2>
-      <OpenTree {...props} />
-    </section>
-  );
 }
+
+/** Whether a transaction log or a response can show a znode. */
+export function hasZnodes(files: RunFiles, { operations, functions }: History): boolean {
+  if (sourcesOf(files).some((source) => source !== responses)) return true;
+  return operations.zxid.some((zxid, row) => zxid > 0 && showsZnode.test(functions.at(operations.f[row]!)));
+}
+
+const showsZnode = /^(?:create|setData|multi|(?:sync\+)?getData)$/;
 
 const responses = "responses";
 
@@ -63,25 +64,15 @@ async function readTree(files: RunFiles, history: History, wanted: string | unde
   return { source, ...log, watches: ended };
 }
 
-function OpenTree({
-  history,
-  files,
-  parameters,
-}: {
-  readonly history: History;
-  readonly files: RunFiles;
-  readonly parameters: URLSearchParams;
-}): ComponentChild {
-  const sources = sourcesOf(files);
+/** The znodes at the selected moment. */
+export function Tree({ files, ...props }: TreeProps & { readonly files: RunFiles }): ComponentChild {
+  const { history, parameters } = props;
+  const sources = sourcesOf(files).filter((source) => source !== responses || history.operations.count > 0);
   const wanted = sources.find((each) => each === parameters.get("source"));
   const read = useLoaded(() => readTree(files, history, wanted), [files.listing.entry.id, history, wanted]);
   const source = wanted ?? (read.state === "loaded" ? read.value.source : sources[0]);
-  // A link to a zxid leads here, far down the page.
-  useEffect(() => {
-    if (read.state === "loaded" && parameters.has("zxid")) document.querySelector("#tree")?.scrollIntoView();
-  }, [read.state]);
   return (
-    <>
+    <div id="tree">
       <label>
         Read from{" "}
         <select
@@ -90,7 +81,7 @@ function OpenTree({
         >
           {sources.map((each) => (
             <option key={each} value={each}>
-              {each === responses ? "the clients' responses" : `the log of ${each}`}
+              {each === responses ? "the clients' responses" : `the transaction log of ${each}`}
             </option>
           ))}
         </select>
@@ -98,92 +89,34 @@ function OpenTree({
       <Show loaded={read} what="the znodes">
         {(tree) =>
           tree.changes.length === 0 ? (
-            <p>This history names no znode with its zxid.</p>
+            <p class="choose">This source shows no znodes.</p>
           ) : (
-            <TreeAt tree={tree} history={history} parameters={parameters} />
+            <TreeAt tree={tree} {...props} />
           )
         }
       </Show>
-    </>
+    </div>
   );
 }
 
 function TreeAt({
-  tree: { changes, watches, source, zxids },
+  tree,
   history,
+  moment,
   parameters,
-}: {
-  readonly tree: TreeHistory;
-  readonly history: History;
-  readonly parameters: URLSearchParams;
-}): ComponentChild {
-  const asked = parseZxid(parameters.get("zxid") ?? "");
-  const zxid = Number.isNaN(asked) ? zxids.at(-1)! : asked;
+}: TreeProps & { readonly tree: TreeHistory }): ComponentChild {
+  const { changes, watches, source, zxids } = tree;
+  const zxid = moment.zxid ?? zxids.at(-1)!;
   const since = parseZxid(parameters.get("since") ?? "");
   const isComparing = !Number.isNaN(since);
-  const moment = momentOf(history.operations, zxid);
-  const place = Math.max(0, firstThat(zxids.length, (at) => zxids[at]! > zxid) - 1);
-  const go = (to: number): void => {
-    const wanted = zxids[Math.max(0, Math.min(zxids.length - 1, to))]!;
-    setParameters({ zxid: formatZxid(wanted) });
-  };
+  // The first zxid of an epoch, such as 2:0, is not a transaction.
+  const isMissing = source !== responses && counterOf(zxid) > 0 && !zxids.includes(zxid);
   const znodes = useMemo(() => [...treeAt(changes, zxid).values()], [changes, zxid]);
   return (
     <>
-      <p class="note">
-        {titleOf(source)}: {count(zxids.length)} zxids.{" "}
-        {source === responses
-          ? "A change that no client saw is missing, or appears later than it happened."
-          : null}
-      </p>
-      <div class="choose">
-        <button type="button" aria-label="previous zxid" onClick={() => go(place - 1)}>
-          ‹
-        </button>
-        <input
-          type="range"
-          aria-label="zxid"
-          min="0"
-          max={zxids.length - 1}
-          value={place}
-          aria-valuetext={formatZxid(zxid)}
-          onInput={({ currentTarget }) => go(Number(currentTarget.value))}
-        />
-        <button type="button" aria-label="next zxid" onClick={() => go(place + 1)}>
-          ›
-        </button>
-        <ZxidField label="zxid" zxid={zxid} name="zxid" />
-        {isComparing ? (
-          <>
-            <ZxidField label="compared with" zxid={since} name="since" />
-            <button type="button" onClick={() => setParameters({ since: undefined })}>
-              Show all znodes
-            </button>
-          </>
-        ) : (
-          <button
-            type="button"
-            onClick={() =>
-              setParameters({ zxid: formatZxid(zxid), since: formatZxid(zxids[Math.max(0, place - 1)]!) })
-            }
-          >
-            Compare
-          </button>
-        )}
-      </div>
-      <p hidden={history.operations.count === 0}>
-        {moment === undefined
-          ? "No client saw this zxid."
-          : `A client first saw it at ${timeText(moment, 1e3)}.`}{" "}
-        {moment === undefined
-          ? null
-          : [...appliedBy(history, moment)].map(([server, applied]) => (
-              <span key={server} class={`badge plain ${applied < zxid ? "behind" : ""}`}>
-                <Data text={server} /> had applied at least {formatZxid(applied)}
-              </span>
-            ))}
-      </p>
-      {zxids[place] === zxid || source === responses ? null : (
+      <ZxidControls zxids={zxids} zxid={zxid} since={since} />
+
+      {!isMissing ? null : (
         <p class="issue">
           This source has no transaction {formatZxid(zxid)}, so this is the state before it. A lost write
           shows only in the clients' responses.
@@ -193,7 +126,7 @@ function TreeAt({
         <Differences differences={differenceOf(changes, Math.min(since, zxid), Math.max(since, zxid))} />
       ) : (
         <>
-          <Znodes znodes={znodes} zxid={zxid} />
+          <Znodes znodes={znodes} zxid={zxid} selectedPath={moment.path} />
           <Sessions
             znodes={znodes}
             watches={watchesAt(watches, zxid)}
@@ -201,18 +134,95 @@ function TreeAt({
           />
         </>
       )}
+      {history.operations.count === 0 ? null : <FirstSeen history={history} zxid={zxid} />}
+      <p class="note">
+        {titleOf(source)}: {count(zxids.length)} zxids.{" "}
+        {source === responses
+          ? "A change that no client saw is missing, or appears later than it happened."
+          : null}
+      </p>
     </>
+  );
+}
+
+/** Steps through the transactions. `since` is the zxid to compare with, or NaN. */
+function ZxidControls({
+  zxids,
+  zxid,
+  since,
+}: {
+  readonly zxids: readonly number[];
+  readonly zxid: number;
+  readonly since: number;
+}): ComponentChild {
+  const isComparing = !Number.isNaN(since);
+  const position = Math.max(0, firstThat(zxids.length, (index) => zxids[index]! > zxid) - 1);
+  const selectPosition = (index: number): void =>
+    selectZxid(zxids[Math.max(0, Math.min(zxids.length - 1, index))]!);
+  return (
+    <div class="choose">
+      <button type="button" aria-label="previous zxid" onClick={() => selectPosition(position - 1)}>
+        ‹
+      </button>
+      <input
+        type="range"
+        aria-label="zxid"
+        min="0"
+        max={zxids.length - 1}
+        value={position}
+        aria-valuetext={formatZxid(zxid)}
+        onInput={({ currentTarget }) => selectPosition(Number(currentTarget.value))}
+      />
+      <button type="button" aria-label="next zxid" onClick={() => selectPosition(position + 1)}>
+        ›
+      </button>
+      <ZxidField label="zxid" zxid={zxid} onChange={selectZxid} />
+      {isComparing ? (
+        <>
+          <ZxidField
+            label="compared with"
+            zxid={since}
+            onChange={(typed) => setParameters({ since: formatZxid(typed) })}
+          />
+          <button type="button" onClick={() => setParameters({ since: undefined })}>
+            Show all znodes
+          </button>
+        </>
+      ) : (
+        <button
+          type="button"
+          onClick={() => setParameters({ since: formatZxid(zxids[Math.max(0, position - 1)]!) })}
+        >
+          Compare
+        </button>
+      )}
+    </div>
+  );
+}
+
+function FirstSeen({ history, zxid }: { readonly history: History; readonly zxid: number }): ComponentChild {
+  const timeNs = firstResponseTime(history.operations, zxid);
+  if (timeNs === undefined) return <p>No client saw this zxid.</p>;
+  return (
+    <p>
+      A client first saw this zxid or a later one at {timeText(timeNs, 1e3)}.{" "}
+      {[...appliedBy(history, timeNs)].map(([server, applied]) => (
+        <span key={server} class={`badge plain ${applied < zxid ? "behind" : ""}`}>
+          <Data text={server} /> had applied at least {formatZxid(applied)}
+        </span>
+      ))}
+    </p>
   );
 }
 
 function ZxidField({
   label,
   zxid,
-  name,
+  onChange,
 }: {
   readonly label: string;
   readonly zxid: number;
-  readonly name: "zxid" | "since";
+  readonly onChange: (zxid: number) => void;
 }): ComponentChild {
   return (
     <label>
@@ -220,10 +230,11 @@ function ZxidField({
       <input
         type="text"
         class="mono"
+        required
         value={formatZxid(zxid)}
         pattern="[0-9]+:[0-9]+|0x[0-9a-fA-F]+"
         onChange={({ currentTarget }) =>
-          currentTarget.checkValidity() && setParameters({ [name]: currentTarget.value })
+          currentTarget.checkValidity() && onChange(parseZxid(currentTarget.value))
         }
       />
     </label>

@@ -4,25 +4,28 @@ import type { Stat } from "../../../../model/history/index.ts";
 import { formatZxid } from "../../../../model/zxid.ts";
 import { count } from "../../common/format.ts";
 import { Data } from "../../common/text.tsx";
-import type { ZnodeDifference, TimedWatch, ZnodeThen } from "../history/changes.ts";
+import type { ZnodeDifference, TimedWatch, ZnodeState } from "../history/changes.ts";
 
 /** The reader must filter to see further rows. */
 const rowsMax = 300;
 
-export function Znodes({
-  znodes,
-  zxid,
-}: {
-  readonly znodes: readonly ZnodeThen[];
+interface ZnodesProps {
+  readonly znodes: readonly ZnodeState[];
   readonly zxid: number;
-}): ComponentChild {
-  const [wanted, want] = useState("");
-  const found = znodes.filter(({ path }) => path.includes(wanted));
+  /** This znode comes first, and is highlighted. */
+  readonly selectedPath: string | undefined;
+}
+
+export function Znodes({ znodes, zxid, selectedPath }: ZnodesProps): ComponentChild {
+  const [filter, setFilter] = useState("");
+  const found = znodes
+    .filter(({ path }) => path.includes(filter))
+    .sort((a, b) => Number(b.path === selectedPath) - Number(a.path === selectedPath));
   return (
     <>
       <label>
         Path contains{" "}
-        <input type="search" value={wanted} onInput={({ currentTarget }) => want(currentTarget.value)} />
+        <input type="search" value={filter} onInput={({ currentTarget }) => setFilter(currentTarget.value)} />
       </label>{" "}
       <span class="note">
         {count(found.length)} znodes{found.length > rowsMax ? `, the first ${rowsMax} are shown` : ""}
@@ -35,13 +38,17 @@ export function Znodes({
               <th>data</th>
               <th class="number">version</th>
               <th class="number">children</th>
-              <th class="number">written at</th>
-              <th>by session</th>
+              <th class="number">mzxid</th>
+              <th>written by session</th>
             </tr>
           </thead>
           <tbody>
             {found.slice(0, rowsMax).map(({ path, data, stat, written }) => (
-              <tr key={path} class={stat.mzxid === zxid ? "earliest" : undefined}>
+              <tr
+                key={path}
+                aria-current={path === selectedPath}
+                class={stat.mzxid === zxid ? "earliest" : undefined}
+              >
                 <td class="value mono">
                   <details>
                     <summary>
@@ -55,7 +62,7 @@ export function Znodes({
                 <td class="number">{stat.version}</td>
                 <td class="number">{stat.numChildren}</td>
                 <td class="number mono">{formatZxid(stat.mzxid)}</td>
-                <td class="mono">{written?.session ?? "not known"}</td>
+                <td class="mono">{written?.session ?? "unknown"}</td>
               </tr>
             ))}
           </tbody>
@@ -67,7 +74,7 @@ export function Znodes({
 
 const zxidFields: ReadonlySet<string> = new Set(["czxid", "mzxid", "pzxid"]);
 
-function shown(name: string, value: number | string): string {
+function formatStatField(name: string, value: number | string): string {
   if (zxidFields.has(name)) return formatZxid(Number(value));
   return name.endsWith("time") ? new Date(value).toISOString() : String(value);
 }
@@ -78,7 +85,7 @@ function StatList({ stat }: { readonly stat: Stat }): ComponentChild {
       {Object.entries(stat).map(([name, value]) => (
         <>
           <dt>{name}</dt>
-          <dd>{shown(name, value as number | string)}</dd>
+          <dd>{formatStatField(name, value as number | string)}</dd>
         </>
       ))}
     </dl>
@@ -90,7 +97,7 @@ export function Differences({
 }: {
   readonly differences: readonly ZnodeDifference[];
 }): ComponentChild {
-  if (differences.length === 0) return <p>The znodes are the same at both.</p>;
+  if (differences.length === 0) return <p>The znodes are the same at both zxids.</p>;
   return (
     <div class="scroll tall" tabIndex={0}>
       <table>
@@ -109,7 +116,7 @@ export function Differences({
               <td class="value mono">
                 <Data text={path} />
               </td>
-              <td>{before === undefined ? "created" : after === undefined ? "deleted" : "changed"}</td>
+              <td>{describeChange(before, after)}</td>
               <td class="value mono">{before === undefined ? "" : <Data text={before.data ?? "null"} />}</td>
               <td class="value mono">{after === undefined ? "" : <Data text={after.data ?? "null"} />}</td>
               <td class="mono">{changedFields(before?.stat, after?.stat)}</td>
@@ -121,11 +128,16 @@ export function Differences({
   );
 }
 
+function describeChange(before: ZnodeState | undefined, after: ZnodeState | undefined): string {
+  if (before === undefined) return "created";
+  return after === undefined ? "deleted" : "changed";
+}
+
 function changedFields(before: Stat | undefined, after: Stat | undefined): string {
   if (before === undefined || after === undefined) return "";
   return (Object.keys(after) as (keyof Stat)[])
     .filter((name) => before[name] !== after[name])
-    .map((name) => `${name} ${shown(name, before[name])} → ${shown(name, after[name])}`)
+    .map((name) => `${name} ${formatStatField(name, before[name])} → ${formatStatField(name, after[name])}`)
     .join(", ");
 }
 
@@ -135,7 +147,7 @@ export function Sessions({
   watches,
   fired,
 }: {
-  readonly znodes: readonly ZnodeThen[];
+  readonly znodes: readonly ZnodeState[];
   readonly watches: readonly TimedWatch[];
   readonly fired: readonly TimedWatch[];
 }): ComponentChild {
@@ -144,8 +156,8 @@ export function Sessions({
     ({ stat }) => stat.ephemeralOwner,
   );
   const watched = Map.groupBy(watches, ({ session }) => session);
-  const woken = Map.groupBy(fired, ({ session }) => session);
-  const sessions = [...new Set([...owned.keys(), ...watched.keys(), ...woken.keys()])].sort();
+  const triggered = Map.groupBy(fired, ({ session }) => session);
+  const sessions = [...new Set([...owned.keys(), ...watched.keys(), ...triggered.keys()])].sort();
   if (sessions.length === 0) return null;
   const listOf = (paths: readonly string[] = []): ComponentChild => (
     <Data text={[...new Set(paths)].sort().join("\n")} />
@@ -156,9 +168,9 @@ export function Sessions({
         <thead>
           <tr>
             <th>session</th>
-            <th>its ephemeral znodes</th>
-            <th>its watches that have not fired</th>
-            <th>its watches that this zxid fired</th>
+            <th>ephemeral znodes</th>
+            <th>pending watches</th>
+            <th>watches triggered by this zxid</th>
           </tr>
         </thead>
         <tbody>
@@ -167,7 +179,7 @@ export function Sessions({
               <td class="mono">{session}</td>
               <td class="value mono">{listOf(owned.get(session)?.map(({ path }) => path))}</td>
               <td class="value mono">{listOf(watched.get(session)?.map(({ path }) => path))}</td>
-              <td class="value mono">{listOf(woken.get(session)?.map(({ path }) => path))}</td>
+              <td class="value mono">{listOf(triggered.get(session)?.map(({ path }) => path))}</td>
             </tr>
           ))}
         </tbody>

@@ -1,9 +1,9 @@
 import type { Zxid } from "../../../../model/zxid.ts";
 import type { OperationTable } from "../../../columns/operation-table.ts";
-import type { History } from "../history/history.ts";
+import type { History } from "./history.ts";
 
 /** When a client first got a response with this zxid or a later one, in ns since the run's start. */
-export function momentOf({ count, zxid, end }: OperationTable, wanted: Zxid): number | undefined {
+export function firstResponseTime({ count, zxid, end }: OperationTable, wanted: Zxid): number | undefined {
   let first = Infinity;
   for (let row = 0; row < count; row++) if (zxid[row]! >= wanted) first = Math.min(first, end[row]!);
   return first === Infinity ? undefined : first;
@@ -23,4 +23,11 @@ export function appliedBy({ operations, servers }: History, moment: number): Rea
     zxid === -1 || servers.at(number) === "" ? [] : [[servers.at(number), zxid]],
   );
   return new Map(shown.toSorted(([one], [other]) => one.localeCompare(other, "en", { numeric: true })));
+}
+
+/** The highest zxid in any response up to this time; 0 before the first response. */
+export function newestZxidAt({ count, zxid, end }: OperationTable, timeNs: number): Zxid {
+  let newest = 0;
+  for (let row = 0; row < count; row++) if (end[row]! <= timeNs) newest = Math.max(newest, zxid[row]!);
+  return newest;
 }

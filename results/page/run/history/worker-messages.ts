@@ -6,25 +6,25 @@ import type { TreeHistory } from "./changes.ts";
 import type { LinePlaces } from "./find-text.ts";
 import type { ReadHistory } from "../../../columns/operation-table.ts";
 
-/** What the page asks the worker that reads the history. Each question has a number, and so has its response. */
-export type Question = { readonly number: number } & (
-  | { readonly ask: "open"; readonly source: string | Blob }
+/** What the page asks the worker that reads the history. Each request has a number, and so has its response. */
+export type WorkerRequest = { readonly number: number } & (
+  | { readonly kind: "open"; readonly source: string | Blob }
   /** Reads the part that has not been read yet. */
-  | { readonly ask: "more"; readonly isGrowing: boolean }
+  | { readonly kind: "more"; readonly isGrowing: boolean }
   /** Reads the lines that begin at these bytes. */
-  | { readonly ask: "events"; readonly positions: readonly number[] }
-  | { readonly ask: "find"; readonly text: string; readonly lines: LinePlaces }
+  | { readonly kind: "events"; readonly positions: readonly number[] }
+  | { readonly kind: "find"; readonly text: string; readonly lines: LinePlaces }
   /** What clients saw of the znodes. */
-  | { readonly ask: "tree" }
+  | { readonly kind: "tree" }
   | {
-      readonly ask: "storyboard";
+      readonly kind: "storyboard";
       readonly finding: Finding;
       readonly application: ElectionOptions | undefined;
     }
-  | { readonly ask: "claims"; readonly application: ElectionOptions }
+  | { readonly kind: "claims"; readonly application: ElectionOptions }
 );
 
-export type Reply = { readonly number: number } & (
+export type WorkerResponse = { readonly number: number } & (
   | { readonly isOpen: true }
   | { readonly history: ReadHistory }
   | { readonly events: readonly (Event | string)[] }

@@ -8,7 +8,7 @@ import {
 import { greatest, type Measure, type Model } from "../../../model/index.ts";
 
 /** The model's own descriptions and measures for an exploration. */
-export interface Telling {
+export interface StepLabels {
   /** A description of each step of the counterexample; null if the step's name and parameters are enough. */
   readonly words: readonly (string | null)[];
   readonly measures: readonly Measured[];
@@ -24,7 +24,7 @@ export interface Measured {
   readonly greatest: number;
 }
 
-export function tellingOf(model: Model<unknown>, result: ExplorationResult): Telling {
+export function labelSteps(model: Model<unknown>, result: ExplorationResult): StepLabels {
   const { counterexample, witnesses } = result;
   return {
     words: counterexample === null ? [] : wordsOf(model, counterexample),

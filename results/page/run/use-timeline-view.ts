@@ -1,0 +1,178 @@
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import type { Verdict } from "../../../checkers/verdict.ts";
+import { useLoaded } from "../common/loading.tsx";
+import { setParameters } from "../common/route.ts";
+import { applicationIn } from "./election/counterexample.tsx";
+import { focusOf, numbersOf, periodAround, violationInFocus } from "./evidence/evidence-of.ts";
+import type { History } from "./history/history.ts";
+import { type Moment, readMoment, selectedRow } from "./history/moment.ts";
+import { type RunFiles, type Servers, useServers } from "./servers/use-servers.ts";
+import { type Band, faultBands, roleBands } from "./timeline/bands.ts";
+import {
+  arrangeLanes,
+  countWorkers,
+  type Filter,
+  type Grouping,
+  groupings,
+  outcomes,
+} from "./timeline/lanes.ts";
+import { type Search, useFound } from "./timeline/search.tsx";
+import { type Period, TimeWindow } from "./timeline/time-window.ts";
+import type { TimelineView } from "./timeline/timeline.tsx";
+
+/** A run's data, and the parameters of the address. */
+export interface RunProps {
+  readonly history: History;
+  readonly verdicts: readonly Verdict[];
+  readonly parameters: URLSearchParams;
+  readonly files: RunFiles;
+}
+
+interface RunView extends TimelineView {
+  /** The violation that the page shows. */
+  readonly verdict: Verdict | undefined;
+  /** Undefined if the clients were not workers of zabcheck. */
+  readonly clients: number | undefined;
+  readonly grouping: Grouping;
+  readonly filter: Filter;
+  readonly search: Search;
+  readonly servers: Servers;
+}
+
+/** Derives everything that the timeline and its panes show from the run and the address. */
+export function useTimelineView(run: RunProps): RunView {
+  const { history, verdicts, parameters, files } = run;
+  const verdict = violationInFocus(verdicts, parameters.get("verdict"));
+  const marked = useMemo(() => numbersOf(verdict, history), [verdict, history]);
+  const focus = useMemo(() => focusOf(verdict, history), [verdict, history]);
+
+  const moment = useMemo(() => readMoment(parameters, history, focus), [parameters, history, focus]);
+  const selected = selectedRow(parameters, history);
+  const { start, end } = history.operations;
+  const period = selected === -1 ? focus : periodAround([start[selected]!, end[selected]!]);
+  const window = useTimeWindow(history.read.spanNs, parameters);
+  useMomentInView(window, moment, period, parameters);
+
+  const grouping = groupings.find((name) => name === parameters.get("by")) ?? "process";
+  const filter = readFilter(parameters);
+  const clients = countWorkers(files.manifest);
+  const lanes = useMemo(
+    () => arrangeLanes(history, grouping, filter, clients),
+    [history, clients, grouping, filter.process, filter.key, filter.server, filter.outcome],
+  );
+  const search = useFound(history, parameters.get("find") ?? "");
+
+  const servers = useServers(files, history);
+  const bands = useBands(run, servers);
+  const shades = useMemo(
+    () => bands.flatMap(({ spans }) => spans.filter(({ isShading }) => isShading)),
+    [bands],
+  );
+
+  return {
+    history,
+    verdict,
+    marked,
+    focus,
+    moment,
+    selected,
+    window,
+    grouping,
+    filter,
+    clients,
+    lanes,
+    search,
+    found: search.found,
+    servers,
+    messages: servers.messages,
+    bands,
+    shades,
+  };
+}
+
+function useBands({ history, verdicts, files }: RunProps, servers: Servers): readonly Band[] {
+  const { read } = history;
+  const implied = useLoaded(async () => {
+    const application = applicationIn(verdicts);
+    return application && history.file.claims(application);
+  }, [history]);
+  const claims = implied.state === "loaded" ? implied.value : undefined;
+  return useMemo(
+    () => [
+      ...faultBands(read.others, read.originNs, read.spanNs, files.manifest?.cluster.servers),
+      ...roleBands(history, claims),
+      ...servers.bands,
+    ],
+    [history, servers, claims],
+  );
+}
+
+function readFilter(parameters: URLSearchParams): Filter {
+  const given = (["process", "key", "server"] as const).flatMap((name) => {
+    const value = parameters.get(name);
+    return value === null ? [] : [[name, value]];
+  });
+  const outcome = outcomes.find((each) => each === parameters.get("outcome"));
+  return { ...Object.fromEntries(given), ...(outcome === undefined ? {} : { outcome }) };
+}
+
+/** The address follows the time window after this many ms without a movement. */
+const settledMs = 350;
+
+/** The visible period. It follows the address when a link changes that, and the address follows the reader's movements. */
+function useTimeWindow(spanNs: number, parameters: URLSearchParams): TimeWindow {
+  const [window] = useState(() => new TimeWindow(spanNs));
+  useEffect(() => window.grow(spanNs), [spanNs]);
+
+  const written = useRef<string | undefined>(undefined);
+  const inAddress = `${parameters.get("from")} ${parameters.get("to")}`;
+  useEffect(() => {
+    if (!parameters.has("from") || inAddress === written.current) return;
+    written.current = inAddress;
+    const from = Number(parameters.get("from")) * 1e9;
+    const to = Number(parameters.get("to")) * 1e9;
+    if (to > from) window.glideTo(from, to);
+  }, [inAddress]);
+
+  useEffect(() => {
+    let timer = 0;
+    const write = (): void => {
+      const [from, to] = [window.from, window.to].map((ns) => (ns / 1e9).toFixed(6)) as [string, string];
+      written.current = `${from} ${to}`;
+      setParameters({ from, to });
+    };
+    const end = window.follow(() => {
+      clearTimeout(timer);
+      timer = setTimeout(write, settledMs) as unknown as number;
+    });
+    return () => {
+      clearTimeout(timer);
+      end();
+    };
+  }, [window]);
+  return window;
+}
+
+/** Moves the window when a moment outside it is selected. `period` surrounds the selected operation, or else the violation. */
+function useMomentInView(
+  window: TimeWindow,
+  { kind, timeNs }: Moment,
+  period: Period | undefined,
+  parameters: URLSearchParams,
+): void {
+  const hasOpened = useRef(false);
+  useEffect(() => {
+    const isOpening = !hasOpened.current;
+    hasOpened.current = true;
+    const isVisible = timeNs >= window.from && timeNs <= window.to;
+    const staysInPlace = isOpening ? parameters.has("from") : isVisible;
+    if (staysInPlace || kind === "end") return;
+
+    if (period !== undefined && (kind === "operation" || kind === "violation")) {
+      window.glideTo(period.from, period.to);
+    } else {
+      const halfNs = (window.to - window.from) / 2;
+      window.glideTo(timeNs - halfNs, timeNs + halfNs);
+    }
+  }, [timeNs]);
+}
