@@ -11,6 +11,7 @@ const config: ViteUserConfig = defineConfig({
       // The gate runs only a sample of these files' series. See model/testing/index.ts.
       {
         extends: true,
+        mode: "built",
         plugins: [builtFiles("dist")],
         test: {
           name: "full",

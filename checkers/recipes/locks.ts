@@ -168,7 +168,7 @@ function checkFences(operations: readonly LockOperation[]): readonly Verdict[] {
   if (granted.length === 0) return [];
   const guarantee = new GuaranteeCheck(
     "fencing-tokens",
-    "The guarded znode accepts the tokens of leaders in increasing order only.",
+    "A client that asks later for leadership or for the lock gets a greater fencing token.",
   );
   for (const grants of groupBy(granted, ({ lock }) => lock).values()) {
     const byResponse = grants.toSorted((a, b) => completionIndex(a) - completionIndex(b));

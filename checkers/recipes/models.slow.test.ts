@@ -24,7 +24,7 @@ const mistakes: readonly (readonly [ModelDefinition, string, number])[] = [
   [leaderElectionModel, "single-node", 12],
   [leaderElectionModel, "lead-when-notified", 14],
   [leaderElectionModel, "lost-wake-up", 8],
-  [leaderElectionModel, "no-fencing", 10],
+  [leaderElectionModel, "no-fencing", 11],
   [leaderElectionModel, "asks-before-it-writes", 12],
   [leaderElectionModel, "guid-of-closing-session", 10],
   [leaderElectionModel, "keeps-leadership", 11],

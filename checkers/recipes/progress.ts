@@ -30,8 +30,11 @@ import type { Verdict } from "../verdict.ts";
  * have been cut off, or if the machine was too busy. An invocation can say in `waitsFor` what it waits for. O(n).
  */
 export function checkProgress(events: readonly Event[]): Verdict {
-  const meaning = "Nobody waits forever once all faults are undone.";
-  return checkWaits(events, { name: "progress", meaning }, nobodyWaits);
+  return checkWaits(
+    events,
+    { name: "progress", meaning: "Nobody waits forever once all faults are undone." },
+    nobodyWaits,
+  );
 }
 
 const nobodyWaits = "once all faults are undone, nobody waits forever";

@@ -10,11 +10,15 @@ const usual = {
   epoch: 1,
   faultMs: -1,
   closes: false,
+  hasShortSession: false,
 };
 
 /** A session of 2 s that is reported as expired at 6 s. */
 function verdictOn(change: Partial<typeof usual>): string {
-  const { firstMs, writeMs, lastMs, writer, epoch, faultMs, closes } = { ...usual, ...change };
+  const { firstMs, writeMs, lastMs, writer, epoch, faultMs, closes, hasShortSession } = {
+    ...usual,
+    ...change,
+  };
   const own = { session: "0x1", server: "s2", zxid: 2 ** 32 + 1 };
   const history = new HistoryBuilder();
   const at = (ms: number): HistoryBuilder => history.at(ms * 1e6);
@@ -53,12 +57,27 @@ function verdictOn(change: Partial<typeof usual>): string {
   ];
   for (const [ms, take] of steps.toSorted(([a], [b]) => a - b)) if (at(ms)) take();
   if (closes) history.invoke(0, "closeSession", {}).info(0, {}, own);
+  if (hasShortSession) {
+    const other = { session: "0x3", process: 2 };
+    at(5750).add(
+      sessionEventDraft({
+        ...other,
+        f: "connect",
+        server: "s1",
+        resumed: false,
+        timeoutMs: 100,
+        lastZxidSeen: 0,
+      }),
+    );
+    at(5900).add(sessionEventDraft({ ...other, f: "session-expired" }));
+  }
   at(6000).add(sessionEventDraft({ f: "session-expired", session: "0x1", process: 0 }));
   return checkLiveSessions(history.events).verdict;
 }
 
 test("a session that was active on a server that reached its leader must not expire", () => {
   expect(verdictOn({})).toBe("violated");
+  expect(verdictOn({ hasShortSession: true })).toBe("violated");
   expect(verdictOn({ faultMs: 1000 })).toBe("violated");
 });
 

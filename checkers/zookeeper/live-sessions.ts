@@ -7,6 +7,7 @@ import {
   type Event,
   type Operation,
 } from "../../model/index.ts";
+import { firstThat } from "../ascending.ts";
 import { unknownBlame } from "../blame.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
 import type { Verdict } from "../verdict.ts";
@@ -40,7 +41,6 @@ export function checkLiveSessions(events: readonly Event[]): Verdict {
   const closed = closedSessions(events);
   const faults = faultPeriods(events);
   const timeouts = new Map<string, number>();
-  let from = 0;
   for (const event of events) {
     const sessionEvent = parseSessionEvent(event);
     if (sessionEvent?.f === "connect") timeouts.set(sessionEvent.session, sessionEvent.timeoutMs * nsPerMs);
@@ -55,9 +55,8 @@ export function checkLiveSessions(events: readonly Event[]): Verdict {
     if (isNearFault) continue;
 
     guarantee.checked();
-    while (from < answered.length && answered[from]!.invocation.time <= event.time - timeoutNs) from++;
-    let to = from;
-    while (to < answered.length && answered[to]!.invocation.index < event.index) to++;
+    const from = firstThat(answered.length, (at) => answered[at]!.invocation.time > event.time - timeoutNs);
+    const to = firstThat(answered.length, (at) => answered[at]!.invocation.index >= event.index);
     const proof = findProofOfActivity(sessionEvent.session, answered.slice(from, to), timeoutNs);
     if (proof === undefined) continue;
     const { invocation, completion } = proof[0];

@@ -4,11 +4,19 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { startProcess } from "../../results/testing/index.ts";
 import { installed } from "../testing/index.ts";
+import { checkList } from "./testing/check-list.ts";
+import { checksPage, declaredChecks } from "./testing/checks-page.ts";
 import { commandsPage, libraryPage } from "./testing/reference.ts";
 import { repository } from "./testing/sessions.ts";
 
 test("the reference of commands is their help", async () => {
   await expect(await commandsPage()).toMatchFileSnapshot("../../docs/reference/commands.md");
+});
+
+test("the reference of checks has every check that the code declares", async () => {
+  const listed = Object.values(checkList).flatMap((rows) => rows.flatMap(([names]) => names.split(" ")));
+  expect(listed.toSorted()).toEqual([...declaredChecks().keys()].toSorted());
+  await expect(checksPage()).toMatchFileSnapshot("../../docs/reference/checks.md");
 });
 
 test("the reference of the library is its declarations", async () => {

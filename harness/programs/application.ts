@@ -14,7 +14,7 @@ const startMs = 180_000;
 const farewellMs = 10_000;
 const pollMs = 50;
 
-/** The process of the event that says how an application exited unexpectedly. */
+/** The process of the event that says how an application exited before the end of the run. */
 export const applicationProcess = "application";
 
 /** A command line, and the image in which it runs if it is not a process of this machine. */

@@ -22,7 +22,8 @@ function latest(scenario: string): string {
   return relative(store, realpathSync(join(store, scenario, "latest")));
 }
 
-for (const { name, variants = {} } of models) {
+// The published specification is only there to count states, and has no variant that fails.
+for (const { name, variants = {} } of models.filter((model) => model.name !== "zab-published")) {
   test(`a counterexample of ${name} has no flaw`, async () => {
     const variant = Object.keys(variants).find((each) => !variants[each]!.holds);
     const options = quickly[name]?.split(" ") ?? (variant === undefined ? [] : ["--variant", variant]);

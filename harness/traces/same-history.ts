@@ -14,7 +14,7 @@ export function compareWithModel(model: readonly Event[], real: readonly Event[]
   const at = expected.findIndex((line, index) => line !== found[index]);
   const examined = at === -1 ? expected.length : at;
   const named = {
-    name: sameHistory,
+    name: "same-history",
     meaning: "The history on the ensemble equals the model's, up to ids and times.",
     coverage: { examined, skipped: expected.length - examined },
   };

@@ -10,7 +10,7 @@ import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { placeOfEvent } from "../../event-names.ts";
 import { nsPerMs } from "../../time-units.ts";
 
-/** A session that exited unexpectedly, according to the replay. */
+/** A session that expired, according to the replay. */
 export interface Expiry {
   readonly session: string;
   readonly zxid: Zxid;

@@ -6,7 +6,7 @@ import { commandFor } from "../../commands/explore/flags.ts";
 import { makeProgram } from "../../main.ts";
 import { columnsMax } from "../../terminal/summary.ts";
 
-const notice = (source: string): string =>
+export const notice = (source: string): string =>
   `This page is generated from ${source}. After a change, run \`npx vitest run documents/reference -u\`.`;
 
 /** docs/reference/commands.md: the help of every command, and the parameters of every model. */

@@ -1,6 +1,6 @@
 import type { ComponentChild } from "preact";
 import { plural } from "../../../model/plural.ts";
-import { countsOf } from "../../nightly/summary-words.ts";
+import { countsOf, notCovered } from "../../nightly/summary-words.ts";
 import type { NightlyCoverage } from "../../nightly/summary.ts";
 import { describeMachineLimits } from "../../text/machine-limits.ts";
 import { CommandLine } from "../common/command.tsx";
@@ -136,16 +136,14 @@ function RepeatAndFiles({ listing, nightlyRun: { summary, seed, zabcheck } }: Ta
   );
 }
 
-function NotCovered({
-  coverage: { never, unplanned },
-}: {
-  readonly coverage: NightlyCoverage;
-}): ComponentChild {
-  if (never.length + unplanned.length === 0) return null;
+function NotCovered({ coverage }: { readonly coverage: NightlyCoverage }): ComponentChild {
+  const { never, unplanned } = coverage;
+  const cases = notCovered(coverage).length;
+  if (cases === 0) return null;
   return (
     <section id="never">
       <details>
-        <summary>Not covered yet: {plural(never.length + unplanned.length, "case")}</summary>
+        <summary>Not covered yet: {plural(cases, "case")}</summary>
         <ul>
           {never.map((words) => (
             <li key={words}>

@@ -1,4 +1,4 @@
-import { headOf, unwrap } from "../../../../checkers/server-logs/index.ts";
+import { parseEntryHead, unwrap } from "../../../../checkers/server-logs/index.ts";
 import type { ServerLogText } from "./server-bands.ts";
 
 /** An entry of a server's log, on the time axis of the run. */
@@ -20,7 +20,7 @@ export function parseLogLines(
   { server, text, kind, zeroMs }: ServerLogText,
   originNs: number,
 ): readonly LogLine[] {
-  const parseHead = kind === "embedded" ? parseEmbeddedHead : headOf;
+  const parseHead = kind === "embedded" ? parseEmbeddedHead : parseEntryHead;
   const entries: LogLine[] = [];
   for (const [index, wrapped] of text.trimEnd().split(/\r?\n/).entries()) {
     for (const line of unwrap(wrapped).lines) {
@@ -47,7 +47,7 @@ export function parseLogLines(
 const parsedCharactersMax = 2000;
 
 /** An embedded server logs seconds and a message: "0.250000 starts". */
-function parseEmbeddedHead(line: string): ReturnType<typeof headOf> {
+function parseEmbeddedHead(line: string): ReturnType<typeof parseEntryHead> {
   const [, seconds, message] = /^\s*(\d+\.\d+) (.*)$/.exec(line) ?? [];
   return message === undefined ? undefined : { timeMs: Number(seconds) * 1000, level: undefined, message };
 }
