@@ -151,10 +151,10 @@ test("a run that is interrupted before its first fault is unknown, and says so",
   writeFileSync(schedule, JSON.stringify([late]));
   interruptAfter('"ok"');
   expect(await zabcheck("run", "register", "--time", "999h", "--schedule", schedule, "--rate", "0")).toBe(2);
-  expect(stdout).toMatch(/^unknown +tested +The run was ended before its first fault\.$/m);
+  expect(stdout).toMatch(/^unknown +run-coverage +The run was interrupted before its first fault/m);
 });
 
 test("does not pass if a requested fault cannot take effect in time", async () => {
   expect(await zabcheck("run", "register", "--time", "1s", "--faults", "kill", "--rate", "200")).toBe(2);
-  expect(stdout).toMatch(/^unknown +tested +No fault that works here fits into 1\.0 s/m);
+  expect(stdout).toMatch(/^unknown +run-coverage +No fault that works here fits into 1\.0 s/m);
 });

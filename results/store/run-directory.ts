@@ -154,7 +154,8 @@ export function readManifest(directory: string): Manifest {
   }
   let parsed: Json;
   try {
-    parsed = JSON.parse(text) as Json;
+    // Before version 1.0, one effect of a fault had another name.
+    parsed = JSON.parse(text.replaceAll('"slow answers":', '"slow responses":')) as Json;
   } catch (error) {
     throw new InputError(`${path}: expected JSON`, hint, error);
   }

@@ -222,7 +222,7 @@ describe("a history that is read without its events", () => {
         `${file}:3: process 0 invokes setData while its setData of event 0 is open`,
       ],
       [[first, second, { ...first, index: 1 }], `${file}:4: index 1 follows index 1`],
-      [[first, { ...second, time: -5 }], `${file}:3: time runs back from`],
+      [[first, { ...second, time: -5 }], `${file}:3: time goes backwards from`],
       [[second], `${file}:2: ok setData of process 0 completes nothing`],
       [
         [{ ...first, value: { path: "/a" } }],
