@@ -12,8 +12,8 @@ import type { Explored } from "./whole-graph.ts";
 /** The work (see `PlainRun.work`) of about ten seconds. Unlike a time, it gives the same result on a busy machine. */
 const workMax = 6_000_000;
 
-/** This share of it is granted at once, because the first states may cost more than the others. */
-const advance = 0.01;
+/** The share of `workMax` that is granted at once, because the first states may cost more than the others. */
+const advanceShare = 0.01;
 
 /** Work counts the calls of a model's functions, but these may be very slow. */
 const processorMaxMs = 60_000;
@@ -23,13 +23,13 @@ const processorMaxMs = 60_000;
  * too much work. Then it gives up, and returns undefined. Throws what the audit throws.
  */
 export async function auditAllIfCheap(
-  first: Explored,
+  firstSearch: Explored,
   options: ExplorationOptions,
 ): Promise<BreadthFirst | undefined> {
   const values = makeValueLog();
   const view = options.view === true;
-  const permutations = options.symmetry === true ? symmetriesOf(first.program.model) : [];
-  const program = new Program(first.program.model, values, { view, permutations, audit: "all" });
+  const permutations = options.symmetry === true ? symmetriesOf(firstSearch.program.model) : [];
+  const program = new Program(firstSearch.program.model, values, { view, permutations, audit: "all" });
   const memory = makeSharedMemory(values, program.knowledge.buffer);
   const search = new BreadthFirst(program, memory, {
     deadlock: options.deadlock === true,
@@ -39,15 +39,18 @@ export async function auditAllIfCheap(
     spill: null,
     depthMax: Number.POSITIVE_INFINITY,
   });
+
   const start = process.cpuUsage();
   const giveUpIfCostly = (): void => {
-    const share = search.control[word.audited]! / first.visited.distinct;
+    const share = search.control[word.audited]! / firstSearch.visited.distinct;
     const isSlow = process.cpuUsage(start).user / 1000 > processorMaxMs;
-    if (isSlow || program.auditor.stateWork > (share + advance) * workMax) search.stop(stopReason.time);
+    if (isSlow || program.auditor.stateWork > (share + advanceShare) * workMax) search.stop(stopReason.time);
   };
+
   search.begin();
-  const release = watch(search, memory, afterSpending(options, first.elapsedMs));
-  await search.run(giveUpIfCostly).finally(release);
+  const stopWatching = watch(search, memory, afterSpending(options, firstSearch.elapsedMs));
+  await search.run(giveUpIfCostly).finally(stopWatching);
+
   // Under a view, the first search may have kept other values of the ghosts.
   const [finding] = view ? [] : search.findings;
   if (finding !== undefined)

@@ -1,6 +1,6 @@
 import {
-  checkundefinedtate,
-  checkundefinedtep,
+  evaluateInvariant,
+  evaluateStepProperty,
   take,
   type RepairableIssue,
   type Model,
@@ -26,12 +26,13 @@ export async function defectsBehind(
 ): Promise<readonly RepairableIssue[] | undefined> {
   const { kind, property, length } = counterexample;
   if (definition.defects === undefined || (kind !== "invariant" && kind !== "step")) return undefined;
-  const possible = definition
+  const candidates = definition
     .defects(parameters)
     .filter(({ repaired }) => !isBrokenAgain(definition.build(repaired), counterexample));
-  if (possible.length < 2) return possible;
+  if (candidates.length < 2) return candidates;
+
   const decisive: RepairableIssue[] = [];
-  for (const defect of possible) {
+  for (const defect of candidates) {
     const { verdicts, ending } = await explore(definition, {
       ...options,
       parameters: defect.repaired,
@@ -42,7 +43,7 @@ export async function defectsBehind(
     const isBroken = verdicts.some(({ verdict }) => verdict === "violated");
     if (!isBroken && (ending === "depth" || ending === "complete")) decisive.push(defect);
   }
-  return decisive.length === 0 ? possible : decisive;
+  return decisive.length === 0 ? candidates : decisive;
 }
 
 /** A result in which the verdict and the counterexample of a violation name the known defects behind it. */
@@ -57,6 +58,7 @@ export async function withDefects(
       ? undefined
       : await defectsBehind(definition, parameters, counterexample, { ...options, symmetry });
   if (counterexample === null || defects === undefined) return { result, defects: [] };
+
   const issues = defects.map(({ issue, summary, fixedIn }) => ({ issue, summary, fixedIn }));
   const verdicts = result.verdicts.map((verdict) =>
     verdict.name === counterexample.property && issues.length > 0 ? { ...verdict, issues } : verdict,
@@ -76,11 +78,12 @@ function isBrokenAgain(model: Model<unknown>, { initial, steps, property }: Coun
     before = state;
     state = next;
   }
+
   const invariant = model.invariants?.find(({ name }) => name === property);
-  if (invariant !== undefined) return checkundefinedtate(invariant, state as never) === false;
+  if (invariant !== undefined) return evaluateInvariant(invariant, state as never) === false;
   const step = model.stepProperties?.find(({ name }) => name === property);
   const last = steps.at(-1);
   if (step === undefined || last === undefined) return false;
   const taken = { action: last.action, parameters: last.parameters.map(decodeValue) };
-  return checkundefinedtep(step, before as never, state as never, taken) === false;
+  return evaluateStepProperty(step, before as never, state as never, taken) === false;
 }

@@ -8,7 +8,7 @@ import { completeParameters } from "./input/parameters.ts";
 import type { ExplorationOptions } from "./options.ts";
 
 /**
- * Explores on after a violation, with the known defect behind it repaired, and finds a shortest counterexample for each
+ * Continues after a violation, with the known defect behind it repaired, and finds a shortest counterexample for each
  * defect. Ends when nothing is violated any more, or with a violation that no known defect explains. The counts are those
  * of the last exploration.
  */
@@ -22,23 +22,27 @@ export async function exploreEachDefect(
   const violated: Verdict[] = [];
   let parameters = given;
   for (;;) {
-    const left = options.timeMs === undefined ? {} : { timeMs: Math.max(1, endAtMs - performance.now()) };
-    const plain = await explore(definition, { ...options, ...left, parameters });
-    const { result, defects } = await withDefects(definition, plain, options);
+    const timeLeft = options.timeMs === undefined ? {} : { timeMs: Math.max(1, endAtMs - performance.now()) };
+    const unattributed = await explore(definition, { ...options, ...timeLeft, parameters });
+    const { result, defects } = await withDefects(definition, unattributed, options);
     const { counterexample } = result;
     if (counterexample !== null) {
       counterexamples.push(counterexample);
       violated.push(...result.verdicts.filter(({ name }) => name === counterexample.property));
     }
-    const [first] = defects;
-    if (first !== undefined && options.signal?.aborted !== true) {
-      parameters = first.repaired;
+
+    const [defectToRepair] = defects;
+    if (defectToRepair !== undefined && options.signal?.aborted !== true) {
+      parameters = defectToRepair.repaired;
       continue;
     }
+
     const verdicts = result.verdicts.map((last): Verdict => {
-      const same = violated.filter(({ name }) => name === last.name);
-      const issues = same.flatMap((each) => each.issues ?? []);
-      return same.length === 0 ? last : { ...same[0]!, ...(issues.length === 0 ? {} : { issues }) };
+      const violations = violated.filter(({ name }) => name === last.name);
+      const issues = violations.flatMap((each) => each.issues ?? []);
+      return violations.length === 0
+        ? last
+        : { ...violations[0]!, ...(issues.length === 0 ? {} : { issues }) };
     });
     return {
       ...result,

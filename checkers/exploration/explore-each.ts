@@ -8,7 +8,7 @@ import { propertiesOf } from "./input/select-properties.ts";
 import type { ExplorationOptions } from "./options.ts";
 
 /**
- * Explores on after a violation, and finds a shortest counterexample of each property. After each violation the model is
+ * Continues after a violation, and finds a shortest counterexample of each property. After each violation the model is
  * explored again without that property: so each path is as short as if the property were the only one. The counts are
  * those of the last exploration.
  */
@@ -22,6 +22,7 @@ export async function exploreEach(
   const violated: Verdict[] = [];
   const counterexamples: Counterexample[] = [];
   let { deadlock = false } = options;
+
   for (;;) {
     const broken = violated.map(({ name }) => name);
     const result = await explore(definition, {
@@ -30,19 +31,22 @@ export async function exploreEach(
       properties: order.filter((name) => !broken.includes(name)),
       ...(options.timeMs === undefined ? {} : { timeMs: Math.max(1, endAtMs - performance.now()) }),
     });
+
     const { counterexample, verdicts } = result;
-    const found = verdicts.filter(({ name }) => name === counterexample?.property);
-    violated.push(...found);
+    const newlyViolated = verdicts.filter(({ name }) => name === counterexample?.property);
+    violated.push(...newlyViolated);
     if (counterexample !== null) counterexamples.push(counterexample);
     if (counterexample?.kind === "deadlock") deadlock = false;
+
     // A property that needs the whole graph is checked only after a complete exploration, one after the other.
     const others = verdicts.filter(
-      (each) => !found.includes(each) && (violated.length === 0 || each.name !== noProperty),
+      (each) => !newlyViolated.includes(each) && (violated.length === 0 || each.name !== noProperty),
     );
     const isLast = result.ending !== "violation" && others.every(({ verdict }) => verdict !== "violated");
     if (!isLast) continue;
-    const place = ({ name }: Verdict): number => order.indexOf(name);
-    const all = [...violated, ...others].toSorted((a, b) => place(a) - place(b));
+
+    const position = ({ name }: Verdict): number => order.indexOf(name);
+    const all = [...violated, ...others].toSorted((a, b) => position(a) - position(b));
     const [first = null] = counterexamples;
     const notChecked = result.notChecked.filter(({ name }) => !broken.includes(name));
     return { ...result, verdicts: all, notChecked, counterexample: first, counterexamples };

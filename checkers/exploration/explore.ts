@@ -5,14 +5,14 @@ import { enter, leave } from "../running-calls.ts";
 import { auditAllIfCheap } from "./audit-all.ts";
 import type { Ended } from "./findings/ended.ts";
 import type { ExplorationResult } from "./findings/result.ts";
-import { shortened } from "./findings/shorten.ts";
+import { shortenPath } from "./findings/shorten.ts";
 import { chosenViolation, summarise } from "./findings/summary.ts";
 import { checkDefinition, checkModel } from "./input/check-model.ts";
 import { checkVariant, completeParameters } from "./input/parameters.ts";
 import { propertiesOf, selectProperties } from "./input/select-properties.ts";
 import { afterSpending, checkOptions, memoryMax, workersOf, type ExplorationOptions } from "./options.ts";
 import { BreadthFirst, frontierShare, type SearchOptions } from "./search/breadth-first.ts";
-import { runCrew, type ModelReference } from "./search/crew.ts";
+import { runWorkers, type ModelReference } from "./search/crew.ts";
 import type { ViolatingStep } from "./search/expansion.ts";
 import { Program } from "./search/program.ts";
 import { Simulation } from "./search/simulation.ts";
@@ -45,13 +45,13 @@ export async function explore(
   options: ExplorationOptions = {},
 ): Promise<ExplorationResult> {
   try {
-    return await exploreAny(subject, options);
+    return await exploreWithTableDepths(subject, options);
   } catch (error) {
     throw blameModel(subject.name, error);
   }
 }
 
-async function exploreAny(
+async function exploreWithTableDepths(
   subject: ModelDefinition | Model<unknown>,
   given: ExplorationOptions,
   depths: TableDepths = {},
@@ -64,16 +64,21 @@ async function exploreAny(
   const options = { ...defaults, ...given };
   const model = { ...selectProperties(whole, options.properties), [tableDepths]: depths };
   checkOptions({ ...options, model });
+
   const spill = options.spill === undefined ? null : makeSpillFolder(options.spill);
   try {
-    const result = await exploreWith(subject, model, options, spill);
-    const others = propertiesOf(whole).filter((name) => options.properties?.includes(name) === false);
-    return { ...result, notChecked: [...others.map(notSelected), ...result.notChecked] };
+    const result = await runSearch(subject, model, options, spill);
+    const unselected = propertiesOf(whole).filter((name) => options.properties?.includes(name) === false);
+    return { ...result, notChecked: [...unselected.map(notSelected), ...result.notChecked] };
   } catch (error) {
     // What looked like a table has gained or lost a key, so the search starts again. A checkpoint could not record that.
-    const lower = { ...depths, ...depthsAvoiding(error) };
-    if (equal(lower, depths) || (options.checkpoint ?? options.resume) !== undefined) throw error;
-    return await exploreAny(subject, afterSpending(given, performance.now() - startMs), lower);
+    const lowerDepths = { ...depths, ...depthsAvoiding(error) };
+    if (equal(lowerDepths, depths) || (options.checkpoint ?? options.resume) !== undefined) throw error;
+    return await exploreWithTableDepths(
+      subject,
+      afterSpending(given, performance.now() - startMs),
+      lowerDepths,
+    );
   } finally {
     if (spill !== null) rmSync(spill, { recursive: true, force: true });
   }
@@ -84,7 +89,7 @@ export function notSelected(name: string): ExplorationResult["notChecked"][numbe
   return { name, reason: "not selected" };
 }
 
-async function exploreWith(
+async function runSearch(
   subject: ModelDefinition | Model<unknown>,
   model: Model<unknown>,
   options: ExplorationOptions,
@@ -96,6 +101,7 @@ async function exploreWith(
   const symmetry = options.symmetry === true;
   const identity = (): ExplorationIdentity =>
     identityOf(model, { ...options, symmetry, view, deadlock: options.deadlock === true });
+
   const values = makeValueLog();
   if (options.resume !== undefined) readCheckpointValues(options.resume, identity(), values);
   const program = new Program(model, values, {
@@ -107,14 +113,40 @@ async function exploreWith(
     unpacked: options.mode === "simulation",
   });
   const memory = makeSharedMemory(values, program.knowledge.buffer);
-  const memoryBytesMax = memoryMax(options);
-  const secondsBefore =
-    options.resume === undefined
-      ? 0
-      : readCheckpoint(options.resume, identity(), memory, chunkIntsFor(program.strideMax), {
-          folder: spill,
-          frontierBytesMax: frontierShare * memoryBytesMax,
-        });
+
+  if (options.mode === "simulation") return simulate(program, memory, options);
+  return searchBreadthFirst({ program, memory, identity, reference, spill }, options);
+}
+
+/** What a breadth-first search needs besides the user's options. */
+interface SearchSetup {
+  readonly program: Program;
+  readonly memory: SharedMemory;
+  /** Computed on demand, because only checkpoints need it. */
+  readonly identity: () => ExplorationIdentity;
+  /** How workers find the model; undefined if the search runs on this thread. */
+  readonly reference: ModelReference | undefined;
+  readonly spill: string | null;
+}
+
+/** Loads the checkpoint of `--resume`, if there is one. Returns the seconds that were spent before it. */
+function resumeCheckpoint(
+  { program, memory, identity, spill }: SearchSetup,
+  options: ExplorationOptions,
+): number {
+  if (options.resume === undefined) return 0;
+  return readCheckpoint(options.resume, identity(), memory, chunkIntsFor(program.strideMax), {
+    folder: spill,
+    frontierBytesMax: frontierShare * memoryMax(options),
+  });
+}
+
+async function searchBreadthFirst(
+  setup: SearchSetup,
+  options: ExplorationOptions,
+): Promise<ExplorationResult> {
+  const { program, memory, identity, reference, spill } = setup;
+  const secondsBefore = resumeCheckpoint(setup, options);
   const started = performance.now();
   const checkpoints =
     options.checkpoint === undefined
@@ -123,35 +155,35 @@ async function exploreWith(
   const searchOptions: SearchOptions = {
     deadlock: options.deadlock === true,
     worker: 0,
-    workers,
-    memoryBytesMax,
+    workers: workersOf(options),
+    memoryBytesMax: memoryMax(options),
     spill,
     depthMax: options.depthMax ?? Number.POSITIVE_INFINITY,
     betweenLevels: (frontier) => checkpoints?.consider(frontier, (performance.now() - started) / 1000),
   };
-  if (options.mode === "simulation") return simulate(program, memory, options);
+
   // This thread adds the initial states. With several workers it does nothing else.
   const first = new BreadthFirst(program, memory, { ...searchOptions, workers: 1 });
   if (options.resume === undefined) first.begin();
-  const release = watch(first, memory, options);
+  const stopWatching = watch(first, memory, options);
   let findings: readonly ViolatingStep[];
   try {
     findings =
       reference === undefined
-        ? await alone(first)
-        : await together(first, {
+        ? await searchOnThisThread(first)
+        : await searchInWorkers(first, {
             reference,
             memory,
-            view,
             identity,
             searchOptions,
             secondsBefore,
             options,
           });
   } finally {
-    release();
+    stopWatching();
     first.close();
   }
+
   const seconds = secondsBefore + (performance.now() - started) / 1000;
   first.visited.refresh();
   // Reads values that only workers have met. They are needed only to show what was found.
@@ -168,11 +200,14 @@ async function exploreWith(
   });
 }
 
-/** Checks the graph of all states, and builds the result. `own` is what only the kind of search knows. */
+/** Completes the audit, checks the graph of all states, and builds the result. */
 async function conclude(
   searched: Pick<Explored, "program" | "visited" | "elapsedMs"> & { readonly memory: SharedMemory },
   options: ExplorationOptions,
-  own: Pick<Ended, "violation" | "seconds" | "unexpanded" | "visitedBytes" | "frontierBytes" | "walks">,
+  searchResult: Pick<
+    Ended,
+    "violation" | "seconds" | "unexpanded" | "visitedBytes" | "frontierBytes" | "walks"
+  >,
 ): Promise<ExplorationResult> {
   const { program, memory } = searched;
   const { mode = "breadth-first", view = false, symmetry = false, deadlock = false, workers = 1 } = options;
@@ -185,7 +220,7 @@ async function conclude(
   const audited = await withAllAudited(explored, control, options);
   const checked = await checkWholeGraph(audited, options);
   for (const each of new Set([program, audited.program])) each.auditor.finish();
-  return summarise({ program, memory, mode, view, symmetry, deadlock, workers, ...own, ...checked });
+  return summarise({ program, memory, mode, view, symmetry, deadlock, workers, ...searchResult, ...checked });
 }
 
 /** The search again with every state audited, if that is wanted and cheap. Otherwise the given search. */
@@ -195,10 +230,11 @@ async function withAllAudited(
   options: ExplorationOptions,
 ): Promise<Explored> {
   const { isComplete, isInMemory, visited, program } = explored;
-  const isOpen = isComplete && isInMemory && control[word.audited]! < visited.distinct;
-  if (!isOpen || options.audit !== undefined || options.mode === "simulation") return explored;
+  const hasUnauditedStates = isComplete && isInMemory && control[word.audited]! < visited.distinct;
+  if (!hasUnauditedStates || options.audit !== undefined || options.mode === "simulation") return explored;
   // The shipped models are the same for everybody, and their tests audit them.
   if (options.module === undefined && (await isBuiltIn(program.model.name))) return explored;
+
   const startMs = performance.now();
   const again = await auditAllIfCheap(explored, options);
   const elapsedMs = explored.elapsedMs + performance.now() - startMs;
@@ -223,7 +259,7 @@ async function simulate(
   const elapsedMs = await timed(() => search.run(seed, walksMax), watch(search, memory, options));
   const { visited, finding } = search;
   return conclude({ program, memory, visited, elapsedMs }, options, {
-    violation: finding && (await shortened(program.model, finding, options.signal)),
+    violation: finding && (await shortenPath(program.model, finding, options.signal)),
     seconds: elapsedMs / 1000,
     unexpanded: 0,
     visitedBytes: visited.bytes,
@@ -233,9 +269,9 @@ async function simulate(
 }
 
 /** Runs a search, stops watching it, and returns how long it took in ms. */
-async function timed(run: () => Promise<void>, release: () => void): Promise<number> {
+async function timed(run: () => Promise<void>, stopWatching: () => void): Promise<number> {
   const started = performance.now();
-  await run().finally(release);
+  await run().finally(stopWatching);
   return performance.now() - started;
 }
 
@@ -247,6 +283,7 @@ export function buildModel(
   checkDefinition(definition);
   checkVariant(definition, options.variant);
   const parameters = completeParameters(definition, options.parameters ?? {}, options.variant);
+
   enter("build");
   try {
     const model = definition.build(parameters, options.variant);
@@ -302,32 +339,31 @@ async function isBuiltIn(name: string): Promise<boolean> {
   return models.some((each) => each.name === name);
 }
 
-async function alone(search: BreadthFirst): Promise<readonly ViolatingStep[]> {
+async function searchOnThisThread(search: BreadthFirst): Promise<readonly ViolatingStep[]> {
   await search.run();
   return search.findings;
 }
 
-interface Together {
+interface WorkerSetup {
   readonly reference: ModelReference;
   readonly memory: SharedMemory;
-  readonly view: boolean;
   readonly identity: () => ExplorationIdentity;
   readonly searchOptions: SearchOptions;
   readonly secondsBefore: number;
   readonly options: ExplorationOptions;
 }
 
-async function together(first: BreadthFirst, it: Together): Promise<readonly ViolatingStep[]> {
+async function searchInWorkers(first: BreadthFirst, setup: WorkerSetup): Promise<readonly ViolatingStep[]> {
   if (first.control[word.done] !== 0) return first.findings;
-  const { deadlock, workers, memoryBytesMax, depthMax, spill } = it.searchOptions;
-  const directory = it.options.checkpoint;
+  const { deadlock, workers, memoryBytesMax, depthMax, spill } = setup.searchOptions;
+  const directory = setup.options.checkpoint;
   const orders = Array.from({ length: workers }, (_, worker) => ({
     engine: engineVersion,
-    model: it.reference,
-    memory: it.memory,
-    view: it.view,
-    audit: it.options.audit ?? "sample",
-    symmetry: it.options.symmetry === true,
+    model: setup.reference,
+    memory: setup.memory,
+    view: setup.options.view === true,
+    audit: setup.options.audit ?? "sample",
+    symmetry: setup.options.symmetry === true,
     deadlock,
     worker,
     workers,
@@ -337,8 +373,8 @@ async function together(first: BreadthFirst, it: Together): Promise<readonly Vio
     checkpoint:
       directory === undefined
         ? null
-        : { directory, identity: it.identity(), secondsBefore: it.secondsBefore },
+        : { directory, identity: setup.identity(), secondsBefore: setup.secondsBefore },
   }));
-  const reports = await runCrew(orders);
+  const reports = await runWorkers(orders);
   return [...first.findings, ...reports.flatMap(({ findings }) => findings)];
 }

@@ -35,7 +35,7 @@ export interface ExplorationOptions {
    * otherwise a sample.
    */
   readonly audit?: "sample" | "all";
-  /** Is shown every state, except those that agree with an earlier one in all that it reads. It needs one worker. */
+  /** Called with every state, except those that agree with an earlier one in all that it reads. It needs one worker. */
   readonly observe?: (now: Now<unknown>) => void;
   /** The number of threads. By default 1, the calling thread. */
   readonly workers?: number;

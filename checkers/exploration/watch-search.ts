@@ -19,20 +19,19 @@ export function watch(
   const abort = (): void => search.stop(stopReason.interrupted);
   if (signal?.aborted === true) abort();
   signal?.addEventListener("abort", abort);
-  const told =
-    onProgress === undefined
-      ? undefined
-      : setInterval(() => {
-          onProgress({
-            distinct: control[word.distinct]!,
-            level: control[word.level]!,
-            waiting: search.waiting,
-            bytes: search.bytes,
-          });
-        }, progressMs);
+
+  const report = (): void =>
+    onProgress?.({
+      distinct: control[word.distinct]!,
+      level: control[word.level]!,
+      waiting: search.waiting,
+      bytes: search.bytes,
+    });
+  const progressTimer = onProgress === undefined ? undefined : setInterval(report, progressMs);
+
   return () => {
     clearTimeout(timer);
-    clearInterval(told);
+    clearInterval(progressTimer);
     signal?.removeEventListener("abort", abort);
   };
 }

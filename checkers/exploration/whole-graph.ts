@@ -4,7 +4,7 @@ import type { GraphResults, TemporalResult, Unchecked } from "./findings/ended.t
 import { conditionsOf, checkTemporalProperty } from "./graph/temporal-properties.ts";
 import { checkRecoverable } from "./graph/recoverability.ts";
 import { StateGraph, Uncheckable } from "./graph/state-graph.ts";
-import { memoryMax, type ExplorationOptions } from "./options.ts";
+import { memoryMax, type ExplorationOptions, afterSpending } from "./options.ts";
 import { BreadthFirst } from "./search/breadth-first.ts";
 import { Program } from "./search/program.ts";
 import { makeValueLog } from "./states/value-log.ts";
@@ -26,7 +26,10 @@ export interface Explored {
 const statesMax = 1_000_000;
 
 /** What checking a temporal property takes beside the graph, for each state. */
-const checkingBytes = 64;
+const temporalBytesPerState = 64;
+
+/** An estimate of the states without symmetry assumes at most this many in each orbit, as with three servers. */
+const assumedOrbitMax = 6;
 
 /** The option that switches a kind of property on or off. */
 type Switch = "recoverability" | "liveness";
@@ -37,47 +40,63 @@ export async function checkWholeGraph(
   options: ExplorationOptions,
 ): Promise<GraphResults> {
   const { program, visited } = explored;
-  const { recoverable = [], temporalProperties = [], fairness = [] } = program.model;
-  const look = untilEnd(explored, options);
+  const { recoverable = [] } = program.model;
+  const throwIfStopped = makeStopCheck(explored, options);
   const graph = once(() => {
     program.catchUp();
-    return new StateGraph(program, visited, memoryMax(options), look);
+    return new StateGraph(program, visited, memoryMax(options), throwIfStopped);
   });
   const recoveries = recoverable.map(
     (each) =>
-      whyNot("recoverability", explored, options) ?? unlessUncheckable(() => checkRecoverable(graph(), each)),
+      whyUnchecked("recoverability", explored, options) ??
+      unlessUncheckable(() => checkRecoverable(graph(), each)),
   );
-  // Symmetry and views merge states that differ only in which client waits, and would hide one that waits forever.
-  const isMerged = program.fingerprints.permutations.length > 1 || options.view === true;
-  const states =
-    temporalProperties.length === 0
-      ? explored
-      : (whyNot("liveness", explored, options) ??
-        (isMerged ? await exploreUnmerged(explored, options) : explored));
-  const checking = once(() => {
-    const { program: own, visited: all } = states as Explored;
-    const whole = states === explored ? graph() : new StateGraph(own, all, memoryMax(options), look);
-    whole.require(whole.bytes + checkingBytes * whole.states);
-    return { whole, conditions: conditionsOf(fairness, own.transitions.instances) };
-  });
-  const temporalResults = temporalProperties.map((each) =>
-    "why" in states
-      ? states
-      : unlessUncheckable((): TemporalResult => {
-          const { whole, conditions } = checking();
-          return {
-            ...checkTemporalProperty(whole, conditions, each),
-            statesUnmerged: isMerged ? whole.states : undefined,
-          };
-        }),
-  );
-  if (!("why" in states) && states !== explored) states.program.auditor.finish();
-  // The signal is still waiting to be heard. If nobody listened any more, it would end the command before it has printed.
+  const temporalResults = await checkTemporalProperties(explored, options, graph, throwIfStopped);
+
+  // Lets a pending signal reach its handler now. Later, without a handler, it would end the command before it has printed.
   if (isEnding()) await new Promise((resolve) => setImmediate(resolve));
   return { recoveries, temporalResults };
 }
 
-function whyNot(
+/** `exploredGraph` returns the graph of the first search, which serves unless that search has merged states. */
+async function checkTemporalProperties(
+  explored: Explored,
+  options: ExplorationOptions,
+  exploredGraph: () => StateGraph,
+  throwIfStopped: () => void,
+): Promise<GraphResults["temporalResults"]> {
+  const { temporalProperties = [], fairness = [] } = explored.program.model;
+  if (temporalProperties.length === 0) return [];
+
+  // Symmetry and views merge states that differ only in which client waits, and would hide one that waits forever.
+  const isMerged = explored.program.fingerprints.permutations.length > 1 || options.view === true;
+  const unmerged =
+    whyUnchecked("liveness", explored, options) ??
+    (isMerged ? await exploreUnmerged(explored, options) : explored);
+  if ("why" in unmerged) return temporalProperties.map(() => unmerged);
+
+  const { program, visited } = unmerged;
+  const prepare = once(() => {
+    const graph = isMerged
+      ? new StateGraph(program, visited, memoryMax(options), throwIfStopped)
+      : exploredGraph();
+    graph.requireMemory(graph.bytes + temporalBytesPerState * graph.states);
+    return { graph, conditions: conditionsOf(fairness, program.transitions.instances) };
+  });
+  const results = temporalProperties.map((property) =>
+    unlessUncheckable((): TemporalResult => {
+      const { graph, conditions } = prepare();
+      return {
+        ...checkTemporalProperty(graph, conditions, property),
+        statesUnmerged: isMerged ? graph.states : undefined,
+      };
+    }),
+  );
+  if (isMerged) program.auditor.finish();
+  return results;
+}
+
+function whyUnchecked(
   option: Switch,
   { visited, isComplete, isInMemory }: Explored,
   options: ExplorationOptions,
@@ -93,8 +112,8 @@ function tooMany(option: Switch, how: string): Unchecked {
   return { why: "impossible", reason };
 }
 
-/** A function that throws Unjudgeable once the time is up or the user has interrupted the command. */
-function untilEnd({ elapsedMs }: Explored, { timeMs, signal }: ExplorationOptions): () => void {
+/** A function that throws Uncheckable once the time is up or the user has interrupted the command. */
+function makeStopCheck({ elapsedMs }: Explored, { timeMs, signal }: ExplorationOptions): () => void {
   const endMs = performance.now() + (timeMs ?? Number.POSITIVE_INFINITY) - elapsedMs;
   return () => {
     if (isEnding() || signal?.aborted === true) throw new Uncheckable("it was interrupted");
@@ -109,17 +128,18 @@ async function exploreUnmerged(
 ): Promise<Explored | Unchecked> {
   const how = options.view === true ? " without a view" : " without symmetry";
   // Most orbits of a large model have several states, so it is not worth trying.
-  const orbit = Math.min(explored.program.fingerprints.permutations.length, 6);
+  const orbit = Math.min(explored.program.fingerprints.permutations.length, assumedOrbitMax);
   if (options.liveness !== true && explored.visited.distinct * orbit > 2 * statesMax)
     return tooMany("liveness", how);
+
   const values = makeValueLog();
-  const bare: Model<unknown> = {
+  const withoutSafety: Model<unknown> = {
     ...explored.program.model,
     invariants: [],
     stepProperties: [],
     witnesses: [],
   };
-  const program = new Program(bare, values, {
+  const program = new Program(withoutSafety, values, {
     view: false,
     permutations: [],
     audit: options.audit ?? "sample",
@@ -137,17 +157,13 @@ async function exploreUnmerged(
       if (isTooLarge()) search.stop(stopReason.depth);
     },
   });
+
   search.begin();
-  const { timeMs } = options;
-  const release = watch(
-    search,
-    memory,
-    timeMs === undefined ? options : { ...options, timeMs: Math.max(1, timeMs - explored.elapsedMs) },
-  );
+  const stopWatching = watch(search, memory, afterSpending(options, explored.elapsedMs));
   try {
     await search.run();
   } finally {
-    release();
+    stopWatching();
     search.close();
   }
   if (search.control[word.stop] === stopReason.none) return { ...explored, program, visited: search.visited };

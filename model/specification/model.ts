@@ -351,7 +351,7 @@ export function withProperties<State>(model: Model<State>, keep: (name: string) 
 }
 
 /** Evaluates an invariant on a state, for all its parameter lists. */
-export function checkundefinedtate<State>(
+export function evaluateInvariant<State>(
   { parameters, holds }: Invariant<State>,
   now: Now<State>,
 ): PropertyResult {
@@ -359,7 +359,7 @@ export function checkundefinedtate<State>(
 }
 
 /** Evaluates a step property on a step, for all its parameter lists. */
-export function checkundefinedtep<State>(
+export function evaluateStepProperty<State>(
   { parameters, holds }: StepProperty<State>,
   before: Now<State>,
   after: Now<State>,

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { draft, stateKey, successors, take } from "./interpret.ts";
 import { each, pairs, servers, table, type PerServer, type Server } from "./identity.ts";
-import { forAll, checkundefinedtate, checkundefinedtep, update, type Model, type Taken } from "./model.ts";
+import { forAll, evaluateInvariant, evaluateStepProperty, update, type Model, type Taken } from "./model.ts";
 import { vocabulary } from "./vocabulary.ts";
 import { disabled, vacuous } from "./returned.ts";
 import { ModelError } from "./model-error.ts";
@@ -307,15 +307,15 @@ describe("the plain meaning of a model", () => {
     const [one] = tokens.invariants ?? [];
     const [told] = tokens.stepProperties ?? [];
     const after = successors(tokens, initial)[0]?.state as Tokens;
-    expect(checkundefinedtate(one as never, initial as never)).toBe(true);
+    expect(evaluateInvariant(one as never, initial as never)).toBe(true);
     const both = draft(initial);
     both.held[s2] = true;
-    expect(checkundefinedtate(one as never, both as never)).toBe(false);
+    expect(evaluateInvariant(one as never, both as never)).toBe(false);
     const taken: Taken = { action: "Pass", parameters: [s1, s2] };
-    expect(checkundefinedtep(told as never, initial as never, after as never, taken)).toBe(true);
+    expect(evaluateStepProperty(told as never, initial as never, after as never, taken)).toBe(true);
     expect(
-      checkundefinedtep(told as never, initial as never, after as never, { ...taken, action: "Drop" }),
+      evaluateStepProperty(told as never, initial as never, after as never, { ...taken, action: "Drop" }),
     ).toBe(false);
-    expect(checkundefinedtep(told as never, initial as never, initial as never, taken)).toBe(vacuous);
+    expect(evaluateStepProperty(told as never, initial as never, initial as never, taken)).toBe(vacuous);
   });
 });

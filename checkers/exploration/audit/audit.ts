@@ -12,11 +12,11 @@ export type AuditBlame =
   | { readonly kind: "throws"; readonly error: unknown }
   /** The function changes a value in place; the error has the line. */
   | { readonly kind: "changes"; readonly error: Error }
-  /** It gives several answers for the same objects, or asks whether equal values are one object. */
+  /** The function gives several answers for the same objects (`chance`), or compares values with `===` (`identity`). */
   | { readonly kind: "chance" | "identity" }
-  /** It distinguishes the state after a step from an equal one. */
+  /** The function distinguishes the state after a step from an equal one. */
   | { readonly kind: "successor" }
-  /** It depends on the order of fields in records with these keys. */
+  /** The function depends on the order of fields in records with these keys. */
   | { readonly kind: "order"; readonly kinds: readonly (readonly string[])[] }
   | { readonly kind: "symmetry"; readonly permutation: Permutation }
   /** The model is not to blame. Each side has a line that the other lacks, or none. */
@@ -29,6 +29,7 @@ export interface AuditFinding {
 
 type Permutation = ReadonlyMap<Identity, Identity>;
 
+/** A variation, with the permutation from which its renaming was made. */
 interface Trial extends Variation {
   readonly permutation: Permutation | undefined;
 }
@@ -48,11 +49,14 @@ const keptMax = 2000;
 
 /** A wide check tries at most this many orders and permutations: all those of five fields or servers. */
 const widthMax = 120;
-/** It tries fewer if they would take more work than this. */
+/** A wide check tries fewer if they would take more work than this. */
 const wideWorkMax = 2000;
 
+/** A random trial has a number below this. */
+const trialNumbers = 2 ** 20;
+
 /** The answer of a function that throws. */
-const fails = "an error";
+const errorAnswer = "an error";
 
 /**
  * Executes a model's functions on plain objects, and compares the results with the engine's.
@@ -66,7 +70,7 @@ export class Audit {
   work = 0;
   readonly #tables: Tables;
   /** The kinds of record whose order of fields is known to matter. Their order is not varied any more. */
-  readonly #ordered: Set<string> = new Set();
+  readonly #orderSensitiveKinds: Set<string> = new Set();
   /** The sets of identities that are symmetric in this exploration. */
   readonly #symmetric: readonly (readonly Identity[])[];
   readonly #random: Random = new Random(0);
@@ -97,19 +101,20 @@ export class Audit {
       rotation,
       // A table that is renamed and reordered alike keeps each member's position. So one copy is only renamed.
       ...(rotation.permutation === undefined ? [] : [{ ...rotation, reorders: () => false }]),
-      this.#numberedTrial(this.#random.below(2 ** 20)),
+      this.#numberedTrial(this.#random.below(trialNumbers)),
     ]);
     if (this.#kept.length < keptMax) this.#kept.push(check);
     else yield* this.#checkConstants(check);
   }
 
-  /** The same for all orders of fields and all permutations, as far as there are few. */
+  /** Like `check`, but tries every order of fields and every permutation, up to `widthMax`. */
   *checkWidely(state: unknown, questions: readonly AuditQuestion[]): Generator<AuditFinding> {
     const run = this.#run(state, { isShared: false, order: 0 });
     const orders = run.kinds.map((kind) => factorial((JSON.parse(kind) as string[]).length));
     const permutations = this.#symmetric.reduce((product, { length }) => product * factorial(length), 1);
-    for (const question of questions) responseOf(question, run);
+    for (const question of questions) tryAnswer(question, run);
     this.work += run.work;
+
     const width = Math.min(Math.floor(wideWorkMax / run.work), widthMax, Math.max(permutations, ...orders));
     if (width > 2)
       yield* this.#compare(
@@ -119,34 +124,38 @@ export class Audit {
       );
   }
 
+  /** Asks the questions in each trial. After a finding about field order, the trial is repeated without that order. */
   *#compare(
     state: unknown,
     questions: readonly AuditQuestion[],
     trials: readonly Trial[],
   ): Generator<AuditFinding, Check> {
-    const own = this.#run(state);
-    const expected = questions.map((question) => responseOf(question, own, question.claim));
+    const originalRun = this.#run(state);
+    const expected = questions.map((question) => tryAnswer(question, originalRun, question.claim));
     const check = { state, questions, expected };
-    let last: PlainRun | undefined;
+
+    let previousRun: PlainRun | undefined;
     for (const trial of trials) {
       for (;;) {
         const run = this.#run(state, trial);
-        const odd = questions.find(
+        const differing = questions.find(
           (question, i) =>
-            responseOf(question, run) !== expected[i] ||
-            (expected[i] === fails && question.claim !== undefined),
+            tryAnswer(question, run) !== expected[i] ||
+            (expected[i] === errorAnswer && question.claim !== undefined),
         );
         this.work += run.work + questions.length;
         if (!run.isIntact) {
-          yield this.#changeIn(state, questions);
+          yield this.#findMutation(state, questions);
           return check;
         }
-        if (last !== undefined) this.#constants.learn(last.described, run.described);
-        last = run;
-        const cause = odd && this.#causeOf(state, odd, trial);
-        if (odd === undefined || cause === undefined) break;
-        if (cause.kind === "order") for (const keys of cause.kinds) this.#ordered.add(JSON.stringify(keys));
-        yield { question: odd, cause };
+        if (previousRun !== undefined) this.#constants.learn(previousRun.described, run.described);
+        previousRun = run;
+
+        const cause = differing && this.#findCause(state, differing, trial);
+        if (differing === undefined || cause === undefined) break;
+        if (cause.kind === "order")
+          for (const keys of cause.kinds) this.#orderSensitiveKinds.add(JSON.stringify(keys));
+        yield { question: differing, cause };
         if (cause.kind !== "order") return check;
       }
     }
@@ -158,13 +167,14 @@ export class Audit {
     for (const check of this.#kept.splice(0)) yield* this.#checkConstants(check);
   }
 
+  /** Asks the questions again, with the model's own constants in place of equal values. */
   *#checkConstants({ state, questions, expected }: Check): Generator<AuditFinding> {
-    const other = this.#constants.putInto(state as Fields);
+    const other = this.#constants.substituteInto(state as Fields);
     if (other === state) return;
     const run = this.#run(other);
     // One constant may now stand in several places.
     run.isShared = true;
-    const question = questions.find((each, i) => responseOf(each, run) !== expected[i]);
+    const question = questions.find((each, i) => tryAnswer(each, run) !== expected[i]);
     if (question !== undefined) yield { question, cause: { kind: "identity" } };
   }
 
@@ -172,6 +182,7 @@ export class Audit {
     return new PlainRun(state as Fields, this.#tables, this.#symmetric.length === 0, variation);
   }
 
+  /** The trial whose field orders and permutation have this number (see `arranged`). */
   #numberedTrial(number: number): Trial {
     let rest = number;
     return this.#trial(false, number, (members) => {
@@ -186,7 +197,7 @@ export class Audit {
     order: NonNullable<Variation["order"]>,
     arrange: (members: readonly Identity[]) => Identity[],
   ): Trial {
-    const reorders = (kind: string): boolean => !this.#ordered.has(kind);
+    const reorders = (kind: string): boolean => !this.#orderSensitiveKinds.has(kind);
     const pairs = this.#symmetric.flatMap((members) =>
       arrange(members).map((image, i) => [members[i]!, image] as const),
     );
@@ -196,61 +207,73 @@ export class Audit {
   }
 
   /** Finds the function, and the line, that changes a value in place. The engine cannot see that if the model catches the error. */
-  #changeIn(state: unknown, questions: readonly AuditQuestion[]): AuditFinding {
+  #findMutation(state: unknown, questions: readonly AuditQuestion[]): AuditFinding {
     for (const question of questions) {
       let error: Error | undefined;
       const run = this.#run(state, { isShared: false, onChange: () => void (error ??= new Error()) });
-      responseOf(question, run);
+      tryAnswer(question, run);
       if (error !== undefined) return { question, cause: { kind: "changes", error } };
     }
     return { question: questions[0]!, cause: { kind: "changes", error: new Error() } };
   }
 
-  /** Undefined if the difference does not matter. */
-  #causeOf(state: unknown, question: AuditQuestion, trial: Trial): AuditBlame | undefined {
-    const ask = (variation?: Variation): string => responseOf(question, this.#run(state, variation));
-    const own = this.#run(state);
+  /** Varies one thing at a time until the answer changes. Returns undefined if the difference does not matter. */
+  #findCause(state: unknown, question: AuditQuestion, trial: Trial): AuditBlame | undefined {
+    const ask = (variation?: Variation): string => tryAnswer(question, this.#run(state, variation));
+    const originalRun = this.#run(state);
     let plain: string;
     try {
-      plain = question.answer(own);
+      plain = question.answer(originalRun);
     } catch (error) {
       return { kind: "throws", error };
     }
-    const claimed = question.claim && responseOf(question, own, question.claim);
+    const claimed = question.claim && tryAnswer(question, originalRun, question.claim);
+
+    // Is the model to blame?
     for (let i = 0; i < repetitions; i++) if (ask() !== plain) return { kind: "chance" };
     if (ask({ isShared: true }) !== plain || ask({ isShared: false }) !== plain) return { kind: "identity" };
     const { permutation, renames, ...unrenamed } = trial;
-    if (ask(unrenamed) !== plain) return this.#orderCause(state, question, unrenamed, plain);
+    if (ask(unrenamed) !== plain) return this.#findOrderCause(state, question, unrenamed, plain);
+
+    // Plain execution is consistent. Does the engine disagree with it?
     if (claimed !== undefined && claimed !== plain) {
-      if (question.onEngineStates?.(own) === claimed) return { kind: "successor" };
-      return { kind: "engine", claimed: lineMissing(claimed, plain), plain: lineMissing(plain, claimed) };
+      if (question.onEngineStates?.(originalRun) === claimed) return { kind: "successor" };
+      return {
+        kind: "engine",
+        claimed: findSurplusLine(claimed, plain),
+        plain: findSurplusLine(plain, claimed),
+      };
     }
+
+    // Only the renaming is left.
     if (permutation === undefined || renames === undefined) return { kind: "chance" };
     const renamed = ask({ isShared: false, renames });
     if (renamed === plain)
-      return ask(trial) === plain ? { kind: "chance" } : this.#orderCause(state, question, trial, plain);
+      return ask(trial) === plain ? { kind: "chance" } : this.#findOrderCause(state, question, trial, plain);
     // A condition stops at its first false case. In another order it may reach a case that makes no sense in such a state.
-    return plain === "false" && renamed === fails ? undefined : { kind: "symmetry", permutation };
+    return plain === "false" && renamed === errorAnswer ? undefined : { kind: "symmetry", permutation };
   }
 
-  #orderCause(state: unknown, question: AuditQuestion, variation: Variation, plain: string): AuditBlame {
+  #findOrderCause(state: unknown, question: AuditQuestion, variation: Variation, plain: string): AuditBlame {
     const run = this.#run(state, variation);
-    responseOf(question, run);
-    const open = run.kinds.filter((kind) => !this.#ordered.has(kind));
+    tryAnswer(question, run);
+    const variedKinds = run.kinds.filter((kind) => !this.#orderSensitiveKinds.has(kind));
     // With nothing left to vary, the cause must be the objects that the copies share.
-    if (open.length === 0) return { kind: "identity" };
-    const alone = open.filter(
+    if (variedKinds.length === 0) return { kind: "identity" };
+    const decisiveKinds = variedKinds.filter(
       (kind) =>
-        responseOf(question, this.#run(state, { ...variation, reorders: (each) => each === kind })) !== plain,
+        tryAnswer(question, this.#run(state, { ...variation, reorders: (each) => each === kind })) !== plain,
     );
     return {
       kind: "order",
-      kinds: (alone.length > 0 ? alone : open).map((kind) => JSON.parse(kind) as string[]),
+      kinds: (decisiveKinds.length > 0 ? decisiveKinds : variedKinds).map(
+        (kind) => JSON.parse(kind) as string[],
+      ),
     };
   }
 }
 
-function responseOf(
+function tryAnswer(
   question: AuditQuestion,
   run: PlainRun,
   answer: AuditQuestion["answer"] = question.answer,
@@ -258,7 +281,7 @@ function responseOf(
   try {
     return run.call(() => answer(run));
   } catch {
-    return fails;
+    return errorAnswer;
   }
 }
 
@@ -267,7 +290,7 @@ function factorial(n: number): number {
 }
 
 /** The first line that `text` has more often than `other`. */
-function lineMissing(text: string, other: string): string | undefined {
+function findSurplusLine(text: string, other: string): string | undefined {
   const count = (all: string, line: string): number => all.split("\n").filter((each) => each === line).length;
   return text.split("\n").find((line) => line !== "" && count(text, line) > count(other, line));
 }

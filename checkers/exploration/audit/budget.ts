@@ -1,7 +1,12 @@
 /**
- * What an audit is for. `first`: a function has done something for the first time. `near`: it has read new values soon after that.
- * `new`: it has read new values at another time. `caught`: it may have caught an error. `wide`: a state is audited in further
- * orders and permutations. `state`: a whole state is audited.
+ * The reasons for an audit. Each has its own budget.
+ *
+ * - `first`: a function has done something for the first time.
+ * - `near`: the function has read new values soon after a first.
+ * - `new`: it has read new values at another time.
+ * - `caught`: it may have caught an error.
+ * - `wide`: a state is audited in further orders and permutations.
+ * - `state`: a whole state is audited.
  */
 export type Account = "first" | "near" | "new" | "caught" | "wide" | "state";
 
@@ -10,11 +15,11 @@ export type Account = "first" | "near" | "new" | "caught" | "wide" | "state";
  * it has a share of the elapsed time. Firsts are always audited, and other accounts pay for them.
  */
 const allowances = {
-  near: { work: 30_000, share: 0.02, ofFirsts: 0.5 },
-  new: { work: 20_000, share: 0.02, ofFirsts: 0.5 },
-  caught: { work: 1_000_000, share: 0.02, ofFirsts: 0 },
-  wide: { work: 30_000, share: 0.01, ofFirsts: 1 },
-  state: { work: 15_000, share: 0.04, ofFirsts: 0 },
+  near: { work: 30_000, share: 0.02, shareOfFirsts: 0.5 },
+  new: { work: 20_000, share: 0.02, shareOfFirsts: 0.5 },
+  caught: { work: 1_000_000, share: 0.02, shareOfFirsts: 0 },
+  wide: { work: 30_000, share: 0.01, shareOfFirsts: 1 },
+  state: { work: 15_000, share: 0.04, shareOfFirsts: 0 },
 } as const;
 
 /** An account's free work ends after this time, because a model's functions may be very slow. */
@@ -41,11 +46,11 @@ export class AuditBudget {
   }
 
   #allows(account: keyof typeof allowances, nowMs: number): boolean {
-    const { work, share, ofFirsts } = allowances[account];
+    const { work, share, shareOfFirsts } = allowances[account];
     const spentMs = this.#spentMs[account];
     const areCheap = account === "state" && this.#work.state <= cheapStates.workEach * this.#states;
-    const free = work + (areCheap ? cheapStates.work : 0) - ofFirsts * this.#work.first;
+    const free = work + (areCheap ? cheapStates.work : 0) - shareOfFirsts * this.#work.first;
     if (this.#work[account] < free && spentMs < freeMaxMs) return true;
-    return spentMs + ofFirsts * this.#spentMs.first < share * (nowMs - this.#startMs);
+    return spentMs + shareOfFirsts * this.#spentMs.first < share * (nowMs - this.#startMs);
   }
 }

@@ -27,43 +27,47 @@ export class Constants {
   }
 
   /** Takes the objects in the results of two runs on separate copies. Those that occur in both are constants. */
-  learn(one: ReadonlyMap<object, unknown>, other: ReadonlyMap<object, unknown>): void {
+  learn(firstRun: ReadonlyMap<object, unknown>, secondRun: ReadonlyMap<object, unknown>): void {
     const texts = new ValueTexts();
-    for (const object of one.keys()) {
-      if (other.has(object) && this.size < constantsMax)
+    for (const object of firstRun.keys()) {
+      if (secondRun.has(object) && this.size < constantsMax)
         this.#byText.set(texts.of(object as Value), object as Value);
     }
   }
 
   /** The state with constants in place of equal objects; the state itself if it has no such objects. */
-  putInto(state: Fields): Fields {
+  substituteInto(state: Fields): Fields {
     if (this.size === 0) return state;
     const texts = new ValueTexts();
-    const done = new Map<Value, Value>();
-    const put = (value: Value): Value => {
+    const substituted = new Map<Value, Value>();
+    const substitute = (value: Value): Value => {
       if (typeof value !== "object" || value === null) return value;
-      if (!done.has(value)) done.set(value, replaced(value));
-      return done.get(value)!;
+      if (!substituted.has(value)) substituted.set(value, substituteInObject(value));
+      return substituted.get(value)!;
     };
-    const replaced = (value: Value & object): Value => {
+    const substituteInObject = (value: Value & object): Value => {
       const constant = this.#byText.get(texts.of(value));
       // The order of fields is another question.
-      if (constant === value || (constant !== undefined && spelling(constant) === spelling(value)))
+      if (
+        constant === value ||
+        (constant !== undefined && textWithFieldOrder(constant) === textWithFieldOrder(value))
+      )
         return constant;
-      if (isCollection(value)) return mapCollection(value, put);
+      if (isCollection(value)) return mapCollection(value, substitute);
       const isRecord = !Array.isArray(value) && !(value instanceof FiniteSet);
       const parts = isRecord ? (Object.values(value) as Value[]) : [...(value as Iterable<Value>)];
-      const others = parts.map(put);
-      if (others.every((part, i) => Object.is(part, parts[i]))) return value;
-      if (isRecord) return Object.fromEntries(Object.keys(value).map((key, i) => [key, others[i] as Value]));
-      return Array.isArray(value) ? others : new FiniteSet(others);
+      const newParts = parts.map(substitute);
+      if (newParts.every((part, i) => Object.is(part, parts[i]))) return value;
+      if (isRecord)
+        return Object.fromEntries(Object.keys(value).map((key, i) => [key, newParts[i] as Value]));
+      return Array.isArray(value) ? newParts : new FiniteSet(newParts);
     };
-    return put(state) as Fields;
+    return substitute(state) as Fields;
   }
 }
 
 /** A text that shows the order of a value's fields. */
-function spelling(value: Value): string {
+function textWithFieldOrder(value: Value): string {
   return JSON.stringify(value, (_, part: unknown) => {
     if (typeof part === "bigint") return String(part);
     return part instanceof Map ? [...part] : (part ?? null);

@@ -31,8 +31,8 @@ const unsharedMax = 5000;
 export class Copier {
   readonly #variation: Variation;
   /** Each list and record that was made, with its keys and parts at that time. */
-  readonly #made: Map<object, readonly Value[]> = new Map();
-  /** The shared copies by their parts. An object stands there as its number. */
+  readonly #originalParts: Map<object, readonly Value[]> = new Map();
+  /** The shared copies, by a key that lists their parts. The key names an object by its number in `#numbers`. */
   readonly #shared: Map<string, Value> = new Map();
   readonly #numbers: Map<Value, number> = new Map();
   /** The last copy of each object. */
@@ -47,12 +47,12 @@ export class Copier {
 
   /** The number of objects that were made. */
   get size(): number {
-    return this.#made.size;
+    return this.#originalParts.size;
   }
 
   /** True if no value has been changed. */
   get isIntact(): boolean {
-    for (const [copy, parts] of this.#made) {
+    for (const [copy, parts] of this.#originalParts) {
       const now = partsOf(copy);
       if (now.length !== parts.length || now.some((part, i) => !Object.is(part, parts[i]))) return false;
     }
@@ -63,7 +63,7 @@ export class Copier {
     const rename = this.#variation.renames?.[0] ?? unchanged;
     const copy: Fields = {};
     for (const name in state) copy[name] = this.copy(state[name]!, rename);
-    return this.#finish(copy);
+    return this.#register(copy);
   }
 
   copy(value: Value, rename: Rename): Value {
@@ -71,7 +71,7 @@ export class Copier {
     if (typeof value !== "object" || value === null) return value;
     // A clone may contain a typed array or a Date, which are not values.
     if ((Symbol.toStringTag in value && !isCollection(value)) || value instanceof Date) return value;
-    if (this.#made.size > unsharedMax && this.#copies.has(value)) return this.#copies.get(value)!;
+    if (this.#originalParts.size > unsharedMax && this.#copies.has(value)) return this.#copies.get(value)!;
     const copy = this.#copyObject(value, rename);
     this.#copies.set(value, copy);
     return copy;
@@ -79,21 +79,22 @@ export class Copier {
 
   #copyObject(value: Value & object, rename: Rename): Value {
     const part = (each: Value): Value => this.copy(each, rename);
-    if (value instanceof FiniteSet) return this.#share(value.map(part));
-    if (Array.isArray(value)) return this.#share(this.#finish(Array.from(value, part)));
+    if (value instanceof FiniteSet) return this.#deduplicate(value.map(part));
+    if (Array.isArray(value)) return this.#deduplicate(this.#register(Array.from(value, part)));
     if (isCollection(value)) {
       this.#isOriginalChanged ||= isChangedSinceFreeze(value);
-      return this.#share(this.#finish(mapCollection(value, part)));
+      return this.#deduplicate(this.#register(mapCollection(value, part)));
     }
+
     const keys = Object.keys(value);
     const fields = new Map<string, Value>(keys.map((key) => [rename(key), part((value as Fields)[key]!)]));
     // A renamed table still lists its identities in their usual order.
     const usual = keys.every((key) => fields.has(key)) ? keys : [...fields.keys()];
     const copy: Fields = {};
     // A parameter may come from a copy. Reordering it again could restore its order.
-    for (const key of this.#made.has(value) ? usual : this.#reordered(usual))
+    for (const key of this.#originalParts.has(value) ? usual : this.#reordered(usual))
       copy[key] = fields.get(key) as Value;
-    return this.#share(this.#finish(copy));
+    return this.#deduplicate(this.#register(copy));
   }
 
   #reordered(keys: readonly string[]): readonly string[] {
@@ -109,17 +110,17 @@ export class Copier {
     return arranged(keys, order + before * (order >> 1));
   }
 
-  #finish<T extends object>(made: T): T {
+  #register<T extends object>(made: T): T {
     const { onChange } = this.#variation;
-    const copy = onChange === undefined ? made : watched(made, onChange);
-    this.#made.set(copy, partsOf(made));
+    const copy = onChange === undefined ? made : watchForChanges(made, onChange);
+    this.#originalParts.set(copy, partsOf(made));
     return copy;
   }
 
-  #share(copy: Value & object): Value {
+  #deduplicate(copy: Value & object): Value {
     if (!this.#variation.isShared) return copy;
     let key = copy instanceof FiniteSet ? "set" : Object.prototype.toString.call(copy);
-    for (const part of this.#made.get(copy) ?? (copy as FiniteSet<Value>))
+    for (const part of this.#originalParts.get(copy) ?? (copy as FiniteSet<Value>))
       key +=
         typeof part === "object" && part !== null
           ? `#${this.#numbers.get(part)}`
@@ -138,7 +139,7 @@ function partsOf(copy: object): readonly Value[] {
   return [...Object.keys(copy), ...(Object.values(copy) as Value[])];
 }
 
-function watched<T extends object>(target: T, onChange: () => void): T {
+function watchForChanges<T extends object>(target: T, onChange: () => void): T {
   // The methods of a Map or a Set do not work on a proxy.
   if (target instanceof Map || target instanceof Set) {
     for (const name of mutatorsOf(target)) Object.defineProperty(target, name, { value: onChange });

@@ -95,11 +95,8 @@ export class PlainRun {
   describe({ name }: Action<unknown>, steps: readonly PlainStep[]): string {
     const lines = steps.map(({ parameters, after }) => {
       const call = this.#namesParameters ? `${name}(${this.#texts.of(parameters).slice(1, -1)})` : name;
-      return `${call} sets ${
-        changesOf(this.now as Fields, after as Fields, this.#tables, this.#texts)
-          .sort()
-          .join(", ") || "nothing"
-      }\n`;
+      const changes = changesOf(this.now as Fields, after as Fields, this.#tables, this.#texts);
+      return `${call} sets ${changes.sort().join(", ") || "nothing"}\n`;
     });
     return lines.sort().join("");
   }

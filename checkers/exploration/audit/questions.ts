@@ -1,6 +1,6 @@
 import {
   forAll,
-  checkundefinedtep,
+  evaluateStepProperty,
   vacuous,
   type Action,
   type PropertyResult,
@@ -44,11 +44,12 @@ export function aboutCondition(
   { name, author, parameters, test }: Condition,
   claimed?: PropertyResult,
 ): AuditQuestion {
-  const answer = ({ now }: PlainRun): string => wordFor(forAll(parameters, (list) => test(now, ...list)));
-  return { name, author, answer, ...(claimed === undefined ? {} : { claim: () => wordFor(claimed) }) };
+  const answer = ({ now }: PlainRun): string =>
+    formatResult(forAll(parameters, (list) => test(now, ...list)));
+  return { name, author, answer, ...(claimed === undefined ? {} : { claim: () => formatResult(claimed) }) };
 }
 
-function wordFor(evaluation: PropertyResult): string {
+function formatResult(evaluation: PropertyResult): string {
   return evaluation === vacuous ? "vacuous" : String(evaluation);
 }
 
@@ -58,62 +59,69 @@ export function aboutSteps(
   actions: readonly Action<unknown>[],
   claimed: readonly ClaimedStep[],
 ): AuditQuestion[] {
-  type Test<Step> = (step: Step, action: Action<unknown>, run: PlainRun) => boolean;
-  const plainly = (asked: readonly Action<unknown>[], test: Test<PlainStep>) => (run: PlainRun) =>
-    asked
-      .map((action) =>
-        run.describe(
-          action,
-          run.steps(action).filter((step) => test(step, action, run)),
-        ),
-      )
-      .join("");
-  const ofEngine = (asked: readonly Action<unknown>[], test: Test<ClaimedStep>) => (run: PlainRun) =>
-    asked
-      .map((action) =>
-        run.describe(
-          action,
-          claimed.filter((step) => step.action === action && test(step, action, run)),
-        ),
-      )
-      .join("");
-  const checking = (
-    name: string,
-    author: unknown,
-    test: Test<PlainStep>,
-    isClaimed: Test<ClaimedStep>,
-  ): AuditQuestion => ({
-    name,
-    author,
-    answer: plainly(actions, test),
-    claim: ofEngine(actions, isClaimed),
-    onEngineStates: ofEngine(actions, test),
-  });
-  const always = (): boolean => true;
+  const anyStep = (): boolean => true;
   const questions = actions.map((action): AuditQuestion => ({
     name: action.name,
     author: action.effect,
-    answer: plainly([action], always),
-    claim: ofEngine([action], always),
+    answer: (run) => describePlainSteps(run, [action], anyStep),
+    claim: (run) => describeClaimedSteps(run, [action], claimed, anyStep),
   }));
-  if (constraint !== undefined)
-    questions.push(
-      checking(
-        "the constraint",
-        constraint,
-        ({ after }) => !constraint(after),
-        (step) => !step.isWithinBounds,
-      ),
-    );
+
+  /** Asks which steps violate a condition. `isClaimed` selects those that do according to the engine. */
+  const askForViolations = (
+    name: string,
+    author: unknown,
+    violates: StepFilter<PlainStep>,
+    isClaimed: StepFilter<ClaimedStep>,
+  ): void => {
+    questions.push({
+      name,
+      author,
+      answer: (run) => describePlainSteps(run, actions, violates),
+      claim: (run) => describeClaimedSteps(run, actions, claimed, isClaimed),
+      onEngineStates: (run) => describeClaimedSteps(run, actions, claimed, violates),
+    });
+  };
+
+  if (constraint !== undefined) {
+    const leavesBounds: StepFilter<PlainStep> = ({ after }) => !constraint(after);
+    askForViolations("the constraint", constraint, leavesBounds, (step) => !step.isWithinBounds);
+  }
   for (const [index, property] of stepProperties.entries()) {
-    const breaksFirst: Test<PlainStep> = ({ after, parameters }, { name }, { now }) => {
+    // The engine reports only the first property that a step breaks.
+    const breaksFirst: StepFilter<PlainStep> = ({ after, parameters }, { name }, { now }) => {
       const breaks = (each: typeof property): boolean =>
-        checkundefinedtep(each, now, after, { action: name, parameters }) === false;
+        evaluateStepProperty(each, now, after, { action: name, parameters }) === false;
       return breaks(property) && !stepProperties.slice(0, index).some(breaks);
     };
-    questions.push(
-      checking(property.name, property.holds, breaksFirst, (step) => step.breaks === property.name),
-    );
+    askForViolations(property.name, property.holds, breaksFirst, (step) => step.breaks === property.name);
   }
   return questions;
+}
+
+type StepFilter<Step> = (step: Step, action: Action<unknown>, run: PlainRun) => boolean;
+
+function describePlainSteps(
+  run: PlainRun,
+  actions: readonly Action<unknown>[],
+  filter: StepFilter<PlainStep>,
+): string {
+  const texts = actions.map((action) => {
+    const steps = run.steps(action).filter((step) => filter(step, action, run));
+    return run.describe(action, steps);
+  });
+  return texts.join("");
+}
+
+function describeClaimedSteps(
+  run: PlainRun,
+  actions: readonly Action<unknown>[],
+  claimed: readonly ClaimedStep[],
+  filter: StepFilter<ClaimedStep>,
+): string {
+  const texts = actions.map((action) => {
+    const steps = claimed.filter((step) => step.action === action && filter(step, action, run));
+    return run.describe(action, steps);
+  });
+  return texts.join("");
 }

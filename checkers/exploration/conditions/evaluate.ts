@@ -4,8 +4,8 @@ import { childOf, type SyntaxNode } from "./syntax.ts";
 /** What names mean in an expression. */
 export type Scope = ReadonlyMap<string, unknown>;
 
-/** How many parts of expressions are evaluated before it is given up. */
-const partsMax = 300_000;
+/** An evaluation gives up after this many syntax nodes. */
+const nodesMax = 300_000;
 
 /**
  * Evaluates an expression of JavaScript by walking through its syntax tree. It reaches only what `scope` contains, the own
@@ -29,7 +29,7 @@ const methods = {
 } as const;
 
 /** Functions that every expression can use. */
-const functions: { readonly [name: string]: (...given: never[]) => unknown } = {
+const functions: { readonly [name: string]: (...args: never[]) => unknown } = {
   "Object.keys": Object.keys,
   "Object.values": Object.values,
   "Object.entries": Object.entries,
@@ -65,10 +65,10 @@ function names(text: string): ReadonlySet<string> {
 }
 
 class Evaluation {
-  #parts = 0;
+  #evaluatedNodes = 0;
 
   of(node: SyntaxNode, scope: Scope): unknown {
-    if (++this.#parts > partsMax) throw new Error("this takes too long");
+    if (++this.#evaluatedNodes > nodesMax) throw new Error("this takes too long");
     const part = (field: string): unknown => this.of(childOf(node, field), scope);
     switch (node.type) {
       case "ParenthesizedExpression":
@@ -78,7 +78,7 @@ class Evaluation {
         if ("regex" in node || "bigint" in node) throw unsupported(node);
         return node["value"];
       case "Identifier":
-        return this.#named(node["name"] as string, scope);
+        return this.#lookUp(node["name"] as string, scope);
       case "MemberExpression":
         return this.#member(node, scope);
       case "CallExpression":
@@ -107,7 +107,7 @@ class Evaluation {
     }
   }
 
-  #named(name: string, scope: Scope): unknown {
+  #lookUp(name: string, scope: Scope): unknown {
     if (scope.has(name)) return scope.get(name);
     if (name === "undefined") return undefined;
     throw new Error(`${name} is not defined`);
@@ -115,10 +115,9 @@ class Evaluation {
 
   #logical(node: SyntaxNode, scope: Scope): unknown {
     const left = this.of(childOf(node, "left"), scope);
-    const operator = node["operator"];
-    const isDecided =
-      operator === "&&" ? !left : operator === "||" ? left : left !== null && left !== undefined;
-    return isDecided ? left : this.of(childOf(node, "right"), scope);
+    const right = (): unknown => this.of(childOf(node, "right"), scope);
+    if (node["operator"] === "&&") return left && right();
+    return node["operator"] === "||" ? left || right() : (left ?? right());
   }
 
   #key(node: SyntaxNode, scope: Scope): string {
@@ -134,7 +133,7 @@ class Evaluation {
     const key = this.#key(node, scope);
     if (object === null || object === undefined) throw new Error(`cannot read ${key} of ${String(object)}`);
     if (object instanceof FiniteSet) {
-      // A set says itself that it has no length.
+      // Reading `length` throws an error that points to `size`.
       if (key === "size" || key === "length") return object[key];
       throw new Error(`a set has no ${key}`);
     }
@@ -147,23 +146,25 @@ class Evaluation {
 
   #call(node: SyntaxNode, scope: Scope): unknown {
     const callee = childOf(node, "callee");
-    const given = this.#list(node["arguments"] as readonly SyntaxNode[], scope) as never[];
+    const args = this.#list(node["arguments"] as readonly SyntaxNode[], scope) as never[];
     if (callee.type !== "MemberExpression") {
       const isEqual = callee["name"] === "equal" && !scope.has("equal");
       const called = isEqual ? equal : this.of(callee, scope);
       if (typeof called !== "function") throw new Error("only functions can be called");
-      return (called as (...given: never[]) => unknown)(...given);
+      return (called as (...args: never[]) => unknown)(...args);
     }
+
     const owner = childOf(callee, "object");
     const name = `${String(owner["name"])}.${String(childOf(callee, "property")["name"])}`;
     if (owner.type === "Identifier" && !scope.has(String(owner["name"])) && Object.hasOwn(functions, name))
-      return functions[name]!(...given);
+      return functions[name]!(...args);
+
     const object = this.of(owner, scope);
     if (callee["optional"] === true && (object === null || object === undefined)) return undefined;
     const method = this.#key(callee, scope);
     const kind = kindOf(object);
     if (kind === undefined || !methods[kind].has(method)) throw new Error(`${method} cannot be called here`);
-    return (object as { readonly [method: string]: (...given: never[]) => unknown })[method]!(...given);
+    return (object as { readonly [method: string]: (...args: never[]) => unknown })[method]!(...args);
   }
 
   #arrow(node: SyntaxNode, scope: Scope): unknown {
@@ -171,9 +172,9 @@ class Evaluation {
     const body = childOf(node, "body");
     if (body.type === "BlockStatement")
       throw new Error("a function here must be one expression without braces");
-    return (...given: readonly unknown[]): unknown => {
+    return (...args: readonly unknown[]): unknown => {
       const inner = new Map(scope);
-      for (const [index, parameter] of parameters.entries()) this.#bind(parameter, given[index], inner);
+      for (const [index, parameter] of parameters.entries()) this.#bind(parameter, args[index], inner);
       return this.of(body, inner);
     };
   }

@@ -27,22 +27,22 @@ export function guardsOf(action: Action<unknown>, parameters: readonly Value[]):
   return text.statements.flatMap((statement) => {
     if (statement.type === "VariableDeclaration") {
       for (const { id, init } of statement["declarations"] as readonly { id: SyntaxNode; init: SyntaxNode }[])
-        if (id.type === "Identifier") names.set(id["name"] as string, shown(init, text, names));
+        if (id.type === "Identifier") names.set(id["name"] as string, substituteNames(init, text, names));
       return [];
     }
-    return refuses(statement) ? opposite(childOf(statement, "test"), text, names) : [];
+    return isGuard(statement) ? negate(childOf(statement, "test"), text, names) : [];
   });
 }
 
 /** `if (...) return disabled;` */
-function refuses(statement: SyntaxNode): boolean {
+function isGuard(statement: SyntaxNode): boolean {
   if (statement.type !== "IfStatement" || statement["alternate"] !== null) return false;
   return returnsName(childOf(statement, "consequent"), "disabled");
 }
 
 type Names = ReadonlyMap<string, string>;
 
-const opposites: { readonly [operator: string]: string } = {
+const negatedOperators: { readonly [operator: string]: string } = {
   "===": "!==",
   "!==": "===",
   "<": ">=",
@@ -52,42 +52,44 @@ const opposites: { readonly [operator: string]: string } = {
 };
 
 /** What must be true for a condition to be false. Each part is a condition by itself. */
-function opposite(node: SyntaxNode, text: FunctionText, names: Names): readonly string[] {
+function negate(node: SyntaxNode, text: FunctionText, names: Names): readonly string[] {
   const [left, right] = [childOf(node, "left"), childOf(node, "right")];
   const operator = String(node["operator"]);
-  if (node.type === "ParenthesizedExpression") return opposite(childOf(node, "expression"), text, names);
+  if (node.type === "ParenthesizedExpression") return negate(childOf(node, "expression"), text, names);
   if (node.type === "LogicalExpression" && operator === "||")
-    return [...opposite(left, text, names), ...opposite(right, text, names)];
+    return [...negate(left, text, names), ...negate(right, text, names)];
   if (node.type === "LogicalExpression" && operator === "&&")
-    return [[left, right].map((each) => opposite(each, text, names).join(" && ")).join(" || ")];
+    return [[left, right].map((each) => negate(each, text, names).join(" && ")).join(" || ")];
   if (node.type === "UnaryExpression" && operator === "!")
-    return [shown(childOf(node, "argument"), text, names)];
-  const turned = node.type === "BinaryExpression" ? opposites[operator] : undefined;
-  return turned === undefined
-    ? [`!${shown(node, text, names)}`]
-    : [`${shown(left, text, names)} ${turned} ${shown(right, text, names)}`];
+    return [substituteNames(childOf(node, "argument"), text, names)];
+  const negated = node.type === "BinaryExpression" ? negatedOperators[operator] : undefined;
+  return negated === undefined
+    ? [`!${substituteNames(node, text, names)}`]
+    : [`${substituteNames(left, text, names)} ${negated} ${substituteNames(right, text, names)}`];
 }
 
 /** The source of an expression, with names replaced by what they stand for. */
-function shown(node: SyntaxNode, { source }: FunctionText, names: Names): string {
-  const found: { readonly start: number; readonly end: number; readonly value: string }[] = [];
+function substituteNames(node: SyntaxNode, { source }: FunctionText, names: Names): string {
+  const replacements: { readonly start: number; readonly end: number; readonly value: string }[] = [];
   const visit = (each: SyntaxNode, bound: Names): void => {
     if (each.type === "Identifier") {
       const value = bound.get(each["name"] as string);
-      if (value !== undefined) found.push({ start: each.start, end: each.end, value });
+      if (value !== undefined) replacements.push({ start: each.start, end: each.end, value });
       return;
     }
-    // Neither a field's name nor a function's own parameters are meant.
+    // A field's name is not a variable, and an inner function's parameters shadow the outer names.
     const isField = each.type === "MemberExpression" && each["computed"] !== true;
     const isFunction = each.type.includes("Function");
-    const own = isFunction ? (each["params"] as readonly SyntaxNode[]).map(({ name }) => name) : [];
-    const inner = own.length === 0 ? bound : new Map([...bound].filter(([name]) => !own.includes(name)));
+    const shadowed = isFunction ? (each["params"] as readonly SyntaxNode[]).map(({ name }) => name) : [];
+    const inner =
+      shadowed.length === 0 ? bound : new Map([...bound].filter(([name]) => !shadowed.includes(name)));
     for (const child of isField ? [childOf(each, "object")] : childrenOf(each)) visit(child, inner);
   };
   visit(node, names);
+
   let text = "";
   let at = node.start;
-  for (const { start, end, value } of found) {
+  for (const { start, end, value } of replacements) {
     text += source.slice(at, start) + value;
     at = end;
   }

@@ -10,11 +10,11 @@ export interface SyntaxNode {
 
 /** A function of a model, as its author wrote it. */
 export interface FunctionText {
-  /** What the positions of the nodes refer to. */
+  /** The text that the positions of the nodes refer to. */
   readonly source: string;
   /** The names of its parameters; "" for one that is a pattern. */
   readonly parameters: readonly string[];
-  /** What it does. A function without braces has one `return`. */
+  /** The body. A function without braces has one `return`. */
   readonly statements: readonly SyntaxNode[];
 }
 
@@ -79,12 +79,12 @@ export function childrenOf(node: SyntaxNode): readonly SyntaxNode[] {
   return Object.values(node).flat().filter(isNode);
 }
 
-/** What an expression is about: `now.history[s1].length`. Functions are left out, and what they contain. */
-export function subjectsOf(node: SyntaxNode): readonly SyntaxNode[] {
+/** The variables and fields that an expression reads, such as `now.history[s1].length`. Inner functions are skipped. */
+export function findOperands(node: SyntaxNode): readonly SyntaxNode[] {
   if (/Function|Literal/.test(node.type)) return [];
   if (node.type === "Identifier" || node.type === "MemberExpression") return [node];
-  if (node.type !== "CallExpression") return childrenOf(node).flatMap(subjectsOf);
+  if (node.type !== "CallExpression") return childrenOf(node).flatMap(findOperands);
   const callee = childOf(node, "callee");
-  const called = callee.type === "MemberExpression" ? subjectsOf(childOf(callee, "object")) : [];
-  return [...called, ...(node["arguments"] as readonly SyntaxNode[]).flatMap(subjectsOf)];
+  const called = callee.type === "MemberExpression" ? findOperands(childOf(callee, "object")) : [];
+  return [...called, ...(node["arguments"] as readonly SyntaxNode[]).flatMap(findOperands)];
 }

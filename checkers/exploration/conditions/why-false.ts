@@ -2,7 +2,7 @@ import type { Value } from "../../../model/index.ts";
 import { showValue } from "../states/show-value.ts";
 import { encodeValue } from "../states/value-codec.ts";
 import { evaluate } from "./evaluate.ts";
-import { childOf, functionText, oneLine, returnsName, subjectsOf, type SyntaxNode } from "./syntax.ts";
+import { childOf, functionText, oneLine, returnsName, findOperands, type SyntaxNode } from "./syntax.ts";
 
 /** What is false in a condition, and the values that it is about. */
 export interface FalsePart {
@@ -12,35 +12,37 @@ export interface FalsePart {
   readonly values: readonly (readonly [expression: string, value: string])[];
 }
 
-const valueMax = 300;
+const valueLengthMax = 300;
 
 /**
- * Finds what is false in a property that returned false for these arguments; the first `states` of them are states. It
- * follows the function's text as far as the text alone decides. Undefined if it calls functions that decide before.
+ * Finds the false part of a property that returned false for these arguments, of which the first `stateCount` are states.
+ * It interprets the function's source text. Returns undefined if a branch depends on a helper of the model.
  */
 export function whyFalse(
-  holds: (...given: never[]) => unknown,
-  given: readonly unknown[],
-  states: number,
+  holds: (...args: never[]) => unknown,
+  args: readonly unknown[],
+  stateCount: number,
 ): FalsePart | undefined {
   const text = functionText(holds);
   if (text === undefined || text.parameters.includes("")) return undefined;
-  const scope = new Map<string, unknown>(text.parameters.map((name, index) => [name, given[index]]));
-  const result = returnedBy(text.statements, scope);
+  const scope = new Map<string, unknown>(text.parameters.map((name, index) => [name, args[index]]));
+  const result = findReturnedExpression(text.statements, scope);
   if (result === undefined) return undefined;
-  const part = narrowed(result, scope);
+
+  const part = narrowToFalsePart(result, scope);
   const source = (node: SyntaxNode): string => oneLine(text.source.slice(node.start, node.end));
-  const isState = (name: string): boolean => text.parameters.slice(0, states).includes(name);
+  const isState = (name: string): boolean => text.parameters.slice(0, stateCount).includes(name);
+
   const values = new Map<string, string>();
-  for (const [index, name] of text.parameters.slice(states).entries()) {
-    const value = given[states + index];
-    if (index < given.length - states && typeof value === "string") values.set(name, shown(value));
+  for (const [index, name] of text.parameters.slice(stateCount).entries()) {
+    const value = args[stateCount + index];
+    if (index < args.length - stateCount && typeof value === "string") values.set(name, formatValue(value));
   }
-  for (const node of subjectsOf(part)) {
+  for (const node of findOperands(part)) {
     const expression = source(node);
     if (isState(expression)) continue;
     try {
-      values.set(expression, shown(evaluate(node, scope) as Value));
+      values.set(expression, formatValue(evaluate(node, scope) as Value));
     } catch {
       // Functions and constants of the model have no value here.
     }
@@ -48,17 +50,20 @@ export function whyFalse(
   return { part: source(part), values: [...values] };
 }
 
-function shown(value: Value): string {
+function formatValue(value: Value): string {
   const text = showValue(encodeValue(value));
-  return text.length > valueMax ? `${text.slice(0, valueMax)}...` : text;
+  return text.length > valueLengthMax ? `${text.slice(0, valueLengthMax)}...` : text;
 }
 
 /** The expression that decides what a function returns; undefined if the text alone does not say which. */
-function returnedBy(statements: readonly SyntaxNode[], scope: Map<string, unknown>): SyntaxNode | undefined {
+function findReturnedExpression(
+  statements: readonly SyntaxNode[],
+  scope: Map<string, unknown>,
+): SyntaxNode | undefined {
   for (const statement of statements) {
     if (statement.type === "ReturnStatement") return childOf(statement, "argument");
     if (statement.type === "BlockStatement")
-      return returnedBy(statement["body"] as readonly SyntaxNode[], scope);
+      return findReturnedExpression(statement["body"] as readonly SyntaxNode[], scope);
     if (statement.type === "VariableDeclaration") declare(statement, scope);
     else if (statement.type === "IfStatement") {
       let isTrue: unknown;
@@ -70,7 +75,7 @@ function returnedBy(statements: readonly SyntaxNode[], scope: Map<string, unknow
         return undefined;
       }
       const branch = (isTrue ? statement["consequent"] : statement["alternate"]) as SyntaxNode | null;
-      const found = branch === null ? undefined : returnedBy([branch], scope);
+      const found = branch === null ? undefined : findReturnedExpression([branch], scope);
       if (found !== undefined) return found;
     } else return undefined;
   }
@@ -89,14 +94,14 @@ function declare(statement: SyntaxNode, scope: Map<string, unknown>): void {
 }
 
 /** The part of an expression that makes it false. */
-function narrowed(node: SyntaxNode, scope: ReadonlyMap<string, unknown>): SyntaxNode {
-  if (node.type === "ParenthesizedExpression") return narrowed(childOf(node, "expression"), scope);
+function narrowToFalsePart(node: SyntaxNode, scope: ReadonlyMap<string, unknown>): SyntaxNode {
+  if (node.type === "ParenthesizedExpression") return narrowToFalsePart(childOf(node, "expression"), scope);
   const isAnd = node.type === "LogicalExpression" && node["operator"] === "&&";
   if (!isAnd && node.type !== "ConditionalExpression") return node;
   try {
     const isTrue = Boolean(evaluate(childOf(node, isAnd ? "left" : "test"), scope));
-    const next = isAnd ? (isTrue ? "right" : "left") : isTrue ? "consequent" : "alternate";
-    return narrowed(childOf(node, next), scope);
+    const [ifTrue, ifFalse] = isAnd ? (["right", "left"] as const) : (["consequent", "alternate"] as const);
+    return narrowToFalsePart(childOf(node, isTrue ? ifTrue : ifFalse), scope);
   } catch {
     return node;
   }

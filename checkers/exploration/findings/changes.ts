@@ -15,8 +15,8 @@ export function changeLines(
   const parts = changes
     .filter(({ entry }) => !hidden.some((name) => new RegExp(`^${name}(?![\\w$])`).test(entry)))
     .flatMap(changedParts);
-  const wide = Math.max(0, ...parts.map(([entry]) => entry.length));
-  return parts.map(([entry, change]) => `${entry.padEnd(wide)}  ${change}`);
+  const width = Math.max(0, ...parts.map(([entry]) => entry.length));
+  return parts.map(([entry, change]) => `${entry.padEnd(width)}  ${change}`);
 }
 
 /** What a step did to one entry, in its smallest parts. */
@@ -28,62 +28,66 @@ type Difference = readonly [part: string, change: string];
 type Encoded = EncodedValue | undefined;
 
 function differences(entry: string, before: Encoded, after: Encoded): readonly Difference[] {
-  if (same(before, after)) return [];
-  const whole: readonly Difference[] = [[entry, `${shown(before)}  ->  ${shown(after)}`]];
-  if (Array.isArray(before) && Array.isArray(after)) return ofSequence(entry, before, after) ?? whole;
+  if (isEqual(before, after)) return [];
+  const whole: readonly Difference[] = [[entry, `${formatValue(before)}  ->  ${formatValue(after)}`]];
+  if (Array.isArray(before) && Array.isArray(after))
+    return sequenceDifferences(entry, before, after) ?? whole;
   if (!isRecord(before) || !isRecord(after)) return whole;
   const [old, now] = [before["#set"], after["#set"]];
-  if (Array.isArray(old) && Array.isArray(now)) return ofSet(entry, old, now) ?? whole;
+  if (Array.isArray(old) && Array.isArray(now)) return setDifferences(entry, old, now) ?? whole;
+
   const names = Object.keys({ ...before, ...after });
   if (names.some((name) => name.startsWith("#"))) return whole;
-  const changed = names.filter((name) => !same(before[name], after[name]));
+  const changed = names.filter((name) => !isEqual(before[name], after[name]));
   // If most of it is new, it is easier to read in one piece.
   if (changed.length > 2 && changed.length > names.length / 2) return whole;
   return changed.flatMap((name) => differences(`${entry}.${name}`, before[name], after[name]));
 }
 
-function ofSequence(
+/** Undefined if the change reads better as "before -> after". */
+function sequenceDifferences(
   entry: string,
   before: readonly Encoded[],
   after: readonly Encoded[],
 ): readonly Difference[] | undefined {
-  const more = after.length - before.length;
-  if (more > 0 && same(after.slice(0, before.length), before))
-    return [[entry, `append  ${list(after.slice(before.length))}`]];
-  if (more < 0 && same(before.slice(-more), after) && (after.length > 0 || more === -1))
-    return [[entry, `remove first  ${list(before.slice(0, -more))}`]];
-  const changed = [...after.keys()].filter((at) => !same(before[at], after[at]));
-  if (more !== 0 || changed.length > after.length / 2) return undefined;
+  const growth = after.length - before.length;
+  if (growth > 0 && isEqual(after.slice(0, before.length), before))
+    return [[entry, `append  ${formatList(after.slice(before.length))}`]];
+  if (growth < 0 && isEqual(before.slice(-growth), after) && (after.length > 0 || growth === -1))
+    return [[entry, `remove first  ${formatList(before.slice(0, -growth))}`]];
+  const changed = [...after.keys()].filter((at) => !isEqual(before[at], after[at]));
+  if (growth !== 0 || changed.length > after.length / 2) return undefined;
   return changed.flatMap((at) => differences(`${entry}[${at}]`, before[at], after[at]));
 }
 
-function ofSet(
+/** Undefined if the change reads better as "before -> after". */
+function setDifferences(
   entry: string,
   before: readonly unknown[],
   after: readonly unknown[],
 ): readonly Difference[] | undefined {
   const without = (these: readonly unknown[], others: readonly unknown[]): readonly unknown[] =>
-    these.filter((one) => !others.some((other) => same(one, other)));
+    these.filter((one) => !others.some((other) => isEqual(one, other)));
   const [added, removed] = [without(after, before), without(before, after)];
   // Only the order of a Set has changed.
   if (added.length + removed.length === 0) return undefined;
   if (before.length > 0 && added.length === after.length) return undefined;
-  return [
-    ...(added.length === 0 ? [] : [[entry, `add  ${list(added)}`] as const]),
-    ...(removed.length === 0 ? [] : [[entry, `remove  ${list(removed)}`] as const]),
-  ];
+  const changes: Difference[] = [];
+  if (added.length > 0) changes.push([entry, `add  ${formatList(added)}`]);
+  if (removed.length > 0) changes.push([entry, `remove  ${formatList(removed)}`]);
+  return changes;
 }
 
 /** The order of a record's fields does not matter. */
-function same(one: unknown, other: unknown): boolean {
+function isEqual(one: unknown, other: unknown): boolean {
   if (one === undefined || other === undefined) return one === other;
   return canonical(decodeValue(one as EncodedValue)) === canonical(decodeValue(other as EncodedValue));
 }
 
-function list(values: readonly unknown[]): string {
+function formatList(values: readonly unknown[]): string {
   return values.map(showValue).join(", ");
 }
 
-function shown(value: Encoded): string {
+function formatValue(value: Encoded): string {
   return value === undefined ? "(nothing)" : showValue(value);
 }

@@ -115,7 +115,8 @@ export function replayInstances(initial: unknown, instances: readonly Instance[]
   });
 }
 
-export function tellCounterexample(
+/** Encodes a path, with the actor and the changes of each step. */
+export function buildCounterexample(
   layout: Layout,
   property: string,
   kind: Counterexample["kind"],

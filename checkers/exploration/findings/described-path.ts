@@ -1,7 +1,7 @@
 import type { Model, Now } from "../../../model/index.ts";
 import { layoutOf } from "../states/layout.ts";
 import { decodeValue } from "../states/value-codec.ts";
-import { tellCounterexample, type Counterexample, type PathStep } from "./counterexample.ts";
+import { buildCounterexample, type Counterexample, type PathStep } from "./counterexample.ts";
 import { detailsOf, type PathDetails } from "./path-details.ts";
 import { spaceTimeOf, type SpaceTime } from "./space-time.ts";
 
@@ -26,7 +26,7 @@ export function describePath(model: Model<unknown>, path: Counterexample): Descr
 
 /** A path that somebody chose, in the form of a counterexample. */
 export function pathOf(model: Model<unknown>, initial: unknown, steps: readonly PathStep[]): Counterexample {
-  return tellCounterexample(layoutOf(model), "a path made by hand", "walk", initial, steps);
+  return buildCounterexample(layoutOf(model), "a path made by hand", "walk", initial, steps);
 }
 
 /** The steps of a path in the words of the model's users. Null where a step's name and parameters are enough. */

@@ -26,6 +26,7 @@ export function dotOf(model: Model<unknown>, counterexample: Counterexample | nu
   const lines: string[] = [];
   const queue: unknown[] = [];
   const onPath = pathKeys(counterexample);
+
   const visit = (state: unknown, from: unknown): number | undefined => {
     const key = stateKey(state);
     const known = ids.get(key);
@@ -43,6 +44,7 @@ export function dotOf(model: Model<unknown>, counterexample: Counterexample | nu
     lines.push(`  ${id} [label=${quote(label)}${from === undefined ? ", peripheries=2" : ""}${red}];`);
     return id;
   };
+
   for (const state of model.initial) visit(state, undefined);
   let complete = true;
   for (let next = 0; next < queue.length; next++) {
@@ -50,12 +52,13 @@ export function dotOf(model: Model<unknown>, counterexample: Counterexample | nu
     for (const { action, parameters, state: after } of successors(model, state)) {
       const to = visit(after, state);
       if (to === undefined) complete = false;
-      else
-        lines.push(
-          `  ${next} -> ${to} [label=${quote(`${action}(${parameters.map(canonical).join(", ").replaceAll("@", "")})`)}];`,
-        );
+      else {
+        const call = `${action}(${parameters.map(canonical).join(", ").replaceAll("@", "")})`;
+        lines.push(`  ${next} -> ${to} [label=${quote(call)}];`);
+      }
     }
   }
+
   const text = [
     "digraph states {",
     "  node [shape=box, fontname=monospace, fontsize=9];",

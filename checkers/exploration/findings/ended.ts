@@ -1,4 +1,4 @@
-import type { Kept } from "../graph/temporal-properties.ts";
+import type { TemporalOutcome } from "../graph/temporal-properties.ts";
 import type { Recovery } from "../graph/recoverability.ts";
 import type { Path } from "../search/paths.ts";
 import type { Program } from "../search/program.ts";
@@ -37,7 +37,7 @@ export interface GraphResults {
 }
 
 /** The result for a temporal property. */
-export interface TemporalResult extends Kept {
+export interface TemporalResult extends TemporalOutcome {
   /** The number of states on which it was checked, if they were explored once more, without symmetry or a view. */
   readonly statesUnmerged: number | undefined;
 }

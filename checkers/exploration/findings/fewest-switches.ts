@@ -6,17 +6,17 @@ import { Stepper, type Goal } from "./stepper.ts";
 import type { Row } from "../states/packing.ts";
 
 /** A path to a state, and how often the actor changes on it. `actor` is who took the last step. */
-interface Way {
+interface PartialPath {
   readonly actor: string | null;
   readonly switches: number;
   readonly instance: number;
-  readonly before: Way | undefined;
+  readonly before: PartialPath | undefined;
 }
 
 interface Reached {
   readonly row: Row;
   /** The best path for each last actor. */
-  readonly ways: Way[];
+  readonly paths: PartialPath[];
 }
 
 /** Up to this many states before the last level, a better path is looked for. */
@@ -42,8 +42,8 @@ class Levels {
   readonly #actors: (string | null)[] = [];
   #level: Map<number, Reached> = new Map();
   /** Paths of the right length to a violation. */
-  readonly #goals: Way[] = [];
-  readonly #initial: Map<Way, number> = new Map();
+  readonly #goals: PartialPath[] = [];
+  readonly #initial: Map<PartialPath, number> = new Map();
 
   constructor(stepper: Stepper, goal: Goal) {
     this.#goal = goal;
@@ -51,12 +51,13 @@ class Levels {
     const { program } = stepper;
     for (const [index, state] of program.model.initial.entries()) {
       const row = program.rowOf(state);
-      const way: Way = { actor: null, switches: -1, instance: -1, before: undefined };
-      this.#initial.set(way, index);
+      // The first step counts as a switch, which makes 0.
+      const path: PartialPath = { actor: null, switches: -1, instance: -1, before: undefined };
+      this.#initial.set(path, index);
       const key = stepper.key(row);
       if (this.#seen.has(key) || !stepper.isWithinBounds(row)) continue;
       this.#seen.add(key);
-      this.#level.set(key, { row, ways: [way] });
+      this.#level.set(key, { row, paths: [path] });
     }
   }
 
@@ -69,24 +70,24 @@ class Levels {
     const [best] = this.#goals.toSorted((a, b) => a.switches - b.switches);
     if (best === undefined) return undefined;
     const instances: Instance[] = [];
-    let way: Way = best;
-    for (; way.before !== undefined; way = way.before) {
-      instances.unshift(this.#stepper.program.transitions.instances[way.instance]!);
+    let path: PartialPath = best;
+    for (; path.before !== undefined; path = path.before) {
+      instances.unshift(this.#stepper.program.transitions.instances[path.instance]!);
     }
-    return { initial: this.#initial.get(way)!, instances };
+    return { initial: this.#initial.get(path)!, instances };
   }
 
   expand(isLast: boolean): void {
     const stepper = this.#stepper;
     const next = new Map<number, Reached>();
-    for (const { row, ways } of this.#level.values()) {
+    for (const { row, paths } of this.#level.values()) {
       if (this.size > statesMax) return;
       for (const move of stepper.moves(row)) {
         const { instance } = move;
         const after = stepper.after(row, move);
         if (isLast && this.#goal.kind !== "deadlock") {
           if (stepper.breaks(this.#goal, row, move, after))
-            for (const way of ways) this.#goals.push(this.#after(way, instance));
+            for (const path of paths) this.#goals.push(this.#extend(path, instance));
           continue;
         }
         const key = stepper.key(after);
@@ -94,21 +95,21 @@ class Levels {
         if (reached === undefined) {
           if (this.#seen.has(key) || !stepper.isWithinBounds(after)) continue;
           this.#seen.add(key);
-          reached = { row: after, ways: [] };
+          reached = { row: after, paths: [] };
           next.set(key, reached);
         }
-        for (const way of ways) keepBest(reached.ways, this.#after(way, instance));
+        for (const path of paths) keepBest(reached.paths, this.#extend(path, instance));
       }
     }
     this.#level = next;
   }
 
-  #deadlocked(): Way[] {
+  #deadlocked(): PartialPath[] {
     const dead = [...this.#level.values()].filter(({ row }) => this.#stepper.moves(row).length === 0);
-    return dead.flatMap(({ ways }) => ways);
+    return dead.flatMap(({ paths }) => paths);
   }
 
-  #after(before: Way, instance: number): Way {
+  #extend(before: PartialPath, instance: number): PartialPath {
     const actor = this.#actorOf(instance);
     const switches =
       before.before !== undefined && before.actor === actor ? before.switches : before.switches + 1;
@@ -123,8 +124,8 @@ class Levels {
   }
 }
 
-function keepBest(ways: Way[], way: Way): void {
-  const index = ways.findIndex(({ actor }) => actor === way.actor);
-  if (index < 0) ways.push(way);
-  else if (way.switches < ways[index]!.switches) ways[index] = way;
+function keepBest(paths: PartialPath[], path: PartialPath): void {
+  const index = paths.findIndex(({ actor }) => actor === path.actor);
+  if (index < 0) paths.push(path);
+  else if (path.switches < paths[index]!.switches) paths[index] = path;
 }

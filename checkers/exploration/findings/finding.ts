@@ -25,16 +25,18 @@ export function findingOf(
     const meaning = model.witnesses?.find(({ name }) => name === path.property)?.meaning;
     return { sentence: meaning?.replace(/\.$/, "") ?? `${path.property} is seen` };
   }
+
   const [before, now] = [-2, -1].map((at) => decodeValue(steps.at(at)?.state ?? initial) as Now<unknown>);
-  const falsehoods = brokenAtEnd(model, path, before, now);
+  const violations = brokenAtEnd(model, path, before, now);
   const broken =
     kind === "walk"
-      ? falsehoods[0]
-      : (falsehoods.find(({ property }) => property === path.property) ?? {
+      ? violations[0]
+      : (violations.find(({ property }) => property === path.property) ?? {
           property: path.property,
           parameters: loop?.parameters.map(decodeValue) ?? [],
         });
   if (broken === undefined) return undefined;
+
   const marked = broken.parameters.map((value) => showValue(encodeValue(value)));
   const what = kind === "recoverable" ? "cannot be reached any more" : "is broken";
   return (
@@ -67,7 +69,7 @@ function brokenAtEnd(
 ): readonly { readonly property: string; readonly parameters: readonly Value[] }[] {
   const last = steps.at(-1);
   const taken = last && { action: last.action, parameters: last.parameters.map(decodeValue) };
-  const first = (
+  const findViolation = (
     property: string,
     lists: readonly (readonly Value[])[],
     holds: (list: readonly Value[]) => unknown,
@@ -77,10 +79,12 @@ function brokenAtEnd(
   };
   return [
     ...invariants.flatMap(({ name, parameters, holds }) =>
-      first(name, parameters, (list) => holds(now!, ...list)),
+      findViolation(name, parameters, (list) => holds(now!, ...list)),
     ),
     ...stepProperties.flatMap(({ name, parameters, holds }) =>
-      taken === undefined ? [] : first(name, parameters, (list) => holds(before!, now!, ...list, taken)),
+      taken === undefined
+        ? []
+        : findViolation(name, parameters, (list) => holds(before!, now!, ...list, taken)),
     ),
   ];
 }

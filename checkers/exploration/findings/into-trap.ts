@@ -8,7 +8,7 @@ interface Visited {
   readonly state: unknown;
   readonly step: PathStep | undefined;
   readonly before: number;
-  /** The states after it, without itself. */
+  /** The numbers of its successors, without its own. */
   readonly next: number[];
 }
 
@@ -19,8 +19,8 @@ export interface IntoTrap {
 }
 
 /**
- * Continues a path from a state from which a goal is out of reach, on a shortest way to where nothing can happen any more.
- * There one sees what blocks.
+ * Continues a path from a state that cannot reach a goal, by the fewest steps, to a state in which nothing new can
+ * happen. That state shows the reader what blocks.
  */
 export function intoTrap(model: Model<unknown>, trapped: unknown): IntoTrap {
   const visited: Visited[] = [{ state: trapped, step: undefined, before: -1, next: [] }];
@@ -34,16 +34,15 @@ export function intoTrap(model: Model<unknown>, trapped: unknown): IntoTrap {
       let number = numbers.get(key);
       if (number === undefined) {
         const action = model.actions.find((each) => each.name === name)!;
-        number =
-          visited.push({ state: after, step: { action, parameters, state: after }, before: at, next: [] }) -
-          1;
+        number = visited.length;
+        visited.push({ state: after, step: { action, parameters, state: after }, before: at, next: [] });
         numbers.set(key, number);
       }
       if (number !== at) next.push(number);
     }
     if (next.length === 0) return { steps: pathTo(visited, at), end: "stuck" };
   }
-  return { steps: pathTo(visited, firstThatRepeats(visited)), end: "repeats" };
+  return { steps: pathTo(visited, findRecurrentState(visited)), end: "repeats" };
 }
 
 function pathTo(visited: readonly Visited[], last: number): readonly PathStep[] {
@@ -56,25 +55,25 @@ function pathTo(visited: readonly Visited[], last: number): readonly PathStep[] 
  * The first state that comes again whatever happens. It lies in a strongly connected component that nothing leaves, and the
  * first component that Tarjan's algorithm completes is one (SIAM J. Comput. 1(2), 1972).
  */
-function firstThatRepeats(visited: readonly Visited[]): number {
+function findRecurrentState(visited: readonly Visited[]): number {
   const order = new Map<number, number>([[0, 0]]);
-  const low: number[] = [0];
-  const open: number[] = [0];
+  const lowLink: number[] = [0];
+  const stack: number[] = [0];
   const calls: { readonly at: number; edge: number }[] = [{ at: 0, edge: 0 }];
   for (;;) {
     const call = calls.at(-1)!;
     const { at } = call;
     const to = visited[at]!.next[call.edge++];
     if (to === undefined) {
-      if (low[at] === order.get(at)) return Math.min(...open.slice(open.indexOf(at)));
+      if (lowLink[at] === order.get(at)) return Math.min(...stack.slice(stack.indexOf(at)));
       calls.pop();
       const { at: before } = calls.at(-1)!;
-      low[before] = Math.min(low[before]!, low[at]!);
-    } else if (order.has(to)) low[at] = Math.min(low[at]!, order.get(to)!);
+      lowLink[before] = Math.min(lowLink[before]!, lowLink[at]!);
+    } else if (order.has(to)) lowLink[at] = Math.min(lowLink[at]!, order.get(to)!);
     else {
-      low[to] = order.size;
+      lowLink[to] = order.size;
       order.set(to, order.size);
-      open.push(to);
+      stack.push(to);
       calls.push({ at: to, edge: 0 });
     }
   }

@@ -6,7 +6,7 @@ import {
   type Successor,
   type TemporalProperty,
 } from "../../../model/specification/index.ts";
-import { conditionsOf, type Broken } from "../graph/temporal-properties.ts";
+import { conditionsOf, type Lasso } from "../graph/temporal-properties.ts";
 import { showCall } from "../states/show-value.ts";
 import { encodeValue } from "../states/value-codec.ts";
 import type { Counterexample, PathStep } from "./counterexample.ts";
@@ -22,20 +22,23 @@ export function loopOf(
   model: Model<unknown>,
   initial: unknown,
   path: readonly PathStep[],
-  { loopAt: at, parameters }: Omit<Broken, "path">,
+  { loopAt: at, parameters }: Omit<Lasso, "path">,
 ): Loop {
   const states = [initial, ...path.map(({ state }) => state)].slice(at);
   // The last state is the first one again.
   const repeated = states.length > 1 ? states.slice(1) : states;
-  const taken = new Set(path.slice(at).map(({ action, parameters }) => callOf(action.name, parameters)));
+  const taken = new Set(path.slice(at).map(({ action, parameters }) => formatCall(action.name, parameters)));
   const counts = new Map<string, number>();
   for (const state of repeated) {
-    const calls = new Set(changing(model, state).map(({ action, parameters }) => callOf(action, parameters)));
+    const calls = new Set(
+      nonStutteringSteps(model, state).map(({ action, parameters }) => formatCall(action, parameters)),
+    );
     for (const call of calls) counts.set(call, (counts.get(call) ?? 0) + 1);
   }
-  const idle = [...counts].filter(([call]) => !taken.has(call));
+
+  const neverTaken = [...counts].filter(([call]) => !taken.has(call));
   const named = (isAlways: boolean): readonly string[] =>
-    idle.filter(([, count]) => (count === repeated.length) === isAlways).map(([call]) => call);
+    neverTaken.filter(([, count]) => (count === repeated.length) === isAlways).map(([call]) => call);
   return {
     at,
     parameters: parameters.map(encodeValue),
@@ -45,7 +48,7 @@ export function loopOf(
 }
 
 /** The steps from a state that change something. */
-function changing(model: Model<unknown>, state: unknown): readonly Successor<unknown>[] {
+function nonStutteringSteps(model: Model<unknown>, state: unknown): readonly Successor<unknown>[] {
   const key = stateKey(state);
   return successors(model, state).filter((step) => stateKey(step.state) !== key);
 }
@@ -63,17 +66,18 @@ export function isBrokenBy(
   const loop = states.slice(at);
   if (loop.length === 0 || stateKey(loop[0]) !== stateKey(loop.at(-1))) return false;
   if (!isFair(model, loop)) return false;
+
   return property.parameters.some((list) => {
     const holds = (condition: TemporalProperty<unknown>["to"], state: unknown): boolean =>
       condition(state as Now<unknown>, ...list);
-    const isOpen = (state: unknown): boolean => !holds(property.to, state);
-    if (property.operator === "eventually always") return loop.some(isOpen);
-    const isGiven = (state: unknown, index: number): boolean =>
+    const isUnfulfilled = (state: unknown): boolean => !holds(property.to, state);
+    if (property.operator === "eventually always") return loop.some(isUnfulfilled);
+    const isTriggered = (state: unknown, index: number): boolean =>
       property.operator === "eventually"
         ? index === 0
         : property.from === undefined || holds(property.from, state);
     return states.some(
-      (state, index) => isGiven(state, index) && [...states.slice(index), ...loop].every(isOpen),
+      (state, index) => isTriggered(state, index) && [...states.slice(index), ...loop].every(isUnfulfilled),
     );
   });
 }
@@ -82,26 +86,27 @@ export function isBrokenBy(
 function isFair(model: Model<unknown>, loop: readonly unknown[]): boolean {
   const keys = loop.map((state) => stateKey(state));
   const places = loop.slice(0, Math.max(1, loop.length - 1));
-  const steps = places.map((state) => changing(model, state));
+  const steps = places.map((state) => nonStutteringSteps(model, state));
   const all = steps.flat();
   const instances = all.map(({ action: name, parameters }) => {
     const actionIndex = model.actions.findIndex((each) => each.name === name);
     return { action: model.actions[actionIndex]!, actionIndex, parameters };
   });
   const { strong, ofInstance } = conditionsOf(model.fairness ?? [], instances);
-  const isOf = (step: Successor<unknown>, condition: number): boolean =>
+  const belongsTo = (step: Successor<unknown>, condition: number): boolean =>
     ofInstance[all.indexOf(step)]!.includes(condition);
+
   return strong.every((isStrong, condition) => {
-    const enabled = steps.map((these) => these.filter((step) => isOf(step, condition)));
-    const isTaken = enabled.some((these, place) =>
-      these.some(({ state }) => stateKey(state) === keys[place + 1]),
+    const enabled = steps.map((stateSteps) => stateSteps.filter((step) => belongsTo(step, condition)));
+    const isTaken = enabled.some((stateSteps, place) =>
+      stateSteps.some(({ state }) => stateKey(state) === keys[place + 1]),
     );
-    const isEnabled = (these: readonly unknown[]): boolean => these.length > 0;
+    const isEnabled = (stateSteps: readonly unknown[]): boolean => stateSteps.length > 0;
     return isTaken || !(isStrong ? enabled.some(isEnabled) : enabled.every(isEnabled));
   });
 }
 
-function callOf(action: string, parameters: PathStep["parameters"]): string {
+function formatCall(action: string, parameters: PathStep["parameters"]): string {
   return showCall(action, parameters.map(encodeValue));
 }
 
@@ -109,16 +114,18 @@ function callOf(action: string, parameters: PathStep["parameters"]): string {
 export function describeLoop(at: number, steps: number, loop: Loop | undefined): string {
   const before = at === 0 ? "" : `after ${at} step${at === 1 ? "" : "s"}, `;
   const repeated = steps - at;
-  const what =
-    repeated === 0
-      ? `${before}nothing happens any more`
-      : `${before}${at === 0 ? "the first" : "the next"} ${repeated === 1 ? "step repeats" : `${repeated} steps repeat`} forever`;
+  const which = at === 0 ? "the first" : "the next";
+  const repeat = repeated === 1 ? "step repeats" : `${repeated} steps repeat`;
+  const what = before + (repeated === 0 ? "nothing happens any more" : `${which} ${repeat} forever`);
+
   const possible = [
     [loop?.enabledAlways ?? [], "always possible"],
     [loop?.enabledSometimes ?? [], "possible again and again"],
   ] as const;
-  const idle = possible.flatMap(([calls, how]) => (calls.length === 0 ? [] : [`${listed(calls)} ${how}`]));
-  return idle.length === 0 ? what : `${what}, although ${idle.join(", and ")}`;
+  const neverTaken = possible.flatMap(([calls, how]) =>
+    calls.length === 0 ? [] : [`${listWithVerb(calls)} ${how}`],
+  );
+  return neverTaken.length === 0 ? what : `${what}, although ${neverTaken.join(", and ")}`;
 }
 
 /** What follows the last step: "back to the state after step 4". */
@@ -130,7 +137,7 @@ export function describeReturn({ at }: Loop, steps: number): string {
 /** The largest number of steps that are named. */
 const namedMax = 3;
 
-function listed(calls: readonly string[]): string {
+function listWithVerb(calls: readonly string[]): string {
   const more = calls.length - namedMax;
   const names = [...calls.slice(0, namedMax), ...(more > 0 ? [`${more} more`] : [])];
   const last = names.pop() ?? "";

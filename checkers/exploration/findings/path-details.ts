@@ -7,6 +7,8 @@ import {
   type Picture,
   type Source,
   type Value,
+  type Now,
+  type Taken,
 } from "../../../model/specification/index.ts";
 import { guardsOf } from "../conditions/guards.ts";
 import { whyFalse, type FalsePart } from "../conditions/why-false.ts";
@@ -26,9 +28,9 @@ export interface BrokenFor extends Partial<FalsePart> {
 export interface CheckedProperty {
   readonly name: string;
   readonly meaning?: string;
-  /** `goal`: a state in which a temporal property of the kind "one day" is kept. */
+  /** `goal`: the condition that a temporal or `recoverable` property must reach. */
   readonly kind: "invariant" | "step" | "witness" | "goal";
-  /** For the initial state and the state after each step. Null: it says nothing of it. */
+  /** For the initial state and the state after each step. Null where the property is vacuous. */
   readonly values: readonly (boolean | null)[];
   /** By the number of the step, for invariants and properties of steps that are false. */
   readonly broken: { readonly [step: number]: BrokenFor };
@@ -54,7 +56,7 @@ export interface PathDetails {
   readonly departure?: Departure;
 }
 
-type Condition = (...given: readonly unknown[]) => unknown;
+type Condition = (...args: readonly unknown[]) => unknown;
 type Lists = readonly (readonly Value[])[];
 
 /** Checks every state of a path, and says why each step was possible. */
@@ -70,7 +72,25 @@ export function detailsOf(model: Model<unknown>, path: Counterexample): PathDeta
       sources: sources[step.action] ?? [],
     };
   });
-  const ofStates = (
+  const finding = findingOf(model, path);
+  return {
+    ...(picture === undefined
+      ? {}
+      : { pictures: states.map((now, step) => picture(now, states.slice(0, step))) }),
+    ...(finding === undefined ? {} : { finding }),
+    ...(departure === undefined ? {} : { departure }),
+    steps: stepDetails,
+    properties: checkProperties(model, states, taken),
+  };
+}
+
+/** Evaluates each property of the model in each state of a path. */
+function checkProperties(
+  model: Model<unknown>,
+  states: readonly Now<unknown>[],
+  taken: readonly Taken[],
+): readonly CheckedProperty[] {
+  const evaluateOnPath = (
     { name, meaning }: { readonly name: string; readonly meaning?: string },
     kind: CheckedProperty["kind"],
     evaluate: (step: number) => PropertyResult | BrokenFor,
@@ -84,6 +104,7 @@ export function detailsOf(model: Model<unknown>, path: Counterexample): PathDeta
     });
     return { name, ...(meaning === undefined ? {} : { meaning }), kind, values, broken };
   };
+
   const {
     invariants = [],
     stepProperties = [],
@@ -91,43 +112,33 @@ export function detailsOf(model: Model<unknown>, path: Counterexample): PathDeta
     recoverable = [],
     temporalProperties = [],
   } = model;
-  const finding = findingOf(model, path);
-  return {
-    ...(picture === undefined
-      ? {}
-      : { pictures: states.map((now, step) => picture(now, states.slice(0, step))) }),
-    ...(finding === undefined ? {} : { finding }),
-    ...(departure === undefined ? {} : { departure }),
-    steps: stepDetails,
-    properties: [
-      ...invariants.map((each) =>
-        ofStates(each, "invariant", (step) =>
-          checked(each.holds as Condition, each.parameters, [states[step]], []),
-        ),
+  return [
+    ...invariants.map((invariant) =>
+      evaluateOnPath(invariant, "invariant", (step) =>
+        evaluateForAllLists(invariant.holds as Condition, invariant.parameters, [states[step]], []),
       ),
-      ...stepProperties.map((each) =>
-        ofStates(each, "step", (step) =>
-          step === 0
-            ? vacuous
-            : checked(
-                each.holds as Condition,
-                each.parameters,
-                [states[step - 1], states[step]],
-                [taken[step - 1]],
-              ),
-        ),
+    ),
+    ...stepProperties.map((property) =>
+      evaluateOnPath(property, "step", (step) => {
+        if (step === 0) return vacuous;
+        const beforeAndAfter = [states[step - 1], states[step]];
+        return evaluateForAllLists(property.holds as Condition, property.parameters, beforeAndAfter, [
+          taken[step - 1],
+        ]);
+      }),
+    ),
+    ...recoverable.map((goal) => evaluateOnPath(goal, "goal", (step) => goal.to(states[step]!))),
+    ...temporalProperties.map((goal) =>
+      evaluateOnPath(goal, "goal", (step) =>
+        goal.parameters.every((list) => goal.to(states[step]!, ...list)),
       ),
-      ...recoverable.map((each) => ofStates(each, "goal", (step) => each.to(states[step]!))),
-      ...temporalProperties.map((each) =>
-        ofStates(each, "goal", (step) => each.parameters.every((list) => each.to(states[step]!, ...list))),
-      ),
-      ...witnesses.map((each) => ofStates(each, "witness", (step) => each.seen(states[step]!))),
-    ],
-  };
+    ),
+    ...witnesses.map((witness) => evaluateOnPath(witness, "witness", (step) => witness.seen(states[step]!))),
+  ];
 }
 
 /** The result for all parameter lists; or why it is false for the first such list. */
-function checked(
+function evaluateForAllLists(
   holds: Condition,
   lists: Lists,
   states: readonly unknown[],
@@ -135,11 +146,11 @@ function checked(
 ): PropertyResult | BrokenFor {
   let isTested = false;
   for (const list of lists) {
-    const given = [...states, ...list, ...taken];
-    const evaluation = toPropertyResult(holds(...given));
+    const args = [...states, ...list, ...taken];
+    const evaluation = toPropertyResult(holds(...args));
     if (evaluation === false) {
       const of = list.map((value) => showValue(encodeValue(value))).join(", ");
-      return { of, ...whyFalse(holds, given, states.length) };
+      return { of, ...whyFalse(holds, args, states.length) };
     }
     isTested ||= evaluation === true;
   }

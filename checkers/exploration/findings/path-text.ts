@@ -25,7 +25,7 @@ export type PathRow =
   | { readonly kind: "step"; readonly number: number; readonly text: string }
   | { readonly kind: "remark" | "value"; readonly text: string };
 
-/** What stands before a row's text: "  3. ", or its indentation. */
+/** The prefix of a row's text: "  3. ", or its indentation. */
 export function rowHead(row: PathRow): string {
   return row.kind === "step" ? `${row.number}. `.padStart(5) : " ".repeat(row.kind === "remark" ? 5 : 7);
 }
@@ -52,27 +52,31 @@ export function pathRows(
       ? Object.entries(initial as Record<string, EncodedValue>)
       : [];
   const shown = variables.filter(([name]) => !details.hidden.includes(name));
-  const first = [
+  const initialRows = [
     ...shown.map(([name, value]) => valueRow(`${name}: ${showValue(value)}`)),
     ...watched(initial),
   ];
-  const repeats = loop === undefined || loop.at === steps.length ? -1 : loop.at;
-  const again = remark("the next steps repeat forever:");
-  const lost = remark(`from here on, ${property} cannot be reached; the next steps show why:`);
-  return [
-    ...(first.length === 0 ? [] : [{ kind: "step", number: 0, text: "at first" } as const, ...first]),
-    ...(trap !== undefined && length === 1 ? [lost] : []),
-    ...(repeats === 0 ? [again] : []),
-    ...steps.flatMap((step, index) => [
-      ...stepRows(step, index, words[index] ?? null, details),
-      ...(departure?.step === index + 1 ? [remark(`^ ${departure.sentence}`)] : []),
-      ...watched(step.state),
-      ...(trap !== undefined && index + 2 === length && steps.length >= length ? [lost] : []),
-      ...(repeats === index + 1 ? [again] : []),
-    ]),
-    ...(trap === undefined ? [] : [remark(ends[trap])]),
-    ...(loop === undefined ? [] : loopLines(loop, steps.length).map(remark)),
-  ];
+
+  const rows: PathRow[] = [];
+  /** Says so if the trap or the loop begins after this many steps. */
+  const announce = (stepsTaken: number): void => {
+    const hasMoreSteps = stepsTaken < steps.length;
+    if (trap !== undefined && stepsTaken === length - 1 && (hasMoreSteps || stepsTaken === 0))
+      rows.push(remark(`from here on, ${property} cannot be reached; the next steps show why:`));
+    if (loop?.at === stepsTaken && hasMoreSteps) rows.push(remark("the next steps repeat forever:"));
+  };
+
+  if (initialRows.length > 0) rows.push({ kind: "step", number: 0, text: "at first" }, ...initialRows);
+  announce(0);
+  for (const [index, step] of steps.entries()) {
+    rows.push(...stepRows(step, index, words[index] ?? null, details));
+    if (departure?.step === index + 1) rows.push(remark(`^ ${departure.sentence}`));
+    rows.push(...watched(step.state));
+    announce(index + 1);
+  }
+  if (trap !== undefined) rows.push(remark(trapEndings[trap]));
+  if (loop !== undefined) rows.push(...loopLines(loop, steps.length).map(remark));
+  return rows;
 }
 
 function loopLines(loop: NonNullable<Counterexample["loop"]>, steps: number): readonly string[] {
@@ -85,7 +89,7 @@ function loopLines(loop: NonNullable<Counterexample["loop"]>, steps: number): re
   ];
 }
 
-const ends: { readonly [end in NonNullable<Counterexample["trap"]>]: string } = {
+const trapEndings: { readonly [end in NonNullable<Counterexample["trap"]>]: string } = {
   stuck: "here nothing can happen any more",
   repeats: "from here on, only the same states come again and again",
   cut: "too many states follow to show why",
@@ -103,12 +107,12 @@ function stepRows(
   { changes, hidden, isCompact }: StepDetails,
 ): readonly PathRow[] {
   const shown = changes || words === null ? changeLines(step.changes, hidden) : [];
-  const first = {
+  const firstRow = {
     kind: "step",
     number: index + 1,
     text: words ?? showCall(step.action, step.parameters),
   } as const;
   if (isCompact === true && shown.length > 0)
-    return [{ ...first, text: `${first.text}: ${shown.join("; ").replaceAll(/ {2,}/g, " ")}` }];
-  return [first, ...shown.map(valueRow)];
+    return [{ ...firstRow, text: `${firstRow.text}: ${shown.join("; ").replaceAll(/ {2,}/g, " ")}` }];
+  return [firstRow, ...shown.map(valueRow)];
 }

@@ -67,13 +67,11 @@ export interface ExplorationResult {
 export function describeBounds(
   result: Pick<ExplorationResult, "parameters" | "variant" | "symmetry" | "view">,
 ): string {
-  const parameters = Object.entries(result.parameters)
+  const bounds = Object.entries(result.parameters)
     .filter(([, value]) => value !== "")
     .map(([name, value]) => `${name} ${String(value)}`);
-  const more = [
-    ...(result.variant === null ? [] : [`variant ${result.variant}`]),
-    ...(result.symmetry ? ["symmetry"] : []),
-    ...(result.view.length > 0 ? [`view without ${result.view.join(", ")}`] : []),
-  ];
-  return [...parameters, ...more].join(", ") || "no parameters";
+  if (result.variant !== null) bounds.push(`variant ${result.variant}`);
+  if (result.symmetry) bounds.push("symmetry");
+  if (result.view.length > 0) bounds.push(`view without ${result.view.join(", ")}`);
+  return bounds.join(", ") || "no parameters";
 }

@@ -1,6 +1,6 @@
 import { ModelError, Random, type Model } from "../../../model/index.ts";
 import { deadlockName } from "../input/check-model.ts";
-import { breathing } from "../search/breathing.ts";
+import { makeYielder } from "../search/breathing.ts";
 import type { Path } from "../search/paths.ts";
 import { drawWeights } from "../search/swarm.ts";
 import type { Row } from "../states/packing.ts";
@@ -42,7 +42,7 @@ const deadlock: Goal = { kind: "deadlock", property: deadlockName };
  * The result need not be the shortest. It may break another property, because one defect often breaks several, and some of them
  * sooner.
  */
-export async function shortened(
+export async function shortenPath(
   model: Model<unknown>,
   violation: Goal & { readonly path: Path },
   signal?: AbortSignal,
@@ -59,6 +59,7 @@ export async function shortened(
     { kind, property, instances },
     signal,
   );
+
   try {
     await shortening.run();
   } catch (error) {
@@ -78,7 +79,7 @@ class Shortening {
   readonly #start: Row;
   readonly #seeksDeadlock: boolean;
   readonly #signal: AbortSignal | undefined;
-  readonly #breathe: () => Promise<void> = breathing();
+  readonly #yieldIfDue: () => Promise<void> = makeYielder();
   readonly #random: Random = new Random(0);
   /** The number of steps that were tried. */
   #steps = 0;
@@ -102,15 +103,15 @@ class Shortening {
   async run(): Promise<void> {
     const { program } = this.#stepper;
     program.predicates.check(program.idsOf(this.#start, 0));
-    for (let found: Found | undefined = this.best; found !== undefined; found = await this.#shorter())
+    for (let found: Found | undefined = this.best; found !== undefined; found = await this.#findShorter())
       this.best = this.#withoutNeedlessSteps(found);
   }
 
-  async #shorter(): Promise<Found | undefined> {
+  async #findShorter(): Promise<Found | undefined> {
     for (let detours = 0; detours < this.#length; detours++) {
-      await this.#breathe();
+      await this.#yieldIfDue();
       const found = this.#searchNear(detours);
-      if (found !== undefined) return found === "too many" ? this.#walkAgain() : found;
+      if (found !== undefined) return found === "too many" ? this.#tryBranchingWalks() : found;
     }
     return undefined;
   }
@@ -129,13 +130,13 @@ class Shortening {
   }
 
   /** Looks for another way to the defect. Each walk that finds one becomes the path that later walks branch off. */
-  async #walkAgain(): Promise<Found | undefined> {
+  async #tryBranchingWalks(): Promise<Found | undefined> {
     const [random, { actions }] = [this.#random, this.#stepper.program.model];
     let current = this.best.instances;
     for (
       const end = this.#steps + walkStepsMax;
       this.#steps < end && this.#mayContinue;
-      await this.#breathe()
+      await this.#yieldIfDue()
     ) {
       const kept = current.slice(0, Math.floor(random.fraction() * branchingShare * current.length));
       const drawn = Array<number>(Math.max(1, 2 * this.#length - kept.length)).fill(anyStep);
@@ -173,9 +174,10 @@ class Shortening {
   /** Looks for a shorter path that takes the path's own steps in any order, and at most this many others. */
   #searchNear(detoursMax: number): Found | "too many" | undefined {
     const stepper = this.#stepper;
-    const own = new Set(this.best.instances);
+    const onPath = new Set(this.best.instances);
     const fewestDetours = new Map([[stepper.key(this.#start), 0]]);
     let level: Reached[] = [{ row: this.#start, before: undefined, instance: -1, detours: 0 }];
+
     for (let length = 0; length < this.#length; length++) {
       const next: Reached[] = [];
       for (const before of level) {
@@ -184,7 +186,7 @@ class Shortening {
         const moves = stepper.moves(before.row);
         if (moves.length === 0 && this.#seeksDeadlock) return { ...deadlock, instances: instancesTo(before) };
         for (const move of length + 1 < this.#length ? moves : []) {
-          const detours = before.detours + (own.has(move.instance) ? 0 : 1);
+          const detours = before.detours + (onPath.has(move.instance) ? 0 : 1);
           if (detours > detoursMax) continue;
           const reached = { row: stepper.after(before.row, move), before, instance: move.instance, detours };
           const broken = stepper.broken(before.row, move, reached.row);

@@ -31,7 +31,7 @@ interface Cut {
   readonly to: string;
 }
 
-interface UnderWay {
+interface InFlight {
   readonly sent: number;
   readonly text: string;
 }
@@ -43,32 +43,34 @@ interface UnderWay {
 export function spaceTimeOf(model: Model<unknown>, counterexample: Counterexample): SpaceTime {
   const channel = model.presentation?.channel;
   const { arrows, cuts } = trafficOf(model, counterexample);
-  const underWay = new Map<string, UnderWay[]>();
-  const tell = (message: EncodedValue): string =>
+  const inFlight = new Map<string, InFlight[]>();
+  const describeMessage = (message: EncodedValue): string =>
     model.presentation?.message?.(decodeValue(message)) ?? JSON.stringify(message);
   for (const [entry, messages] of initialChannels(counterexample.initial, channel)) {
-    underWay.set(
+    inFlight.set(
       entry,
-      messages.map((message) => ({ sent: 0, text: tell(message) })),
+      messages.map((message) => ({ sent: 0, text: describeMessage(message) })),
     );
   }
+
   for (const [index, step] of counterexample.steps.entries()) {
     for (const change of step.changes) {
-      const ends = endsOf(change.entry, channel);
+      const ends = parseChannelEnds(change.entry, channel);
       if (ends === undefined || !Array.isArray(change.before) || !Array.isArray(change.after)) continue;
-      const queue = underWay.get(change.entry) ?? [];
+      const queue = inFlight.get(change.entry) ?? [];
       const removed = removedCount(change);
       for (const { sent, text } of queue.splice(0, removed)) {
         arrows.push({ ...ends, sent, taken: index + 1, lost: isLost(step, ends.to, removed), text });
       }
       const kept = (change.before as EncodedValue[]).length - removed;
       for (const message of (change.after as EncodedValue[]).slice(kept))
-        queue.push({ sent: index + 1, text: tell(message) });
-      underWay.set(change.entry, queue);
+        queue.push({ sent: index + 1, text: describeMessage(message) });
+      inFlight.set(change.entry, queue);
     }
   }
-  for (const [entry, queue] of underWay) {
-    const ends = endsOf(entry, channel);
+
+  for (const [entry, queue] of inFlight) {
+    const ends = parseChannelEnds(entry, channel);
     if (ends === undefined) continue;
     for (const { sent, text } of queue) arrows.push({ ...ends, sent, taken: null, lost: false, text });
   }
@@ -115,11 +117,15 @@ function removedCount({ before, after }: EntryChange): number {
   return olds.length;
 }
 
+/** A message counts as received only if its receiver removes it alone, in a step that is not a fault. */
 function isLost(step: CounterexampleStep, to: string, removed: number): boolean {
   return step.fault || step.actor !== to || removed > 1;
 }
 
-function endsOf(entry: string, channel: string | undefined): { from: string; to: string } | undefined {
+function parseChannelEnds(
+  entry: string,
+  channel: string | undefined,
+): { from: string; to: string } | undefined {
   const [, name, from, to] = /^(\w+)\[([^\]]+)\]\[([^\]]+)\]$/.exec(entry) ?? [];
   return name !== undefined && name === channel && from !== undefined && to !== undefined
     ? { from, to }
@@ -128,18 +134,19 @@ function endsOf(entry: string, channel: string | undefined): { from: string; to:
 
 function initialChannels(initial: EncodedValue, channel: string | undefined): [string, EncodedValue[]][] {
   if (channel === undefined) return [];
-  const outer = (
-    initial as { readonly [name: string]: { readonly "#map"?: readonly [EncodedValue, EncodedValue][] } }
-  )[channel];
-  const id = (key: EncodedValue): string => String((key as { readonly "#id": string })["#id"]);
-  return (outer?.["#map"] ?? []).flatMap(([from, row]) =>
-    ((row as { readonly "#map"?: readonly [EncodedValue, EncodedValue][] })["#map"] ?? []).flatMap(
-      ([to, messages]) =>
-        Array.isArray(messages)
-          ? [[`${channel}[${id(from)}][${id(to)}]`, messages] as [string, EncodedValue[]]]
-          : [],
-    ),
-  );
+  const channels: [string, EncodedValue[]][] = [];
+  for (const [from, row] of tableEntries((initial as Record<string, EncodedValue>)[channel])) {
+    for (const [to, messages] of tableEntries(row))
+      if (Array.isArray(messages)) channels.push([`${channel}[${from}][${to}]`, messages]);
+  }
+  return channels;
+}
+
+/** The entries of an encoded table, by the names of their identities. Any other value has none. */
+function tableEntries(table: EncodedValue | undefined): [string, EncodedValue][] {
+  type EncodedTable = { readonly "#map"?: readonly [{ readonly "#id": string }, EncodedValue][] };
+  const entries = (table as EncodedTable | undefined)?.["#map"] ?? [];
+  return entries.map(([key, value]) => [key["#id"], value]);
 }
 
 function lanesOf(

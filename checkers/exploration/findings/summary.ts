@@ -1,6 +1,6 @@
 import {
-  checkundefinedtate,
-  checkundefinedtep,
+  evaluateInvariant,
+  evaluateStepProperty,
   ModelError,
   successors,
   type Model,
@@ -14,7 +14,12 @@ import { attempt } from "../steps/attempt.ts";
 import { Coverage } from "../storage/coverage.ts";
 import { stopReason, word, type SharedMemory } from "../storage/shared-memory.ts";
 import { loopOf } from "./liveness-violation.ts";
-import { replayInstances, tellCounterexample, type Counterexample, type PathStep } from "./counterexample.ts";
+import {
+  replayInstances,
+  buildCounterexample,
+  type Counterexample,
+  type PathStep,
+} from "./counterexample.ts";
 import type { Ended, ViolatingPath } from "./ended.ts";
 import { fewestSwitches, statesMax as fewestSwitchesStatesMax } from "./fewest-switches.ts";
 import { intoTrap } from "./into-trap.ts";
@@ -68,17 +73,19 @@ function actionCoverage(
   actionsOfInstances: readonly number[],
 ): ActionCoverage[] {
   const coverage = new Coverage(memory.coverage);
-  const sums = model.actions.map(() => [0, 0] as [number, number]);
+  const sums = model.actions.map(({ name, fault }) => ({
+    name,
+    fault: fault === true,
+    generated: 0,
+    distinct: 0,
+  }));
   for (const [instance, actionIndex] of actionsOfInstances.entries()) {
     const [generated, distinct] = coverage.of(instance);
-    const sum = sums[actionIndex] as [number, number];
-    sum[0] += generated;
-    sum[1] += distinct;
+    const sum = sums[actionIndex]!;
+    sum.generated += generated;
+    sum.distinct += distinct;
   }
-  return model.actions.map(({ name, fault }, index) => {
-    const [generated, distinct] = sums[index] as [number, number];
-    return { name, fault: fault === true, generated, distinct };
-  });
+  return sums;
 }
 
 function witnessCoverage(ended: Ended): WitnessCoverage[] {
@@ -110,6 +117,7 @@ export function chosenViolation(
   };
   const [finding] = findings.toSorted((a, b) => rank(a) - rank(b));
   if (finding === undefined) return undefined;
+
   const found = foundPath(program, new Int32Array(memory.parents), finding);
   const expanded = new Int32Array(memory.control)[word.distinct]! - unexpanded;
   const best =
@@ -132,37 +140,40 @@ function foundPath(
 
 /** The counterexample of the violation, or else of the first `recoverable` or temporal property that fails. */
 function counterexampleOf({ program, violation, recoveries, temporalResults }: Ended): Counterexample | null {
-  // A trap that depends on a hidden ghost may not be real.
-  const isVisible = (component: number): boolean => !program.layout.components[component]!.variable.isHidden;
-  const trapped = recoveries
-    .filter((each) => "trap" in each)
-    .find(({ trap, reads }) => trap !== undefined && reads.every(isVisible));
-  const unkept = temporalResults
-    .filter((each) => "broken" in each)
-    .find(({ broken }) => broken !== undefined);
-  const told: ViolatingPath | undefined =
-    violation ??
-    (trapped?.trap !== undefined
-      ? { kind: "recoverable", property: trapped.name, path: trapped.trap.path }
-      : unkept?.broken !== undefined
-        ? { kind: "temporal", property: unkept.name, path: unkept.broken.path }
-        : undefined);
-  if (told === undefined) return null;
-  const initial = program.model.initial[told.path.initial];
-  const path = replayInstances(initial, told.path.instances);
   const { layout, model } = program;
-  if (violation !== undefined) confirmBroken(model, violation, initial, path);
-  const counterexample = tellCounterexample(layout, told.property, told.kind, initial, path);
-  if (told.kind === "temporal")
-    return { ...counterexample, loop: loopOf(model, initial, path, unkept!.broken!) };
-  if (told.kind !== "recoverable") return counterexample;
-  const { steps, end } = intoTrap(model, path.at(-1)?.state ?? initial);
-  const whole = [...path, ...steps];
-  return {
-    ...tellCounterexample(layout, told.property, told.kind, initial, whole),
-    length: path.length + 1,
-    trap: end,
-  };
+  if (violation !== undefined) {
+    const { initial, steps } = replayPath(model, violation.path);
+    confirmBroken(model, violation, initial, steps);
+    return buildCounterexample(layout, violation.property, violation.kind, initial, steps);
+  }
+
+  // A trap that depends on a hidden ghost may not be real.
+  const isVisible = (component: number): boolean => !layout.components[component]!.variable.isHidden;
+  for (const recovery of recoveries) {
+    if ("why" in recovery || recovery.trap === undefined || !recovery.reads.every(isVisible)) continue;
+    const { initial, steps } = replayPath(model, recovery.trap.path);
+    const inTrap = intoTrap(model, steps.at(-1)?.state ?? initial);
+    return {
+      ...buildCounterexample(layout, recovery.name, "recoverable", initial, [...steps, ...inTrap.steps]),
+      length: steps.length + 1,
+      trap: inTrap.end,
+    };
+  }
+
+  for (const result of temporalResults) {
+    if ("why" in result || result.broken === undefined) continue;
+    const { initial, steps } = replayPath(model, result.broken.path);
+    return {
+      ...buildCounterexample(layout, result.name, "temporal", initial, steps),
+      loop: loopOf(model, initial, steps, result.broken),
+    };
+  }
+  return null;
+}
+
+function replayPath(model: Model<unknown>, path: Path): { initial: unknown; steps: PathStep[] } {
+  const initial = model.initial[path.initial];
+  return { initial, steps: replayInstances(initial, path.instances) };
 }
 
 /** Throws ModelError if the replayed path does not break the property. Such a counterexample would be false. */
@@ -177,9 +188,9 @@ function confirmBroken(
   const [invariant, step] = [model.invariants?.find(isNamed), model.stepProperties?.find(isNamed)];
   const isBroken = attempt(property, (invariant ?? step)?.holds, () => {
     if (kind === "deadlock") return successors(model, after).length === 0;
-    if (invariant !== undefined) return checkundefinedtate(invariant, after!) === false;
+    if (invariant !== undefined) return evaluateInvariant(invariant, after!) === false;
     const { action, parameters } = path.at(-1)!;
-    return checkundefinedtep(step!, before!, after!, { action: action.name, parameters }) === false;
+    return evaluateStepProperty(step!, before!, after!, { action: action.name, parameters }) === false;
   });
   if (!isBroken)
     throw new ModelError(

@@ -1,7 +1,7 @@
 import { InputError } from "../../../model/errors.ts";
 import {
-  checkundefinedtate,
-  checkundefinedtep,
+  evaluateInvariant,
+  evaluateStepProperty,
   stateKey,
   take,
   ModelError,
@@ -79,7 +79,8 @@ export function replay(definition: ModelDefinition, trace: Trace): TraceReplay {
     differs,
     detail: `the model has changed: ${detail}`,
   });
-  let state: unknown = model.initial.find((each) => same(each, counterexample.initial));
+
+  let state: unknown = model.initial.find((each) => isSameState(each, counterexample.initial));
   if (state === undefined) return changed("the trace's first state is no longer an initial state");
   let before: unknown = state;
   for (const [index, { action: name, parameters, state: recorded }] of counterexample.steps.entries()) {
@@ -94,9 +95,10 @@ export function replay(definition: ModelDefinition, trace: Trace): TraceReplay {
       throw error;
     }
     if (next === undefined) return changed(`${at}: it is not enabled any more`);
+
     const changes = changesBetween(layout, state, next);
     steps.push({ action: name, parameters, changes });
-    if (!same(next, recorded)) {
+    if (!isSameState(next, recorded)) {
       const first = changesBetween(layout, decodeValue(recorded), next)[0];
       return changed(
         `${at}: it leads to a different state; the first difference is in ${first?.entry ?? "the state's variables"}`,
@@ -105,34 +107,37 @@ export function replay(definition: ModelDefinition, trace: Trace): TraceReplay {
     before = state;
     state = next;
   }
-  const last = counterexample.steps.at(-1);
-  if (counterexample.kind === "walk")
-    return {
-      steps,
-      outcome: "holds",
-      differs,
-      detail: `all ${steps.length} steps are possible, and lead to the same states`,
-    };
-  const broken =
-    counterexample.kind === "temporal"
-      ? isGuaranteeBroken(model, counterexample)
-      : isBroken(model, counterexample, before, state, last?.action ?? "", last?.parameters ?? []);
-  return broken
-    ? {
-        steps,
-        outcome: "broken",
-        differs,
-        detail: `${describeKind(counterexample)} after ${steps.length} steps`,
-      }
-    : {
-        steps,
-        outcome: "holds",
-        differs,
-        detail: `the steps are as they were, but it is not true any more that ${describeKind(counterexample)}`,
-      };
+
+  const { outcome, detail } = checkOutcome(model, counterexample, before, state);
+  return { steps, outcome, differs, detail };
 }
 
-function isGuaranteeBroken(
+/** Checks the property after all steps were repeated. `before` and `after` are the states around the last step. */
+function checkOutcome(
+  model: Model<unknown>,
+  counterexample: Counterexample,
+  before: unknown,
+  after: unknown,
+): Pick<TraceReplay, "outcome" | "detail"> {
+  const { kind, steps } = counterexample;
+  if (kind === "walk")
+    return {
+      outcome: "holds",
+      detail: `all ${steps.length} steps are possible, and lead to the same states`,
+    };
+
+  const last = steps.at(-1);
+  const isBrokenAgain =
+    kind === "temporal"
+      ? isTemporalPropertyBroken(model, counterexample)
+      : isBroken(model, counterexample, before, after, last?.action ?? "", last?.parameters ?? []);
+  const claim = describeKind(counterexample);
+  return isBrokenAgain
+    ? { outcome: "broken", detail: `${claim} after ${steps.length} steps` }
+    : { outcome: "holds", detail: `the steps are as they were, but it is not true any more that ${claim}` };
+}
+
+function isTemporalPropertyBroken(
   model: Model<unknown>,
   { property, initial, steps, loop }: Counterexample,
 ): boolean {
@@ -141,7 +146,7 @@ function isGuaranteeBroken(
   return broken !== undefined && loop !== undefined && isBrokenBy(model, broken, states, loop.at);
 }
 
-function same(state: unknown, encoded: EncodedValue): boolean {
+function isSameState(state: unknown, encoded: EncodedValue): boolean {
   return stateKey(state) === stateKey(decodeValue(encoded));
 }
 
@@ -158,12 +163,12 @@ function isBroken(
       const broken = model.stepProperties?.find(({ name }) => name === property);
       const taken = { action, parameters: parameters.map(decodeValue) };
       return (
-        broken !== undefined && checkundefinedtep(broken, before as never, after as never, taken) === false
+        broken !== undefined && evaluateStepProperty(broken, before as never, after as never, taken) === false
       );
     }
     case "invariant": {
       const broken = model.invariants?.find(({ name }) => name === property);
-      return broken !== undefined && checkundefinedtate(broken, after as never) === false;
+      return broken !== undefined && evaluateInvariant(broken, after as never) === false;
     }
     case "witness": {
       const witness = model.witnesses?.find(({ name }) => name === property);
@@ -177,21 +182,22 @@ function isBroken(
 
 /** Checks that a parsed JSON value is a trace. Throws InputError if it is not. */
 export function asTrace(value: unknown, source: string): Trace {
-  const it = value as Partial<Trace> | null;
-  if (typeof it !== "object" || it === null || it.format !== "zabcheck-trace") {
+  const parsed = value as Partial<Trace> | null;
+  if (typeof parsed !== "object" || parsed === null || parsed.format !== "zabcheck-trace") {
     throw new InputError(`${source}: is not a trace`, "expected a file from zabcheck explore --trace FILE");
   }
-  if (it.formatVersion !== 1) {
+  if (parsed.formatVersion !== 1) {
     throw new InputError(
-      `${source}: has trace format ${String(it.formatVersion)}`,
+      `${source}: has trace format ${String(parsed.formatVersion)}`,
       "this zabcheck reads format 1",
     );
   }
-  const { counterexample } = it;
-  const isSound =
-    typeof it.model === "string" &&
-    typeof it.parameters === "object" &&
-    it.parameters !== null &&
+
+  const { counterexample } = parsed;
+  const isWellFormed =
+    typeof parsed.model === "string" &&
+    typeof parsed.parameters === "object" &&
+    parsed.parameters !== null &&
     typeof counterexample === "object" &&
     counterexample !== null &&
     typeof counterexample.property === "string" &&
@@ -204,9 +210,9 @@ export function asTrace(value: unknown, source: string): Trace {
         "parameters" in step &&
         "state" in step,
     );
-  if (!isSound)
+  if (!isWellFormed)
     throw new InputError(`${source}: is damaged`, "expected a model, its parameters and a counterexample");
-  return it as Trace;
+  return parsed as Trace;
 }
 
 /** The counterexample in Apalache's Informal Trace Format (ADR 15). Identities become strings. */

@@ -9,11 +9,17 @@ import { withParameters } from "./counterexample.ts";
 import type { Ended, TemporalResult, Unchecked } from "./ended.ts";
 import { describeBounds, type Ending, type ExplorationResult } from "./result.ts";
 
+/*
+ * Turns the raw results of an exploration into verdicts. A counterexample gives `violated`. `holds` needs a complete
+ * search that explored something, and a property that has read no ghost hidden by a view. Everything else is
+ * `unknown`, with the reason and the option that would help.
+ */
+
 /** The result of an exploration, before its properties are checked. */
 type Counted = Omit<ExplorationResult, "verdicts" | "notChecked">;
 
-/** A verdict without what it says about the property itself. */
-type Finding = Omit<Verdict, "name" | "meaning">;
+/** A verdict without the property's name and meaning. */
+type Outcome = Omit<Verdict, "name" | "meaning">;
 
 const deadlock: Property = { name: deadlockName, meaning: "Every state has a successor." };
 
@@ -26,9 +32,12 @@ export function verdictsOf(
   counted: Counted,
 ): Pick<ExplorationResult, "verdicts" | "notChecked"> {
   const { distinct, depth, audited } = counted;
-  const states = `${number(distinct)} states`;
-  const bounds = `${states}, up to ${plural(Math.max(0, depth - 1), "step")} deep; ${describeBounds(counted)}; audited ${number(audited)} of ${states}`;
+  const states = `${formatCount(distinct)} states`;
+  const deep = `up to ${plural(Math.max(0, depth - 1), "step")} deep`;
+  const bounds = `${states}, ${deep}; ${describeBounds(counted)}; audited ${formatCount(audited)} of ${states}`;
+
   const { verdicts, notChecked } = checkProperties(ended, counted, bounds);
+  // The brief form of a verdict is the same text with shorter bounds.
   const brief = checkProperties(ended, counted, states).verdicts;
   return {
     verdicts: verdicts.map((verdict, at) => ({ ...verdict, brief: verdict.brief ?? brief[at]!.detail })),
@@ -50,39 +59,38 @@ function checkProperties(
     recoverable = [],
     temporalProperties = [],
   } = model;
-  const checker = new Checker(ended, counted, bounds);
+  const rules = new VerdictRules(ended, counted, bounds);
+
   const verdicts: Verdict[] = [];
   const notChecked: { name: string; reason: string }[] = [];
-  const add = ({ name, meaning }: Property, finding: Finding): void => {
-    verdicts.push({ name, ...checker.unlessEmpty(finding), ...(meaning === undefined ? {} : { meaning }) });
+  const add = ({ name, meaning }: Property, outcome: Outcome): void => {
+    verdicts.push({ name, ...rules.unlessEmpty(outcome), ...(meaning === undefined ? {} : { meaning }) });
   };
-  const addSearched = (property: Property, flag: number): void =>
-    add(property, checker.searched(property.name, knowledge.flag(flag), predicates.readBy(property.name)));
+  const addSafety = (property: Property, flag: number): void =>
+    add(property, rules.forSafety(property.name, knowledge.flag(flag), predicates.readBy(property.name)));
   const addUnchecked = (property: Property, unchecked: Unchecked): void => {
     if (unchecked.why === "switched off")
       notChecked.push({ name: property.name, reason: `switched off; --${unchecked.option} checks it` });
-    else
-      add(
-        property,
-        unchecked.why === "incomplete"
-          ? checker.incomplete(false)
-          : unknown(`not checked: ${unchecked.reason}`),
-      );
+    else if (unchecked.why === "incomplete") add(property, rules.forIncomplete(false));
+    else add(property, unknown(`not checked: ${unchecked.reason}`));
   };
-  for (const [index, property] of invariants.entries()) addSearched(property, index);
+
+  // The flags in `Knowledge` are in this order: invariants, witnesses, step properties.
+  for (const [index, property] of invariants.entries()) addSafety(property, index);
   for (const [index, property] of stepProperties.entries())
-    addSearched(property, invariants.length + witnesses.length + stepFlags * index);
-  if (ended.deadlock) add(deadlock, checker.searched(deadlock.name, true, []));
+    addSafety(property, invariants.length + witnesses.length + stepFlags * index);
+  if (ended.deadlock) add(deadlock, rules.forSafety(deadlock.name, true, []));
   for (const [index, property] of recoverable.entries()) {
     const result = ended.recoveries[index]!;
     if ("why" in result) addUnchecked(property, result);
-    else add(property, checker.recovery(result));
+    else add(property, rules.forRecoverable(result));
   }
   for (const [index, property] of temporalProperties.entries()) {
     const result = ended.temporalResults[index]!;
     if ("why" in result) addUnchecked(property, result);
-    else add(property, checker.operator(result));
+    else add(property, rules.forTemporal(result));
   }
+
   if (verdicts.length === 0)
     add(
       { name: noProperty },
@@ -100,8 +108,8 @@ const endings: { readonly [E in Exclude<Ending, "complete">]: string } = {
   interrupted: "it was interrupted before everything was explored",
 };
 
-/** Says what the results of one exploration mean. */
-class Checker {
+/** Decides the verdict for each kind of property. */
+class VerdictRules {
   readonly #ended: Ended;
   readonly #counted: Counted;
   /** What was examined: "20 states, up to 6 steps deep; servers 3; audited 20 of 20 states". */
@@ -113,94 +121,99 @@ class Checker {
     this.#bounds = bounds;
   }
 
-  /** For a property that the search itself checks. `reads`: the components that it has read. */
-  searched(name: string, isExercised: boolean, reads: readonly number[]): Finding {
+  /** For an invariant, a step property or deadlock. `reads`: the components that the property has read. */
+  forSafety(name: string, isExercised: boolean, reads: readonly number[]): Outcome {
     const { counterexample, ending } = this.#counted;
     if (counterexample?.property === name) {
       const steps = counterexample.length - 1;
       const brief = `broken by a path of ${plural(steps, "step")}`;
       return violated(`broken within ${this.#bounds}`, `${name} is ${brief}`, brief);
     }
-    if (ending !== "complete") return this.incomplete(true);
+    if (ending !== "complete") return this.forIncomplete(true);
     return (
-      this.#ifHidden(reads) ??
+      this.#unknownIfHidden(reads) ??
       (isExercised ? holds(`holds in all ${this.#bounds}`) : this.#vacuous("its premise is false"))
     );
   }
 
-  /** For a search that has left states out. `wasWatched`: the property was checked in the states that the search reached. */
-  incomplete(wasWatched: boolean): Finding {
+  /** For a search that has left states out. `wasEvaluated`: the property was checked in the states that the search reached. */
+  forIncomplete(wasEvaluated: boolean): Outcome {
     const { ending, walks } = this.#counted;
     // The state that broke another property may break this one, too.
     if (ending === "violation") return unknown(`not decided in ${this.#bounds}: ${endings.violation}`);
-    if (walks === undefined)
-      return unknown(
-        `${wasWatched ? "not broken in" : "not checked in"} ${this.#bounds}, ${wasWatched ? "but" : "because"} ${endings[ending as keyof typeof endings]}`,
-      );
-    if (!wasWatched)
+    if (walks === undefined) {
+      const reason = endings[ending as keyof typeof endings];
+      return wasEvaluated
+        ? unknown(`not broken in ${this.#bounds}, but ${reason}`)
+        : unknown(`not checked in ${this.#bounds}, because ${reason}`);
+    }
+    if (!wasEvaluated)
       return unknown("not checked: random walks do not show what never happens; leave out --simulate");
     return unknown(
-      `not broken in ${number(walks.count)} random walks; ${this.#bounds}; only a search without --simulate can show that it holds`,
+      `not broken in ${formatCount(walks.count)} random walks; ${this.#bounds}; only a search without --simulate can show that it holds`,
     );
   }
 
-  recovery({ name, required, cutOff, reads, trap }: Recovery): Finding {
-    const hidden = this.#ifHidden(reads);
+  forRecoverable({ name, required, cutOff, reads, trap }: Recovery): Outcome {
+    const hidden = this.#unknownIfHidden(reads);
     if (hidden !== undefined) return hidden;
     if (trap !== undefined) {
-      const summary = `After ${trap.path.instances.length} steps, ${name} cannot be reached any more: it is false in all ${number(trap.states)} states that can follow`;
+      const summary = `After ${trap.path.instances.length} steps, ${name} cannot be reached any more: it is false in all ${formatCount(trap.states)} states that can follow`;
       return violated(`not always possible within ${this.#bounds}`, summary);
     }
     if (cutOff > 0)
       return unknown(
-        `these bounds are too small to tell: from ${number(cutOff)} of the states it can be reached only outside of them, if at all; widen the model's constraint; ${this.#bounds}`,
+        `these bounds are too small to tell: from ${formatCount(cutOff)} of the states it can be reached only outside of them, if at all; widen the model's constraint; ${this.#bounds}`,
       );
     if (required === 0) return this.#vacuous("never required");
     return holds(
-      `always possible, from each of the ${number(required)} states that require it; ${this.#bounds}`,
+      `always possible, from each of the ${formatCount(required)} states that require it; ${this.#bounds}`,
     );
   }
 
-  operator({ name, given, leaving, cutOff, broken, statesUnmerged }: TemporalResult): Finding {
+  forTemporal({ name, triggered, leaving, cutOff, broken, statesUnmerged }: TemporalResult): Outcome {
     const { counterexample, symmetry, view } = this.#counted;
     const merging = [...(symmetry ? ["symmetry"] : []), ...(view.length > 0 ? ["a view"] : [])].join(" and ");
     const unmerged =
-      statesUnmerged === undefined ? "" : `; checked without ${merging}, on ${number(statesUnmerged)} states`;
+      statesUnmerged === undefined
+        ? ""
+        : `; checked without ${merging}, on ${formatCount(statesUnmerged)} states`;
     const where = `${this.#bounds}${unmerged}`;
     if (broken !== undefined) {
       const loop = counterexample?.property === name ? counterexample.loop : undefined;
-      const whom = withParameters(name, broken.parameters.map(encodeValue));
+      const instance = withParameters(name, broken.parameters.map(encodeValue));
       const how = `broken: ${describeLoop(broken.loopAt, broken.path.instances.length, loop)}`;
       return violated(
         `broken within ${where}`,
-        `${whom} is ${how}`,
+        `${instance} is ${how}`,
         broken.parameters.length === 0 ? how : undefined,
       );
     }
-    if (given === 0) return this.#vacuous("its premise is false", where);
+
+    if (triggered === 0) return this.#vacuous("its premise is false", where);
     if (cutOff > 0)
       return unknown(
-        `these bounds are too small to tell: every behaviour leaves them from ${number(cutOff)} state${cutOff === 1 ? "" : "s"} in which the temporal property is still pending; widen the model's constraint; ${where}`,
+        `these bounds are too small to tell: every behaviour leaves them from ${plural(cutOff, "state")} in which the temporal property is still pending; widen the model's constraint; ${where}`,
       );
     if (leaving === 0) return holds(`holds in every behaviour that fairness allows; ${where}`);
     return holds(
-      `holds within these bounds; from ${number(leaving)} states a step leaves them before the temporal property is kept; ${where}`,
+      `holds within these bounds; from ${formatCount(leaving)} states a step leaves them before the temporal property is kept; ${where}`,
     );
   }
 
   /** Turns `holds` into `unknown` if there was nothing to explore. */
-  unlessEmpty(finding: Finding): Finding {
+  unlessEmpty(outcome: Outcome): Outcome {
     const reason =
-      finding.verdict === "holds" ? whyEmpty(this.#ended.program.model, this.#counted) : undefined;
-    return reason === undefined ? finding : unknown(`nothing was tested: ${reason}`);
+      outcome.verdict === "holds" ? whyEmpty(this.#ended.program.model, this.#counted) : undefined;
+    return reason === undefined ? outcome : unknown(`nothing was tested: ${reason}`);
   }
 
-  #vacuous(why: string, where: string = this.#bounds): Finding {
+  #vacuous(why: string, where: string = this.#bounds): Outcome {
     return { verdict: "holds", vacuous: true, detail: `not tested: ${why} in all ${where}` };
   }
 
   /** A view keeps only the first value that a ghost has in each state, so it says nothing about the others. */
-  #ifHidden(reads: readonly number[]): Finding | undefined {
+  #unknownIfHidden(reads: readonly number[]): Outcome | undefined {
     const { components } = this.#ended.program.layout;
     const ghost = reads.map((component) => components[component]!.variable).find(({ isHidden }) => isHidden);
     return (
@@ -221,18 +234,18 @@ function whyEmpty(
   return isCut ? "the model's constraint leaves no state beyond the initial ones to explore" : undefined;
 }
 
-function holds(detail: string): Finding {
+function holds(detail: string): Outcome {
   return { verdict: "holds", detail };
 }
 
-function unknown(detail: string): Finding {
+function unknown(detail: string): Outcome {
   return { verdict: "unknown", detail };
 }
 
-function violated(detail: string, summary: string, brief: string = summary): Finding {
+function violated(detail: string, summary: string, brief: string = summary): Outcome {
   return { verdict: "violated", detail, brief, violation: { summary, events: [] } };
 }
 
-function number(value: number): string {
+function formatCount(value: number): string {
   return value.toLocaleString("en");
 }

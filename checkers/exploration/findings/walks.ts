@@ -7,14 +7,14 @@ import {
 } from "../../../model/specification/index.ts";
 import { Random } from "../../../model/random.ts";
 import { layoutOf } from "../states/layout.ts";
-import { tellCounterexample, type Counterexample, type PathStep } from "./counterexample.ts";
+import { buildCounterexample, type Counterexample, type PathStep } from "./counterexample.ts";
 
 /** For each walk that is kept, this many are drawn. */
 const drawnEach = 20;
 
 /**
- * Different random walks through a model, as a starting point for tests of an implementation. Of many that are drawn, those
- * are kept that add the most to what the others do: an action after another one, by name.
+ * Different random walks through a model, as a starting point for tests of an implementation. It draws many, and
+ * greedily keeps those that cover the most new pairs of consecutive actions.
  */
 export function walksOf(
   model: Model<unknown>,
@@ -29,16 +29,17 @@ export function walksOf(
       walk,
     );
   }
-  const left = new Set(drawn.values());
+
+  const candidates = new Set(drawn.values());
   const covered = new Set<string>();
   const layout = layoutOf(model);
   const kept: Counterexample[] = [];
-  while (kept.length < count && left.size > 0) {
-    const fresh = ({ pairs }: Walk): number => pairs.filter((pair) => !covered.has(pair)).length;
-    const best = [...left].reduce((a, b) => (fresh(b) > fresh(a) ? b : a));
-    left.delete(best);
+  while (kept.length < count && candidates.size > 0) {
+    const countNewPairs = ({ pairs }: Walk): number => pairs.filter((pair) => !covered.has(pair)).length;
+    const best = [...candidates].reduce((a, b) => (countNewPairs(b) > countNewPairs(a) ? b : a));
+    candidates.delete(best);
     for (const pair of best.pairs) covered.add(pair);
-    kept.push(tellCounterexample(layout, "a random walk", "walk", best.initial, best.steps));
+    kept.push(buildCounterexample(layout, "a random walk", "walk", best.initial, best.steps));
   }
   return kept;
 }

@@ -7,11 +7,11 @@ export interface StepGraph {
   readonly targets: Int32Array;
   readonly instances: Int32Array;
   /** Called now and then. It throws an error if the checking must end. */
-  readonly look?: () => void;
+  readonly throwIfStopped?: () => void;
 }
 
-/** How many states are visited between two looks. */
-const statesALook = 2 ** 14;
+/** How many states are visited between two calls of `throwIfStopped`. */
+const statesPerStopCheck = 2 ** 14;
 
 /** Fairness conditions, numbered from 0. */
 export interface Conditions {
@@ -36,79 +36,125 @@ export function fairComponents(
   region: Uint8Array,
   needed?: Uint8Array,
 ): readonly Int32Array[] {
-  const { states, first, targets } = graph;
-  /** The set that a state belongs to. Each set gets a new number when it is divided or found. */
-  const set = new Int32Array(states);
-  const order = new Int32Array(states);
-  const low = new Int32Array(states);
-  const next = new Int32Array(states);
-  const open = new Int32Array(states);
-  const calls = new Int32Array(states);
-  const found: Int32Array[] = [];
-  const todo: Int32Array[] = [Int32Array.from(statesIn(region))];
-  let sets = 0;
+  const finder = new ComponentFinder(graph);
+  const fair: Int32Array[] = [];
+  const regions: Int32Array[] = [Int32Array.from(statesIn(region))];
 
-  const divide = (within: Int32Array): void => {
-    const number = ++sets;
-    for (const state of within) {
-      set[state] = number;
-      order[state] = 0;
-      next[state] = first[state]!;
+  const checkComponent = (component: Int32Array): void => {
+    if (needed !== undefined && !component.some((state) => needed[state] === 1)) return;
+    const unmet = findUnmetConditions(graph, conditions, component, (to) => finder.isInLastComponent(to));
+    if (unmet.length === 0) {
+      fair.push(component);
+      return;
     }
-    let [opened, called, visited] = [0, 0, 0];
-    const enter = (state: number): void => {
-      order[state] = low[state] = ++visited;
-      if (visited % statesALook === 0) graph.look?.();
-      open[opened++] = calls[called++] = state;
+    // Weak fairness that a whole component breaks is broken by each part of it.
+    if (unmet.some((condition) => conditions.strong[condition] !== true)) return;
+    const rest = component.filter((state) =>
+      unmet.every((condition) => !enables(graph, conditions, state, condition)),
+    );
+    if (rest.length > 0) regions.push(rest);
+  };
+
+  while (regions.length > 0) finder.forEachComponent(regions.pop()!, checkComponent);
+  return fair;
+}
+
+/** Tarjan's algorithm without recursion. Its arrays are allocated once, and serve for many regions of one graph. */
+class ComponentFinder {
+  readonly #graph: StepGraph;
+  readonly #arrays: {
+    /** For each state: the number of its region or, once that is complete, of its component. */
+    readonly group: Int32Array;
+    /** For each state: when it was first visited, from 1; or 0. */
+    readonly order: Int32Array;
+    readonly lowLink: Int32Array;
+    /** For each state: the first step that was not followed yet. */
+    readonly nextStep: Int32Array;
+    /** The visited states whose component is not complete. */
+    readonly stack: Int32Array;
+    /** The states from the root to the current one. */
+    readonly path: Int32Array;
+  };
+  #lastGroup = 0;
+
+  constructor(graph: StepGraph) {
+    const perState = (): Int32Array => new Int32Array(graph.states);
+    this.#graph = graph;
+    this.#arrays = {
+      group: perState(),
+      order: perState(),
+      lowLink: perState(),
+      nextStep: perState(),
+      stack: perState(),
+      path: perState(),
     };
-    for (const root of within) {
-      if (order[root] !== 0) continue;
-      enter(root);
-      while (called > 0) {
-        const state = calls[called - 1]!;
-        if (next[state]! < first[state + 1]!) {
-          const to = targets[next[state]!++]!;
-          if (to === outside || set[to] !== number) continue;
+  }
+
+  /** True if the target of a step is in the component that `visit` has just got. */
+  isInLastComponent(target: number): boolean {
+    return target !== outside && this.#arrays.group[target] === this.#lastGroup;
+  }
+
+  /** Calls `visit` with each strongly connected component of the subgraph of these states. */
+  forEachComponent(region: Int32Array, visit: (component: Int32Array) => void): void {
+    const { first, targets } = this.#graph;
+    const { group, order, lowLink, nextStep, stack, path } = this.#arrays;
+    const regionGroup = this.#makeGroup(region);
+    for (const state of region) {
+      order[state] = 0;
+      nextStep[state] = first[state]!;
+    }
+
+    let stackSize = 0;
+    let depth = 0;
+    let visited = 0;
+    const enter = (state: number): void => {
+      order[state] = lowLink[state] = ++visited;
+      if (visited % statesPerStopCheck === 0) this.#graph.throwIfStopped?.();
+      stack[stackSize++] = path[depth++] = state;
+    };
+
+    for (const root of region) {
+      if (order[root] === 0) enter(root);
+      while (depth > 0) {
+        const state = path[depth - 1]!;
+        if (nextStep[state]! < first[state + 1]!) {
+          const to = targets[nextStep[state]!++]!;
+          if (to === outside || group[to] !== regionGroup) continue;
           if (order[to] === 0) enter(to);
-          else low[state] = Math.min(low[state]!, order[to]!);
+          else lowLink[state] = Math.min(lowLink[state]!, order[to]!);
           continue;
         }
-        called--;
-        if (called > 0) {
-          const before = calls[called - 1]!;
-          low[before] = Math.min(low[before]!, low[state]!);
+
+        // All steps from this state were followed.
+        depth--;
+        if (depth > 0) {
+          const parent = path[depth - 1]!;
+          lowLink[parent] = Math.min(lowLink[parent]!, lowLink[state]!);
         }
-        if (low[state] !== order[state]) continue;
-        const end = opened;
-        while (open[--opened] !== state);
-        evaluate(open.slice(opened, end));
+        if (lowLink[state] !== order[state]) continue;
+
+        // The state is the root of a component, whose other states are above it on the stack.
+        const component = stack.slice(stack.lastIndexOf(state, stackSize - 1), stackSize);
+        stackSize -= component.length;
+        this.#makeGroup(component);
+        visit(component);
       }
     }
-  };
+  }
 
-  const evaluate = (component: Int32Array): void => {
-    const number = ++sets;
-    for (const state of component) set[state] = number;
-    if (needed !== undefined && !component.some((state) => needed[state] === 1)) return;
-    const missing = unfairIn(graph, conditions, component, (to) => to !== outside && set[to] === number);
-    if (missing.length === 0) found.push(component);
-    // Weak fairness that a whole component breaks is broken by each part of it.
-    if (missing.length === 0 || missing.some((condition) => conditions.strong[condition] !== true)) return;
-    const rest = component.filter((state) =>
-      missing.every((each) => !enables(graph, conditions, state, each)),
-    );
-    if (rest.length > 0) todo.push(rest);
-  };
-
-  for (let within = todo.pop(); within !== undefined; within = todo.pop()) divide(within);
-  return found;
+  #makeGroup(states: Int32Array): number {
+    const number = ++this.#lastGroup;
+    for (const state of states) this.#arrays.group[state] = number;
+    return number;
+  }
 }
 
 /**
  * The conditions that are broken by a behaviour that visits each of these states again and again, and takes all steps
  * between them whose targets are `inside`.
  */
-function unfairIn(
+function findUnmetConditions(
   { first, targets, instances }: StepGraph,
   { strong, ofInstance }: Conditions,
   component: Int32Array,
@@ -127,6 +173,8 @@ function unfairIn(
       }
     }
   }
+
+  // Strong fairness demands a step that is enabled in any state, and weak fairness one that is enabled in all.
   return [...strong.keys()].filter(
     (each) => !taken[each] && enabledIn[each]! >= (strong[each] === true ? 1 : component.length),
   );

@@ -1,14 +1,22 @@
 import { enables, type Conditions, type StepGraph } from "./fair-components.ts";
 import { outside } from "./state-graph.ts";
 
+/*
+ * Builds the loop of a liveness counterexample. A loop through a whole fair component would be fair, but far too long to
+ * read. So the search begins with the empty loop, finds a fairness condition that it breaks, and adds a detour to the
+ * nearest step or state that satisfies the condition. It repeats that until the loop is fair. The result is short, but
+ * not always the shortest.
+ */
+
 /** A loop, as the numbers of its steps. Without steps, its state lasts forever. */
 export interface GraphLoop {
   readonly start: number;
   readonly steps: readonly number[];
 }
 
-/** The largest number of places at which a loop may begin that are tried. In a large component there are fewer. */
+/** At most this many components are tried, and this many first states in each. */
 const startsMax = 12;
+/** In a large component fewer first states are tried, so that their searches visit about this many states. */
 const statesToSearch = 200_000;
 
 /**
@@ -22,24 +30,28 @@ export function shortestFairLoop(
   distance: Int32Array,
   needed?: Uint8Array,
 ): GraphLoop | undefined {
-  const loops = new Loops(graph, conditions, needed);
-  const near = (a: number, b: number): number => distance[a]! - distance[b]!;
+  const builder = new LoopBuilder(graph, conditions, needed);
+  const byDistance = (a: number, b: number): number => distance[a]! - distance[b]!;
   const starts = components
-    .map((component) => component.reduce((a, b) => (near(b, a) < 0 ? b : a)))
+    .map((component) => component.reduce((a, b) => (byDistance(b, a) < 0 ? b : a)))
     .map((start, index) => ({ start, component: components[index]! }))
-    .toSorted((a, b) => near(a.start, b.start))
+    .toSorted((a, b) => byDistance(a.start, b.start))
     .slice(0, startsMax);
+
   let best: GraphLoop | undefined;
   const lengthOf = ({ start, steps }: GraphLoop): number => distance[start]! + steps.length;
   for (const { component } of starts) {
-    const most = Math.max(1, Math.min(startsMax, Math.floor(statesToSearch / component.length)));
-    const nearest = component.toSorted(near).slice(0, most);
+    const startCount = Math.max(1, Math.min(startsMax, Math.floor(statesToSearch / component.length)));
+    const nearest = component.toSorted(byDistance).slice(0, startCount);
     // Nothing is easier to read than a behaviour that stops.
-    const still = component.filter((state) => loops.missing(state, []) === undefined);
-    const stopped = still.length === 0 ? [] : [still.reduce((a, b) => (near(b, a) < 0 ? b : a))];
-    for (const start of [...stopped, ...nearest]) {
+    const stutteringStates = component.filter((state) => builder.unmetCondition(state, []) === undefined);
+    const nearestStuttering =
+      stutteringStates.length === 0
+        ? []
+        : [stutteringStates.reduce((a, b) => (byDistance(b, a) < 0 ? b : a))];
+    for (const start of [...nearestStuttering, ...nearest]) {
       if (best !== undefined && distance[start]! >= lengthOf(best)) continue;
-      const loop = loops.from(start, component);
+      const loop = builder.from(start, component);
       if (best === undefined || lengthOf(loop) < lengthOf(best)) best = loop;
     }
   }
@@ -47,49 +59,49 @@ export function shortestFairLoop(
 }
 
 /** The number that stands for `needed` among the conditions. */
-const aNeededState = -1;
+const visitsNeededState = -1;
 
-class Loops {
+class LoopBuilder {
   readonly #graph: StepGraph;
   readonly #conditions: Conditions;
   readonly #needed: Uint8Array | undefined;
   /** The states of the component at hand are marked with its number. */
-  readonly #member: Int32Array;
-  #members = 0;
+  readonly #componentOf: Int32Array;
+  #currentComponent = 0;
   /** For each state that the present search has met: the number of the search, and the step that led there. */
-  readonly #metIn: Int32Array;
-  readonly #metBy: Int32Array;
-  readonly #metFrom: Int32Array;
+  readonly #reachedIn: Int32Array;
+  readonly #reachedBy: Int32Array;
+  readonly #reachedFrom: Int32Array;
   #searches = 0;
 
   constructor(graph: StepGraph, conditions: Conditions, needed: Uint8Array | undefined) {
     this.#graph = graph;
     this.#conditions = conditions;
     this.#needed = needed;
-    this.#member = new Int32Array(graph.states);
-    this.#metIn = new Int32Array(graph.states);
-    this.#metBy = new Int32Array(graph.states);
-    this.#metFrom = new Int32Array(graph.states);
+    this.#componentOf = new Int32Array(graph.states);
+    this.#reachedIn = new Int32Array(graph.states);
+    this.#reachedBy = new Int32Array(graph.states);
+    this.#reachedFrom = new Int32Array(graph.states);
   }
 
-  /** A short loop from a state of a component. It satisfies the conditions that it would break otherwise. */
+  /** A short fair loop from a state of a component. */
   from(start: number, component: Int32Array): GraphLoop {
-    this.#members++;
-    for (const state of component) this.#member[state] = this.#members;
+    this.#currentComponent++;
+    for (const state of component) this.#componentOf[state] = this.#currentComponent;
     const wanted: number[] = [];
     for (;;) {
       const steps = this.#tour(start, wanted);
-      const missing = this.missing(start, steps);
-      if (missing === undefined) return { start, steps };
-      wanted.push(missing);
+      const unmetCondition = this.unmetCondition(start, steps);
+      if (unmetCondition === undefined) return { start, steps };
+      wanted.push(unmetCondition);
     }
   }
 
   /** The first condition that a loop breaks. */
-  missing(start: number, steps: readonly number[]): number | undefined {
+  unmetCondition(start: number, steps: readonly number[]): number | undefined {
     const states = [start, ...steps.map((step) => this.#graph.targets[step]!)];
     if (this.#needed !== undefined && !states.some((state) => this.#needed![state] === 1))
-      return aNeededState;
+      return visitsNeededState;
     return [...this.#conditions.strong.keys()].find((condition) => {
       if (steps.some((step) => this.#takes(step, condition))) return false;
       const isEnabled = (state: number): boolean => enables(this.#graph, this.#conditions, state, condition);
@@ -105,59 +117,57 @@ class Loops {
   #tour(start: number, wanted: readonly number[]): readonly number[] {
     const steps: number[] = [];
     let at = start;
-    const go = (isThere: (state: number) => boolean, isIt: (step: number) => boolean): void => {
-      const way = this.#search(at, isThere, isIt);
-      steps.push(...way);
-      at = way.length === 0 ? at : this.#graph.targets[way.at(-1)!]!;
+    const extendTo = (
+      isGoalState: (state: number) => boolean,
+      isGoalStep: (step: number) => boolean = () => false,
+    ): void => {
+      const path = this.#search(at, isGoalState, isGoalStep);
+      steps.push(...path);
+      at = path.length === 0 ? at : this.#graph.targets[path.at(-1)!]!;
     };
+
     for (const condition of wanted) {
-      if (condition === aNeededState)
-        go(
-          (state) => this.#needed![state] === 1,
-          () => false,
-        );
+      if (condition === visitsNeededState) extendTo((state) => this.#needed![state] === 1);
       else {
         const isWeak = this.#conditions.strong[condition] !== true;
-        go(
+        extendTo(
           (state) => isWeak && !enables(this.#graph, this.#conditions, state, condition),
           (step) => this.#takes(step, condition),
         );
       }
     }
-    go(
-      (state) => state === start,
-      () => false,
-    );
+    extendTo((state) => state === start);
     return steps;
   }
 
-  /** A shortest way within the component to such a state, or over such a step. */
+  /** The steps of a shortest path within the component that ends in a goal state or with a goal step. */
   #search(
     from: number,
-    isThere: (state: number) => boolean,
-    isIt: (step: number) => boolean,
+    isGoalState: (state: number) => boolean,
+    isGoalStep: (step: number) => boolean,
   ): readonly number[] {
-    this.#graph.look?.();
-    if (isThere(from)) return [];
+    this.#graph.throwIfStopped?.();
+    if (isGoalState(from)) return [];
     const { first, targets } = this.#graph;
     const search = ++this.#searches;
-    this.#metIn[from] = search;
+    this.#reachedIn[from] = search;
     const queue = [from];
-    const wayTo = (state: number): readonly number[] => {
-      const way: number[] = [];
-      for (let at = state; at !== from; at = this.#metFrom[at]!) way.push(this.#metBy[at]!);
-      return way.toReversed();
+    const pathTo = (state: number): readonly number[] => {
+      const path: number[] = [];
+      for (let at = state; at !== from; at = this.#reachedFrom[at]!) path.push(this.#reachedBy[at]!);
+      return path.toReversed();
     };
+
     for (const state of queue) {
       for (let step = first[state]!; step < first[state + 1]!; step++) {
         const to = targets[step]!;
-        if (to === outside || this.#member[to] !== this.#members) continue;
-        if (isIt(step)) return [...wayTo(state), step];
-        if (this.#metIn[to] === search) continue;
-        this.#metIn[to] = search;
-        this.#metBy[to] = step;
-        this.#metFrom[to] = state;
-        if (isThere(to)) return wayTo(to);
+        if (to === outside || this.#componentOf[to] !== this.#currentComponent) continue;
+        if (isGoalStep(step)) return [...pathTo(state), step];
+        if (this.#reachedIn[to] === search) continue;
+        this.#reachedIn[to] = search;
+        this.#reachedBy[to] = step;
+        this.#reachedFrom[to] = state;
+        if (isGoalState(to)) return pathTo(to);
         queue.push(to);
       }
     }

@@ -27,14 +27,16 @@ export function checkRecoverable(graph: StateGraph, { name, from, to }: Recovera
   const isRequired = from === undefined ? () => true : graph.predicate(name, from);
   const goals: number[] = [];
   for (let state = 0; state < graph.states; state++) if (isGoal(state)) goals.push(state);
-  const canReach = graph.closure(goals, true);
+  const canReach = graph.reachable(goals, "backwards");
+
   const leaves = (state: number): boolean =>
     graph.targets.subarray(graph.first[state], graph.first[state + 1]).includes(outside);
   const hasConstraint = graph.program.model.constraint !== undefined;
-  const canLeave = graph.closure(
+  const canLeave = graph.reachable(
     hasConstraint ? [...canReach.keys()].filter((state) => canReach[state] === 0 && leaves(state)) : [],
-    true,
+    "backwards",
   );
+
   let cutOff = 0;
   let required = 0;
   let trapped = -1;
@@ -45,9 +47,10 @@ export function checkRecoverable(graph: StateGraph, { name, from, to }: Recovera
     if (canLeave[state] === 1) cutOff++;
     else if (trapped < 0) trapped = state;
   }
+
   graph.audit();
   const reads = [...graph.readBy.get(name)!];
   if (trapped < 0) return { name, required, cutOff, reads, trap: undefined };
-  const states = graph.closure([trapped], false).reduce((sum, marked) => sum + marked, 0);
+  const states = graph.reachable([trapped], "forwards").reduce((sum, marked) => sum + marked, 0);
   return { name, required, cutOff, reads, trap: { path: graph.pathTo(trapped), states } };
 }

@@ -17,8 +17,8 @@ import type { Visited } from "../storage/visited.ts";
 /** Thrown if properties of the graph cannot be checked. The message is the reason. */
 export class Uncheckable extends Error {}
 
-/** How many states are visited between two calls of `look`. */
-const statesALook = 2 ** 10;
+/** How many states are visited between two calls of `throwIfStopped`. */
+const statesPerStopCheck = 2 ** 10;
 
 /** The target of a step to a state that violates the model's constraint. */
 export const outside = -1;
@@ -31,7 +31,7 @@ export class StateGraph {
   readonly program: Program;
   readonly bytesMax: number;
   /** Called now and then. It throws an error if the checking must end. */
-  readonly look: () => void;
+  readonly throwIfStopped: () => void;
   /** The steps from state `s` are those from `first[s]` to `first[s + 1]`. */
   readonly first: Int32Array;
   /** For each step: the state that it leads to, or `outside`, and its instance. */
@@ -46,26 +46,27 @@ export class StateGraph {
   readonly parents: Int32Array;
   #steps = 0;
   readonly #finder: StepFinder;
-  #pair: readonly [Row, Row] = [new Int32Array(0), new Int32Array(0)];
+  #scratchRows: readonly [Row, Row] = [new Int32Array(0), new Int32Array(0)];
   readonly #trie: Trie = new Trie();
   /** The packing of the rows. */
   #packing: Packing;
 
-  /** Throws Unjudgeable if the graph needs more memory than allowed, and what `look` throws. */
-  constructor(program: Program, visited: Visited, bytesMax: number, look: () => void) {
+  /** Throws Uncheckable if the graph needs more memory than allowed, and what `throwIfStopped` throws. */
+  constructor(program: Program, visited: Visited, bytesMax: number, throwIfStopped: () => void) {
     this.program = program;
     this.bytesMax = bytesMax;
-    this.look = look;
-    const states = visited.slotsMax;
+    this.throwIfStopped = throwIfStopped;
+    const slots = visited.slotsMax;
     const distinct = visited.distinct;
     this.#packing = program.packing;
     this.#finder = new StepFinder(program.transitions);
     const { words } = this.#packing;
-    this.require(4 * states + 4 * distinct * (words + 3));
+    // An Int32 for each slot, and for each state its row, two entries of `parents` and one of `first`.
+    this.requireMemory(4 * slots + 4 * distinct * (words + 3));
     this.#rows = new Int32Array(distinct * words);
     this.parents = new Int32Array(2 * distinct);
     this.first = new Int32Array(distinct + 1);
-    this.#walkAll(visited, new Int32Array(states).fill(-1));
+    this.#walkAll(visited, new Int32Array(slots).fill(-1));
   }
 
   /** The memory that it takes, in bytes. */
@@ -78,8 +79,8 @@ export class StateGraph {
     return pathTo(this.program, this.parents, state);
   }
 
-  /** Throws Unjudgeable if this is more memory than allowed. */
-  require(bytes: number): void {
+  /** Throws Uncheckable if this is more memory than allowed. */
+  requireMemory(bytes: number): void {
     if (bytes > this.bytesMax)
       throw new Uncheckable("the graph of states does not fit into memory; raise --memory");
   }
@@ -88,50 +89,56 @@ export class StateGraph {
    * Walks through all states. Under symmetry, other states can represent their orbits than in the exploration, and
    * they can contain new values. If the packing gets too narrow, the present state is expanded again.
    */
-  #walkAll(visited: Visited, numberOf: Int32Array): void {
+  #walkAll(visited: Visited, stateBySlot: Int32Array): void {
     const { model } = this.program;
-    const meet = (met: Row, parent: number, instance: number): number =>
-      this.#meet(visited, numberOf, met, parent, instance);
+    const numberState = (reached: Row, parent: number, instance: number): number =>
+      this.#numberState(visited, stateBySlot, reached, parent, instance);
     for (const [index, state] of model.initial.entries()) {
       const row = this.program.rowOf(state);
-      this.#follow();
-      meet(row, -1, index);
+      this.#adoptPacking();
+      numberState(row, -1, index);
     }
     for (let state = 0; state < this.states; state++) {
       const steps = this.#steps;
-      if (state % statesALook === 0) this.look();
+      if (state % statesPerStopCheck === 0) this.throwIfStopped();
       for (;;) {
         try {
-          this.#expand(state, meet);
+          this.#expand(state, numberState);
           break;
         } catch (error) {
           if (!(error instanceof PackingOutgrown)) throw error;
           this.#steps = steps;
           this.program.repack();
-          this.#follow();
+          this.#adoptPacking();
         }
       }
       this.first[state + 1] = this.#steps;
     }
   }
 
-  /** The number of a state; `outside` if it is not in the graph. */
-  #meet(visited: Visited, numberOf: Int32Array, met: Row, parent: number, instance: number): number {
+  /** The number of a state, which is added if it is new; `outside` if the exploration has not stored it. */
+  #numberState(
+    visited: Visited,
+    stateBySlot: Int32Array,
+    reached: Row,
+    parent: number,
+    instance: number,
+  ): number {
     const { words } = this.#packing;
-    const { lo, hi } = leastFingerprint(met, words, this.program.fingerprints.width);
+    const { lo, hi } = leastFingerprint(reached, words, this.program.fingerprints.width);
     const slot = visited.slot(lo, hi);
     if (slot < 0) return outside;
-    const known = numberOf[slot]!;
+    const known = stateBySlot[slot]!;
     if (known >= 0) return known;
     const state = this.states++;
-    numberOf[slot] = state;
-    this.#rows.set(met.subarray(0, words), state * words);
+    stateBySlot[slot] = state;
+    this.#rows.set(reached.subarray(0, words), state * words);
     this.parents[2 * state] = parent;
     this.parents[2 * state + 1] = instance;
     return state;
   }
 
-  #expand(state: number, meet: (met: Row, parent: number, instance: number) => number): void {
+  #expand(state: number, numberState: (reached: Row, parent: number, instance: number) => number): void {
     const { transitions, stride, fingerprints } = this.program;
     const { effects } = transitions;
     const { words } = this.#packing;
@@ -144,24 +151,25 @@ export class StateGraph {
       after.set(row);
       effects.replay(at, after, 0);
       const instance = effects.records[at + field.instance]!;
-      const to = meet(after, state, instance);
+      const to = numberState(after, state, instance);
       if (to !== state) this.#addStep(to, instance);
     }
   }
 
   /** Two rows that are reused. */
   #scratch(stride: number): readonly [Row, Row] {
-    if (this.#pair[0].length !== stride) this.#pair = [new Int32Array(stride), new Int32Array(stride)];
-    return this.#pair;
+    if (this.#scratchRows[0].length !== stride)
+      this.#scratchRows = [new Int32Array(stride), new Int32Array(stride)];
+    return this.#scratchRows;
   }
 
   /** Converts the rows if the program has another packing now. */
-  #follow(): void {
+  #adoptPacking(): void {
     const from = this.#packing;
     const { packing } = this.program;
     if (from === packing) return;
     const capacity = this.parents.length / 2;
-    this.require(this.bytes + 4 * capacity * packing.words);
+    this.requireMemory(this.bytes + 4 * capacity * packing.words);
     const rows = new Int32Array(capacity * packing.words);
     const ids = new Int32Array(this.program.layout.components.length);
     for (let state = 0; state < this.states; state++) {
@@ -175,9 +183,10 @@ export class StateGraph {
   #addStep(to: number, instance: number): void {
     assert(this.#steps < int32Max, "steps that an Int32 can count");
     if (this.#steps === this.targets.length) {
-      this.require(this.bytes + 16 * this.targets.length);
-      this.targets = longer(this.targets);
-      this.instances = longer(this.instances);
+      // Two new arrays of Int32s, each twice as long.
+      this.requireMemory(this.bytes + 16 * this.targets.length);
+      this.targets = doubled(this.targets);
+      this.instances = doubled(this.instances);
     }
     this.targets[this.#steps] = to;
     this.instances[this.#steps++] = instance;
@@ -199,7 +208,7 @@ export class StateGraph {
       const ids = this.program.idsOf(this.#rows, state * this.#packing.words);
       let leaf = outcomes.find(ids);
       if (leaf === 0) {
-        this.look();
+        this.throwIfStopped();
         leaf = attempt(name, author, () => outcomes.learn(recorder, ids, true, test));
         for (const component of recorder.reads) read.add(component);
         auditor.condition(condition, ids, firsts.note(recorder, -leaf), recorder.reads);
@@ -219,9 +228,9 @@ export class StateGraph {
   }
 
   /** Marks with 1 each state that can be reached from some states along the steps, forwards or backwards. */
-  closure(from: readonly number[], backwards: boolean): Uint8Array {
+  reachable(from: readonly number[], direction: "forwards" | "backwards"): Uint8Array {
     if (from.length === 0) return new Uint8Array(this.states);
-    const [first, neighbours] = backwards ? this.#reversed() : [this.first, this.targets];
+    const [first, neighbours] = direction === "backwards" ? this.#reversed() : [this.first, this.targets];
     const marked = new Uint8Array(this.states);
     const todo = from.slice();
     for (const state of from) marked[state] = 1;
@@ -256,7 +265,7 @@ export class StateGraph {
   }
 }
 
-function longer(array: Int32Array): Int32Array {
+function doubled(array: Int32Array): Int32Array {
   const result = new Int32Array(2 * array.length);
   result.set(array);
   return result;

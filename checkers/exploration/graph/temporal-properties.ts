@@ -11,20 +11,28 @@ import { fairComponents, type Conditions } from "./fair-components.ts";
 import { shortestFairLoop } from "./fair-loop.ts";
 import { outside, type StateGraph } from "./state-graph.ts";
 
+/*
+ * Every temporal operator is checked in one form. Some states *trigger* the property: the initial states for `<>P`, those
+ * with P for `P ~> Q`, and all states for `[]<>P`. The property is then *pending* until a state *fulfils* it. It is
+ * broken if a fair loop lies among the pending states. The counterexample is a *lasso*: a path, followed by that loop.
+ *
+ * `<>[]P` is pending everywhere, and is broken by a fair loop with at least one state in which P is false.
+ */
+
 /** The result for one temporal property. */
-export interface Kept {
+export interface TemporalOutcome {
   readonly name: string;
   /** The number of states in which the temporal property was triggered. */
-  readonly given: number;
-  /** The number of states in which it was not kept yet and from which a step leads out of the model's bounds. */
+  readonly triggered: number;
+  /** The number of states in which it is pending and from which a step leads out of the model's bounds. */
   readonly leaving: number;
   /** The number of those states from which every behaviour that fairness allows leaves the bounds. They were not checked at all. */
   readonly cutOff: number;
-  readonly broken: Broken | undefined;
+  readonly broken: Lasso | undefined;
 }
 
 /** A behaviour that breaks a temporal property for these parameters: after `loopAt` steps, the other steps repeat forever. */
-export interface Broken {
+export interface Lasso {
   readonly path: Path;
   readonly loopAt: number;
   readonly parameters: readonly Value[];
@@ -40,59 +48,61 @@ export function checkTemporalProperty(
   graph: StateGraph,
   conditions: Conditions,
   property: TemporalProperty<unknown>,
-): Kept {
-  const results = property.parameters.map((list) => checkList(graph, conditions, property, list));
+): TemporalOutcome {
+  const results = property.parameters.map((list) => checkForParameters(graph, conditions, property, list));
   const broken = results.flatMap((result) => (result.broken === undefined ? [] : [result.broken]));
-  const lengthOf = ({ path }: Broken): number => path.instances.length;
+  const lengthOf = ({ path }: Lasso): number => path.instances.length;
   return {
     name: property.name,
-    given: results.reduce((sum, { given }) => sum + given, 0),
+    triggered: results.reduce((sum, { triggered }) => sum + triggered, 0),
     leaving: Math.max(0, ...results.map(({ leaving }) => leaving)),
     cutOff: Math.max(0, ...results.map(({ cutOff }) => cutOff)),
     broken: broken.toSorted((a, b) => lengthOf(a) - lengthOf(b))[0],
   };
 }
 
-function checkList(
+function checkForParameters(
   graph: StateGraph,
   conditions: Conditions,
   { name, operator, from, to }: TemporalProperty<unknown>,
   list: readonly Value[],
-): Omit<Kept, "name"> {
+): Omit<TemporalOutcome, "name"> {
   const condition = (holds: NonNullable<typeof from>): ((state: number) => boolean) =>
     graph.predicate(name, holds, list);
-  const isKept = condition(to);
-  const isGiven =
-    from !== undefined ? condition(from) : operator === "eventually" ? isInitial(graph) : (): boolean => true;
-  // A temporal property of "always" can be broken by a behaviour that satisfies it now and then.
-  const isLasting = operator === "eventually always";
-  const given: number[] = [];
-  for (let state = 0; state < graph.states; state++) if (isGiven(state)) given.push(state);
-  const open = new Open(graph, given, (state) => isLasting || !isKept(state));
-  const needed = isLasting
-    ? Uint8Array.from({ length: graph.states }, (_, s) => (isKept(s) ? 0 : 1))
+  const isFulfilled = condition(to);
+  let isTriggered: (state: number) => boolean = () => true;
+  if (from !== undefined) isTriggered = condition(from);
+  else if (operator === "eventually") isTriggered = isInitial(graph);
+
+  const mustStayTrue = operator === "eventually always";
+  const triggered: number[] = [];
+  for (let state = 0; state < graph.states; state++) if (isTriggered(state)) triggered.push(state);
+  const pending = new PendingRegion(graph, triggered, (state) => mustStayTrue || !isFulfilled(state));
+  const needed = mustStayTrue
+    ? Uint8Array.from({ length: graph.states }, (_, s) => (isFulfilled(s) ? 0 : 1))
     : undefined;
-  const components = fairComponents(graph, conditions, open.region, needed);
-  const loop = shortestFairLoop(graph, conditions, components, open.distance, needed);
-  const { leaving } = open;
+
+  const components = fairComponents(graph, conditions, pending.region, needed);
+  const loop = shortestFairLoop(graph, conditions, components, pending.distance, needed);
+  const { leaving } = pending;
   return {
-    given: given.length,
+    triggered: triggered.length,
     leaving: leaving.length,
-    cutOff: loop === undefined ? cutOffAmong(graph, conditions, leaving) : 0,
-    broken: loop === undefined ? undefined : { ...open.behaviour(loop.start, loop.steps), parameters: list },
+    cutOff: loop === undefined ? countCutOff(graph, conditions, leaving) : 0,
+    broken: loop === undefined ? undefined : { ...pending.lasso(loop.start, loop.steps), parameters: list },
   };
 }
 
 /**
  * Counts the states from which no fair loop can be reached within the bounds. It is enough to look at states with a step out of the
- * bounds: if the temporal property is open in such a state and can neither be kept nor broken, the state leads to one of them.
+ * bounds: if the temporal property is pending in such a state and can be neither fulfilled nor broken, the state leads to one of them.
  */
-function cutOffAmong(graph: StateGraph, conditions: Conditions, leaving: readonly number[]): number {
+function countCutOff(graph: StateGraph, conditions: Conditions, leaving: readonly number[]): number {
   if (leaving.length === 0) return 0;
   const loops = fairComponents(graph, conditions, new Uint8Array(graph.states).fill(1));
-  const staysWithin = graph.closure(
+  const staysWithin = graph.reachable(
     loops.map((component) => component[0]!),
-    true,
+    "backwards",
   );
   return leaving.filter((state) => staysWithin[state] === 0).length;
 }
@@ -101,47 +111,50 @@ function isInitial({ parents }: StateGraph): (state: number) => boolean {
   return (state) => parents[2 * state]! < 0;
 }
 
-/** The states in which a temporal property was triggered and is not kept yet. */
-class Open {
+/** The states in which a temporal property is pending, found by a breadth-first search from the triggering states. */
+class PendingRegion {
   readonly region: Uint8Array;
-  /** The length of the shortest path on which the temporal property stays open, in steps from an initial state. */
+  /** The length of the shortest path on which the temporal property stays pending, in steps from an initial state. */
   readonly distance: Int32Array;
   /** The states from which a step leads out of the bounds. */
   readonly leaving: number[] = [];
   readonly #graph: StateGraph;
-  /** The step by which a state was met; -1 if the temporal property was triggered there. And the state before it. */
-  readonly #metBy: Int32Array;
-  readonly #metFrom: Int32Array;
+  /** The step by which a state was reached; -1 if the temporal property was triggered there. And the state before it. */
+  readonly #reachedBy: Int32Array;
+  readonly #reachedFrom: Int32Array;
 
-  /** `given` must be in the order of the states' numbers. */
-  constructor(graph: StateGraph, given: readonly number[], isOpen: (state: number) => boolean) {
+  /** `triggered` must be in the order of the states' numbers. */
+  constructor(graph: StateGraph, triggered: readonly number[], isPending: (state: number) => boolean) {
     this.#graph = graph;
     const { states, first, targets, parents } = graph;
     this.region = new Uint8Array(states);
     this.distance = new Int32Array(states);
-    this.#metBy = new Int32Array(states).fill(-1);
-    this.#metFrom = new Int32Array(states);
+    this.#reachedBy = new Int32Array(states).fill(-1);
+    this.#reachedFrom = new Int32Array(states);
+
     const depth = new Int32Array(states);
     for (let state = 0; state < states; state++) {
       const before = parents[2 * state]!;
       depth[state] = before < 0 ? 0 : depth[before]! + 1;
     }
+
     const queue: number[] = [];
-    const meet = (state: number, distance: number, step: number, from: number): void => {
-      if (this.region[state] === 1 || !isOpen(state)) return;
+    const reach = (state: number, distance: number, step: number, from: number): void => {
+      if (this.region[state] === 1 || !isPending(state)) return;
       this.region[state] = 1;
       this.distance[state] = distance;
-      this.#metBy[state] = step;
-      this.#metFrom[state] = from;
+      this.#reachedBy[state] = step;
+      this.#reachedFrom[state] = from;
       queue.push(state);
     };
-    let nextGiven = 0;
-    for (let at = 0; at < queue.length || nextGiven < given.length;) {
-      const start = given[nextGiven];
-      // States are visited in the order of their distance, whether the temporal property is triggered there or was given before.
+
+    let nextTriggered = 0;
+    for (let at = 0; at < queue.length || nextTriggered < triggered.length;) {
+      const start = triggered[nextTriggered];
+      // States are visited in the order of their distance, whether the temporal property is triggered there or earlier.
       if (start !== undefined && (at === queue.length || depth[start]! <= this.distance[queue[at]!]!)) {
-        nextGiven++;
-        meet(start, depth[start]!, -1, -1);
+        nextTriggered++;
+        reach(start, depth[start]!, -1, -1);
         continue;
       }
       const state = queue[at++]!;
@@ -149,23 +162,26 @@ class Open {
       for (let step = first[state]!; step < first[state + 1]!; step++) {
         const to = targets[step]!;
         if (to === outside) leaves = true;
-        else meet(to, this.distance[state]! + 1, step, state);
+        else reach(to, this.distance[state]! + 1, step, state);
       }
       if (leaves) this.leaving.push(state);
     }
   }
 
   /** A path to the loop, and the loop. */
-  behaviour(start: number, loop: readonly number[]): Omit<Broken, "parameters"> {
+  lasso(start: number, loop: readonly number[]): Omit<Lasso, "parameters"> {
     const { program, instances } = this.#graph;
-    const way: number[] = [];
+    const pendingSteps: number[] = [];
     let at = start;
-    for (; this.#metBy[at]! >= 0; at = this.#metFrom[at]!) way.push(this.#metBy[at]!);
+    for (; this.#reachedBy[at]! >= 0; at = this.#reachedFrom[at]!) pendingSteps.push(this.#reachedBy[at]!);
     const { initial, instances: before } = this.#graph.pathTo(at);
-    const steps = [...way.toReversed(), ...loop].map(
+    const steps = [...pendingSteps.toReversed(), ...loop].map(
       (step) => program.transitions.instances[instances[step]!]!,
     );
-    return { path: { initial, instances: [...before, ...steps] }, loopAt: before.length + way.length };
+    return {
+      path: { initial, instances: [...before, ...steps] },
+      loopAt: before.length + pendingSteps.length,
+    };
   }
 }
 

@@ -170,6 +170,7 @@ export function checkModel(model: Model<unknown>): void {
   if (!initial.every(isRecord))
     refuse("an initial state must be a record of variables, such as { counter: 0 }");
   if (!Array.isArray(actions) || actions.length === 0) refuse("it has no actions");
+
   if (!Array.isArray(identities))
     refuse("it does not list its identities (identities: [] if there are none)");
   if (!identities.every((set) => Array.isArray(set?.members) && set.members.every(isIdentity)))
@@ -177,6 +178,7 @@ export function checkModel(model: Model<unknown>): void {
   const twice = duplicateIn(model.identities.flatMap(({ members }) => members.map(nameOf)));
   if (twice !== undefined)
     refuse(`two of its sets of identities contain ${twice}: give one of them another prefix`);
+
   for (const action of actions) checkAction(action);
   if (history !== undefined) checkFields("its history", history, fields.history);
   if (model.pathHistory !== undefined) checkFields("its pathHistory", model.pathHistory, fields.pathHistory);
@@ -277,6 +279,7 @@ function checkProperties(model: Model<unknown>): void {
   check("temporal property", temporalProperties, fields.temporal);
   check("measure", model.measures, fields.measure);
   check("guarantee", model.history?.guarantees, fields.guarantee);
+
   for (const { name, parameters } of [...invariants, ...stepProperties, ...temporalProperties])
     checkLists(name, parameters);
   for (const { name, operator, from } of temporalProperties) {

@@ -7,19 +7,21 @@ import type { ModelDefinition } from "../../../model/index.ts";
 export function definitionsOf(module: unknown): readonly ModelDefinition[] {
   if (typeof module !== "object" || module === null) return [];
   const exported = Object.values(module);
-  const whole = (module as { readonly default?: unknown }).default;
+  const defaultExport = (module as { readonly default?: unknown }).default;
   const inner =
-    typeof whole === "object" && whole !== null && !isDefinition(whole) ? Object.values(whole) : [];
+    typeof defaultExport === "object" && defaultExport !== null && !isDefinition(defaultExport)
+      ? Object.values(defaultExport)
+      : [];
   return [...new Set([...exported, ...inner].filter(isDefinition))];
 }
 
 function isDefinition(value: unknown): value is ModelDefinition {
   if (typeof value !== "object" || value === null) return false;
-  const it = value as Partial<ModelDefinition>;
+  const candidate = value as Partial<ModelDefinition>;
   return (
-    it.kind === "model" &&
-    typeof it.name === "string" &&
-    typeof it.build === "function" &&
-    typeof it.parameters === "object"
+    candidate.kind === "model" &&
+    typeof candidate.name === "string" &&
+    typeof candidate.build === "function" &&
+    typeof candidate.parameters === "object"
   );
 }

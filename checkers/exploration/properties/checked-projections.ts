@@ -43,7 +43,7 @@ export class Projections {
   }
 
   /**
-   * Adds new rows, as `appendSuccessors` made them from `fresh`, unless their effect has the list number `usual`.
+   * Adds new rows, as `appendSuccessors` made them from `fresh`, unless their effect has the list number `emptyList`.
    * Writes the positions in `fresh` of those that must be checked, and returns how many there are.
    */
   addAll(
@@ -55,12 +55,12 @@ export class Projections {
     begin: number,
     end: number,
     records: Int32Array,
-    usual: number,
+    emptyList: number,
     unseen: Int32Array,
   ): number {
     this.#reserve(end - begin);
     const [lo, hi] = [this.#lo, this.#hi];
-    const noted = hashProjections(
+    const selected = hashProjections(
       rows,
       to,
       stride,
@@ -70,7 +70,7 @@ export class Projections {
       end,
       records,
       field.predicates,
-      usual,
+      emptyList,
       this.#words,
       this.#masks,
       this.#seed,
@@ -78,7 +78,7 @@ export class Projections {
       lo,
       hi,
     );
-    return this.#isWhole ? noted : this.#seen.add(lo, hi, noted, unseen);
+    return this.#isWhole ? selected : this.#seen.add(lo, hi, selected, unseen);
   }
 
   #reserve(rows: number): void {
@@ -90,7 +90,7 @@ export class Projections {
 
 /**
  * Hashes the masked `words` of the new rows `begin` to `end` of `fresh`, which start at `to`. Skips rows whose effect
- * has the list number `usual`. Writes the hashes into `los` and `his` and the positions in `fresh` into `noted`.
+ * has the list number `emptyList`. Writes the hashes into `los` and `his` and the positions in `fresh` into `selected`.
  * Returns how many there are.
  */
 function hashProjections(
@@ -102,19 +102,20 @@ function hashProjections(
   begin: number,
   end: number,
   records: Int32Array,
-  note: number,
-  usual: number,
+  listField: number,
+  emptyList: number,
   words: Int32Array,
   masks: Int32Array,
   seed: number,
-  noted: Int32Array,
+  selected: Int32Array,
   los: Int32Array,
   his: Int32Array,
 ): number {
   let count = 0;
   let at = to;
   for (let f = begin; f < end; f++, at += stride) {
-    if (records[effects[fresh[f]!]! + note] === usual) continue;
+    if (records[effects[fresh[f]!]! + listField] === emptyList) continue;
+    // The constants only scramble bits. The multipliers are those of MurmurHash3.
     let lo = seed;
     let hi = seed ^ 0x297a2d39;
     for (let w = 0; w < masks.length; w++) {
@@ -125,7 +126,7 @@ function hashProjections(
     }
     lo = Math.imul(lo ^ (hi >>> 16), 0xc2b2ae35);
     lo ^= lo >>> 13;
-    noted[count] = f;
+    selected[count] = f;
     los[count] = lo === 0 ? 1 : lo;
     his[count++] = hi;
   }

@@ -2,11 +2,11 @@ import type { Effects } from "../steps/effects.ts";
 
 /**
  * A list for each effect, valid until something new is learnt about properties. An effect's record holds the number of
- * its list. The number of the empty list is `usual`.
+ * its list. The number of the empty list is `emptyList`.
  */
-export class Notes<T> {
+export class EffectLists<T> {
   /** The number of the empty list, which loops over many effects can skip. */
-  usual = 1;
+  emptyList = 1;
   readonly #field: number;
   readonly #effects: Effects;
   readonly #keyOf: (list: readonly T[]) => unknown;
@@ -21,26 +21,26 @@ export class Notes<T> {
   }
 
   /** The list of an effect, from the position of its record; undefined if it has to be made. */
-  get(at: number): readonly T[] | undefined {
-    // Numbers of outdated lists are below `usual`.
-    const index = this.#effects.records[at + this.#field]! - this.usual;
+  get(record: number): readonly T[] | undefined {
+    // Numbers of outdated lists are below `emptyList`.
+    const index = this.#effects.records[record + this.#field]! - this.emptyList;
     return index < 0 ? undefined : this.#lists[index];
   }
 
-  set(at: number, list: readonly T[]): readonly T[] {
+  set(record: number, list: readonly T[]): readonly T[] {
     const key = this.#keyOf(list);
     let index = list.length === 0 ? 0 : this.#byKey.get(key);
     if (index === undefined) {
       index = this.#lists.push(list) - 1;
       this.#byKey.set(key, index);
     }
-    this.#effects.records[at + this.#field] = this.usual + index;
+    this.#effects.records[record + this.#field] = this.emptyList + index;
     return list;
   }
 
   /** Declares all lists outdated. */
   forget(): void {
-    this.usual += this.#lists.length;
+    this.emptyList += this.#lists.length;
     this.#lists = [[]];
     this.#byKey = new Map();
   }

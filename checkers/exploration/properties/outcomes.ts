@@ -28,7 +28,7 @@ export class Outcomes {
   readonly #novelty: Novelty = new Novelty();
   #isDirect = false;
   /** The number of lookups since the last choice. */
-  #asked = 0;
+  #lookups = 0;
   #evaluations = 0;
   #nextChoice = firstChoice;
 
@@ -42,13 +42,13 @@ export class Outcomes {
 
   /** The leaf for these ids; 0 if the condition has to be evaluated. */
   find(ids: Ids): number {
-    this.#asked++;
+    this.#lookups++;
     return this.isDirect ? 0 : this.#trie.find(this.root, ids);
   }
 
   /** Counts a lookup that the caller has made in the trie, without `find`. */
   noteFound(): void {
-    this.#asked++;
+    this.#lookups++;
   }
 
   /** Evaluates the condition in a state (see `Recorder.evaluate`), and returns the leaf. Throws as `Trie.insert` does. */
@@ -59,7 +59,8 @@ export class Outcomes {
     evaluate: (now: Now<unknown>) => PropertyResult,
   ): number {
     const evaluation = toPropertyResult(recorder.evaluate(ids, seesGhosts, evaluate));
-    const leaf = evaluation === vacuous ? outcome.vacuous : evaluation ? outcome.true : outcome.false;
+    let leaf: number = outcome.vacuous;
+    if (evaluation !== vacuous) leaf = evaluation ? outcome.true : outcome.false;
     if (!this.isDirect) this.root = this.#trie.insert(this.root, recorder.reads, recorder.ids, leaf);
     this.#noteReads(recorder.ids);
     return leaf;
@@ -68,8 +69,8 @@ export class Outcomes {
   #noteReads(ids: readonly number[]): void {
     this.#novelty.noteReads(1, ids);
     if (++this.#evaluations < this.#nextChoice) return;
-    this.#isDirect = this.#novelty.take() >= directShare * this.#asked;
-    this.#asked = 0;
+    this.#isDirect = this.#novelty.take() >= directShare * this.#lookups;
+    this.#lookups = 0;
     this.#nextChoice *= 2;
   }
 }

@@ -14,7 +14,7 @@ import type { Effects } from "../steps/effects.ts";
 import { Firsts, type Urgency } from "../steps/firsts.ts";
 import type { Recorder } from "../steps/read-recorder.ts";
 import { Trie } from "../steps/trie.ts";
-import { Notes } from "./effect-lists.ts";
+import { EffectLists } from "./effect-lists.ts";
 import { Projections } from "./checked-projections.ts";
 import { outcome, Outcomes } from "./outcomes.ts";
 import type { Knowledge } from "./property-knowledge.ts";
@@ -26,13 +26,15 @@ export interface Predicate {
   readonly evaluate: (now: Now<unknown>) => PropertyResult;
   /** The function that the model's author wrote. */
   readonly author: unknown;
-  /** The flag to set when the condition is true: for an invariant "exercised", for a witness "seen"; -1 if there is none. */
+  /** The flag to set when the condition is true: for an invariant "exercised", for a witness "seen"; or `noFlag`. */
   readonly trueFlag: number;
-  /** The flag to set when the condition is false; -1 if there is none. */
+  /** The flag to set when the condition is false; or `noFlag`. */
   readonly falseFlag: number;
   /** The property for all its parameter lists, as it is audited; undefined for the engine's own predicates. */
-  readonly whole?: Condition;
+  readonly condition?: Condition;
 }
+
+const noFlag = -1;
 
 /** Audits a condition that has just been evaluated in a state. */
 export type AuditCondition = (
@@ -53,10 +55,10 @@ export class Predicates {
   /** Which states need not be checked. */
   readonly projections: Projections = new Projections();
   /** For each effect: the predicates whose result it can change. */
-  readonly notes: Notes<number>;
+  readonly effectLists: EffectLists<number>;
   readonly #effects: Effects;
   /** The number of predicates without the constraint, which is the last one. */
-  readonly #checked: number;
+  readonly #propertyCount: number;
   readonly #recorder: Recorder;
   readonly #trie: Trie = new Trie();
   readonly #outcomes: readonly Outcomes[];
@@ -84,19 +86,21 @@ export class Predicates {
     this.#knowledge = knowledge;
     this.#packing = packing;
     this.#components = packing.word.length;
-    this.#checked = properties.length;
+    this.#propertyCount = properties.length;
     this.hasConstraint = constraint !== undefined;
     this.all = [
       ...properties,
-      ...(constraint === undefined ? [] : ofTest("constraint", "the constraint", constraint, -1)),
+      ...(constraint === undefined
+        ? []
+        : predicatesOfTest("constraint", "the constraint", constraint, noFlag)),
     ];
     this.#firsts = new Map(
-      this.all.flatMap(({ whole }) =>
-        whole === undefined ? [] : [[whole, new Firsts(this.#components, whole.author)]],
+      this.all.flatMap(({ condition }) =>
+        condition === undefined ? [] : [[condition, new Firsts(this.#components, condition.author)]],
       ),
     );
     this.#outcomes = this.all.map(() => new Outcomes(this.#trie));
-    this.notes = new Notes(effects, field.predicates, (list) => list);
+    this.effectLists = new EffectLists(effects, field.predicates, (list) => list);
     this.catchUp();
   }
 
@@ -106,7 +110,7 @@ export class Predicates {
 
   /** True if a state satisfies the model's constraint. */
   constraint(ids: Ids): boolean {
-    return !this.hasConstraint || this.#outcome(this.#checked, ids) !== outcome.false;
+    return !this.hasConstraint || this.#outcome(this.#propertyCount, ids) !== outcome.false;
   }
 
   /**
@@ -114,13 +118,13 @@ export class Predicates {
    * constraint is true, and the flags know of every invariant that it exercises and every witness that it shows.
    */
   claims(ids: Ids): (readonly [Condition, PropertyResult])[] {
-    return [...this.#firsts.keys()].flatMap((whole): (readonly [Condition, PropertyResult])[] => {
-      const parts = [...this.all.keys()].filter((p) => this.all[p]!.whole === whole);
+    return [...this.#firsts.keys()].flatMap((condition): (readonly [Condition, PropertyResult])[] => {
+      const parts = [...this.all.keys()].filter((p) => this.all[p]!.condition === condition);
       const { kind, trueFlag } = this.all[parts[0]!]!;
-      if (kind === "constraint") return [[whole, true]];
-      if (kind === "witness") return this.#knowledge.flag(trueFlag) ? [] : [[whole, false]];
-      if (!this.#knowledge.flag(trueFlag)) return [[whole, vacuous]];
-      return [[whole, forAll(parts, (p) => this.#outcome(p, ids) !== outcome.vacuous || vacuous)]];
+      if (kind === "constraint") return [[condition, true]];
+      if (kind === "witness") return this.#knowledge.flag(trueFlag) ? [] : [[condition, false]];
+      if (!this.#knowledge.flag(trueFlag)) return [[condition, vacuous]];
+      return [[condition, forAll(parts, (p) => this.#outcome(p, ids) !== outcome.vacuous || vacuous)]];
     });
   }
 
@@ -130,13 +134,13 @@ export class Predicates {
    */
   check(ids: Ids): Predicate | undefined {
     let broken: Predicate | undefined;
-    for (let p = 0; p < this.#checked; p++) broken = this.#checkOne(p, ids, broken);
+    for (let p = 0; p < this.#propertyCount; p++) broken = this.#checkOne(p, ids, broken);
     return broken;
   }
 
-  /** The same for the state after an effect, given by its record. The state before must have been checked. */
-  checkAfter(at: number, ids: Ids): Predicate | undefined {
-    const list = this.notes.get(at) ?? this.notes.set(at, this.#affected(at));
+  /** Like `check`, for the state after an effect. The state before must have been checked. */
+  checkAfter(record: number, ids: Ids): Predicate | undefined {
+    const list = this.effectLists.get(record) ?? this.effectLists.set(record, this.#affected(record));
     let broken: Predicate | undefined;
     for (let i = 0; i < list.length; i++) broken = this.#checkOne(list[i]!, ids, broken);
     return broken;
@@ -155,11 +159,11 @@ export class Predicates {
     if (version === this.#version && packing === this.#packing) return;
     this.#version = version;
     this.#packing = packing;
-    this.notes.forget();
+    this.effectLists.forget();
     this.#affectedBy = [];
     const read = new Set<number>();
-    for (let p = 0; p < this.#checked; p++) {
-      if (this.#isSettled(p)) continue;
+    for (let p = 0; p < this.#propertyCount; p++) {
+      if (this.#isSeenWitness(p)) continue;
       for (let c = 0; c < this.#components; c++) if (this.#knowledge.reads(p, c)) read.add(c);
     }
     this.projections.reset(
@@ -176,14 +180,14 @@ export class Predicates {
   }
 
   /** True for a witness that was seen: there is no need to look for it again. */
-  #isSettled(p: number): boolean {
+  #isSeenWitness(p: number): boolean {
     const { kind, trueFlag } = this.all[p]!;
     return kind === "witness" && this.#knowledge.flag(trueFlag);
   }
 
   #checkOne(p: number, ids: Ids, broken: Predicate | undefined): Predicate | undefined {
     const predicate = this.all[p]!;
-    if (predicate.kind === "witness" ? this.#isSettled(p) : broken !== undefined) return broken;
+    if (predicate.kind === "witness" ? this.#isSeenWitness(p) : broken !== undefined) return broken;
     const found = this.#outcome(p, ids);
     return predicate.kind === "invariant" && found === outcome.false ? predicate : broken;
   }
@@ -198,27 +202,27 @@ export class Predicates {
   }
 
   #learn(p: number, ids: Ids): number {
-    const { name, kind, evaluate, author, whole } = this.all[p]!;
+    const { name, kind, evaluate, author, condition } = this.all[p]!;
     const recorder = this.#recorder;
     const leaf = attempt(name, author, () =>
       this.#outcomes[p]!.learn(recorder, ids, kind !== "constraint", evaluate),
     );
     for (const component of recorder.reads) this.#knowledge.noteRead(p, component);
-    if (whole !== undefined)
-      this.#audit(whole, ids, this.#firsts.get(whole)!.note(recorder, -leaf), recorder.reads);
+    if (condition !== undefined)
+      this.#audit(condition, ids, this.#firsts.get(condition)!.note(recorder, -leaf), recorder.reads);
     return leaf;
   }
 
   /** The predicates that have ever read something that an effect changes. */
-  #affected(at: number): readonly number[] {
+  #affected(record: number): readonly number[] {
     // The list must take into account everything that is known by now.
     this.catchUp();
-    const set = this.#effects.changedSet(this.#effects.records[at + field.effect]!);
+    const set = this.#effects.changedSet(this.#effects.records[record + field.effect]!);
     const known = this.#affectedBy[set];
     if (known !== undefined) return known;
     const changed = this.#effects.changedSets[set] as readonly number[];
     const affected: number[] = [];
-    for (let p = 0; p < this.#checked; p++) {
+    for (let p = 0; p < this.#propertyCount; p++) {
       if (changed.some((component) => this.#knowledge.reads(p, component))) affected.push(p);
     }
     this.#affectedBy[set] = affected;
@@ -230,36 +234,49 @@ export class Predicates {
 export function statePredicates({ invariants = [], witnesses = [] }: Model<unknown>): Predicate[] {
   return [
     ...invariants.flatMap(({ name, parameters, holds }, flag) =>
-      partsOf("invariant", { name, author: holds, parameters, test: holds }, flag),
+      predicatesOfCondition("invariant", { name, author: holds, parameters, test: holds }, flag),
     ),
-    ...witnesses.flatMap(({ name, seen }, index) => ofTest("witness", name, seen, invariants.length + index)),
+    ...witnesses.flatMap(({ name, seen }, index) =>
+      predicatesOfTest("witness", name, seen, invariants.length + index),
+    ),
   ];
 }
 
 /** A predicate that shows each state to a function, unless the function has seen the parts that it reads. */
 export function observerPredicate(observe: (now: Now<unknown>) => void): Predicate {
   const evaluate = (now: Now<unknown>): PropertyResult => (observe(now), vacuous);
-  return { name: "the observer", kind: "observer", evaluate, author: observe, trueFlag: -1, falseFlag: -1 };
+  return {
+    name: "the observer",
+    kind: "observer",
+    evaluate,
+    author: observe,
+    trueFlag: noFlag,
+    falseFlag: noFlag,
+  };
 }
 
-function ofTest(
+function predicatesOfTest(
   kind: Predicate["kind"],
   name: string,
   author: (now: Now<unknown>) => boolean,
   trueFlag: number,
 ): Predicate[] {
-  return partsOf(kind, { name, author, parameters: [[]], test: (now) => truthOf(author(now)) }, trueFlag);
+  return predicatesOfCondition(
+    kind,
+    { name, author, parameters: [[]], test: (now) => truthOf(author(now)) },
+    trueFlag,
+  );
 }
 
-function partsOf(kind: Predicate["kind"], whole: Condition, trueFlag: number): Predicate[] {
-  const { name, author, parameters, test } = whole;
+function predicatesOfCondition(kind: Predicate["kind"], condition: Condition, trueFlag: number): Predicate[] {
+  const { name, author, parameters, test } = condition;
   return parameters.map((list) => ({
     name,
     kind,
     evaluate: (now) => test(now, ...list),
     author,
     trueFlag,
-    falseFlag: -1,
-    whole,
+    falseFlag: noFlag,
+    condition,
   }));
 }

@@ -1,6 +1,9 @@
 /** A read or a flag is `set` first, and `counted` once the version has changed for it. */
 const mark = { none: 0, set: 1, counted: 2 } as const;
 
+/** The buffer begins with the version. A mark for each read and for each flag follows. */
+const headerBytes = 8;
+
 /**
  * What all workers have found out about a model's properties: which components each predicate has read, and flags, such
  * as which properties were exercised.
@@ -18,11 +21,11 @@ export class Knowledge {
   /** `buffer` is another worker's; by default a new one. */
   constructor(predicates: number, components: number, flags: number, buffer?: SharedArrayBuffer) {
     const reads = predicates * components;
-    this.buffer = buffer ?? new SharedArrayBuffer(8 + reads + flags);
+    this.buffer = buffer ?? new SharedArrayBuffer(headerBytes + reads + flags);
     this.#components = components;
     this.#words = new Int32Array(this.buffer, 0, 1);
-    this.#reads = new Uint8Array(this.buffer, 8, reads);
-    this.#flags = new Uint8Array(this.buffer, 8 + reads, flags);
+    this.#reads = new Uint8Array(this.buffer, headerBytes, reads);
+    this.#flags = new Uint8Array(this.buffer, headerBytes + reads, flags);
   }
 
   /** Changes whenever something new is noted. */

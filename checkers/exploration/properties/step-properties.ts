@@ -15,7 +15,7 @@ import { Firsts } from "../steps/firsts.ts";
 import type { Recorder } from "../steps/read-recorder.ts";
 import { field } from "../steps/effect-record.ts";
 import type { Knowledge } from "./property-knowledge.ts";
-import { Notes } from "./effect-lists.ts";
+import { EffectLists } from "./effect-lists.ts";
 import type { Packing, Row } from "../states/packing.ts";
 import { outcome, Outcomes } from "./outcomes.ts";
 import type { Predicate } from "./predicates.ts";
@@ -35,11 +35,9 @@ interface Part {
   readonly predicate: number;
   /** True if that predicate cannot tell, so that all steps must be checked. */
   readonly needsAllSteps: boolean;
-  /**
-   * Flags: a step has exercised the property; a step that changes nothing might exercise it; such a step might
-   * violate it.
-   */
+  /** The flag in `Knowledge` that says that a step has exercised the property. */
   readonly exercised: number;
+  /** The flags that say that a step which changes nothing might exercise the property, or violate it. */
   readonly mayExercise: number;
   readonly mayBreak: number;
   readonly outcomes: Outcomes;
@@ -47,17 +45,17 @@ interface Part {
 }
 
 /**
- * A question that remains about each step of an effect: for which part, and from which node of its trie. The reference
- * can also be the leaf "false", or 0 if the trie does not know the effect's path.
+ * A lookup in a part's trie that the effect alone does not decide, so each of its steps must finish it. `reference`
+ * is the node at which to continue, the leaf "false", or 0 if the trie lacks the effect's path.
  */
-interface Question {
+interface PendingLookup {
   readonly part: number;
   readonly reference: number;
 }
 
 /**
  * Checks steps. Results are remembered for what a property reads of the states before and after. Most are decided once
- * for each effect, by what the effect read and wrote. What remains are questions about the state before.
+ * for each effect, by what the effect read and wrote. The others need a lookup in the state before.
  *
  * If a step writes nothing that a property has ever read, the states before and after look the same to the property.
  * Such steps are not checked one by one. Instead, each new state is checked as if it followed itself. Only if that could
@@ -65,7 +63,7 @@ interface Question {
  */
 export class StepProperties {
   readonly parts: readonly Part[];
-  readonly notes: Notes<Question>;
+  readonly effectLists: EffectLists<PendingLookup>;
   readonly #effects: Effects;
   readonly #components: number;
   /** The trie's components are those of the state before, those of the state after, and the instance. */
@@ -80,8 +78,8 @@ export class StepProperties {
   readonly #known: Int32Array;
   #packing: Packing;
   #version = -1;
-  /** For each set of changed components: the parts that it concerns. */
-  #concernedBy: (readonly number[])[] = [];
+  /** For each set of changed components: the parts that it affects. */
+  #affectedBy: (readonly number[])[] = [];
 
   /** `firstPredicate` and `firstFlag` are the first numbers that belong to step properties in `knowledge`. */
   constructor(
@@ -103,7 +101,7 @@ export class StepProperties {
     const components = this.#components;
     this.#step = new Int32Array(2 * components + 1);
     this.#known = new Int32Array(2 * components + 1);
-    this.notes = new Notes(effects, field.steps, keyOf);
+    this.effectLists = new EffectLists(effects, field.steps, keyOf);
     this.#taken = trackedTaken(() => {
       const { action, parameters } = instances[recorder.readId(2 * components)]!;
       return { action: action.name, parameters };
@@ -126,18 +124,21 @@ export class StepProperties {
     if (version === this.#version && packing === this.#packing) return;
     this.#version = version;
     this.#packing = packing;
-    this.notes.forget();
-    this.#concernedBy = [];
+    this.effectLists.forget();
+    this.#affectedBy = [];
   }
 
-  /** The name of the first property that a step violates. `at` is the record of its effect. */
-  check(at: number, row: Row, from: number): string | undefined {
-    const questions = this.notes.get(at) ?? this.notes.set(at, this.#questions(at, row, from));
+  /** The name of the first property that a step violates. `record` is the record of its effect. */
+  check(record: number, row: Row, rowOffset: number): string | undefined {
+    const lookups =
+      this.effectLists.get(record) ??
+      this.effectLists.set(record, this.#findPendingLookups(record, row, rowOffset));
     let broken: string | undefined;
-    for (const { part, reference } of questions) {
+    for (const { part, reference } of lookups) {
       let leaf = reference;
-      while (leaf > 0) leaf = this.#trie.child(leaf, this.#idIn(this.#trie.component(leaf), at, row, from));
-      if (leaf === 0) leaf = this.#learn(part, at, row, from);
+      while (leaf > 0)
+        leaf = this.#trie.child(leaf, this.#idIn(this.#trie.component(leaf), record, row, rowOffset));
+      if (leaf === 0) leaf = this.#learn(part, record, row, rowOffset);
       else this.parts[part]!.outcomes.noteFound();
       this.#noteExercised(part, leaf);
       if (leaf === outcome.false) broken ??= this.parts[part]!.name;
@@ -146,34 +147,37 @@ export class StepProperties {
   }
 
   /** True if a step violates the property with this name. */
-  breaks(name: string, at: number, row: Row, from: number): boolean {
+  breaks(name: string, record: number, row: Row, rowOffset: number): boolean {
     return this.parts.some(
-      (part, index) => part.name === name && this.#learn(index, at, row, from) === outcome.false,
+      (part, index) => part.name === name && this.#learn(index, record, row, rowOffset) === outcome.false,
     );
   }
 
-  /** The questions that remain for each step of an effect. */
-  #questions(at: number, row: Row, from: number): Question[] {
+  /** Follows each affected part's trie as far as the effect's own reads and writes lead, and returns what is undecided. */
+  #findPendingLookups(record: number, row: Row, rowOffset: number): PendingLookup[] {
     this.catchUp();
-    const effect = this.#effects.records[at + field.effect]!;
+    const effect = this.#effects.records[record + field.effect]!;
     const set = this.#effects.changedSet(effect);
-    let concerned = this.#concernedBy[set];
-    if (concerned === undefined) {
+    let affected = this.#affectedBy[set];
+    if (affected === undefined) {
       const changed = this.#effects.changedSets[set] as readonly number[];
-      concerned = [...this.parts.keys()].filter((part) => this.#isConcerned(part, changed));
-      this.#concernedBy[set] = concerned;
+      affected = [...this.parts.keys()].filter((part) => this.#isAffected(part, changed));
+      this.#affectedBy[set] = affected;
     }
-    if (concerned.length === 0) return [];
-    this.#noteKnown(effect, at);
-    return concerned.flatMap((part) => {
+    if (affected.length === 0) return [];
+
+    this.#loadKnownIds(effect, record);
+    return affected.flatMap((part) => {
       const { outcomes } = this.parts[part]!;
-      if (outcomes.root === 0) this.#learn(part, at, row, from);
+      if (outcomes.root === 0) this.#learn(part, record, row, rowOffset);
       let reference = outcomes.root;
-      for (let id: number; reference > 0 && (id = this.#known[this.#trie.component(reference)]!) >= 0;) {
+      while (reference > 0) {
+        const id = this.#known[this.#trie.component(reference)]!;
+        if (id < 0) break;
         let next = this.#trie.child(reference, id);
         if (next === 0 && !outcomes.isDirect) {
           // Learns the path for this step. Then the trie is known at least as far as this effect decides it.
-          this.#learn(part, at, row, from);
+          this.#learn(part, record, row, rowOffset);
           next = this.#trie.child(reference, id);
         }
         reference = next;
@@ -183,7 +187,7 @@ export class StepProperties {
     });
   }
 
-  #isConcerned(part: number, changed: readonly number[]): boolean {
+  #isAffected(part: number, changed: readonly number[]): boolean {
     const { predicate, needsAllSteps, exercised, mayExercise, mayBreak } = this.parts[part]!;
     const knowledge = this.#knowledge;
     if (needsAllSteps || knowledge.flag(mayBreak)) return true;
@@ -192,7 +196,7 @@ export class StepProperties {
   }
 
   /** Fills `#known` with what an effect determines for all its steps. */
-  #noteKnown(effect: number, at: number): void {
+  #loadKnownIds(effect: number, record: number): void {
     const known = this.#known.fill(-1);
     const components = this.#components;
     this.#effects.forEachRead(effect, (component, id) => {
@@ -201,28 +205,29 @@ export class StepProperties {
     this.#effects.forEachWrite(effect, (component, id) => {
       known[components + component] = id;
     });
-    known[2 * components] = this.#effects.records[at + field.instance]!;
+    known[2 * components] = this.#effects.records[record + field.instance]!;
   }
 
   /** The id of a component of the trie in a step. */
-  #idIn(component: number, at: number, row: Row, from: number): number {
+  #idIn(component: number, record: number, row: Row, rowOffset: number): number {
     const components = this.#components;
-    if (component < components) return this.#packing.idAt(component, row, from);
-    if (component === 2 * components) return this.#effects.records[at + field.instance]!;
-    return this.#effects.idAfter(at, component - components, row, from);
+    if (component < components) return this.#packing.idAt(component, row, rowOffset);
+    if (component === 2 * components) return this.#effects.records[record + field.instance]!;
+    return this.#effects.idAfter(record, component - components, row, rowOffset);
   }
 
-  #learn(index: number, at: number, row: Row, from: number): number {
+  #learn(index: number, record: number, row: Row, rowOffset: number): number {
     const part = this.parts[index]!;
-    this.#noteStep(at, row, from);
+    this.#loadStep(record, row, rowOffset);
     const known = part.outcomes.find(this.#step);
     if (known !== 0) return known;
     const [recorder, components] = [this.#recorder, this.#components];
     const leaf = attempt(part.name, part.author, () =>
       part.outcomes.learn(recorder, this.#step, true, (before) =>
-        part.evaluate(before, recorder.another(components), this.#taken),
+        part.evaluate(before, recorder.trackState(components), this.#taken),
       ),
     );
+
     const reads = recorder.reads.filter((read) => read < 2 * components).map((read) => read % components);
     for (const read of reads) this.#knowledge.noteRead(part.predicate, read);
     const { instances, suspects } = this.#transitions;
@@ -234,16 +239,16 @@ export class StepProperties {
     return leaf;
   }
 
-  #noteStep(at: number, row: Row, from: number): void {
+  #loadStep(record: number, row: Row, rowOffset: number): void {
     const step = this.#step;
     const components = this.#components;
-    this.#packing.unpack(row, from, step);
+    this.#packing.unpack(row, rowOffset, step);
     step.copyWithin(components, 0, components);
-    const effect = this.#effects.records[at + field.effect]!;
+    const effect = this.#effects.records[record + field.effect]!;
     this.#effects.forEachWrite(effect, (component, id) => {
       step[components + component] = id;
     });
-    step[2 * components] = this.#effects.records[at + field.instance]!;
+    step[2 * components] = this.#effects.records[record + field.instance]!;
   }
 
   #noteExercised(part: number, leaf: number): void {
@@ -264,7 +269,7 @@ function partsOf(
   const areFixed = model.actions.every((action) => parameterFunctions(action) === undefined);
   let predicate = firstPredicate;
   return (model.stepProperties ?? []).flatMap((property, index) => {
-    const namesAction = isToldTheAction(property);
+    const namesAction = takesActionArgument(property);
     const firsts = new Firsts(positions, property.holds);
     const flag = firstFlag + stepFlags * index;
     return property.parameters.map((list): Part => ({
@@ -312,47 +317,47 @@ function stutteringOf(
   recorder: Recorder,
 ): Predicate["evaluate"] {
   // A property can look at the action without naming it: `(...all) => ...`.
-  let hasLooked = false;
+  let hasReadAction = false;
   const unnamed = trackedTaken(() => {
-    hasLooked = true;
+    hasReadAction = true;
     return { action: "", parameters: [] };
   });
   const actions = namesAction ? all : [unnamed];
   return (now) => {
-    hasLooked = false;
+    hasReadAction = false;
     // With one object on both sides, `equal(before.votes, after.votes)` would read nothing.
-    const after = recorder.another(0);
+    const after = recorder.trackState(0);
     try {
-      const evaluation = together(actions.map((taken) => toPropertyResult(evaluate(now, after, taken))));
-      return !hasLooked && evaluation;
+      const evaluation = conjunction(actions.map((taken) => toPropertyResult(evaluate(now, after, taken))));
+      return !hasReadAction && evaluation;
     } catch {
       return false;
     }
   };
 }
 
-/** An action with its parameters that calls `look` whenever a property looks at it. */
-function trackedTaken(look: () => Taken): Taken {
+/** An action with its parameters that calls `onRead` whenever a property looks at it. */
+function trackedTaken(onRead: () => Taken): Taken {
   return {
     get action(): string {
-      return look().action;
+      return onRead().action;
     },
     get parameters(): readonly Value[] {
-      return look().parameters;
+      return onRead().parameters;
     },
   };
 }
 
-function together(evaluations: readonly PropertyResult[]): PropertyResult {
+function conjunction(evaluations: readonly PropertyResult[]): PropertyResult {
   if (evaluations.includes(false)) return false;
   return evaluations.includes(true) ? true : vacuous;
 }
 
 /** True if a property takes one more argument than the states and its parameters: the action of the step. */
-function isToldTheAction({ parameters, holds }: StepProperty<unknown>): boolean {
+function takesActionArgument({ parameters, holds }: StepProperty<unknown>): boolean {
   return holds.length > 2 + (parameters[0]?.length ?? 0);
 }
 
-function keyOf(questions: readonly Question[]): string {
-  return questions.map(({ part, reference }) => `${part}:${reference}`).join();
+function keyOf(lookups: readonly PendingLookup[]): string {
+  return lookups.map(({ part, reference }) => `${part}:${reference}`).join();
 }

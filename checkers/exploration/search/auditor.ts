@@ -71,7 +71,7 @@ export class Auditor {
   /** What the running audit has asked. */
   readonly #asked: (readonly [state: unknown, questions: readonly AuditQuestion[]])[] = [];
   /** For each number of a pair whose order matters: the pair, and the function that showed it. */
-  readonly #mattering: Map<number, readonly [FieldPair, AuditQuestion]> = new Map();
+  readonly #orderSensitivePairs: Map<number, readonly [FieldPair, AuditQuestion]> = new Map();
 
   /** `firstFlag`: where its flags begin in `Knowledge`. */
   constructor(program: Audited, scope: AuditScope, symmetry: boolean, firstFlag: number) {
@@ -87,30 +87,30 @@ export class Auditor {
    * Only states that are expanded for the first time are audited as a whole.
    */
   expanded(rows: Rows, steps: () => Steps, areNew: boolean): number {
-    const count = areNew ? this.#states(rows, steps) : 0;
+    const count = areNew ? this.#auditWholeStates(rows, steps) : 0;
     this.revisit(rows, steps);
     // The other audits may run functions for the first time, so the suspects come last.
-    this.#suspects(rows, steps);
+    this.#auditSuspects(rows, steps);
     return count;
   }
 
-  #suspects(rows: Rows, steps: () => Steps): void {
+  #auditSuspects(rows: Rows, steps: () => Steps): void {
     const { model, transitions } = this.#program;
     const done = new Set<number>();
     for (const { row, action: index, urgency, reads } of transitions.suspects.drain()) {
       const [action, key] = [model.actions[index]!, row * model.actions.length + index];
       if (urgency === "first")
         this.#revisits?.add(action, reads, this.#idsOf(rows.rows, rows.first + row * rows.stride));
-      if (!done.has(key) && this.#spend(urgency, () => this.#check(rows, row, steps, [action], false)))
+      if (!done.has(key) && this.#spend(urgency, () => this.#auditRow(rows, row, steps, [action], false)))
         done.add(key);
     }
   }
 
-  #states(rows: Rows, steps: () => Steps): number {
+  #auditWholeStates(rows: Rows, steps: () => Steps): number {
     const start = this.#random.below(Math.max(1, rows.count));
     const { actions } = this.#program.model;
     let count = 0;
-    const audit = (): void => this.#check(rows, (start + count) % rows.count, steps, actions, true);
+    const audit = (): void => this.#auditRow(rows, (start + count) % rows.count, steps, actions, true);
     const before = this.#audit.work;
     while (count < rows.count && this.#spend("state", audit)) count++;
     this.stateWork += this.#audit.work - before;
@@ -130,7 +130,7 @@ export class Auditor {
       this.row = row;
       if ("test" in target)
         this.#checkCondition(target, this.#idsOf(rows.rows, rows.first + row * rows.stride));
-      else if (steps !== undefined) this.#check(rows, row, steps, [target], false);
+      else if (steps !== undefined) this.#auditRow(rows, row, steps, [target], false);
     };
     this.#revisits?.search(
       rows,
@@ -154,9 +154,11 @@ export class Auditor {
     const isSet = (flag: number): boolean => this.#program.knowledge.flag(this.#firstFlag + flag);
     for (const number of numbers) {
       if (!isSet(orderFlag.varies + number) || !isSet(orderFlag.matters + number)) continue;
-      const [pair, question] = this.#mattering.get(number) ?? [];
+      const [pair, question] = this.#orderSensitivePairs.get(number) ?? [];
+      const culprit = question === undefined ? "a function" : `${question.name}:`;
+      const varies = pair === undefined ? "" : `, and the order of ${pair.toSorted().join(" and ")} varies`;
       throw new ModelError(
-        `${question === undefined ? "a function" : `${question.name}:`} depends on the order of a record's fields${pair === undefined ? "" : `, and the order of ${pair.toSorted().join(" and ")} varies`}: sort the keys, compare with equal(a, b), or keep the order in a list`,
+        `${culprit} depends on the order of a record's fields${varies}: sort the keys, compare with equal(a, b), or keep the order in a list`,
         { place: placeOfFunction(question?.author) },
       );
     }
@@ -165,12 +167,13 @@ export class Auditor {
   /** The last checks, when the search has ended. */
   finish(): void {
     this.#report(this.#audit.finish());
-    this.#checkOrders([...this.#mattering.keys(), ...Array(pairNumbers).keys()]);
+    this.#checkOrders([...this.#orderSensitivePairs.keys(), ...Array(pairNumbers).keys()]);
   }
 
   /** Runs an audit if the scope and the budget allow it. `work` is what it costs besides plain execution. */
   #spend(account: Account, audit: () => void, work: number = 0): boolean {
     if (this.#scope === "none") return false;
+    // The account "first" has no limit.
     const pay = (from: Account, run: () => void, more: number): boolean =>
       this.#budget.spend(this.#scope === "all" && from !== "wide" ? "first" : from, () => {
         const before = this.#audit.work;
@@ -178,8 +181,11 @@ export class Auditor {
         return more + this.#audit.work - before;
       });
     if (!pay(account, audit, work)) return false;
+
     const asked = this.#asked.splice(0);
-    if (account === "first" || account === "near" || (account === "new" && this.#scope === "all"))
+    const deservesWideCheck =
+      account === "first" || account === "near" || (account === "new" && this.#scope === "all");
+    if (deservesWideCheck)
       for (const [state, questions] of asked)
         pay("wide", () => this.#report(this.#audit.checkWidely(state, questions)), 0);
     return true;
@@ -189,7 +195,8 @@ export class Auditor {
     this.#ask(this.#program.stateOf(ids), [aboutCondition(condition)]);
   }
 
-  #check(
+  /** Audits the steps of some actions from one row, and its fingerprint. With `isWhole`, also all conditions. */
+  #auditRow(
     { rows, first, stride }: Rows,
     row: number,
     findSteps: () => Steps,
@@ -201,22 +208,24 @@ export class Auditor {
     this.row = this.#program.transitions.suspects.row = row;
     const at = first + row * stride;
     const ids = this.#idsOf(rows, at);
+
     const claimed: ClaimedStep[] = [];
     for (let i = 0; i < steps.count; i++)
       if (steps.offsets[i] === at)
-        claimed.push(...this.#claimed(steps.effects[i]!, rows.slice(at, at + stride), actions));
+        claimed.push(...this.#claimedStep(steps.effects[i]!, rows.slice(at, at + stride), actions));
     const conditions = isWhole
       ? predicates.claims(ids).map(([condition, result]) => aboutCondition(condition, result))
       : [];
     this.#ask(this.#program.stateOf(ids), [...aboutSteps(model, actions, claimed), ...conditions]);
-    const prints = new Int32Array(fingerprints.width);
-    fingerprints.write(ids, prints, 0);
-    if (prints.some((half, i) => half !== rows[at + packing.words + i]))
+
+    const recomputed = new Int32Array(fingerprints.width);
+    fingerprints.write(ids, recomputed, 0);
+    if (recomputed.some((half, i) => half !== rows[at + packing.words + i]))
       throw engineError(model, "a state has the wrong fingerprint");
   }
 
   /** The step of an effect from a row; nothing if it belongs to none of these actions. */
-  #claimed(record: number, row: Int32Array, actions: Model<unknown>["actions"]): ClaimedStep[] {
+  #claimedStep(record: number, row: Int32Array, actions: Model<unknown>["actions"]): ClaimedStep[] {
     const { transitions, predicates, stepProperties } = this.#program;
     const { action, parameters } =
       transitions.instances[transitions.effects.records[record + field.instance]!]!;
@@ -241,17 +250,17 @@ export class Auditor {
 
   #report(differences: Iterable<AuditFinding>): void {
     for (const { question, cause } of differences) {
-      if (cause.kind !== "order") throw errorOf(this.#program.model, question, cause);
+      if (cause.kind !== "order") throw toError(this.#program.model, question, cause);
       for (const pair of cause.kinds.flatMap(pairsOf)) {
-        this.#mattering.set(numberOfPair(pair), [pair, question]);
+        this.#orderSensitivePairs.set(numberOfPair(pair), [pair, question]);
         this.#program.knowledge.setFlag(this.#firstFlag + orderFlag.matters + numberOfPair(pair));
       }
-      this.#checkOrders(this.#mattering.keys());
+      this.#checkOrders(this.#orderSensitivePairs.keys());
     }
   }
 }
 
-function errorOf(
+function toError(
   model: Model<unknown>,
   { name, author }: AuditFinding["question"],
   cause: Exclude<AuditBlame, { kind: "order" }>,
@@ -281,11 +290,11 @@ function errorOf(
       );
     }
     case "engine": {
-      const said = (line: string | undefined): string =>
+      const quote = (line: string | undefined): string =>
         line === undefined ? "nothing like it" : `'${line.slice(0, 200)}'`;
       return engineError(
         model,
-        `for ${name}, the engine has ${said(cause.claimed)} and plain JavaScript has ${said(cause.plain)}`,
+        `for ${name}, the engine has ${quote(cause.claimed)} and plain JavaScript has ${quote(cause.plain)}`,
       );
     }
   }

@@ -4,7 +4,7 @@ import { word } from "../storage/shared-memory.ts";
  * Waits until all workers have arrived. The last one runs `serial` while the others wait. With one worker there is no
  * waiting.
  */
-export function meet(control: Int32Array, workers: number, serial: () => void): void {
+export function awaitBarrier(control: Int32Array, workers: number, serial: () => void): void {
   const generation = Atomics.load(control, word.generation);
   if (Atomics.add(control, word.arrived, 1) + 1 === workers) {
     serial();

@@ -1,13 +1,13 @@
-import { meet } from "./barrier.ts";
-import { breathing } from "./breathing.ts";
+import { awaitBarrier } from "./barrier.ts";
+import { makeYielder } from "./breathing.ts";
 import { Coverage } from "../storage/coverage.ts";
 import { batchMax, Expansion, type ViolatingStep } from "./expansion.ts";
 import { chunkIntsFor, Frontier } from "../storage/frontier.ts";
 import { Heaps } from "../storage/heap-limit.ts";
-import { located, pathTo } from "./paths.ts";
+import { locateError, pathTo } from "./paths.ts";
 import type { Program } from "./program.ts";
 import { lock, unlock } from "../states/growable-memory.ts";
-import { settle, writeOut, type Unsettled } from "../storage/delayed-duplicates.ts";
+import { removeDuplicates, writeOut, type SpillState } from "../storage/delayed-duplicates.ts";
 import { pauseReason, stopReason, word, type SharedMemory } from "../storage/shared-memory.ts";
 import { Visited } from "../storage/visited.ts";
 
@@ -29,7 +29,7 @@ export interface SearchOptions {
 /** The share of the allowed memory that the frontier may take before it goes to disk. */
 export const frontierShare = 0.2;
 /** The smallest number of states that is worth writing to disk. */
-const worthWriting = 20_000;
+const spilledStatesMin = 20_000;
 
 /** The memory that a worker takes for the runtime, beside its heap and its tables. */
 const workerBytes = 2 ** 25;
@@ -65,18 +65,11 @@ export class BreadthFirst {
       spill: spill === null ? undefined : { folder: spill, frontierBytesMax: frontierShare * memoryBytesMax },
     });
     this.coverage = new Coverage(memory.coverage);
-    const surroundings = {
+    const hooks = {
       makeRoom: (states: number): boolean => this.#makeRoom(states),
-      found: (finding: ViolatingStep): void => this.#found(finding),
+      found: (finding: ViolatingStep): void => this.#recordViolation(finding),
     };
-    this.#expansion = new Expansion(
-      program,
-      this.visited,
-      this.frontier,
-      memory.parents,
-      surroundings,
-      options,
-    );
+    this.#expansion = new Expansion(program, this.visited, this.frontier, memory.parents, hooks, options);
   }
 
   /** Adds the initial states as the first level. One worker does this before the others start. */
@@ -89,18 +82,18 @@ export class BreadthFirst {
       try {
         if (!this.#expansion.addInitial(row, index)) this.stop(stopReason.memory);
       } catch (error) {
-        throw located(error, this.program, () => ({ initial: index, instances: [] }));
+        throw locateError(error, this.program, () => ({ initial: index, instances: [] }));
       }
     }
-    this.#count();
-    this.#countInstances();
+    this.#publishCounts();
+    this.#publishCoverage();
     this.#expansion.finish();
     this.#endLevel();
   }
 
   /** Explores on the calling thread, and lets other code run now and then. For one worker. */
   async run(afterChunk?: () => void): Promise<void> {
-    for (const breathe = breathing(); this.control[word.done] === 0; await breathe()) {
+    for (const yieldIfDue = makeYielder(); this.control[word.done] === 0; await yieldIfDue()) {
       this.#step();
       afterChunk?.();
     }
@@ -121,55 +114,56 @@ export class BreadthFirst {
     Atomics.compareExchange(this.control, word.stop, stopReason.none, reason);
   }
 
+  /** Expands one chunk, or waits for the other workers. */
   #step(): void {
     const { control } = this;
-    if (Atomics.load(control, word.pause) !== pauseReason.none) return this.#meet();
+    if (Atomics.load(control, word.pause) !== pauseReason.none) return this.#synchronize();
     const chunk = Atomics.load(control, word.stop) === 0 ? this.frontier.take() : undefined;
     if (chunk === undefined) {
       this.#expansion.finish();
-      return this.#meet();
+      return this.#synchronize();
     }
     this.program.catchUp();
-    this.#heaps.look();
+    this.#heaps.sample();
     if (this.#heaps.isFull || this.program.store.isFull || !this.#expand(chunk)) this.stop(stopReason.memory);
-    this.#count();
+    this.#publishCounts();
     this.frontier.release(chunk);
   }
 
   #expand(chunk: number): boolean {
     if (this.#expanded >= this.program.transitions.nextChoice) {
-      this.#countInstances();
+      this.#publishCoverage();
       this.program.transitions.reconsider(this.#expanded);
     }
     this.#expanded += this.frontier.rowCount(chunk);
     try {
       return this.#expansion.expand(chunk);
     } catch (error) {
-      const { subject } = this.#expansion;
-      throw located(error, this.program, () =>
-        pathTo(this.program, new Int32Array(this.#memory.parents), subject),
+      const { currentState } = this.#expansion;
+      throw locateError(error, this.program, () =>
+        pathTo(this.program, new Int32Array(this.#memory.parents), currentState),
       );
     }
   }
 
   /** Waits for all workers, at the end of a level or because one needs a larger table. */
-  #meet(): void {
-    this.#count();
-    this.#countInstances();
+  #synchronize(): void {
+    this.#publishCounts();
+    this.#publishCoverage();
     // Duplicates are removed before the table is written to disk. For that, all chunks must have been handed over.
     if (Atomics.load(this.control, word.pause) === pauseReason.writeOut) this.#expansion.finish();
-    meet(this.control, this.#options.workers, () => {
+    awaitBarrier(this.control, this.#options.workers, () => {
       const { control } = this;
       const reason = control[word.pause]!;
       control[word.pause] = pauseReason.none;
       if (reason === pauseReason.none) this.#endLevel();
-      else if (reason === pauseReason.writeOut) writeOut(this.#unsettled());
+      else if (reason === pauseReason.writeOut) writeOut(this.#spillState());
       else if (!this.visited.grow()) this.stop(stopReason.memory);
     });
     this.visited.refresh();
   }
 
-  #found(finding: ViolatingStep): void {
+  #recordViolation(finding: ViolatingStep): void {
     // One finding for each property is enough: all findings of a level are equally deep.
     if (this.findings.some(({ property }) => property === finding.property)) return;
     this.findings.push(finding);
@@ -177,7 +171,7 @@ export class BreadthFirst {
   }
 
   /** Adds this worker's counts to the shared ones. */
-  #count(): void {
+  #publishCounts(): void {
     const expansion = this.#expansion;
     Atomics.add(this.control, word.distinct, expansion.added);
     Atomics.add(this.control, word.inTable, expansion.added);
@@ -186,7 +180,7 @@ export class BreadthFirst {
   }
 
   /** Adds this worker's counts for each instance to the shared ones. */
-  #countInstances(): void {
+  #publishCoverage(): void {
     const { generated, fresh } = this.#expansion;
     lock(this.control, word.lock);
     try {
@@ -201,9 +195,10 @@ export class BreadthFirst {
     }
   }
 
+  /** Starts the next level, or ends the search. One worker runs this while the others wait. */
   #endLevel(): void {
     const { control } = this;
-    if (control[word.runs]! > 0) settle(this.#unsettled());
+    if (control[word.runs]! > 0) removeDuplicates(this.#spillState());
     if (control[word.stop] !== stopReason.none) {
       control[word.done] = 1;
       return;
@@ -216,8 +211,9 @@ export class BreadthFirst {
     else this.#options.betweenLevels?.(this.frontier);
   }
 
+  /** Grows the table, or writes it to disk, until this many states fit. Returns false if neither is possible. */
   #makeRoom(states: number): boolean {
-    this.#count();
+    this.#publishCounts();
     // Every other worker may be adding a batch, too.
     const { workers, spill } = this.#options;
     const atOnce = states + (workers - 1) * batchMax;
@@ -226,7 +222,8 @@ export class BreadthFirst {
       // On disk there is room for the table, but not for the parents. So they get the other half of the memory.
       const mayGrow = spill === null || this.visited.bytesGrown <= this.#options.memoryBytesMax / 2;
       const canGrow = mayGrow && this.#hasMemory(this.visited.bytesGrown - this.visited.bytes);
-      const canWrite = spill !== null && this.#hasMemory(0) && this.control[word.inTable]! >= worthWriting;
+      const canWrite =
+        spill !== null && this.#hasMemory(0) && this.control[word.inTable]! >= spilledStatesMin;
       if (!canGrow && !canWrite) return false;
       Atomics.compareExchange(
         this.control,
@@ -234,12 +231,12 @@ export class BreadthFirst {
         pauseReason.none,
         canGrow ? pauseReason.grow : pauseReason.writeOut,
       );
-      this.#meet();
+      this.#synchronize();
     }
     return true;
   }
 
-  #unsettled(): Unsettled {
+  #spillState(): SpillState {
     const { program, control, visited, frontier, coverage } = this;
     return {
       control,
@@ -275,6 +272,7 @@ export class BreadthFirst {
     return this.frontier.unexpanded;
   }
 
+  /** Each state has two Int32s: its parent and its instance. */
   get parentBytes(): number {
     return 8 * this.control[word.numbers]!;
   }

@@ -2,7 +2,7 @@
 const sliceMs = 50;
 
 /** Makes a function to await in long loops. Now and then it lets timers and signal handlers run. */
-export function breathing(): () => Promise<void> {
+export function makeYielder(): () => Promise<void> {
   let sinceMs = performance.now();
   return async () => {
     if (performance.now() - sinceMs < sliceMs) return;

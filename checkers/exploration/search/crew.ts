@@ -63,7 +63,7 @@ export type WorkerReport =
     };
 
 /** Runs the workers until all have reported. Throws ModelError if the model fails in one of them. */
-export async function runCrew(
+export async function runWorkers(
   orders: readonly WorkerOrder[],
 ): Promise<Extract<WorkerReport, { type: "done" }>[]> {
   const threads = orders.map((order) => new Worker(workerFile(), { workerData: order, stderr: false }));

@@ -51,13 +51,13 @@ export function countInstances(
 }
 
 /**
- * Writes the positions of effects whose list number, a field of their record, differs from `usual`. Returns how many
+ * Writes the positions of effects whose list number, a field of their record, differs from `emptyList`. Returns how many
  * there are.
  */
-export function selectNoted(
+export function selectWithLists(
   records: Int32Array,
-  note: number,
-  usual: number,
+  listField: number,
+  emptyList: number,
   effects: Int32Array,
   begin: number,
   end: number,
@@ -67,7 +67,7 @@ export function selectNoted(
   for (let i = begin; i < end; i++) {
     // Written without a branch, because it would be unpredictable.
     selected[count] = i;
-    count += records[effects[i]! + note] === usual ? 0 : 1;
+    count += records[effects[i]! + listField] === emptyList ? 0 : 1;
   }
   return count;
 }

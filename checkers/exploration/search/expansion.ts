@@ -3,7 +3,7 @@ import { leastFingerprint } from "../states/fingerprints.ts";
 import type { Frontier } from "../storage/frontier.ts";
 import { appendSuccessors, fingerprintSuccessors } from "../steps/step-loops.ts";
 import { insertFingerprints, touchHomes } from "../storage/visited-loops.ts";
-import { countInstances, noteParents, selectNoted } from "./expansion-loops.ts";
+import { countInstances, noteParents, selectWithLists } from "./expansion-loops.ts";
 import { PackingOutgrown, type Row } from "../states/packing.ts";
 import { NextLevel } from "./next-level.ts";
 import type { Program } from "./program.ts";
@@ -12,6 +12,9 @@ import { StepFinder, type Rows, type Steps } from "../steps/step-finder.ts";
 
 /** The number of successors that are looked up together, so that their cache misses overlap. */
 export const batchMax = 512;
+
+/** Stands for a state or an instance that a violation does not have. */
+const none = -1;
 
 /** A violation at a step or at an initial state. For an initial state, `parent` is -1 and `instance` is its number. */
 export interface ViolatingStep {
@@ -25,7 +28,7 @@ export interface ViolatingStep {
 }
 
 /** What an expansion needs from the search. */
-export interface Surroundings {
+export interface SearchHooks {
   /**
    * Makes room for this many new states, and waits for other workers if necessary. Returns false if there is no
    * memory.
@@ -39,7 +42,13 @@ interface Source extends Rows {
   readonly firstNumber: number;
 }
 
-/** Expands chunks of the current level into chunks of the next. One for each worker. */
+/**
+ * Expands chunks of the current level into chunks of the next. Each worker has one.
+ *
+ * For a chunk, it finds all steps and the fingerprints of their successors, checks the step properties, and audits a
+ * sample. Then it inserts the fingerprints into the table in batches. Only the successors that prove new are built as
+ * rows, and checked against the invariants.
+ */
 export class Expansion {
   /** The number of successors and of new states for each instance. */
   generated: Float64Array = new Float64Array(64);
@@ -49,14 +58,14 @@ export class Expansion {
   /** The same for states that were audited as a whole. */
   audited = 0;
   /** The number of the state on which the model's functions ran last. */
-  subject = -1;
+  currentState = -1;
   /** Keeps V8 from removing reads whose only purpose is to fetch slots into the processor's cache. */
   touched = 0;
   readonly #program: Program;
   readonly #visited: Visited;
   readonly #frontier: Frontier;
   readonly #next: NextLevel;
-  readonly #surroundings: Surroundings;
+  readonly #hooks: SearchHooks;
   readonly #checkDeadlock: boolean;
   readonly #isShared: boolean;
   readonly #width: number;
@@ -78,14 +87,14 @@ export class Expansion {
     visited: Visited,
     frontier: Frontier,
     parents: SharedArrayBuffer,
-    surroundings: Surroundings,
+    hooks: SearchHooks,
     options: { readonly deadlock: boolean; readonly workers: number },
   ) {
     this.#program = program;
     this.#visited = visited;
     this.#frontier = frontier;
     this.#next = new NextLevel(program, frontier, parents);
-    this.#surroundings = surroundings;
+    this.#hooks = hooks;
     this.#checkDeadlock = options.deadlock;
     this.#isShared = options.workers > 1;
     this.#width = program.fingerprints.width;
@@ -96,12 +105,12 @@ export class Expansion {
   /** Adds an initial state. Returns false if there is no memory. */
   addInitial(row: Row, index: number): boolean {
     const { predicates, packing } = this.#program;
-    if (!this.#surroundings.makeRoom(1)) return false;
+    if (!this.#hooks.makeRoom(1)) return false;
     const ids = this.#program.idsOf(row, 0);
     const constraint = predicates.constraint(ids);
     const broken = predicates.check(ids);
     const { lo, hi } = leastFingerprint(row, packing.words, this.#width);
-    let number = -1;
+    let number = none;
     if (constraint) {
       if (!this.#visited.add(lo, hi)) return true;
       if (!this.#next.hasRoom()) return false;
@@ -112,7 +121,7 @@ export class Expansion {
       this.#next.add(1);
       this.added++;
     }
-    if (broken !== undefined) this.#found("invariant", broken.name, -1, index, number);
+    if (broken !== undefined) this.#reportViolation("invariant", broken.name, none, index, number);
     return true;
   }
 
@@ -123,11 +132,11 @@ export class Expansion {
     if (this.generated.length < this.#program.transitions.instances.length) this.#widenCounts();
     countInstances(this.generated, records, steps.effects, steps.count);
     if (this.#checkDeadlock) this.#findDeadlocks(source, steps);
-    this.#checkundefinedteps(source, steps);
+    this.#checkStepProperties(source, steps);
     this.#audit(source, steps);
     for (let from = 0; from < steps.count; from += batchMax) {
       const to = Math.min(steps.count, from + batchMax);
-      if (!this.#surroundings.makeRoom(to - from)) return false;
+      if (!this.#hooks.makeRoom(to - from)) return false;
       if (!this.#addAll(source, steps, from, to)) return false;
     }
     return true;
@@ -142,7 +151,7 @@ export class Expansion {
         this.#fingerprint(source.rows, steps);
         return { source, steps };
       } catch (error) {
-        this.subject = source.firstNumber + this.#program.transitions.suspects.row;
+        this.currentState = source.firstNumber + this.#program.transitions.suspects.row;
         if (!(error instanceof PackingOutgrown)) throw error;
         this.#program.repack();
       }
@@ -154,7 +163,7 @@ export class Expansion {
     try {
       this.audited += auditor.expanded(source, () => steps, true);
     } finally {
-      this.subject = source.firstNumber + auditor.row;
+      this.currentState = source.firstNumber + auditor.row;
     }
   }
 
@@ -180,7 +189,8 @@ export class Expansion {
   #findDeadlocks({ first, firstNumber, stride, count }: Source, steps: Steps): void {
     const alive = new Set(steps.offsets.subarray(0, steps.count));
     for (let row = 0; row < count; row++) {
-      if (!alive.has(first + row * stride)) this.#found("deadlock", "Deadlock", -1, -1, firstNumber + row);
+      if (!alive.has(first + row * stride))
+        this.#reportViolation("deadlock", "Deadlock", none, none, firstNumber + row);
     }
   }
 
@@ -226,7 +236,7 @@ export class Expansion {
     return this.#appendAll(source, steps, found);
   }
 
-  #checkundefinedteps(source: Source, steps: Steps): void {
+  #checkStepProperties(source: Source, steps: Steps): void {
     if (!this.#program.stepProperties.any) return;
     for (let from = 0; from < steps.count; from += batchMax) {
       this.#checkBatch(source, steps, from, Math.min(steps.count, from + batchMax));
@@ -241,17 +251,17 @@ export class Expansion {
   ): void {
     const { transitions, stepProperties } = this.#program;
     const { records } = transitions.effects;
-    const { usual } = stepProperties.notes;
-    const count = selectNoted(records, field.steps, usual, effects, begin, end, this.#selected);
+    const { emptyList } = stepProperties.effectLists;
+    const count = selectWithLists(records, field.steps, emptyList, effects, begin, end, this.#selected);
     for (let s = 0; s < count; s++) {
       const i = this.#selected[s]!;
-      const at = effects[i]!;
+      const record = effects[i]!;
       const from = offsets[i]!;
       transitions.suspects.row = (from - first) / stride;
-      this.subject = firstNumber + transitions.suspects.row;
-      const broken = stepProperties.check(at, rows, from);
+      this.currentState = firstNumber + transitions.suspects.row;
+      const broken = stepProperties.check(record, rows, from);
       if (broken !== undefined) {
-        this.#found("step", broken, this.subject, records[at + field.instance]!, -1);
+        this.#reportViolation("step", broken, this.currentState, records[record + field.instance]!, none);
       }
     }
   }
@@ -298,14 +308,14 @@ export class Expansion {
         this.fresh,
       );
       next.add(end - begin);
-      this.#evaluate(effects, out, to, next.parents, begin, end, number);
+      this.#checkNewStates(effects, out, to, next.parents, begin, end, number);
       begin = end;
     }
     return true;
   }
 
   /** Checks new states, except those that look to all properties like an earlier state. */
-  #evaluate(
+  #checkNewStates(
     effects: Int32Array,
     out: Row,
     to: number,
@@ -331,18 +341,24 @@ export class Expansion {
         begin,
         end,
         records,
-        predicates.notes.usual,
+        predicates.effectLists.emptyList,
         this.#selected,
       );
       for (let s = 0; s < count; s++) {
         const f = this.#selected[s]!;
-        const at = effects[this.#fresh[f]!]!;
+        const record = effects[this.#fresh[f]!]!;
         const row = f - begin;
-        this.subject = firstNumber + row;
-        const broken = predicates.checkAfter(at, this.#program.idsOf(out, to + row * stride));
+        this.currentState = firstNumber + row;
+        const broken = predicates.checkAfter(record, this.#program.idsOf(out, to + row * stride));
         if (broken === undefined) continue;
-        const parent = parents[2 * this.subject]!;
-        this.#found("invariant", broken.name, parent, records[at + field.instance]!, this.subject);
+        const parent = parents[2 * this.currentState]!;
+        this.#reportViolation(
+          "invariant",
+          broken.name,
+          parent,
+          records[record + field.instance]!,
+          this.currentState,
+        );
       }
     } while (knowledge.version !== version);
   }
@@ -370,18 +386,18 @@ export class Expansion {
     i: number,
   ): boolean {
     const { predicates, transitions } = this.#program;
-    const at = effects[i]!;
+    const record = effects[i]!;
     const from = offsets[i]!;
     const scratch = this.#scratch;
     for (let k = 0; k < stride; k++) scratch[k] = rows[from + k]!;
-    transitions.effects.replay(at, scratch, 0);
-    this.subject = firstNumber + (from - first) / stride;
+    transitions.effects.replay(record, scratch, 0);
+    this.currentState = firstNumber + (from - first) / stride;
     const ids = this.#program.idsOf(scratch, 0);
     if (predicates.constraint(ids)) return true;
-    const broken = predicates.checkAfter(at, ids);
+    const broken = predicates.checkAfter(record, ids);
     if (broken !== undefined) {
-      const instance = transitions.effects.records[at + field.instance]!;
-      this.#found("invariant", broken.name, this.subject, instance, -1);
+      const instance = transitions.effects.records[record + field.instance]!;
+      this.#reportViolation("invariant", broken.name, this.currentState, instance, none);
     }
     return false;
   }
@@ -395,13 +411,13 @@ export class Expansion {
     this.fresh.set(fresh);
   }
 
-  #found(
+  #reportViolation(
     kind: ViolatingStep["kind"],
     property: string,
     parent: number,
     instance: number,
     state: number,
   ): void {
-    this.#surroundings.found({ kind, property, parent, instance, state });
+    this.#hooks.found({ kind, property, parent, instance, state });
   }
 }

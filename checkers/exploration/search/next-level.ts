@@ -33,7 +33,7 @@ export class NextLevel {
     this.#chunk = chunk;
     this.#packing = packing;
     this.#rowsMax = rowsMax;
-    const parents = this.#allParents.reach(2 * (this.number + rowsMax));
+    const parents = this.#allParents.ensureLength(2 * (this.number + rowsMax));
     if (parents === undefined) return false;
     this.parents = parents;
     return true;

@@ -25,7 +25,7 @@ export function pathTo(program: Program, parents: Int32Array, state: number): Pa
 }
 
 /** Adds to a model's error the state in which it occurred, and the last steps of the path to it. */
-export function located(error: unknown, program: Program, path: () => Path): unknown {
+export function locateError(error: unknown, program: Program, path: () => Path): unknown {
   if (!(error instanceof ModelError)) return error;
   const { initial, instances } = path();
   const last = instances

@@ -74,45 +74,36 @@ export class Program {
 
   constructor(model: Model<unknown>, values: SharedArrayBuffer, options: ProgramOptions) {
     this.model = model;
-    const layout = layoutOf(model, options.view);
-    this.layout = layout;
+    const layout = (this.layout = layoutOf(model, options.view));
     const components = layout.components.length;
     if (components > shapeMask)
       throw new ModelError(`its state has more than ${shapeMask} entries, which is the limit`);
     this.#ids = new Int32Array(components);
+
     // The kinds of values: one for each variable, one for instances of actions, one for packings.
     this.#packingKind = layout.variables.length + 1;
     const reordered = (pairs: readonly FieldPair[]): void => this.auditor.noteReordered(pairs);
-    const listener = { added: this.#added.bind(this), reordered };
-    const store = (this.store = new ValueStore(
-      values,
-      this.#packingKind + 1,
-      options.isShared === true,
-      listener,
-    ));
+    const listener = { added: this.#onValueAdded.bind(this), reordered };
+    const store = new ValueStore(values, this.#packingKind + 1, options.isShared === true, listener);
+    this.store = store;
     const recorder = (this.recorder = new Recorder(layout, store, reordered));
     // The recorder would notice this by itself, but not if the model catches the error.
     recorder.isClonable = model.actions.some(({ effect }) => String(effect).includes("structuredClone"));
+
     this.fingerprints = new Fingerprints(layout, options.permutations);
     const first = options.unpacked === true ? widestPacking(layout) : new Packing(layout, this.#firstBits());
     const effects = new Effects(this.fingerprints, first);
     this.transitions = new Transitions(model, layout, store, recorder, effects, first);
-    const ofStates = [
-      ...statePredicates(model),
-      ...(options.observe === undefined ? [] : [observerPredicate(options.observe)]),
-    ];
-    const steps = model.stepProperties ?? [];
-    const parts = steps.reduce((sum, { parameters }) => sum + parameters.length, 0);
-    const firstStepFlag = (model.invariants ?? []).length + (model.witnesses ?? []).length;
-    const firstOrderFlag = firstStepFlag + stepFlags * steps.length;
-    const flags = firstOrderFlag + orderFlags;
-    // The constraint needs one more predicate.
-    const knowledge = (this.knowledge = new Knowledge(
-      ofStates.length + parts + 1,
+
+    const stateChecks = statePredicates(model);
+    if (options.observe !== undefined) stateChecks.push(observerPredicate(options.observe));
+    const { knowledge, firstStepFlag, firstOrderFlag } = makeKnowledge(
+      model,
+      stateChecks.length,
       components,
-      flags,
       options.knowledge,
-    ));
+    );
+    this.knowledge = knowledge;
     this.auditor = new Auditor(this, options.audit, options.permutations.length > 0, firstOrderFlag);
     this.stepProperties = new StepProperties(
       model,
@@ -120,10 +111,10 @@ export class Program {
       this.transitions,
       knowledge,
       first,
-      ofStates.length,
+      stateChecks.length,
       firstStepFlag,
     );
-    const predicates = [...ofStates, ...stutteringPredicates(model, this.stepProperties.parts, recorder)];
+    const predicates = [...stateChecks, ...stutteringPredicates(model, this.stepProperties.parts, recorder)];
     const audit = this.auditor.condition.bind(this.auditor);
     this.predicates = new Predicates(
       predicates,
@@ -134,12 +125,15 @@ export class Program {
       first,
       audit,
     );
-    if (options.unpacked === true) this.packings.push(first);
+    this.#adoptFirstPacking(first, options.unpacked === true);
+  }
+
+  /** Announces the first packing, unless another worker or a checkpoint has announced one. */
+  #adoptFirstPacking(first: Packing, isUnpacked: boolean): void {
+    if (isUnpacked) this.packings.push(first);
     this.store.catchUp();
-    if (options.unpacked !== true && this.#announced.length === 0) {
-      this.store.id(this.#packingKind, [...first.bits]);
-    }
-    this.#takePackings();
+    if (!isUnpacked && this.#announced.length === 0) this.store.id(this.#packingKind, [...first.bits]);
+    this.#adoptPackings();
   }
 
   get packing(): Packing {
@@ -194,7 +188,7 @@ export class Program {
   /** Adopts what other workers have learnt. Call it before reading their rows. */
   catchUp(): void {
     this.store.catchUp();
-    this.#takePackings();
+    this.#adoptPackings();
     this.predicates.catchUp(this.packing);
     this.stepProperties.catchUp(this.packing);
   }
@@ -255,7 +249,7 @@ export class Program {
     return firstPacking(this.layout.variables.map(() => 1));
   }
 
-  #added(kind: number, id: number, hash: Hash): void {
+  #onValueAdded(kind: number, id: number, hash: Hash): void {
     const value = (): Value => this.store.value(kind, id);
     if (kind < this.layout.variables.length) this.fingerprints.add(kind, id, hash, value);
     else if (kind < this.#packingKind) this.transitions.addInstance(value());
@@ -271,10 +265,27 @@ export class Program {
   }
 
   /** Starts to use the packings that were announced. New rows have the last one. */
-  #takePackings(): void {
+  #adoptPackings(): void {
     if (this.#announced.length === 0) return;
     this.packings.push(...this.#announced);
     this.#announced = [];
     this.transitions.repack(this.packing);
   }
+}
+
+/** Its flags are in this order: invariants, witnesses, step properties, and the auditor's field orders. */
+function makeKnowledge(
+  model: Model<unknown>,
+  statePredicateCount: number,
+  components: number,
+  buffer: SharedArrayBuffer | undefined,
+): { knowledge: Knowledge; firstStepFlag: number; firstOrderFlag: number } {
+  const { invariants = [], witnesses = [], stepProperties = [] } = model;
+  const firstStepFlag = invariants.length + witnesses.length;
+  const firstOrderFlag = firstStepFlag + stepFlags * stepProperties.length;
+  const stepPredicateCount = stepProperties.reduce((sum, { parameters }) => sum + parameters.length, 0);
+  // The constraint needs one more predicate.
+  const predicateCount = statePredicateCount + stepPredicateCount + 1;
+  const knowledge = new Knowledge(predicateCount, components, firstOrderFlag + orderFlags, buffer);
+  return { knowledge, firstStepFlag, firstOrderFlag };
 }

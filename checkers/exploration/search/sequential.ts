@@ -1,9 +1,9 @@
 import { Coverage } from "../storage/coverage.ts";
-import { breathing } from "./breathing.ts";
+import { makeYielder } from "./breathing.ts";
 import type { ViolatingStep } from "./expansion.ts";
 import { leastFingerprint } from "../states/fingerprints.ts";
 import { Heaps } from "../storage/heap-limit.ts";
-import { located, type Path } from "./paths.ts";
+import { locateError, type Path } from "./paths.ts";
 import type { Program } from "./program.ts";
 import { stopReason, word, type SharedMemory } from "../storage/shared-memory.ts";
 import { field } from "../steps/effect-record.ts";
@@ -46,7 +46,7 @@ export abstract class Sequential {
   depth = 0;
   readonly #coverage: Coverage;
   readonly #finder: StepFinder;
-  protected readonly breathe: () => Promise<void> = breathing();
+  protected readonly yieldIfDue: () => Promise<void> = makeYielder();
 
   constructor(program: Program, memory: SharedMemory, options: SequentialOptions) {
     this.program = program;
@@ -79,15 +79,15 @@ export abstract class Sequential {
     const node: PathNode = { row, depth: 1, initial: index, before: undefined, instance: -1 };
     const { predicates } = this.program;
     const ids = this.program.idsOf(row, 0);
-    const broken = this.located(node, () => predicates.check(ids));
-    if (broken !== undefined) this.#found("invariant", broken.name, node);
-    return this.located(node, () => predicates.constraint(ids)) ? node : undefined;
+    const broken = this.locateError(node, () => predicates.check(ids));
+    if (broken !== undefined) this.#reportViolation("invariant", broken.name, node);
+    return this.locateError(node, () => predicates.constraint(ids)) ? node : undefined;
   }
 
   /** The enabled effects of a node. Reports a deadlock if there are none. The array is valid until the next call. */
   protected enabled(node: PathNode): Int32Array {
-    const { effects, count } = this.located(node, () => this.#finder.find(oneRow(node.row)));
-    if (count === 0 && this.options.deadlock) this.#found("deadlock", "Deadlock", node);
+    const { effects, count } = this.locateError(node, () => this.#finder.find(oneRow(node.row)));
+    if (count === 0 && this.options.deadlock) this.#reportViolation("deadlock", "Deadlock", node);
     return effects.subarray(0, count);
   }
 
@@ -96,37 +96,41 @@ export abstract class Sequential {
     const rows = oneRow(node.row);
     let steps: Steps | undefined;
     const find = (): Steps => (steps ??= this.#finder.find(rows));
-    this.control[word.audited]! += this.located(node, () => this.program.auditor.expanded(rows, find, isNew));
+    this.control[word.audited]! += this.locateError(node, () =>
+      this.program.auditor.expanded(rows, find, isNew),
+    );
   }
 
   /** Takes a step, checks it, and returns the next node; undefined if the constraint ends the path. */
-  protected step(node: PathNode, effectAt: number): PathNode | undefined {
+  protected step(node: PathNode, record: number): PathNode | undefined {
     const { program } = this;
     const { effects } = program.transitions;
     const row = node.row.slice();
-    effects.replay(effectAt, row, 0);
-    const instance = this.instanceOf(effectAt);
+    effects.replay(record, row, 0);
+    const instance = this.instanceOf(record);
     const next: PathNode = { row, depth: node.depth + 1, initial: node.initial, before: node, instance };
+
     program.catchUp();
-    const brokenStep = this.located(node, () => program.stepProperties.check(effectAt, node.row, 0));
-    if (brokenStep !== undefined) this.#found("step", brokenStep, next);
+    const brokenStep = this.locateError(node, () => program.stepProperties.check(record, node.row, 0));
+    if (brokenStep !== undefined) this.#reportViolation("step", brokenStep, next);
     const ids = program.idsOf(row, 0);
-    const broken = this.located(next, () => program.predicates.checkAfter(effectAt, ids));
-    if (broken !== undefined) this.#found("invariant", broken.name, next);
-    const stays = this.located(next, () => program.predicates.constraint(ids));
-    return stays ? next : undefined;
+    const broken = this.locateError(next, () => program.predicates.checkAfter(record, ids));
+    if (broken !== undefined) this.#reportViolation("invariant", broken.name, next);
+    const isWithinBounds = this.locateError(next, () => program.predicates.constraint(ids));
+    return isWithinBounds ? next : undefined;
   }
 
   /** Adds a state. Returns true if it is new. */
   protected add(node: PathNode): boolean {
     const { program, visited } = this;
-    if (this.heaps.look() && (this.heaps.isFull || this.bytes > this.options.memoryBytesMax))
+    if (this.heaps.sample() && (this.heaps.isFull || this.bytes > this.options.memoryBytesMax))
       this.stop(stopReason.memory);
     while (!visited.hasRoom(1) && !this.stopped) {
       const more = visited.bytesGrown - visited.bytes;
       if (this.bytes + more > this.options.memoryBytesMax || !visited.grow()) this.stop(stopReason.memory);
     }
     if (this.stopped) return false;
+
     const { lo, hi } = leastFingerprint(node.row, program.packing.words, program.fingerprints.width);
     if (!visited.add(lo, hi)) return false;
     this.control[word.distinct]! += 1;
@@ -140,11 +144,11 @@ export abstract class Sequential {
     this.program.transitions.noteSteps(instance, 1);
   }
 
-  protected instanceOf(effectAt: number): number {
-    return this.program.transitions.effects.records[effectAt + field.instance]!;
+  protected instanceOf(record: number): number {
+    return this.program.transitions.effects.records[record + field.instance]!;
   }
 
-  #found(kind: ViolatingStep["kind"], property: string, node: PathNode): void {
+  #reportViolation(kind: ViolatingStep["kind"], property: string, node: PathNode): void {
     if (this.finding !== undefined) return;
     this.finding = { kind, property, parent: -1, instance: -1, state: -1, path: this.#pathTo(node) };
     this.stop(stopReason.violation);
@@ -158,11 +162,11 @@ export abstract class Sequential {
     return { initial: node.initial, instances: instances.reverse() };
   }
 
-  protected located<T>(node: PathNode, run: () => T): T {
+  protected locateError<T>(node: PathNode, run: () => T): T {
     try {
       return run();
     } catch (error) {
-      throw located(error, this.program, () => this.#pathTo(node));
+      throw locateError(error, this.program, () => this.#pathTo(node));
     }
   }
 }

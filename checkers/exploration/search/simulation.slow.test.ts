@@ -4,7 +4,7 @@ import { disabled, opaque, Random, vocabulary, type Model } from "../../../model
 import { repairs, zookeeperModel } from "../../../model/zookeeper/index.ts";
 import { AuditBudget } from "../audit/budget.ts";
 import { buildModel, explore } from "../explore.ts";
-import { shortened } from "../findings/shorten.ts";
+import { shortenPath } from "../findings/shorten.ts";
 import { replay, traceOf } from "../findings/trace.ts";
 import { makeValueLog } from "../states/value-log.ts";
 import { field } from "../steps/effect-record.ts";
@@ -96,13 +96,13 @@ it("finds a shortcut that the walk did not take, within the constraint", async (
   }));
   const violation = { kind: "invariant", property: "Low", path: { initial: 0, instances: climbs } } as const;
   const model = ladder({ actions: [Climb, Leap, Hum], invariants: [Low] });
-  expect((await shortened(model, violation)).path.instances).toHaveLength(14);
+  expect((await shortenPath(model, violation)).path.instances).toHaveLength(14);
   const bounded = ladder({
     actions: [Climb, action("Leap", [[]], (_, next) => void ((next.height = 20), (next.noise = 9)))],
     invariants: [Low],
     constraint: (now) => now.noise < 9,
   });
-  expect((await shortened(bounded, violation)).path.instances).toHaveLength(30);
+  expect((await shortenPath(bounded, violation)).path.instances).toHaveLength(30);
 });
 
 it("repeats its walks for a seed, whatever the audit has time for", async () => {

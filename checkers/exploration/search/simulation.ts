@@ -12,7 +12,7 @@ export class Simulation extends Sequential {
     while (this.walks < walksMax && !this.stopped) {
       this.walks++;
       this.#walk(random);
-      await this.breathe();
+      await this.yieldIfDue();
     }
     this.stop(stopReason.depth);
   }
@@ -24,7 +24,7 @@ export class Simulation extends Sequential {
     let isNew = node !== undefined && this.add(node);
     while (node !== undefined && node.depth <= this.options.depthMax && !this.stopped) {
       const { row } = node;
-      const effect = this.located(node, () => drawStep(this.program.transitions, row, weights, random));
+      const effect = this.locateError(node, () => drawStep(this.program.transitions, row, weights, random));
       // This reports a deadlock, unless a fault that the walk leaves out is enabled.
       if (effect === undefined && this.options.deadlock) this.enabled(node);
       const next = effect === undefined ? undefined : this.step(node, effect);

@@ -4,21 +4,21 @@ import type { Row } from "../states/packing.ts";
 import type { Transitions } from "../steps/transitions.ts";
 
 /** A walk gives each action one of these weights. They are powers of two, so sums of them are exact. */
-const choices: readonly number[] = [1, 4, 16, 64];
+const weightChoices: readonly number[] = [1, 4, 16, 64];
 /** Faults weigh less, because most defects need progress between two faults. */
 const faultFactor = 1 / 4;
 /** The probability that a walk leaves out a kind of fault. */
-const omission = 1 / 4;
+const omissionProbability = 1 / 4;
 
 /**
  * Draws the weight of each action for one walk, and leaves out some kinds of fault (Groce et al., Swarm Testing, ISSTA 2012). With
  * equal weights, every walk uses up its faults early, and no thread stays behind for long. Differs: the paper only leaves out
- * features. Here the weights also let one kind of step cpu-throttle, as a slow disk does.
+ * features. Here the weights also let one kind of step starve, as a slow disk does.
  */
 export function drawWeights(actions: readonly Action<unknown>[], random: Random): number[] {
   return actions.map(({ fault }) => {
-    if (fault !== true) return random.pick(choices);
-    return random.chance(omission) ? 0 : faultFactor * random.pick(choices);
+    if (fault !== true) return random.pick(weightChoices);
+    return random.chance(omissionProbability) ? 0 : faultFactor * random.pick(weightChoices);
   });
 }
 
@@ -37,8 +37,11 @@ export function drawStep(
   const untried: (number[] | undefined)[] = [];
   const shares = Float64Array.from(weights);
   let total = 0;
-  for (let action = 0; action < shares.length; action++)
-    total += shares[action]! *= candidates[action]!.length;
+  for (let action = 0; action < shares.length; action++) {
+    shares[action]! *= candidates[action]!.length;
+    total += shares[action]!;
+  }
+
   while (total > 0) {
     let action = 0;
     for (let rest = random.fraction() * total; rest >= shares[action]!; action++) rest -= shares[action]!;
@@ -46,6 +49,8 @@ export function drawStep(
     const at = random.below(instances.length);
     const effect = transitions.effectOf(instances[at]!);
     if (effect !== undefined) return effect;
+
+    // The instance is disabled, so it leaves the draw.
     instances[at] = instances[instances.length - 1]!;
     instances.pop();
     shares[action]! -= weights[action]!;

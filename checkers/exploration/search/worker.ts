@@ -13,7 +13,7 @@ import { BreadthFirst } from "./breadth-first.ts";
 import type { ModelReference, WorkerOrder, WorkerReport } from "./crew.ts";
 import { Program } from "./program.ts";
 
-/** A worker thread. `runCrew` starts it with its order and waits for its report. */
+/** A worker thread. `runWorkers` starts it with its order and waits for its report. */
 try {
   report(await work(workerData as WorkerOrder));
 } catch (error) {

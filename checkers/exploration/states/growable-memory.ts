@@ -31,14 +31,14 @@ export function growable(bytes: number, bytesMax: number): SharedArrayBuffer {
  * time.
  */
 export function growTo(buffer: SharedArrayBuffer, bytes: number): boolean {
-  const it = buffer as GrowableBuffer;
-  if (bytes > it.maxByteLength) return false;
-  while (it.byteLength < bytes) {
+  const resizable = buffer as GrowableBuffer;
+  if (bytes > resizable.maxByteLength) return false;
+  while (resizable.byteLength < bytes) {
     try {
-      it.grow(bytes);
+      resizable.grow(bytes);
     } catch (error) {
       // It is no error if another thread has meanwhile grown the buffer further.
-      if (it.byteLength < bytes) {
+      if (resizable.byteLength < bytes) {
         if (error instanceof RangeError) return false;
         throw error;
       }

@@ -14,17 +14,17 @@ export class IdTable {
 
   /** The id of a hash; -1 if it has none. */
   find({ lo, hi }: Hash): number {
-    return this.#slots[this.#place(lo, hi) + 2]! - 1;
+    return this.#slots[this.#findSlot(lo, hi) + 2]! - 1;
   }
 
   /** Gives a new hash the next id, and returns it. */
   add({ lo, hi }: Hash): number {
     if (2 * this.#count > this.#mask) this.#grow();
-    this.#put(lo, hi, ++this.#count);
+    this.#insert(lo, hi, ++this.#count);
     return this.#count - 1;
   }
 
-  #place(lo: number, hi: number): number {
+  #findSlot(lo: number, hi: number): number {
     const slots = this.#slots;
     for (let slot = lo & this.#mask; ; slot = (slot + 1) & this.#mask) {
       const at = slotInts * slot;
@@ -32,8 +32,8 @@ export class IdTable {
     }
   }
 
-  #put(lo: number, hi: number, entry: number): void {
-    const at = this.#place(lo, hi);
+  #insert(lo: number, hi: number, entry: number): void {
+    const at = this.#findSlot(lo, hi);
     this.#slots[at] = lo;
     this.#slots[at + 1] = hi;
     this.#slots[at + 2] = entry;
@@ -44,7 +44,7 @@ export class IdTable {
     this.#slots = new Int32Array(2 * old.length);
     this.#mask = 2 * this.#mask + 1;
     for (let at = 0; at < old.length; at += slotInts) {
-      if (old[at + 2] !== 0) this.#put(old[at]!, old[at + 1]!, old[at + 2]!);
+      if (old[at + 2] !== 0) this.#insert(old[at]!, old[at + 1]!, old[at + 2]!);
     }
   }
 }

@@ -86,6 +86,7 @@ export function depthsAvoiding(error: unknown): TableDepths | undefined {
 export function layoutOf(model: Model<unknown>, view: boolean = false): Layout {
   const first = model.initial[0];
   if (typeof first !== "object" || first === null) throw new ModelError("the model has no initial state");
+
   const components: Component[] = [];
   const shapeOf = (variable: Variable, path: readonly Identity[], position: number, value: Value): Shape => {
     const name = componentName(variable.name, path);
@@ -108,6 +109,7 @@ export function layoutOf(model: Model<unknown>, view: boolean = false): Layout {
       domain: sets.flatMap(({ members }) => members),
     };
   };
+
   const variables = Object.keys(first).map((name, index): Variable => {
     const isGhost = model.ghosts?.includes(name as never) === true;
     return { name, index, isGhost, isHidden: isGhost && view };
@@ -158,10 +160,10 @@ function otherKeysError({ name }: TableShape, value: Value): ModelError {
   if (name === "") return new ModelError("initial states must all have the same variables");
   const [variable = "", ...path] = name.split("[");
   // Anything else is probably a forgotten index: `next.role = "leader"`.
-  const isMeant = isTable(value) || equal(value ?? {}, {});
+  const isIntended = isTable(value) || equal(value ?? {}, {});
   return new ModelError(
     `${name} must have an entry for each of its identities, as in the initial state: give absent ones the entry null, or use a Map`,
-    isMeant ? { cause: { tableDepths: { [variable]: path.length } } } : {},
+    isIntended ? { cause: { tableDepths: { [variable]: path.length } } } : {},
   );
 }
 

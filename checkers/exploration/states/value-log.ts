@@ -8,8 +8,10 @@ const header = { lock: 0, end: 1, ints: 2 } as const;
 const entry = { kind: 0, lo: 1, hi: 2, length: 3, body: 4 } as const;
 
 const bytesMax = int32Max - 2 ** 16;
+/** The log doubles, but by no more than this. */
+const growthBytesMax = 2 ** 26;
 /** A search ends when this share of the log is used. Otherwise it would fail in the middle of a chunk. */
-const fullest = 0.85;
+const fullShare = 0.85;
 
 /**
  * Makes the log of all values, in the order in which they were first met. Workers share it, and it determines the ids
@@ -46,14 +48,14 @@ export class ValueLog {
 
   /** True if there is hardly any room left. */
   get isFull(): boolean {
-    return 4 * this.#position > fullest * bytesMax;
+    return 4 * this.#position > fullShare * bytesMax;
   }
 
   /** Reads the entries that other workers have written. */
   catchUp(): void {
     const written = Atomics.load(this.ints, header.end);
     while (this.#position < written) {
-      const ints = this.#reach(written);
+      const ints = this.#ensureLength(written);
       const at = this.#position;
       this.#position += entry.body + ints[at + entry.length]!;
       this.#reader(
@@ -67,7 +69,7 @@ export class ValueLog {
   /** Shows the entries that `catchUp` would read, and leaves them unread. */
   peek(visit: (kind: number, ints: Int32Array, place: number) => void): void {
     const written = Atomics.load(this.ints, header.end);
-    const ints = this.#reach(written);
+    const ints = this.#ensureLength(written);
     for (let at = this.#position; at < written; at += entry.body + ints[at + entry.length]!)
       visit(ints[at + entry.kind]!, ints, at + entry.body);
   }
@@ -83,7 +85,7 @@ export class ValueLog {
       if (isKnown()) return -1;
       const at = this.#position;
       const end = at + entry.body + body.length;
-      const ints = this.#reach(end);
+      const ints = this.#ensureLength(end);
       ints[at + entry.kind] = kind;
       ints[at + entry.lo] = lo;
       ints[at + entry.hi] = hi;
@@ -98,13 +100,11 @@ export class ValueLog {
   }
 
   /** The log, with at least this many ints. */
-  #reach(end: number): Int32Array {
+  #ensureLength(end: number): Int32Array {
     if (end <= this.ints.length) return this.ints;
     const bytes = 4 * end;
-    if (
-      bytes > this.#buffer.byteLength &&
-      !growTo(this.#buffer, Math.max(bytes, Math.min(2 * bytes, bytes + 2 ** 26, bytesMax)))
-    )
+    const withReserve = Math.max(bytes, Math.min(2 * bytes, bytes + growthBytesMax, bytesMax));
+    if (bytes > this.#buffer.byteLength && !growTo(this.#buffer, withReserve))
       throw new ModelError("the model's states contain too many different values");
     return (this.ints = new Int32Array(this.#buffer, 0, this.#buffer.byteLength >>> 2));
   }

@@ -2,7 +2,16 @@ import type { Ids, Packing, Row } from "../states/packing.ts";
 import { childOf, type Trie } from "./trie.ts";
 
 /** The leaf of an instance that is not enabled. */
-export const dead = -1;
+export const disabledLeaf = -1;
+
+/** The leaf that stands for the number of an effect, or of a list of instances: -2, -3, and so on. */
+export function encodeLeaf(number: number): number {
+  return -2 - number;
+}
+
+export function decodeLeaf(leaf: number): number {
+  return -2 - leaf;
+}
 
 /**
  * The current state, and the leaves that it leads to in some tries. States that are expanded one after the other are mostly siblings
@@ -14,10 +23,10 @@ export class Cursor {
   readonly #roots: Int32Array;
   readonly #leaves: Int32Array;
   readonly #packing: Packing;
-  /** Sets of tries as bits: the stale ones, those whose leaf is not dead, and for each component those that asked for it. */
+  /** Bit sets of tries, 32 in each word: the stale ones, the enabled ones, and for each component those that have read it. */
   readonly #stale: Int32Array;
-  readonly #alive: Int32Array;
-  readonly #askedBy: Int32Array;
+  readonly #enabled: Int32Array;
+  readonly #readers: Int32Array;
   /** The packed ids of the current state. */
   readonly #words: Int32Array;
   /** For each bit of a row: the component whose field contains it. */
@@ -31,8 +40,8 @@ export class Cursor {
     this.#leaves = new Int32Array(roots.length);
     this.#stale = new Int32Array(Math.ceil(roots.length / 32));
     for (const trie of roots.keys()) this.#stale[trie >>> 5]! |= 1 << trie;
-    this.#alive = new Int32Array(this.#stale.length);
-    this.#askedBy = new Int32Array(components * this.#stale.length);
+    this.#enabled = new Int32Array(this.#stale.length);
+    this.#readers = new Int32Array(components * this.#stale.length);
     this.#words = new Int32Array(packing.words);
     this.#owners = new Int32Array(32 * packing.words);
     for (const [component, word] of packing.word.entries()) {
@@ -43,15 +52,15 @@ export class Cursor {
 
   moveTo(row: Row, at: number): void {
     const { shift, mask } = this.#packing;
-    move(row, at, this.#words, this.#owners, shift, mask, this.ids, this.#askedBy, this.#stale);
+    move(row, at, this.#words, this.#owners, shift, mask, this.ids, this.#readers, this.#stale);
   }
 
   /**
-   * Calls `visit` with the number n of each leaf `-2 - n`. If a trie lacks the current state's path, `learn` must add it and return the
+   * Calls `visit` with the effect of each enabled instance. If a trie lacks the current state's path, `learn` must add it and return the
    * trie's root.
    */
-  forEachAlive(store: Trie, learn: (trie: number) => number, visit: (n: number) => void): void {
-    const alive = this.#alive;
+  forEachEnabled(store: Trie, learn: (trie: number) => number, visit: (n: number) => void): void {
+    const enabled = this.#enabled;
     for (;;) {
       const lacking = follow(
         store.nodes,
@@ -59,16 +68,16 @@ export class Cursor {
         this.ids,
         this.#roots,
         this.#leaves,
-        this.#askedBy,
+        this.#readers,
         this.#stale,
-        alive,
+        enabled,
       );
       if (lacking < 0) break;
       this.#roots[lacking] = learn(lacking);
     }
-    for (let k = 0; k < alive.length; k++)
-      for (let bits = alive[k]!; bits !== 0; bits &= bits - 1)
-        visit(-2 - this.#leaves[32 * k + lowestOf(bits)]!);
+    for (let k = 0; k < enabled.length; k++)
+      for (let bits = enabled[k]!; bits !== 0; bits &= bits - 1)
+        visit(decodeLeaf(this.#leaves[32 * k + lowestBit(bits)]!));
   }
 }
 
@@ -83,7 +92,7 @@ function move(
   shift: Int32Array,
   mask: Int32Array,
   ids: Ids,
-  askedBy: Int32Array,
+  readers: Int32Array,
   stale: Int32Array,
 ): void {
   const width = stale.length;
@@ -92,12 +101,12 @@ function move(
     let changed = bits ^ words[word]!;
     words[word] = bits;
     while (changed !== 0) {
-      const component = owners[32 * word + lowestOf(changed)]!;
+      const component = owners[32 * word + lowestBit(changed)]!;
       changed &= ~(mask[component]! << shift[component]!);
       ids[component] = (bits >>> shift[component]!) & mask[component]!;
       for (let k = 0; k < width; k++) {
-        stale[k]! |= askedBy[component * width + k]!;
-        askedBy[component * width + k] = 0;
+        stale[k]! |= readers[component * width + k]!;
+        readers[component * width + k] = 0;
       }
     }
   }
@@ -110,30 +119,30 @@ function follow(
   ids: Ids,
   roots: Int32Array,
   leaves: Int32Array,
-  askedBy: Int32Array,
+  readers: Int32Array,
   stale: Int32Array,
-  alive: Int32Array,
+  enabled: Int32Array,
 ): number {
   const width = stale.length;
   for (let k = 0; k < width; k++) {
     for (let bits = stale[k]!; bits !== 0; stale[k] = bits &= bits - 1) {
       const bit = bits & -bits;
-      const trie = 32 * k + lowestOf(bits);
+      const trie = 32 * k + lowestBit(bits);
       let reference = roots[trie]!;
       while (reference > 0) {
         const component = nodes[4 * reference]!;
-        askedBy[component * width + k]! |= bit;
+        readers[component * width + k]! |= bit;
         reference = childOf(nodes, slots, reference, ids[component]!);
       }
       if (reference === 0) return trie;
       leaves[trie] = reference;
-      alive[k] = reference === dead ? alive[k]! & ~bit : alive[k]! | bit;
+      enabled[k] = reference === disabledLeaf ? enabled[k]! & ~bit : enabled[k]! | bit;
     }
   }
   return -1;
 }
 
 /** The position of the lowest bit that is set. */
-function lowestOf(bits: number): number {
+function lowestBit(bits: number): number {
   return 31 - Math.clz32(bits & -bits);
 }

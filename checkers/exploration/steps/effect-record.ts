@@ -1,7 +1,7 @@
 /**
  * Fields of an effect's record, with which the effect is replayed on rows.
  *
- * - `predicates`, `steps`: lists of the conditions that the effect concerns (see `Notes`), 0 at first.
+ * - `predicates`, `steps`: lists of the conditions that the effect concerns (see `EffectLists`), 0 at first.
  * - `shape`: two numbers in one: written words, and components that are written but not read.
  * - `change`: the known part of the change of the fingerprints.
  *

@@ -12,6 +12,16 @@ export interface Evaluated {
   readonly writtenIds: readonly number[];
 }
 
+/** An effect's accesses begin with these fields. A pair (component, id) follows for each read, then for each write. */
+const header = { instance: 0, readCount: 1, writeCount: 2 } as const;
+const headerInts = 3;
+
+/** No record is at position 0, so that 0 can mean "none". */
+const firstRecordAt = 2;
+
+/** A mask that keeps all bits of a word. */
+const allBits = -1;
+
 /**
  * All effects that were evaluated. Each is stored twice: as the components and ids that it read and wrote, which never
  * change, and as a record with which it is replayed on packed rows. The records are rewritten when the packing changes.
@@ -21,16 +31,16 @@ export class Effects {
   records: Int32Array = new Int32Array(1 << 14);
   /** The position of each effect's record. */
   readonly #recordAt: number[] = [];
-  readonly #factAt: number[] = [];
+  readonly #accessesAt: number[] = [];
   readonly #changedSetOf: number[] = [];
   /** Sets of components that effects change, each in ascending order. */
   readonly changedSets: (readonly number[])[] = [[]];
+  /** The results of `#setWith`. */
   readonly #largerSets: Map<number, number> = new Map();
-  /** [instance, reads, writes, (component, id) of each read and of each write]. */
-  #facts: Int32Array = new Int32Array(1 << 14);
-  #factsUsed = 0;
-  /** Positions begin at 2, so that 0 can mean "none". */
-  #recordsUsed = 2;
+  /** What each effect read and wrote (see `header`). */
+  #accesses: Int32Array = new Int32Array(1 << 14);
+  #accessesUsed = 0;
+  #recordsUsed = firstRecordAt;
   /** The number of the first temporary effect; -1 if effects are permanent. */
   #firstTemporary = -1;
   readonly #fingerprints: Fingerprints;
@@ -42,11 +52,11 @@ export class Effects {
   }
 
   get count(): number {
-    return this.#factAt.length;
+    return this.#accessesAt.length;
   }
 
   get bytes(): number {
-    return 4 * (this.#recordsUsed + this.#factsUsed) + 16 * this.count;
+    return 4 * (this.#recordsUsed + this.#accessesUsed) + 16 * this.count;
   }
 
   recordOf(effect: number): number {
@@ -61,27 +71,29 @@ export class Effects {
     for (let i = 0; i < writes.length; i++) {
       if (!this.#packing.fits(writes[i]!, writeIds[i]!)) throw new PackingOutgrown();
     }
-    const at = this.#factsUsed;
-    this.#factsUsed += factInts + 2 * (reads.length + writes.length);
-    this.#facts = withRoom(this.#facts, this.#factsUsed);
-    const facts = this.#facts;
+
+    const at = this.#accessesUsed;
+    this.#accessesUsed += headerInts + 2 * (reads.length + writes.length);
+    this.#accesses = withRoom(this.#accesses, this.#accessesUsed);
+    const accesses = this.#accesses;
     let to = at;
-    facts[to++] = instance;
-    facts[to++] = reads.length;
-    facts[to++] = writes.length;
+    accesses[to++] = instance;
+    accesses[to++] = reads.length;
+    accesses[to++] = writes.length;
     for (let i = 0; i < reads.length; i++) {
-      facts[to++] = reads[i]!;
-      facts[to++] = readIds[i]!;
+      accesses[to++] = reads[i]!;
+      accesses[to++] = readIds[i]!;
     }
     for (let i = 0; i < writes.length; i++) {
-      facts[to++] = writes[i]!;
-      facts[to++] = writeIds[i]!;
+      accesses[to++] = writes[i]!;
+      accesses[to++] = writeIds[i]!;
     }
+
     let set = 0;
     for (const component of writes) set = this.#setWith(set, component);
     this.#changedSetOf.push(set);
-    const effect = this.#factAt.push(at) - 1;
-    this.#recordAt.push(this.#encode(effect));
+    const effect = this.#accessesAt.push(at) - 1;
+    this.#recordAt.push(this.#appendRecord(effect));
     return effect;
   }
 
@@ -94,9 +106,9 @@ export class Effects {
     const first = this.#firstTemporary;
     this.#firstTemporary = -1;
     if (first < 0 || first === this.count) return;
-    this.#factsUsed = this.#factAt[first]!;
+    this.#accessesUsed = this.#accessesAt[first]!;
     this.#recordsUsed = this.#recordAt[first]!;
-    this.#factAt.length = this.#recordAt.length = this.#changedSetOf.length = first;
+    this.#accessesAt.length = this.#recordAt.length = this.#changedSetOf.length = first;
   }
 
   /** The number of a set with one more component. */
@@ -112,12 +124,12 @@ export class Effects {
 
   /** Calls `visit` with each component that an effect read, and its id. */
   forEachRead(effect: number, visit: (component: number, id: number) => void): void {
-    this.#forEach(effect, 0, visit);
+    this.#forEachPair(this.#readsAt(effect), this.#writesAt(effect), visit);
   }
 
   /** Calls `visit` with each component that an effect writes, and its new id. */
   forEachWrite(effect: number, visit: (component: number, id: number) => void): void {
-    this.#forEach(effect, 1, visit);
+    this.#forEachPair(this.#writesAt(effect), this.#endAt(effect), visit);
   }
 
   /** The number, in `changedSets`, of the set of components that an effect writes. */
@@ -125,57 +137,71 @@ export class Effects {
     return this.#changedSetOf[effect]!;
   }
 
-  #forEach(effect: number, kind: 0 | 1, visit: (component: number, number: number) => void): void {
-    const facts = this.#facts;
-    const at = this.#factAt[effect]!;
-    const first = at + factInts + 2 * kind * facts[at + 1]!;
-    const end = first + 2 * facts[at + 1 + kind]!;
-    for (let i = first; i < end; i += 2) visit(facts[i]!, facts[i + 1]!);
+  /** Where an effect's reads begin in `#accesses`. */
+  #readsAt(effect: number): number {
+    return this.#accessesAt[effect]! + headerInts;
+  }
+
+  #writesAt(effect: number): number {
+    return this.#readsAt(effect) + 2 * this.#accesses[this.#accessesAt[effect]! + header.readCount]!;
+  }
+
+  #endAt(effect: number): number {
+    return this.#writesAt(effect) + 2 * this.#accesses[this.#accessesAt[effect]! + header.writeCount]!;
+  }
+
+  #forEachPair(first: number, end: number, visit: (component: number, id: number) => void): void {
+    const accesses = this.#accesses;
+    for (let i = first; i < end; i += 2) visit(accesses[i]!, accesses[i + 1]!);
   }
 
   /** Rewrites all records for another packing. */
   repack(packing: Packing): void {
     this.#packing = packing;
-    this.#recordsUsed = 2;
-    for (let effect = 0; effect < this.count; effect++) this.#recordAt[effect] = this.#encode(effect);
+    this.#recordsUsed = firstRecordAt;
+    for (let effect = 0; effect < this.count; effect++) this.#recordAt[effect] = this.#appendRecord(effect);
   }
 
   /** Appends an effect's record. It allocates nothing, because some models have an effect for almost every step. */
-  #encode(effect: number): number {
+  #appendRecord(effect: number): number {
     const { width } = this.#fingerprints;
     const packing = this.#packing;
-    const facts = this.#facts;
-    const fact = this.#factAt[effect]!;
-    const reads = fact + factInts;
-    const writes = reads + 2 * facts[fact + 1]!;
-    const end = writes + 2 * facts[fact + 2]!;
+    const accesses = this.#accesses;
+    const reads = this.#readsAt(effect);
+    const writes = this.#writesAt(effect);
+    const end = this.#endAt(effect);
     const at = this.#recordsUsed;
     assert(at < int32Max, "effects whose places are Int32s");
     const firstWrite = at + field.change + width;
     const records = (this.records = withRoom(this.records, firstWrite + writeInts * (end - writes)));
     for (let i = at; i < firstWrite; i++) records[i] = 0;
+
+    // One entry [word, bits that stay, new bits] for each written word. Components that share a word share the entry.
     let to = firstWrite;
     for (let w = writes; w < end; w += 2) {
-      const component = facts[w]!;
-      const write = placeOf(packing.word[component]!, records, firstWrite, to, writeInts);
+      const component = accesses[w]!;
+      const write = findEntry(packing.word[component]!, records, firstWrite, to, writeInts);
       if (write === to) {
         records[to++] = packing.word[component]!;
-        records[to++] = -1;
+        records[to++] = allBits;
         records[to++] = 0;
       }
       records[write + 1]! &= ~packing.fieldMask(component);
-      records[write + 2]! |= facts[w + 1]! << packing.shift[component]!;
+      records[write + 2]! |= accesses[w + 1]! << packing.shift[component]!;
     }
+
+    // The change of the fingerprints. If a component was not read, only the replay knows its old value.
     const firstUnread = to;
     for (let w = writes; w < end; w += 2) {
-      const component = facts[w]!;
-      const read = placeOf(component, facts, reads, writes, 2);
+      const component = accesses[w]!;
+      const read = findEntry(component, accesses, reads, writes, 2);
       if (read === writes) records[to++] = component;
-      else this.#fingerprints.flip(component, facts[read + 1]!, records, at + field.change);
-      this.#fingerprints.flip(component, facts[w + 1]!, records, at + field.change);
+      else this.#fingerprints.flip(component, accesses[read + 1]!, records, at + field.change);
+      this.#fingerprints.flip(component, accesses[w + 1]!, records, at + field.change);
     }
+
     const words = (firstUnread - firstWrite) / writeInts;
-    records[at + field.instance] = facts[fact]!;
+    records[at + field.instance] = accesses[this.#accessesAt[effect]! + header.instance]!;
     records[at + field.effect] = effect;
     records[at + field.shape] = words | ((to - firstUnread) << shapeBits);
     this.#recordsUsed = to;
@@ -188,7 +214,7 @@ export class Effects {
     const { word, shift, mask } = this.#packing;
     const first = at + field.change + this.#fingerprints.width;
     const end = first + writeInts * (records[at + field.shape]! & shapeMask);
-    const write = placeOf(word[component]!, records, first, end, writeInts);
+    const write = findEntry(word[component]!, records, first, end, writeInts);
     const before = row[offset + word[component]!]!;
     const after = write === end ? before : (before & records[write + 1]!) | records[write + 2]!;
     return (after >>> shift[component]!) & mask[component]!;
@@ -204,6 +230,7 @@ export class Effects {
     const firstWrite = at + field.change + width;
     const firstUnread = firstWrite + writeInts * (shape & shapeMask);
     const end = firstUnread + (shape >>> shapeBits);
+
     const prints = offset + packing.words;
     for (let i = 0; i < width; i++) row[prints + i] = row[prints + i]! ^ records[at + field.change + i]!;
     for (let u = firstUnread; u < end; u++) {
@@ -217,11 +244,8 @@ export class Effects {
   }
 }
 
-/** The number of ints before the pairs. */
-const factInts = 3;
-
 /** The position of the first entry of `stride` ints that begins with `wanted`; `end` if there is none. */
-function placeOf(wanted: number, array: Int32Array, begin: number, end: number, stride: number): number {
+function findEntry(wanted: number, array: Int32Array, begin: number, end: number, stride: number): number {
   let at = begin;
   while (at < end && array[at] !== wanted) at += stride;
   return at;

@@ -8,9 +8,16 @@ const nearCalls = 32;
 /** A function's later calls are not `new` any more, so that busy functions leave time for rare ones. */
 const newCallsMax = 10_000;
 
+const access = { read: 1, written: 2 } as const;
+
+/** True if exactly one bit is set, at an even position. */
+function isPowerOfFour(count: number): boolean {
+  return (count & (count - 1)) === 0 && (count & 0x55555555) !== 0;
+}
+
 /** Finds the calls in which one action or property does something for the first time. Rare code shows itself in this way. */
 export class Firsts {
-  /** For each position: 1 if it was read, plus 2 if it was written. */
+  /** For each position: the bits of `access`. */
   readonly #touched: Uint8Array;
   /** How often each result has occurred. */
   readonly #results: Float64Array = new Float64Array(4);
@@ -32,23 +39,24 @@ export class Firsts {
     result: number,
   ): Urgency {
     const count = ++this.#results[result]!;
-    const isRare = (count & (count - 1)) === 0 && (count & 0x55555555) !== 0;
-    const fresh = this.#touch(reads, 1) + this.#touch(written, 2);
+    const isRare = isPowerOfFour(count);
+    const newAccesses = this.#touch(reads, access.read) + this.#touch(written, access.written);
     this.#calls++;
-    if (count === 1 || fresh > 0) this.#lastFirst = this.#calls;
-    if (isRare || fresh > 0) return "first";
+    if (count === 1 || newAccesses > 0) this.#lastFirst = this.#calls;
+    if (isRare || newAccesses > 0) return "first";
     if (this.#catches) return "caught";
     if (this.#calls <= this.#lastFirst + nearCalls) return "near";
     return this.#calls < newCallsMax ? "new" : "none";
   }
 
+  /** Marks the positions, and returns how many were not marked before. */
   #touch(positions: readonly number[], bit: number): number {
-    let fresh = 0;
+    let newAccesses = 0;
     for (let i = 0; i < positions.length; i++) {
-      if ((this.#touched[positions[i]!]! & bit) === 0) fresh++;
+      if ((this.#touched[positions[i]!]! & bit) === 0) newAccesses++;
       this.#touched[positions[i]!]! |= bit;
     }
-    return fresh;
+    return newAccesses;
   }
 }
 

@@ -42,8 +42,8 @@ export class ActionNovelty {
   readonly #ofOtherCalls: Novelty = new Novelty();
   readonly #fixed: number;
   readonly #sources: number;
-  #lists = 0;
-  #listed = 0;
+  #sourceCalls = 0;
+  #computedLists = 0;
   #steps = 0;
 
   /** The action has `fixed` parameter lists, or `sources` functions that compute them. */
@@ -59,8 +59,8 @@ export class ActionNovelty {
 
   /** Notes how many parameter lists a function has computed. */
   noteLists(count: number): void {
-    this.#lists++;
-    this.#listed += count;
+    this.#sourceCalls++;
+    this.#computedLists += count;
   }
 
   /** Counts steps, including those that were replayed. */
@@ -68,16 +68,15 @@ export class ActionNovelty {
     this.#steps += count;
   }
 
-  /** True if the action should be direct, checked by the states since the last call. */
+  /** True if the action should be direct, going by the states since the last call. */
   choosesDirect(states: number): boolean {
-    const calls = Math.max(
-      1,
-      states * (this.#fixed + this.#sources * (1 + this.#listed / Math.max(1, this.#lists))),
-    );
+    const listsPerSource = this.#computedLists / Math.max(1, this.#sourceCalls);
+    const callsPerState = this.#fixed + this.#sources * (1 + listsPerSource);
+    const calls = Math.max(1, states * callsPerState);
     const [steps, newSteps, newOthers] = [this.#steps, this.#ofSteps.take(), this.#ofOtherCalls.take()];
     this.#steps = 0;
     if (newSteps + newOthers >= directShare * calls) return true;
-    // Disabled calls often read the same values, so steps are checked separately.
+    // Disabled calls often read the same values, so steps are counted separately.
     return newSteps >= directShare * steps && callsPerStep * newSteps >= calls;
   }
 }

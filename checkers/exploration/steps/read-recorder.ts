@@ -59,7 +59,7 @@ export class Recorder implements Tracker {
     this.call++;
     for (const list of [this.reads, this.ids, this.written, this.writtenIds]) empty(list);
     try {
-      const result = run(this.another(0));
+      const result = run(this.trackState(0));
       if (this.#refusal !== undefined) throw this.#refusal;
       return result;
     } catch (error) {
@@ -78,7 +78,7 @@ export class Recorder implements Tracker {
       const next = new Tracked(this.#layout.shape, this, 0, true);
       const result: unknown = action.effect(now, next.object, ...parameters);
       empty(this.#tables);
-      if (result === undefined) next.settle();
+      if (result === undefined) next.reportWrites();
       this.#checkSharing();
       return result;
     });
@@ -106,7 +106,7 @@ export class Recorder implements Tracker {
   }
 
   /** One more state for the running call. Its ids begin at `offset`. */
-  another(offset: number): Now<unknown> {
+  trackState(offset: number): Now<unknown> {
     return new Tracked(this.#layout.shape, this, offset, false).object;
   }
 

@@ -11,17 +11,20 @@ export interface Place {
 }
 
 /** The folder of this package's code, in which the models are sources like those of a user. */
-const home = new URL("../../../", import.meta.url).href;
-const machinery: readonly string[] = ["model/specification/", "checkers/", "harness/", "node_modules/"].map(
-  (folder) => home + folder,
-);
+const packageRoot = new URL("../../../", import.meta.url).href;
+const engineFolders: readonly string[] = [
+  "model/specification/",
+  "checkers/",
+  "harness/",
+  "node_modules/",
+].map((folder) => packageRoot + folder);
 
 /** Where in a model an error was thrown; undefined if its stack does not say. */
 export function placeOfError(error: unknown): string | undefined {
   const stack = error instanceof Error ? (error.stack ?? "") : "";
   for (const frame of stack.split("\n")) {
     const [, url = "", line, column] = /((?:file|data):[^\s]+?):(\d+):(\d+)\)?$/.exec(frame) ?? [];
-    if (url === "" || machinery.some((folder) => url.startsWith(folder))) continue;
+    if (url === "" || engineFolders.some((folder) => url.startsWith(folder))) continue;
     const { file, line: row } = originalPlace(url, Number(line), Number(column));
     // The bundler's own code has no place in a file.
     if (!file.startsWith("data:")) return `${shownPath(file)}:${row}`;
@@ -33,12 +36,20 @@ export function placeOfError(error: unknown): string | undefined {
 export function placeOfFunction(author: unknown): string | undefined {
   if (typeof author !== "function") return undefined;
   const { url, line, column } = locationOf(author);
-  if (!/^(?:file|data):/.test(url) || machinery.some((folder) => url.startsWith(folder))) return undefined;
+  if (!/^(?:file|data):/.test(url) || engineFolders.some((folder) => url.startsWith(folder)))
+    return undefined;
   const place = originalPlace(url, line, column);
   return `${shownPath(place.file)}:${place.line}`;
 }
 
-const asked: unique symbol = Symbol.for("zabcheck.asked");
+const inspectedFunction: unique symbol = Symbol.for("zabcheck.asked");
+
+/** Lines and columns count from 0. */
+interface FunctionLocation {
+  readonly scriptId: string;
+  readonly lineNumber: number;
+  readonly columnNumber: number;
+}
 
 /** Only V8's inspector knows where a function is defined. */
 function locationOf(author: unknown): {
@@ -53,7 +64,7 @@ function locationOf(author: unknown): {
   try {
     session.on("Debugger.scriptParsed", ({ params }) => void urls.set(params.scriptId, params.url));
     session.post("Debugger.enable");
-    Object.assign(globalThis, { [asked]: author });
+    Object.assign(globalThis, { [inspectedFunction]: author });
     const expression = 'globalThis[Symbol.for("zabcheck.asked")]';
     session.post("Runtime.evaluate", { expression }, (_, { result }) => {
       const objectId = result.objectId ?? "";
@@ -61,10 +72,8 @@ function locationOf(author: unknown): {
         "Runtime.getProperties",
         { objectId, ownProperties: true },
         (_, { internalProperties }) => {
-          const location = internalProperties?.find(({ name }) => name === "[[FunctionLocation]]")?.value
-            ?.value as
-            | { readonly scriptId: string; readonly lineNumber: number; readonly columnNumber: number }
-            | undefined;
+          const property = internalProperties?.find(({ name }) => name === "[[FunctionLocation]]");
+          const location = property?.value?.value as FunctionLocation | undefined;
           if (location === undefined) return;
           const { scriptId, lineNumber, columnNumber } = location;
           found = { url: urls.get(scriptId) ?? "", line: lineNumber + 1, column: columnNumber + 1 };
@@ -73,14 +82,14 @@ function locationOf(author: unknown): {
     });
   } finally {
     session.disconnect();
-    Reflect.deleteProperty(globalThis, asked);
+    Reflect.deleteProperty(globalThis, inspectedFunction);
   }
   return found;
 }
 
 const maps: Map<string, SourceMap | undefined> = new Map();
 
-/** A place in a file that was written, for one in a module that may have been bundled. Lines and columns count from 1. */
+/** Maps a place in a module that may have been bundled to its source file. Lines and columns count from 1. */
 function originalPlace(url: string, line: number, column: number): Place {
   if (!maps.has(url)) maps.set(url, inlineMapOf(url));
   const entry = maps.get(url)?.findEntry(line - 1, column - 1);

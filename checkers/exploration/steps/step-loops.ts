@@ -8,9 +8,9 @@ import { field, shapeBits, shapeMask, writeInts } from "./effect-record.ts";
  */
 const shapeAt: number = field.shape;
 const changeAt: number = field.change;
-const ofShape: number = shapeBits;
-const numberMask: number = shapeMask;
-const write: number = writeInts;
+const unreadCountShift: number = shapeBits;
+const writeCountMask: number = shapeMask;
+const intsPerWrite: number = writeInts;
 
 /**
  * Computes the fingerprints of `count` successors without making the successors. All fingerprints go into
@@ -37,18 +37,20 @@ export function fingerprintSuccessors(
   hi: Int32Array,
 ): void {
   for (let i = 0; i < count; i++) {
-    const at = effects[i]!;
+    const record = effects[i]!;
     const from = offsets[i]!;
     const first = i * width;
     // The fingerprint of the state itself stays in registers.
-    let leastLo = rows[from + words]! ^ records[at + changeAt]!;
-    let leastHi = rows[from + words + 1]! ^ records[at + changeAt + 1]!;
+    let leastLo = rows[from + words]! ^ records[record + changeAt]!;
+    let leastHi = rows[from + words + 1]! ^ records[record + changeAt + 1]!;
     for (let p = 2; p < width; p++) {
-      prints[first + p] = rows[from + words + p]! ^ records[at + changeAt + p]!;
+      prints[first + p] = rows[from + words + p]! ^ records[record + changeAt + p]!;
     }
-    const shape = records[at + shapeAt]!;
-    let u = at + changeAt + width + write * (shape & numberMask);
-    const endOfUnread = u + (shape >>> ofShape);
+
+    // Removes the old values of the components that the effect overwrites without reading them.
+    const shape = records[record + shapeAt]!;
+    let u = record + changeAt + width + intsPerWrite * (shape & writeCountMask);
+    const endOfUnread = u + (shape >>> unreadCountShift);
     for (; u < endOfUnread; u++) {
       const component = records[u]!;
       const bits = rows[from + word[component]!]!;
@@ -60,6 +62,7 @@ export function fingerprintSuccessors(
         prints[first + p]! ^= hashes[entry + p]!;
       }
     }
+
     prints[first] = leastLo;
     prints[first + 1] = leastHi;
     for (let p = 2; p < width; p += 2) {
@@ -68,6 +71,7 @@ export function fingerprintSuccessors(
       leastLo = prints[first + p]!;
       leastHi = h;
     }
+    // In the table, 0 marks a free slot.
     lo[i] = leastLo === 0 ? 1 : leastLo;
     hi[i] = leastHi === 0 ? 1 : leastHi;
   }
@@ -91,13 +95,13 @@ export function appendSuccessors(
   let row = to;
   for (let f = begin; f < end; f++) {
     const position = fresh[f]!;
-    const at = effects[position]!;
+    const record = effects[position]!;
     const from = offsets[position]!;
     for (let k = 0; k < words; k++) out[row + k] = rows[from + k]!;
-    const shape = records[at + shapeAt]!;
-    let w = at + changeAt + width;
-    const endOfWrites = w + write * (shape & numberMask);
-    for (; w < endOfWrites; w += write) {
+    const shape = records[record + shapeAt]!;
+    let w = record + changeAt + width;
+    const endOfWrites = w + intsPerWrite * (shape & writeCountMask);
+    for (; w < endOfWrites; w += intsPerWrite) {
       const changed = row + records[w]!;
       out[changed] = (out[changed]! & records[w + 1]!) | records[w + 2]!;
     }

@@ -37,17 +37,17 @@ export interface Tracker {
 const self: unique symbol = Symbol("tracked");
 
 /** Names that JavaScript itself looks up: when it awaits a value, and when it converts one to JSON. */
-const lookedUp: readonly string[] = ["then", "toJSON"];
+const implicitLookups: readonly string[] = ["then", "toJSON"];
 
 /** What a variable holds while it names no identity. A table may be asked for it: `now.up[now.leader]`. */
-const nobody = /^(?:null|undefined|none|nil|nobody|false|-1|)$/i;
+const noIdentity = /^(?:null|undefined|none|nil|nobody|false|-1|)$/i;
 
 /**
  * A state or one of its tables, for one call of a model's function. `object` behaves like a plain object, and reports which entries
  * are read. Each call gets new objects, so a cache that is keyed by `now` or by a table cannot hide a read.
  *
  * A draft (`next` and its tables) keeps what is assigned to it by reference, as any object does. So tables can be swapped, saved, or
- * filled after they were assigned. `settle` looks at the result only when the action has returned.
+ * filled after they were assigned. `reportWrites` looks at the result only when the action has returned.
  */
 export class Tracked {
   readonly object: Record<string, Value>;
@@ -70,17 +70,17 @@ export class Tracked {
   }
 
   static readonly #handler: ProxyHandler<Tracked> = {
-    get: (it, key) => it.#get(key),
-    set: (it, key, value: Value) => it.#set(key, value),
-    has: (it, key) => it.#has(key),
-    ownKeys: (it) => [...it.#shape.entries.keys()],
-    getOwnPropertyDescriptor: (it, key) =>
-      it.#shape.entries.has(key as string) ? accessorsOf(it.object, key as string) : undefined,
+    get: (target, key) => target.#get(key),
+    set: (target, key, value: Value) => target.#set(key, value),
+    has: (target, key) => target.#has(key),
+    ownKeys: (target) => [...target.#shape.entries.keys()],
+    getOwnPropertyDescriptor: (target, key) =>
+      target.#shape.entries.has(key as string) ? accessorsOf(target.object, key as string) : undefined,
     getPrototypeOf: () => Object.prototype,
-    defineProperty: (it) => it.#refuseChange(),
-    deleteProperty: (it) => it.#refuseChange(),
-    preventExtensions: (it) => it.#refuseChange(),
-    setPrototypeOf: (it) => it.#refuseChange(),
+    defineProperty: (target) => target.#refuseChange(),
+    deleteProperty: (target) => target.#refuseChange(),
+    preventExtensions: (target) => target.#refuseChange(),
+    setPrototypeOf: (target) => target.#refuseChange(),
   };
 
   static {
@@ -93,7 +93,7 @@ export class Tracked {
   }
 
   /** Reports the entries that the action has assigned to this draft. */
-  settle(): void {
+  reportWrites(): void {
     if (this.#tracker.isClonable) this.#checkKeys();
     const slots = this.#slots;
     if (slots === undefined) return;
@@ -101,7 +101,7 @@ export class Tracked {
       const value = slots[shape.position];
       if (!(shape.position in slots)) continue;
       if (shape.kind === "entry") this.#tracker.write(shape.component, untracked(value));
-      else this.#settleTable(shape, value);
+      else this.#reportTableWrites(shape, value);
     }
   }
 
@@ -113,11 +113,11 @@ export class Tracked {
     if (keys.length < this.#shape.entries.size) this.#refuseChange();
   }
 
-  #settleTable(shape: TableShape, table: Value): void {
+  #reportTableWrites(shape: TableShape, table: Value): void {
     const tracked = trackedOf(table);
     if (tracked !== undefined && tracked.#shape === shape && tracked.#call === this.#call) {
       this.#tracker.placed(table, shape.name);
-      return tracked.settle();
+      return tracked.reportWrites();
     }
     forEachEntry(shape, table, (component, entry) => this.#tracker.write(component, untracked(entry)));
     this.#tracker.reordered(swappedEntries(shape, table));
@@ -184,7 +184,7 @@ export class Tracked {
   /** True if reading this missing key is no sign of a mistake. */
   #mayLack(key: string): boolean {
     const { name, domain } = this.#shape;
-    return lookedUp.includes(key) || domain.includes(key) || (name !== "" && nobody.test(key));
+    return implicitLookups.includes(key) || domain.includes(key) || (name !== "" && noIdentity.test(key));
   }
 
   #checkCall(): void {

@@ -13,7 +13,7 @@ import type { Layout } from "../states/layout.ts";
 import type { Ids, Packing, Row } from "../states/packing.ts";
 import type { ValueStore } from "../states/value-store.ts";
 import { attempt, failureOf } from "./attempt.ts";
-import { Cursor, dead } from "./cursor.ts";
+import { Cursor, disabledLeaf, decodeLeaf, encodeLeaf } from "./cursor.ts";
 import type { Effects } from "./effects.ts";
 import { Firsts, Suspects } from "./firsts.ts";
 import { ActionNovelty } from "./novelty.ts";
@@ -60,6 +60,9 @@ interface Plan {
   readonly fixedByAction: readonly (readonly number[])[];
 }
 
+/** The results of a call that `Firsts` tells apart. */
+const callResult = { disabled: 0, taken: 1, noLists: 2, someLists: 3 } as const;
+
 /** The direct actions are chosen after this many states, and again whenever the number of states has doubled. */
 const firstChoice = 2000;
 
@@ -81,7 +84,7 @@ export class Transitions {
   readonly #recorder: Recorder;
   readonly #trie: Trie = new Trie();
   /**
-   * The root of each instance in the trie: a node or a leaf; 0 before its first run. A leaf is `dead` or `-2 - n`, where n is the
+   * The root of each instance in the trie: a node or a leaf; 0 before its first run. A leaf is `disabledLeaf` or `encodeLeaf(n)`, where n is the
    * number of an effect. For a function of parameter lists, n is the number of a list of instances.
    */
   readonly #roots: number[] = [];
@@ -188,7 +191,7 @@ export class Transitions {
     cursor.moveTo(row, at);
     this.#ids = cursor.ids;
     if (isDirect) this.#tryEach(direct.fixed, true, enabled);
-    else cursor.forEachAlive(this.#trie, this.#learnFixed, enabled);
+    else cursor.forEachEnabled(this.#trie, this.#learnFixed, enabled);
     for (const source of (isDirect ? direct : remembered).sources)
       this.#tryEach(this.#instancesFrom(source, isDirect), isDirect, enabled);
   }
@@ -211,7 +214,7 @@ export class Transitions {
   /** The record of an instance's effect in the current state; undefined if it is not enabled. */
   effectOf(instance: number): number | undefined {
     const leaf = this.#leafOf(instance);
-    return leaf === dead ? undefined : this.effects.recordOf(-2 - leaf);
+    return leaf === disabledLeaf ? undefined : this.effects.recordOf(decodeLeaf(leaf));
   }
 
   #leafOf(instance: number): number {
@@ -244,7 +247,7 @@ export class Transitions {
     for (let i = 0; i < instances.length; i++) {
       const instance = instances[i]!;
       const leaf = isDirect ? this.#run(instance, true) : this.#leafOf(instance);
-      if (leaf !== dead) enabled(-2 - leaf);
+      if (leaf !== disabledLeaf) enabled(decodeLeaf(leaf));
     }
   }
 
@@ -274,11 +277,15 @@ export class Transitions {
     enter(action.name);
     try {
       const taken = isTaken(recorder.take(this.#ids, action, parameters));
-      const leaf = taken ? -2 - this.effects.add(instance, recorder) : dead;
+      const leaf = taken ? encodeLeaf(this.effects.add(instance, recorder)) : disabledLeaf;
       if (!isDirect)
         this.#roots[instance] = this.#trie.insert(this.#roots[instance]!, recorder.reads, recorder.ids, leaf);
+
       this.#novelty[actionIndex]!.noteCall(instance, recorder.ids, taken);
-      const urgency = this.#firsts[actionIndex]!.note(recorder, taken ? 1 : 0);
+      const urgency = this.#firsts[actionIndex]!.note(
+        recorder,
+        taken ? callResult.taken : callResult.disabled,
+      );
       const isFirstStep = taken && this.#wasEnabled[instance] === 0;
       if (isFirstStep) this.#wasEnabled[instance] = 1;
       this.suspects.add(actionIndex, isFirstStep && urgency !== "first" ? "near" : urgency, recorder.reads);
@@ -293,26 +300,30 @@ export class Transitions {
   /** The instances that a function of parameter lists gives in the current state. */
   #instancesFrom(source: ParameterSource, isDirect: boolean): readonly number[] {
     const leaf = isDirect ? 0 : this.#trie.find(source.root, this.#ids);
-    if (leaf !== 0) return leaf === dead ? none : this.#lists[-2 - leaf]!;
+    if (leaf !== 0) return leaf === disabledLeaf ? none : this.#lists[decodeLeaf(leaf)]!;
     const { name, actionIndex, lists } = source;
     return attempt(name, lists, () => {
-      const listed = this.#listed(lists);
+      const listed = this.#computeLists(lists);
       const instances = listed.lists.map((list) => this.instance(actionIndex, list));
+      // A negative owner cannot be mistaken for an instance.
       this.#novelty[actionIndex]!.noteCall(-1 - this.#sources.indexOf(source), listed.ids, false);
       this.#novelty[actionIndex]!.noteLists(instances.length);
       this.suspects.add(
         actionIndex,
-        this.#firsts[actionIndex]!.note(listed, instances.length === 0 ? 2 : 3),
+        this.#firsts[actionIndex]!.note(
+          listed,
+          instances.length === 0 ? callResult.noLists : callResult.someLists,
+        ),
         listed.reads,
       );
       if (isDirect) return instances;
-      const made = instances.length === 0 ? dead : -1 - this.#lists.push(instances);
-      source.root = this.#trie.insert(source.root, listed.reads, listed.ids, made);
+      const newLeaf = instances.length === 0 ? disabledLeaf : encodeLeaf(this.#lists.push(instances) - 1);
+      source.root = this.#trie.insert(source.root, listed.reads, listed.ids, newLeaf);
       return instances;
     });
   }
 
-  #listed(lists: ParameterSource["lists"]): Listed {
+  #computeLists(lists: ParameterSource["lists"]): Listed {
     const recorder = this.#recorder;
     const last = this.#lastListed.get(lists);
     if (last?.reads.every((read, i) => this.#ids[read] === last.ids[i]) === true) return last;

@@ -5,6 +5,12 @@ import type { Ids } from "../states/packing.ts";
 /** Thrown if a function read something different, or had a different result, after reading the same values. */
 export class TrieConflict extends Error {}
 
+/** The positions of the fields within a node. They are separate constants, which V8 folds into the code. */
+const startField = 1;
+const maskField = 2;
+const childCountField = 3;
+const nodeInts = 4;
+
 /**
  * Decision tries over the ids of components; many tries share one store. A node asks for one component. It has a child
  * for each id that was met there, in a small hash table whose hash is the id itself.
@@ -13,7 +19,7 @@ export class TrieConflict extends Error {}
  */
 export class Trie {
   /** For each node: [component, start of its children in `slots`, mask, children]. Node 0 is not used. */
-  nodes: Int32Array = new Int32Array(4 * 1024);
+  nodes: Int32Array = new Int32Array(nodeInts * 1024);
   /** Pairs [id + 1, reference]. 0 marks a free pair. */
   slots: Int32Array = new Int32Array(2 * 8 * 1024);
   /** The starts of tables that nodes have outgrown, by `Math.clz32` of their size. */
@@ -22,11 +28,11 @@ export class Trie {
   #slotsUsed = 0;
 
   get bytes(): number {
-    return 4 * (4 * this.#nodesUsed + this.#slotsUsed);
+    return 4 * (nodeInts * this.#nodesUsed + this.#slotsUsed);
   }
 
   component(node: number): number {
-    return this.nodes[4 * node]!;
+    return this.nodes[nodeInts * node]!;
   }
 
   child(node: number, id: number): number {
@@ -70,30 +76,31 @@ export class Trie {
 
   #newNode(component: number): number {
     const node = this.#nodesUsed++;
-    this.nodes = withRoom(this.nodes, 4 * this.#nodesUsed);
-    const at = 4 * node;
+    this.nodes = withRoom(this.nodes, nodeInts * this.#nodesUsed);
+    const at = nodeInts * node;
     this.nodes[at] = component;
-    this.nodes[at + 1] = this.#allocate(2);
-    this.nodes[at + 2] = 1;
-    this.nodes[at + 3] = 0;
+    this.nodes[at + startField] = this.#allocate(2);
+    this.nodes[at + maskField] = 1;
+    this.nodes[at + childCountField] = 0;
     return node;
   }
 
   #setChild(node: number, id: number, reference: number): void {
-    const at = 4 * node;
-    const children = this.nodes[at + 3]!;
-    const mask = this.nodes[at + 2]!;
+    const at = nodeInts * node;
+    const children = this.nodes[at + childCountField]!;
+    const mask = this.nodes[at + maskField]!;
     if (2 * (children + 1) > mask + 1) this.#widen(node);
-    this.nodes[at + 3] = children + (this.#put(node, id, reference) ? 1 : 0);
+    this.nodes[at + childCountField] = children + (this.#insertChild(node, id, reference) ? 1 : 0);
   }
 
-  #put(node: number, id: number, reference: number): boolean {
-    const start = this.nodes[4 * node + 1]!;
-    const mask = this.nodes[4 * node + 2]!;
+  /** Returns true if the node had no child for this id. */
+  #insertChild(node: number, id: number, reference: number): boolean {
+    const start = this.nodes[nodeInts * node + startField]!;
+    const mask = this.nodes[nodeInts * node + maskField]!;
     const slots = this.slots;
     let slot = id & mask;
     while (slots[start + 2 * slot] !== 0 && slots[start + 2 * slot] !== id + 1)
-      slot = (slot + stepOf(id)) & mask;
+      slot = (slot + probeDistance(id)) & mask;
     const isNew = slots[start + 2 * slot] === 0;
     slots[start + 2 * slot] = id + 1;
     slots[start + 2 * slot + 1] = reference;
@@ -101,14 +108,14 @@ export class Trie {
   }
 
   #widen(node: number): void {
-    const at = 4 * node;
-    const start = this.nodes[at + 1]!;
-    const size = this.nodes[at + 2]! + 1;
-    this.nodes[at + 1] = this.#allocate(2 * size);
-    this.nodes[at + 2] = 2 * size - 1;
+    const at = nodeInts * node;
+    const start = this.nodes[at + startField]!;
+    const size = this.nodes[at + maskField]! + 1;
+    this.nodes[at + startField] = this.#allocate(2 * size);
+    this.nodes[at + maskField] = 2 * size - 1;
     for (let slot = start; slot < start + 2 * size; slot += 2) {
       const key = this.slots[slot]!;
-      if (key !== 0) this.#put(node, key - 1, this.slots[slot + 1]!);
+      if (key !== 0) this.#insertChild(node, key - 1, this.slots[slot + 1]!);
       this.slots[slot] = this.slots[slot + 1] = 0;
     }
     this.#free[Math.clz32(size)]!.push(start);
@@ -127,15 +134,15 @@ export class Trie {
 
 /** `Trie.child`, for loops that hold the trie's arrays. */
 export function childOf(nodes: Int32Array, slots: Int32Array, node: number, id: number): number {
-  const start = nodes[4 * node + 1]!;
-  const mask = nodes[4 * node + 2]!;
-  for (let slot = id & mask; ; slot = (slot + stepOf(id)) & mask) {
+  const start = nodes[nodeInts * node + startField]!;
+  const mask = nodes[nodeInts * node + maskField]!;
+  for (let slot = id & mask; ; slot = (slot + probeDistance(id)) & mask) {
     const key = slots[start + 2 * slot]!;
     if (key === id + 1 || key === 0) return slots[start + 2 * slot + 1]!;
   }
 }
 
 /** The distance to the next slot for an id (double hashing). Ids come in long runs, which linear probing would have to cross. */
-function stepOf(id: number): number {
+function probeDistance(id: number): number {
   return (Math.imul(id, 0x9e3779b1) >>> 8) | 1;
 }

@@ -19,7 +19,7 @@ import { InputError, OperationError, messageOf } from "../../../model/errors.ts"
 import { growTo } from "../states/growable-memory.ts";
 import { logBytes } from "../states/value-log.ts";
 import { checkIdentity, type ExplorationIdentity } from "./exploration-identity.ts";
-import { chunkField, type Frontier } from "./frontier.ts";
+import { chunkField, type Frontier, diskEntry } from "./frontier.ts";
 import { word, type SharedMemory } from "./shared-memory.ts";
 import { chunkFile, runFile } from "./spill.ts";
 
@@ -41,6 +41,10 @@ interface Header {
 
 const parts = ["values", "visited", "parents", "rows", "chunks", "coverage", "knowledge"] as const;
 const writeBytesMax = 2 ** 26;
+/** The time in a control word starts over after this, so that it fits into an Int32. */
+const clockPeriodMs = 2 ** 30;
+/** The next checkpoint waits this many times as long as the last one took. */
+const pauseFactor = 10;
 
 /**
  * Writes a checkpoint to a folder while no worker runs. A rename makes it valid all at once. Throws OperationError if
@@ -70,6 +74,7 @@ function writeCheckpoint(
       linkOrCopy(path, runFile(target, run));
       files[`run-${run}`] = statSync(path).size;
     }
+
     const header: Header = {
       format,
       formatVersion,
@@ -93,6 +98,10 @@ function writeCheckpoint(
       error,
     );
   }
+  removeOtherCheckpoints(directory, folder);
+}
+
+function removeOtherCheckpoints(directory: string, folder: string): void {
   for (const name of readdirSync(directory)) {
     if (/^level-\d+-\w+$/.test(name) && name !== folder)
       rmSync(join(directory, name), { recursive: true, force: true });
@@ -187,7 +196,7 @@ export function readCheckpoint(
   }
   readRuns(directory, folder, control[word.runs]!, overflow);
   readFrontier(folder, header, memory, control, overflow);
-  for (const field of [...transient]) control[word[field]] = 0;
+  for (const field of transient) control[word[field]] = 0;
   control.fill(0, word.heaps, word.count);
   return header.seconds;
 }
@@ -236,9 +245,11 @@ function readFrontier(
   if (onDisk) copyFileSync(join(folder, "rows"), chunkFile(overflow.folder as string, list));
   else readWhole(join(folder, "rows"), memory.rows, files["rows"]!);
   readWhole(join(folder, "chunks"), onDisk ? memory.diskChunks[list] : memory.chunks, files["chunks"]!);
+
   growTo(memory.lists[list], 4 * count);
-  const entries = Array.from({ length: count }, (_, chunk) => (onDisk ? -1 - chunk : chunk));
+  const entries = Array.from({ length: count }, (_, chunk) => (onDisk ? diskEntry(chunk) : chunk));
   new Int32Array(memory.lists[list], 0, count).set(entries);
+
   control[word.listed] = control[word.listed + 1] = 0;
   control[word.listed + list] = count;
   control[word.onDisk] = control[word.onDisk + 1] = 0;
@@ -271,19 +282,19 @@ function readHeader(directory: string): Header {
       error,
     );
   }
-  const it = header as Partial<Header> | null;
-  if (typeof it !== "object" || it?.format !== format || typeof it.identity !== "object") {
+  const parsed = header as Partial<Header> | null;
+  if (typeof parsed !== "object" || parsed?.format !== format || typeof parsed.identity !== "object") {
     throw new InputError(`${path}: is not a checkpoint`, "expected a folder from --checkpoint");
   }
-  if (it.formatVersion !== formatVersion) {
+  if (parsed.formatVersion !== formatVersion) {
     throw new InputError(
-      `${path}: has checkpoint format ${String(it.formatVersion)}`,
+      `${path}: has checkpoint format ${String(parsed.formatVersion)}`,
       `this zabcheck reads format ${formatVersion}`,
     );
   }
-  if (!/^level-\d+-\w+$/.test(it.folder ?? ""))
+  if (!/^level-\d+-\w+$/.test(parsed.folder ?? ""))
     throw new InputError(`${path}: is damaged`, "expected the name of a level's folder");
-  return it as Header;
+  return parsed as Header;
 }
 
 function readWhole(path: string, buffer: SharedArrayBuffer, bytes: number): void {
@@ -335,10 +346,9 @@ export class Checkpoints {
   /** Writes a checkpoint if it is time. Call it between levels, while all workers wait. */
   consider(frontier: Frontier, secondsSinceStart: number): void {
     const control = new Int32Array(this.#memory.control);
-    const now = Date.now() % 2 ** 30;
-    // The time in a control word starts over after 2^30 ms.
-    const since = (now - control[word.checkpointAt]! + 2 ** 30) % 2 ** 30;
-    if (control[word.checkpointAt] !== 0 && since < 10 * control[word.checkpointMs]!) return;
+    const now = Date.now() % clockPeriodMs;
+    const since = (now - control[word.checkpointAt]! + clockPeriodMs) % clockPeriodMs;
+    if (control[word.checkpointAt] !== 0 && since < pauseFactor * control[word.checkpointMs]!) return;
     const before = performance.now();
     writeCheckpoint(
       this.#directory,
@@ -349,6 +359,6 @@ export class Checkpoints {
       this.#secondsBefore + secondsSinceStart,
     );
     control[word.checkpointMs] = Math.ceil(performance.now() - before);
-    control[word.checkpointAt] = Math.max(1, Date.now() % 2 ** 30);
+    control[word.checkpointAt] = Math.max(1, Date.now() % clockPeriodMs);
   }
 }

@@ -1,5 +1,8 @@
 import { growTo } from "../states/growable-memory.ts";
 
+/** The buffer grows in multiples of this. */
+const pageBytes = 2 ** 16;
+
 /** Counts how often each instance was taken, in memory that the workers share. */
 export class Coverage {
   readonly #buffer: SharedArrayBuffer;
@@ -25,12 +28,10 @@ export class Coverage {
   }
 
   #widen(length: number): void {
-    if (
-      8 * length > this.#buffer.byteLength &&
-      !growTo(this.#buffer, 2 ** 16 * Math.ceil((16 * length) / 2 ** 16))
-    ) {
+    const bytes = Float64Array.BYTES_PER_ELEMENT * length;
+    const withReserve = pageBytes * Math.ceil((2 * bytes) / pageBytes);
+    if (bytes > this.#buffer.byteLength && !growTo(this.#buffer, withReserve))
       throw new RangeError("too many instances of actions");
-    }
     this.#counts = new Float64Array(this.#buffer, 0, this.#buffer.byteLength >>> 3);
   }
 }

@@ -6,7 +6,7 @@ import { word } from "./shared-memory.ts";
 import type { Visited } from "./visited.ts";
 
 /** What is needed to find duplicates. */
-export interface Unsettled {
+export interface SpillState {
   readonly control: Int32Array;
   readonly visited: Visited;
   readonly frontier: Frontier;
@@ -25,24 +25,24 @@ export interface Unsettled {
  * one. The table is nearly sorted, so it can be merged with the sorted runs on disk to find old states. They are
  * removed from the next level and from all counts. Call it while all workers wait and have handed over their chunks.
  */
-export function settle(it: Unsettled): void {
-  if (it.control[word.runs]! > 0) {
-    const known = knownBefore(it);
-    if (known.count > 0) removeKnown(it, known.slots);
+export function removeDuplicates(state: SpillState): void {
+  if (state.control[word.runs]! > 0) {
+    const duplicates = findDuplicateSlots(state);
+    if (duplicates.count > 0) removeFromNextLevel(state, duplicates.slots);
   }
-  it.frontier.markSettled();
+  state.frontier.markSettled();
 }
 
 /** Removes duplicates, writes the table to disk as a run, and empties it. Throws OperationError if the disk is full. */
-export function writeOut(it: Unsettled): void {
-  const { control, visited, folder } = it;
-  const known = control[word.runs]! > 0 ? knownBefore(it) : undefined;
-  if (known !== undefined && known.count > 0) removeKnown(it, known.slots);
-  it.frontier.markSettled();
+export function writeOut(state: SpillState): void {
+  const { control, visited, folder } = state;
+  const duplicates = control[word.runs]! > 0 ? findDuplicateSlots(state) : undefined;
+  if (duplicates !== undefined && duplicates.count > 0) removeFromNextLevel(state, duplicates.slots);
+  state.frontier.markSettled();
   const writer = new RunWriter(runFile(folder, control[word.runs]!));
   try {
     visited.forEachSorted((lo, hi, slot) => {
-      if (known === undefined || !isMarked(known.slots, slot)) writer.add(lo, hi);
+      if (duplicates === undefined || !isMarked(duplicates.slots, slot)) writer.add(lo, hi);
     });
   } finally {
     writer.close();
@@ -51,8 +51,8 @@ export function writeOut(it: Unsettled): void {
   visited.clear();
 }
 
-/** The slots of the table whose fingerprints are also in a run. */
-function knownBefore({ control, visited, folder }: Unsettled): {
+/** The slots of the table whose fingerprints are also in a run, as a bit set. */
+function findDuplicateSlots({ control, visited, folder }: SpillState): {
   readonly slots: Uint8Array;
   readonly count: number;
 } {
@@ -89,18 +89,18 @@ function isMarked(slots: Uint8Array, slot: number): boolean {
   return (slots[slot >>> 3]! & (1 << (slot & 7))) !== 0;
 }
 
-function removeKnown(
-  { control, visited, frontier, coverage, parents, strides, width }: Unsettled,
+function removeFromNextLevel(
+  { control, visited, frontier, coverage, parents, strides, width }: SpillState,
   slots: Uint8Array,
 ): void {
-  const removed = frontier.filterUnsettled(strides, (rows, at, stride, number, to) => {
+  const removed = frontier.filterUnsettled(strides, (rows, at, stride, number, newNumber) => {
     const { lo, hi } = leastFingerprint(rows, at + stride - width, width);
     if (isMarked(slots, visited.slot(lo, hi))) {
       coverage.add(parents[2 * number + 1]!, 0, -1);
       return false;
     }
-    parents[2 * to] = parents[2 * number]!;
-    parents[2 * to + 1] = parents[2 * number + 1]!;
+    parents[2 * newNumber] = parents[2 * number]!;
+    parents[2 * newNumber + 1] = parents[2 * number + 1]!;
     return true;
   });
   control[word.distinct]! -= removed;

@@ -20,11 +20,20 @@ export function chunkIntsFor(strideMax: number): number {
 }
 
 /** A small level is divided into this many chunks for each worker, of at least this many rows. */
-const sharesEach = 4;
-const shareMin = 8;
+const chunksPerWorker = 4;
+const chunkRowsMin = 8;
 
 /** Marks a chunk that was taken. */
 const taken = -1;
+
+/** The entry of a level's list for a chunk on disk. Such entries are negative. */
+export function diskEntry(slot: number): number {
+  return -1 - slot;
+}
+
+function diskSlot(entry: number): number {
+  return -1 - entry;
+}
 
 export interface FrontierOptions {
   /** The worker's number, from 0, and the number of workers. */
@@ -54,12 +63,12 @@ export class Frontier {
   readonly #chunks: GrowingInts;
   readonly #lists: readonly [GrowingInts, GrowingInts];
   /** For each entry of a list: the number, plus one, of the worker that filled the chunk; 0 if unknown; or `taken`. */
-  readonly #takers: readonly [GrowingInts, GrowingInts];
-  readonly #taker: number;
+  readonly #owners: readonly [GrowingInts, GrowingInts];
+  readonly #ownerId: number;
   readonly #workers: number;
   /** Where to look next for this worker's own chunks and for those of others, and in which level. */
-  #own = 0;
-  #others = 0;
+  #nextOwn = 0;
+  #nextToSteal = 0;
   #level = -1;
   readonly #free: GrowingInts;
   readonly #bytesMax: number;
@@ -68,7 +77,7 @@ export class Frontier {
 
   constructor(memory: SharedMemory, { worker, workers, chunkInts, hasMemory, spill }: FrontierOptions) {
     this.chunkInts = chunkInts;
-    this.#taker = worker + 1;
+    this.#ownerId = worker + 1;
     this.#workers = workers;
     this.#bytesMax = spill?.frontierBytesMax ?? Number.POSITIVE_INFINITY;
     this.#files =
@@ -81,7 +90,7 @@ export class Frontier {
     this.#rows = new GrowingInts(memory.rows);
     this.#chunks = new GrowingInts(memory.chunks);
     this.#lists = [new GrowingInts(memory.lists[0]), new GrowingInts(memory.lists[1])];
-    this.#takers = [new GrowingInts(memory.takers[0]), new GrowingInts(memory.takers[1])];
+    this.#owners = [new GrowingInts(memory.owners[0]), new GrowingInts(memory.owners[1])];
     this.#free = new GrowingInts(memory.free);
   }
 
@@ -97,8 +106,8 @@ export class Frontier {
   rowsMax(stride: number): number {
     const fitting = Math.min(chunkRowsMax, Math.floor(this.chunkInts / stride));
     if (this.#workers === 1) return fitting;
-    const share = Math.ceil(this.#control[word.levelRows]! / (sharesEach * this.#workers));
-    return Math.min(fitting, Math.max(shareMin, share));
+    const share = Math.ceil(this.#control[word.levelRows]! / (chunksPerWorker * this.#workers));
+    return Math.min(fitting, Math.max(chunkRowsMin, share));
   }
 
   /** The position in `rows` where a chunk begins. */
@@ -117,15 +126,16 @@ export class Frontier {
       const free = control[word.chunksFree]!;
       let chunk: number;
       if (free > 0) {
-        chunk = (this.#free.reach(free) as Int32Array)[free - 1]!;
+        chunk = (this.#free.ensureLength(free) as Int32Array)[free - 1]!;
         control[word.chunksFree] = free - 1;
       } else {
         chunk = control[word.chunksMade]!;
-        if (!this.#mayTake() || this.#rows.reach(this.offset(chunk + 1)) === undefined) return undefined;
+        if (!this.#mayAllocate() || this.#rows.ensureLength(this.offset(chunk + 1)) === undefined)
+          return undefined;
         control[word.chunksMade] = chunk + 1;
       }
-      this.#rows.reach(this.offset(chunk + 1));
-      if (this.#chunks.reach(chunkField.count * (chunk + 1)) === undefined) return undefined;
+      this.#rows.ensureLength(this.offset(chunk + 1));
+      if (this.#chunks.ensureLength(chunkField.count * (chunk + 1)) === undefined) return undefined;
       this.#setFields(chunk, 0, control[word.numbers]!, packing);
       control[word.numbers]! += rows;
       return chunk;
@@ -138,7 +148,7 @@ export class Frontier {
    * If chunks can go to disk, a few chunks in memory are always allowed, because chunks that are handed over do not
    * stay.
    */
-  #mayTake(): boolean {
+  #mayAllocate(): boolean {
     return this.#hasMemory() || (this.#files !== undefined && this.bytes <= this.#bytesMax);
   }
 
@@ -157,12 +167,12 @@ export class Frontier {
 
   #field(chunk: number, field: number): number {
     const at = chunkField.count * chunk;
-    return (this.#chunks.reach(at + chunkField.count) as Int32Array)[at + field]!;
+    return (this.#chunks.ensureLength(at + chunkField.count) as Int32Array)[at + field]!;
   }
 
   #setFields(chunk: number, rows: number, firstNumber: number, packing: number): void {
     const at = chunkField.count * chunk;
-    (this.#chunks.reach(at + chunkField.count) as Int32Array).set([rows, firstNumber, packing], at);
+    (this.#chunks.ensureLength(at + chunkField.count) as Int32Array).set([rows, firstNumber, packing], at);
   }
 
   #setRowCount(chunk: number, rows: number): void {
@@ -181,13 +191,13 @@ export class Frontier {
     let entry = chunk;
     lock(control, word.lock);
     try {
-      entry = this.#isFull() ? this.#toDisk(chunk, list) : chunk;
+      entry = this.#isFull() ? this.#writeToDisk(chunk, list) : chunk;
       const at = control[word.listed + list]!;
-      const chunks = this.#lists[list].reach(at + 1);
-      const takers = this.#takers[list].reach(at + 1);
-      if (chunks === undefined || takers === undefined) throw new RangeError("too many chunks");
+      const chunks = this.#lists[list].ensureLength(at + 1);
+      const owners = this.#owners[list].ensureLength(at + 1);
+      if (chunks === undefined || owners === undefined) throw new RangeError("too many chunks");
       chunks[at] = entry;
-      takers[at] = this.#taker;
+      owners[at] = this.#ownerId;
       control[word.listed + list] = at + 1;
       control[word.frontierRows]! += rows;
     } finally {
@@ -201,19 +211,19 @@ export class Frontier {
     return this.#files !== undefined && this.bytes > this.#bytesMax;
   }
 
-  #toDisk(chunk: number, list: 0 | 1): number {
+  #writeToDisk(chunk: number, list: 0 | 1): number {
     const control = this.#control;
     const slot = control[word.onDisk + list]!;
     this.#files?.[list]?.write(slot, this.#bytesOf(chunk));
     this.#noteOnDisk(slot, list, chunk);
     control[word.onDisk + list] = slot + 1;
-    return -1 - slot;
+    return diskEntry(slot);
   }
 
   #noteOnDisk(slot: number, list: 0 | 1, chunk: number): void {
     const at = chunkField.count * slot;
     const fields = [this.rowCount(chunk), this.firstNumber(chunk), this.packing(chunk)];
-    (this.#diskChunks[list].reach(at + chunkField.count) as Int32Array).set(fields, at);
+    (this.#diskChunks[list].ensureLength(at + chunkField.count) as Int32Array).set(fields, at);
   }
 
   #bytesOf(chunk: number): Uint8Array {
@@ -227,9 +237,9 @@ export class Frontier {
     const list = control[word.current] as 0 | 1;
     const at = this.#choose(list);
     if (at < 0) return undefined;
-    const entry = (this.#lists[list].reach(at + 1) as Int32Array)[at]!;
-    const chunk = entry < 0 ? this.#fromDisk(-1 - entry, list) : entry;
-    this.#rows.reach(this.offset(chunk + 1));
+    const entry = (this.#lists[list].ensureLength(at + 1) as Int32Array)[at]!;
+    const chunk = entry < 0 ? this.#readFromDisk(diskSlot(entry), list) : entry;
+    this.#rows.ensureLength(this.offset(chunk + 1));
     return chunk;
   }
 
@@ -239,47 +249,47 @@ export class Frontier {
     lock(control, word.lock);
     try {
       const count = control[word.listed + list]!;
-      const takers = this.#takers[list].reach(count) as Int32Array;
+      const owners = this.#owners[list].ensureLength(count) as Int32Array;
       if (this.#level !== control[word.level]) {
         this.#level = control[word.level]!;
-        this.#own = 0;
-        this.#others = count - 1;
+        this.#nextOwn = 0;
+        this.#nextToSteal = count - 1;
       }
-      while (this.#own < count && takers[this.#own] !== this.#taker) this.#own++;
-      while (this.#others >= 0 && takers[this.#others] === taken) this.#others--;
-      const at = this.#own < count ? this.#own : this.#others;
-      if (at >= 0) takers[at] = taken;
+      while (this.#nextOwn < count && owners[this.#nextOwn] !== this.#ownerId) this.#nextOwn++;
+      while (this.#nextToSteal >= 0 && owners[this.#nextToSteal] === taken) this.#nextToSteal--;
+      const at = this.#nextOwn < count ? this.#nextOwn : this.#nextToSteal;
+      if (at >= 0) owners[at] = taken;
       return at;
     } finally {
       unlock(control, word.lock);
     }
   }
 
-  #fromDisk(slot: number, list: 0 | 1): number {
-    const chunk = this.#allocateAnyhow();
+  #readFromDisk(slot: number, list: 0 | 1): number {
+    const chunk = this.#allocateBeyondLimit();
     this.#files?.[list]?.read(slot, this.#bytesOf(chunk));
     const at = chunkField.count * slot;
     const [rows, firstNumber, packing] = (
-      this.#diskChunks[list].reach(at + chunkField.count) as Int32Array
+      this.#diskChunks[list].ensureLength(at + chunkField.count) as Int32Array
     ).subarray(at) as unknown as readonly [number, number, number];
     this.#setFields(chunk, rows, firstNumber, packing);
     return chunk;
   }
 
   /** Returns a free chunk even if memory is short. Each worker needs one for the chunk that it works on. */
-  #allocateAnyhow(): number {
+  #allocateBeyondLimit(): number {
     const control = this.#control;
     lock(control, word.lock);
     try {
       const free = control[word.chunksFree]!;
       if (free > 0) {
         control[word.chunksFree] = free - 1;
-        const chunk = (this.#free.reach(free) as Int32Array)[free - 1]!;
-        this.#rows.reach(this.offset(chunk + 1));
+        const chunk = (this.#free.ensureLength(free) as Int32Array)[free - 1]!;
+        this.#rows.ensureLength(this.offset(chunk + 1));
         return chunk;
       }
       const chunk = control[word.chunksMade]!;
-      if (this.#rows.reach(this.offset(chunk + 1)) === undefined)
+      if (this.#rows.ensureLength(this.offset(chunk + 1)) === undefined)
         throw new RangeError("no memory for a chunk");
       control[word.chunksMade] = chunk + 1;
       return chunk;
@@ -293,7 +303,7 @@ export class Frontier {
     lock(control, word.lock);
     try {
       const free = control[word.chunksFree]!;
-      (this.#free.reach(free + 1) as Int32Array)[free] = chunk;
+      (this.#free.ensureLength(free + 1) as Int32Array)[free] = chunk;
       control[word.chunksFree] = free + 1;
     } finally {
       unlock(control, word.lock);
@@ -330,17 +340,17 @@ export class Frontier {
     keep: (rows: Row, at: number, stride: number, number: number, to: number) => boolean,
   ): number {
     const control = this.#control;
-    const list = (1 - control[word.current]!) as 0 | 1;
+    const list = this.#nextList;
     const count = control[word.listed + list]!;
-    const entries = this.#lists[list].reach(count) as Int32Array;
+    const entries = this.#lists[list].ensureLength(count) as Int32Array;
     let removed = 0;
     for (let at = control[word.settled]!; at < count; at++) {
       const entry = entries[at]!;
-      const chunk = entry < 0 ? this.#fromDisk(-1 - entry, list) : entry;
+      const chunk = entry < 0 ? this.#readFromDisk(diskSlot(entry), list) : entry;
       removed += this.#filterChunk(chunk, strides[this.packing(chunk)]!, keep);
       if (entry >= 0) continue;
-      this.#files?.[list]?.write(-1 - entry, this.#bytesOf(chunk));
-      this.#noteOnDisk(-1 - entry, list, chunk);
+      this.#files?.[list]?.write(diskSlot(entry), this.#bytesOf(chunk));
+      this.#noteOnDisk(diskSlot(entry), list, chunk);
       this.release(chunk);
     }
     control[word.frontierRows]! -= removed;
@@ -375,16 +385,16 @@ export class Frontier {
 
   #waitingRows(list: 0 | 1): number {
     const count = this.#control[word.listed + list]!;
-    const entries = this.#lists[list].reach(count) as Int32Array;
-    const takers = this.#takers[list].reach(count) as Int32Array;
+    const entries = this.#lists[list].ensureLength(count) as Int32Array;
+    const owners = this.#owners[list].ensureLength(count) as Int32Array;
     let rows = 0;
     for (let i = 0; i < count; i++) {
-      if (takers[i] === taken) continue;
+      if (owners[i] === taken) continue;
       const entry = entries[i]!;
-      const slot = chunkField.count * (-1 - entry);
+      const slot = chunkField.count * diskSlot(entry);
       rows +=
         entry < 0
-          ? (this.#diskChunks[list].reach(slot + chunkField.count) as Int32Array)[slot]!
+          ? (this.#diskChunks[list].ensureLength(slot + chunkField.count) as Int32Array)[slot]!
           : this.rowCount(entry);
     }
     return rows;
@@ -395,8 +405,8 @@ export class Frontier {
     const list = this.#control[word.current] as 0 | 1;
     const count = this.#control[word.listed + list]!;
     for (let i = 0; i < count; i++) {
-      const entry = (this.#lists[list].reach(count) as Int32Array)[i]!;
-      const chunk = entry < 0 ? this.#fromDisk(-1 - entry, list) : entry;
+      const entry = (this.#lists[list].ensureLength(count) as Int32Array)[i]!;
+      const chunk = entry < 0 ? this.#readFromDisk(diskSlot(entry), list) : entry;
       const fields = Int32Array.of(this.rowCount(chunk), this.firstNumber(chunk), this.packing(chunk));
       yield { bytes: this.#bytesOf(chunk), fields };
       if (entry < 0) this.release(chunk);

@@ -2,9 +2,9 @@ import { getHeapStatistics } from "node:v8";
 import { word, workersMax } from "./shared-memory.ts";
 
 /** If a heap is fuller than this, the exploration ends. Otherwise the runtime would end the process. */
-const fullest = 0.85;
+const fullShare = 0.85;
 /** The heap is measured once in this many calls, because that takes some microseconds. */
-const looksMin = 16;
+const callsPerMeasurement = 16;
 
 /** The sizes of all workers' heaps, which hold the model's values and what was learnt about them. */
 export class Heaps {
@@ -12,12 +12,12 @@ export class Heaps {
   isFull = false;
   readonly #control: Int32Array;
   readonly #worker: number;
-  #asked = 0;
+  #calls = 0;
 
   constructor(control: Int32Array, worker: number) {
     this.#control = control;
     this.#worker = worker;
-    this.#look();
+    this.#measure();
   }
 
   /** The size of all heaps together. */
@@ -30,15 +30,15 @@ export class Heaps {
   }
 
   /** Measures the heap now and then. Call it often. Returns true if it has measured. */
-  look(): boolean {
-    if (++this.#asked % looksMin !== 0) return false;
-    this.#look();
+  sample(): boolean {
+    if (++this.#calls % callsPerMeasurement !== 0) return false;
+    this.#measure();
     return true;
   }
 
-  #look(): void {
+  #measure(): void {
     const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
     this.#control[word.heaps + this.#worker] = used / 1024;
-    this.isFull = used > fullest * limit;
+    this.isFull = used > fullShare * limit;
   }
 }

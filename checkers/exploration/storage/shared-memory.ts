@@ -17,15 +17,19 @@ export const word = {
   level: 6,
   /** The number of states in the current level. */
   levelRows: 7,
+  /** Which list of chunks, 0 or 1, is the current level. */
   current: 8,
   /** The number of chunks in list 0 and in list 1. */
   listed: 9,
   chunksMade: 11,
   chunksFree: 12,
+  /** How many state numbers were reserved. */
   numbers: 13,
   distinct: 14,
+  /** The number of home slots in the table of fingerprints. */
   capacity: 15,
   findings: 16,
+  /** The number of states in the next level so far. */
   frontierRows: 17,
   /** The time of the last checkpoint, in ms modulo 2^30, and how long it took to write. */
   checkpointAt: 18,
@@ -70,7 +74,7 @@ export interface SharedMemory {
   /** The lists of chunks of the current and of the next level. */
   readonly lists: readonly [SharedArrayBuffer, SharedArrayBuffer];
   /** For each entry of the two lists: which worker filled the chunk (see `Frontier`). */
-  readonly takers: readonly [SharedArrayBuffer, SharedArrayBuffer];
+  readonly owners: readonly [SharedArrayBuffer, SharedArrayBuffer];
   readonly free: SharedArrayBuffer;
   /** The fields of each chunk on disk, for list 0 and for list 1. */
   readonly diskChunks: readonly [SharedArrayBuffer, SharedArrayBuffer];
@@ -81,19 +85,20 @@ export interface SharedMemory {
 }
 
 export function makeSharedMemory(values: SharedArrayBuffer, knowledge: SharedArrayBuffer): SharedMemory {
-  const small = 2 ** 16;
+  const initialBytes = 2 ** 16;
+  const listBytesMax = 2 ** 28;
   return {
     control: new SharedArrayBuffer(4 * word.count),
     values,
-    visited: growable(small, bufferBytesMax),
-    parents: growable(small, bufferBytesMax),
-    rows: growable(small, bufferBytesMax),
-    chunks: growable(small, 2 ** 28),
-    lists: [growable(small, 2 ** 28), growable(small, 2 ** 28)],
-    takers: [growable(small, 2 ** 28), growable(small, 2 ** 28)],
-    free: growable(small, 2 ** 28),
-    diskChunks: [growable(small, 2 ** 28), growable(small, 2 ** 28)],
-    coverage: growable(small, 2 ** 30),
+    visited: growable(initialBytes, bufferBytesMax),
+    parents: growable(initialBytes, bufferBytesMax),
+    rows: growable(initialBytes, bufferBytesMax),
+    chunks: growable(initialBytes, listBytesMax),
+    lists: [growable(initialBytes, listBytesMax), growable(initialBytes, listBytesMax)],
+    owners: [growable(initialBytes, listBytesMax), growable(initialBytes, listBytesMax)],
+    free: growable(initialBytes, listBytesMax),
+    diskChunks: [growable(initialBytes, listBytesMax), growable(initialBytes, listBytesMax)],
+    coverage: growable(initialBytes, 2 ** 30),
     knowledge,
   };
 }
@@ -102,7 +107,7 @@ export function makeSharedMemory(values: SharedArrayBuffer, knowledge: SharedArr
  * Makes a buffer at least `bytes` long, and somewhat longer if possible. Returns false if there is no memory or address
  * space.
  */
-function reachBytes(buffer: SharedArrayBuffer, bytes: number): boolean {
+function ensureBytes(buffer: SharedArrayBuffer, bytes: number): boolean {
   if (buffer.byteLength >= bytes) return true;
   const generous = Math.max(bytes, Math.min(buffer.byteLength * 1.25, bytes + 2 ** 26));
   const rounded = Math.ceil(generous / 2 ** 16) * 2 ** 16;
@@ -120,9 +125,9 @@ export class GrowingInts {
   }
 
   /** The array, with at least `length` ints. Undefined if there is no memory or address space. */
-  reach(length: number): Int32Array | undefined {
+  ensureLength(length: number): Int32Array | undefined {
     if (length > this.ints.length) {
-      if (!reachBytes(this.#buffer, 4 * length)) return undefined;
+      if (!ensureBytes(this.#buffer, 4 * length)) return undefined;
       this.ints = new Int32Array(this.#buffer, 0, this.#buffer.byteLength >>> 2);
     }
     return this.ints;
@@ -130,6 +135,6 @@ export class GrowingInts {
 
   /** An array of the whole buffer, including what others have added. */
   get whole(): Int32Array {
-    return this.reach(this.#buffer.byteLength >>> 2) as Int32Array;
+    return this.ensureLength(this.#buffer.byteLength >>> 2) as Int32Array;
   }
 }

@@ -9,7 +9,7 @@ const prefix = "zabcheck-spill-";
 
 /** Makes a folder for what does not fit into memory, and removes folders that dead processes left behind. */
 export function makeSpillFolder(directory: string): string {
-  return guarded(directory, () => {
+  return withSpillErrors(directory, () => {
     mkdirSync(directory, { recursive: true });
     for (const name of readdirSync(directory)) {
       const owner = new RegExp(`^${prefix}(\\d+)-`).exec(name)?.[1];
@@ -49,7 +49,7 @@ export class RunWriter {
 
   constructor(path: string) {
     this.#path = path;
-    this.#file = guarded(path, () => openSync(path, "w"));
+    this.#file = withSpillErrors(path, () => openSync(path, "w"));
   }
 
   add(lo: number, hi: number): void {
@@ -62,7 +62,7 @@ export class RunWriter {
   close(): void {
     try {
       this.#flush();
-      guarded(this.#path, () => fsyncSync(this.#file));
+      withSpillErrors(this.#path, () => fsyncSync(this.#file));
     } finally {
       closeSync(this.#file);
     }
@@ -84,11 +84,11 @@ export class RunReader {
   #length = 0;
   #next = 0;
 
-  /** `together` is the number of runs that are read at the same time. */
-  constructor(path: string, together: number) {
-    const bytes = Math.max(2 ** 12, Math.min(bufferBytes, readingBytes / together));
+  /** `readerCount` is the number of runs that are read at the same time. */
+  constructor(path: string, readerCount: number) {
+    const bytes = Math.max(2 ** 12, Math.min(bufferBytes, readingBytes / readerCount));
     this.#buffer = new Int32Array(2 * Math.floor(bytes / 8));
-    this.#file = guarded(path, () => openSync(path, "r"));
+    this.#file = withSpillErrors(path, () => openSync(path, "r"));
   }
 
   /** Reads the next fingerprint. Returns false at the end. */
@@ -120,9 +120,9 @@ export class ChunkFile {
 
   constructor(path: string) {
     this.#path = path;
-    this.#file = guarded(path, () => openSync(path, "a+"));
-    closeSync(this.#file);
-    this.#file = guarded(path, () => openSync(path, "r+"));
+    // "a+" creates the file without emptying it, but only "r+" can write at a position.
+    closeSync(withSpillErrors(path, () => openSync(path, "a+")));
+    this.#file = withSpillErrors(path, () => openSync(path, "r+"));
   }
 
   write(slot: number, bytes: Uint8Array): void {
@@ -144,14 +144,14 @@ export class ChunkFile {
 }
 
 function writeAll(path: string, file: number, bytes: Uint8Array, position: number | null): void {
-  guarded(path, () => {
+  withSpillErrors(path, () => {
     for (let at = 0; at < bytes.length;) {
       at += writeSync(file, bytes, at, bytes.length - at, position === null ? null : position + at);
     }
   });
 }
 
-function guarded<T>(path: string, step: () => T): T {
+function withSpillErrors<T>(path: string, step: () => T): T {
   try {
     return step();
   } catch (error) {

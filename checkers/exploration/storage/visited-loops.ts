@@ -46,6 +46,7 @@ export function insertFingerprints(
       }
       if (first === l) {
         let second = slots[at + 1]!;
+        // Another worker has claimed the slot, and is about to write its second half.
         while (second === 0) second = Atomics.load(slots, at + 1);
         if (second === h) break;
       }

@@ -31,7 +31,7 @@ export class Visited {
     this.#control = control;
     this.#ints = new GrowingInts(buffer);
     if (this.capacity === 0) {
-      this.#ints.reach(2 * (firstCapacity + overhang));
+      this.#ints.ensureLength(2 * (firstCapacity + overhang));
       control[word.capacity] = firstCapacity;
     }
     this.refresh();
@@ -65,7 +65,7 @@ export class Visited {
 
   /** Adopts the size that another worker has given the table. */
   refresh(): void {
-    this.slots = this.#ints.reach(2 * (this.capacity + overhang)) as Int32Array;
+    this.slots = this.#ints.ensureLength(2 * (this.capacity + overhang)) as Int32Array;
     this.scale = this.capacity / 2 ** 32;
   }
 
@@ -134,7 +134,7 @@ export class Visited {
   grow(): boolean {
     const before = this.capacity;
     const capacity = this.#nextCapacity;
-    const slots = this.#ints.reach(2 * (capacity + overhang));
+    const slots = this.#ints.ensureLength(2 * (capacity + overhang));
     if (slots === undefined) return false;
     this.#control[word.capacity] = capacity;
     this.refresh();

@@ -1,6 +1,6 @@
 import {
-  checkundefinedtate,
-  checkundefinedtep,
+  evaluateInvariant,
+  evaluateStepProperty,
   stateKey,
   successors,
   vacuous,
@@ -109,7 +109,7 @@ class Naive {
       for (const property of this.#model.stepProperties ?? []) {
         const { name } = property;
         const before = path.step.state as Now<unknown>;
-        const evaluation = checkundefinedtep(property, before, step.state as Now<unknown>, step);
+        const evaluation = evaluateStepProperty(property, before, step.state as Now<unknown>, step);
         if (evaluation === true) this.#exercised.add(name);
         if (evaluation === false) this.#break(name, after);
       }
@@ -137,7 +137,7 @@ class Naive {
     for (const { name, seen } of this.#model.witnesses ?? []) if (seen(state)) this.#exercised.add(name);
     for (const invariant of this.#model.invariants ?? []) {
       const { name } = invariant;
-      const evaluation = checkundefinedtate(invariant, state);
+      const evaluation = evaluateInvariant(invariant, state);
       if (evaluation !== false && evaluation !== vacuous) this.#exercised.add(name);
       if (evaluation !== false) continue;
       this.#break(name, path);

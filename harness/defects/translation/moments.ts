@@ -1,7 +1,7 @@
 import { decodeValue, type Counterexample } from "../../../checkers/exploration/index.ts";
 import {
   isIdentity,
-  checkundefinedtate,
+  evaluateInvariant,
   take,
   type Model,
   type Parameters,
@@ -160,7 +160,7 @@ function walk(
 
 function isBroken(model: Model<unknown>, property: string, state: ZooKeeperState): boolean {
   const invariant = model.invariants?.find(({ name }) => name === property);
-  return invariant !== undefined && checkundefinedtate(invariant, state) === false;
+  return invariant !== undefined && evaluateInvariant(invariant, state) === false;
 }
 
 export function serversIn(state: ZooKeeperState): readonly Server[] {

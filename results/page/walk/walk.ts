@@ -12,8 +12,8 @@ import {
 } from "../../../checkers/exploration/index.ts";
 import {
   InputError,
-  checkundefinedtate,
-  checkundefinedtep,
+  evaluateInvariant,
+  evaluateStepProperty,
   stateKey,
   successors,
   withProperties,
@@ -223,10 +223,10 @@ function brokenBy(
 ): readonly string[] {
   const [old, now] = [before, state] as readonly Now<unknown>[];
   const states = (model.invariants ?? []).filter(
-    (each) => checkundefinedtate(each, now!) === false && checkundefinedtate(each, old!) !== false,
+    (each) => evaluateInvariant(each, now!) === false && evaluateInvariant(each, old!) !== false,
   );
   const steps = (model.stepProperties ?? []).filter(
-    (each) => checkundefinedtep(each, old!, now!, { action: action.name, parameters }) === false,
+    (each) => evaluateStepProperty(each, old!, now!, { action: action.name, parameters }) === false,
   );
   return [...states, ...steps].map(({ name }) => name);
 }
