@@ -1,7 +1,6 @@
 /** What kind of operation failed. */
 export type OperationErrorCode =
   /** A fault does not fit the current state of the ensemble, so nothing was done. */
-  | "failpoints"
   | "fault"
   /** A step of a schedule could not be taken. */
   | "step"
@@ -20,6 +19,7 @@ export type OperationErrorCode =
   | "disk"
   | "docker"
   | "download"
+  | "failpoints"
   | "ignored-configuration"
   | "image"
   | "installation"

@@ -53,7 +53,7 @@ export type Fault =
       readonly servers: readonly ServerName[];
       readonly operation: DiskOperation;
     }
-  /** Every fsync of the transaction log is delayed by this much, and so does the allocation of a new log. */
+  /** Every fsync of the transaction log is delayed by this much, and so is the allocation of a new log. */
   | { readonly kind: "slow-disk"; readonly servers: readonly ServerName[]; readonly delayMs: number }
   /** The servers are stopped, their newest transaction logs are damaged, and they are started again. */
   | { readonly kind: "corrupt-log"; readonly servers: readonly ServerName[]; readonly damage: LogDamage }

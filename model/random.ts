@@ -1,6 +1,6 @@
 /**
  * A seeded generator of pseudo-random numbers: sfc32 of Chris Doty-Humphrey's PractRand. The same seed gives the same
- * numbers on every machine. Models do not use it; it is here because every room may import `model`.
+ * numbers on every machine. Models do not use it; it is here because every module may import `model`.
  *
  * Each purpose draws from its own fork, so an extra draw in one place does not change the draws in another.
  */
@@ -16,6 +16,7 @@ export class Random {
     this.#a = hash(this.#seed, 0x9e3779b9);
     this.#b = hash(this.#seed, 0x243f6a88);
     this.#c = hash(this.#seed, 0xb7e15162);
+    // PractRand discards the first 12 numbers, which mixes the seed.
     for (let i = 0; i < 12; i++) this.next();
   }
 

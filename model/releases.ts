@@ -56,8 +56,12 @@ export function releaseLine(release: string): string {
 
 /** Negative if the first release is older, positive if it is newer. A text that is not a release counts as the newest. */
 export function compareReleases(one: string, other: string): number {
-  const rank = (release: string): number =>
-    (parseRelease(release) ?? [10_000]).reduce((sum, part, i) => sum + part * 10_000 ** (2 - i), 0);
+  // Each part has at most four digits.
+  const base = 10_000;
+  const rank = (release: string): number => {
+    const [major, minor, patch] = parseRelease(release) ?? [base, 0, 0];
+    return (major * base + minor) * base + patch;
+  };
   return rank(one) - rank(other);
 }
 

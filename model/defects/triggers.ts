@@ -5,9 +5,9 @@ import type { FindingKind } from "../findings/index.ts";
  * earlier one in this list names the defect.
  */
 export const triggerKinds = [
-  /** Its replay over a fuzzy snapshot deleted and created the parent of a znode in that snapshot. */
+  /** The server's replay over a fuzzy snapshot deleted and created the parent of a znode in that snapshot. */
   "parent-recreated-in-replay",
-  /** Its replay changed a znode whose ACL in the snapshot was a later one, which the snapshot's table lacked. */
+  /** The server's replay changed a znode whose ACL in the snapshot was a later one, which the snapshot's table lacked. */
   "acl-replaced-in-replay",
   /** The same, for findings about nothing but an ACL: that change can release the ACL of another znode. */
   "acl-released-in-replay",
@@ -19,69 +19,69 @@ export const triggerKinds = [
   "session-end-in-replay",
   /** A record in its log is right except for one zero, at the end of a preallocated block. */
   "padding-in-record",
-  /** It could not append to a log that it had just created. */
+  /** The server could not append to a log that it had just created. */
   "disk-error-in-new-log",
-  /** It then deleted that log as empty, without a restart in between. */
+  /** The server then deleted that log as empty, without a restart in between. */
   "open-log-deleted",
-  /** After a disk error, it appended records behind a torn one. */
+  /** After a disk error, it appended records after a torn one. */
   "append-after-torn-record",
-  /** It died while it wrote a snapshot over its only copy of some transactions. */
+  /** The server died while it wrote a snapshot over its only copy of some transactions. */
   "snapshot-overwritten",
   /** After a power cut, it started without the snapshot that had completed a synchronization by TRUNC. */
   "snapshot-lost",
-  /** It lost its leader in a synchronization by TRUNC, and voted with transactions that were only in its memory. */
+  /** The server lost its leader in a synchronization by TRUNC, and voted with transactions that were only in its memory. */
   "trunc-interrupted",
-  /** It truncated open proposals of its leader, and its term ended before it could log them again. */
+  /** The server truncated open proposals of its leader, and its term ended before it could log them again. */
   "open-proposals-truncated",
   /** After TRUNC to the start of an epoch, it read the first transaction of that epoch from its log. */
   "trunc-to-epoch-start",
-  /** It was told to truncate a part of what it had only received as a snapshot. */
+  /** The server was told to truncate a part of what it had only received as a snapshot. */
   "trunc-into-snap",
   /** After TRUNC, it read a snapshot that it was writing when a term ended, and that has truncated transactions. */
   "snapshot-outlives-term",
-  /** Its CommitProcessor still ran when it replayed its log at the end of a term, or in a later term. */
+  /** The server's CommitProcessor still ran when it replayed its log at the end of a term, or in a later term. */
   "commit-outlives-term",
   /** The PrepRequestProcessor of its last term ended while it led again. */
   "proposal-outlives-term",
   /** As a new leader, it ended sessions before its start was complete. */
   "expiry-in-start",
-  /** It refuses its leader, because it has accepted a newer epoch. */
+  /** The server refuses its leader, because it has accepted a newer epoch. */
   "newer-epoch-accepted",
   /** As a new leader, it could not write the epoch that it had chosen. */
   "disk-error-in-new-epoch",
-  /** It could not log the transactions of a synchronization. */
+  /** The server could not log the transactions of a synchronization. */
   "disk-error-in-sync",
-  /** It could not write an epoch file. */
+  /** The server could not write an epoch file. */
   "disk-error-in-election",
-  /** It synchronized a learner from its log files, across a range that it had only received as a snapshot. */
+  /** The server synchronized a learner from its log files, across a range that it had only received as a snapshot. */
   "diff-across-snapshot",
-  /** It lost its leader between NEWLEADER and UPTODATE, and voted without what it had logged. */
+  /** The server lost its leader between NEWLEADER and UPTODATE, and voted without what it had logged. */
   "vote-without-logged",
-  /** It voted while the log thread of its last term still ran, and its log already had the next transaction. */
+  /** The server voted while the log thread of its last term still ran, and its log already had the next transaction. */
   "append-after-term",
-  /** It could not write a log or a snapshot. */
+  /** The server could not write a log or a snapshot. */
   "disk-error",
-  /** It died in a synchronization, before it had written the new epoch. */
+  /** The server died in a synchronization, before it had written the new epoch. */
   "crash-before-epoch",
-  /** It led after a DIFF, without a restart in between. */
+  /** The server led after a DIFF, without a restart in between. */
   "leads-after-diff",
-  /** It lost its leader in a synchronization by SNAP. */
+  /** The server lost its leader in a synchronization by SNAP. */
   "snap-interrupted",
-  /** It died in the term that a DIFF had begun. */
+  /** The server died in the term that a DIFF had begun. */
   "crash-after-diff",
-  /** It lost its leader in a synchronization. */
+  /** The server lost its leader in a synchronization. */
   "sync-interrupted",
-  /** Its term ended, and it entered an election without a restart. */
+  /** The server's term ended, and it entered an election without a restart. */
   "term-ended",
-  /** It applied the leader's refusal of a request from one of its connections, whose session had moved. */
+  /** The server applied the leader's refusal of a request from one of its connections, whose session had moved. */
   "session-moved",
   /** As an observer, it revalidated a session through a follower, which thereby owns that session again. */
   "session-relayed",
   "power-cut",
   "restart",
-  /** It received a snapshot from its leader. */
+  /** The server received a snapshot from its leader. */
   "snap",
-  /** It runs with WatchManagerOptimized. */
+  /** The server runs with WatchManagerOptimized. */
   "optimized-watch-manager",
 ] as const;
 

@@ -79,7 +79,7 @@ function build(
     },
   );
 
-  /** The acceptor joins a ballotand reports its last vote. */
+  /** The acceptor joins a ballot and reports its last vote. */
   const Phase1b = action(
     "Phase1b",
     each(Acceptor).flatMap(([a]) => Ballot.map((b) => [a, b] as const)),

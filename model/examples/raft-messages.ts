@@ -44,7 +44,7 @@ export function has(bag: Bag, message: RaftMessage): boolean {
   return count(bag, message) !== undefined;
 }
 
-export function put(bag: Bag, message: RaftMessage): Bag {
+export function addMessage(bag: Bag, message: RaftMessage): Bag {
   return change(bag, message, 1);
 }
 

@@ -22,11 +22,15 @@ import {
   type PerPair,
   type PerServer,
   type Server,
+  type Client,
+  type IdentitySet,
+  type Invariant,
+  type Presentation,
 } from "../specification/index.ts";
 import {
   everSent,
   has,
-  put,
+  addMessage,
   receive,
   undelivered,
   type Bag,
@@ -69,6 +73,38 @@ const { action, invariant, witness } = vocabulary<Raft>();
 
 const lastTerm = (log: readonly RaftLogEntry[]): number => log.at(-1)?.term ?? 0;
 
+const send = (next: Raft, message: RaftMessage): void => {
+  next.messages[message.mdest] = addMessage(next.messages[message.mdest], message);
+};
+const deliver = (next: Raft, message: RaftMessage): void => {
+  next.messages[message.mdest] = receive(next.messages[message.mdest], message);
+};
+const wasSent = (now: Now<Raft>, message: RaftMessage): boolean => has(now.messages[message.mdest], message);
+
+/** `Reply`: the request is delivered, the response sent, perhaps again. */
+const reply = (next: Raft, response: RaftMessage, request: RaftMessage): void => {
+  deliver(next, request);
+  send(next, response);
+};
+
+function initialState(Server: IdentitySet<Server>, Value: IdentitySet<Client>): Raft {
+  return {
+    messages: table(Server, () => setOf()),
+    acked: table(Value, () => null),
+    electionCtr: 0,
+    restartCtr: 0,
+    currentTerm: table(Server, () => 1),
+    state: table(Server, () => "Follower"),
+    votedFor: table(Server, () => null),
+    log: table(Server, () => []),
+    commitIndex: table(Server, () => 0),
+    votesGranted: table(Server, () => setOf()),
+    nextIndex: table(Server, () => table(Server, () => 1)),
+    matchIndex: table(Server, () => table(Server, () => 0)),
+    pendingResponse: table(Server, () => table(Server, () => false)),
+  };
+}
+
 function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
   const Server = servers(bounds.servers, { symmetric: true });
   const Value = clients(bounds.values, { symmetric: true, prefix: "v" });
@@ -90,21 +126,6 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
           .filter((m) => m.mterm === now.currentTerm[i] || (earlierTerms && m.mterm < now.currentTerm[i]))
           .map((m) => [m] as const),
     );
-
-  const send = (next: Raft, message: RaftMessage): void => {
-    next.messages[message.mdest] = put(next.messages[message.mdest], message);
-  };
-  const deliver = (next: Raft, message: RaftMessage): void => {
-    next.messages[message.mdest] = receive(next.messages[message.mdest], message);
-  };
-  const wasSent = (now: Now<Raft>, message: RaftMessage): boolean =>
-    has(now.messages[message.mdest], message);
-
-  /** `Reply`: the request is delivered, the response sent, perhaps again. */
-  const reply = (next: Raft, response: RaftMessage, request: RaftMessage): void => {
-    deliver(next, request);
-    send(next, response);
-  };
 
   const Restart = action(
     "Restart",
@@ -309,23 +330,7 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
     parameters: { ...bounds },
     ...(variant === undefined ? {} : { variant }),
     identities: [Server, Value],
-    initial: [
-      {
-        messages: table(Server, () => setOf()),
-        acked: table(Value, () => null),
-        electionCtr: 0,
-        restartCtr: 0,
-        currentTerm: table(Server, () => 1),
-        state: table(Server, () => "Follower"),
-        votedFor: table(Server, () => null),
-        log: table(Server, () => []),
-        commitIndex: table(Server, () => 0),
-        votesGranted: table(Server, () => setOf()),
-        nextIndex: table(Server, () => table(Server, () => 1)),
-        matchIndex: table(Server, () => table(Server, () => 0)),
-        pendingResponse: table(Server, () => table(Server, () => false)),
-      },
-    ],
+    initial: [initialState(Server, Value)],
     actions: [
       Restart,
       RequestVote,
@@ -340,91 +345,100 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
       AcceptAppendEntriesRequest,
       HandleAppendEntriesResponse,
     ],
-    presentation: {
-      step(_before, _after, { parameters: [given] }) {
-        if (typeof given !== "object" || given === null || !("mtype" in given)) return undefined;
-        const { mtype, mterm, msource, mdest } = given as RaftMessage;
-        return `${nameOf(mdest)} gets ${mtype} of term ${mterm} from ${nameOf(msource)}`;
-      },
-      picture: (now) =>
-        all.map((i) => ({
-          name: nameOf(i),
-          role: now.state[i].toLowerCase(),
-          tone: ({ Leader: "leads", Follower: "follows", Candidate: "looks" } as const)[now.state[i]],
-          facts: [
-            `term ${now.currentTerm[i]}`,
-            `votes from ${inWords([...now.votesGranted[i]].map(nameOf)) || "nobody"}`,
-          ],
-          rows: [
-            {
-              label: "log",
-              items: now.log[i].map(({ term, value }, index) => ({
-                text: `${index + 1}. ${nameOf(value)} of term ${term}`,
-                state: index < now.commitIndex[i] ? "committed" : "on disk",
-              })),
-            },
-          ],
-        })),
-      finding({ property, now }) {
-        if (property === "NoLogDivergence")
-          return { sentence: "Two servers have committed different entries at the same index" };
-        const leaders = all.filter((i) => now.state[i] === "Leader");
-        const term = (i: Server): number => now.currentTerm[i];
-        if (property === "LeaderHasAllAckedValues") {
-          const marked = leaders
-            .toSorted((a, b) => term(b) - term(a))
-            .slice(0, 1)
-            .map(nameOf);
-          return { sentence: `${marked[0]} leads without a value that was acknowledged`, marked };
-        }
-        const rivals = leaders.filter((i) => leaders.some((j) => i !== j && term(i) === term(j)));
-        return {
-          sentence: `${inWords(rivals.map(nameOf))} both lead term ${term(rivals[0]!)}`,
-          marked: rivals.map(nameOf),
-        };
-      },
-    },
-    invariants: [
-      /** Any two servers agree on the entries that they have committed. */
-      invariant(
-        {
-          name: "NoLogDivergence",
-          meaning: "Any two servers have the same entries up to where both have committed.",
-        },
-        (now) =>
-          forAll(pairs(Server), ([one, other]) => {
-            const common = Math.min(now.commitIndex[one], now.commitIndex[other]);
-            if (common === 0) return vacuous;
-            return [...Array(common).keys()].every((index) => {
-              const [a, b] = [at(now.log[one], index + 1), at(now.log[other], index + 1)];
-              return a.term === b.term && a.value === b.value;
-            });
-          }),
-      ),
-      /** The leader of the highest term has every acknowledged value. */
-      invariant(
-        {
-          name: "LeaderHasAllAckedValues",
-          meaning: "The latest leader has every value that a client was told is committed.",
-        },
-        (now) =>
-          forAll(product(Server, Value), ([i, value]) => {
-            if (now.acked[value] !== true || now.state[i] !== "Leader") return vacuous;
-            if (all.some((l) => now.currentTerm[l] > now.currentTerm[i])) return vacuous;
-            return now.log[i].some((entry) => entry.value === value);
-          }),
-      ),
-      /** Not in the specification; the paper's Election Safety. */
-      invariant({ name: "OneLeaderPerTerm", meaning: "No term has two leaders." }, (now) => {
-        const terms = all.filter((i) => now.state[i] === "Leader").map((i) => now.currentTerm[i]);
-        return terms.length === 0 ? vacuous : new Set(terms).size === terms.length;
-      }),
-    ].filter(({ name }) => checked(name)),
+    presentation: presentation(all),
+    invariants: invariants(Server, Value).filter(({ name }) => checked(name)),
     witnesses: [
       witness({ name: "ValueCommits", meaning: "A client is told that its value is committed." }, (now) =>
         Value.members.some((value) => now.acked[value] === true),
       ),
     ],
+  };
+}
+
+function invariants(Server: IdentitySet<Server>, Value: IdentitySet<Client>): Invariant<Raft>[] {
+  const all = Server.members;
+  return [
+    /** Any two servers agree on the entries that they have committed. */
+    invariant(
+      {
+        name: "NoLogDivergence",
+        meaning: "Any two servers have the same entries up to where both have committed.",
+      },
+      (now) =>
+        forAll(pairs(Server), ([one, other]) => {
+          const common = Math.min(now.commitIndex[one], now.commitIndex[other]);
+          if (common === 0) return vacuous;
+          return [...Array(common).keys()].every((index) => {
+            const [a, b] = [at(now.log[one], index + 1), at(now.log[other], index + 1)];
+            return a.term === b.term && a.value === b.value;
+          });
+        }),
+    ),
+    /** The leader of the highest term has every acknowledged value. */
+    invariant(
+      {
+        name: "LeaderHasAllAckedValues",
+        meaning: "The latest leader has every value that a client was told is committed.",
+      },
+      (now) =>
+        forAll(product(Server, Value), ([i, value]) => {
+          if (now.acked[value] !== true || now.state[i] !== "Leader") return vacuous;
+          if (all.some((l) => now.currentTerm[l] > now.currentTerm[i])) return vacuous;
+          return now.log[i].some((entry) => entry.value === value);
+        }),
+    ),
+    /** Not in the specification; the paper's Election Safety. */
+    invariant({ name: "OneLeaderPerTerm", meaning: "No term has two leaders." }, (now) => {
+      const terms = all.filter((i) => now.state[i] === "Leader").map((i) => now.currentTerm[i]);
+      return terms.length === 0 ? vacuous : new Set(terms).size === terms.length;
+    }),
+  ];
+}
+
+function presentation(all: readonly Server[]): Presentation<Raft> {
+  return {
+    step(_before, _after, { parameters: [given] }) {
+      if (typeof given !== "object" || given === null || !("mtype" in given)) return undefined;
+      const { mtype, mterm, msource, mdest } = given as RaftMessage;
+      return `${nameOf(mdest)} gets ${mtype} of term ${mterm} from ${nameOf(msource)}`;
+    },
+    picture: (now) =>
+      all.map((i) => ({
+        name: nameOf(i),
+        role: now.state[i].toLowerCase(),
+        tone: ({ Leader: "leads", Follower: "follows", Candidate: "looks" } as const)[now.state[i]],
+        facts: [
+          `term ${now.currentTerm[i]}`,
+          `votes from ${inWords([...now.votesGranted[i]].map(nameOf)) || "nobody"}`,
+        ],
+        rows: [
+          {
+            label: "log",
+            items: now.log[i].map(({ term, value }, index) => ({
+              text: `${index + 1}. ${nameOf(value)} of term ${term}`,
+              state: index < now.commitIndex[i] ? "committed" : "on disk",
+            })),
+          },
+        ],
+      })),
+    finding({ property, now }) {
+      if (property === "NoLogDivergence")
+        return { sentence: "Two servers have committed different entries at the same index" };
+      const leaders = all.filter((i) => now.state[i] === "Leader");
+      const term = (i: Server): number => now.currentTerm[i];
+      if (property === "LeaderHasAllAckedValues") {
+        const marked = leaders
+          .toSorted((a, b) => term(b) - term(a))
+          .slice(0, 1)
+          .map(nameOf);
+        return { sentence: `${marked[0]} leads without a value that was acknowledged`, marked };
+      }
+      const rivals = leaders.filter((i) => leaders.some((j) => i !== j && term(i) === term(j)));
+      return {
+        sentence: `${inWords(rivals.map(nameOf))} both lead term ${term(rivals[0]!)}`,
+        marked: rivals.map(nameOf),
+      };
+    },
   };
 }
 
@@ -462,17 +476,7 @@ export const raft: ModelDefinition = {
   },
   exploration: { symmetry: true },
   build(parameters, variant) {
-    const { servers: count, values, elections, restarts } = parameters as { readonly [name: string]: number };
-    return opaque(
-      build(
-        {
-          servers: count as number,
-          values: values as number,
-          elections: elections as number,
-          restarts: restarts as number,
-        },
-        variant,
-      ),
-    );
+    const { servers: count, values, elections, restarts } = parameters as unknown as Bounds;
+    return opaque(build({ servers: count, values, elections, restarts }, variant));
   },
 };

@@ -195,17 +195,7 @@ export const redlock: ModelDefinition = {
   },
   exploration: { symmetry: true },
   build(parameters, variant) {
-    const { instances, clients: count, ttl, maxTime } = parameters as { [name: string]: number };
-    return opaque(
-      build(
-        {
-          instances: instances as number,
-          clients: count as number,
-          ttl: ttl as number,
-          maxTime: maxTime as number,
-        },
-        variant,
-      ),
-    );
+    const { instances, clients: count, ttl, maxTime } = parameters as unknown as Bounds;
+    return opaque(build({ instances, clients: count, ttl, maxTime }, variant));
   },
 };

@@ -11,6 +11,9 @@ import {
   type ModelDefinition,
   type Now,
   type PerServer,
+  type Action,
+  type IdentitySet,
+  type Server,
 } from "../specification/index.ts";
 import { commitFinding } from "./two-phase-commit.ts";
 
@@ -52,14 +55,18 @@ const { action, invariant, witness } = vocabulary<ThreePhase>();
 
 const terminal = (state: string): boolean => state === "Committed" || state === "AbortedTransaction";
 
-function build(managers: number, partitions: boolean): Model<ThreePhase> {
-  const RM = servers(managers, { symmetric: true, prefix: "rm" });
-  const all = RM.members;
-  const everyRm = (now: Now<ThreePhase>, ...states: readonly ResourceManagerState[]): boolean =>
-    all.every((rm) => states.includes(now.rmStates[rm]));
+function everyRm(
+  RM: IdentitySet<Server>,
+  now: Now<ThreePhase>,
+  ...states: readonly ResourceManagerState[]
+): boolean {
+  return RM.members.every((rm) => states.includes(now.rmStates[rm]));
+}
+
+function transactionManager(RM: IdentitySet<Server>, partitions: boolean): Action<ThreePhase>[] {
   const atTM = (now: Now<ThreePhase>): boolean => now.tmPc === "TM" && !terminal(now.tmState);
 
-  const transactionManager = [
+  return [
     action("TM.Propose", [[]], (now, next) => {
       if (!atTM(now) || now.tmState !== "Initial") return disabled;
       next.proposedValue = 1;
@@ -75,16 +82,17 @@ function build(managers: number, partitions: boolean): Model<ThreePhase> {
       { actor: () => undefined },
     ),
     action("TM.PreCommit", [[]], (now, next) => {
-      if (!atTM(now) || now.tmState !== "CanCommit" || !everyRm(now, "AcceptedCanCommit")) return disabled;
+      if (!atTM(now) || now.tmState !== "CanCommit" || !everyRm(RM, now, "AcceptedCanCommit"))
+        return disabled;
       next.tmPc = "TM_PRE";
     }),
     action("TM.DoCommit", [[]], (now, next) => {
-      if (!atTM(now) || now.tmState !== "PreCommit" || !everyRm(now, "PreCommitted", "Committed"))
+      if (!atTM(now) || now.tmState !== "PreCommit" || !everyRm(RM, now, "PreCommitted", "Committed"))
         return disabled;
       next.tmPc = "TM_DOC";
     }),
     action("TM.Complete", [[]], (now, next) => {
-      if (!atTM(now) || now.tmState !== "DoCommit" || !everyRm(now, "Committed")) return disabled;
+      if (!atTM(now) || now.tmState !== "DoCommit" || !everyRm(RM, now, "Committed")) return disabled;
       next.tmPc = "TM_COM";
     }),
     action(
@@ -131,10 +139,12 @@ function build(managers: number, partitions: boolean): Model<ThreePhase> {
       next.tmPc = "TM";
     }),
   ];
+}
 
-  const atRM = (now: Now<ThreePhase>, rm: (typeof all)[number]): boolean =>
+function resourceManagers(RM: IdentitySet<Server>, partitions: boolean): Action<ThreePhase>[] {
+  const atRM = (now: Now<ThreePhase>, rm: Server): boolean =>
     now.rmPc[rm] === "RM" && !terminal(now.rmStates[rm]);
-  const respond = (label: "RM_CAN" | "RM_PRE", yes: ResourceManagerState): typeof transactionManager =>
+  const respond = (label: "RM_CAN" | "RM_PRE", yes: ResourceManagerState): Action<ThreePhase>[] =>
     [yes, "AbortedTransaction" as const].map((state) =>
       action(`${label}.${state}`, each(RM), (now, next, rm) => {
         if (now.rmPc[rm] !== label) return disabled;
@@ -142,7 +152,7 @@ function build(managers: number, partitions: boolean): Model<ThreePhase> {
         next.rmPc[rm] = "RM";
       }),
     );
-  const resourceManagers = [
+  return [
     action("RM.CanCommit", each(RM), (now, next, rm) => {
       if (!atRM(now, rm) || now.rmStates[rm] !== "Initial" || now.tmState !== "CanCommit") return disabled;
       next.rmPc[rm] = "RM_CAN";
@@ -198,6 +208,11 @@ function build(managers: number, partitions: boolean): Model<ThreePhase> {
       next.rmPc[rm] = "RM";
     }),
   ];
+}
+
+function build(managers: number, partitions: boolean): Model<ThreePhase> {
+  const RM = servers(managers, { symmetric: true, prefix: "rm" });
+  const all = RM.members;
 
   /** Keeps a finished run from counting as a deadlock. */
   const Terminating = action("Terminating", [[]], (now) => {
@@ -219,7 +234,7 @@ function build(managers: number, partitions: boolean): Model<ThreePhase> {
         rmBefore: table(RM, () => ""),
       },
     ],
-    actions: [...transactionManager, ...resourceManagers, Terminating],
+    actions: [...transactionManager(RM, partitions), ...resourceManagers(RM, partitions), Terminating],
     presentation: { finding: ({ now }) => commitFinding(now.rmStates) },
     invariants: [
       /** `Inv`: if some resource manager aborts, none commits. */
@@ -232,10 +247,10 @@ function build(managers: number, partitions: boolean): Model<ThreePhase> {
     ],
     witnesses: [
       witness({ name: "AllCommit", meaning: "All resource managers commit." }, (now) =>
-        everyRm(now, "Committed"),
+        everyRm(RM, now, "Committed"),
       ),
       witness({ name: "AllAbort", meaning: "All resource managers abort." }, (now) =>
-        everyRm(now, "AbortedTransaction"),
+        everyRm(RM, now, "AbortedTransaction"),
       ),
     ],
     recoverable: [

@@ -145,17 +145,15 @@ function consistent(all: readonly Server[]): Invariant<{ rmState: PerServer<stri
 
 /** The resource managers that disagree; or, if none do, those that are blocked. */
 export function commitFinding(states: { readonly [rm in Server]: string }): BreachDescription {
-  const those = (isMeant: (state: string) => boolean): readonly string[] =>
+  const managersWhere = (matches: (state: string) => boolean): readonly string[] =>
     Object.entries<string>(states).flatMap(([rm, state]) =>
-      isMeant(state) ? [nameOf(rm as unknown as Server)] : [],
+      matches(state) ? [nameOf(rm as unknown as Server)] : [],
     );
-  const [[commits], [aborts]] = [
-    those((state) => /^committed/i.test(state)),
-    those((state) => /^aborted/i.test(state)),
-  ];
+  const [commits] = managersWhere((state) => /^committed/i.test(state));
+  const [aborts] = managersWhere((state) => /^aborted/i.test(state));
   if (commits !== undefined && aborts !== undefined)
     return { sentence: `${commits} commits, but ${aborts} aborts`, marked: [commits, aborts] };
-  const marked = those((state) => !/^(committed|aborted)/i.test(state));
+  const marked = managersWhere((state) => !/^(committed|aborted)/i.test(state));
   return { sentence: `${inWords(marked)} can neither commit nor abort`, marked };
 }
 

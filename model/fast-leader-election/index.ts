@@ -10,6 +10,7 @@ import {
   type Parameters,
   type Server,
   type Witness,
+  type Now,
 } from "../specification/index.ts";
 import { lookForLeader } from "./look-for-leader.ts";
 import { presentation } from "./presentation.ts";
@@ -26,8 +27,8 @@ function build(parameters: Parameters, variant: string | undefined): Model<Fle> 
   const counting = countingOf(all, variant);
   const { members } = all;
   const election = [...lookForLeader(all, counting), workerReceiver(all)];
-  const isPlain = parameters["unreduced"] === true;
-  if (!isPlain && bound["notifications"] !== 1)
+  const isUnreduced = parameters["unreduced"] === true;
+  if (!isUnreduced && bound["notifications"] !== 1)
     throw new InputError("--notifications limits only the unreduced model", "add --unreduced");
 
   return {
@@ -36,21 +37,8 @@ function build(parameters: Parameters, variant: string | undefined): Model<Fle> 
     ...(variant === undefined ? {} : { variant }),
     identities: [all],
     initial: [initialState(all)],
-    actions: [...(isPlain ? election : reduced(all, election)), ...terms(all)],
-    constraint: (now) =>
-      members.every(
-        (i) =>
-          now.logicalClock[i] <= bound["rounds"]! &&
-          now.currentEpoch[i] <= bound["epochs"]! &&
-          now.history[i].length <= bound["transactions"]! &&
-          now.recvQueue[i].length <= bound["messages"]! &&
-          members.every(
-            (j) =>
-              now.electionMsgs[i][j].length <= bound["messages"]! &&
-              now.receiveVotes[i][j].version <= bound["notifications"]! &&
-              now.outOfElection[i][j].version <= bound["notifications"]!,
-          ),
-      ),
+    actions: [...(isUnreduced ? election : reduced(all, election)), ...terms(all)],
+    constraint: (now) => isWithinBounds(members, bound, now),
     invariants: [
       fle.invariant(
         { name: "QuorumElects", meaning: "A server leads only if a quorum has voted for it." },
@@ -87,6 +75,26 @@ function build(parameters: Parameters, variant: string | undefined): Model<Fle> 
     ],
     presentation: presentation(members),
   };
+}
+
+function isWithinBounds(
+  members: readonly Server[],
+  bound: { readonly [name: string]: number },
+  now: Now<Fle>,
+): boolean {
+  return members.every(
+    (i) =>
+      now.logicalClock[i] <= bound["rounds"]! &&
+      now.currentEpoch[i] <= bound["epochs"]! &&
+      now.history[i].length <= bound["transactions"]! &&
+      now.recvQueue[i].length <= bound["messages"]! &&
+      members.every(
+        (j) =>
+          now.electionMsgs[i][j].length <= bound["messages"]! &&
+          now.receiveVotes[i][j].version <= bound["notifications"]! &&
+          now.outOfElection[i][j].version <= bound["notifications"]!,
+      ),
+  );
 }
 
 /** Why a leader still has to gather a quorum in the next phase. */

@@ -16,7 +16,7 @@ import {
   type FleVote,
   type FleVotes,
 } from "./state.ts";
-import { put, type Counting } from "./votes.ts";
+import { recordVote, type Counting } from "./votes.ts";
 
 /** Sends a vote to all others. */
 function broadcast(
@@ -63,21 +63,7 @@ export function beginRound(
 
 /** `FastLeaderElection.lookForLeader`, one notification at a time. */
 export function lookForLeader(servers: IdentitySet<Server>, counting: Counting): readonly Action<Fle>[] {
-  const { beats, isQuorum, voteSet } = counting;
-
-  /** The leader's own acknowledgement is the only one that counts in its new term. */
-  const lead = (
-    now: State,
-    next: Fle,
-    i: Server,
-    leader: Server | null,
-    voters?: FiniteSet<Server>,
-  ): void => {
-    next.state[i] = leader === i ? "LEADING" : "FOLLOWING";
-    if (leader !== i) return;
-    if (voters !== undefined) next.leadingVoteSet[i] = voters;
-    next.history[i] = now.history[i].map(({ zxid }) => ({ zxid, ackSid: setOf(i) }));
-  };
+  const { beats, voteSet } = counting;
 
   /** A server without a leader begins a new round. */
   const ZabTimeout = fle.action(
@@ -99,78 +85,13 @@ export function lookForLeader(servers: IdentitySet<Server>, counting: Counting):
     next.recvQueue[i] = [{ mtype: "NONE" }];
   });
 
-  /** A notification from a server that is also looking for a leader. */
-  const handleLooking = (now: State, next: Fle, i: Server, n: FleNotification): void => {
-    const round = now.logicalClock[i];
-    if (n.mround < round) return;
-    let vote: FleVote = now.currentVote[i];
-    let votes: FleVotes;
-    if (n.mround > round) {
-      const own: FleVote = {
-        proposedLeader: i,
-        proposedZxid: now.lastProcessed[i].zxid,
-        proposedEpoch: now.currentEpoch[i],
-      };
-      vote = beats(n.mvote, own) ? n.mvote : own;
-      next.logicalClock[i] = n.mround;
-      votes = put(noVotes(servers), n);
-      broadcast(servers, now, next, i, n.mround, vote);
-    } else {
-      votes = put({ ...now.receiveVotes[i] }, n);
-      if (beats(n.mvote, vote)) {
-        vote = n.mvote;
-        broadcast(servers, now, next, i, round, vote);
-      }
-    }
-    next.currentVote[i] = vote;
-    Object.assign(next.receiveVotes[i], votes);
-    if (isQuorum(voteSet(i, votes, vote, n.mround))) next.waitNotmsg[i] = true;
-  };
-
-  /** `checkLeader`: a leader named by others counts only if it also says that it leads. */
-  const checkLeader = (
-    now: State,
-    i: Server,
-    votes: FleVotes,
-    leader: Server | null,
-    round: number,
-  ): boolean => {
-    if (leader === i) return round === now.logicalClock[i];
-    return leader !== null && votes[leader].vote.proposedLeader !== null && votes[leader].state === "LEADING";
-  };
-
-  /** `receivedFollowingNotification` and `receivedLeadingNotification`: a notification from a server that has a leader. */
-  const handleOthers = (now: State, next: Fle, i: Server, n: FleNotification): void => {
-    const leader = n.mvote.proposedLeader;
-    const round = now.logicalClock[i];
-    const votes = put({ ...now.receiveVotes[i] }, n);
-    if (n.mround === round) Object.assign(next.receiveVotes[i], votes);
-    const voters = voteSet(n.msource, votes, n.mvote, n.mround);
-    if (n.mround === round && isQuorum(voters) && checkLeader(now, i, votes, leader, n.mround)) {
-      lead(now, next, i, leader, voters);
-      next.currentVote[i] = n.mvote;
-      return;
-    }
-    const others = put({ ...now.outOfElection[i] }, n);
-    Object.assign(next.outOfElection[i], others);
-    const outside = voteSet(n.msource, others, n.mvote, n.mround);
-    if (isQuorum(outside) && checkLeader(now, i, others, leader, n.mround)) {
-      next.logicalClock[i] = n.mround;
-      lead(now, next, i, leader, outside);
-      next.currentVote[i] = n.mvote;
-    } else if (n.mstate === "LEADING" && n.mround === round) {
-      lead(now, next, i, leader);
-      next.currentVote[i] = n.mvote;
-    }
-  };
-
   const HandleNotmsg = fle.action("HandleNotmsg", each(servers), (now, next, i) => {
     const [n, ...rest] = now.recvQueue[i];
     if (now.state[i] !== "LOOKING" || now.waitNotmsg[i] || n === undefined) return disabled;
     next.recvQueue[i] = rest;
     if (n.mtype === "NONE") broadcast(servers, now, next, i, now.logicalClock[i], now.currentVote[i]);
-    else if (n.mstate === "LOOKING") handleLooking(now, next, i, n);
-    else handleOthers(now, next, i, n);
+    else if (n.mstate === "LOOKING") handleLooking(servers, counting, now, next, i, n);
+    else handleFollowingOrLeading(counting, now, next, i, n);
   });
 
   /** A quorum agrees: a server ends the election if it hears of no better vote within `finalizeWait`. */
@@ -184,8 +105,95 @@ export function lookForLeader(servers: IdentitySet<Server>, counting: Counting):
       return;
     }
     const votes = { ...now.receiveVotes[i] };
-    lead(now, next, i, vote.proposedLeader, voteSet(i, votes, vote, now.logicalClock[i]));
+    endElection(now, next, i, vote.proposedLeader, voteSet(i, votes, vote, now.logicalClock[i]));
   });
 
   return [ZabTimeout, NotmsgTimeout, HandleNotmsg, WaitNewNotmsg];
+}
+
+/** A notification from a server that is also looking for a leader. */
+function handleLooking(
+  servers: IdentitySet<Server>,
+  { beats, isQuorum, voteSet }: Counting,
+  now: State,
+  next: Fle,
+  i: Server,
+  n: FleNotification,
+): void {
+  const round = now.logicalClock[i];
+  if (n.mround < round) return;
+  let vote: FleVote = now.currentVote[i];
+  let votes: FleVotes;
+  if (n.mround > round) {
+    const own: FleVote = {
+      proposedLeader: i,
+      proposedZxid: now.lastProcessed[i].zxid,
+      proposedEpoch: now.currentEpoch[i],
+    };
+    vote = beats(n.mvote, own) ? n.mvote : own;
+    next.logicalClock[i] = n.mround;
+    votes = recordVote(noVotes(servers), n);
+    broadcast(servers, now, next, i, n.mround, vote);
+  } else {
+    votes = recordVote({ ...now.receiveVotes[i] }, n);
+    if (beats(n.mvote, vote)) {
+      vote = n.mvote;
+      broadcast(servers, now, next, i, round, vote);
+    }
+  }
+  next.currentVote[i] = vote;
+  Object.assign(next.receiveVotes[i], votes);
+  if (isQuorum(voteSet(i, votes, vote, n.mround))) next.waitNotmsg[i] = true;
+}
+
+/** `receivedFollowingNotification` and `receivedLeadingNotification`: a notification from a server that has a leader. */
+function handleFollowingOrLeading(
+  { isQuorum, voteSet }: Counting,
+  now: State,
+  next: Fle,
+  i: Server,
+  n: FleNotification,
+): void {
+  const leader = n.mvote.proposedLeader;
+  const round = now.logicalClock[i];
+  const votes = recordVote({ ...now.receiveVotes[i] }, n);
+  if (n.mround === round) Object.assign(next.receiveVotes[i], votes);
+  const voters = voteSet(n.msource, votes, n.mvote, n.mround);
+  if (n.mround === round && isQuorum(voters) && checkLeader(now, i, votes, leader, n.mround)) {
+    endElection(now, next, i, leader, voters);
+    next.currentVote[i] = n.mvote;
+    return;
+  }
+
+  const others = recordVote({ ...now.outOfElection[i] }, n);
+  Object.assign(next.outOfElection[i], others);
+  const outside = voteSet(n.msource, others, n.mvote, n.mround);
+  if (isQuorum(outside) && checkLeader(now, i, others, leader, n.mround)) {
+    next.logicalClock[i] = n.mround;
+    endElection(now, next, i, leader, outside);
+    next.currentVote[i] = n.mvote;
+  } else if (n.mstate === "LEADING" && n.mround === round) {
+    endElection(now, next, i, leader);
+    next.currentVote[i] = n.mvote;
+  }
+}
+
+/** `checkLeader`: a leader named by others counts only if it also says that it leads. */
+function checkLeader(now: State, i: Server, votes: FleVotes, leader: Server | null, round: number): boolean {
+  if (leader === i) return round === now.logicalClock[i];
+  return leader !== null && votes[leader].vote.proposedLeader !== null && votes[leader].state === "LEADING";
+}
+
+/** Server i leads or follows. In a leader's new term, only its own acknowledgement counts. */
+function endElection(
+  now: State,
+  next: Fle,
+  i: Server,
+  leader: Server | null,
+  voters?: FiniteSet<Server>,
+): void {
+  next.state[i] = leader === i ? "LEADING" : "FOLLOWING";
+  if (leader !== i) return;
+  if (voters !== undefined) next.leadingVoteSet[i] = voters;
+  next.history[i] = now.history[i].map(({ zxid }) => ({ zxid, ackSid: setOf(i) }));
 }

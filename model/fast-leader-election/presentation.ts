@@ -46,7 +46,7 @@ export function presentation(members: readonly Server[]): Presentation<Fle> {
   };
 }
 
-const doings: { readonly [action: string]: string } = {
+const actionPhrases: { readonly [action: string]: string } = {
   ReceiveNotmsg: "receives a vote",
   NotmsgTimeout: "waits for votes, and none comes",
   HandleNotmsg: "handles a received vote or a timeout",
@@ -61,13 +61,11 @@ const doings: { readonly [action: string]: string } = {
 function explanation(before: Now<Fle>, after: Now<Fle>, { action, parameters }: Taken): string {
   const i = parameters[0] as Server;
   const candidate = candidateOf(after.currentVote[i]);
-  const outcome =
-    before.state[i] === "LOOKING" && after.state[i] !== "LOOKING"
-      ? ` It now ${after.state[i] === "LEADING" ? "leads" : `follows ${candidate}`}.`
-      : candidate === candidateOf(before.currentVote[i])
-        ? ""
-        : ` It now votes for ${candidate}.`;
-  return `${nameOf(i)} ${doings[action]}.${outcome}`;
+  const sentence = `${nameOf(i)} ${actionPhrases[action]}.`;
+  if (before.state[i] === "LOOKING" && after.state[i] !== "LOOKING")
+    return `${sentence} It now ${after.state[i] === "LEADING" ? "leads" : `follows ${candidate}`}.`;
+  const hasChangedVote = candidate !== candidateOf(before.currentVote[i]);
+  return hasChangedVote ? `${sentence} It now votes for ${candidate}.` : sentence;
 }
 
 function candidateOf({ proposedLeader }: FleVote): string {

@@ -58,9 +58,9 @@ export interface Fle {
   currentVote: PerServer<FleVote>;
   /** The round of the election. */
   logicalClock: PerServer<number>;
-  /** FleVotes of this election, by sender. */
+  /** Votes of this election, by sender. */
   receiveVotes: PerPair<Received>;
-  /** FleVotes of servers that have a leader. */
+  /** Votes of servers that have a leader. */
   outOfElection: PerPair<Received>;
   recvQueue: PerServer<readonly (FleNotification | Timeout)[]>;
   /** True while a server that sees a quorum waits for a better vote (`finalizeWait`). */

@@ -31,7 +31,7 @@ export function countingOf(servers: IdentitySet<Server>, variant: string | undef
 }
 
 /** The votes after a notification; an older round than the known one changes nothing. */
-export function put(votes: FleVotes, { msource, mvote, mround, mstate }: FleNotification): FleVotes {
+export function recordVote(votes: FleVotes, { msource, mvote, mround, mstate }: FleNotification): FleVotes {
   const { round, version } = votes[msource];
   if (round > mround) return votes;
   const received = {

@@ -13,8 +13,8 @@ export function workerReceiver(servers: IdentitySet<Server>): Action<Fle> {
     }
     next.electionMsgs[j][i] = rest;
     // A looking server answers servers that are behind. Any other server answers looking servers.
-    const responses = notmsg.mstate === "LOOKING" && (!isLooking || notmsg.mround < now.logicalClock[i]);
-    if (!responses) return;
+    const shouldReply = notmsg.mstate === "LOOKING" && (!isLooking || notmsg.mround < now.logicalClock[i]);
+    if (!shouldReply) return;
     const toSend: FleNotification = {
       mtype: "NOTIFICATION",
       msource: i,

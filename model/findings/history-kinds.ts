@@ -1,8 +1,11 @@
 import { type RecipeKind, recipeKinds } from "./recipe-kinds.ts";
 
 /**
- * What can break a rule. With "data", a server that works correctly on wrong data can: it has lost a transaction, or kept one
- * that was never committed. With "conduct", no such data explain it.
+ * The possible cause of a finding.
+ *
+ * - "data": correct code on wrong data can cause it, such as a server that has lost a transaction, or has kept one
+ *   that was never committed.
+ * - "conduct": wrong data cannot explain it, so the code that ran must be at fault.
  */
 export type Nature = "data" | "conduct";
 
@@ -27,8 +30,9 @@ export const guaranteeKinds = {
   "reordered-writes": "conduct",
   /** A write took effect after one that its session sent later. */
   "late-write": "conduct",
-  /** The same for an unanswered write, after its session had returned to the server that got it. */
+  /** A late write that was unanswered, and took effect after its session had ended. */
   "late-write-after-end": "conduct",
+  /** A late write that was unanswered, after its session had returned to the server that got it. */
   "late-write-after-return": "conduct",
   /** The log has one request twice. */
   "repeated-write": "conduct",
@@ -84,8 +88,9 @@ export const guaranteeKinds = {
   "surviving-ephemeral": "data",
   /** An ephemeral znode is gone while its session lives. */
   "missing-ephemeral": "data",
-  /** A server without a leader accepted a global session. */
+  /** A server resumed a session with a wrong password. */
   "wrong-password-accepted": "conduct",
+  /** A server without a leader accepted a global session. */
   "leaderless-session": "conduct",
   /** An ephemeral znode was refused because its local session was not made global. */
   "session-not-upgraded": "conduct",

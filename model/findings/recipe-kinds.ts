@@ -65,7 +65,7 @@ export const recipeKinds = {
   "lost-list-element": "data",
   /** Neither of two reads of a list is a prefix of the other. */
   "lists-diverge": "data",
-  /** An element stands behind one whose append began after its own had ended. */
+  /** An element comes after one whose append began after its own had ended. */
   "list-against-real-time": "data",
   /** A multi succeeded although its check must fail. */
   "accepted-failing-multi": "data",

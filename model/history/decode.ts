@@ -196,8 +196,8 @@ export class HistoryLines {
     }
     if (parsed === undefined) throw this.#broken(this.#line, `this is not valid JSON; expected ${anEvent}`);
     const event = this.#withTimeOfRun(parsed);
-    const fault = validateEvent(event);
-    if (fault !== undefined) throw this.#broken(this.#line, fault);
+    const problem = validateEvent(event);
+    if (problem !== undefined) throw this.#broken(this.#line, problem);
     this.#sink.take(event as Event);
   }
 
@@ -302,10 +302,10 @@ function validateEvent(value: unknown): string | undefined {
   if (!types.has(type)) return `type is ${show(type)}; expected invoke, ok, fail or info`;
   if (typeof f !== "string" || f === "") return `f is ${show(f)}; expected the operation's name`;
   if (value["value"] === undefined) return "value is missing; expected one, or null";
-  return faultOfEvidence(value);
+  return validateEvidence(value);
 }
 
-function faultOfEvidence(event: Readonly<Record<string, unknown>>): string | undefined {
+function validateEvidence(event: Readonly<Record<string, unknown>>): string | undefined {
   for (const name of ["zxid", "xid"] as const) {
     const number = event[name];
     if (number !== undefined && !Number.isSafeInteger(number))

@@ -106,7 +106,12 @@ export function faultEvents(history: readonly Event[]): readonly (FaultEvent & {
 /** Checks what readers rely on: the kind, and the lists that name its servers. */
 function isFault(value: Json | undefined): value is Fault & Json {
   if (!isRecord(value) || !faultKinds.some((kind) => kind === value["kind"])) return false;
-  const lists = { partition: ["cuts"], reconfig: ["leaving", "joining"], command: [] }[String(value["kind"])];
-  const hasLinks = ["loss", "delay", "reset", "hold"].includes(String(value["kind"]));
-  return (lists ?? [hasLinks ? "links" : "servers"]).every((name) => Array.isArray(value[name]));
+  return listFields(String(value["kind"])).every((name) => Array.isArray(value[name]));
+}
+
+function listFields(kind: string): readonly string[] {
+  if (kind === "partition") return ["cuts"];
+  if (kind === "reconfig") return ["leaving", "joining"];
+  if (kind === "command") return [];
+  return ["loss", "delay", "reset", "hold"].includes(kind) ? ["links"] : ["servers"];
 }

@@ -55,6 +55,7 @@ export class HistoryRules<Item = Event, Head extends EventHead = Event> {
     }
     this.#index = event.index;
     this.#time = event.time;
+
     let slot = this.#slots.get(event.process);
     if (event.type === "invoke") {
       if (slot === undefined) {
@@ -71,6 +72,7 @@ export class HistoryRules<Item = Event, Head extends EventHead = Event> {
       slot.item = this.#open(event);
       return undefined;
     }
+
     if (slot === undefined || !slot.isOpen) {
       if (event.type === "info" && typeof event.process === "string") return undefined;
       const found = `${event.type} ${event.f} of process ${event.process} completes nothing`;

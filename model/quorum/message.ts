@@ -57,7 +57,7 @@ export interface MessageEvent {
   readonly details?: Readonly<Record<string, string>> | undefined;
 }
 
-const form =
+const linePattern =
   /^(\d+\.\d+) ([a-z]+) (\d+)>(\d+) (2888|3888) (\d+\.\d+)(?: (\d+) ([A-Z]+) ([0-9a-f]+)((?: [a-z]+=\S+)*)| .*)?$/;
 
 /** Writes an event as one line, such as "1520.250 pass 1>2 2888 2.1 7 COMMIT 100000003". */
@@ -81,27 +81,23 @@ export function formatMessageLine({
 
 /** The inverse of `formatMessageLine`. Throws InputError for any other. */
 export function parseMessageLine(line: string): MessageEvent {
-  const match = form.exec(line);
+  const match = linePattern.exec(line);
   if (match === null) {
     throw new InputError(`not a recorded message: ${line.slice(0, 80)}`, "was the file cut or edited?");
   }
   const [, time, action, from, to, port, link, position, type, zxid, more] = match;
-  return {
+  const event = {
     timeMs: Number(time),
     action: action as MessageAction,
     from: Number(from),
     to: Number(to),
     port: Number(port) as 2888 | 3888,
     link: link!,
-    ...(position === undefined
-      ? {}
-      : {
-          position: Number(position),
-          type: type as MessageType,
-          zxid: zxid!,
-          ...(more === "" ? {} : { details: Object.fromEntries(more!.trim().split(" ").map(pair)) }),
-        }),
   };
+  if (position === undefined) return event;
+  const message = { ...event, position: Number(position), type: type as MessageType, zxid: zxid! };
+  if (more === "") return message;
+  return { ...message, details: Object.fromEntries(more!.trim().split(" ").map(parseDetail)) };
 }
 
 /** Reads recorded messages. Skips a last line that was cut off when its writer ended. */
@@ -114,7 +110,7 @@ export function readMessages(text: string): readonly MessageEvent[] {
     .map(parseMessageLine);
 }
 
-function pair(text: string): [string, string] {
+function parseDetail(text: string): [string, string] {
   const at = text.indexOf("=");
   return [text.slice(0, at), text.slice(at + 1)];
 }

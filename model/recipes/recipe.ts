@@ -22,7 +22,7 @@ import {
   plainService,
   serviceActions,
   trigger,
-  departed,
+  deletedPaths,
   wokenBy,
   type ServiceBounds,
   type ServiceKind,
@@ -71,6 +71,12 @@ export function serviceBounds(parameters: Parameters): ServiceBounds {
   };
 }
 
+/** The part of a model that says what must hold. */
+export type Properties<State> = Pick<
+  Model<State>,
+  "invariants" | "stepProperties" | "witnesses" | "recoverable" | "temporalProperties" | "measures"
+>;
+
 /** The parameter that turns NoHerd into a measure. */
 export const allowHerd: { readonly [name: string]: ParameterDeclaration } = {
   "allow-herd": {
@@ -96,13 +102,15 @@ export function changeOf<Change>(variants: Variants<Change>, variant: string | u
 }
 
 /** The variants as a definition publishes them: without the recipe itself and without their changes. */
-export function declared(variants: Variants<unknown>): { readonly [name: string]: VariantDeclaration } {
+export function declareVariants(variants: Variants<unknown>): {
+  readonly [name: string]: VariantDeclaration;
+} {
   const published = Object.entries(variants).filter(([name]) => name !== "recipe");
   return Object.fromEntries(published.map(([name, { change: _change, ...variant }]) => [name, variant]));
 }
 
 /** A model with the properties that its variant and its parameters ask for. */
-export function checked<State>(
+export function selectProperties<State>(
   model: Model<State>,
   variants: Variants<unknown>,
   { "allow-herd": allowsHerd }: Parameters,
@@ -118,7 +126,7 @@ export function checked<State>(
  * Extends the service's actions to update model variables that belong to no client, such as the list of processed
  * elements or the resource that a leader guards.
  */
-export function followed<S extends Value, State extends ServiceState<S>>(
+export function withSideEffects<S extends Value, State extends ServiceState<S>>(
   actions: readonly Action<ServiceState<S>>[],
   follow: (next: State, client: Client, before: S, taken: Taken) => void,
 ): Action<State>[] {
@@ -136,11 +144,11 @@ export function followed<S extends Value, State extends ServiceState<S>>(
 }
 
 /** Whether the failure budget is used up, so that no further failure can prevent progress. */
-export function isSpent(now: Now<ServiceState>, bounds: ServiceBounds): boolean {
+export function areFaultsExhausted(now: Now<ServiceState>, bounds: ServiceBounds): boolean {
   return now.expiries === bounds.expiries && now.losses === bounds.losses;
 }
 
-/** Its session has expired, and it does not know. */
+/** True if the client's session has expired, and the client does not know. */
 export function isUnaware(now: Now<ServiceState>, client: Client): boolean {
   return now.session[client] === "expired";
 }
@@ -168,7 +176,7 @@ function fires(
 }
 
 /** Every pair of clients, once. */
-export function couples(all: IdentitySet<Client>): readonly (readonly [Client, Client])[] {
+export function unorderedPairs(all: IdentitySet<Client>): readonly (readonly [Client, Client])[] {
   return all.members.flatMap((a, i) => all.members.slice(i + 1).map((b) => [a, b] as const));
 }
 
@@ -178,7 +186,7 @@ export function wakesOne(
   after: Now<ServiceState>,
   counts: (path: string) => boolean = () => true,
 ): PropertyResult {
-  const gone = departed(before, after).filter(counts);
+  const gone = deletedPaths(before, after).filter(counts);
   if (gone.length === 0) return vacuous;
   return forAll(gone, (path) => wokenBy(before, path).length <= 1);
 }

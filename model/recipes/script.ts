@@ -4,7 +4,7 @@ import type { RecipeEvent } from "./decisions.ts";
 import { isQuiet } from "./recipe.ts";
 import {
   responseTo,
-  eventTold,
+  deliveredEvent,
   isRead,
   tagOf,
   type Players,
@@ -99,7 +99,7 @@ function movesOf(
       return [{ client, do: "serve", commits, ...read }, learn({ type: "response", request, response })];
     }
     case "Notify":
-      return [learn({ type: "event", event: eventTold(before, after, client)! })];
+      return [learn({ type: "event", event: deliveredEvent(before, after, client)! })];
     case "LoseRequest":
       return [learn({ type: "disconnected" })];
     case "LoseReply":
@@ -132,16 +132,22 @@ function withoutLag(moves: readonly TraceMove[]): readonly TraceMove[] {
   let commits = 0;
   for (const move of moves) {
     if (isCommit(move)) {
-      for (const [at, read] of moves.entries()) {
-        if (read.do !== "serve" || read.sees !== commits) continue;
-        for (const own of moves.slice(0, at + 1))
-          if (own.client === read.client && !isCommit(own) && own.do !== "write-resource") ordered.add(own);
-      }
+      for (const early of movesUpToReads(moves, commits)) ordered.add(early);
       commits++;
     }
     ordered.add(move);
   }
   return [...ordered];
+}
+
+/** Each read that sees exactly this many commits, after its client's earlier moves that others cannot observe. */
+function movesUpToReads(moves: readonly TraceMove[], commits: number): readonly TraceMove[] {
+  return moves.flatMap((read, index) => {
+    if (read.do !== "serve" || read.sees !== commits) return [];
+    return moves
+      .slice(0, index + 1)
+      .filter((move) => move.client === read.client && !isCommit(move) && move.do !== "write-resource");
+  });
 }
 
 function isAtRest(now: State, players: Players<Value>): boolean {

@@ -116,7 +116,7 @@ export interface Recoverable<State> extends Property {
 }
 
 /**
- * A temporal property about whole behaviours: infinite sequences of states. It must hold for each behaviour that the model's
+ * A property of whole behaviours: infinite sequences of states. It must hold for each behaviour that the model's
  * `fairness` allows.
  */
 export interface TemporalProperty<State> extends Property {

@@ -36,18 +36,20 @@ export function refinement<State>(
   const compared = Object.keys(example!).filter((variable) => !abstract.ghosts?.includes(variable as never));
   const valuesOf = (state: object): Value =>
     compared.map((variable) => (state as { readonly [variable: string]: Value })[variable]);
-  const seen = (now: Now<State>): object => {
+  const abstractState = (now: Now<State>): object => {
     const mapped = draft(of(now)) as object;
-    const lacks = compared.find((variable) => !Object.hasOwn(mapped, variable));
-    if (lacks !== undefined)
-      throw new ModelError(`the mapping to ${abstract.name} lacks its variable ${lacks}`);
+    const missing = compared.find((variable) => !Object.hasOwn(mapped, variable));
+    if (missing !== undefined)
+      throw new ModelError(`the mapping to ${abstract.name} lacks its variable ${missing}`);
     return { ...example, ...mapped };
   };
 
   const starts = new FiniteSet(abstract.initial.map((state) => valuesOf(state as object)));
-  const beginsThere = initial.every((state) => starts.has(valuesOf(seen(state as Now<State>))));
+  const refinesInitialStates = initial.every((state) =>
+    starts.has(valuesOf(abstractState(state as Now<State>))),
+  );
   const remembered = new Map<string, FiniteSet<Value>>();
-  const followers = (state: object): FiniteSet<Value> => {
+  const abstractSuccessors = (state: object): FiniteSet<Value> => {
     // The abstract model may depend on the order of fields. The audit can see that only if the order counts here.
     const key = `${canonical(valuesOf(state))} ${fieldOrderOf(state as Value)}`;
     const known = remembered.get(key);
@@ -62,8 +64,8 @@ export function refinement<State>(
   const named =
     typeof name === "string" ? { name, meaning: `Every step is a step of ${abstract.name}.` } : name;
   return vocabulary<State>().stepProperty(named, (before, after): PropertyResult => {
-    if (!beginsThere) return false;
-    const [from, to] = [seen(before), seen(after)];
-    return equal(valuesOf(from), valuesOf(to)) ? vacuous : followers(from).has(valuesOf(to));
+    if (!refinesInitialStates) return false;
+    const [from, to] = [abstractState(before), abstractState(after)];
+    return equal(valuesOf(from), valuesOf(to)) ? vacuous : abstractSuccessors(from).has(valuesOf(to));
   });
 }

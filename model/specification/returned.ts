@@ -3,7 +3,7 @@ import type { Value } from "./value.ts";
 
 /*
  * What the functions of a model may return. Modules in JavaScript were not checked by a compiler. A value that only looks
- * like a response, such as `false` for an action that is not enabled, would lead to wrong verdicts.
+ * like a result, such as `false` for an action that is not enabled, would lead to wrong verdicts.
  */
 
 /** Returned by an action that is not enabled in this state with these parameters. */

@@ -123,10 +123,10 @@ export function vocabulary<State>(): Vocabulary<State> {
       refuseMoreThan(1, name, given);
       return { ...named(name), seen: given[0] };
     },
-    eventually: promising("eventually"),
-    alwaysEventually: promising("always eventually"),
-    eventuallyAlways: promising("eventually always"),
-    leadsTo: promising("leads to"),
+    eventually: temporalOperator("eventually"),
+    alwaysEventually: temporalOperator("always eventually"),
+    eventuallyAlways: temporalOperator("eventually always"),
+    leadsTo: temporalOperator("leads to"),
     weakFairness: (actions, each) => fairness("weak", actions, each),
     strongFairness: (actions, each) => fairness("strong", actions, each),
   };
@@ -140,7 +140,7 @@ function quantify(name: Named, quantified: readonly unknown[]): object {
 }
 
 /** Builds a temporal property from its conditions, with parameter lists before them or not. */
-function promising(
+function temporalOperator(
   operator: TemporalProperty<unknown>["operator"],
 ): <State>(name: Named, ...quantified: readonly unknown[]) => TemporalProperty<State> {
   return <State>(name: Named, ...quantified: readonly unknown[]) => {

@@ -40,7 +40,7 @@ export function clean(next: Draft, i: Server, j: Server): void {
   next.msgs[j][i] = [];
 }
 
-/** The leader's messages to every server in a book of acknowledgements that is connected and is its learner. */
+/** The leader sends a message to each of these servers that is its learner. */
 export function broadcast(
   now: Read,
   next: Draft,

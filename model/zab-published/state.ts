@@ -17,7 +17,7 @@ import { zxidZero, type History, type ZabZxid } from "./zxid.ts";
 export type Role = "LOOKING" | "FOLLOWING" | "LEADING";
 export type Phase = "ELECTION" | "DISCOVERY" | "SYNCHRONIZATION" | "BROADCAST";
 
-/** What a leader knows of one learner; it stays in the book, no longer connected, when the connection is lost. */
+/** What a leader knows of one learner; it stays in its set, no longer connected, when the connection is lost. */
 export type Entry = { readonly sid: Server; readonly connected: boolean };
 export type CepochEntry = Entry & { readonly epoch: number };
 export type AckeEntry = Entry & { readonly peerLastEpoch: number; readonly peerHistory: History };
@@ -136,22 +136,22 @@ export function violate(now: Read, next: Draft, name: keyof ViolatedInvariants):
   next.violatedInvariants = { ...now.violatedInvariants, [name]: true };
 }
 
-/** The entry of a book for one learner, replaced or added: `UpdateCepochRecv`, `UpdateAckeRecv`, `UpdateAckldRecv`. */
-export function updateRecv<E extends Entry>(book: FiniteSet<E>, entry: E): FiniteSet<E> {
-  return book.filter((each) => each.sid !== entry.sid).with(entry);
+/** The entry for one learner, replaced or added: `UpdateCepochRecv`, `UpdateAckeRecv`, `UpdateAckldRecv`. */
+export function updateRecv<E extends Entry>(entries: FiniteSet<E>, entry: E): FiniteSet<E> {
+  return entries.filter((each) => each.sid !== entry.sid).with(entry);
 }
 
 /** `RemoveCepochRecv`, `RemoveAckeRecv`, `RemoveAckldRecv`: the learner's entry is no longer connected. */
-export function disconnectRecv<E extends Entry>(book: FiniteSet<E>, sid: Server): FiniteSet<E> {
-  return book.map((entry) => (entry.sid === sid ? { ...entry, connected: false } : entry));
+export function disconnectRecv<E extends Entry>(entries: FiniteSet<E>, sid: Server): FiniteSet<E> {
+  return entries.map((entry) => (entry.sid === sid ? { ...entry, connected: false } : entry));
 }
 
-/** The servers in a book. */
-export function sids(book: FiniteSet<Entry>): FiniteSet<Server> {
-  return book.map((entry) => entry.sid);
+/** The servers in these entries. */
+export function sids(entries: FiniteSet<Entry>): FiniteSet<Server> {
+  return entries.map((entry) => entry.sid);
 }
 
-/** The servers in a book that are still connected. */
-export function connectedSids(book: FiniteSet<Entry>): FiniteSet<Server> {
-  return sids(book.filter((entry) => entry.connected));
+/** The servers in these entries that are still connected. */
+export function connectedSids(entries: FiniteSet<Entry>): FiniteSet<Server> {
+  return sids(entries.filter((entry) => entry.connected));
 }

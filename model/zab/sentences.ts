@@ -22,10 +22,10 @@ export function describeStep(before: Zab, after: Zab, taken: Taken): string {
     (each) => each !== actor && before.leader[each] !== null && after.leader[each] === null,
   );
   const sentences = [
-    ownPart(before, after, taken),
-    ...servers.map((leader) => termChange(before, after, leader)),
+    describeActor(before, after, taken),
+    ...servers.map((leader) => describeTermChange(before, after, leader)),
     ...deliveries(before, after),
-    left.length === 0 ? undefined : `${theyDo(left, "look")} for a leader again`,
+    left.length === 0 ? undefined : `${withVerb(left, "look")} for a leader again`,
   ].filter((sentence) => sentence !== undefined);
   return sentences.length === 0
     ? `${nameOf(actor)} has nothing to do for this message.`
@@ -33,7 +33,7 @@ export function describeStep(before: Zab, after: Zab, taken: Taken): string {
 }
 
 /** What the server that takes the step does to its connection and its disk. */
-function ownPart(before: Zab, after: Zab, { action, parameters }: Taken): string | undefined {
+function describeActor(before: Zab, after: Zab, { action, parameters }: Taken): string | undefined {
   const [actor, other] = parameters as readonly [Server, Server];
   const name = nameOf(actor);
   const written = inWords(diskChanges(before, after, actor));
@@ -99,7 +99,7 @@ function diskChanges(before: Zab, after: Zab, server: Server): readonly string[]
   return changes;
 }
 
-function termChange(before: Zab, after: Zab, leader: Server): string | undefined {
+function describeTermChange(before: Zab, after: Zab, leader: Server): string | undefined {
   const [old, term] = [before.term[leader], after.term[leader]];
   const name = nameOf(leader);
   if (old?.awaits === "ACK" && term?.awaits === "ACK") {
@@ -128,7 +128,7 @@ function deliveries(before: Zab, after: Zab): readonly string[] {
     groups.set(what, [...(groups.get(what) ?? []), server]);
   }
   return [...groups].map(([what, servers]) =>
-    what === "" ? `${theyDo(servers, "serve")} clients` : `${theyDo(servers, "deliver")} ${what}`,
+    what === "" ? `${withVerb(servers, "serve")} clients` : `${withVerb(servers, "deliver")} ${what}`,
   );
 }
 
@@ -224,6 +224,6 @@ function showLog(log: Log): string {
 }
 
 /** "s1 serves", "s1 and s2 serve" */
-function theyDo(servers: readonly Server[], verb: string): string {
+function withVerb(servers: readonly Server[], verb: string): string {
   return `${inWords(servers.map(nameOf))} ${verb}${servers.length === 1 ? "s" : ""}`;
 }

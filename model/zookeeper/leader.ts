@@ -20,7 +20,7 @@ const refusedAck = "Leader.waitForNewLeaderAck: the first ACK of a follower is n
 
 /** What a leader does. */
 export function leading(constants: Constants): Action<ZooKeeper>[] {
-  const { eachPair, eachServer, bounds, isQuorum } = constants;
+  const { eachPair, eachServer, bounds } = constants;
 
   /** `Leader.propose`: leader i takes a client's write. By default it is on the leader's own disk at once. */
   const Propose = zookeeper.action("Propose", eachServer, (now, next, i) => {
@@ -51,7 +51,7 @@ export function leading(constants: Constants): Action<ZooKeeper>[] {
       const [zxid, ...queuedRequests] = leader.queuedRequests;
       if (zxid === undefined) return disabled;
       next.disk[i] = append(now.disk[i], now.database[i], zxid);
-      tryToCommit(now, next, i, { ...leader, queuedRequests }, zxid);
+      tryToCommit(constants, now, next, i, { ...leader, queuedRequests }, zxid);
     },
   );
 
@@ -67,52 +67,9 @@ export function leading(constants: Constants): Action<ZooKeeper>[] {
       return;
     }
     takePacket(next, j, i);
-    if (!leader.acknowledged.has(j)) waitForNewLeaderAck(now, next, i, j, leader);
-    else if (!isStartOfEpoch(packet.zxid)) processAck(now, next, i, j, leader, packet.zxid);
+    if (!leader.acknowledged.has(j)) waitForNewLeaderAck(constants, now, next, i, j, leader);
+    else if (!isStartOfEpoch(packet.zxid)) processAck(constants, now, next, i, j, leader, packet.zxid);
   });
-
-  /** `Leader.waitForNewLeaderAck`: with a quorum, the leader starts to serve. */
-  const waitForNewLeaderAck = (now: Read, next: Draft, i: Server, j: Server, leader: Leading): void => {
-    const acknowledged = leader.acknowledged.with(j);
-    if (leader.phase === "BROADCAST") {
-      next.peer[i] = { ...leader, acknowledged };
-      send(next, i, j, [{ type: "UPTODATE", zxid: 0 }]);
-      return;
-    }
-    if (!isQuorum(1 + votersIn(now, acknowledged).size)) {
-      next.peer[i] = { ...leader, acknowledged };
-      return;
-    }
-    // startZkServer
-    const database = now.database[i];
-    next.peer[i] = { ...leader, acknowledged, phase: "BROADCAST" };
-    next.database[i] = { ...database, lastProcessedZxid: makeZxid(epochOf(leader.lastProposed), 0) };
-    remember(next, "read", database.dataTree);
-    for (const follower of acknowledged) send(next, i, follower, [{ type: "UPTODATE", zxid: 0 }]);
-  };
-
-  /** `Leader.processAck` */
-  const processAck = (now: Read, next: Draft, i: Server, j: Server, leader: Leading, zxid: Zxid): void => {
-    const outstandingProposals = leader.outstandingProposals.map((proposal) =>
-      proposal.zxid === zxid ? { ...proposal, acks: proposal.acks.with(j) } : proposal,
-    );
-    tryToCommit(now, next, i, { ...leader, outstandingProposals }, zxid);
-  };
-
-  /** `Leader.tryToCommit`: with a quorum, a proposal is committed. By default the leader applies it at once. */
-  const tryToCommit = (now: Read, next: Draft, i: Server, leader: Leading, zxid: Zxid): void => {
-    const [first, ...others] = leader.outstandingProposals;
-    const own = leader.queuedRequests.includes(zxid) ? 0 : 1;
-    if (first === undefined || first.zxid !== zxid || !isQuorum(own + first.acks.size)) {
-      next.peer[i] = leader;
-      return;
-    }
-    const toBeApplied = bounds.slowCommits ? [...leader.toBeApplied, zxid] : [];
-    next.peer[i] = { ...leader, outstandingProposals: others, toBeApplied };
-    for (const learner of leader.forwardingFollowers)
-      send(next, i, learner, [{ type: now.isObserver[learner] ? "INFORM" : "COMMIT", zxid }]);
-    if (!bounds.slowCommits) apply(now, next, i, zxid);
-  };
 
   /** `CommitProcessor.run` and `ToBeAppliedRequestProcessor`, where leader i applies later than it commits. */
   const LeaderCommitProcessor = zookeeper.action("LeaderCommitProcessor", eachServer, (now, next, i) => {
@@ -121,19 +78,8 @@ export function leading(constants: Constants): Action<ZooKeeper>[] {
     const [zxid, ...toBeApplied] = leader.toBeApplied;
     if (zxid === undefined) return disabled;
     next.peer[i] = { ...leader, toBeApplied };
-    apply(now, next, i, zxid);
+    apply(constants, now, next, i, zxid);
   });
-
-  /** `FinalRequestProcessor.processRequest`: the leader applies a write, and responds to its client. */
-  const apply = (now: Read, next: Draft, i: Server, zxid: Zxid): void => {
-    next.database[i] = finalRequestProcessor(
-      ownConstants(constants, now.isUpgraded, i),
-      now.database[i],
-      zxid,
-    );
-    remember(next, "read", [zxid]);
-    remember(next, "acknowledged", [zxid]);
-  };
 
   return [Propose, ProposeInStartZkServer, LeaderSyncRequestProcessor, ProcessAck, LeaderCommitProcessor];
 }
@@ -160,4 +106,77 @@ export function propose(
     send(next, i, follower, [{ type: "PROPOSAL", zxid }]);
   next.transactions = now.transactions + 1;
   return true;
+}
+
+/** `Leader.waitForNewLeaderAck`: with a quorum, the leader starts to serve. */
+function waitForNewLeaderAck(
+  { isQuorum }: Constants,
+  now: Read,
+  next: Draft,
+  i: Server,
+  j: Server,
+  leader: Leading,
+): void {
+  const acknowledged = leader.acknowledged.with(j);
+  if (leader.phase === "BROADCAST") {
+    next.peer[i] = { ...leader, acknowledged };
+    send(next, i, j, [{ type: "UPTODATE", zxid: 0 }]);
+    return;
+  }
+  if (!isQuorum(1 + votersIn(now, acknowledged).size)) {
+    next.peer[i] = { ...leader, acknowledged };
+    return;
+  }
+  // startZkServer
+  const database = now.database[i];
+  next.peer[i] = { ...leader, acknowledged, phase: "BROADCAST" };
+  next.database[i] = { ...database, lastProcessedZxid: makeZxid(epochOf(leader.lastProposed), 0) };
+  remember(next, "read", database.dataTree);
+  for (const follower of acknowledged) send(next, i, follower, [{ type: "UPTODATE", zxid: 0 }]);
+}
+
+/** `Leader.processAck` */
+function processAck(
+  constants: Constants,
+  now: Read,
+  next: Draft,
+  i: Server,
+  j: Server,
+  leader: Leading,
+  zxid: Zxid,
+): void {
+  const outstandingProposals = leader.outstandingProposals.map((proposal) =>
+    proposal.zxid === zxid ? { ...proposal, acks: proposal.acks.with(j) } : proposal,
+  );
+  tryToCommit(constants, now, next, i, { ...leader, outstandingProposals }, zxid);
+}
+
+/** `Leader.tryToCommit`: with a quorum, a proposal is committed. By default the leader applies it at once. */
+function tryToCommit(
+  constants: Constants,
+  now: Read,
+  next: Draft,
+  i: Server,
+  leader: Leading,
+  zxid: Zxid,
+): void {
+  const { bounds, isQuorum } = constants;
+  const [first, ...others] = leader.outstandingProposals;
+  const ownAck = leader.queuedRequests.includes(zxid) ? 0 : 1;
+  if (first === undefined || first.zxid !== zxid || !isQuorum(ownAck + first.acks.size)) {
+    next.peer[i] = leader;
+    return;
+  }
+  const toBeApplied = bounds.slowCommits ? [...leader.toBeApplied, zxid] : [];
+  next.peer[i] = { ...leader, outstandingProposals: others, toBeApplied };
+  for (const learner of leader.forwardingFollowers)
+    send(next, i, learner, [{ type: now.isObserver[learner] ? "INFORM" : "COMMIT", zxid }]);
+  if (!bounds.slowCommits) apply(constants, now, next, i, zxid);
+}
+
+/** `FinalRequestProcessor.processRequest`: the leader applies a write, and responds to its client. */
+function apply(constants: Constants, now: Read, next: Draft, i: Server, zxid: Zxid): void {
+  next.database[i] = finalRequestProcessor(ownConstants(constants, now.isUpgraded, i), now.database[i], zxid);
+  remember(next, "read", [zxid]);
+  remember(next, "acknowledged", [zxid]);
 }

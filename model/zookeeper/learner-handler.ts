@@ -33,6 +33,7 @@ export function syncFollower(
   // Since the fix of ZOOKEEPER-2832 an empty committedLog counts as one that ends with the leader's last transaction.
   if (code.is34 && !(committedLog.length === 0 && code.fixed("ZOOKEEPER-2832")))
     return syncFollower34(committedLog, peerLastZxid) ?? snap;
+
   const minCommittedLog = committedLog[0] ?? lastProcessedZxid;
   const maxCommittedLog = committedLog.at(-1) ?? lastProcessedZxid;
   if (peerLastZxid > maxCommittedLog && !isStartOfEpoch(peerLastZxid))
@@ -40,6 +41,7 @@ export function syncFollower(
   if (minCommittedLog <= peerLastZxid && peerLastZxid <= maxCommittedLog)
     return queueCommittedProposals(committedLog, peerLastZxid, maxCommittedLog) ?? snap;
   if (code.fixed("ZOOKEEPER-2846") || peerLastZxid > minCommittedLog) return snap;
+
   const edits = getProposalsFromTxnLog(log, peerLastZxid, minCommittedLog, bounds.logSync);
   // There must be no gap between the end of the log files and the start of committedLog.
   if (!edits.some((zxid) => zxid >= minCommittedLog)) return snap;
@@ -84,16 +86,19 @@ export function firstSyncPacket(
   peerLastZxid: number,
 ): { readonly type: string; readonly zxid: number | undefined } {
   const real = [...new Set([...committedLog, lastProcessedZxid, peerLastZxid])].toSorted((a, b) => a - b);
-  const small = (zxid: number): Zxid =>
+  const toModelZxid = (zxid: number): Zxid =>
     makeZxid(realEpochOf(zxid), realCounterOf(zxid) === 0 ? 0 : real.indexOf(zxid) + 1);
   const leader = {
-    committedLog: committedLog.map(small),
-    lastProcessedZxid: small(lastProcessedZxid),
+    committedLog: committedLog.map(toModelZxid),
+    lastProcessedZxid: toModelZxid(lastProcessedZxid),
     dataTree: [],
   };
   const constants = { code: codeOf(release), bounds: { logSync: 0 } };
-  const packet = syncFollower(constants, leader, { log: [] }, small(peerLastZxid)).packets[0]!;
-  return { type: packet.type, zxid: real.find((zxid) => "zxid" in packet && small(zxid) === packet.zxid) };
+  const packet = syncFollower(constants, leader, { log: [] }, toModelZxid(peerLastZxid)).packets[0]!;
+  return {
+    type: packet.type,
+    zxid: real.find((zxid) => "zxid" in packet && toModelZxid(zxid) === packet.zxid),
+  };
 }
 
 /**
@@ -122,15 +127,13 @@ function queueCommittedProposals(
   lastCommittedZxid: Zxid,
 ): Sync | undefined {
   const next = committedLog.find((zxid) => zxid >= peerLastZxid);
-  const isKnown = next === peerLastZxid;
-  const opPacket = ((): Packet | undefined => {
-    // No transaction has the first zxid of an epoch, so the learner has nothing that the leader lacks.
-    if (isKnown || isStartOfEpoch(peerLastZxid)) return { type: "DIFF", zxid: lastCommittedZxid };
-    // A learner cannot truncate to another epoch.
-    if (next === undefined || epochOf(next) !== epochOf(peerLastZxid)) return undefined;
-    return { type: "TRUNC", zxid: committedLog.findLast((zxid) => zxid < peerLastZxid) ?? -1 };
-  })();
-  return opPacket && withProposals(opPacket, committedLog, peerLastZxid);
+  // No transaction has the first zxid of an epoch, so the learner has nothing that the leader lacks.
+  if (next === peerLastZxid || isStartOfEpoch(peerLastZxid))
+    return withProposals({ type: "DIFF", zxid: lastCommittedZxid }, committedLog, peerLastZxid);
+  // A learner cannot truncate to another epoch.
+  if (next === undefined || epochOf(next) !== epochOf(peerLastZxid)) return undefined;
+  const prevProposalZxid = committedLog.findLast((zxid) => zxid < peerLastZxid) ?? -1;
+  return withProposals({ type: "TRUNC", zxid: prevProposalZxid }, committedLog, peerLastZxid);
 }
 
 function withProposals(opPacket: Packet, committedLog: Transactions, peerLastZxid: Zxid): Sync {

@@ -30,7 +30,7 @@ interface Learner {
 /** The result of one packet. */
 interface Result extends Omit<Learner, "isObserver"> {
   /** The disk after each write but the last, which is `disk`. */
-  readonly between?: readonly Disk[];
+  readonly intermediateDisks?: readonly Disk[];
   /** Transactions that are acknowledged to the leader. */
   readonly acks?: Transactions;
 }
@@ -39,7 +39,7 @@ interface Result extends Omit<Learner, "isObserver"> {
 export function synchronization(constants: Constants): Action<ZooKeeper>[] {
   const { eachPair, bounds } = constants;
   // Half a snapshot, all of it, each transaction, and the epoch, which is the last or the first.
-  const writesMax = Array.from({ length: bounds.transactions + 2 }, (_, index) => index + 1);
+  const writeCounts = Array.from({ length: bounds.transactions + 2 }, (_, index) => index + 1);
 
   /** `Learner.syncWithLeader`: follower i processes the next packet of its leader j. */
   const SyncWithLeader = zookeeper.action("SyncWithLeader", eachPair, (now, next, i, j) => {
@@ -56,6 +56,7 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
       restart(constants, now, next, i, own, withoutNewestSnapshot(now.disk[i]));
       return;
     }
+
     const replacesDatabase = packet.type === "SNAP" || packet.type === "TRUNC";
     const learner = {
       isObserver: now.isObserver[i],
@@ -69,6 +70,7 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
       leave(constants, now, next, i, { exception: result });
       return;
     }
+
     takePacket(next, j, i);
     if (replacesDatabase) next.snapshotThread[i] = null;
     next.disk[i] = result.disk;
@@ -84,12 +86,9 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
     eachPair,
     (now, next, i, j) => {
       const own = ownConstants(constants, now.isUpgraded, i);
-      if (
-        own.code.fixed("ZOOKEEPER-4685") ||
-        own.code.fixed("ZOOKEEPER-4646") ||
-        !own.code.fixed("ZOOKEEPER-3911")
-      )
-        return disabled;
+      const { fixed } = own.code;
+      const usesLogThread = fixed("ZOOKEEPER-3911") && !fixed("ZOOKEEPER-4646");
+      if (!usesLogThread || fixed("ZOOKEEPER-4685")) return disabled;
       const peer = now.peer[i];
       if (peer.state !== "FOLLOWING" || peer.leader !== j || peer.phase !== "SYNCHRONIZATION")
         return disabled;
@@ -114,7 +113,7 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
   /** Follower i crashes between two of the files that it writes at NEWLEADER, after the first `writes` of them. */
   const CrashInNewLeader = zookeeper.action(
     "CrashInNewLeader",
-    eachPair.flatMap(([i, j]) => writesMax.map((writes) => [i, j, writes] as const)),
+    eachPair.flatMap(([i, j]) => writeCounts.map((writes) => [i, j, writes] as const)),
     (now, next, i, j, writes) => {
       if (!bounds.crashesBetweenWrites || now.crashes >= bounds.crashes) return disabled;
       const peer = now.peer[i];
@@ -123,7 +122,7 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
       if (nextPacket(now, j, i)?.type !== "NEWLEADER") return disabled;
       const learner = { isObserver: now.isObserver[i], disk: now.disk[i], database: now.database[i], peer };
       const result = attempt(() => newLeader(ownConstants(constants, now.isUpgraded, i), learner));
-      const disk = result instanceof JavaException ? undefined : result.between?.[writes - 1];
+      const disk = result instanceof JavaException ? undefined : result.intermediateDisks?.[writes - 1];
       if (disk === undefined) return disabled;
       crash(constants, now, next, i, disk);
     },
@@ -249,12 +248,14 @@ function newLeader(constants: Constants, { isObserver, disk, database, peer }: L
     if (during !== undefined) write(during);
     write(takeSnapshot(constants, disk, database, isSynced));
   }
+
+  // Before the fix of ZOOKEEPER-4643, the epoch is written before the history.
   if (!code.fixed("ZOOKEEPER-4643")) setCurrentEpoch();
   // Before the fix of ZOOKEEPER-3911 everything waits for UPTODATE. Before the fix of 4394, this includes what is not
   // committed.
   const isCommitted = (zxid: Zxid): boolean => peer.packetsCommitted.includes(zxid);
-  const waits = !code.fixed("ZOOKEEPER-3911") || (isObserver && !code.fixed("observer-sync"));
-  const history = waits
+  const waitsForUpToDate = !code.fixed("ZOOKEEPER-3911") || (isObserver && !code.fixed("observer-sync"));
+  const history = waitsForUpToDate
     ? []
     : peer.packetsNotLogged.filter((z) => !code.fixed("ZOOKEEPER-4394") || isCommitted(z));
   if (code.fixed("ZOOKEEPER-4646")) for (const zxid of history) write(append(current(), database, zxid));
@@ -274,7 +275,7 @@ function newLeader(constants: Constants, { isObserver, disk, database, peer }: L
   };
   return {
     disk: current(),
-    between: written.slice(0, -1),
+    intermediateDisks: written.slice(0, -1),
     database: isSlow ? database : applied.reduce((result, zxid) => apply(constants, result, zxid), database),
     peer: after,
     acks: [makeZxid(epoch, 0)],

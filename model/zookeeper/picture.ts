@@ -27,7 +27,10 @@ export function picture(now: Read, earlier: readonly Read[]): Picture {
     ];
     const dropped = earlier.flatMap((state) => state.disk[i].log).filter((zxid) => !queued.includes(zxid));
     const rows: PictureRow[] = [
-      { label: "data", items: [...items(dataTree, "committed"), ...lacking(dataTree, owed(now, i))] },
+      {
+        label: "data",
+        items: [...items(dataTree, "committed"), ...lacking(dataTree, requiredWrites(now, i))],
+      },
       {
         label: "log",
         items: [...items(disk.log, "on disk"), ...items(queued, "proposed"), ...lacking(disk.log, dropped)],
@@ -35,24 +38,30 @@ export function picture(now: Read, earlier: readonly Read[]): Picture {
     ];
     if (disk.snapshot.transactions.length > 0)
       rows.push({ label: "snapshot", items: items(disk.snapshot.transactions, "on disk") });
-    const left = items(unsent(now, i), "lost");
-    if (left.length > 0)
-      rows.push({ label: "DIFF cache", items: [...items(committedLog, "committed"), ...left] });
+    const omitted = items(missingFromCommittedLog(now, i), "lost");
+    if (omitted.length > 0)
+      rows.push({ label: "DIFF cache", items: [...items(committedLog, "committed"), ...omitted] });
     return {
       name: nameOf(i),
       ...roleOf(now, i),
       epoch: disk.currentEpoch,
-      facts: [
-        ...(peer.state === "FOLLOWING" ? [`follows ${nameOf(peer.leader)}`] : []),
-        ...("phase" in peer ? [peer.phase === "BROADCAST" ? "serves clients" : "synchronizes"] : []),
-        ...(peer.state === "LEADING" && peer.isDeposed ? ["has lost its followers"] : []),
-        ...(disk.acceptedEpoch === disk.currentEpoch ? [] : [`accepted epoch ${disk.acceptedEpoch}`]),
-        ...(now.isUpgraded[i] ? ["upgraded"] : []),
-        ...("exception" in peer && peer.exception !== null ? [peer.exception] : []),
-      ],
+      facts: factsAbout(now, i),
       rows,
     };
   });
+}
+
+function factsAbout(now: Read, i: Server): readonly string[] {
+  const peer = now.peer[i];
+  const { acceptedEpoch, currentEpoch } = now.disk[i];
+  const facts: string[] = [];
+  if (peer.state === "FOLLOWING") facts.push(`follows ${nameOf(peer.leader)}`);
+  if ("phase" in peer) facts.push(peer.phase === "BROADCAST" ? "serves clients" : "synchronizes");
+  if (peer.state === "LEADING" && peer.isDeposed) facts.push("has lost its followers");
+  if (acceptedEpoch !== currentEpoch) facts.push(`accepted epoch ${acceptedEpoch}`);
+  if (now.isUpgraded[i]) facts.push("upgraded");
+  if ("exception" in peer && peer.exception !== null) facts.push(peer.exception);
+  return facts;
 }
 
 function roleOf(now: Read, i: Server): Pick<PicturePart, "role" | "tone"> {
@@ -68,14 +77,17 @@ function roleOf(now: Read, i: Server): Pick<PicturePart, "role" | "tone"> {
   }
 }
 
-/** A leader sends only its `committedLog` with a DIFF. These are in the midst of it, but missing. */
-function unsent({ database }: Read, i: Server): Transactions {
+/** The applied transactions that fall into holes of a server's `committedLog`. A DIFF would leave them out. */
+function missingFromCommittedLog({ database }: Read, i: Server): Transactions {
   const { dataTree, committedLog } = database[i];
   return dataTree.filter((zxid) => zxid > (committedLog[0] ?? Infinity) && !committedLog.includes(zxid));
 }
 
-/** What clients know of and a server that serves must have: all of it for a leader, and up to its last for a follower. */
-function owed(now: Read, i: Server): Transactions {
+/**
+ * The writes that clients have seen and that a serving server must have: all for a leader, and for a follower those
+ * before its last zxid.
+ */
+function requiredWrites(now: Read, i: Server): Transactions {
   const peer = now.peer[i];
   if (!("phase" in peer) || peer.phase !== "BROADCAST") return [];
   const known = [...now.acknowledged, ...now.read];
@@ -95,7 +107,9 @@ function lacking(has: Transactions, expected: Transactions): readonly PictureIte
 export function explanation(before: Read, after: Read, taken: Taken): string | undefined {
   if (taken.action === "SyncWithLeader") {
     const i = taken.parameters[0] as Server;
-    const skipped = unsent(after, i).filter((zxid) => !unsent(before, i).includes(zxid));
+    const skipped = missingFromCommittedLog(after, i).filter(
+      (zxid) => !missingFromCommittedLog(before, i).includes(zxid),
+    );
     if (skipped.length === 0) return undefined;
     return `${words(before, after, taken)}. It applies ${inWords(skipped.map(describeZxid))} without adding that to its DIFF cache`;
   }
@@ -103,89 +117,112 @@ export function explanation(before: Read, after: Read, taken: Taken): string | u
   const [leader, learner] = taken.parameters as readonly [Server, Server];
   const packets = after.msgs[leader][learner];
   const known = [...after.database[learner].dataTree, ...packets.map(({ zxid }) => zxid)];
-  const left = after.database[leader].dataTree.filter((zxid) => !known.includes(zxid)).map(describeZxid);
-  if (packets[0]?.type !== "DIFF" || left.length === 0) return undefined;
-  return `${words(before, after, taken)}. This DIFF leaves out ${inWords(left)}, which ${nameOf(learner)} lacks`;
+  const omitted = after.database[leader].dataTree.filter((zxid) => !known.includes(zxid)).map(describeZxid);
+  if (packets[0]?.type !== "DIFF" || omitted.length === 0) return undefined;
+  return `${words(before, after, taken)}. This DIFF leaves out ${inWords(omitted)}, which ${nameOf(learner)} lacks`;
 }
 
 /** What is wrong at the end of a counterexample. */
 export function finding({ property, parameters, now }: Breach<Read>): BreachDescription | undefined {
   if (property === "QuorumServesAgain") return { sentence: "No leader and follower can ever serve again" };
-  const [i, j] = parameters as readonly [Server, Server];
+  const [i, j] = parameters as readonly Server[];
   if (i === undefined) return undefined;
-  const names = (parameters as readonly Server[]).map(nameOf);
-  const [one, other] = names;
+  return j === undefined ? describeServer(property, now, i) : describePair(property, now, i, j);
+}
+
+function describeServer(property: string, now: Read, i: Server): BreachDescription | undefined {
+  const name = nameOf(i);
+  const marked = [name];
   const peer = now.peer[i];
-  const dataOf = (server: Server): Transactions => now.database[server].dataTree;
-  const absent = (expected: Transactions): number | undefined =>
-    expected.find((zxid) => !dataOf(i).includes(zxid));
-  const about = (
-    zxid: number | undefined,
-    sentence: (zxid: string) => string,
-  ): BreachDescription | undefined =>
-    zxid === undefined
-      ? undefined
-      : { sentence: sentence(describeZxid(zxid)), marked: [...names, describeZxid(zxid)] };
+  const lost = firstMissing(now, i, now.acknowledged);
   switch (property) {
     case "AcknowledgedIsKept":
-      return about(absent(now.acknowledged), (zxid) => `${one} leads without the acknowledged write ${zxid}`);
+      return aboutZxid(marked, lost, (zxid) => `${name} leads without the acknowledged write ${zxid}`);
     case "ReadIsKept":
-      return about(
-        absent(now.read),
-        (zxid) => `${one} leads without the write ${zxid}, which clients could read`,
+      return aboutZxid(
+        marked,
+        firstMissing(now, i, now.read),
+        (zxid) => `${name} leads without the write ${zxid}, which clients could read`,
       );
     case "SyncIsCurrent":
-      return about(
-        absent(now.acknowledged),
-        (zxid) => `${one} still leads, and answers a sync without the acknowledged write ${zxid}`,
-      );
-    case "SameHistory":
-      return (
-        about(
-          absent(dataOf(j)),
-          (zxid) => `${other} serves the write ${zxid}, but ${one} serves without it`,
-        ) ?? {
-          sentence: `${one} and ${other} have applied their writes in different orders`,
-          marked: names,
-        }
+      return aboutZxid(
+        marked,
+        lost,
+        (zxid) => `${name} still leads, and answers a sync without the acknowledged write ${zxid}`,
       );
     case "ServesWhatItSynchronized":
-      return about(
+      return aboutZxid(
+        marked,
         peer.state === "FOLLOWING" ? peer.synchronizedZxid : undefined,
-        (zxid) => `${one} serves without ${zxid}, which was committed before it synchronized`,
-      );
-    case "AcceptsClients":
-      return about(
-        now.database[i].lastProcessedZxid,
-        (zxid) => `${other} has all data, but refuses clients that have seen ${zxid} at ${one}`,
+        (zxid) => `${name} serves without ${zxid}, which was committed before it synchronized`,
       );
     case "WritesKeepOrder":
       return {
-        sentence: `${one} has logged a client's writes in the order ${loggedWrites(now, i).join(", ")}`,
-        marked: names,
+        sentence: `${name} has logged a client's writes in the order ${loggedWrites(now, i).join(", ")}`,
+        marked,
       };
-    case "CanJoin":
-      return {
-        sentence: `${other} has accepted epoch ${now.disk[j].acceptedEpoch}, so it cannot follow ${one} in epoch ${now.disk[i].currentEpoch}`,
-        marked: names,
-      };
-    case "ZxidsAreUnique": {
-      const last = peer.state === "LEADING" ? peer.lastProposed : 0;
-      return about(
-        now.disk[j].log.find((zxid) => zxid > last && epochOf(zxid) === epochOf(last)),
-        (zxid) => `${other} has logged ${zxid}, and ${one} will give that zxid to another write`,
-      );
-    }
     case "SynchronizationSucceeds":
     case "StartsAgain": {
       const what = peer.state === "DOWN" ? "cannot start" : "ends its term with an exception";
-      return "exception" in peer
-        ? { sentence: `${one} ${what}: ${peer.exception}`, marked: names }
-        : undefined;
+      return "exception" in peer ? { sentence: `${name} ${what}: ${peer.exception}`, marked } : undefined;
     }
     default:
       return undefined;
   }
+}
+
+function describePair(property: string, now: Read, i: Server, j: Server): BreachDescription | undefined {
+  const name = nameOf(i);
+  const otherName = nameOf(j);
+  const marked = [name, otherName];
+  switch (property) {
+    case "SameHistory": {
+      const missing = firstMissing(now, i, now.database[j].dataTree);
+      if (missing === undefined)
+        return { sentence: `${name} and ${otherName} have applied their writes in different orders`, marked };
+      return aboutZxid(
+        marked,
+        missing,
+        (zxid) => `${otherName} serves the write ${zxid}, but ${name} serves without it`,
+      );
+    }
+    case "AcceptsClients":
+      return aboutZxid(
+        marked,
+        now.database[i].lastProcessedZxid,
+        (zxid) => `${otherName} has all data, but refuses clients that have seen ${zxid} at ${name}`,
+      );
+    case "CanJoin":
+      return {
+        sentence: `${otherName} has accepted epoch ${now.disk[j].acceptedEpoch}, so it cannot follow ${name} in epoch ${now.disk[i].currentEpoch}`,
+        marked,
+      };
+    case "ZxidsAreUnique": {
+      const peer = now.peer[i];
+      const last = peer.state === "LEADING" ? peer.lastProposed : 0;
+      return aboutZxid(
+        marked,
+        now.disk[j].log.find((zxid) => zxid > last && epochOf(zxid) === epochOf(last)),
+        (zxid) => `${otherName} has logged ${zxid}, and ${name} will give that zxid to another write`,
+      );
+    }
+    default:
+      return undefined;
+  }
+}
+
+function firstMissing(now: Read, i: Server, expected: Transactions): number | undefined {
+  return expected.find((zxid) => !now.database[i].dataTree.includes(zxid));
+}
+
+/** A description that marks these servers and a transaction; undefined without a transaction. */
+function aboutZxid(
+  servers: readonly string[],
+  zxid: number | undefined,
+  sentence: (zxid: string) => string,
+): BreachDescription | undefined {
+  if (zxid === undefined) return undefined;
+  return { sentence: sentence(describeZxid(zxid)), marked: [...servers, describeZxid(zxid)] };
 }
 
 function serversOf({ peer }: Read): readonly Server[] {

@@ -32,9 +32,9 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
    * may be looking, too, and late. Differs: of two equal servers either may win, not only the one with the higher id.
    */
   const Elect = zookeeper.action("Elect", eachPair, (now, next, i, j) => {
-    const epoch = epochToPropose(now, i, j);
+    const epoch = epochToPropose(constants, now, i, j);
     if (epoch === undefined) return disabled;
-    lead(now, next, i, j, { acceptedEpoch: epoch, currentEpoch: epoch });
+    lead(constants, now, next, i, j, { acceptedEpoch: epoch, currentEpoch: epoch });
   });
 
   /**
@@ -47,52 +47,13 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
     (now, next, i, j) => {
       if (now.diskErrors >= bounds.diskErrors) return disabled;
       if (ownConstants(constants, now.isUpgraded, i).code.fixed("unwritten-epoch")) return disabled;
-      const currentEpoch = epochToPropose(now, i, j);
+      const currentEpoch = epochToPropose(constants, now, i, j);
       if (currentEpoch === undefined) return disabled;
-      lead(now, next, i, j, { acceptedEpoch: now.disk[i].acceptedEpoch, currentEpoch });
+      lead(constants, now, next, i, j, { acceptedEpoch: now.disk[i].acceptedEpoch, currentEpoch });
       next.diskErrors = now.diskErrors + 1;
     },
     { fault: true },
   );
-
-  /** `Leader.lead`, with the epochs that it writes. */
-  const lead = (
-    now: Read,
-    next: Draft,
-    i: Server,
-    j: Server,
-    epochs: Pick<Disk, "acceptedEpoch" | "currentEpoch">,
-  ): void => {
-    const own = ownConstants(constants, now.isUpgraded, i);
-    const disk = loadData(own, now, i);
-    next.snapshotThread[i] = null;
-    next.disk[i] = { ...disk, ...epochs };
-    const leading: Leading = {
-      state: "LEADING",
-      phase: "SYNCHRONIZATION",
-      forwardingFollowers: setOf(),
-      withoutNewLeader: setOf(),
-      acknowledged: setOf(),
-      lastProposed: makeZxid(epochs.currentEpoch, 0),
-      outstandingProposals: [],
-      toBeApplied: [],
-      queuedRequests: [],
-      isDeposed: false,
-      session: noSession,
-      owner: null,
-    };
-    follow(now, next, i, j, leading);
-  };
-
-  /** `Leader.getEpochToPropose`, if server i can be elected by j. */
-  const epochToPropose = (now: Read, i: Server, j: Server): number | undefined => {
-    if (now.peer[i].state !== "LOOKING" || now.peer[j].state !== "LOOKING") return undefined;
-    // `Leader.waitForEpochAck` refuses a follower that is ahead of the leader.
-    if (now.isObserver[i] || now.isObserver[j] || isMoreRecent(now, j, i)) return undefined;
-    if (bounds.rounds > 0 && !isElected(now, i, j)) return undefined;
-    const epoch = Math.max(now.disk[i].acceptedEpoch, now.disk[j].acceptedEpoch) + 1;
-    return epoch > bounds.epochs ? undefined : epoch;
-  };
 
   /** Server i is elected, and killed while `ZooKeeperServer.loadData` writes its snapshot. */
   const CrashInLoadData = zookeeper.action(
@@ -100,7 +61,7 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
     eachPair,
     (now, next, i, j) => {
       if (!bounds.crashesBetweenWrites || now.crashes >= bounds.crashes) return disabled;
-      if (epochToPropose(now, i, j) === undefined) return disabled;
+      if (epochToPropose(constants, now, i, j) === undefined) return disabled;
       const own = ownConstants(constants, now.isUpgraded, i);
       const during = duringSnapshot(own, withSnapshotThread(own, now, i), now.database[i]);
       if (during === undefined || own.code.is34) return disabled;
@@ -118,7 +79,7 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
     eachPair.flatMap(([i, j]) => [true, false].map((isAccepted) => [i, j, isAccepted] as const)),
     (now, next, i, j, isAccepted) => {
       if (!bounds.crashesInDiscovery || now.crashes >= bounds.crashes) return disabled;
-      const acceptedEpoch = epochToPropose(now, i, j);
+      const acceptedEpoch = epochToPropose(constants, now, i, j);
       if (acceptedEpoch === undefined) return disabled;
       if (isAccepted) next.disk[j] = { ...now.disk[j], acceptedEpoch };
       const own = ownConstants(constants, now.isUpgraded, i);
@@ -141,35 +102,10 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
       if (now.disk[j].acceptedEpoch > epochOf(leading.lastProposed)) return disabled;
       const own = ownConstants(constants, now.isUpgraded, i);
       if (delaysSync(own, leading, j, now.database[j].lastProcessedZxid)) return disabled;
-      follow(now, next, i, j, leading);
+      follow(constants, now, next, i, j, leading);
     },
     { actor: (_, j) => j },
   );
-
-  /** `Learner.registerWithLeader`, and `LearnerHandler.run` until the packets for the learner are queued. */
-  const follow = (now: Read, next: Draft, i: Server, j: Server, leading: Leading): void => {
-    if (bounds.rounds > 0) endElection(next, i, j);
-    const epoch = epochOf(leading.lastProposed);
-    next.disk[j] = { ...now.disk[j], acceptedEpoch: epoch };
-    next.peer[j] = following(i);
-    const isLate = bounds.lateNewLeader && leading.phase === "BROADCAST";
-    next.peer[i] = {
-      ...leading,
-      forwardingFollowers: leading.forwardingFollowers.with(j),
-      withoutNewLeader: isLate ? leading.withoutNewLeader.with(j) : leading.withoutNewLeader,
-    };
-    const { packets, currentZxid } = syncFollower(
-      ownConstants(constants, now.isUpgraded, i),
-      now.database[i],
-      now.disk[i],
-      now.database[j].lastProcessedZxid,
-    );
-    send(next, i, j, [
-      ...packets,
-      ...startForwarding(leading, currentZxid, now.isObserver[j]),
-      ...(isLate ? [] : [newLeaderPacket(leading)]),
-    ]);
-  };
 
   /** `LearnerHandler.run`: leader i queues NEWLEADER for follower j, after what it has proposed and committed since. */
   const QueueNewLeader = zookeeper.action("QueueNewLeader", eachPair, (now, next, i, j) => {
@@ -187,6 +123,72 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
     FollowLeader,
     QueueNewLeader,
   ];
+}
+
+/** `Leader.getEpochToPropose`, if server i can be elected by j. */
+function epochToPropose({ bounds }: Constants, now: Read, i: Server, j: Server): number | undefined {
+  if (now.peer[i].state !== "LOOKING" || now.peer[j].state !== "LOOKING") return undefined;
+  // `Leader.waitForEpochAck` refuses a follower that is ahead of the leader.
+  if (now.isObserver[i] || now.isObserver[j] || isMoreRecent(now, j, i)) return undefined;
+  if (bounds.rounds > 0 && !isElected(now, i, j)) return undefined;
+  const epoch = Math.max(now.disk[i].acceptedEpoch, now.disk[j].acceptedEpoch) + 1;
+  return epoch > bounds.epochs ? undefined : epoch;
+}
+
+/** `Leader.lead`, with the epochs that it writes. */
+function lead(
+  constants: Constants,
+  now: Read,
+  next: Draft,
+  i: Server,
+  j: Server,
+  epochs: Pick<Disk, "acceptedEpoch" | "currentEpoch">,
+): void {
+  const own = ownConstants(constants, now.isUpgraded, i);
+  const disk = loadData(own, now, i);
+  next.snapshotThread[i] = null;
+  next.disk[i] = { ...disk, ...epochs };
+  const leading: Leading = {
+    state: "LEADING",
+    phase: "SYNCHRONIZATION",
+    forwardingFollowers: setOf(),
+    withoutNewLeader: setOf(),
+    acknowledged: setOf(),
+    lastProposed: makeZxid(epochs.currentEpoch, 0),
+    outstandingProposals: [],
+    toBeApplied: [],
+    queuedRequests: [],
+    isDeposed: false,
+    session: noSession,
+    owner: null,
+  };
+  follow(constants, now, next, i, j, leading);
+}
+
+/** `Learner.registerWithLeader`, and `LearnerHandler.run` until the packets for the learner are queued. */
+function follow(constants: Constants, now: Read, next: Draft, i: Server, j: Server, leading: Leading): void {
+  const { bounds } = constants;
+  if (bounds.rounds > 0) endElection(next, i, j);
+  const epoch = epochOf(leading.lastProposed);
+  next.disk[j] = { ...now.disk[j], acceptedEpoch: epoch };
+  next.peer[j] = following(i);
+  const isLate = bounds.lateNewLeader && leading.phase === "BROADCAST";
+  next.peer[i] = {
+    ...leading,
+    forwardingFollowers: leading.forwardingFollowers.with(j),
+    withoutNewLeader: isLate ? leading.withoutNewLeader.with(j) : leading.withoutNewLeader,
+  };
+  const { packets, currentZxid } = syncFollower(
+    ownConstants(constants, now.isUpgraded, i),
+    now.database[i],
+    now.disk[i],
+    now.database[j].lastProcessedZxid,
+  );
+  send(next, i, j, [
+    ...packets,
+    ...startForwarding(leading, currentZxid, now.isObserver[j]),
+    ...(isLate ? [] : [newLeaderPacket(leading)]),
+  ]);
 }
 
 /** `ZooKeeperServer.loadData` takes a snapshot of what a new leader has, committed or not. 3.4 does not (ZOOKEEPER-1558). */
@@ -269,6 +271,7 @@ function start(constants: Constants, next: Draft, i: Server, disk: Disk, excepti
     next.peer[i] = { state: "DOWN", exception: database.message };
     return;
   }
+
   const epochOfZxid = epochOf(database.lastProcessedZxid);
   const isBehind = epochOfZxid > disk.currentEpoch;
   // In 3.4, a file says that the server was about to write the epoch.

@@ -117,8 +117,13 @@ export function sessions(constants: Constants): Action<ZooKeeper>[] {
   });
 
   return [
-    ...[ProcessConnectRequest, RevalidateSession, Revalidate, SubmitRequest],
-    ...[FollowerRequestProcessor, SubmitLearnerRequest, PrepRequestProcessor],
+    ProcessConnectRequest,
+    RevalidateSession,
+    Revalidate,
+    SubmitRequest,
+    FollowerRequestProcessor,
+    SubmitLearnerRequest,
+    PrepRequestProcessor,
   ];
 }
 

@@ -3,107 +3,164 @@ import { describePacket } from "./packets.ts";
 import type { Peer, Read, ZooKeeper } from "./state.ts";
 import { describeZxid } from "./zxid.ts";
 
+/** A step, with the phrases that many sentences need. */
+interface Step extends Taken {
+  readonly before: Read;
+  readonly after: Read;
+  /** The step's first two parameters. Not every action has a second server. */
+  readonly i: Server;
+  readonly j: Server;
+  /** The name of server i, and the transactions in its tree after the step. */
+  readonly name: string;
+  readonly data: string;
+  /** See `describeException`. */
+  readonly ending: string;
+}
+
 /** A step in plain words. */
-export function words(before: Read, after: Read, { action, parameters }: Taken): string | undefined {
-  const [first, second] = parameters as readonly [Server, Server];
-  const one = nameOf(first);
-  const packet = (from: Server, to: Server): string => describePacket(before.msgs[from][to][0]!);
-  const list = (zxids: readonly number[]): string => zxids.map(describeZxid).join(" ") || "nothing";
-  const has = (server: Server): string => list(after.database[server].dataTree);
-  const commits = (): string => {
-    const unapplied = toBeApplied(after.peer[first]).slice(toBeApplied(before.peer[first]).length);
-    if (unapplied.length > 0) return `, and commits ${list(unapplied)}`;
-    const committed = after.acknowledged.filter((zxid) => !before.acknowledged.includes(zxid));
-    return committed.length === 0 ? "" : `, and commits ${list(committed)}: the client gets its reply`;
-  };
-  switch (action) {
+export function words(before: Read, after: Read, taken: Taken): string | undefined {
+  const [i, j] = taken.parameters as readonly [Server, Server];
+  const data = list(after.database[i].dataTree);
+  const ending = describeException(after.peer[i]);
+  const step: Step = { ...taken, before, after, i, j, name: nameOf(i), data, ending };
+  return describeRecovery(step) ?? describeBroadcast(step) ?? describeSession(step) ?? describeFault(step);
+}
+
+/** Election, discovery and synchronization. */
+function describeRecovery(step: Step): string | undefined {
+  const { parameters, before, after, i, j, name, data, ending } = step;
+  switch (step.action) {
     case "Elect": {
-      const epoch = after.disk[first].currentEpoch;
-      return `${one} is elected with ${nameOf(second)}: it leads epoch ${epoch} with ${has(first)}, and sends ${sent(after, first, second)}`;
+      const epoch = after.disk[i].currentEpoch;
+      return `${name} is elected with ${nameOf(j)}: it leads epoch ${epoch} with ${data}, and sends ${sent(after, i, j)}`;
     }
     case "DiskErrorInGetEpochToPropose":
-      return `${one} is elected with ${nameOf(second)}, and cannot write that it accepts epoch ${after.disk[first].currentEpoch}: it leads that epoch anyway, and sends ${sent(after, first, second)}`;
+      return `${name} is elected with ${nameOf(j)}, and cannot write that it accepts epoch ${after.disk[i].currentEpoch}: it leads that epoch anyway, and sends ${sent(after, i, j)}`;
     case "CrashInLoadData":
-      return `${one} is elected with ${nameOf(second)}, and killed while it writes its snapshot over the one with the same zxid: it starts again with ${has(first)}${endOf(after.peer[first])}`;
+      return `${name} is elected with ${nameOf(j)}, and killed while it writes its snapshot over the one with the same zxid: it starts again with ${data}${ending}`;
     case "CrashInDiscovery":
-      return `${one} is elected with ${nameOf(second)}, and killed when ${parameters[2] === true ? "both have" : "it has"} accepted epoch ${after.disk[first].acceptedEpoch}`;
+      return `${name} is elected with ${nameOf(j)}, and killed when ${parameters[2] === true ? "both have" : "it has"} accepted epoch ${after.disk[i].acceptedEpoch}`;
     case "FollowLeader":
-      return `${nameOf(second)} follows ${one}, which sends ${sent(after, first, second)}`;
+      return `${nameOf(j)} follows ${name}, which sends ${sent(after, i, j)}`;
     case "QueueNewLeader":
-      return `${one} sends NEWLEADER to ${nameOf(second)}`;
+      return `${name} sends NEWLEADER to ${nameOf(j)}`;
     case "SyncWithLeader": {
-      const starts = serves(after.peer[first]) ? `, and serves ${has(first)}` : "";
-      return `${one} processes ${packet(second, first)}${starts}${endOf(after.peer[first])}`;
+      const starts = serves(after.peer[i]) ? `, and serves ${data}` : "";
+      return `${name} processes ${nextPacket(before, j, i)}${starts}${ending}`;
     }
     case "AckProposalBeforeNewLeader":
-      return `${one} processes NEWLEADER, and its log thread acknowledges a transaction first`;
+      return `${name} processes NEWLEADER, and its log thread acknowledges a transaction first`;
     case "CrashInNewLeader":
-      return `${one} is killed while it processes NEWLEADER: ${String(parameters[2])} of its writes reached the disk${endOf(after.peer[first])}`;
-    case "Propose":
-      return `a client writes ${describeZxid(before.peer[first].state === "LEADING" ? before.peer[first].lastProposed + 1 : 0)}: ${one} ${queued(after.peer[first]).length > 0 ? "" : "logs it, and "}proposes it`;
-    case "ProposeInStartZkServer":
-      return `a session expires while ${one} starts: ${one} proposes that as ${describeZxid(after.database[first].lastProcessedZxid)}, and believes that it has applied it`;
-    case "LeaderSyncRequestProcessor":
-      return `${one} logs ${list(queued(before.peer[first]).slice(0, 1))}${commits()}`;
-    case "ProcessAck": {
-      const starts = !serves(before.peer[first]) && serves(after.peer[first]);
-      return `${one} receives ${packet(second, first)} from ${nameOf(second)}${commits()}${starts ? `, and serves ${has(first)}` : ""}${endOf(after.peer[first])}`;
-    }
-    case "ProcessPacket":
-      return `${one} receives ${packet(second, first)}${endOf(after.peer[first])}`;
-    case "SyncRequestProcessor":
-      return `${one} logs ${list(queued(before.peer[first]).slice(0, 1))}, and acknowledges it`;
-    case "OrphanedSyncRequestProcessor":
-      return `${one} logs ${list(before.orphanedRequests[first].slice(0, 1))}: the thread is of an earlier term`;
-    case "LeaderCommitProcessor":
-      return `${one} applies ${describeZxid(after.database[first].lastProcessedZxid)}, and responds to its client`;
-    case "CommitProcessor":
-      return `${one} applies what is committed, and has ${has(first)}`;
-    case "OrphanedCommitProcessor":
-      return `${one} applies ${describeZxid(before.orphanedCommit[first] ?? 0)} again: the thread is of an earlier term`;
-    case "StartSnapshotThread":
-      return `${one} starts to write a snapshot of ${describeZxid(after.snapshotThread[first] ?? 0)}`;
-    case "FinishSnapshotThread":
-      return `${one} has written its snapshot of ${describeZxid(before.snapshotThread[first] ?? 0)}: it holds ${list(after.disk[first].snapshot.transactions)}`;
-    case "ProcessConnectRequest":
-      return `the client connects to ${one} with its session, and ${one} ${after.peer[first].state === "LEADING" ? "becomes the session's owner" : "sends REVALIDATE"}`;
-    case "RevalidateSession":
-      return `${one} receives REVALIDATE, and makes ${nameOf(second)} the session's owner`;
-    case "Revalidate":
-      return `${one} receives the response to REVALIDATE`;
-    case "SubmitRequest":
-      return `the client sends its write ${after.client.writes} to ${one}`;
-    case "FollowerRequestProcessor":
-      return `${one} forwards the client's write ${waiting(before.peer[first])}`;
-    case "SubmitLearnerRequest":
-      return `${one} receives ${packet(second, first)} from ${nameOf(second)}, and queues it`;
-    case "PrepRequestProcessor": {
-      const write = `the client's write ${waiting(before.peer[first])}`;
-      return after.transactions === before.transactions
-        ? `${one} refuses ${write}, because the session has moved`
-        : `${one} finds that ${write} came from the session's owner, and proposes it as ${describeZxid(after.sessionWrites.at(-1)!.zxid)}`;
-    }
-    case "Depose":
-      return `the followers of ${one} lose it, and look for another leader; ${one} does not notice, and continues to serve`;
-    case "NoticeLostQuorum":
-      return `${one} notices that it has no quorum, and looks for a leader in the same process with ${has(first)}`;
-    case "PowerCut":
-      return `the machine of ${one} loses its power, and its last snapshot; ${one} starts again with ${has(first)}${endOf(after.peer[first])}`;
-    case "Crash":
-      return `${one} is killed, and starts again with ${has(first)}${endOf(after.peer[first])}`;
-    case "DiskErrorInNewLeader":
-      return `${one} processes NEWLEADER, and cannot write ${list(after.database[first].openLog.buffer)}: it looks for a leader in the same process with ${has(first)}`;
-    case "ReadWithoutLeader":
-      return `a client reads ${has(first)} at ${one}, which has no leader`;
-    case "Upgrade":
-      return `${one} is stopped, and starts with the newer release and ${has(first)}${endOf(after.peer[first])}`;
-    case "Depart":
-      return `${one} loses its connections, and looks for a leader in the same process with ${has(first)}`;
-    case "DiskError":
-      return `${one} cannot log ${list(queued(before.peer[first]))}, which leaves ${String(second)}; it looks for a leader in the same process with ${has(first)}`;
+      return `${name} is killed while it processes NEWLEADER: ${String(parameters[2])} of its writes reached the disk${ending}`;
     default:
       return undefined;
   }
+}
+
+function describeBroadcast(step: Step): string | undefined {
+  const { before, after, i, j, name, data, ending } = step;
+  switch (step.action) {
+    case "Propose": {
+      const leader = before.peer[i];
+      const zxid = describeZxid(leader.state === "LEADING" ? leader.lastProposed + 1 : 0);
+      const logs = queued(after.peer[i]).length > 0 ? "" : "logs it, and ";
+      return `a client writes ${zxid}: ${name} ${logs}proposes it`;
+    }
+    case "ProposeInStartZkServer":
+      return `a session expires while ${name} starts: ${name} proposes that as ${describeZxid(after.database[i].lastProcessedZxid)}, and believes that it has applied it`;
+    case "LeaderSyncRequestProcessor":
+      return `${name} logs ${list(queued(before.peer[i]).slice(0, 1))}${describeCommits(before, after, i)}`;
+    case "ProcessAck": {
+      const starts = !serves(before.peer[i]) && serves(after.peer[i]);
+      return `${name} receives ${nextPacket(before, j, i)} from ${nameOf(j)}${describeCommits(before, after, i)}${starts ? `, and serves ${data}` : ""}${ending}`;
+    }
+    case "ProcessPacket":
+      return `${name} receives ${nextPacket(before, j, i)}${ending}`;
+    case "SyncRequestProcessor":
+      return `${name} logs ${list(queued(before.peer[i]).slice(0, 1))}, and acknowledges it`;
+    case "OrphanedSyncRequestProcessor":
+      return `${name} logs ${list(before.orphanedRequests[i].slice(0, 1))}: the thread is of an earlier term`;
+    case "LeaderCommitProcessor":
+      return `${name} applies ${describeZxid(after.database[i].lastProcessedZxid)}, and responds to its client`;
+    case "CommitProcessor":
+      return `${name} applies what is committed, and has ${data}`;
+    case "OrphanedCommitProcessor":
+      return `${name} applies ${describeZxid(before.orphanedCommit[i] ?? 0)} again: the thread is of an earlier term`;
+    case "StartSnapshotThread":
+      return `${name} starts to write a snapshot of ${describeZxid(after.snapshotThread[i] ?? 0)}`;
+    case "FinishSnapshotThread":
+      return `${name} has written its snapshot of ${describeZxid(before.snapshotThread[i] ?? 0)}: it holds ${list(after.disk[i].snapshot.transactions)}`;
+    default:
+      return undefined;
+  }
+}
+
+function describeSession(step: Step): string | undefined {
+  const { before, after, i, j, name } = step;
+  switch (step.action) {
+    case "ProcessConnectRequest":
+      return `the client connects to ${name} with its session, and ${name} ${after.peer[i].state === "LEADING" ? "becomes the session's owner" : "sends REVALIDATE"}`;
+    case "RevalidateSession":
+      return `${name} receives REVALIDATE, and makes ${nameOf(j)} the session's owner`;
+    case "Revalidate":
+      return `${name} receives the response to REVALIDATE`;
+    case "SubmitRequest":
+      return `the client sends its write ${after.client.writes} to ${name}`;
+    case "FollowerRequestProcessor":
+      return `${name} forwards the client's write ${waiting(before.peer[i])}`;
+    case "SubmitLearnerRequest":
+      return `${name} receives ${nextPacket(before, j, i)} from ${nameOf(j)}, and queues it`;
+    case "PrepRequestProcessor": {
+      const write = `the client's write ${waiting(before.peer[i])}`;
+      return after.transactions === before.transactions
+        ? `${name} refuses ${write}, because the session has moved`
+        : `${name} finds that ${write} came from the session's owner, and proposes it as ${describeZxid(after.sessionWrites.at(-1)!.zxid)}`;
+    }
+    default:
+      return undefined;
+  }
+}
+
+function describeFault(step: Step): string | undefined {
+  const { before, after, i, j, name, data, ending } = step;
+  switch (step.action) {
+    case "Depose":
+      return `the followers of ${name} lose it, and look for another leader; ${name} does not notice, and continues to serve`;
+    case "NoticeLostQuorum":
+      return `${name} notices that it has no quorum, and looks for a leader in the same process with ${data}`;
+    case "PowerCut":
+      return `the machine of ${name} loses its power, and its last snapshot; ${name} starts again with ${data}${ending}`;
+    case "Crash":
+      return `${name} is killed, and starts again with ${data}${ending}`;
+    case "DiskErrorInNewLeader":
+      return `${name} processes NEWLEADER, and cannot write ${list(after.database[i].openLog.buffer)}: it looks for a leader in the same process with ${data}`;
+    case "ReadWithoutLeader":
+      return `a client reads ${data} at ${name}, which has no leader`;
+    case "Upgrade":
+      return `${name} is stopped, and starts with the newer release and ${data}${ending}`;
+    case "Depart":
+      return `${name} loses its connections, and looks for a leader in the same process with ${data}`;
+    case "DiskError":
+      return `${name} cannot log ${list(queued(before.peer[i]))}, which leaves ${String(j)}; it looks for a leader in the same process with ${data}`;
+    default:
+      return undefined;
+  }
+}
+
+/** The clause about what a leader commits in a step; "" if it commits nothing. */
+function describeCommits(before: Read, after: Read, leader: Server): string {
+  const unapplied = toBeApplied(after.peer[leader]).slice(toBeApplied(before.peer[leader]).length);
+  if (unapplied.length > 0) return `, and commits ${list(unapplied)}`;
+  const committed = after.acknowledged.filter((zxid) => !before.acknowledged.includes(zxid));
+  return committed.length === 0 ? "" : `, and commits ${list(committed)}: the client gets its reply`;
+}
+
+function list(zxids: readonly number[]): string {
+  return zxids.map(describeZxid).join(" ") || "nothing";
+}
+
+function nextPacket(now: Read, from: Server, to: Server): string {
+  return describePacket(now.msgs[from][to][0]!);
 }
 
 /** The packets on their way to a learner: "DIFF 1:2, PROPOSAL 1:2, COMMIT 1:2, NEWLEADER 2:0". */
@@ -125,7 +182,7 @@ function queued(peer: Now<Peer>): readonly number[] {
 }
 
 /** The exception that ended a term, or that keeps a server from starting. */
-function endOf(peer: Now<ZooKeeper["peer"][Server]>): string {
+function describeException(peer: Now<ZooKeeper["peer"][Server]>): string {
   if (peer.state === "DOWN") return `; it cannot start: ${peer.exception}`;
   return peer.state === "LOOKING" && peer.exception !== null ? `; its term ends: ${peer.exception}` : "";
 }

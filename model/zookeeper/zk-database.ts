@@ -92,10 +92,11 @@ export function takeSnapshot(
   const { snapshot, olderSnapshot, log } = disk;
   if (lastProcessedZxid < snapshot.zxid) return disk;
   const isReplaced = lastProcessedZxid === snapshot.zxid;
+  const previous = isInLog(snapshot, log) ? null : snapshot;
   return {
     ...disk,
     snapshot: { zxid: lastProcessedZxid, transactions: dataTree },
-    olderSnapshot: isReplaced ? olderSnapshot : isInLog(snapshot, log) ? null : snapshot,
+    olderSnapshot: isReplaced ? olderSnapshot : previous,
     isSnapshotSynced: isSynced || !bounds.powerCuts,
   };
 }

@@ -17,7 +17,7 @@ interface Process {
  */
 export function shutdown(constants: Constants, process: Process, peer: Peer): Process {
   if (peer.state === "LEADING" && peer.phase === "BROADCAST")
-    return upToTheLog(constants, written(process, peer.queuedRequests));
+    return fastForward(constants, flushRequests(process, peer.queuedRequests));
   if (peer.state !== "FOLLOWING") return process;
   return peer.phase === "BROADCAST"
     ? shutdownRunning(constants, process, peer)
@@ -25,7 +25,7 @@ export function shutdown(constants: Constants, process: Process, peer: Peer): Pr
 }
 
 /** Since the fix of ZOOKEEPER-2845 the database gets what was logged and not committed. */
-function upToTheLog(constants: Constants, process: Process): Process {
+function fastForward(constants: Constants, process: Process): Process {
   if (!constants.code.fixed("ZOOKEEPER-2845")) return process;
   return { ...process, database: fastForwardDataBase(constants, process.disk, process.database) };
 }
@@ -38,10 +38,12 @@ function shutdownRunning(constants: Constants, before: Process, peer: Following)
     ? before.orphanedCommit
     : (committedRequests[0] ?? before.orphanedCommit);
   const process = { ...before, orphanedCommit };
-  if (code.fixed("ZOOKEEPER-4712")) return upToTheLog(constants, written(process, queuedRequests));
-  const ready = upToTheLog(constants, process);
+  if (code.fixed("ZOOKEEPER-4712")) return fastForward(constants, flushRequests(process, queuedRequests));
+  const ready = fastForward(constants, process);
   // The fix of ZOOKEEPER-3642 calls a method that LearnerZooKeeperServer does not override, so nobody stops the thread.
-  return code.fixed("ZOOKEEPER-3642") ? orphaned(ready, queuedRequests) : written(ready, queuedRequests);
+  return code.fixed("ZOOKEEPER-3642")
+    ? orphanRequests(ready, queuedRequests)
+    : flushRequests(ready, queuedRequests);
 }
 
 /** `canShutdown()` is false for a server that has not started to serve: its database stays as it is. */
@@ -50,8 +52,8 @@ function shutdownInitial(constants: Constants, process: Process, peer: Following
   const { phase, syncMode, queuedRequests } = peer;
   if (phase === "ACKNOWLEDGED")
     return code.fixed("ZOOKEEPER-4712")
-      ? written(process, queuedRequests)
-      : orphaned(process, queuedRequests);
+      ? flushRequests(process, queuedRequests)
+      : orphanRequests(process, queuedRequests);
   const isForgotten =
     (syncMode === "SNAP" && code.fixed("ZOOKEEPER-3642")) ||
     (syncMode === "TRUNC" && code.fixed("ZOOKEEPER-5094"));
@@ -60,12 +62,12 @@ function shutdownInitial(constants: Constants, process: Process, peer: Following
 }
 
 /** `SyncRequestProcessor.shutdown` waits until everything is written. */
-function written(process: Process, requests: Transactions): Process {
+function flushRequests(process: Process, requests: Transactions): Process {
   const disk = requests.reduce((before, zxid) => append(before, process.database, zxid), process.disk);
   return { ...process, disk };
 }
 
 /** The log thread continues without its server. */
-function orphaned(process: Process, requests: Transactions): Process {
+function orphanRequests(process: Process, requests: Transactions): Process {
   return { ...process, orphanedRequests: [...process.orphanedRequests, ...requests] };
 }

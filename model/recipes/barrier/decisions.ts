@@ -1,5 +1,5 @@
 import { childPath } from "../../sequential/index.ts";
-import { rest, send, type Decision, type Decisions } from "../decisions.ts";
+import { rest, send, type Decision, type Decisions, type RecipeEvent } from "../decisions.ts";
 
 /*
  * The double barrier (ZooKeeper Recipes and Solutions, Double Barriers): clients begin together, when enough of them
@@ -43,129 +43,126 @@ const ready = "ready";
 
 /** One of `size` participants in the barrier at `path`; `name` is unique, and is not "ready". */
 export function participantDecisions(path: string, name: string, size: number): ParticipantDecisions {
-  const own = childPath(path, name);
-  const step = (again: boolean): { readonly [step in Phase]?: ParticipantDecision } => {
-    const sending = (phase: Phase, request: ParticipantDecision["request"] & object): ParticipantDecision =>
-      send({ phase, again }, request);
-    return {
-      // Syncs first when it matters whether the others have begun without it.
-      "looking for ready": sending("looking for ready", {
-        op: "exists",
-        path: childPath(path, ready),
-        watch: true,
-        sync: again,
-      }),
-      joining: sending("joining", { op: "create", path: own, data: "", ephemeral: true, sequential: false }),
-      counting: sending("counting", { op: "getChildren", path, watch: false, sync: false }),
-      announcing: sending("announcing", {
-        op: "create",
-        path: childPath(path, ready),
-        data: "",
-        ephemeral: false,
-        sequential: false,
-      }),
-      "looking for others": sending("looking for others", {
-        op: "getChildren",
-        path,
-        watch: false,
-        sync: false,
-      }),
-      removing: sending("removing", { op: "delete", path: own, version: -1 }),
-      withdrawing: sending("withdrawing", { op: "delete", path: own, version: -1 }),
-    };
+  return {
+    start: { phase: "outside", again: false },
+    commands({ phase }) {
+      if (phase === "outside") return ["enter"];
+      return phase === "working" ? ["leave"] : [];
+    },
+    decide: (state, event) => decide({ path, name, size }, state, event),
   };
-  const steps = { first: step(false), again: step(true) };
-  const go = (phase: Phase, again: boolean): ParticipantDecision =>
-    (again ? steps.again : steps.first)[phase] ?? rest({ phase, again });
-  const watch = (other: string, again: boolean): ParticipantDecision =>
+}
+
+interface Participant {
+  readonly path: string;
+  readonly name: string;
+  readonly size: number;
+}
+
+/** Enters a phase, and sends its request if it has one. */
+function enterPhase({ path, name }: Participant, phase: Phase, again: boolean): ParticipantDecision {
+  const state = { phase, again };
+  const ownPath = childPath(path, name);
+  const readyPath = childPath(path, ready);
+  switch (phase) {
+    case "looking for ready":
+      // Syncs first when it matters whether the others have begun without this client.
+      return send(state, { op: "exists", path: readyPath, watch: true, sync: again });
+    case "joining":
+      return send(state, { op: "create", path: ownPath, data: "", ephemeral: true, sequential: false });
+    case "announcing":
+      return send(state, { op: "create", path: readyPath, data: "", ephemeral: false, sequential: false });
+    case "counting":
+    case "looking for others":
+      return send(state, { op: "getChildren", path, watch: false, sync: false });
+    case "removing":
+    case "withdrawing":
+      return send(state, { op: "delete", path: ownPath, version: -1 });
+    default:
+      return rest(state);
+  }
+}
+
+function decide(
+  participant: Participant,
+  state: ParticipantState,
+  event: RecipeEvent<ParticipantCommand>,
+): ParticipantDecision {
+  const { phase, again } = state;
+  if (event.type === "expired") return afterExpiry(participant, state);
+
+  const enter = (next: Phase): ParticipantDecision => enterPhase(participant, next, again);
+  const retry = (): ParticipantDecision => enter(phase);
+  const command = event.type === "command" ? event.command : undefined;
+  const response = event.type === "response" ? event.response : undefined;
+  const children = response?.error === null ? response.children : [];
+  switch (phase) {
+    case "outside":
+      return command === "enter" ? enter("looking for ready") : rest(state);
+    case "looking for ready":
+      if (response === undefined) return retry();
+      return enter(again && response.error === null ? "expelled" : "joining");
+    case "joining":
+      // If the znode exists, this client created it and the reply was lost.
+      return response === undefined ? retry() : enter("counting");
+    case "counting":
+      if (response === undefined) return retry();
+      if (children.includes(ready)) return enter(again ? "withdrawing" : "working");
+      return enter(children.length >= participant.size ? "announcing" : "waiting");
+    case "announcing":
+      return response === undefined ? retry() : enter("working");
+    case "waiting":
+      return event.type === "event" && event.event.type === "NodeCreated" ? enter("working") : rest(state);
+    case "working":
+      return command === "leave" ? enter("looking for others") : rest(state);
+    case "looking for others":
+      return response === undefined ? retry() : leave(participant, children, again);
+    case "removing":
+      return response === undefined ? retry() : enter("looking for others");
+    case "watching others":
+      return enter(response?.error === null ? "waiting for others" : "looking for others");
+    case "waiting for others":
+      return event.type === "event" ? enter("looking for others") : rest(state);
+    case "withdrawing":
+      return response === undefined ? retry() : enter("expelled");
+    default:
+      return rest(state);
+  }
+}
+
+/** The lowest leaves last and waits for the highest. The others remove their znodes and wait for the lowest. */
+function leave(participant: Participant, children: readonly string[], again: boolean): ParticipantDecision {
+  const { path, name } = participant;
+  const watch = (other: string): ParticipantDecision =>
     send(
       { phase: "watching others", again },
       { op: "exists", path: childPath(path, other), watch: true, sync: false },
     );
 
-  /** The lowest leaves last and waits for the highest. The others remove their znodes and wait for the lowest. */
-  const leave = (children: readonly string[], again: boolean): ParticipantDecision => {
-    const others = children.filter((child) => child !== ready).toSorted();
-    const [lowest] = others;
-    if (lowest === undefined) return go("done", again);
-    if (!others.includes(name)) return watch(lowest, again);
-    if (lowest !== name || others.length === 1) return go("removing", again);
-    return watch(others.at(-1) ?? lowest, again);
-  };
-
-  return {
-    start: { phase: "outside", again: false },
-    commands: ({ phase }) => (phase === "outside" ? ["enter"] : phase === "working" ? ["leave"] : []),
-    decide(state, event) {
-      const { phase, again } = state;
-      if (event.type === "expired") return afterExpiry(phase, go, again);
-      switch (phase) {
-        case "outside":
-          return event.type === "command" && event.command === "enter"
-            ? go("looking for ready", again)
-            : rest(state);
-        case "looking for ready":
-          if (event.type !== "response") return go(phase, again);
-          return again && event.response.error === null ? go("expelled", again) : go("joining", again);
-        case "joining":
-          // If the znode exists, this client created it and the reply was lost.
-          return event.type === "response" ? go("counting", again) : go(phase, again);
-        case "counting": {
-          if (event.type !== "response") return go(phase, again);
-          const children = event.response.error === null ? event.response.children : [];
-          if (children.includes(ready)) return go(again ? "withdrawing" : "working", again);
-          return go(children.length >= size ? "announcing" : "waiting", again);
-        }
-        case "announcing":
-          return event.type === "response" ? go("working", again) : go(phase, again);
-        case "waiting":
-          return event.type === "event" && event.event.type === "NodeCreated"
-            ? go("working", again)
-            : rest(state);
-        case "working":
-          return event.type === "command" && event.command === "leave"
-            ? go("looking for others", again)
-            : rest(state);
-        case "looking for others":
-          if (event.type !== "response") return go(phase, again);
-          return leave(event.response.error === null ? event.response.children : [], again);
-        case "removing":
-          return event.type === "response" ? go("looking for others", again) : go(phase, again);
-        case "watching others":
-          return event.type === "response" && event.response.error === null
-            ? go("waiting for others", again)
-            : go("looking for others", again);
-        case "waiting for others":
-          return event.type === "event" ? go("looking for others", again) : rest(state);
-        case "withdrawing":
-          return go(event.type === "response" ? "expelled" : phase, again);
-        default:
-          return rest(state);
-      }
-    },
-  };
+  const remaining = children.filter((child) => child !== ready).toSorted();
+  const [lowest] = remaining;
+  if (lowest === undefined) return enterPhase(participant, "done", again);
+  if (!remaining.includes(name)) return watch(lowest);
+  if (lowest !== name || remaining.length === 1) return enterPhase(participant, "removing", again);
+  return watch(remaining.at(-1) ?? lowest);
 }
 
-function afterExpiry(
-  phase: Phase,
-  go: (phase: Phase, again: boolean) => ParticipantDecision,
-  again: boolean,
-): ParticipantDecision {
+function afterExpiry(participant: Participant, { phase, again }: ParticipantState): ParticipantDecision {
   switch (phase) {
     case "outside":
     case "looking for ready":
     case "done":
     case "expelled":
-      return go(phase, again);
+      return enterPhase(participant, phase, again);
     case "joining":
     case "counting":
     case "announcing":
     case "waiting":
-      return go("looking for ready", true);
+      return enterPhase(participant, "looking for ready", true);
     case "working":
     case "withdrawing":
-      return go("expelled", true);
+      return enterPhase(participant, "expelled", true);
     default:
-      return go("looking for others", again);
+      return enterPhase(participant, "looking for others", again);
   }
 }

@@ -8,16 +8,18 @@ import {
   type ModelDefinition,
   type Now,
   type Parameters,
+  type IdentitySet,
 } from "../../specification/index.ts";
 import {
   changeOf,
-  declared,
+  declareVariants,
   exploration,
   isUnaware,
   serviceBounds,
   serviceOf,
   serviceParameters,
   type Variants,
+  type Properties,
 } from "../recipe.ts";
 import {
   clientsOf,
@@ -35,27 +37,30 @@ const { invariant, witness } = vocabulary<Barrier>();
 
 const barrierPath = "/barrier";
 
-const notYetIn: readonly string[] = ["outside", "looking for ready"];
+const beforeJoining: readonly string[] = ["outside", "looking for ready"];
 const entering: readonly string[] = ["joining", "counting", "announcing", "waiting"];
-const through: readonly string[] = ["done", "expelled"];
+const finished: readonly string[] = ["done", "expelled"];
 
 /** Whether the client has never joined. */
 function isOutside({ phase, again }: ParticipantState): boolean {
-  return notYetIn.includes(phase) && !again;
+  return beforeJoining.includes(phase) && !again;
 }
 
 function isBeyondEntering({ phase }: ParticipantState): boolean {
   return (
-    !notYetIn.includes(phase) && !entering.includes(phase) && phase !== "withdrawing" && phase !== "expelled"
+    !beforeJoining.includes(phase) &&
+    !entering.includes(phase) &&
+    phase !== "withdrawing" &&
+    phase !== "expelled"
   );
 }
 
 /** Whether the client is entering or working, so that the others must wait for it before they finish. */
-function isReckonedWith({ phase, again }: ParticipantState): boolean {
+function mustBeAwaited({ phase, again }: ParticipantState): boolean {
   if (phase === "working") return true;
   // A client that rejoins counts once it has joined and seen that the others have not begun.
   if (again) return phase === "waiting" || phase === "announcing";
-  return notYetIn.includes(phase) || entering.includes(phase);
+  return beforeJoining.includes(phase) || entering.includes(phase);
 }
 
 const variants: Variants<(recipe: ParticipantDecisions) => ParticipantDecisions> = {
@@ -120,9 +125,6 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     begins: { commands: ["enter"], times: 1 },
     believes: ({ phase }) => phase === "working",
   };
-  const some = (now: Now<Barrier>, test: (state: ParticipantState) => boolean): boolean =>
-    all.members.some((client) => test(now.client[client]));
-  const each = all.members.map((client) => [client] as const);
   const model: Model<Barrier> = {
     name: "double-barrier",
     parameters,
@@ -131,40 +133,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     identities: [all],
     initial: [initial(unnumberedTreeOf(barrierPath), players)],
     actions: actions(players, bounds),
-    invariants: [
-      invariant(
-        { name: "EnterTogether", meaning: "No client starts to work before all clients have entered." },
-        each,
-        (now, client: Client) => (some(now, isBeyondEntering) ? !isOutside(now.client[client]) : vacuous),
-      ),
-      // Except for a client that keeps working, unaware that its session expired: the others cannot know about it.
-      invariant(
-        {
-          name: "LeaveTogether",
-          meaning: "No client leaves while another one that it can know of is still working.",
-        },
-        each,
-        (now, client: Client) =>
-          some(now, ({ phase }) => phase === "done")
-            ? !isReckonedWith(now.client[client]) || isUnaware(now, client)
-            : vacuous,
-      ),
-    ],
-    witnesses: [
-      witness({ name: "AllWork", meaning: "All clients work at the same time." }, (now) =>
-        all.members.every((client) => now.client[client].phase === "working"),
-      ),
-      witness({ name: "AllAreDone", meaning: "All clients have left." }, (now) =>
-        all.members.every((client) => now.client[client].phase === "done"),
-      ),
-    ],
-    recoverable: [
-      {
-        name: "AllWillBeThrough",
-        meaning: "It always remains possible that every client gets through both barriers.",
-        to: (now) => all.members.every((client) => through.includes(now.client[client].phase)),
-      },
-    ],
+    ...properties(all),
     presentation: {
       ...recipePresentation("Double Barriers", "sc_doubleBarriers"),
       finding(breach) {
@@ -180,6 +149,48 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
   return opaque(model);
 }
 
+function properties(all: IdentitySet<Client>): Properties<Barrier> {
+  const some = (now: Now<Barrier>, test: (state: ParticipantState) => boolean): boolean =>
+    all.members.some((client) => test(now.client[client]));
+  const each = all.members.map((client) => [client] as const);
+  return {
+    invariants: [
+      invariant(
+        { name: "EnterTogether", meaning: "No client starts to work before all clients have entered." },
+        each,
+        (now, client: Client) => (some(now, isBeyondEntering) ? !isOutside(now.client[client]) : vacuous),
+      ),
+      // Except for a client that keeps working, unaware that its session expired: the others cannot know about it.
+      invariant(
+        {
+          name: "LeaveTogether",
+          meaning: "No client leaves while another one that it can know of is still working.",
+        },
+        each,
+        (now, client: Client) =>
+          some(now, ({ phase }) => phase === "done")
+            ? !mustBeAwaited(now.client[client]) || isUnaware(now, client)
+            : vacuous,
+      ),
+    ],
+    witnesses: [
+      witness({ name: "AllWork", meaning: "All clients work at the same time." }, (now) =>
+        all.members.every((client) => now.client[client].phase === "working"),
+      ),
+      witness({ name: "AllAreDone", meaning: "All clients have left." }, (now) =>
+        all.members.every((client) => now.client[client].phase === "done"),
+      ),
+    ],
+    recoverable: [
+      {
+        name: "AllWillBeThrough",
+        meaning: "It always remains possible that every client gets through both barriers.",
+        to: (now) => all.members.every((client) => finished.includes(now.client[client].phase)),
+      },
+    ],
+  };
+}
+
 /** Clients begin together and end together. */
 export const doubleBarrierModel: ModelDefinition = {
   kind: "model",
@@ -187,7 +198,7 @@ export const doubleBarrierModel: ModelDefinition = {
   summary: "a double barrier: nobody begins before all have joined, nobody goes before all have finished",
   source: "ZooKeeper Recipes and Solutions, Double Barriers",
   parameters: serviceParameters({ clients: 3, expiries: 1, losses: 1 }),
-  variants: declared(variants),
+  variants: declareVariants(variants),
   exploration,
   build,
 };

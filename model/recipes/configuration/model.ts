@@ -12,7 +12,7 @@ import {
 import type { Decisions } from "../decisions.ts";
 import {
   changeOf,
-  declared,
+  declareVariants,
   exploration,
   integer,
   isQuiet,
@@ -141,7 +141,7 @@ export const configurationModel: ModelDefinition = {
     ...serviceParameters({ clients: 3, expiries: 1, losses: 1 }),
     updates: integer("how often it is written, the creation included", 2, 0, 9),
   },
-  variants: declared(variants),
+  variants: declareVariants(variants),
   exploration,
   build,
 };

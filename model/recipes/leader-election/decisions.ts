@@ -105,7 +105,7 @@ export function decide(
         : election.create(state.guid);
     case "listing":
       if (event.type === "disconnected") return election.list(state.guid, state.node);
-      if (event.type === "response") return evaluate(election, state, childrenIn(event.response));
+      if (event.type === "response") return decideFromChildren(election, state, childrenIn(event.response));
       break;
     case "watching":
       if (event.type === "disconnected") return election.list(state.guid, state.node);
@@ -141,7 +141,7 @@ function childrenIn(response: RecipeResponse): readonly string[] {
 }
 
 /** Decides from the list of candidates: this one has no znode, leads, or has a predecessor to watch. */
-function evaluate(
+function decideFromChildren(
   election: Election,
   { guid, node: known }: Extract<CandidateState, { phase: "listing" }>,
   children: readonly string[],

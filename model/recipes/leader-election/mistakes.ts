@@ -44,19 +44,19 @@ export const watchesParent: Decide = (election, state, event) => {
   return request?.op === "getChildren" ? send(next, { ...request, watch: true }) : { state: next, request };
 };
 
-/** It assumes that it leads when its predecessor leaves, and does not read the candidates again. */
+/** The candidate assumes that it leads when its predecessor leaves, and does not read the candidates again. */
 export const leadsWhenNotified: Decide = (election, state, event) =>
   state.phase === "waiting" && event.type === "event"
     ? election.claim(state.guid, state.node)
     : decide(election, state, event);
 
-/** It waits for a predecessor that left before the watch was set. */
+/** The candidate waits for a predecessor that left before the watch was set. */
 export const waitsForNobody: Decide = (election, state, event) =>
   state.phase === "watching" && event.type === "response"
     ? rest({ ...state, phase: "waiting" })
     : decide(election, state, event);
 
-/** It looks for its GUID even after its session expired, and without a sync. It may find a znode that is being deleted. */
+/** The candidate looks for its GUID even after its session expired, and without a sync. It may find a znode that is being deleted. */
 export const keepsGuid: Decide = (election, state, event) => {
   const searches = state.phase === "creating" || (state.phase === "listing" && state.node === null);
   if (!searches || (event.type !== "expired" && event.type !== "disconnected"))
@@ -64,7 +64,7 @@ export const keepsGuid: Decide = (election, state, event) => {
   return lookUnsynced(election, { phase: "listing", guid: state.guid, node: null });
 };
 
-/** It believes that it leads until it hears otherwise, even across disconnections and new sessions. */
+/** The candidate believes that it leads until it hears otherwise, even across disconnections and new sessions. */
 export const keepsLeadership: Decide = (election, state, event) =>
   state.phase === "leading" && (event.type === "disconnected" || event.type === "expired")
     ? rest(state)

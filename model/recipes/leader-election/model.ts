@@ -17,6 +17,7 @@ import {
   type Taken,
   type Breach,
   type BreachDescription,
+  type IdentitySet,
 } from "../../specification/index.ts";
 import { childPath } from "../../sequential/index.ts";
 import {
@@ -28,25 +29,27 @@ import {
   serviceFinding,
   type Players,
   type ServiceState,
+  type ServiceBounds,
 } from "../service/index.ts";
 import { electionTurns, fencing, noHerd, oneLeader } from "../guarantees.ts";
 import { fairness } from "../liveness.ts";
 import {
   allowHerd,
   changeOf,
-  couples,
-  declared,
+  unorderedPairs,
+  declareVariants,
   exploration,
-  followed,
+  withSideEffects,
   herd,
   integer,
-  isSpent,
+  areFaultsExhausted,
   isUnaware,
-  checked,
+  selectProperties,
   serviceBounds,
   serviceOf,
   serviceParameters,
   wakesOne,
+  type Properties,
 } from "../recipe.ts";
 import type { Recipe } from "../script.ts";
 import { acceptToken, candidateDecisions, type CandidateCommand, type CandidateState } from "./decisions.ts";
@@ -69,12 +72,12 @@ function believes(now: Now<Election>, client: Client): boolean {
   return now.client[client].phase === "leading";
 }
 
-/** It believes that it leads; its session has expired, and it does not know. */
+/** The client believes that it leads; its session has expired, and it does not know. */
 function isZombie(now: Now<Election>, client: Client): boolean {
   return believes(now, client) && isUnaware(now, client);
 }
 
-/** It believes that it leads, and its candidate znode exists, so nobody else can be the lowest. */
+/** The client believes that it leads, and its candidate znode exists, so nobody else can be the lowest. */
 function leads(now: Now<Election>, client: Client): boolean {
   const candidate = now.client[client];
   return candidate.phase === "leading" && has(now, client, childPath(electionPath, candidate.node));
@@ -90,7 +93,7 @@ function accepts(resource: number, token: number): boolean {
   return acceptToken(resource === 0 ? [] : [resource], token) !== "deposed";
 }
 
-/** It believes that it leads, and the resource would accept its write. */
+/** The client believes that it leads, and the resource would accept its write. */
 function mayWrite(now: Now<Election>, client: Client, guard: Guard): boolean {
   return believes(now, client) && (guard === "nobody" || accepts(now.resource, tokenOf(now, client)));
 }
@@ -143,9 +146,8 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     begins: { commands: ["join"], times: Number(parameters["candidacies"]) },
     believes: ({ phase }) => phase === "leading",
   };
-  const woken = herd(all, (path) => path.startsWith(childPath(electionPath, "")));
   const steps = [
-    ...followed<CandidateState, Election>(actions(players, bounds), (next, client, before) => {
+    ...withSideEffects<CandidateState, Election>(actions(players, bounds), (next, client, before) => {
       const now = next.client[client];
       if (now.phase === before.phase) return;
       if (now.phase === "leading" && (guard === "nobody" || accepts(next.resource, now.token)))
@@ -154,6 +156,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     }),
     ...writes(players, guard),
   ];
+
   const model: Model<Election> = {
     name: "leader-election",
     parameters,
@@ -163,8 +166,17 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     initial: [{ ...initial(treeOf(electionPath), players), resource: 0, cleared: table(all, () => false) }],
     actions: steps,
     fairness: fairness(steps, ["resign"]),
+    ...properties(all, bounds),
+    presentation: { ...recipePresentation("Leader Election", "sc_leaderElection"), step: words, finding },
+  };
+  return opaque(selectProperties(model, elections, parameters));
+}
+
+function properties(all: IdentitySet<Client>, bounds: ServiceBounds): Properties<Election> {
+  const woken = herd(all, (path) => path.startsWith(childPath(electionPath, "")));
+  return {
     invariants: [
-      invariant(oneLeader, couples(all), (now, a, b) => {
+      invariant(oneLeader, unorderedPairs(all), (now, a, b) => {
         if (!believes(now, a) && !believes(now, b)) return vacuous;
         return !believes(now, a) || !believes(now, b) || isZombie(now, a) || isZombie(now, b);
       }),
@@ -192,7 +204,8 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     recoverable: [
       {
         ...electionTurns.somebody,
-        from: (now) => isSpent(now, bounds) && all.members.some((client) => wantsToLead(now, client)),
+        from: (now) =>
+          areFaultsExhausted(now, bounds) && all.members.some((client) => wantsToLead(now, client)),
         to: (now) => all.members.some((client) => leads(now, client)),
       },
     ],
@@ -205,9 +218,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
       ),
     ],
     measures: [woken],
-    presentation: { ...recipePresentation("Leader Election", "sc_leaderElection"), step: words, finding },
   };
-  return opaque(checked(model, elections, parameters));
 }
 
 function finding(breach: Breach<Now<Election>>): BreachDescription | undefined {
@@ -242,7 +253,7 @@ export const leaderElectionModel: ModelDefinition = {
     candidacies: integer("how often each client may stand for election", 1, 1, 9),
     ...allowHerd,
   },
-  variants: declared(elections),
+  variants: declareVariants(elections),
   exploration,
   build,
 };

@@ -1,5 +1,5 @@
 import { childPath, nodeName } from "../../sequential/index.ts";
-import { inSequence, rest, send, type Decision, type Decisions } from "../decisions.ts";
+import { inSequence, rest, send, type Decision, type Decisions, type RecipeEvent } from "../decisions.ts";
 
 /*
  * Locks and read/write locks (ZooKeeper Recipes and Solutions, Locks, Shared Locks): ephemeral sequential znodes in a
@@ -54,6 +54,31 @@ export function lockDecisions(
   modes: readonly LockMode[] = ["write"],
   blockers: Blockers = recipeBlockers,
 ): LockDecisions {
+  const steps = lockSteps(path, blockers);
+  return {
+    start: { phase: "free" },
+    commands({ phase }) {
+      if (phase === "free") return modes.map((mode) => `acquire-${mode}` as const);
+      return phase === "holding" ? ["release"] : [];
+    },
+    decide: (state, event) => decide(steps, state, event),
+  };
+}
+
+/** A client's steps for one lock. */
+interface LockSteps {
+  readonly create: (tag: string, mode: LockMode) => LockDecision;
+  readonly list: (tag: string, mode: LockMode, node: string | null) => LockDecision;
+  readonly watch: (state: Extract<LockState, { phase: "watching" }>) => LockDecision;
+  readonly release: (tag: string, mode: LockMode, node: string) => LockDecision;
+  /** Finds the client in the queue: it has no znode, holds the lock, or has znodes to watch. */
+  readonly decideFromChildren: (
+    state: Extract<LockState, { phase: "listing" }>,
+    children: readonly string[],
+  ) => LockDecision;
+}
+
+function lockSteps(path: string, blockers: Blockers): LockSteps {
   const create = (tag: string, mode: LockMode): LockDecision =>
     send(
       { phase: "creating", tag, mode },
@@ -69,7 +94,7 @@ export function lockDecisions(
     send(state, { op: "exists", path: childPath(path, state.ahead[0] ?? ""), watch: true, sync: false });
   const release = (tag: string, mode: LockMode, node: string): LockDecision =>
     send({ phase: "releasing", tag, mode, node }, { op: "delete", path: childPath(path, node), version: -1 });
-  const evaluate = (
+  const decideFromChildren = (
     { tag, mode, node: known }: Extract<LockState, { phase: "listing" }>,
     children: readonly string[],
   ): LockDecision => {
@@ -80,54 +105,51 @@ export function lockDecisions(
     if (ahead.length === 0) return rest({ phase: "holding", tag, mode, node });
     return watch({ phase: "watching", tag, mode, node, ahead });
   };
-  return {
-    start: { phase: "free" },
-    commands({ phase }) {
-      if (phase === "free") return modes.map((mode) => `acquire-${mode}` as const);
-      return phase === "holding" ? ["release"] : [];
-    },
-    decide(state, event) {
-      if (event.type === "expired") return rest({ phase: "free" });
-      if (state.phase === "free") {
-        if (event.type !== "command" || event.command === "release") return rest(state);
-        return create(event.tag, event.command === "acquire-read" ? "read" : "write");
-      }
-      const { tag, mode } = state;
-      switch (state.phase) {
-        case "creating":
-          if (event.type === "disconnected") return list(tag, mode, null);
-          if (event.type !== "response") break;
-          return event.response.error === null
-            ? list(tag, mode, nodeName(event.response.path))
-            : create(tag, mode);
-        case "listing":
-          if (event.type === "disconnected") return list(tag, mode, state.node);
-          if (event.type === "response")
-            return evaluate(state, event.response.error === null ? event.response.children : []);
-          break;
-        case "watching": {
-          if (event.type === "disconnected") return list(tag, mode, state.node);
-          if (event.type !== "response") break;
-          // No watch is set on a znode that is gone, and others may have moved up. Only the list can show that.
-          if (event.response.error !== null) return list(tag, mode, state.node);
-          const ahead = state.ahead.slice(1);
-          return ahead.length > 0
-            ? watch({ ...state, ahead })
-            : rest({ phase: "waiting", tag, mode, node: state.node });
-        }
-        case "waiting":
-          if (event.type === "event") return list(tag, mode, state.node);
-          break;
-        case "holding":
-          if (event.type === "command" && event.command === "release") return release(tag, mode, state.node);
-          if (event.type === "disconnected") return list(tag, mode, state.node);
-          break;
-        case "releasing":
-          if (event.type === "disconnected") return release(tag, mode, state.node);
-          if (event.type === "response") return rest({ phase: "free" });
-          break;
-      }
-      return rest(state);
-    },
-  };
+  return { create, list, watch, release, decideFromChildren };
+}
+
+function decide(steps: LockSteps, state: LockState, event: RecipeEvent<LockCommand>): LockDecision {
+  const { create, list, watch, release, decideFromChildren } = steps;
+  if (event.type === "expired") return rest({ phase: "free" });
+  if (state.phase === "free") {
+    if (event.type !== "command" || event.command === "release") return rest(state);
+    return create(event.tag, event.command === "acquire-read" ? "read" : "write");
+  }
+
+  const { tag, mode } = state;
+  switch (state.phase) {
+    case "creating":
+      if (event.type === "disconnected") return list(tag, mode, null);
+      if (event.type !== "response") break;
+      return event.response.error === null
+        ? list(tag, mode, nodeName(event.response.path))
+        : create(tag, mode);
+    case "listing":
+      if (event.type === "disconnected") return list(tag, mode, state.node);
+      if (event.type === "response")
+        return decideFromChildren(state, event.response.error === null ? event.response.children : []);
+      break;
+    case "watching": {
+      if (event.type === "disconnected") return list(tag, mode, state.node);
+      if (event.type !== "response") break;
+      // No watch is set on a znode that is gone, and others may have moved up. Only the list can show that.
+      if (event.response.error !== null) return list(tag, mode, state.node);
+      const ahead = state.ahead.slice(1);
+      return ahead.length > 0
+        ? watch({ ...state, ahead })
+        : rest({ phase: "waiting", tag, mode, node: state.node });
+    }
+    case "waiting":
+      if (event.type === "event") return list(tag, mode, state.node);
+      break;
+    case "holding":
+      if (event.type === "command" && event.command === "release") return release(tag, mode, state.node);
+      if (event.type === "disconnected") return list(tag, mode, state.node);
+      break;
+    case "releasing":
+      if (event.type === "disconnected") return release(tag, mode, state.node);
+      if (event.type === "response") return rest({ phase: "free" });
+      break;
+  }
+  return rest(state);
 }

@@ -7,7 +7,7 @@ import type { LockDecisions, LockState } from "./decisions.ts";
  * Well-known mistakes in locks.
  */
 
-/** It waits for a znode that was deleted before the watch was set. */
+/** The client waits for a znode that was deleted before the watch was set. */
 export function waitsForNobody(recipe: LockDecisions): LockDecisions {
   return {
     ...recipe,
@@ -20,7 +20,7 @@ export function waitsForNobody(recipe: LockDecisions): LockDecisions {
   };
 }
 
-/** It keeps what it holds. */
+/** The client keeps what it holds. */
 export function releasesNever(recipe: LockDecisions): LockDecisions {
   return { ...recipe, commands: (state) => (state.phase === "holding" ? [] : recipe.commands(state)) };
 }

@@ -9,28 +9,37 @@ import {
   type ModelDefinition,
   type Now,
   type Parameters,
+  type IdentitySet,
 } from "../../specification/index.ts";
 import {
   allowHerd,
   changeOf,
-  couples,
-  declared,
+  unorderedPairs,
+  declareVariants,
   exploration,
   herd,
   integer,
-  isSpent,
+  areFaultsExhausted,
   isUnaware,
-  checked,
+  selectProperties,
   serviceBounds,
   serviceOf,
   serviceParameters,
   wakesOne,
   type Variants,
+  type Properties,
 } from "../recipe.ts";
 import { exclusion, lockTurns, noHerd } from "../guarantees.ts";
 import { fairness } from "../liveness.ts";
 import type { Recipe } from "../script.ts";
-import { clientsOf, recipePresentation, treeOf, type Players, type ServiceState } from "../service/index.ts";
+import {
+  clientsOf,
+  recipePresentation,
+  treeOf,
+  type Players,
+  type ServiceState,
+  type ServiceBounds,
+} from "../service/index.ts";
 import { modeOf, type LockState } from "./decisions.ts";
 import { locks, readWriteLocks, type LockChange } from "./variants.ts";
 
@@ -43,7 +52,7 @@ function holds(now: Now<Locks>, client: Client): boolean {
   return now.client[client].phase === "holding";
 }
 
-/** It believes that it holds the lock; its session has expired, and it does not know. */
+/** The client believes that it holds the lock; its session has expired, and it does not know. */
 function isZombie(now: Now<Locks>, client: Client): boolean {
   return holds(now, client) && isUnaware(now, client);
 }
@@ -91,9 +100,6 @@ function build(
     begins: { commands: ["acquire-read", "acquire-write"], times: Number(parameters["times"]) },
     believes: ({ phase }) => phase === "holding",
   };
-  // A writer's departure may let several readers in. Any other departure wakes only the next client.
-  const counts = (path: string): boolean => path !== queuePath && (!isShared || modeOf(path) === "read");
-  const woken = herd(all, counts);
   const steps = actions(players, bounds);
   const model: Model<Locks> = {
     name,
@@ -104,9 +110,28 @@ function build(
     initial: [initial(treeOf(queuePath), players)],
     actions: steps,
     fairness: fairness(steps, ["release"]),
+    ...properties(all, bounds, isShared),
+    presentation: recipePresentation("Locks", "sc_recipes_Locks"),
+  };
+  return opaque(selectProperties(model, variants, parameters));
+}
+
+function properties(all: IdentitySet<Client>, bounds: ServiceBounds, isShared: boolean): Properties<Locks> {
+  // A writer's departure may let several readers in. Any other departure wakes only the next client.
+  const counts = (path: string): boolean => path !== queuePath && (!isShared || modeOf(path) === "read");
+  const woken = herd(all, counts);
+  const twoReaders = witness(
+    { name: "TwoReadersHold", meaning: "Two readers hold the lock at the same time." },
+    (now) =>
+      unorderedPairs(all).some(
+        ([a, b]) => holds(now, a) && holds(now, b) && !isZombie(now, a) && !isZombie(now, b),
+      ),
+  );
+
+  return {
     invariants: [
       // A writer excludes everybody. A zombie is a holder that does not know that its session expired.
-      invariant(exclusion, couples(all), (now, a, b) => {
+      invariant(exclusion, unorderedPairs(all), (now, a, b) => {
         if (!writes(now, a) && !writes(now, b)) return vacuous;
         return !holds(now, a) || !holds(now, b) || isZombie(now, a) || isZombie(now, b);
       }),
@@ -116,23 +141,13 @@ function build(
       witness({ name: "SomebodyHolds", meaning: "A client holds the lock." }, (now) =>
         all.members.some((client) => holds(now, client)),
       ),
-      ...(isShared
-        ? [
-            witness(
-              { name: "TwoReadersHold", meaning: "Two readers hold the lock at the same time." },
-              (now) =>
-                couples(all).some(
-                  ([a, b]) => holds(now, a) && holds(now, b) && !isZombie(now, a) && !isZombie(now, b),
-                ),
-            ),
-          ]
-        : []),
+      ...(isShared ? [twoReaders] : []),
       ...measuring(woken),
     ],
     recoverable: [
       {
         ...lockTurns.somebody,
-        from: (now) => isSpent(now, bounds) && all.members.some((client) => waits(now, client)),
+        from: (now) => areFaultsExhausted(now, bounds) && all.members.some((client) => waits(now, client)),
         to: (now) => all.members.some((client) => holds(now, client) && !isZombie(now, client)),
       },
     ],
@@ -145,9 +160,7 @@ function build(
       ),
     ],
     measures: [woken],
-    presentation: recipePresentation("Locks", "sc_recipes_Locks"),
   };
-  return opaque(checked(model, variants, parameters));
 }
 
 const times = integer("how often each client asks for it", 1, 1, 9);
@@ -159,7 +172,7 @@ export const lockModel: ModelDefinition = {
   summary: "a lock by ephemeral sequential znodes, each waits for the one before it",
   source: "ZooKeeper Recipes and Solutions, Locks",
   parameters: { ...serviceParameters({ clients: 3, expiries: 1, losses: 1 }), times, ...allowHerd },
-  variants: declared(locks),
+  variants: declareVariants(locks),
   exploration,
   build: (parameters, variant) => build("lock", locks, parameters, variant),
 };
@@ -171,7 +184,7 @@ export const readWriteLockModel: ModelDefinition = {
   summary: "a lock that readers share: a reader waits for the last writer before it, a writer for everybody",
   source: "ZooKeeper Recipes and Solutions, Shared Locks",
   parameters: { ...serviceParameters({ clients: 3, expiries: 1, losses: 1 }), times, ...allowHerd },
-  variants: declared(readWriteLocks),
+  variants: declareVariants(readWriteLocks),
   exploration,
   build: (parameters, variant) => build("read-write-lock", readWriteLocks, parameters, variant),
 };

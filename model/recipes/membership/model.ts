@@ -10,11 +10,12 @@ import {
   type ModelDefinition,
   type Now,
   type Parameters,
+  type IdentitySet,
 } from "../../specification/index.ts";
 import type { Decisions } from "../decisions.ts";
 import {
   changeOf,
-  declared,
+  declareVariants,
   exploration,
   integer,
   isQuiet,
@@ -23,6 +24,7 @@ import {
   serviceOf,
   serviceParameters,
   type Variants,
+  type Properties,
 } from "../recipe.ts";
 import {
   childrenOf,
@@ -111,6 +113,27 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     identities: [members],
     initial: [initial(treeOf(path), players)],
     actions: actions(players, bounds),
+    ...properties(consumer, members),
+    presentation: {
+      ...recipePresentation("Group Membership", "sc_outOfTheBox"),
+      finding({ property, parameters: [member], now }) {
+        const name = nameOf(consumer);
+        if (property === "NoDeadMember") {
+          const dead = nameOf(member as Client);
+          return { sentence: `${name} still lists ${dead}, whose session has expired`, marked: [name, dead] };
+        }
+        const [believed, actual] = [listOf(now, consumer) ?? [], childrenOf(now.tree, path)].map(
+          (list) => inWords(list.map(shortName)) || "nobody",
+        );
+        return { sentence: `${name} lists ${believed}, but the group has ${actual}`, marked: [name] };
+      },
+    },
+  };
+  return opaque(model);
+}
+
+function properties(consumer: Client, members: IdentitySet<Client>): Properties<Membership> {
+  return {
     invariants: [
       invariant(
         {
@@ -147,22 +170,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
         (now) => (listOf(now, consumer) ?? []).some((name) => !childrenOf(now.tree, path).includes(name)),
       ),
     ],
-    presentation: {
-      ...recipePresentation("Group Membership", "sc_outOfTheBox"),
-      finding({ property, parameters: [member], now }) {
-        const name = nameOf(consumer);
-        if (property === "NoDeadMember") {
-          const dead = nameOf(member as Client);
-          return { sentence: `${name} still lists ${dead}, whose session has expired`, marked: [name, dead] };
-        }
-        const [believed, actual] = [listOf(now, consumer) ?? [], childrenOf(now.tree, path)].map(
-          (list) => inWords(list.map(shortName)) || "nobody",
-        );
-        return { sentence: `${name} lists ${believed}, but the group has ${actual}`, marked: [name] };
-      },
-    },
   };
-  return opaque(model);
 }
 
 /** A list of members that drops a dead member once its session has ended and the consumer has been notified. */
@@ -175,7 +183,7 @@ export const membershipModel: ModelDefinition = {
     ...serviceParameters({ clients: 3, expiries: 1, losses: 1 }),
     joins: integer("how often each member may join", 2, 1, 9),
   },
-  variants: declared(variants),
+  variants: declareVariants(variants),
   exploration,
   build,
 };

@@ -45,21 +45,6 @@ export function consumerDecisions({ queue, done }: QueuePaths, delivery: Deliver
     { phase: "listing" },
     { op: "getChildren", path: queue, watch: false, sync: false },
   );
-  const removal = (element: string): RecipeRequest & { readonly op: "delete" } => {
-    return { op: "delete", path: childPath(queue, element), version: -1 };
-  };
-  const take = (element: string): ConsumerDecision => {
-    if (delivery === "at-least-once") return rest({ phase: "processing", element });
-    if (delivery === "at-most-once") return send({ phase: "deleting", element }, removal(element));
-    const record = {
-      op: "create",
-      path: childPath(done, element),
-      data: "",
-      ephemeral: false,
-      sequential: false,
-    } as const;
-    return send({ phase: "moving", element }, { op: "multi", operations: [removal(element), record] });
-  };
   return {
     start: { phase: "idle" },
     commands({ phase }) {
@@ -74,27 +59,18 @@ export function consumerDecisions({ queue, done }: QueuePaths, delivery: Deliver
         case "idle":
           if (event.type !== "command") break;
           if (event.command === "take") return list;
-          return send(
-            { phase: "putting" },
-            {
-              op: "create",
-              path: childPath(queue, `${event.tag}-`),
-              data: "",
-              ephemeral: false,
-              sequential: true,
-            },
-          );
+          return enqueue(queue, event.tag);
         case "putting":
           return idle;
         case "listing": {
           if (event.type !== "response") break;
           const [first] = event.response.error === null ? inSequence(event.response.children) : [];
-          return first === undefined ? idle : take(first);
+          return first === undefined ? idle : take({ queue, done }, delivery, first);
         }
         case "processing":
           if (event.type !== "command") break;
           return delivery === "at-least-once"
-            ? send({ phase: "deleting", element: state.element }, removal(state.element))
+            ? send({ phase: "deleting", element: state.element }, removal(queue, state.element))
             : idle;
         case "deleting":
           if (event.type !== "response") break;
@@ -107,4 +83,26 @@ export function consumerDecisions({ queue, done }: QueuePaths, delivery: Deliver
       return rest(state);
     },
   };
+}
+
+function enqueue(queue: string, tag: string): ConsumerDecision {
+  const path = childPath(queue, `${tag}-`);
+  return send({ phase: "putting" }, { op: "create", path, data: "", ephemeral: false, sequential: true });
+}
+
+function take({ queue, done }: QueuePaths, delivery: Delivery, element: string): ConsumerDecision {
+  if (delivery === "at-least-once") return rest({ phase: "processing", element });
+  if (delivery === "at-most-once") return send({ phase: "deleting", element }, removal(queue, element));
+  const record = {
+    op: "create",
+    path: childPath(done, element),
+    data: "",
+    ephemeral: false,
+    sequential: false,
+  } as const;
+  return send({ phase: "moving", element }, { op: "multi", operations: [removal(queue, element), record] });
+}
+
+function removal(queue: string, element: string): RecipeRequest & { readonly op: "delete" } {
+  return { op: "delete", path: childPath(queue, element), version: -1 };
 }

@@ -2,7 +2,7 @@ import { childPath } from "../../sequential/index.ts";
 import { inSequence, rest, send } from "../decisions.ts";
 import type { ConsumerDecisions } from "./decisions.ts";
 
-/** It takes an arbitrary element from the list, and ignores the result of the delete. */
+/** The consumer takes an arbitrary element from the list, and ignores the result of the delete. */
 export function takesAny(recipe: ConsumerDecisions, queue: string): ConsumerDecisions {
   return {
     ...recipe,

@@ -18,9 +18,9 @@ import {
 import { nodeName, sequenceNumber } from "../../sequential/index.ts";
 import {
   changeOf,
-  declared,
+  declareVariants,
   exploration,
-  followed,
+  withSideEffects,
   integer,
   serviceBounds,
   serviceOf,
@@ -33,7 +33,7 @@ import {
   find,
   recipePresentation,
   treeOf,
-  departed,
+  deletedPaths,
   shortName,
   type Players,
   type ServiceState,
@@ -82,7 +82,10 @@ function finding(
       const [was, is] = [before.client[client], now.client[client]];
       return was.phase === "processing" && is.phase !== "processing" ? [was.element] : [];
     });
-    return about(departed(before, now)[0] ?? dropped[0], "has left the queue, and nobody will process it");
+    return about(
+      deletedPaths(before, now)[0] ?? dropped[0],
+      "has left the queue, and nobody will process it",
+    );
   }
   const late = all.members.find((client) => now.processed[client].length > before.processed[client].length);
   return about(late && now.processed[late].at(-1), "is processed after an element that was added later");
@@ -198,10 +201,13 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     recipe: { players },
     identities: [all],
     initial: [{ ...initial(treeOf(paths.queue, paths.done), players), processed: table(all, () => []) }],
-    actions: followed<ConsumerState, Queue>(actions(players, bounds), (next, client, before, taken) => {
-      if (taken.parameters[1] !== "processed" || before.phase !== "processing") return;
-      next.processed[client] = [...next.processed[client], nodeName(before.element)];
-    }),
+    actions: withSideEffects<ConsumerState, Queue>(
+      actions(players, bounds),
+      (next, client, before, taken) => {
+        if (taken.parameters[1] !== "processed" || before.phase !== "processing") return;
+        next.processed[client] = [...next.processed[client], nodeName(before.element)];
+      },
+    ),
     invariants: guarantees(all, change),
     witnesses: [
       witness(
@@ -231,7 +237,7 @@ export const queueModel: ModelDefinition = {
     ...serviceParameters({ clients: 2, expiries: 1, losses: 1 }),
     puts: integer("elements that each client puts", 1, 0, 9),
   },
-  variants: declared(variants),
+  variants: declareVariants(variants),
   exploration,
   build,
 };

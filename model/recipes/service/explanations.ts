@@ -9,8 +9,8 @@ import {
 } from "../../specification/index.ts";
 import { serviceFinding, servicePicture, shortName } from "./picture.ts";
 import type { RecipeResponse, RecipeRequest } from "./requests.ts";
-import { departed, wokenBy, type ServiceState } from "./service.ts";
-import { responseTo, eventTold, phaseOf, sentBy, serviceTraffic, serviceWords } from "./words.ts";
+import { deletedPaths, wokenBy, type ServiceState } from "./service.ts";
+import { responseTo, deliveredEvent, phaseOf, sentBy, serviceTraffic, serviceWords } from "./words.ts";
 
 type State = Now<ServiceState>;
 
@@ -43,9 +43,9 @@ export function recipePresentation(
 /** A step in plain sentences. Znodes have the short names that the picture gives them. */
 function serviceExplanation(before: State, after: State, taken: Taken): string | undefined {
   const client = taken.parameters[0] as Client;
-  const what = happening(before, after, taken);
+  const what = describeAction(before, after, taken);
   if (what === undefined) return undefined;
-  const woken = new Set(departed(before, after).flatMap((path) => wokenBy(before, path)));
+  const woken = new Set(deletedPaths(before, after).flatMap((path) => wokenBy(before, path)));
   const others = [...woken].filter((other) => other !== client).map(nameOf);
   const wakes = others.length === 0 ? "" : ` That wakes ${inWords(others)}.`;
   const sent = sentBy(before, after, taken.action, client);
@@ -58,7 +58,7 @@ function serviceExplanation(before: State, after: State, taken: Taken): string |
   return `${what}${wakes}${isNew ? ` ${nameOf(client)} is now ${phase}.` : ""}`;
 }
 
-function happening(before: State, after: State, { action, parameters }: Taken): string | undefined {
+function describeAction(before: State, after: State, { action, parameters }: Taken): string | undefined {
   const client = parameters[0] as Client;
   const name = nameOf(client);
   const request = before.request[client] as RecipeRequest | null;
@@ -67,20 +67,20 @@ function happening(before: State, after: State, { action, parameters }: Taken): 
       return `The program of ${name} calls ${String(parameters[1])}.`;
     case "Answer": {
       const { response, behind } = responseTo(before, client, request!, Number(parameters[1] ?? 0));
-      return `${done(name, request!, response)}${behind === 0 ? "" : ", at a server that lags"}.`;
+      return `${describeResponse(name, request!, response)}${behind === 0 ? "" : ", at a server that lags"}.`;
     }
     case "LoseReply":
-      return `${done(name, request!, responseTo(before, client, request!, 0).response)}, but the reply is lost.`;
+      return `${describeResponse(name, request!, responseTo(before, client, request!, 0).response)}, but the reply is lost.`;
     case "LoseRequest":
       return `${name} loses its connection${request === null ? "" : `, and its ${request.op} never arrives`}.`;
     case "Notify": {
-      const event = eventTold(before, after, client);
+      const event = deliveredEvent(before, after, client);
       return event && `${name} receives ${event.type} for ${shortName(event.path)}.`;
     }
     case "Reconnect":
       return `${name} connects again.`;
     case "Expire": {
-      const gone = departed(before, after).map(shortName);
+      const gone = deletedPaths(before, after).map(shortName);
       const removed = gone.length === 0 ? "" : `, which deletes ${inWords(gone)}`;
       return `The session of ${name} expires${removed}.${after.session[client] === "expired" ? ` ${name} does not know.` : ""}`;
     }
@@ -92,7 +92,7 @@ function happening(before: State, after: State, { action, parameters }: Taken): 
 }
 
 /** What ZooKeeper does for a request, or what the client reads. */
-function done(name: string, request: RecipeRequest, response: RecipeResponse): string {
+function describeResponse(name: string, request: RecipeRequest, response: RecipeResponse): string {
   if (request.op === "multi")
     return `The multi of ${name} ${response.error === null ? "succeeds" : `fails with ${response.error}`}`;
   const node = shortName(request.path);

@@ -11,7 +11,7 @@ import {
   type PicturePart,
 } from "../../specification/index.ts";
 import type { RecipeRequest } from "./requests.ts";
-import { departed, wokenBy, type ServiceState } from "./service.ts";
+import { deletedPaths, wokenBy, type ServiceState } from "./service.ts";
 import type { RecipeZnode } from "./tree.ts";
 import { phaseOf } from "./words.ts";
 
@@ -49,14 +49,10 @@ function itemOf(now: State, node: RecipeZnode): PictureItem {
     now.watches[client].some(({ path }) => path === node.path),
   );
   const owner = ownerOf(now, node);
-  return {
-    text: shortName(node.path),
-    notes: [
-      owner === undefined ? "persistent" : `owner ${nameOf(owner)}`,
-      ...(node.version === 0 ? [] : [`version ${node.version}`]),
-      ...(watchers.length === 0 ? [] : [`watched by ${watchers.map(nameOf).join(", ")}`]),
-    ],
-  };
+  const notes = [owner === undefined ? "persistent" : `owner ${nameOf(owner)}`];
+  if (node.version !== 0) notes.push(`version ${node.version}`);
+  if (watchers.length > 0) notes.push(`watched by ${watchers.map(nameOf).join(", ")}`);
+  return { text: shortName(node.path), notes };
 }
 
 const tones: { readonly [phase: string]: NonNullable<PicturePart["tone"]> } = {
@@ -72,19 +68,19 @@ function partOf(now: State, client: Client): PicturePart {
   const tone = tones[role ?? ""];
   const own = nodeOf(now, client);
   const request = now.request[client] as RecipeRequest | null;
+
+  const facts: string[] = [];
+  if (now.session[client] === "expired") facts.push("its session has expired, and it does not know");
+  if (now.link[client] === "lost") facts.push("disconnected");
+  if (own !== undefined) facts.push(`believes that its znode is ${shortName(own)}`);
+  for (const { kind, path } of now.watches[client])
+    facts.push(kind === "children" ? `watches the children of ${path}` : `watches ${shortName(path)}`);
+  if (request !== null) facts.push(`has sent ${request.op}`);
   return {
     name: nameOf(client),
     ...(role === undefined ? {} : { role }),
     ...(tone === undefined ? {} : { tone }),
-    facts: [
-      ...(now.session[client] === "expired" ? ["its session has expired, and it does not know"] : []),
-      ...(now.link[client] === "lost" ? ["disconnected"] : []),
-      ...(own === undefined ? [] : [`believes that its znode is ${shortName(own)}`]),
-      ...[...now.watches[client]].map(({ kind, path }) =>
-        kind === "children" ? `watches the children of ${path}` : `watches ${shortName(path)}`,
-      ),
-      ...(request === null ? [] : [`has sent ${request.op}`]),
-    ],
+    facts,
   };
 }
 
@@ -106,7 +102,7 @@ export function serviceFinding({
     case "WhoWaitsHolds":
       return { sentence: `${both} waits forever`, marked };
     case "NoHerd": {
-      const path = departed(before, now).find((each) => wokenBy(before, each).length > 1)!;
+      const path = deletedPaths(before, now).find((each) => wokenBy(before, each).length > 1)!;
       const woken = wokenBy(before, path).map(nameOf);
       return {
         sentence: `The deletion of ${shortName(path)} wakes ${inWords(woken)} at once`,

@@ -21,7 +21,7 @@ import {
   type ServiceState,
 } from "./service.ts";
 import { apply, endOfSession, prepare, prepareMulti, read, type TreeChanges, type Tree } from "./tree.ts";
-import { miss, setWatches, trigger, unheard, watchOf, type Watch } from "./watches.ts";
+import { markMissed, setWatches, trigger, restoreUndelivered, watchOf, type Watch } from "./watches.ts";
 
 type Opaque = string & { readonly opaque: never };
 
@@ -45,72 +45,14 @@ export const plainService: ServiceKind = {
   actions: (players, bounds) => actions(players as unknown as Players<Opaque>, bounds) as never,
 };
 
-function actions(players: Players<Opaque>, bounds: ServiceBounds): Action<PlainState>[] {
-  const { action } = vocabulary<PlainState>();
-  const { all, begins } = players;
+const { action } = vocabulary<PlainState>();
 
-  const tell = (next: PlainState, client: Client, event: RecipeEvent): void => {
-    const { state, request } = players.decisions(client).decide(next.client[client], event);
-    next.client[client] = state;
-    next.request[client] = request;
-  };
-  const applyNext = (next: PlainState, client: Client): void => {
-    const [transaction, ...later] = next.backlog[client];
-    if (transaction === undefined) return;
-    const { events, left } = trigger(next.watches[client], transaction);
-    next.replica[client] = apply(next.replica[client], transaction);
-    next.watches[client] = left;
-    next.events[client] = [...next.events[client], ...events];
-    next.backlog[client] = later;
-  };
-  const catchUp = (next: PlainState, client: Client, behind: number): void => {
-    while (next.backlog[client].length > behind) applyNext(next, client);
-  };
-  const commit = (next: PlainState, transaction: TreeChanges): void => {
-    if (transaction.length === 0) return;
-    next.tree = apply(next.tree, transaction);
-    for (const client of all.members) {
-      if (next.link[client] === "lost") {
-        next.watches[client] = miss(next.watches[client], transaction);
-      } else {
-        next.backlog[client] = [...next.backlog[client], transaction];
-        catchUp(next, client, bounds.lag);
-      }
-    }
-  };
-  const sessionOf = (now: Now<PlainState>, client: Client): string =>
-    `${mention(client)}/${now.number[client]}`;
-  const perform = (next: PlainState, client: Client, request: RecipeRequest): RecipeResponse => {
-    if (isRead(request)) {
-      if (request.sync) catchUp(next, client, 0);
-      const watch = watchOf(request, next.replica[client]);
-      if (watch !== undefined) next.watches[client] = next.watches[client].with(watch);
-      return read(next.replica[client], request);
-    }
-    const session = sessionOf(next as Now<PlainState>, client);
-    const { transaction, response } =
-      request.op === "multi"
-        ? prepareMulti(next.tree, request.operations, session)
-        : prepare(next.tree, request, session);
-    commit(next, transaction);
-    catchUp(next, client, 0);
-    return response;
-  };
-  const disconnect = (next: PlainState, client: Client): void => {
-    next.losses++;
-    next.watches[client] = next.backlog[client].reduce(
-      miss,
-      unheard(next.watches[client], next.events[client]),
-    );
-    next.events[client] = [];
-    next.backlog[client] = [];
-    next.link[client] = "lost";
-    tell(next, client, { type: "disconnected" });
-  };
-  const requestOf = (now: Now<PlainState>, client: Client): RecipeRequest | undefined => {
-    const isServed = now.link[client] === "connected" && now.session[client] === "alive";
-    return (isServed ? (now.request[client] as RecipeRequest | null) : null) ?? undefined;
-  };
+function actions(players: Players<Opaque>, bounds: ServiceBounds): Action<PlainState>[] {
+  return [...normalActions(players, bounds), ...faultsAndRecoveries(players, bounds)];
+}
+
+function normalActions(players: Players<Opaque>, bounds: ServiceBounds): Action<PlainState>[] {
+  const { all, begins } = players;
 
   return [
     action(
@@ -127,30 +69,40 @@ function actions(players: Players<Opaque>, bounds: ServiceBounds): Action<PlainS
         ),
       (_, next, client: Client, command: string) => {
         if (begins.commands.includes(command)) next.begun[client]++;
-        tell(next, client, { type: "command", command, tag: tagOf(client, next.begun[client]) });
+        deliver(players, next, client, { type: "command", command, tag: tagOf(client, next.begun[client]) });
       },
     ),
     action("Answer", each(all), (now, next, client) => {
       const request = requestOf(now, client);
       if (request === undefined) return disabled;
-      tell(next, client, { type: "response", request, response: perform(next, client, request) });
+      deliver(players, next, client, {
+        type: "response",
+        request,
+        response: perform(players, bounds, next, client, request),
+      });
     }),
     action("Notify", each(all), (now, next, client) => {
       const [event, ...later] = now.events[client] as readonly RecipeWatchEvent[];
       if (event === undefined || now.request[client] !== null || now.link[client] === "lost") return disabled;
       next.events[client] = later;
-      tell(next, client, { type: "event", event });
+      deliver(players, next, client, { type: "event", event });
     }),
     action("Apply", each(all), (now, next, client) => {
       if (now.backlog[client].length === 0) return disabled;
       applyNext(next, client);
     }),
+  ];
+}
+
+function faultsAndRecoveries(players: Players<Opaque>, bounds: ServiceBounds): Action<PlainState>[] {
+  const { all } = players;
+  return [
     action(
       "LoseRequest",
       each(all),
       (now, next, client) => {
         if (now.losses >= bounds.losses || now.link[client] === "lost") return disabled;
-        disconnect(next, client);
+        disconnect(players, next, client);
       },
       { fault: true },
     ),
@@ -160,8 +112,8 @@ function actions(players: Players<Opaque>, bounds: ServiceBounds): Action<PlainS
       (now, next, client) => {
         const request = requestOf(now, client);
         if (now.losses >= bounds.losses || request === undefined || isRead(request)) return disabled;
-        perform(next, client, request);
-        disconnect(next, client);
+        perform(players, bounds, next, client, request);
+        disconnect(players, next, client);
       },
       { fault: true },
     ),
@@ -181,7 +133,7 @@ function actions(players: Players<Opaque>, bounds: ServiceBounds): Action<PlainS
         next.expiries++;
         next.session[client] = "expired";
         next.watches[client] = new FiniteSet<Watch>();
-        commit(next, endOfSession(now.tree as Tree, sessionOf(now, client)));
+        commit(players, bounds, next, endOfSession(now.tree as Tree, sessionOf(now, client)));
       },
       { fault: true },
     ),
@@ -195,7 +147,89 @@ function actions(players: Players<Opaque>, bounds: ServiceBounds): Action<PlainS
         next.link[client] = "connected";
         next.replica[client] = next.tree;
       }
-      tell(next, client, { type: "expired" });
+      deliver(players, next, client, { type: "expired" });
     }),
   ];
+}
+
+function deliver(players: Players<Opaque>, next: PlainState, client: Client, event: RecipeEvent): void {
+  const { state, request } = players.decisions(client).decide(next.client[client], event);
+  next.client[client] = state;
+  next.request[client] = request;
+}
+
+function applyNext(next: PlainState, client: Client): void {
+  const [transaction, ...later] = next.backlog[client];
+  if (transaction === undefined) return;
+  const { events, left } = trigger(next.watches[client], transaction);
+  next.replica[client] = apply(next.replica[client], transaction);
+  next.watches[client] = left;
+  next.events[client] = [...next.events[client], ...events];
+  next.backlog[client] = later;
+}
+
+function catchUp(next: PlainState, client: Client, behind: number): void {
+  while (next.backlog[client].length > behind) applyNext(next, client);
+}
+
+function commit(
+  players: Players<Opaque>,
+  bounds: ServiceBounds,
+  next: PlainState,
+  transaction: TreeChanges,
+): void {
+  if (transaction.length === 0) return;
+  next.tree = apply(next.tree, transaction);
+  for (const client of players.all.members) {
+    if (next.link[client] === "lost") {
+      next.watches[client] = markMissed(next.watches[client], transaction);
+    } else {
+      next.backlog[client] = [...next.backlog[client], transaction];
+      catchUp(next, client, bounds.lag);
+    }
+  }
+}
+
+function sessionOf(now: Now<PlainState>, client: Client): string {
+  return `${mention(client)}/${now.number[client]}`;
+}
+
+function perform(
+  players: Players<Opaque>,
+  bounds: ServiceBounds,
+  next: PlainState,
+  client: Client,
+  request: RecipeRequest,
+): RecipeResponse {
+  if (isRead(request)) {
+    if (request.sync) catchUp(next, client, 0);
+    const watch = watchOf(request, next.replica[client]);
+    if (watch !== undefined) next.watches[client] = next.watches[client].with(watch);
+    return read(next.replica[client], request);
+  }
+  const session = sessionOf(next as Now<PlainState>, client);
+  const { transaction, response } =
+    request.op === "multi"
+      ? prepareMulti(next.tree, request.operations, session)
+      : prepare(next.tree, request, session);
+  commit(players, bounds, next, transaction);
+  catchUp(next, client, 0);
+  return response;
+}
+
+function disconnect(players: Players<Opaque>, next: PlainState, client: Client): void {
+  next.losses++;
+  next.watches[client] = next.backlog[client].reduce(
+    markMissed,
+    restoreUndelivered(next.watches[client], next.events[client]),
+  );
+  next.events[client] = [];
+  next.backlog[client] = [];
+  next.link[client] = "lost";
+  deliver(players, next, client, { type: "disconnected" });
+}
+
+function requestOf(now: Now<PlainState>, client: Client): RecipeRequest | undefined {
+  const isServed = now.link[client] === "connected" && now.session[client] === "alive";
+  return (isServed ? (now.request[client] as RecipeRequest | null) : null) ?? undefined;
 }

@@ -12,7 +12,7 @@ import {
 } from "../../sequential/znodes/index.ts";
 import type { ReadRequest, RecipeResponse, RecipeWatchEvent, RecipeWriteRequest } from "./requests.ts";
 import { apply, endOfSession, prepare, prepareMulti, read, treeOf, type TreeChanges } from "./tree.ts";
-import { miss, setWatches, trigger, watchOf, type Watch } from "./watches.ts";
+import { markMissed, setWatches, trigger, watchOf, type Watch } from "./watches.ts";
 
 const sessions = ["0xa", "0xb"] as const;
 type SessionId = (typeof sessions)[number];
@@ -125,7 +125,7 @@ class Small {
     this.tree = apply(this.tree, transaction);
     for (const session of sessions) {
       if (this.lost.has(session)) {
-        this.#watches.set(session, miss(this.watches(session), transaction));
+        this.#watches.set(session, markMissed(this.watches(session), transaction));
         continue;
       }
       const { events, left } = trigger(this.watches(session), transaction);

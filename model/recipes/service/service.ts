@@ -26,7 +26,7 @@ import {
   type TreeChanges,
   type Tree,
 } from "./tree.ts";
-import { miss, setWatches, trigger, unheard, watchOf, type Watch } from "./watches.ts";
+import { markMissed, setWatches, trigger, restoreUndelivered, watchOf, type Watch } from "./watches.ts";
 
 /**
  * ZooKeeper as a client program sees it: sessions that expire unnoticed, requests lost before or after they take
@@ -163,9 +163,12 @@ class Service {
   }
 
   actions(): Action<State>[] {
+    return [...this.#normalActions(), ...this.#faultsAndRecoveries()];
+  }
+
+  #normalActions(): Action<State>[] {
     const { action } = vocabulary<State>();
     const { all } = this.#players;
-    const { expiries, losses } = this.#bounds;
     return [
       action(
         "Command",
@@ -174,7 +177,7 @@ class Service {
           const begins = this.#begins(command);
           if (begins) next.begun[client] = now.begun[client] + 1;
           const tag = tagOf(client, next.begun[client]);
-          this.#tell(next, client, { type: "command", command, tag });
+          this.#deliver(next, client, { type: "command", command, tag });
         },
       ),
       // The server applies this many transactions, and answers.
@@ -184,7 +187,7 @@ class Service {
         if (applied > (isRead(request) && !request.sync ? now.backlog[client].length : 0)) return disabled;
         this.#catchUp(next, client, applied);
         const response = this.#perform(next, client, request);
-        this.#tell(next, client, { type: "response", request, response });
+        this.#deliver(next, client, { type: "response", request, response });
       }),
       action("Notify", each(all), (now, next, client) => {
         if (now.request[client] !== null || now.link[client] === "lost") return disabled;
@@ -194,8 +197,16 @@ class Service {
         }
         const [event, ...later] = next.events[client];
         next.events[client] = later;
-        this.#tell(next, client, { type: "event", event: event as RecipeWatchEvent });
+        this.#deliver(next, client, { type: "event", event: event as RecipeWatchEvent });
       }),
+    ];
+  }
+
+  #faultsAndRecoveries(): Action<State>[] {
+    const { action } = vocabulary<State>();
+    const { all } = this.#players;
+    const { expiries, losses } = this.#bounds;
+    return [
       action(
         "LoseRequest",
         each(all),
@@ -272,7 +283,7 @@ class Service {
     next.request[client] = request;
   }
 
-  #tell(next: State, client: Client, event: RecipeEvent): void {
+  #deliver(next: State, client: Client, event: RecipeEvent): void {
     this.#decide(next, client, event);
     if (next.session[client] === "expired" && !this.#isZombie(next, client)) this.#learnExpiry(next, client);
   }
@@ -293,16 +304,16 @@ class Service {
   /** The client learns of missed changes through its watches, and reconnects to an up-to-date server. */
   #disconnect(next: State, client: Client): void {
     next.losses++;
-    const watches = unheard(next.watches[client], next.events[client]);
-    next.watches[client] = next.backlog[client].reduce(miss, watches);
+    const watches = restoreUndelivered(next.watches[client], next.events[client]);
+    next.watches[client] = next.backlog[client].reduce(markMissed, watches);
     next.link[client] = watches.size > 0 ? "lost" : "connected";
     next.events[client] = [];
     next.backlog[client] = [];
     next.replica[client] = next.tree;
-    this.#tell(next, client, { type: "disconnected" });
+    this.#deliver(next, client, { type: "disconnected" });
   }
 
-  /** A client's server applies its oldest pending transaction. */
+  /** A client's server applies this many of its pending transactions, the oldest first. */
   #catchUp(next: State, client: Client, count: number): void {
     if (count === 0) return;
     const backlog = next.backlog[client];
@@ -323,7 +334,7 @@ class Service {
       next.tree = apply(next.tree, transaction);
       for (const client of all.members) {
         if (next.link[client] === "lost") {
-          next.watches[client] = miss(next.watches[client], transaction);
+          next.watches[client] = markMissed(next.watches[client], transaction);
           next.replica[client] = next.tree;
           continue;
         }
@@ -367,7 +378,7 @@ export function has(now: Now<ServiceState>, client: Client, path: string): boole
 }
 
 /** The znodes that are gone after a step. */
-export function departed(before: Now<ServiceState>, after: Now<ServiceState>): readonly string[] {
+export function deletedPaths(before: Now<ServiceState>, after: Now<ServiceState>): readonly string[] {
   if (before.tree === after.tree) return [];
   const stays = (path: string, czxid: number): boolean =>
     after.tree.nodes.some((node) => node.path === path && node.czxid === czxid);

@@ -19,7 +19,8 @@ export function watchOf({ op, path, watch }: ReadRequest, tree: Tree): Watch | u
   if (!watch) return undefined;
   const isThere = find(tree, path) !== undefined;
   if (op !== "exists" && !isThere) return undefined;
-  return { kind: op === "getChildren" ? "children" : isThere ? "data" : "exists", path, missed: false };
+  if (op === "getChildren") return { kind: "children", path, missed: false };
+  return { kind: isThere ? "data" : "exists", path, missed: false };
 }
 
 /** The events that a transaction raises for one connected client's watches, and the watches that are left. */
@@ -41,7 +42,7 @@ export function trigger(
 }
 
 /** The watches of a client that is disconnected, after a transaction: it will hear of it when it connects again. */
-export function miss(watches: FiniteSet<Watch>, transaction: TreeChanges): FiniteSet<Watch> {
+export function markMissed(watches: FiniteSet<Watch>, transaction: TreeChanges): FiniteSet<Watch> {
   let after = watches;
   for (const change of transaction) {
     for (const { watch } of triggers(change)) {
@@ -51,18 +52,22 @@ export function miss(watches: FiniteSet<Watch>, transaction: TreeChanges): Finit
   return after;
 }
 
-/** The watches of a client whose connection is lost, together with the events that were on their way to it. */
-export function unheard(
+/** A client's watches after it has lost its connection. Each event that was in flight becomes a missed watch again. */
+export function restoreUndelivered(
   watches: FiniteSet<Watch>,
   undelivered: readonly RecipeWatchEvent[],
 ): FiniteSet<Watch> {
   return watches.with(
-    ...undelivered.map(({ type, path }): Watch => {
-      const kind = type === "NodeCreated" ? "exists" : type === "NodeChildrenChanged" ? "children" : "data";
-      return { kind, path, missed: true };
-    }),
+    ...undelivered.map(({ type, path }): Watch => ({ kind: watchKinds[type], path, missed: true })),
   );
 }
+
+const watchKinds: { readonly [type in RecipeWatchEvent["type"]]: Watch["kind"] } = {
+  NodeCreated: "exists",
+  NodeDeleted: "data",
+  NodeDataChanged: "data",
+  NodeChildrenChanged: "children",
+};
 
 function triggers(
   change: TreeChange,

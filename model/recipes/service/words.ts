@@ -16,7 +16,7 @@ import {
   type RecipeRequest,
   type RecipeWatchEvent,
 } from "./requests.ts";
-import { departed, wokenBy, type ServiceState } from "./service.ts";
+import { deletedPaths, wokenBy, type ServiceState } from "./service.ts";
 import { apply, endOfSession, prepare, prepareMulti, read, type TreeChanges, type Tree } from "./tree.ts";
 import { trigger, type Watch } from "./watches.ts";
 
@@ -25,12 +25,12 @@ type State = Now<ServiceState>;
 /** A step of the service in the words of the client API: what is called, what it answers, what the client does then. */
 export function serviceWords(before: State, after: State, { action, parameters }: Taken): string | undefined {
   const client = parameters[0] as Client;
-  const what = happening(before, after, action, client, parameters[1]);
+  const what = describeAction(before, after, action, client, parameters[1]);
   if (what === undefined) return undefined;
-  const woken = [...new Set(departed(before, after).flatMap((path) => wokenBy(before, path)))];
+  const woken = [...new Set(deletedPaths(before, after).flatMap((path) => wokenBy(before, path)))];
   const others = woken.filter((other) => other !== client).map(nameOf);
   const wakes = others.length === 0 ? "" : `; that wakes ${others.join(", ")}`;
-  return `${nameOf(client)}: ${what}${sequel(before, after, action, client)}${wakes}`;
+  return `${nameOf(client)}: ${what}${describeReaction(before, after, action, client)}${wakes}`;
 }
 
 /** The requests, replies and watch events of a step, as messages between its client and ZooKeeper. */
@@ -43,21 +43,21 @@ export function serviceTraffic(
   const request = before.request[client] as RecipeRequest | null | undefined;
   // A recipe's own actions need not belong to a client.
   if (request === undefined) return [];
-  const up = { from: nameOf(client), to: "ZooKeeper" };
-  const down = { from: up.to, to: up.from };
+  const toServer = { from: nameOf(client), to: "ZooKeeper" };
+  const toClient = { from: toServer.to, to: toServer.from };
   const sent = sentBy(before, after, action, client);
   const traffic: Traffic[] = [];
   if (action === "Answer" || action === "LoseReply") {
     const text = `reply to ${requestWords(request!)}`;
-    traffic.push({ ...up, kind: "receive" }, { ...down, kind: "send", text });
-    traffic.push({ ...down, kind: action === "Answer" ? "receive" : "lose" });
+    traffic.push({ ...toServer, kind: "receive" }, { ...toClient, kind: "send", text });
+    traffic.push({ ...toClient, kind: action === "Answer" ? "receive" : "lose" });
   } else if (action === "Notify") {
-    const text = eventWords(eventTold(before, after, client));
-    traffic.push({ ...down, kind: "send", text }, { ...down, kind: "receive" });
+    const text = eventWords(deliveredEvent(before, after, client));
+    traffic.push({ ...toClient, kind: "send", text }, { ...toClient, kind: "receive" });
   } else if (request !== null && (sent !== null || after.request[client] === null)) {
-    traffic.push({ ...up, kind: "lose" });
-  } else if (action === "LoseRequest") traffic.push({ ...up, kind: "cut" });
-  return sent === null ? traffic : [...traffic, { ...up, kind: "send", text: requestWords(sent) }];
+    traffic.push({ ...toServer, kind: "lose" });
+  } else if (action === "LoseRequest") traffic.push({ ...toServer, kind: "cut" });
+  return sent === null ? traffic : [...traffic, { ...toServer, kind: "send", text: requestWords(sent) }];
 }
 
 /** The request that a client sends in a step; null if it sends none. */
@@ -70,7 +70,7 @@ export function sentBy(before: State, after: State, action: string, client: Clie
     : null;
 }
 
-function happening(
+function describeAction(
   before: State,
   after: State,
   action: string,
@@ -84,9 +84,9 @@ function happening(
     case "Answer":
       return request === null
         ? undefined
-        : `${requestWords(request)} = ${answered(before, client, request, Number(parameter))}`;
+        : `${requestWords(request)} = ${describeResponse(before, client, request, Number(parameter))}`;
     case "Notify":
-      return `receives ${eventWords(eventTold(before, after, client))}`;
+      return `receives ${eventWords(deliveredEvent(before, after, client))}`;
     case "Apply":
       return "its server applies a transaction";
     case "LoseRequest":
@@ -116,7 +116,7 @@ function happening(
   }
 }
 
-function answered(before: State, client: Client, request: RecipeRequest, applied: number): string {
+function describeResponse(before: State, client: Client, request: RecipeRequest, applied: number): string {
   const { response, behind } = responseTo(before, client, request, applied);
   return `${responseWords(request, response)}${behind === 0 ? "" : `, from a server that is ${behind} behind`}`;
 }
@@ -146,7 +146,7 @@ export function responseTo(
  * The event that a notification delivers: the first pending one, or else the one that its server's next transaction
  * raises.
  */
-export function eventTold(before: State, after: State, client: Client): RecipeWatchEvent | undefined {
+export function deliveredEvent(before: State, after: State, client: Client): RecipeWatchEvent | undefined {
   const [first] = before.events[client] as readonly RecipeWatchEvent[];
   if (first !== undefined) return first;
   const backlog = before.backlog[client] as readonly TreeChanges[];
@@ -169,7 +169,7 @@ function eventWords(event: RecipeWatchEvent | undefined): string {
 }
 
 /** What the client does next: what it sends, or what it has become. */
-function sequel(before: State, after: State, action: string, client: Client): string {
+function describeReaction(before: State, after: State, action: string, client: Client): string {
   const sent = sentBy(before, after, action, client);
   if (sent !== null) return `; it sends ${requestWords(sent)}`;
   const [was, is] = [phaseOf(before, client), phaseOf(after, client)];

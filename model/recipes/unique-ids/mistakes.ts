@@ -2,7 +2,7 @@ import { rest, send } from "../decisions.ts";
 import type { RecipeRequest } from "../service/index.ts";
 import type { TakerDecisions } from "./decisions.ts";
 
-/** It reads a counter and writes it back plus one, whatever its version is by then. */
+/** The client reads a counter and writes it back plus one, whatever its version is by then. */
 export function readThenWrite(path: string): TakerDecisions {
   const look: RecipeRequest = { op: "getData", path, watch: false, sync: true };
   return {

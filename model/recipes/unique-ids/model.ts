@@ -12,9 +12,9 @@ import {
 } from "../../specification/index.ts";
 import {
   changeOf,
-  declared,
+  declareVariants,
   exploration,
-  followed,
+  withSideEffects,
   integer,
   serviceBounds,
   serviceOf,
@@ -75,7 +75,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     recipe: { players },
     identities: [all],
     initial: [{ ...initial(treeOf(parent, counter), players), given: table(all, () => []) }],
-    actions: followed<TakerState, Ids>(actions(players, bounds), (next, client, before) => {
+    actions: withSideEffects<TakerState, Ids>(actions(players, bounds), (next, client, before) => {
       const now = next.client[client];
       if (now.phase === "given" && before.phase === "taking")
         next.given[client] = [...next.given[client], now.id];
@@ -115,7 +115,7 @@ export const uniqueIdsModel: ModelDefinition = {
     ...serviceParameters({ clients: 3, expiries: 1, losses: 1 }),
     ids: integer("how often each client asks", 2, 1, 9),
   },
-  variants: declared(variants),
+  variants: declareVariants(variants),
   exploration,
   build,
 };

@@ -35,11 +35,10 @@ export function setOfValues(initial: Values = []): SequentialSpecification<Value
 
 function stepOfSet(state: Values, call: Call): readonly Values[] {
   if (call.f === "read") {
-    return call.result === undefined ||
-      JSON.stringify(sorted(call.result as Values)) === JSON.stringify(state)
-      ? [state]
-      : [];
+    if (call.result === undefined) return [state];
+    return textOf(sorted(call.result as Values)) === textOf(state) ? [state] : [];
   }
+
   const element = textOf(call.argument);
   const present = state.some((other) => textOf(other) === element);
   if (call.f === "contains") return call.result === undefined || call.result === present ? [state] : [];
@@ -62,7 +61,7 @@ export function stack(initial: Values = []): SequentialSpecification<Values> {
     key: (state) => JSON.stringify(state),
     step: (state, call) => {
       if (call.f === "push") return [[...state, call.argument]];
-      return call.f === "pop" ? taken(state, call, state.length - 1) : [];
+      return call.f === "pop" ? removeAt(state, call, state.length - 1) : [];
     },
     readOnly: emptyResponse("pop"),
     effect: (call) => (call.f === "push" ? "total" : undefined),
@@ -81,7 +80,7 @@ export function priorityQueue(initial: Values = []): SequentialSpecification<Val
     key: (state) => JSON.stringify(state),
     step: (state, call) => {
       if (call.f === "insert") return [sorted([...state, call.argument])];
-      return call.f === "delete-min" ? taken(state, call, 0) : [];
+      return call.f === "delete-min" ? removeAt(state, call, 0) : [];
     },
     readOnly: emptyResponse("delete-min"),
     effect: (call) => (call.f === "insert" ? "total" : undefined),
@@ -91,7 +90,7 @@ export function priorityQueue(initial: Values = []): SequentialSpecification<Val
 }
 
 /** Null is never an element: it is what an empty collection returns. */
-function taken(state: Values, call: Call, at: number): readonly Values[] {
+function removeAt(state: Values, call: Call, at: number): readonly Values[] {
   if (state.length === 0) return call.result === undefined || call.result === null ? [state] : [];
   if (call.result !== undefined && textOf(call.result) !== textOf(state[at] as Json)) return [];
   return [state.filter((_, i) => i !== at)];

@@ -21,7 +21,7 @@ export interface EtcdState {
   readonly leases: readonly LeaseId[];
 }
 
-const requests = ["range", "txn", "leaseGrant", "leaseRevoke", "defragment", "compact"];
+const requestTypes = ["range", "txn", "leaseGrant", "leaseRevoke", "defragment", "compact"];
 
 /**
  * etcd's key-value store as etcd's robustness tests record it: calls are named by the request's type, the argument is
@@ -36,15 +36,14 @@ export function etcd(): SequentialSpecification<EtcdState> {
     initial: { revision: 1, keys: {}, leases: [] },
     key: (state) => JSON.stringify([state.revision, Object.entries(state.keys).sort(byKey), state.leases]),
     step: (state, call) => {
-      if (!requests.includes(call.f)) return [];
-      const { next, response } = requested(state, call);
-      return call.result === undefined || response === undefined || agree(response, call.result as Fields)
-        ? [next]
-        : [];
+      if (!requestTypes.includes(call.f)) return [];
+      const { next, response } = applyRequest(state, call);
+      if (call.result === undefined || response === undefined) return [next];
+      return matchesRecorded(response, call.result as Fields) ? [next] : [];
     },
     readOnly: (call) =>
       call.f === "range" || call.f === "defragment" || call.f === "compact" || isReadOnlyTxn(call),
-    refuse: (call) => refusal(call, requests),
+    refuse: (call) => refusal(call, requestTypes),
     describeState: (state) =>
       `revision ${String(state.revision)}, ${String(Object.keys(state.keys).length)} keys`,
   };
@@ -52,50 +51,53 @@ export function etcd(): SequentialSpecification<EtcdState> {
 
 const byKey = (a: readonly [string, unknown], b: readonly [string, unknown]): number =>
   a[0] < b[0] ? -1 : 1;
-const fieldsOf = (value: Json | undefined): Fields =>
+
+// Reports are written by Go, so a missing field has the zero value of its type.
+const asFields = (value: Json | undefined): Fields =>
   typeof value === "object" && value !== null ? (value as Fields) : {};
-const listOf = (value: Json | undefined): readonly Fields[] =>
+const asList = (value: Json | undefined): readonly Fields[] =>
   Array.isArray(value) ? (value as readonly Fields[]) : [];
-const textOf = (value: Json | undefined): string => (typeof value === "string" ? value : "");
-const numberOf = (value: Json | undefined): number => (typeof value === "number" ? value : 0);
-const leaseOf = (value: Json | undefined): LeaseId => (isLongInteger(value) ? value : numberOf(value));
+const asText = (value: Json | undefined): string => (typeof value === "string" ? value : "");
+const asNumber = (value: Json | undefined): number => (typeof value === "number" ? value : 0);
+const asLease = (value: Json | undefined): LeaseId => (isLongInteger(value) ? value : asNumber(value));
 /** Reports contain long values as their hash. */
 const contentOf = (value: Json | undefined): string => {
-  const { Value, Hash } = fieldsOf(value);
-  return numberOf(Hash) === 0 ? `=${textOf(Value)}` : `#${String(Hash)}`;
+  const { Value, Hash } = asFields(value);
+  return asNumber(Hash) === 0 ? `=${asText(Value)}` : `#${String(Hash)}`;
 };
 
 /** For a range request that asked for keys only. */
 const noContent: string = contentOf({});
 
-interface Reply {
+interface ExpectedResponse {
   readonly revision: number;
-  /** As text, for comparison. */
+  /** The results as a canonical text. A recorded response is converted to the same form for comparison. */
   readonly body: string;
 }
 
-function requested(
+/** The next state, and the response that etcd must give; undefined if any response is allowed. */
+function applyRequest(
   state: EtcdState,
   call: Call,
-): { readonly next: EtcdState; readonly response: Reply | undefined } {
-  const request = fieldsOf(call.argument);
+): { readonly next: EtcdState; readonly response: ExpectedResponse | undefined } {
+  const request = asFields(call.argument);
   if (call.f === "range") {
-    if (numberOf(request["Revision"]) !== 0) return { next: state, response: undefined };
-    return { next: state, response: { revision: state.revision, body: rangeOf(state, request) } };
+    if (asNumber(request["Revision"]) !== 0) return { next: state, response: undefined };
+    return { next: state, response: { revision: state.revision, body: readRange(state, request) } };
   }
-  if (call.f === "txn") return transaction(state, request);
+  if (call.f === "txn") return applyTransaction(state, request);
   if (call.f === "leaseGrant") {
-    const next = { ...state, leases: [...state.leases, leaseOf(request["LeaseID"])].sort(compareNumbers) };
+    const next = { ...state, leases: [...state.leases, asLease(request["LeaseID"])].sort(compareNumbers) };
     return { next, response: { revision: state.revision, body: "" } };
   }
   if (call.f === "leaseRevoke") {
-    const next = revoke(state, leaseOf(request["LeaseID"]));
+    const next = revokeLease(state, asLease(request["LeaseID"]));
     return { next, response: { revision: next.revision, body: "" } };
   }
   return { next: state, response: undefined };
 }
 
-function revoke(state: EtcdState, lease: LeaseId): EtcdState {
+function revokeLease(state: EtcdState, lease: LeaseId): EtcdState {
   const kept = Object.entries(state.keys).filter(([, entry]) => entry.lease !== lease);
   const deleted = kept.length < Object.keys(state.keys).length;
   return {
@@ -105,36 +107,40 @@ function revoke(state: EtcdState, lease: LeaseId): EtcdState {
   };
 }
 
-function transaction(
+function applyTransaction(
   state: EtcdState,
   request: Fields,
-): { readonly next: EtcdState; readonly response: Reply } {
-  const failure = listOf(request["Conditions"]).some((condition) => {
-    const entry = state.keys[textOf(condition["Key"])];
-    const version = numberOf(condition["ExpectedVersion"]);
+): { readonly next: EtcdState; readonly response: ExpectedResponse } {
+  const hasFailed = asList(request["Conditions"]).some((condition) => {
+    const entry = state.keys[asText(condition["Key"])];
+    const version = asNumber(condition["ExpectedVersion"]);
     if (version > 0) return (entry?.version ?? 0) !== version;
-    return (entry?.modRevision ?? 0) !== numberOf(condition["ExpectedRevision"]);
+    return (entry?.modRevision ?? 0) !== asNumber(condition["ExpectedRevision"]);
   });
+
   let next = state;
   const results: string[] = [];
-  for (const operation of listOf(request[failure ? "OperationsOnFailure" : "OperationsOnSuccess"])) {
+  for (const operation of asList(request[hasFailed ? "OperationsOnFailure" : "OperationsOnSuccess"])) {
     if (operation["Type"] === "put-operation") {
-      next = put(next, fieldsOf(operation["Put"]), state.revision + 1);
+      next = applyPut(next, asFields(operation["Put"]), state.revision + 1);
       results.push(resultText("", 0));
     } else if (operation["Type"] === "delete-operation") {
-      const key = textOf(fieldsOf(operation["Delete"])["Key"]);
+      const key = asText(asFields(operation["Delete"])["Key"]);
       const { [key]: deleted, ...keys } = next.keys;
       next = { ...next, keys };
       results.push(resultText("", deleted === undefined ? 0 : 1));
-    } else results.push(resultText(rangeOf(next, fieldsOf(operation["Range"])), 0));
+    } else results.push(resultText(readRange(next, asFields(operation["Range"])), 0));
   }
-  if (next.keys !== state.keys && changed(state, next)) next = { ...next, revision: state.revision + 1 };
-  return { next, response: { revision: next.revision, body: `${String(failure)} ${results.join(" ")}` } };
+
+  // All writes of a transaction share one new revision.
+  if (next.keys !== state.keys && hasChangedKeys(state, next))
+    next = { ...next, revision: state.revision + 1 };
+  return { next, response: { revision: next.revision, body: `${String(hasFailed)} ${results.join(" ")}` } };
 }
 
-function put(state: EtcdState, options: Fields, revision: number): EtcdState {
-  const key = textOf(options["Key"]);
-  const lease = leaseOf(options["LeaseID"]);
+function applyPut(state: EtcdState, options: Fields, revision: number): EtcdState {
+  const key = asText(options["Key"]);
+  const lease = asLease(options["LeaseID"]);
   if (lease !== 0 && !state.leases.includes(lease)) return state;
   const version = (state.keys[key]?.version ?? 0) + 1;
   const entry: Entry = { value: contentOf(options["Value"]), modRevision: revision, version, lease };
@@ -142,13 +148,13 @@ function put(state: EtcdState, options: Fields, revision: number): EtcdState {
 }
 
 /** Deleting nothing creates a new object, but not a new revision. */
-function changed(before: EtcdState, after: EtcdState): boolean {
+function hasChangedKeys(before: EtcdState, after: EtcdState): boolean {
   const [old, now] = [Object.keys(before.keys), Object.keys(after.keys)];
   return old.length !== now.length || now.some((key) => before.keys[key] !== after.keys[key]);
 }
 
-function rangeOf(state: EtcdState, options: Fields): string {
-  const [start, end, limit] = [textOf(options["Start"]), textOf(options["End"]), numberOf(options["Limit"])];
+function readRange(state: EtcdState, options: Fields): string {
+  const [start, end, limit] = [asText(options["Start"]), asText(options["End"]), asNumber(options["Limit"])];
   const entries = Object.entries(state.keys).filter(([key]) =>
     end === "" ? key === start : key >= start && key < end,
   );
@@ -173,29 +179,31 @@ function resultText(range: string, deleted: number): string {
 }
 
 function recordedRange(response: Fields): string {
-  const entries = listOf(response["KVs"]).map(
-    (pair) => [textOf(pair["Key"]), contentOf(pair["Value"]), numberOf(pair["ModRevision"])] as const,
+  const entries = asList(response["KVs"]).map(
+    (pair) => [asText(pair["Key"]), contentOf(pair["Value"]), asNumber(pair["ModRevision"])] as const,
   );
-  return rangeText(entries, numberOf(response["Count"]));
+  return rangeText(entries, asNumber(response["Count"]));
 }
 
-function agree(response: Reply, recorded: Fields): boolean {
-  const revision = numberOf(recorded["Revision"]);
+/** Compares only what the report has recorded: a partial response has just a revision. */
+function matchesRecorded(response: ExpectedResponse, recorded: Fields): boolean {
+  const revision = asNumber(recorded["Revision"]);
   if (revision > 0 && revision !== response.revision) return false;
   if (recorded["PartialResponse"] === true) return true;
+
   const { Range: range, Txn: txn } = recorded;
   if (typeof range === "object" && range !== null) return response.body === recordedRange(range as Fields);
   if (typeof txn !== "object" || txn === null) return true;
-  const { Failure: failure, Results: results } = txn as Fields;
-  const texts = listOf(results).map((result) =>
-    resultText(recordedRange(result), numberOf(result["Deleted"])),
+  const { Failure: hasFailed, Results: results } = txn as Fields;
+  const texts = asList(results).map((result) =>
+    resultText(recordedRange(result), asNumber(result["Deleted"])),
   );
-  return response.body === `${String(failure === true)} ${texts.join(" ")}`;
+  return response.body === `${String(hasFailed === true)} ${texts.join(" ")}`;
 }
 
 function isReadOnlyTxn(call: Call): boolean {
   if (call.f !== "txn") return false;
-  const request = fieldsOf(call.argument);
-  const operations = [...listOf(request["OperationsOnSuccess"]), ...listOf(request["OperationsOnFailure"])];
+  const request = asFields(call.argument);
+  const operations = [...asList(request["OperationsOnSuccess"]), ...asList(request["OperationsOnFailure"])];
   return operations.every((operation) => operation["Type"] === "range-operation");
 }

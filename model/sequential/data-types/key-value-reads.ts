@@ -1,5 +1,13 @@
 import type { Call, SequentialSpecification } from "../specification.ts";
 
+/*
+ * Shrinks the search for a linearization of one string with put, append and get.
+ *
+ * A string that is not a prefix of any value read can never be observed, so all such strings are one state, `unread`.
+ * And a read often reveals the order of the writes. If "abc" was read, and can only be composed of put "a", append "b"
+ * and append "c", then append "b" is possible only in the state "a", and no other write may leave that state.
+ */
+
 /** A call on one string; `text` is what was put, appended or read, undefined for an unanswered read. */
 export interface StringCall {
   readonly key: string;
@@ -9,39 +17,40 @@ export interface StringCall {
 
 /** A state that is not a prefix of any value read. No read can distinguish such states, so they are merged. */
 const unread = "!";
-const live = (text: string): string => `=${text}`;
+const stateWithText = (text: string): string => `=${text}`;
+const textOfState = (state: string): string => state.slice(1);
+
+/** The position before a put, with which every composition begins. */
+const beforePut = -1;
 
 /** The search for decompositions stops after this many steps; they are only an optimisation. */
 const stepsMax = 5_000_000;
 
-/**
- * One key's strings, as far as the history's reads can distinguish them.
- *
- * A value read reveals more than it does for a register. If it can be composed in only one way, each append in it had
- * exactly one string before it. Once begun, that composition must run to its end, because an overwritten value cannot
- * come back. Undefined if the calls concern several keys.
- */
+/** One key's strings, as far as these calls can distinguish them. Undefined if the calls concern several keys. */
 export function readsOnly(calls: readonly StringCall[]): SequentialSpecification<unknown> | undefined {
   const key = calls[0]?.key;
   if (calls.some((call) => call.key !== key)) return undefined;
   const reads = [
     ...new Set(calls.flatMap((call) => (call.f === "get" && call.text !== undefined ? [call.text] : []))),
   ].sort();
-  const { before, continues } = compositions(calls, reads);
-  const stateOf = (text: string): string => (isBeginning(text, reads) ? live(text) : unread);
-  const leave = (state: string, next: string, answered: boolean): readonly string[] =>
-    continues.has(state) || (next === unread && !answered) ? [] : [next];
+  const { requiredState, pinnedStates } = findCompositions(calls, reads);
+  const stateOf = (text: string): string => (isPrefixOfRead(text, reads) ? stateWithText(text) : unread);
+  const writeFreely = (state: string, next: string, answered: boolean): readonly string[] =>
+    pinnedStates.has(state) || (next === unread && !answered) ? [] : [next];
+
   const step = (state: string, call: Call): readonly string[] => {
     const value = call.argument as { readonly value?: string };
     const text = value.value ?? "";
     const answered = call.result !== undefined;
     if (call.f === "get")
-      return !answered || state === live((call.result as { readonly value: string }).value) ? [state] : [];
-    if (call.f === "put") return leave(state, stateOf(text), answered);
-    const place = before.get(text);
-    if (place !== undefined) return state === place ? [stateOf(state.slice(1) + text)] : [];
+      return !answered || state === stateWithText((call.result as { readonly value: string }).value)
+        ? [state]
+        : [];
+    if (call.f === "put") return writeFreely(state, stateOf(text), answered);
+    const required = requiredState.get(text);
+    if (required !== undefined) return state === required ? [stateOf(textOfState(state) + text)] : [];
     if (state === unread) return answered ? [unread] : [];
-    return leave(state, stateOf(state.slice(1) + text), answered);
+    return writeFreely(state, stateOf(textOfState(state) + text), answered);
   };
   const specification: SequentialSpecification<string> = {
     name: "kv",
@@ -53,7 +62,7 @@ export function readsOnly(calls: readonly StringCall[]): SequentialSpecification
 }
 
 /** Whether a value that was read begins with the text; `reads` must be sorted. */
-function isBeginning(text: string, reads: readonly string[]): boolean {
+function isPrefixOfRead(text: string, reads: readonly string[]): boolean {
   let low = 0;
   let high = reads.length;
   while (low < high) {
@@ -66,30 +75,34 @@ function isBeginning(text: string, reads: readonly string[]): boolean {
 
 interface Compositions {
   /** For the text of each append, the only state in which it can happen. */
-  readonly before: ReadonlyMap<string, string>;
+  readonly requiredState: ReadonlyMap<string, string>;
   /** States that only one append leaves. */
-  readonly continues: ReadonlySet<string>;
+  readonly pinnedStates: ReadonlySet<string>;
 }
 
-function compositions(calls: readonly StringCall[], reads: readonly string[]): Compositions {
-  const before = new Map<string, string>();
-  const continues = new Set<string>();
+function findCompositions(calls: readonly StringCall[], reads: readonly string[]): Compositions {
+  const requiredState = new Map<string, string>();
+  const pinnedStates = new Set<string>();
   const appends = countByText(calls, "append");
   const puts = countByText(calls, "put");
-  if (appends.has("") || puts.has("")) return { before, continues };
+  if (appends.has("") || puts.has("")) return { requiredState, pinnedStates };
+  // The initial value counts as one put of the empty string.
   puts.set("", 1);
+
   let steps = 0;
   for (const read of reads) {
-    const places = onlyComposition(read, puts, appends, () => steps++ < stepsMax);
-    if (steps >= stepsMax) return { before: new Map(), continues: new Set() };
-    for (let i = 0; i + 1 < (places?.length ?? 0); i++) {
-      const [from, to] = [places?.[i] as number, places?.[i + 1] as number];
-      const state = live(read.slice(0, from));
-      before.set(read.slice(from, to), state);
-      continues.add(state);
+    const ends = findUniqueComposition(read, puts, appends, () => steps++ < stepsMax);
+    if (steps >= stepsMax) return { requiredState: new Map(), pinnedStates: new Set() };
+    if (ends === undefined) continue;
+    for (let i = 0; i + 1 < ends.length; i++) {
+      const from = ends[i]!;
+      const to = ends[i + 1]!;
+      const state = stateWithText(read.slice(0, from));
+      requiredState.set(read.slice(from, to), state);
+      pinnedStates.add(state);
     }
   }
-  return { before, continues };
+  return { requiredState, pinnedStates };
 }
 
 function countByText(calls: readonly StringCall[], f: string): Map<string, number> {
@@ -100,39 +113,43 @@ function countByText(calls: readonly StringCall[], f: string): Map<string, numbe
 }
 
 /** The ends of the put and of each append that make up a value, if there is exactly one way to compose it. */
-function onlyComposition(
+function findUniqueComposition(
   read: string,
   puts: ReadonlyMap<string, number>,
   appends: ReadonlyMap<string, number>,
-  mayGoOn: () => boolean,
+  mayContinue: () => boolean,
 ): number[] | undefined {
   const lengthsOf = (texts: Iterable<string>): number[] => [
     ...new Set([...texts].map((text) => text.length)),
   ];
   const appendLengths = lengthsOf(appends.keys());
-  /** For each end position, the ways to reach it: the previous position (-1 for a put), once for each operation. */
+  /** For each end position, the ways to reach it: the previous position (or `beforePut`), once for each operation. */
   const ways = new Map<number, number[]>();
-  const places: number[] = [];
+  const ends: number[] = [];
   const reach = (from: number, to: number, operations: number): void => {
     const known = ways.get(to);
-    if (known === undefined) places.push(to);
+    if (known === undefined) ends.push(to);
+    // Two ways are enough to know that the composition is ambiguous.
     ways.set(to, [...(known ?? []), ...Array<number>(Math.min(operations, 2)).fill(from)]);
   };
+
   for (const length of lengthsOf(puts.keys())) {
     const count = puts.get(read.slice(0, length));
-    if (count !== undefined && length <= read.length) reach(-1, length, count);
+    if (count !== undefined && length <= read.length) reach(beforePut, length, count);
   }
-  for (let i = 0; i < places.length; i++) {
-    const from = places[i] as number;
+  for (let i = 0; i < ends.length; i++) {
+    const from = ends[i] as number;
     for (const length of appendLengths) {
-      if (!mayGoOn()) return undefined;
+      if (!mayContinue()) return undefined;
       if (from + length > read.length) continue;
       const count = appends.get(read.slice(from, from + length));
       if (count !== undefined) reach(from, from + length, count);
     }
   }
+
+  // Walks back from the end, as long as there is only one way.
   const composition: number[] = [];
-  for (let at = read.length; at !== -1;) {
+  for (let at = read.length; at !== beforePut;) {
     const from = ways.get(at);
     if (from?.length !== 1) return undefined;
     composition.push(at);

@@ -1,6 +1,11 @@
 import { type Json, isRecord } from "../../json.ts";
 import type { Call, RecordedCall } from "../specification.ts";
 
+/*
+ * Histories of locks come from many tools, and have no common form. In `acquire "a"`, the "a" may name the lock, its
+ * owner, or just this call. A refusal may be `false`, "timeout" or nil. This file reads these forms as `LockCall`s.
+ */
+
 /** What a call on a lock means. */
 export interface LockCall {
   readonly action: "acquire" | "release";
@@ -58,20 +63,24 @@ export function lockFunction(f: string): Pick<LockCall, "action" | "mode"> | und
 export function parseLockCall(call: Call, valuesName: ValuesName): LockCall | undefined {
   const what = lockFunction(call.f);
   if (what === undefined) return undefined;
-  const [asked, answered] = [fieldsOf(call.argument), fieldsOf(call.result)];
+  const [argumentFields, resultFields] = [fieldsOf(call.argument), fieldsOf(call.result)];
   const field = (what: keyof typeof fieldNames): Json | undefined =>
-    [answered, asked]
+    [resultFields, argumentFields]
       .flatMap((fields) => fieldNames[what].map((name) => fields[name]))
       .find((value) => value !== undefined);
   const plain = isPlain(call.argument) ? JSON.stringify(call.argument) : undefined;
-  const lock = field("lock");
-  const owner = field("owner");
+  const nameFor = (role: "lock" | "owner"): string | undefined => {
+    const value = field(role);
+    if (value !== undefined) return JSON.stringify(value);
+    return valuesName === role ? plain : undefined;
+  };
+
   const fence = field("fence");
   const permits = field("permits");
   return {
     ...what,
-    lock: lock === undefined ? ((valuesName === "lock" ? plain : undefined) ?? "null") : JSON.stringify(lock),
-    owner: owner === undefined ? (valuesName === "owner" ? plain : undefined) : JSON.stringify(owner),
+    lock: nameFor("lock") ?? "null",
+    owner: nameFor("owner"),
     isRefused: isRefusal(call.result),
     // Hazelcast's locks have 0 for "no token".
     fence: (typeof fence === "number" || typeof fence === "string") && fence !== 0 ? fence : undefined,
@@ -114,8 +123,9 @@ export function withPlainRefusals<Recorded extends RecordedCall>(
  * the value of an acquire. Otherwise they name the locks.
  */
 export function valuesNameIn(calls: readonly RecordedCall[]): ValuesName {
-  /** By process: its value, or undefined if it has several. By value: the first and last position of each process. */
-  const valueOf = new Map<number | string, string | undefined>();
+  /** The value that each process uses; undefined if it uses several. */
+  const valueByProcess = new Map<number | string, string | undefined>();
+  /** For each value: the positions at which each process first and last uses it. */
   const spans = new Map<string, Map<number | string, { first: number; last: number }>>();
   const named = { acquire: new Set<string>(), release: new Set<string>() };
   for (const [at, { f, argument, process }] of calls.entries()) {
@@ -123,21 +133,22 @@ export function valuesNameIn(calls: readonly RecordedCall[]): ValuesName {
     if (what === undefined || !isPlain(argument)) continue;
     const value = JSON.stringify(argument);
     named[what.action].add(value);
-    if (!valueOf.has(process)) valueOf.set(process, value);
-    else if (valueOf.get(process) !== value) valueOf.set(process, undefined);
-    const own = spans.get(value) ?? new Map<number | string, { first: number; last: number }>();
-    spans.set(value, own);
-    const span = own.get(process) ?? { first: at, last: at };
-    own.set(process, { ...span, last: at });
+    if (!valueByProcess.has(process)) valueByProcess.set(process, value);
+    else if (valueByProcess.get(process) !== value) valueByProcess.set(process, undefined);
+    const spanByProcess = spans.get(value) ?? new Map<number | string, { first: number; last: number }>();
+    spans.set(value, spanByProcess);
+    const span = spanByProcess.get(process) ?? { first: at, last: at };
+    spanByProcess.set(process, { ...span, last: at });
   }
+
   if (named.release.size > 0 && [...named.release].every((value) => !named.acquire.has(value))) return "call";
   const values = [...spans.keys()];
   if (values.length < 2 || values.some((value) => /lock|mutex|^"\//i.test(value))) return "lock";
-  const isAlone = [...spans.values()].every((own) => {
-    const turns = [...own.values()].sort((a, b) => a.first - b.first);
+  const isNeverShared = [...spans.values()].every((spanByProcess) => {
+    const turns = [...spanByProcess.values()].sort((a, b) => a.first - b.first);
     return turns.every((turn, i) => i === 0 || turn.first > (turns[i - 1]?.last ?? -1));
   });
-  return isAlone && ![...valueOf.values()].includes(undefined) ? "owner" : "lock";
+  return isNeverShared && ![...valueByProcess.values()].includes(undefined) ? "owner" : "lock";
 }
 
 /** The note to add to a violation that depends on this (see `mayNameLocks`). */

@@ -66,14 +66,14 @@ export function ownedMutex({
   holders = [],
 }: OwnedMutexOptions): SequentialSpecification<MutexState> {
   const mayAcquire = (state: MutexState, owner: string): boolean =>
-    state.holders.length === 0 || (isReentrant && state.holders.every((each) => isSame(each, owner)));
-  return owned(isReentrant ? "reentrant-mutex" : "owner-aware-mutex", holders, mayAcquire);
+    state.holders.length === 0 || (isReentrant && state.holders.every((each) => mayBeSameOwner(each, owner)));
+  return lockWithOwners(isReentrant ? "reentrant-mutex" : "owner-aware-mutex", holders, mayAcquire);
 }
 
 /** A semaphore with a number of permits. A holder can release only its own. */
 export function semaphore(permits: number): SequentialSpecification<MutexState> {
   return {
-    ...owned("semaphore", [], ({ holders }, _, wanted) => holders.length + wanted <= permits),
+    ...lockWithOwners("semaphore", [], ({ holders }, _, wanted) => holders.length + wanted <= permits),
     refuse: (call) => refuseLockCall(call, false) ?? refuseNumber(call),
   };
 }
@@ -83,7 +83,7 @@ function refuseNumber({ f, argument }: Call): string | undefined {
   return `${f} ${argument} may mean permits or an owner: write {permits: ${argument}} or {owner: ${argument}}`;
 }
 
-function owned(
+function lockWithOwners(
   name: string,
   holders: readonly string[],
   mayAcquire: (state: MutexState, owner: string, permits: number) => boolean,
@@ -96,18 +96,19 @@ function owned(
     key: (state) => `${String(state.fence)} ${state.holders.join(" ")}`,
     step: (state, call) =>
       stepOfLock(state, call, (lock) =>
-        lock.action === "release" ? released(state, lock) : acquired(state, lock, mayAcquire),
+        lock.action === "release" ? afterRelease(state, lock) : afterAcquire(state, lock, mayAcquire),
       ),
     describeState: (state) => (state.holders.length === 0 ? "free" : `held by ${state.holders.join(", ")}`),
   };
 }
 
-function acquired(
+function afterAcquire(
   state: MutexState,
   { owner = anybody, permits, fence }: LockCall,
   mayAcquire: (state: MutexState, owner: string, permits: number) => boolean,
 ): MutexState | undefined {
   if (!mayAcquire(state, owner, permits)) return undefined;
+  // A new owner needs a greater token. A further acquire may repeat the token.
   const isFirst = state.holders.length === 0;
   const order = fence === undefined ? 1 : compareNumbers(fence, state.fence);
   if (order < 0 || (order === 0 && isFirst)) return undefined;
@@ -115,7 +116,7 @@ function acquired(
   return { holders, fence: fence ?? state.fence };
 }
 
-function released(state: MutexState, { owner, permits }: LockCall): MutexState | undefined {
+function afterRelease(state: MutexState, { owner, permits }: LockCall): MutexState | undefined {
   let { holders }: { holders: readonly string[] | undefined } = state;
   for (let i = 0; i < permits; i++) holders = holders && without(holders, owner);
   return holders && { ...state, holders };
@@ -124,14 +125,14 @@ function released(state: MutexState, { owner, permits }: LockCall): MutexState |
 /** The holders, minus one that matches the owner; undefined if none matches. */
 export function without(holders: readonly string[], owner: string = anybody): readonly string[] | undefined {
   const exact = holders.indexOf(owner);
-  const at = exact === -1 ? holders.findIndex((each) => isSame(each, owner)) : exact;
+  const at = exact === -1 ? holders.findIndex((each) => mayBeSameOwner(each, owner)) : exact;
   return at === -1 ? undefined : holders.toSpliced(at, 1);
 }
 
 /** An unknown owner. */
 export const anybody = "?";
 
-function isSame(one: string, other: string): boolean {
+function mayBeSameOwner(one: string, other: string): boolean {
   return one === other || one === anybody || other === anybody;
 }
 
@@ -173,6 +174,7 @@ function interpretLockCalls<Recorded extends RecordedCall>(
   const calls = withPlainRefusals(recorded);
   const valuesName = valuesNameIn(calls);
   const parsed = calls.map((call) => parseLockCall(call, valuesName));
+
   const known = new Map<Json, string>();
   parsed.forEach((lock, at) => {
     const { process, argument } = calls[at] as Recorded;
@@ -186,6 +188,7 @@ function interpretLockCalls<Recorded extends RecordedCall>(
     const ofValue = typeof argument === "string" ? known.get(`value ${argument}`) : undefined;
     return ofValue ?? known.get(`process ${String(process)}`);
   };
+
   const hasNames = parsed.some((lock) => lock !== undefined && lock.lock !== "null");
   return calls.map((call, at) => {
     const lock = parsed[at];

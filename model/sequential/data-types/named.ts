@@ -33,72 +33,74 @@ export const namedSpecifications: readonly NamedSpecification[] = [
   {
     name: "register",
     initial: { assumed: null, form: "any value" },
-    make: (initial = null) => whole(register(initial)),
+    make: (initial = null) => eraseStateType(register(initial)),
   },
   {
     name: "cas-register",
     initial: { assumed: null, form: "any value" },
-    make: (initial = null) => whole(casRegister(initial)),
+    make: (initial = null) => eraseStateType(casRegister(initial)),
   },
   {
     name: "zookeeper-register",
     initial: { assumed: null, form: "any value" },
-    make: (initial = null) => whole(zookeeperRegister(initial)),
+    make: (initial = null) => eraseStateType(zookeeperRegister(initial)),
   },
   {
     name: "versioned-register",
     initial: { assumed: "", form: 'data of version 0, or null for "does not exist"' },
-    make: (initial = "") => whole(versionedRegister(versionedInitial(initial))),
+    make: (initial = "") => eraseStateType(versionedRegister(versionedInitial(initial))),
   },
   {
     name: "kv",
     initial: { assumed: {}, form: 'texts by key, such as {"a":"1"}' },
-    make: (initial = {}) => whole(keyValue(textsByKey(initial))),
+    make: (initial = {}) => eraseStateType(keyValue(textsByKey(initial))),
   },
   {
     name: "set",
     initial: { assumed: [], form: "an array" },
-    make: (initial = []) => whole(setOfValues(list(initial, "set"))),
+    make: (initial = []) => eraseStateType(setOfValues(list(initial, "set"))),
   },
   {
     name: "queue",
     initial: { assumed: [], form: "an array, first out first" },
-    make: (initial = []) => whole(fifoQueue(list(initial, "queue"))),
+    make: (initial = []) => eraseStateType(fifoQueue(list(initial, "queue"))),
   },
   {
     name: "stack",
     initial: { assumed: [], form: "an array, top last" },
-    make: (initial = []) => whole(stack(list(initial, "stack"))),
+    make: (initial = []) => eraseStateType(stack(list(initial, "stack"))),
   },
   {
     name: "priority-queue",
     initial: { assumed: [], form: "an array" },
-    make: (initial = []) => whole(priorityQueue(list(initial, "priority queue"))),
+    make: (initial = []) => eraseStateType(priorityQueue(list(initial, "priority queue"))),
   },
   {
     name: "mutex",
     initial: { assumed: false, form: "true if somebody holds it, or false" },
     make: (initial = false) => {
-      if (typeof initial === "boolean") return whole(mutex(initial));
+      if (typeof initial === "boolean") return eraseStateType(mutex(initial));
       throw wrongInitial("mutex", initial, "true if somebody holds it, or false");
     },
   },
   {
     name: "owner-aware-mutex",
     initial: ownedInitial,
-    make: (initial = []) => whole(ownedMutex({ isReentrant: false, holders: owners(initial, "mutex") })),
+    make: (initial = []) =>
+      eraseStateType(ownedMutex({ isReentrant: false, holders: owners(initial, "mutex") })),
   },
   {
     name: "reentrant-mutex",
     initial: ownedInitial,
-    make: (initial = []) => whole(ownedMutex({ isReentrant: true, holders: owners(initial, "mutex") })),
+    make: (initial = []) =>
+      eraseStateType(ownedMutex({ isReentrant: true, holders: owners(initial, "mutex") })),
   },
   {
     name: "semaphore",
     initial: { form: "the number of its permits" },
     make: (initial) => {
       if (typeof initial === "number" && Number.isInteger(initial) && initial > 0)
-        return whole(semaphore(initial));
+        return eraseStateType(semaphore(initial));
       if (initial !== undefined) throw wrongInitial("semaphore", initial, "the number of its permits");
       throw new InputError(
         "a semaphore is checked by the number of its permits",
@@ -109,29 +111,30 @@ export const namedSpecifications: readonly NamedSpecification[] = [
   {
     name: "read-write-lock",
     initial: { assumed: [], form: 'the owners who read, such as ["a","b"], or {"writer":"a"}' },
-    make: (initial = []) => whole(readWriteLock(lockState(initial))),
+    make: (initial = []) => eraseStateType(readWriteLock(lockState(initial))),
   },
   {
     name: "counter",
     initial: { assumed: 0, form: "a number" },
     make: (initial = 0) => {
-      if (typeof initial === "number" || isLongInteger(initial)) return whole(counter(initial));
+      if (typeof initial === "number" || isLongInteger(initial)) return eraseStateType(counter(initial));
       throw wrongInitial("counter", initial, "a number");
     },
   },
   {
     name: "append-list",
     initial: { assumed: [], form: "an array" },
-    make: (initial = []) => whole(appendList(list(initial, "append-list"))),
+    make: (initial = []) => eraseStateType(appendList(list(initial, "append-list"))),
   },
   {
     name: "unique-ids",
     initial: { assumed: [], form: "an array of the ids that were given before" },
-    make: (initial = []) => whole(uniqueIds(list(initial, "source of ids").map((id) => JSON.stringify(id)))),
+    make: (initial = []) =>
+      eraseStateType(uniqueIds(list(initial, "source of ids").map((id) => JSON.stringify(id)))),
   },
   {
     name: "etcd",
-    make: () => whole(etcd()),
+    make: () => eraseStateType(etcd()),
   },
 ];
 
@@ -148,7 +151,9 @@ export function specificationNamed(name: string, initial?: Json): SequentialSpec
   return named.make(initial);
 }
 
-function whole<State>(specification: SequentialSpecification<State>): SequentialSpecification<unknown> {
+function eraseStateType<State>(
+  specification: SequentialSpecification<State>,
+): SequentialSpecification<unknown> {
   return specification as SequentialSpecification<unknown>;
 }
 

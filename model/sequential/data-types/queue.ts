@@ -8,10 +8,13 @@ export interface QueueState {
   readonly drains: { readonly [drain: number]: number };
 }
 
+/** The place of a dequeue in an unordered drain: any but the last. */
+const anyPlace = -1;
+
 /** The argument of a dequeue that is part of a drain: these come one after the other. */
 interface PartOfDrain {
   readonly drain: number;
-  /** -1 for any place but the last. */
+  /** From 0, or `anyPlace`. */
   readonly place: number;
 }
 
@@ -32,15 +35,17 @@ export function fifoQueue(initial: readonly Json[] = []): SequentialSpecificatio
       const { values, drains } = state;
       if (call.f === "enqueue") return [{ values: [...values, call.argument], drains }];
       if (call.f !== "dequeue") return [];
+
       const part = partOfDrain(call);
       const done = part === undefined ? 0 : (drains[part.drain] ?? 0);
-      if (part !== undefined && part.place !== -1 && part.place !== done) return [];
-      const taken = part === undefined ? drains : { ...drains, [part.drain]: done + 1 };
+      if (part !== undefined && part.place !== anyPlace && part.place !== done) return [];
+      const nextDrains = part === undefined ? drains : { ...drains, [part.drain]: done + 1 };
+
       const [first, ...rest] = values;
       if (first === undefined)
-        return call.result === undefined || call.result === null ? [{ values, drains: taken }] : [];
+        return call.result === undefined || call.result === null ? [{ values, drains: nextDrains }] : [];
       const isFirst = call.result === undefined || JSON.stringify(call.result) === JSON.stringify(first);
-      return isFirst ? [{ values: rest, drains: taken }] : [];
+      return isFirst ? [{ values: rest, drains: nextDrains }] : [];
     },
     readOnly: (call) => call.f === "dequeue" && call.result === null && partOfDrain(call) === undefined,
     effect: (call) => (call.f === "enqueue" ? "total" : undefined),
@@ -72,7 +77,7 @@ function withoutDrains<Recorded extends RecordedCall>(calls: readonly Recorded[]
       return Array.from({ length: enqueues }, () => ({ ...dequeue, argument: null }));
     const { unordered } = fieldsOf(call.result);
     return [...((unordered ?? call.result) as readonly Json[]), null].map((result, at, all) => {
-      const place = unordered === undefined || at === all.length - 1 ? at : -1;
+      const place = unordered === undefined || at === all.length - 1 ? at : anyPlace;
       return { ...dequeue, argument: { drain, place }, result };
     });
   });

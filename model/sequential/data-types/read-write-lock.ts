@@ -26,12 +26,10 @@ export function readWriteLock(
       stepOfLock(state, call, (lock) =>
         lock.action === "acquire" ? acquired(state, lock) : released(state, lock),
       ),
-    describeState: ({ readers, writer }) =>
-      writer !== undefined
-        ? `written by ${writer}`
-        : readers.length > 0
-          ? `read by ${readers.join(", ")}`
-          : "free",
+    describeState({ readers, writer }) {
+      if (writer !== undefined) return `written by ${writer}`;
+      return readers.length > 0 ? `read by ${readers.join(", ")}` : "free";
+    },
   };
 }
 

@@ -23,7 +23,7 @@ export function casRegister(initial: Json = null): SequentialSpecification<Json>
     refuse: (call) => refusal(call, ["read", "write", "cas"]),
     initial,
     key: textOf,
-    step: (state, call) => stepOf(state, call),
+    step: (state, call) => stepRegister(state, call),
     readOnly: (call) => call.f === "read" || (call.f === "cas" && call.result === false),
     effect: (call) => (call.f === "write" ? "overwrites" : undefined),
     restrictedTo: (calls) => observedOnly(initial, calls),
@@ -41,34 +41,38 @@ function same(a: Json | undefined, b: Json | undefined): boolean {
   return typeof a === "object" && typeof b === "object" && JSON.stringify(a) === JSON.stringify(b);
 }
 
-function stepOf(state: Json, call: Call): readonly Json[] {
+function stepRegister(state: Json, call: Call): readonly Json[] {
   if (call.f === "read") return call.result === undefined || same(state, call.result) ? [state] : [];
   if (call.f === "write") return [call.argument];
   if (call.f !== "cas" || !Array.isArray(call.argument)) return [];
-  const [old, exchanged] = call.argument as readonly Json[];
+  const [old, replacement] = call.argument as readonly Json[];
   const matches = same(state, old);
-  if (call.result === undefined) return [matches ? (exchanged as Json) : state];
-  return matches === (call.result !== false) ? [matches ? (exchanged as Json) : state] : [];
+  const next = matches ? (replacement as Json) : state;
+  if (call.result === undefined) return [next];
+  const hasSwapped = call.result !== false;
+  return matches === hasSwapped ? [next] : [];
 }
 
 /** Values that no answered read and no cas asks for are merged into `unobserved`. */
 function observedOnly(initial: Json, calls: readonly Call[]): SequentialSpecification<unknown> {
   const unobserved = "";
   const observed = new Set<string>();
-  let mismatches = false;
+  let hasFailedCas = false;
   for (const call of calls) {
     if (call.f === "read" && call.result !== undefined) observed.add(textOf(call.result));
     if (call.f !== "cas") continue;
     observed.add(textOf((call.argument as readonly Json[])[0] as Json));
-    mismatches ||= call.result === false;
+    hasFailedCas ||= call.result === false;
   }
+
   const valueOf = (value: Json): string => {
     const text = textOf(value);
     return observed.has(text) ? text : unobserved;
   };
-  // A state that answers reads can do all that `unobserved` can, unless a cas asks for a mismatch.
-  const helps = (call: Call, state: string): boolean =>
-    call.result !== undefined || state !== unobserved || mismatches;
+  // An unanswered write of an unobserved value can explain nothing but a failed cas. Otherwise it can be left out.
+  const isWorthTaking = (call: Call, state: string): boolean =>
+    call.result !== undefined || state !== unobserved || hasFailedCas;
+
   const specification: SequentialSpecification<string> = {
     name: "register",
     initial: valueOf(initial),
@@ -77,14 +81,14 @@ function observedOnly(initial: Json, calls: readonly Call[]): SequentialSpecific
       if (call.f === "read") return call.result === undefined || state === textOf(call.result) ? [state] : [];
       if (call.f === "write") {
         const written = valueOf(call.argument);
-        return helps(call, written) ? [written] : [];
+        return isWorthTaking(call, written) ? [written] : [];
       }
-      const [old, exchanged] = call.argument as readonly Json[];
+      const [old, replacement] = call.argument as readonly Json[];
       const matches = state === textOf(old as Json);
       if (call.result !== undefined && matches !== (call.result !== false)) return [];
       if (!matches) return [state];
-      const written = valueOf(exchanged as Json);
-      return helps(call, written) ? [written] : [];
+      const written = valueOf(replacement as Json);
+      return isWorthTaking(call, written) ? [written] : [];
     },
   };
   return specification as SequentialSpecification<unknown>;
@@ -94,6 +98,6 @@ function describeCall(call: Call): string {
   if (call.f === "read") return `read -> ${call.result === undefined ? "?" : textOf(call.result)}`;
   const outcome = call.result === undefined ? " -> ?" : call.result === false ? " -> no match" : "";
   if (call.f !== "cas") return `${call.f} ${textOf(call.argument)}${outcome}`;
-  const [old, exchanged] = call.argument as readonly Json[];
-  return `cas ${textOf(old as Json)} -> ${textOf(exchanged as Json)}${outcome}`;
+  const [old, replacement] = call.argument as readonly Json[];
+  return `cas ${textOf(old as Json)} -> ${textOf(replacement as Json)}${outcome}`;
 }

@@ -12,20 +12,26 @@ type Register = SequentialSpecification<Json>;
  * reveals the value. A failed `cas` rules one out.
  */
 export function withUnknownValue(register: Register): SequentialSpecification<PerhapsKnown> {
-  const first = ({ f, argument, result }: Call, except: readonly string[]): readonly PerhapsKnown[] => {
+  const stepWhileUnknown = (
+    { f, argument, result }: Call,
+    except: readonly string[],
+  ): readonly PerhapsKnown[] => {
     const mayBe = (value: Json): boolean => !except.includes(JSON.stringify(value));
     if (f === "write") return [{ value: argument }];
-    if (f === "read") return result === undefined ? [{ except }] : mayBe(result) ? [{ value: result }] : [];
+    if (f === "read") {
+      if (result === undefined) return [{ except }];
+      return mayBe(result) ? [{ value: result }] : [];
+    }
     if (f !== "cas" || !Array.isArray(argument)) return [];
-    const [old, exchanged] = argument as unknown as readonly [Json, Json];
-    const matched: readonly PerhapsKnown[] = mayBe(old) ? [{ value: exchanged }] : [];
+    const [old, replacement] = argument as unknown as readonly [Json, Json];
+    const matched: readonly PerhapsKnown[] = mayBe(old) ? [{ value: replacement }] : [];
     const failed = { except: [...new Set([...except, JSON.stringify(old)])].sort() };
     if (result === undefined) return [...matched, failed];
     return result === false ? [failed] : matched;
   };
   const make = register.name === "register" ? plainRegister : casRegister;
   return {
-    ...beginningWith(register, first, "an unknown value"),
+    ...beginningWith(register, stepWhileUnknown, "an unknown value"),
     // Any response may change what is known.
     readOnly: (call) => call.f === "read" && call.result === undefined,
     beginnings: (calls) => firstValues(calls).map((value) => make(value) as SequentialSpecification<unknown>),
@@ -35,11 +41,12 @@ export function withUnknownValue(register: Register): SequentialSpecification<Pe
 /** The possible initial values of a register: those seen before any write, the likeliest first. */
 function firstValues(calls: readonly TimedCall[]): readonly Json[] {
   const changes = calls.filter(({ f, result }) => f !== "read" && result !== false);
-  const written = changes.reduce((least, { return: end }) => Math.min(least, end), Infinity);
-  const early = calls.filter(({ call }) => call <= written).sort((a, b) => a.return - b.return);
+  const firstWriteEnd = changes.reduce((least, { return: end }) => Math.min(least, end), Infinity);
+  const early = calls.filter(({ call }) => call <= firstWriteEnd).sort((a, b) => a.return - b.return);
   const seen = new Map<string, Json>();
   for (const { f, argument, result } of early) {
-    const value = f === "read" ? result : f === "cas" ? (argument as readonly Json[])[0] : undefined;
+    if (f !== "read" && f !== "cas") continue;
+    const value = f === "read" ? result : (argument as readonly Json[])[0];
     if (value !== undefined && !seen.has(JSON.stringify(value))) seen.set(JSON.stringify(value), value);
   }
   return [...seen.values(), unseen];
@@ -54,20 +61,20 @@ const unseen = "\u0000 a value that nobody has seen";
  */
 export function withNullAtFirst(register: Register): SequentialSpecification<PerhapsKnown> {
   const initial = register.key(register.initial);
-  const first = (call: Call): readonly PerhapsKnown[] => {
+  const stepWhileUnknown = (call: Call): readonly PerhapsKnown[] => {
     if (call.f === "read" && call.result === null) return [{ except: [] }];
     const states = register.step(register.initial, call);
     return states.map((value) =>
       call.f !== "write" && register.key(value) === initial ? { except: [] } : { value },
     );
   };
-  return beginningWith(register, first, `${initial} or null`);
+  return beginningWith(register, stepWhileUnknown, `${initial} or null`);
 }
 
-/** A register that handles calls with `first` until its value is known. */
+/** A register that handles calls with `stepWhileUnknown` until its value is known. */
 function beginningWith(
   register: Register,
-  first: (call: Call, except: readonly string[]) => readonly PerhapsKnown[],
+  stepWhileUnknown: (call: Call, except: readonly string[]) => readonly PerhapsKnown[],
   described: string,
 ): SequentialSpecification<PerhapsKnown> {
   const { readOnly, effect, refuse, describeCall, describeState = register.key } = register;
@@ -78,7 +85,7 @@ function beginningWith(
     step: (state, call) =>
       "value" in state
         ? register.step(state.value, call).map((value) => ({ value }))
-        : first(call, state.except),
+        : stepWhileUnknown(call, state.except),
     // An answered read may change what is known.
     readOnly: (call) => (call.f === "read" ? call.result === undefined : (readOnly?.(call) ?? false)),
     ...(effect === undefined ? {} : { effect }),

@@ -20,7 +20,7 @@ export function versionedRegister(
 ): SequentialSpecification<VersionedState> {
   return {
     name: "versioned-register",
-    refuse: (call) => refusal(call, known) ?? refuseNoPath(call),
+    refuse: (call) => refusal(call, operations) ?? refuseNoPath(call),
     initial,
     key: (state) => (state === "absent" ? "" : `${state.version} ${JSON.stringify(state.data)}`),
     step: stepOfZnode,
@@ -33,7 +33,7 @@ export function versionedRegister(
   };
 }
 
-const known = ["create", "delete", "setData", "getData", "exists", "check"];
+const operations = ["create", "delete", "setData", "getData", "exists", "check"];
 
 function refuseNoPath({ f, argument }: Call): string | undefined {
   if (typeof fieldsOf(argument)["path"] === "string") return undefined;
@@ -41,30 +41,33 @@ function refuseNoPath({ f, argument }: Call): string | undefined {
 }
 
 function stepOfZnode(state: VersionedState, call: Call): readonly VersionedState[] {
-  if (!known.includes(call.f)) return [];
+  if (!operations.includes(call.f)) return [];
   const request = fieldsOf(call.argument);
   const expected = typeof request["version"] === "number" ? request["version"] : -1;
-  const error = errorThere(state, call.f, expected);
-  if (call.result === undefined) return error === undefined ? [afterwards(state, call.f, request)] : [state];
-  const answered = errorOf(call.result);
-  if (answered !== undefined) {
-    const describesZnode = answered === "BadVersion" || answered === "NoNode" || answered === "NodeExists";
-    return !describesZnode || answered === error ? [state] : [];
+  const error = expectedError(state, call.f, expected);
+  if (call.result === undefined)
+    return error === undefined ? [applyRequest(state, call.f, request)] : [state];
+
+  const recordedError = errorOf(call.result);
+  if (recordedError !== undefined) {
+    const describesZnode =
+      recordedError === "BadVersion" || recordedError === "NoNode" || recordedError === "NodeExists";
+    return !describesZnode || recordedError === error ? [state] : [];
   }
   if (error !== undefined) return [];
-  const next = afterwards(state, call.f, request);
-  return fits(next, call) ? [next] : [];
+  const next = applyRequest(state, call.f, request);
+  return matchesResponse(next, call) ? [next] : [];
 }
 
 /** The error that the znode gives to a call, if it gives one. */
-function errorThere(state: VersionedState, f: string, expected: number): string | undefined {
+function expectedError(state: VersionedState, f: string, expected: number): string | undefined {
   if (f === "create") return state === "absent" ? undefined : "NodeExists";
   if (state === "absent") return "NoNode";
   const conditional = f === "setData" || f === "delete" || f === "check";
   return conditional && expected !== -1 && expected !== state.version ? "BadVersion" : undefined;
 }
 
-function afterwards(
+function applyRequest(
   state: VersionedState,
   f: string,
   request: { readonly [key: string]: Json },
@@ -76,7 +79,7 @@ function afterwards(
 }
 
 /** Whether the response shows this state. */
-function fits(state: VersionedState, call: Call): boolean {
+function matchesResponse(state: VersionedState, call: Call): boolean {
   const result = fieldsOf(call.result ?? null);
   const stat = result["stat"] as unknown as Stat | undefined;
   if (state === "absent") return true;

@@ -21,51 +21,64 @@ type Placed = readonly [argument: Json, object: number, process: number, place: 
 export function zookeeperRegister(initial: Json = null): SequentialSpecification<ZookeeperRegisterState> {
   const plain = casRegister(initial);
   /** By object and process: for each call, the value that it has read, as JSON; undefined for a write. */
-  const programs: (string | undefined)[][][] = [];
-  const withReads = (object: number, value: Json, explained: readonly number[]): ZookeeperRegisterState => {
+  const readsByObject: (string | undefined)[][][] = [];
+
+  /** The state with this value, after each process has done all its next reads that return the value. */
+  const explainReads = (
+    object: number,
+    value: Json,
+    explained: readonly number[],
+  ): ZookeeperRegisterState => {
     const text = plain.key(value);
-    const ahead = (calls: readonly (string | undefined)[], from: number): number => {
-      let count = from;
-      while (calls[count] === text) count++;
-      return count;
-    };
     return {
       value,
-      explained: programs[object]!.map((calls, process) => ahead(calls, explained[process] ?? 0)),
+      explained: readsByObject[object]!.map((calls, process) =>
+        skipMatchingReads(calls, explained[process] ?? 0, text),
+      ),
     };
   };
   const unplaced = (call: Call): Call => ({ ...call, argument: (call.argument as Placed)[0] });
+
   return {
     name: "zookeeper-register",
     initial: { value: initial, explained: [] },
     refuse: (call) => plain.refuse?.(call),
     interpret<Recorded extends RecordedCall>(calls: readonly Recorded[]) {
-      const numbers = new Map<number | string, number>();
-      const own: (string | undefined)[][] = [];
-      const object = programs.push(own) - 1;
+      const processNumbers = new Map<number | string, number>();
+      const readsByProcess: (string | undefined)[][] = [];
+      const object = readsByObject.push(readsByProcess) - 1;
       // A cas that did not match may have compared a stale value, so it says nothing.
-      const telling = calls.filter(({ f, result }) =>
+      const informative = calls.filter(({ f, result }) =>
         f === "read" ? result !== undefined : result !== false,
       );
-      return telling.map((call) => {
-        if (!numbers.has(call.process)) numbers.set(call.process, own.push([]) - 1);
-        const process = numbers.get(call.process)!;
-        const place = own[process]!.push(call.f === "read" ? plain.key(call.result!) : undefined) - 1;
+      return informative.map((call) => {
+        if (!processNumbers.has(call.process)) processNumbers.set(call.process, readsByProcess.push([]) - 1);
+        const process = processNumbers.get(call.process)!;
+        const place =
+          readsByProcess[process]!.push(call.f === "read" ? plain.key(call.result!) : undefined) - 1;
         return { ...call, argument: [call.argument, object, process, place] satisfies Placed };
       });
     },
     step(state, call) {
       const [, object, process, place] = call.argument as Placed;
-      const { value, explained } = state.explained.length === 0 ? withReads(object, state.value, []) : state;
+      const { value, explained } =
+        state.explained.length === 0 ? explainReads(object, state.value, []) : state;
       if (call.f === "read") return explained[process]! > place ? [state] : [];
       if (explained[process] !== place) return [];
       return plain
         .step(value, unplaced(call))
-        .map((next) => withReads(object, next, explained.with(process, place + 1)));
+        .map((next) => explainReads(object, next, explained.with(process, place + 1)));
     },
     key: ({ value, explained }) => `${plain.key(value)} ${explained.join()}`,
     readOnly: ({ f }) => f === "read",
     describeState: ({ value }) => plain.key(value),
     describeCall: (call) => plain.describeCall!(unplaced(call)),
   };
+}
+
+/** The position of the first call, from `from` on, that is not a read of this value. */
+function skipMatchingReads(calls: readonly (string | undefined)[], from: number, value: string): number {
+  let position = from;
+  while (calls[position] === value) position++;
+  return position;
 }

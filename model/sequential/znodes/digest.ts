@@ -5,6 +5,7 @@ import type { PersistedZnode } from "./znode.ts";
 /** The version of the digest that `nodeDigest` computes (DigestCalculator.DIGEST_VERSION, 3.6 and later). */
 export const digestVersion = 2;
 
+/** The persisted Stat as DigestCalculator lays it out: five longs, three ints and the owner. */
 const fields = new DataView(new ArrayBuffer(60));
 const fieldBytes = new Uint8Array(fields.buffer);
 

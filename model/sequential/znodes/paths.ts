@@ -43,9 +43,10 @@ const noSequences: readonly string[] = [];
 /** The possible numbers at the end of a name, the likelier first. */
 function sequencesIn(name: string): readonly string[] {
   if (!/\d{9}$/.test(name)) return noSequences;
+  // A suffix has ten characters, or eleven for a negative number of ten digits.
   const [ten, eleven] = [name.slice(-10), name.slice(-11)];
-  const isTwice = name.at(-12) === "-";
-  const texts = isTwice ? [eleven, ten] : [ten, eleven];
+  const hasDoubleHyphen = name.at(-12) === "-";
+  const texts = hasDoubleHyphen ? [eleven, ten] : [ten, eleven];
   return texts.filter((text) => /^-?\d+$/.test(text) && sequenceSuffix(Number(text)) === text);
 }
 

@@ -54,6 +54,9 @@ type Prepared = TransactionBody | ErrorCode;
 type PreparedSub = SubTransactionBody | ErrorCode;
 
 const noPaths: readonly string[] = [];
+/** Applied records are dropped in batches, because that copies the list. */
+const appliedRecordsMax = 1024;
+/** A TTL has five bytes. */
 const ttlMaxMs = 0xff_ffff_ffff;
 
 /**
@@ -125,13 +128,13 @@ export class RequestPreparation {
       if (!record.exists) paths.delete(record.path);
       else if (record.owner === header.session) paths.add(record.path);
     }
-    for (const path of this.#remembers ? paths : noPaths) {
+    for (const path of this.#keepsRecords ? paths : noPaths) {
       // As in ZooKeeper, and unlike a plain delete, the parent's record keeps its count of children.
-      const parent = this.#record(parentPath(path));
+      const parent = this.#getRecord(parentPath(path));
       if (parent !== undefined && this.#features.closeSessionListsPaths) {
-        this.#change({ ...parent, zxid: header.zxid });
+        this.#addChangeRecord({ ...parent, zxid: header.zxid });
       }
-      this.#change(goneRecord(header.zxid, path));
+      this.#addChangeRecord(deletedRecord(header.zxid, path));
     }
     const tracked = this.#sessions.get(header.session);
     if (tracked !== undefined) tracked.closing = true;
@@ -155,7 +158,7 @@ export class RequestPreparation {
     if (this.#applied === this.#outstanding.length) {
       this.#outstanding.length = 0;
       this.#applied = 0;
-    } else if (this.#applied > 1024 && this.#applied * 2 > this.#outstanding.length) {
+    } else if (this.#applied > appliedRecordsMax && this.#applied * 2 > this.#outstanding.length) {
       this.#outstanding = this.#outstanding.slice(this.#applied);
       this.#applied = 0;
     }
@@ -177,19 +180,19 @@ export class RequestPreparation {
     if (request.op === "reconfig") {
       return this.#features.extendedOperations ? "ReconfigDisabled" : "Unimplemented";
     }
-    if (request.op !== "setACL") return this.#sub(header, request, identities, owner);
+    if (request.op !== "setACL") return this.#prepareOperation(header, request, identities, owner);
     const session = this.checkSession(header.session, owner);
     if (session !== undefined) return session;
     if (!isValidPath(request.path)) return "BadArguments";
     const acl = resolveAcl(request.acl, identities);
     if (acl === undefined) return "InvalidACL";
-    const node = this.#record(request.path);
+    const node = this.#getRecord(request.path);
     if (node === undefined) return "NoNode";
     if (!isPermitted(node.acl, permission.admin, identities)) return "NoAuth";
     const aversion = this.#nextVersion(node.aversion, request.version);
     if (aversion === undefined) return "BadVersion";
     // As in ZooKeeper, the record keeps the old list until the transaction is applied.
-    if (this.#remembers) this.#change({ ...node, zxid: header.zxid, aversion });
+    if (this.#keepsRecords) this.#addChangeRecord({ ...node, zxid: header.zxid, aversion });
     return { type: "setACL", path: request.path, acl, version: aversion };
   }
 
@@ -204,7 +207,9 @@ export class RequestPreparation {
     this.#undo = [];
     let failed = false;
     for (const operation of operations) {
-      const prepared = failed ? "RuntimeInconsistency" : this.#sub(header, operation, identities, owner);
+      const prepared = failed
+        ? "RuntimeInconsistency"
+        : this.#prepareOperation(header, operation, identities, owner);
       if (typeof prepared !== "string") {
         transactions.push(prepared);
         continue;
@@ -227,7 +232,7 @@ export class RequestPreparation {
     this.#undo = [];
   }
 
-  #sub(
+  #prepareOperation(
     header: TransactionHeader,
     request: SubRequest,
     identities: readonly AuthId[],
@@ -246,17 +251,18 @@ export class RequestPreparation {
         return this.#delete(header.zxid, request.path, request.version, identities);
       case "setData": {
         if (!isValidPath(request.path)) return "BadArguments";
-        const node = this.#record(request.path);
+        const node = this.#getRecord(request.path);
         if (node === undefined) return "NoNode";
         if (!isPermitted(node.acl, permission.write, identities)) return "NoAuth";
         const version = this.#nextVersion(node.version, request.version);
         if (version === undefined) return "BadVersion";
-        if (this.#remembers) this.#change(changed(node, header.zxid, version, node.creates, node.childCount));
+        if (this.#keepsRecords)
+          this.#addChangeRecord(changedRecord(node, header.zxid, version, node.creates, node.childCount));
         return { type: "setData", path: request.path, data: request.data, version };
       }
       case "check": {
         if (!isValidPath(request.path)) return "BadArguments";
-        const node = this.#record(request.path);
+        const node = this.#getRecord(request.path);
         if (node === undefined) return "NoNode";
         if (!isPermitted(node.acl, permission.read, identities)) return "NoAuth";
         const version = this.#nextVersion(node.version, request.version);
@@ -278,7 +284,7 @@ export class RequestPreparation {
     if (slash === -1 || path.includes("\0")) return "BadArguments";
     const acl = resolveAcl(request.acl, identities);
     if (acl === undefined) return "InvalidACL";
-    const parent = this.#record(slash === 0 ? "/" : path.slice(0, slash));
+    const parent = this.#getRecord(slash === 0 ? "/" : path.slice(0, slash));
     if (parent === undefined) return "NoNode";
     if (!isPermitted(parent.acl, permission.create, identities)) return "NoAuth";
     if (isSequential(mode)) path += sequenceSuffix(parent.creates);
@@ -287,43 +293,49 @@ export class RequestPreparation {
     if (ownerKind(parent.owner) === "session") return "NoChildrenForEphemerals";
 
     const creates = (parent.creates + 1) | 0;
-    if (this.#remembers) {
-      this.#change(changed(parent, header.zxid, parent.version, creates, parent.childCount + 1));
+    if (this.#keepsRecords) {
+      this.#addChangeRecord(
+        changedRecord(parent, header.zxid, parent.version, creates, parent.childCount + 1),
+      );
       const owner = ownerFor(mode, header.session, request.ttlMs);
-      this.#change(newRecord(header.zxid, path, owner, acl));
+      this.#addChangeRecord(newRecord(header.zxid, path, owner, acl));
     }
     return createBody(path, data, acl, mode, creates, request.ttlMs);
   }
 
   #delete(zxid: Zxid, path: string, version: number, identities: readonly AuthId[]): PreparedSub {
     if (!path.includes("/") || path.includes("\0") || isSpecialPath(path)) return "BadArguments";
-    const parent = this.#record(parentPath(path));
+    const parent = this.#getRecord(parentPath(path));
     if (parent === undefined) return "NoNode";
     const allowed = isPermitted(parent.acl, permission.delete, identities);
     if (!allowed && this.#features.deleteChecksAclFirst) return "NoAuth";
-    const node = this.#record(path);
+    const node = this.#getRecord(path);
     if (node === undefined) return "NoNode";
     if (!allowed) return "NoAuth";
     if (this.#nextVersion(node.version, version) === undefined) return "BadVersion";
     if (node.childCount > 0) return "NotEmpty";
-    if (this.#remembers) {
-      this.#change(changed(parent, zxid, parent.version, parent.creates, parent.childCount - 1));
-      this.#change(goneRecord(zxid, path));
+    if (this.#keepsRecords) {
+      this.#addChangeRecord(
+        changedRecord(parent, zxid, parent.version, parent.creates, parent.childCount - 1),
+      );
+      this.#addChangeRecord(deletedRecord(zxid, path));
     }
     return { type: "delete", path };
   }
 
   #deleteContainer(zxid: Zxid, path: string): PreparedSub {
     if (!path.includes("/") || path.includes("\0") || isSpecialPath(path)) return "BadArguments";
-    const node = this.#record(path);
+    const node = this.#getRecord(path);
     if (node === undefined) return "NoNode";
     if (node.childCount > 0) return "NotEmpty";
     if (ownerKind(node.owner) === "session") return "BadVersion";
-    const parent = this.#record(parentPath(path));
+    const parent = this.#getRecord(parentPath(path));
     if (parent === undefined) return "NoNode";
-    if (this.#remembers) {
-      this.#change(changed(parent, zxid, parent.version, parent.creates, parent.childCount - 1));
-      this.#change(goneRecord(zxid, path));
+    if (this.#keepsRecords) {
+      this.#addChangeRecord(
+        changedRecord(parent, zxid, parent.version, parent.creates, parent.childCount - 1),
+      );
+      this.#addChangeRecord(deletedRecord(zxid, path));
     }
     return { type: "deleteContainer", path };
   }
@@ -336,7 +348,7 @@ export class RequestPreparation {
   }
 
   /** Whether what is prepared now is looked at again before it is applied. */
-  get #remembers(): boolean {
+  get #keepsRecords(): boolean {
     return !this.#appliesAtOnce || this.#undo !== undefined;
   }
 
@@ -345,7 +357,7 @@ export class RequestPreparation {
     return record === undefined ? this.#tree.node(path) !== undefined : record.exists;
   }
 
-  #record(path: string): ChangeRecord | undefined {
+  #getRecord(path: string): ChangeRecord | undefined {
     const record = this.#latest.get(path);
     if (record !== undefined) return record.exists ? record : undefined;
     const node = this.#tree.node(path);
@@ -363,14 +375,14 @@ export class RequestPreparation {
     };
   }
 
-  #change(record: ChangeRecord): void {
+  #addChangeRecord(record: ChangeRecord): void {
     this.#undo?.push([record.path, this.#latest.get(record.path)]);
     this.#outstanding.push(record);
     this.#latest.set(record.path, record);
   }
 }
 
-function changed(
+function changedRecord(
   record: ChangeRecord,
   zxid: Zxid,
   version: number,
@@ -385,7 +397,7 @@ function newRecord(zxid: Zxid, path: string, owner: string, acl: readonly Acl[])
   return { zxid, path, exists: true, version: 0, creates: 0, aversion: 0, owner, childCount: 0, acl };
 }
 
-function goneRecord(zxid: Zxid, path: string): ChangeRecord {
+function deletedRecord(zxid: Zxid, path: string): ChangeRecord {
   return {
     zxid,
     path,

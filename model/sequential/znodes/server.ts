@@ -25,7 +25,7 @@ export type LocalRequest = Exclude<ZnodeRequest, WriteRequest> | QueryRequest;
 
 export interface ZnodeServerOptions<Watcher> {
   readonly features?: ServerFeatures;
-  /** Called for each event, before `apply` or `response` returns. */
+  /** Called for each event, before `apply` or `respond` returns. */
   readonly deliver: (watcher: Watcher, event: WatchEvent) => void;
   /** The identities of a connection; none if absent. */
   readonly identities?: (watcher: Watcher) => readonly AuthId[];
@@ -165,8 +165,8 @@ export class ZnodeServer<Watcher> implements TreeListener {
   }
 
   deleted(path: string, parent: string, zxid: Zxid, acl: readonly Acl[], parentAcl: readonly Acl[]): void {
-    const told = this.#dataWatches.trigger(path, "NodeDeleted", zxid, acl, this.#notify);
-    this.#childWatches.trigger(path, "NodeDeleted", zxid, acl, this.#notify, told);
+    const notified = this.#dataWatches.trigger(path, "NodeDeleted", zxid, acl, this.#notify);
+    this.#childWatches.trigger(path, "NodeDeleted", zxid, acl, this.#notify, notified);
     this.#childWatches.trigger(parent, "NodeChildrenChanged", zxid, parentAcl, this.#notify);
   }
 
@@ -247,24 +247,24 @@ export class ZnodeServer<Watcher> implements TreeListener {
 
   /** What a client sends after a reconnection (DataTree.setWatches): missed changes fire now, without a zxid. */
   #setWatches(request: Extract<ZnodeRequest, { op: "setWatches" }>, watcher: Watcher): void {
-    const tell = (type: WatchEvent["type"], path: string): void => {
+    const notifyMissed = (type: WatchEvent["type"], path: string): void => {
       const acl = this.features.missedEventsNeedRead ? this.#tree.node(path)?.acl : undefined;
       this.#notify(watcher, { type, path, zxid: -1 }, acl);
     };
     for (const path of request.data) {
       const node = this.#tree.node(path);
-      if (node === undefined) tell("NodeDeleted", path);
-      else if (node.mzxid > request.relativeZxid) tell("NodeDataChanged", path);
+      if (node === undefined) notifyMissed("NodeDeleted", path);
+      else if (node.mzxid > request.relativeZxid) notifyMissed("NodeDataChanged", path);
       else this.#dataWatches.add(path, watcher);
     }
     for (const path of request.exists) {
-      if (this.#tree.node(path) !== undefined) tell("NodeCreated", path);
+      if (this.#tree.node(path) !== undefined) notifyMissed("NodeCreated", path);
       else this.#dataWatches.add(path, watcher);
     }
     for (const path of request.children) {
       const node = this.#tree.node(path);
-      if (node === undefined) tell("NodeDeleted", path);
-      else if (node.pzxid > request.relativeZxid) tell("NodeChildrenChanged", path);
+      if (node === undefined) notifyMissed("NodeDeleted", path);
+      else if (node.pzxid > request.relativeZxid) notifyMissed("NodeChildrenChanged", path);
       else this.#childWatches.add(path, watcher);
     }
     for (const path of request.persistent) {

@@ -39,6 +39,7 @@ export interface TreeOptions {
  * Differs: quotas are not kept (the counters under /zookeeper/quota, which servers update without a transaction).
  */
 export class ZnodeTree {
+  /** As in DataTree, the root is here twice: as "/" and as "". */
   #nodes = new Map<string, Znode>();
   #ephemerals = new Map<string, Set<string>>();
   #sessions = new Map<string, number>();
@@ -52,13 +53,13 @@ export class ZnodeTree {
   constructor(options: TreeOptions = {}) {
     this.#digests = options.digests ?? false;
     this.#listener = options.listener;
-    const root = this.#put("/", bareNode(""));
+    const root = this.#addNode("/", bareNode(""));
     this.#nodes.set("", root);
-    const zookeeper = this.#put("/zookeeper", bareNode(""));
+    const zookeeper = this.#addNode("/zookeeper", bareNode(""));
     root.children = new Set(["zookeeper"]);
     zookeeper.children = new Set(["quota", "config"]);
-    this.#put("/zookeeper/quota", bareNode(""));
-    const config = this.#put("/zookeeper/config", bareNode(options.config ?? ""));
+    this.#addNode("/zookeeper/quota", bareNode(""));
+    const config = this.#addNode("/zookeeper/config", bareNode(options.config ?? ""));
     config.acl = readAcl;
     config.aversion = -1;
   }
@@ -140,9 +141,9 @@ export class ZnodeTree {
     }
     if (old !== undefined) this.#unindex(path, old.ephemeralOwner);
     const { czxid, mzxid, pzxid, ctime, mtime, version, aversion, dataLength } = stat;
-    const hidden =
+    const isOwnerHidden =
       stat.ephemeralOwner === noOwner && old !== undefined && ownerKind(old.ephemeralOwner) !== "session";
-    const ephemeralOwner = hidden ? old.ephemeralOwner : stat.ephemeralOwner;
+    const ephemeralOwner = isOwnerHidden ? old.ephemeralOwner : stat.ephemeralOwner;
     const node: Znode = {
       data: data === undefined ? (old?.data ?? null) : data,
       dataLength,
@@ -181,7 +182,7 @@ export class ZnodeTree {
     tree.#digest = 0;
     for (const [path, persisted] of nodes) {
       const dataLength = byteLength(persisted.data);
-      const node = tree.#put(path, { ...persisted, dataLength, children: undefined, digest: 0 });
+      const node = tree.#addNode(path, { ...persisted, dataLength, children: undefined, digest: 0 });
       tree.#index(path, node.ephemeralOwner);
       if (path === "/") tree.#nodes.set("", node);
       else (tree.#nodes.get(parentPath(path))!.children ??= new Set()).add(nodeName(path));
@@ -295,7 +296,7 @@ export class ZnodeTree {
     if (creates > parent.creates) this.#countCreate(parentName, parent, creates, zxid);
     (parent.children ??= new Set()).add(path.slice(slash + 1));
     const owner = ownerOf(header.session, body);
-    const node = this.#put(path, newNode(body, owner, zxid, header.timeMs));
+    const node = this.#addNode(path, newNode(body, owner, zxid, header.timeMs));
     this.#index(path, owner);
     this.#listener?.created(path, parentName, zxid, body.acl, parent.acl);
     return node;
@@ -304,7 +305,7 @@ export class ZnodeTree {
   #countCreate(parentName: string, parent: Znode, creates: number, zxid: Zxid): void {
     parent.creates = creates;
     parent.pzxid = zxid;
-    this.#digested(parentName, parent);
+    this.#updateDigest(parentName, parent);
   }
 
   #delete(path: string, zxid: Zxid): boolean {
@@ -315,7 +316,7 @@ export class ZnodeTree {
     parent.children?.delete(path.slice(slash + 1));
     if (zxid > parent.pzxid) {
       parent.pzxid = zxid;
-      this.#digested(parentName, parent);
+      this.#updateDigest(parentName, parent);
     }
     const node = this.#nodes.get(path);
     if (node === undefined) return false;
@@ -334,7 +335,7 @@ export class ZnodeTree {
     node.mtime = header.timeMs;
     node.mzxid = header.zxid;
     node.version = version;
-    this.#digested(path, node);
+    this.#updateDigest(path, node);
     this.#listener?.dataChanged(path, header.zxid, node.acl);
     return node;
   }
@@ -344,7 +345,7 @@ export class ZnodeTree {
     if (node === undefined) return "NoNode";
     node.aversion = version;
     node.acl = acl;
-    this.#digested(path, node);
+    this.#updateDigest(path, node);
     return node;
   }
 
@@ -359,13 +360,13 @@ export class ZnodeTree {
     for (const path of own ?? []) this.#delete(path, header.zxid);
   }
 
-  #put(path: string, node: Znode): Znode {
+  #addNode(path: string, node: Znode): Znode {
     this.#nodes.set(path, node);
-    this.#digested(path, node);
+    this.#updateDigest(path, node);
     return node;
   }
 
-  #digested(path: string, node: Znode): void {
+  #updateDigest(path: string, node: Znode): void {
     if (!this.#digests) return;
     const digest = nodeDigest(path, node);
     this.#digest += digest - node.digest;
