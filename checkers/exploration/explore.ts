@@ -12,7 +12,7 @@ import { checkVariant, completeParameters } from "./input/parameters.ts";
 import { propertiesOf, selectProperties } from "./input/select-properties.ts";
 import { afterSpending, checkOptions, memoryMax, workersOf, type ExplorationOptions } from "./options.ts";
 import { BreadthFirst, frontierShare, type SearchOptions } from "./search/breadth-first.ts";
-import { runWorkers, type ModelReference } from "./search/crew.ts";
+import { runWorkers, type ModelReference } from "./search/run-workers.ts";
 import type { ViolatingStep } from "./search/expansion.ts";
 import { Program } from "./search/program.ts";
 import { Simulation } from "./search/simulation.ts";

@@ -1,6 +1,6 @@
 import { ModelError, Random, type Model } from "../../../model/index.ts";
 import { deadlockName } from "../input/check-model.ts";
-import { makeYielder } from "../search/breathing.ts";
+import { makeYielder } from "../search/yielding.ts";
 import type { Path } from "../search/paths.ts";
 import { drawWeights } from "../search/swarm.ts";
 import type { Row } from "../states/packing.ts";

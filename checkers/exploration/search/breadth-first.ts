@@ -1,5 +1,5 @@
 import { awaitBarrier } from "./barrier.ts";
-import { makeYielder } from "./breathing.ts";
+import { makeYielder } from "./yielding.ts";
 import { Coverage } from "../storage/coverage.ts";
 import { batchMax, Expansion, type ViolatingStep } from "./expansion.ts";
 import { chunkIntsFor, Frontier } from "../storage/frontier.ts";

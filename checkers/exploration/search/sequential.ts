@@ -1,5 +1,5 @@
 import { Coverage } from "../storage/coverage.ts";
-import { makeYielder } from "./breathing.ts";
+import { makeYielder } from "./yielding.ts";
 import type { ViolatingStep } from "./expansion.ts";
 import { leastFingerprint } from "../states/fingerprints.ts";
 import { Heaps } from "../storage/heap-limit.ts";

@@ -10,7 +10,7 @@ import { Checkpoints } from "../storage/checkpoint.ts";
 import { engineVersion } from "../storage/exploration-identity.ts";
 import type { Frontier } from "../storage/frontier.ts";
 import { BreadthFirst } from "./breadth-first.ts";
-import type { ModelReference, WorkerOrder, WorkerReport } from "./crew.ts";
+import type { ModelReference, WorkerOrder, WorkerReport } from "./run-workers.ts";
 import { Program } from "./program.ts";
 
 /** A worker thread. `runWorkers` starts it with its order and waits for its report. */
