@@ -97,7 +97,7 @@ describe.concurrent("a stopped command does not report a verdict that it has not
         ["explore zab --failures 6 --processors 2 --no-keep", /exploring/, "SIGTERM"],
         ["explore zab --failures 6 --no-keep", /exploring/, "SIGINT"],
         ["explore zab --failures 6 --no-keep", /exploring/, "SIGHUP"],
-        ["nightly long.json --results nightly runs", /1 jobs?/, "SIGTERM"],
+        ["nightly long.json --results nights", /1 jobs?/, "SIGTERM"],
         ["demo --results demos", /running register/, "SIGTERM"],
       ] as const,
       ([words, , signal]) => signal === "SIGINT" || words.startsWith("nightly"),

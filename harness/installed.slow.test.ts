@@ -68,7 +68,8 @@ const commands: { readonly [name: string]: { readonly valid?: string; readonly b
   embedded: { bad: "embedded --servers 0" },
   demo: { bad: "demo --seed x" },
   reproduce: { valid: "reproduce", bad: "reproduce 4711" },
-  docker: { valid: "faults --cluster embedded", bad: "docker image --release tomorrow" },
+  faults: { valid: "faults --cluster embedded", bad: "faults --cluster cloud" },
+  docker: { bad: "docker image --release tomorrow" },
   defects: { valid: "defects", bad: "defects 3.9.x" },
 };
 

@@ -171,7 +171,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a cluster that cannot
 
   test("if the image contains no server", async () => {
     const image = await stageImage(await connectEngine(), "java", () => {});
-    expect((await failureOf({ image })).hint).toContain("contract");
+    expect((await failureOf({ image })).hint).toContain("compatible");
   });
 
   test("if the server ends at its start, with its last output", async () => {

@@ -14,7 +14,9 @@ test("the page of a run shows what its servers did, and a lost write in the tree
   expect(await main([...run.split(" "), "--json", "--results", store])).toBe(1);
   const { directory } = JSON.parse(stdout) as { readonly directory: string };
   await served({ hash: `#/run/${relative(store, directory)}` }, async ({ page, text, flaws }) => {
-    const [, lost = ""] = /writes were lost:\s+([\d.]+) to /.exec(await text("Why this is a violation"))!;
+    const [, lost = ""] = /writes were lost:\s+setData \S+ "([\d.]+)"/.exec(
+      await text("Why this is a violation"),
+    )!;
     await page.waitForURL(/from=/);
     expect(await page.locator(".figures .bad").innerText()).toMatch(/^Lost writes\s+[1-9]/);
     expect(await flaws(".figures", "#timeline .rows", "#evidence li", ".log-lines")).toEqual([]);

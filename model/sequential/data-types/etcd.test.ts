@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { etcd } from "./etcd.ts";
+import { keyValue } from "./key-value.ts";
 
 const { initial, step } = etcd();
 
@@ -33,4 +34,11 @@ it("expects no keys where only their number was asked for", () => {
   expect(answers({ CountOnly: true }, [])).toBe(true);
   expect(answers({ CountOnly: true }, [], 2)).toBe(false);
   expect(answers({}, [])).toBe(false);
+});
+
+it.each(["constructor", "__proto__"])("the unwritten key %s is absent, also in a key-value store", (key) => {
+  const argument = { OperationsOnSuccess: [{ Type: "delete-operation", Delete: { Key: key } }] };
+  const result = { Txn: { Results: [{ Deleted: 0 }] }, Revision: 2 };
+  expect(step(state!, { f: "txn", argument, result })).toHaveLength(1);
+  expect(keyValue().step({}, { f: "get", argument: { key }, result: { key, value: "" } })).toHaveLength(1);
 });

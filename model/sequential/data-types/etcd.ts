@@ -126,9 +126,9 @@ function applyTransaction(
       results.push(resultText("", 0));
     } else if (operation["Type"] === "delete-operation") {
       const key = asText(asFields(operation["Delete"])["Key"]);
-      const { [key]: deleted, ...keys } = next.keys;
+      results.push(resultText("", Object.hasOwn(next.keys, key) ? 1 : 0));
+      const { [key]: _deleted, ...keys } = next.keys;
       next = { ...next, keys };
-      results.push(resultText("", deleted === undefined ? 0 : 1));
     } else results.push(resultText(readRange(next, asFields(operation["Range"])), 0));
   }
 

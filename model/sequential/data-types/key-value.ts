@@ -5,7 +5,7 @@ import { refusal } from "./refusal.ts";
 
 type Store = Readonly<Record<string, string>>;
 
-/** The value of a call, and of a `get`'s answer. */
+/** The value of a call, and of a `get`'s response. */
 interface Entry {
   readonly key: string;
   readonly value: string;
@@ -24,7 +24,7 @@ export function keyValue(initial: Store = {}): SequentialSpecification<Store> {
     key: (state) => JSON.stringify(Object.entries(state).sort(([a], [b]) => (a < b ? -1 : 1))),
     step: (state, call) => {
       const { key, value } = entryOf(call.argument);
-      const before = state[key] ?? "";
+      const before = Object.hasOwn(state, key) ? state[key]! : "";
       if (call.f === "get")
         return call.result === undefined || entryOf(call.result).value === before ? [state] : [];
       if (call.f === "put") return [withValue(state, key, value)];

@@ -11,5 +11,5 @@ export const views: { readonly [name: string]: View } = {
   run: Run,
   exploration: Exploration,
   explore: Explore,
-  nightlyRun: NightlyRun,
+  nightly: NightlyRun,
 };
