@@ -8,7 +8,7 @@ export interface StreamListener {
   gap(): void;
 }
 
-/** Segments behind a hole wait for a retransmission until there are this many. */
+/** Segments after a hole wait for a retransmission until there are this many. */
 const waitingMax = 4096;
 
 /** Sequence numbers wrap around. */

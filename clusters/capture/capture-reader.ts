@@ -3,7 +3,7 @@ import { ProtocolError } from "../protocol/index.ts";
 import { ConnectionDecoder, Recording, type RecordingOptions, captureEnded } from "./connection-decoder.ts";
 import { Flow, openingOf } from "./flow.ts";
 import { type Packet, PacketReader } from "./packets.ts";
-import { type Segment, isKnownLinkType, segmentOf } from "./segments.ts";
+import { type Segment, isKnownLinkType, parseSegment } from "./segments.ts";
 import { RecentMap } from "./recent-map.ts";
 import type { TrafficAccount } from "./traffic-account.ts";
 
@@ -37,14 +37,14 @@ const recentMax = 256;
 const wrongInARowMax = 4;
 const flowsMax = 20_000;
 /** Events wait this long, so that those of a proxy's second leg can still be taken back. */
-const held = { us: 2e6, eventsMax: 20_000 };
+const holdBack = { us: 2e6, eventsMax: 20_000 };
 
 /**
  * Reads a packet capture in the format pcap or pcapng as a stream, and decodes the connections of ZooKeeper's clients on any
  * port. Its bytes are hostile: whatever they are, it throws nothing.
  */
 export class CaptureReader {
-  #packets = new PacketReader((packet) => this.#take(packet));
+  #packets = new PacketReader((packet) => this.#handlePacket(packet));
   readonly #options: CaptureOptions;
   readonly #recording: Recording;
   readonly #flows = new Map<string, Flow>();
@@ -55,7 +55,7 @@ export class CaptureReader {
   #counts = { packets: 0, shortened: 0, damaged: 0, foreign: 0 };
   #segments = 0;
   #timeUs = 0;
-  #broken: string | undefined;
+  #damage: string | undefined;
 
   constructor(options: CaptureOptions) {
     this.#options = options;
@@ -68,13 +68,15 @@ export class CaptureReader {
   /** Returns the next events, except the newest. Their times never decrease. */
   write(chunk: Uint8Array): readonly CapturedEvent[] {
     try {
-      if (this.#broken === undefined) this.#packets.write(chunk);
+      if (this.#damage === undefined) this.#packets.write(chunk);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
-      this.#broken = `it is damaged at byte ${this.#packets.offset}, and the rest was left out: ${error.message}`;
+      this.#damage = `it is damaged at byte ${this.#packets.offset}, and the rest was left out: ${error.message}`;
     }
-    const young = this.#events.findIndex(({ timeUs }) => timeUs > this.#timeUs - held.us);
-    return this.flush(young === -1 ? Infinity : Math.max(young, this.#events.length - held.eventsMax));
+    const firstRecent = this.#events.findIndex(({ timeUs }) => timeUs > this.#timeUs - holdBack.us);
+    return this.flush(
+      firstRecent === -1 ? Infinity : Math.max(firstRecent, this.#events.length - holdBack.eventsMax),
+    );
   }
 
   /** Returns the events that `write` has held back. */
@@ -87,22 +89,22 @@ export class CaptureReader {
 
   /** True if the rest of this file cannot be read. */
   get isBroken(): boolean {
-    return this.#broken !== undefined;
+    return this.#damage !== undefined;
   }
 
   /** Returns what this file could not show, each as a sentence. The connections continue in the next file. */
   endFile(): readonly string[] {
     const { packets, shortened, damaged, foreign } = this.#counts;
     const warnings = [
-      this.#broken ?? (this.#packets.isTorn ? "its last packet is cut off" : undefined),
+      this.#damage ?? (this.#packets.isTorn ? "its last packet is cut off" : undefined),
       packets === 0 ? "it has no packets" : undefined,
       shortened > 0 ? `${shortened} of ${packets} packets are shortened; capture without -s` : undefined,
       damaged > 0 ? `${damaged} of ${packets} packets have a wrong checksum` : undefined,
       foreign > 0 ? `${foreign} of ${packets} packets have an unknown link type` : undefined,
     ];
-    this.#packets = new PacketReader((packet) => this.#take(packet));
+    this.#packets = new PacketReader((packet) => this.#handlePacket(packet));
     this.#counts = { packets: 0, shortened: 0, damaged: 0, foreign: 0 };
-    this.#broken = undefined;
+    this.#damage = undefined;
     return warnings.filter((each) => each !== undefined);
   }
 
@@ -112,12 +114,12 @@ export class CaptureReader {
     return this.flush();
   }
 
-  #take(packet: Packet): void {
+  #handlePacket(packet: Packet): void {
     this.#counts.packets++;
     if (!isKnownLinkType(packet.linkType)) this.#counts.foreign++;
-    const segment = segmentOf(packet);
+    const segment = parseSegment(packet);
     if (segment === undefined) return;
-    const flow = this.#flowOf(segment);
+    const flow = this.#findOrOpenFlow(segment);
     flow.lastPacket = ++this.#segments;
     this.#recent[this.#segments % recentMax] = segment;
     if (flow.ignored !== undefined) return flow.skip(segment, flow.ignored);
@@ -145,6 +147,7 @@ export class CaptureReader {
     if (shared === undefined || payload === undefined || payload.length === 0) return false;
     const ranges = shared.get(`${from} ${to}`) ?? new Map();
     shared.set(`${from} ${to}`, ranges);
+    // Sequence numbers wrap around, so they are compared by their 32-bit distances.
     for (const [other, range] of ranges)
       if (other !== file && (sequence - range.from) >>> 0 <= (range.to - range.from) >>> 0) return true;
     const own = ranges.get(file);
@@ -153,7 +156,7 @@ export class CaptureReader {
     return false;
   }
 
-  #flowOf(segment: Segment): Flow {
+  #findOrOpenFlow(segment: Segment): Flow {
     const { from, to, sequence, acknowledged } = segment;
     const key = from < to ? `${from} ${to}` : `${to} ${from}`;
     const [old, opening] = [this.#flows.get(key), openingOf(segment)];

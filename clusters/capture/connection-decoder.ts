@@ -90,7 +90,7 @@ interface InFlight {
   readonly process: number;
 }
 
-const sasl = 102;
+const saslOpCode = 102;
 /** A capture of one direction has no replies. */
 const inFlightMax = 50_000;
 
@@ -115,7 +115,7 @@ export class ConnectionDecoder {
     beginsReply(head, (xid) => this.#inFlight.some((each) => each.xid === xid)),
   );
   #mayBeHandshake: boolean;
-  #number = 0;
+  #connectionNumber = 0;
   #saslXid: number | undefined;
   #handshake: ConnectRequest | undefined;
   #inFlight: InFlight[] = [];
@@ -139,12 +139,12 @@ export class ConnectionDecoder {
   }
 
   fromClient(bytes: Buffer): void {
-    this.#read(this.#requests, bytes, (frame) => this.#request(frame));
+    this.#read(this.#requests, bytes, (frame) => this.#decodeRequest(frame));
     if (this.#inFlight.length > inFlightMax) this.end(missingPackets);
   }
 
   fromServer(bytes: Buffer): void {
-    this.#read(this.#replies, bytes, (frame) => this.#reply(frame));
+    this.#read(this.#replies, bytes, (frame) => this.#decodeReply(frame));
   }
 
   /** Requests in flight stay unanswered. */
@@ -164,7 +164,7 @@ export class ConnectionDecoder {
       );
     this.#isOpen = false;
     if (this.#handshake !== undefined && reason !== missingPackets && reason !== captureEnded)
-      this.#refused(this.#handshake);
+      this.#onRefusedHandshake(this.#handshake);
     this.#handshake = undefined;
     this.#requests.reset();
     this.#replies.reset();
@@ -174,11 +174,11 @@ export class ConnectionDecoder {
     this.#recording.options.record(event, this);
   }
 
-  #refused({ session, lastZxidSeen }: ConnectRequest): void {
+  #onRefusedHandshake({ session, lastZxidSeen }: ConnectRequest): void {
     const { legs, account } = this.#recording.options;
     // All clients without a session send the same handshake.
     this.isSecondLeg =
-      session !== "0x0" && legs?.repeatsHandshake(this.#number, `refused ${session}`) === true;
+      session !== "0x0" && legs?.repeatsHandshake(this.#connectionNumber, `refused ${session}`) === true;
     if (!this.isSecondLeg) account?.addRefusal({ session, server: this.#server, lastZxidSeen });
   }
 
@@ -191,7 +191,7 @@ export class ConnectionDecoder {
     if (this.isSecondLeg) return;
     try {
       stream.write(bytes, (frame) => {
-        this.#number ||= this.#recording.options.legs?.nextConnection() ?? 0;
+        this.#connectionNumber ||= this.#recording.options.legs?.nextConnection() ?? 0;
         take(frame);
         this.decodedBytes += 4 + frame.length;
         this.hasReplies ||= stream === this.#replies;
@@ -203,7 +203,7 @@ export class ConnectionDecoder {
     }
   }
 
-  #request(frame: Buffer): void {
+  #decodeRequest(frame: Buffer): void {
     const isHandshake = this.#mayBeHandshake && new JuteReader(frame).i32("protocolVersion") === 0;
     this.#mayBeHandshake = false;
     if (isHandshake) {
@@ -211,10 +211,11 @@ export class ConnectionDecoder {
       this.hasHandshake = true;
       return this.#replies.align();
     }
-    if (frame.length >= 8 && frame.readInt32BE(4) === sasl)
+    if (frame.length >= 8 && frame.readInt32BE(4) === saslOpCode)
       return void (this.#saslXid = frame.readInt32BE(0));
     const { xid, type, request: sent } = readRequest(new JuteReader(frame));
     if (sent === undefined) return;
+
     const request = this.#disguised(sent);
     const process = this.#recording.takeProcess();
     this.#isOpen = true;
@@ -224,9 +225,10 @@ export class ConnectionDecoder {
     );
   }
 
-  #reply(frame: Buffer): void {
+  #decodeReply(frame: Buffer): void {
     const reader = new JuteReader(frame);
-    if (this.#handshake !== undefined) return this.#greeted(this.#handshake, readConnectResponse(reader));
+    if (this.#handshake !== undefined)
+      return this.#onConnectResponse(this.#handshake, readConnectResponse(reader));
     const header = readReplyHeader(reader);
     if (header.xid === specialXid.event) {
       const event = this.#disguised(readWatchEvent(reader, header.zxid));
@@ -239,40 +241,43 @@ export class ConnectionDecoder {
         }),
       );
     }
+
     const { globalSessions, options } = this.#recording;
     if (header.zxid > 0) options.account?.addReply(this.#server, header.zxid);
-    if (header.xid === specialXid.ping) return this.#pinged(header.zxid);
+    if (header.xid === specialXid.ping) return this.#onPingReply(header.zxid);
+
     const at = this.#inFlight.findIndex(({ xid }) => xid === header.xid);
-    const asked = this.#inFlight[at];
-    if (asked === undefined) {
+    const pending = this.#inFlight[at];
+    if (pending === undefined) {
       // Without its request, a reply cannot be decoded.
       if (header.xid !== this.#saslXid) this.decodedBytes -= 4 + frame.length;
       return;
     }
-    if (this.#isRepeatedWrite(asked, header)) return this.#endAsSecondLeg();
-    const read = readResponse(reader, asked.request, asked.type, header);
+    if (this.#isRepeatedWrite(pending, header)) return this.#endAsSecondLeg();
+
+    const read = readResponse(reader, pending.request, pending.type, header);
     const response = read.error === null ? { ...read, result: this.#disguised(read.result) } : read;
     this.#inFlight.splice(at, 1);
-    if (response.error === null && createsEphemeral(asked.request)) globalSessions.set(this.#session, true);
+    if (response.error === null && createsEphemeral(pending.request)) globalSessions.set(this.#session, true);
     // The end of a local session is answered with the zxid of another transaction.
-    const isPlaceUnknown =
-      asked.request.op === "closeSession" &&
+    const isZxidUnreliable =
+      pending.request.op === "closeSession" &&
       options.isEmbedded !== true &&
       globalSessions.get(this.#session) === undefined;
-    this.#complete(asked, {
+    this.#complete(pending, {
       outcome: "answered",
-      xid: asked.xid,
-      response: isPlaceUnknown ? { ...response, zxid: 0 } : response,
+      xid: pending.xid,
+      response: isZxidUnreliable ? { ...response, zxid: 0 } : response,
     });
   }
 
   #isRepeatedWrite({ request, xid }: InFlight, { zxid, error }: ReplyHeader): boolean {
     const { legs } = this.#recording.options;
     if (legs === undefined || zxid <= 0 || !isWrite(request)) return false;
-    // These may carry the zxid of another transaction.
+    // The reply to a failed write or to closeSession may carry the zxid of another transaction.
     if (error !== 0 || request.op === "closeSession") return false;
     return legs.repeatsWrite(zxid, {
-      connection: this.#number,
+      connection: this.#connectionNumber,
       session: this.#session.startsWith("0x") ? this.#session : undefined,
       xid,
       request: "path" in request ? `${request.op} ${request.path}` : request.op,
@@ -280,7 +285,7 @@ export class ConnectionDecoder {
   }
 
   /** An idle client sends only pings. Their zxids show that an event is overdue, or that an old epoch is still served. */
-  #pinged(zxid: number): void {
+  #onPingReply(zxid: number): void {
     if (this.#inFlight.length > 0 || zxid <= 0) return;
     const process = this.#recording.takeProcess();
     const ping = { process, f: "ping", value: {}, session: this.#session, server: this.#server };
@@ -289,22 +294,32 @@ export class ConnectionDecoder {
     this.#recording.releaseProcess(process);
   }
 
-  #greeted(
-    { session: asked, password: given, lastZxidSeen }: ConnectRequest,
+  #onConnectResponse(
+    { session: requestedSession, password: given, lastZxidSeen }: ConnectRequest,
     { session, password, timeoutMs }: ConnectResponse,
   ): void {
     const { passwords, options } = this.#recording;
     this.#handshake = undefined;
-    if (options.legs?.repeatsHandshake(this.#number, timeoutMs > 0 ? session : `expired ${asked}`) === true)
+    if (
+      options.legs?.repeatsHandshake(
+        this.#connectionNumber,
+        timeoutMs > 0 ? session : `expired ${requestedSession}`,
+      ) === true
+    )
       return this.#endAsSecondLeg();
     if (timeoutMs <= 0) {
       // A wrong password gets the same response as an expired session.
-      if (passwords.get(asked) === given)
+      if (passwords.get(requestedSession) === given)
         this.#record(
-          sessionEventDraft({ f: "session-expired", session: asked, process: this.#recording.firstProcess }),
+          sessionEventDraft({
+            f: "session-expired",
+            session: requestedSession,
+            process: this.#recording.firstProcess,
+          }),
         );
       return;
     }
+
     passwords.set(session, password);
     this.#session = session;
     this.#isOpen = true;
@@ -314,7 +329,7 @@ export class ConnectionDecoder {
         session,
         process: this.#recording.firstProcess,
         server: this.#server,
-        resumed: asked !== "0x0",
+        resumed: requestedSession !== "0x0",
         timeoutMs,
         lastZxidSeen,
       }),

@@ -15,6 +15,8 @@ interface End {
 }
 
 const headBytes = 8;
+/** The first two bytes of a TLS record with a handshake, or with application data. */
+const tlsRecordPrefixes = ["\x16\x03", "\x17\x03"];
 /** A capture that begins or ends may cut off this much: the reply to closeSession, or the length of a frame. */
 const strayBytesMax = 20;
 
@@ -53,13 +55,13 @@ export class Flow {
   }
 
   take(segment: Segment): void {
-    const [own, other] = this.#endsFrom(segment.from);
-    if (segment.acknowledged !== undefined) other.stream.acknowledged(segment.acknowledged);
+    const [source, destination] = this.#endsFrom(segment.from);
+    if (segment.acknowledged !== undefined) destination.stream.acknowledged(segment.acknowledged);
     if (segment.payload === undefined) this.skip(segment, "shortened or damaged");
     else this.#newBytes += segment.length;
-    own.stream.take(segment);
+    source.stream.take(segment);
     // The other end may still answer, so only the server's end counts.
-    if (segment.isEnd && (own.decoder?.decodedBytes ?? 0) === 0) this.#close("the connection was closed");
+    if (segment.isEnd && (source.decoder?.decodedBytes ?? 0) === 0) this.#close("the connection was closed");
   }
 
   /** Ends the connection, and accounts for its bytes. */
@@ -69,20 +71,23 @@ export class Flow {
     const isReverse = (b.decoder?.decodedBytes ?? -1) > (a.decoder?.decodedBytes ?? -1);
     const [client, server] = isReverse ? [b, a] : [a, b];
     const { decodedBytes, hasHandshake, hasReplies, hasMalformed, isSecondLeg } = client.decoder!;
+
     const repeated = isSecondLeg ? this.#newBytes : a.stream.repeatedBytes + b.stream.repeatedBytes;
     const decoded = isSecondLeg ? 0 : decodedBytes;
     const rest = this.#newBytes - repeated - decoded;
     const unread = rest + (tally.bytes.get("shortened or damaged") ?? 0);
-    const isWord = this.#ends.some(({ head }) => /^[a-z]{4}\s*$/.test(head));
-    const isUndecoded = hasMalformed || (!hasReplies && !isWord && unread > strayBytesMax);
+    const isFourLetterWord = this.#ends.some(({ head }) => /^[a-z]{4}\s*$/.test(head));
+    const isUndecoded = hasMalformed || (!hasReplies && !isFourLetterWord && unread > strayBytesMax);
+
     tally.count("repeated", repeated);
     tally.count("decoded", decoded);
     if (isUndecoded) {
-      const isTls = this.#ends.some(({ head }) => ["\x16\x03", "\x17\x03"].includes(head.slice(0, 2)));
+      const isTls = this.#ends.some(({ head }) => tlsRecordPrefixes.includes(head.slice(0, 2)));
       tally.count(isTls ? "encrypted" : "not understood", rest);
       tally.undecoded = 1;
       tally.names = [`${client.address} to ${server.address}`];
-    } else tally.count(isWord ? "in four-letter words" : "in incomplete exchanges", rest);
+    } else tally.count(isFourLetterWord ? "in four-letter words" : "in incomplete exchanges", rest);
+
     if (hasReplies || hasHandshake) account.addServer(server.address);
     account.addConnection([server.address, client.address], tally);
   }
@@ -92,12 +97,13 @@ export class Flow {
   }
 
   #decode(sender: string, bytes: Buffer): void {
-    const [own, other] = this.#endsFrom(sender);
-    if (own.head.length < headBytes) own.head += bytes.toString("latin1", 0, headBytes - own.head.length);
-    other.decoder?.fromServer(bytes);
-    if (other.decoder?.hasReplies !== true) return own.decoder?.fromClient(bytes);
-    own.decoder?.end(missingPackets);
-    own.decoder = undefined;
+    const [source, destination] = this.#endsFrom(sender);
+    if (source.head.length < headBytes)
+      source.head += bytes.toString("latin1", 0, headBytes - source.head.length);
+    destination.decoder?.fromServer(bytes);
+    if (destination.decoder?.hasReplies !== true) return source.decoder?.fromClient(bytes);
+    source.decoder?.end(missingPackets);
+    source.decoder = undefined;
   }
 
   #close(reason: string): void {

@@ -1,6 +1,19 @@
 import { opCode, specialXid } from "../protocol/codes.ts";
 import { FrameReader } from "../protocol/frames.ts";
 
+/*
+ * A capture can begin in the middle of a message, and ZooKeeper's frames have no marker. So the next frame is
+ * found by testing at each byte whether a plausible header begins there. The offsets in this file, in bytes:
+ *
+ *   ConnectRequest  0 length, 4 protocolVersion, 8 lastZxidSeen, 16 timeOut, 20 sessionId, 28 password's length
+ *   request         0 length, 4 xid, 8 type, 12 path's length, 16 path
+ *   multi           0 length, 4 xid, 8 type, 12 first operation's type, 21 path's length, 25 path
+ *   reply           0 length, 4 xid, 8 zxid, 16 error (0, or a code above -200)
+ *   watch event     as a reply, then 20 type, 24 state, 28 path's length, 32 path
+ *
+ * The length does not count its own 4 bytes.
+ */
+
 /** Far above jute.maxbuffer's default, which installations raise. */
 const frameBytesMax = 64 * 1024 * 1024;
 /** This many bytes are enough to recognise the beginning of any message. */
@@ -12,6 +25,7 @@ const intAt = (bytes: Buffer, at: number): number => (at + 4 > bytes.length ? Na
 
 /** True if the bytes begin like a ConnectRequest with its length. */
 export function beginsHandshake(head: Buffer): boolean {
+  // Newer clients append one byte, the flag readOnly.
   const afterPassword = intAt(head, 0) - 28 - Math.max(0, intAt(head, 28));
   return intAt(head, 4) === 0 && (afterPassword === 0 || afterPassword === 1);
 }
@@ -64,13 +78,13 @@ export class MessageStream {
   }
 
   /** Passes on the frames that these bytes complete. Throws ProtocolError. */
-  write(bytes: Buffer, take: (frame: Buffer) => void): void {
+  write(bytes: Buffer, onFrame: (frame: Buffer) => void): void {
     const rest = this.#frames === undefined ? this.#search(bytes) : bytes;
     if (rest === undefined) return;
     this.align();
     this.#frames!.push(rest);
     for (let frame = this.#frames?.next(); frame !== undefined; frame = this.#frames?.next()) {
-      take(frame);
+      onFrame(frame);
       this.framesInARow++;
     }
   }

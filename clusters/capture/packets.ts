@@ -17,6 +17,15 @@ const block = { interface: 1, simplePacket: 3, packet: 6 };
 /** tcpdump captures at most 256 KiB of a packet. Blocks that are not packets can be larger. */
 const recordBytesMax = 16 * 1024 * 1024;
 
+const pcapFileHeaderBytes = 24;
+/** Seconds, fraction, captured length and original length, with 4 bytes each. */
+const pcapRecordHeaderBytes = 16;
+/** A pcapng block has its type and length before the body, and the length again after it. */
+const blockBytesMin = 12;
+/** Interface, time (high and low), captured length and original length, with 4 bytes each. */
+const packetHeaderBytes = 20;
+const timeResolutionOption = 9;
+
 interface Interface {
   readonly linkType: number;
   readonly ticksPerUs: number;
@@ -24,7 +33,7 @@ interface Interface {
 
 /** Splits a capture into packets, from chunks that may end anywhere. */
 export class PacketReader {
-  readonly #take: (packet: Packet) => void;
+  readonly #onPacket: (packet: Packet) => void;
   #rest = Buffer.alloc(0);
   #format: "pcap" | "pcapng" | undefined;
   #isLittleEndian = false;
@@ -32,8 +41,8 @@ export class PacketReader {
   #timeUs = 0;
   #offset = 0;
 
-  constructor(take: (packet: Packet) => void) {
-    this.#take = take;
+  constructor(onPacket: (packet: Packet) => void) {
+    this.#onPacket = onPacket;
   }
 
   /** The position of the first byte that is not read yet. */
@@ -49,7 +58,7 @@ export class PacketReader {
   /** Throws ProtocolError at a record whose length is impossible. Nothing after it can be found. */
   write(chunk: Uint8Array): void {
     let bytes = Buffer.concat([this.#rest, chunk]);
-    for (let length = this.#next(bytes); length > 0; length = this.#next(bytes)) {
+    for (let length = this.#readRecord(bytes); length > 0; length = this.#readRecord(bytes)) {
       bytes = bytes.subarray(length);
       this.#offset += length;
     }
@@ -57,14 +66,14 @@ export class PacketReader {
   }
 
   /** Reads one record, and returns its length; 0 if it is not complete. */
-  #next(bytes: Buffer): number {
-    if (bytes.length < 12) return 0;
+  #readRecord(bytes: Buffer): number {
+    if (bytes.length < blockBytesMin) return 0;
     if (this.#format === undefined && !isCapture(bytes))
       throw new ProtocolError("expected the beginning of a pcap or pcapng file");
-    if (this.#format === "pcap") return this.#pcapRecord(bytes);
+    if (this.#format === "pcap") return this.#readPcapRecord(bytes);
     return this.#format === "pcapng" || bytes.readUInt32BE() === magic.section
-      ? this.#block(bytes)
-      : this.#pcapHeader(bytes);
+      ? this.#readBlock(bytes)
+      : this.#readPcapHeader(bytes);
   }
 
   #u32(bytes: Buffer, at: number): number {
@@ -75,30 +84,30 @@ export class PacketReader {
     return this.#isLittleEndian ? bytes.readUInt16LE(at) : bytes.readUInt16BE(at);
   }
 
-  #pcapHeader(bytes: Buffer): number {
-    if (bytes.length < 24) return 0;
+  #readPcapHeader(bytes: Buffer): number {
+    if (bytes.length < pcapFileHeaderBytes) return 0;
     this.#format = "pcap";
     this.#isLittleEndian = bytes[0] !== 0xa1;
     const ticksPerUs = this.#u32(bytes, 0) === magic.nanoseconds ? 1000 : 1;
     this.#interfaces = [{ linkType: this.#u32(bytes, 20) & 0xffff, ticksPerUs }];
-    return 24;
+    return pcapFileHeaderBytes;
   }
 
-  #pcapRecord(bytes: Buffer): number {
-    const length = 16 + this.#u32(bytes, 8);
+  #readPcapRecord(bytes: Buffer): number {
+    const length = pcapRecordHeaderBytes + this.#u32(bytes, 8);
     if (length > recordBytesMax)
-      throw new ProtocolError(`expected the length of a packet, found ${length - 16}`);
+      throw new ProtocolError(`expected the length of a packet, found ${length - pcapRecordHeaderBytes}`);
     if (bytes.length < length) return 0;
     const { linkType, ticksPerUs } = this.#interfaces[0]!;
-    this.#take({
+    this.#onPacket({
       linkType,
       timeUs: 1e6 * this.#u32(bytes, 0) + this.#u32(bytes, 4) / ticksPerUs,
-      bytes: bytes.subarray(16, length),
+      bytes: bytes.subarray(pcapRecordHeaderBytes, length),
     });
     return length;
   }
 
-  #block(bytes: Buffer): number {
+  #readBlock(bytes: Buffer): number {
     this.#format = "pcapng";
     if (bytes.readUInt32BE() === magic.section) {
       this.#isLittleEndian = bytes.readUInt32LE(8) === magic.byteOrder;
@@ -106,36 +115,45 @@ export class PacketReader {
     }
     const [type, length] = [this.#u32(bytes, 0), this.#u32(bytes, 4)];
     if (
-      length < 12 ||
+      length < blockBytesMin ||
       length > recordBytesMax ||
       (bytes.length >= length && this.#u32(bytes, length - 4) !== length)
     )
       throw new ProtocolError(`expected the length of a block, found ${length}`);
     if (bytes.length < length) return 0;
+
     const body = bytes.subarray(8, length - 4);
     if (type === block.interface && body.length >= 8)
       this.#interfaces.push({ linkType: this.#u16(body, 0), ticksPerUs: this.#ticksPerUs(body.subarray(8)) });
-    const isTimed = type === block.packet && body.length >= 20;
-    const from = isTimed
-      ? this.#interfaces[this.#u32(body, 0)]
-      : type === block.simplePacket
-        ? this.#interfaces[0]
-        : undefined;
-    if (from === undefined) return length;
-    if (isTimed) this.#timeUs = (this.#u32(body, 4) * 2 ** 32 + this.#u32(body, 8)) / from.ticksPerUs;
-    this.#take({
-      linkType: from.linkType,
-      timeUs: this.#timeUs,
-      bytes: isTimed ? body.subarray(20, 20 + this.#u32(body, 12)) : body.subarray(4),
-    });
+    else if (type === block.packet && body.length >= packetHeaderBytes) this.#readEnhancedPacket(body);
+    else if (type === block.simplePacket) this.#readSimplePacket(body);
     return length;
   }
 
-  /** From the option if_tsresol; 1 by default. */
+  #readEnhancedPacket(body: Buffer): void {
+    const source = this.#interfaces[this.#u32(body, 0)];
+    if (source === undefined) return;
+    const ticks = this.#u32(body, 4) * 2 ** 32 + this.#u32(body, 8);
+    const capturedBytes = this.#u32(body, 12);
+    this.#timeUs = ticks / source.ticksPerUs;
+    const bytes = body.subarray(packetHeaderBytes, packetHeaderBytes + capturedBytes);
+    this.#onPacket({ linkType: source.linkType, timeUs: this.#timeUs, bytes });
+  }
+
+  /** A simple packet block has only a length before its data, so it gets the time of the previous packet. */
+  #readSimplePacket(body: Buffer): void {
+    const [source] = this.#interfaces;
+    if (source === undefined) return;
+    this.#onPacket({ linkType: source.linkType, timeUs: this.#timeUs, bytes: body.subarray(4) });
+  }
+
+  /**
+   * From the option if_tsresol, whose highest bit chooses between powers of 10 and of 2. The default is 1.
+   */
   #ticksPerUs(options: Buffer): number {
     for (let at = 0; at + 5 <= options.length; at += 4 + 4 * Math.ceil(this.#u16(options, at + 2) / 4)) {
       const resolution = options[at + 4]!;
-      if (this.#u16(options, at) === 9)
+      if (this.#u16(options, at) === timeResolutionOption)
         return (resolution < 128 ? 10 ** resolution : 2 ** (resolution - 128)) / 1e6;
     }
     return 1;

@@ -1,6 +1,6 @@
 import { ProtocolError } from "../protocol/index.ts";
 import { PacketReader } from "./packets.ts";
-import { segmentOf } from "./segments.ts";
+import { parseSegment } from "./segments.ts";
 
 /** When some files were captured, and the addresses with ports in them. */
 export interface CaptureSpan {
@@ -20,7 +20,7 @@ export async function spanOf(file: string, chunks: AsyncIterable<Uint8Array>): P
   const packets = new PacketReader((packet) => {
     span.fromUs = Math.min(span.fromUs, packet.timeUs);
     span.toUs = Math.max(span.toUs, packet.timeUs);
-    const segment = span.ends.size < endsMax ? segmentOf(packet) : undefined;
+    const segment = span.ends.size < endsMax ? parseSegment(packet) : undefined;
     if (segment !== undefined) span.ends.add(segment.from).add(segment.to);
   });
   try {

@@ -24,7 +24,7 @@ export interface ComparedDisks {
   readonly verdicts: readonly Verdict[];
 }
 
-const named = {
+const disksCheck = {
   name: "disks",
   meaning: "The servers' transaction logs and snapshots agree, and hold every acknowledged write.",
 };
@@ -45,8 +45,8 @@ export function compareDisks({ folder, events, voters }: DiskInput): ComparedDis
 
 /** The verdicts that do not hold. If all hold, one verdict named `disks` stands for them. */
 export function summarizeDisks({ disks, verdicts }: ComparedDisks): readonly Verdict[] {
-  const wrong = verdicts.filter(({ verdict }) => verdict !== "holds");
-  return wrong.length === 0 ? [agreement(verdicts, disks.length)] : wrong;
+  const failed = verdicts.filter(({ verdict }) => verdict !== "holds");
+  return failed.length === 0 ? [agreementVerdict(verdicts, disks.length)] : failed;
 }
 
 /** What `checkResponses` needs, if the disks agree on one log. */
@@ -63,18 +63,18 @@ export function withCommonLog(
   return { disks, ...rest };
 }
 
-/** Servers whose logs a fault has damaged. They cannot read what they wrote, which is not their fault. */
+/** The servers whose logs an injected fault has corrupted. Their unreadable records are not violations. */
 export function damagedOnPurpose(events: readonly Event[]): readonly ServerName[] {
   return faultEvents(events).flatMap(({ fault }) => (fault?.kind === "corrupt-log" ? fault.servers : []));
 }
 
-function agreement(verdicts: readonly Verdict[], servers: number): Verdict {
+function agreementVerdict(verdicts: readonly Verdict[], servers: number): Verdict {
   const count = (check: string, figure: string): number =>
     verdicts.find(({ name }) => name === check)?.counts?.[figure] ?? 0;
   const transactions = count("nothing-missing", "transactions");
   const acknowledged = count("acknowledged-on-disk", "acknowledged");
   return {
-    ...named,
+    ...disksCheck,
     verdict: "holds",
     detail: `The disks of ${servers} servers agree on ${transactions} transactions, and ${acknowledged} acknowledged writes are on a quorum.`,
     ...(transactions === 0 ? { vacuous: true } : {}),

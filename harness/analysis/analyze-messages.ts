@@ -35,14 +35,14 @@ export interface MessageInput {
   readonly zeroMs: number;
 }
 
-/** Checks whether the servers followed Zab. */
+/** Checks whether the servers followed Zab, up to the first event that the model of Zab does not cover. */
 export function analyzeMessages(input: MessageInput): readonly Verdict[] {
   const { path, disks, events, emptied = [], releases, voters, firstId = 1, zeroMs } = input;
   try {
-    const messages = readMessageRecord(path).map((message) => byPosition(message, firstId));
+    const messages = readMessageRecord(path).map((message) => withLeaderPosition(message, firstId));
     const ends = [
       ...endsByFaults(events, zeroMs),
-      ...emptied.flatMap((server) => emptyReturn(server, messages)),
+      ...emptied.flatMap((server) => endByWipedDisk(server, messages)),
     ];
     const [end] = ends.toSorted((one, other) => one.timeMs - other.timeMs);
     return [
@@ -58,7 +58,7 @@ export function analyzeMessages(input: MessageInput): readonly Verdict[] {
 }
 
 /** The record names servers by their position, but a vote names its leader by myid. */
-function byPosition(message: MessageEvent, firstId: number): MessageEvent {
+function withLeaderPosition(message: MessageEvent, firstId: number): MessageEvent {
   const { details } = message;
   return details?.["leader"] === undefined
     ? message
@@ -82,41 +82,46 @@ const beyondModel: { readonly [kind in Fault["kind"]]?: string } = {
 };
 
 /** A server that a disk fault left with a known defect may be given an empty disk. */
-const repaired = "a server was repaired after a fault of its disk";
+const repairReason = "a server was repaired after a fault of its disk";
 
 /**
  * The first message of a server after its disk was emptied: it has accepted an epoch before, and now votes with nothing. The
  * history lacks a repair that no timed fault follows, such as one in the final healing.
  */
-function emptyReturn(server: string, messages: readonly MessageEvent[]): readonly RecordEnd[] {
+function endByWipedDisk(server: string, messages: readonly MessageEvent[]): readonly RecordEnd[] {
   const position = positionOf(server);
-  const own = messages.filter(({ from }) => from === position);
-  const hasEpoch = own.findIndex(({ type }) => type === "ACKEPOCH" || type === "LEADERINFO");
-  const empty = own.find(
+  const sent = messages.filter(({ from }) => from === position);
+  const firstEpochIndex = sent.findIndex(({ type }) => type === "ACKEPOCH" || type === "LEADERINFO");
+  const empty = sent.find(
     ({ type, zxid, details }, at) =>
-      at > hasEpoch && zxid === "0" && (type === "FOLLOWERINFO" || details?.["state"] === "LOOKING"),
+      at > firstEpochIndex && zxid === "0" && (type === "FOLLOWERINFO" || details?.["state"] === "LOOKING"),
   );
   return empty === undefined ? [] : [{ timeMs: empty.timeMs, reason: `${server} was given an empty disk` }];
 }
 
+/** The times at which a fault or a repair took the ensemble outside the model of Zab. */
 function endsByFaults(events: readonly Event[], zeroMs: number): readonly RecordEnd[] {
-  const undone = new Map<number, number>();
+  const undoTimesMs = new Map<number, number>();
   /** By server: the last fault that could harm its disk. */
-  const harmed = new Map<string, number>();
+  const lastDiskFaults = new Map<string, number>();
   const ends: RecordEnd[] = [];
   for (const { id, action, fault, repair, time } of faultEvents(events)) {
     const timeMs = zeroMs + time / 1e6;
     // These restart their servers while they are applied.
     const restarts = fault?.kind === "rolling-restart" || fault?.kind === "upgrade";
-    if ((action === "undo" || restarts) && !undone.has(id)) undone.set(id, timeMs);
+    if ((action === "undo" || restarts) && !undoTimesMs.has(id)) undoTimesMs.set(id, timeMs);
+
     const reason = fault === undefined ? undefined : beyondModel[fault.kind];
     if (action === "apply" && reason !== undefined) ends.push({ timeMs, reason });
+
     if (fault !== undefined && /^disk-|^power-cut$/.test(fault.kind))
-      for (const server of serversOf(fault)) harmed.set(server, id);
+      for (const server of serversOf(fault)) lastDiskFaults.set(server, id);
     if (action !== "finding") continue;
     // A finding is recorded with whichever fault ends next. The repair began when the fault that caused it ended.
-    const begins = [id, harmed.get(repair?.server ?? "") ?? id].map((each) => undone.get(each) ?? timeMs);
-    ends.push({ timeMs: Math.min(...begins), reason: repaired });
+    const begins = [id, lastDiskFaults.get(repair?.server ?? "") ?? id].map(
+      (each) => undoTimesMs.get(each) ?? timeMs,
+    );
+    ends.push({ timeMs: Math.min(...begins), reason: repairReason });
   }
   return ends;
 }

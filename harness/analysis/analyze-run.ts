@@ -50,11 +50,11 @@ export interface RunAnalysis {
   readonly warnings: readonly string[];
 }
 
-/** Shortcuts for a caller that already has some of what the directory holds, or wants some of it. */
+/** Options of `analyzeRun`. A caller can pass in data that it has already loaded. */
 export interface CheckingOptions {
-  /** The events of its history. */
+  /** The run's history. By default it is read from the directory. */
   readonly events?: readonly Event[];
-  /** Its workload. Only a built-in one is found by the name in the manifest. */
+  /** The run's workload. By default, the built-in workload that the manifest names. */
   readonly workload?: Workload | undefined;
   /** For an application: these replace the run's own options. */
   readonly election?: string | undefined;
@@ -89,15 +89,15 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
 
   progress.stage(`checking ${operations} operations`);
   const byCheck = await runChecks(checksFor(evidence), events, progress);
-  const now = [checkTested(run, evidence, byCheck), ...[...byCheck.values()].flat()];
-  const kept = problem === undefined ? [] : keptVerdicts(manifest, now, problem);
+  const fresh = [checkTested(run, evidence, byCheck), ...[...byCheck.values()].flat()];
+  const kept = problem === undefined ? [] : keptVerdicts(manifest, fresh, problem);
   const causes = {
     ...causeEvidenceIn(manifest),
     events,
     logs: present(evidence.serverLogs)?.logs,
     disks: disks?.disks,
   };
-  const verdicts = [...attribute(now, causes).map(storedVerdict), ...kept];
+  const verdicts = [...attribute(fresh, causes).map(storedVerdict), ...kept];
 
   if (disks !== undefined) options.onDisks?.(disks.disks, verdicts);
   const zeroMs = manifest.logsZeroMs ?? 0;
@@ -137,10 +137,13 @@ const notRunAgain = "the workload's own checks did not run again";
 /** Stores the verdicts in the run's manifest. A run that never reached its end counts as interrupted from now on. */
 export function saveAnalysis(directory: RunDirectory, analysis: RunAnalysis): void {
   const { warnings: _, ...stored } = analysis;
-  const { status, endedAt } = directory.manifest;
+  const { endedAt } = directory.manifest;
+  let { status } = directory.manifest;
+  if (status === "running") status = "interrupted";
+  if (status === "checking") status = "complete";
   directory.update({
     ...stored,
-    status: status === "running" ? "interrupted" : status === "checking" ? "complete" : status,
+    status,
     endedAt: endedAt ?? new Date().toISOString(),
   });
 }
@@ -196,7 +199,8 @@ function checkTested(run: StoredRun, evidence: AvailableEvidence, byCheck: Verdi
   const { manifest, events, schedule, stoppedNs } = run;
   const { clients, requestedFaults, machineLimits, durationMs } = manifest;
   const isSteady = evidence.steadyWrites !== undefined && schedule.steps.length === 0;
-  // These two have no recipe. They are there to test ZooKeeper's responses.
+  // A workload with opaque writes and an application have no checks of their own: they test ZooKeeper's
+  // responses.
   const isAboutResponses = (evidence.opaqueWrites ?? evidence.application) !== undefined;
   const isOwn = (check: Check): boolean =>
     isAboutResponses
@@ -221,7 +225,7 @@ function checkTested(run: StoredRun, evidence: AvailableEvidence, byCheck: Verdi
 /** Stands for the checks that cannot run again. Their failures stay, but a stored pass proves nothing. */
 function keptVerdicts(
   { verdicts }: RunManifest,
-  now: readonly Verdict[],
+  fresh: readonly Verdict[],
   problem: string,
 ): readonly Verdict[] {
   const missing: Verdict = {
@@ -229,7 +233,7 @@ function keptVerdicts(
     verdict: "unknown",
     detail: `Its own checks did not run: ${problem}`,
   };
-  const checked = new Set([missing, ...now].map(({ name }) => name));
+  const checked = new Set([missing, ...fresh].map(({ name }) => name));
   return [missing, ...verdicts.filter(({ name, verdict }) => verdict !== "holds" && !checked.has(name))];
 }
 

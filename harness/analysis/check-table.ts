@@ -103,6 +103,7 @@ export function checksFor(evidence: AvailableEvidence): readonly Check[] {
   ];
 }
 
+/** The row's check, or its fallback if evidence is `Missing`. Empty if this kind of run never has the evidence. */
 function asCheck({ name, needs, evaluate, otherwise }: Row, evidence: AvailableEvidence): readonly Check[] {
   if (hasAll(evidence, needs)) return [{ name, run: (events) => evaluate(events, evidence) }];
   const given = needs.map((kind) => evidence[kind]);
@@ -123,7 +124,10 @@ function checkByFacts(events: readonly Event[]): readonly Verdict[] {
   return checkPartial(events, { hasOneClock: true });
 }
 
-/** Every history with requests has one of the other two checks. */
+/**
+ * The verdict `responses` without a common log. It need not be `unknown`, because one of the `zookeeper` rows
+ * checks every history with requests.
+ */
 function leftToHistory(events: readonly Event[], { reason }: Missing): Verdict {
   return {
     name: "responses",

@@ -34,15 +34,15 @@ export interface EvidenceKinds {
   readonly workload: readonly Check[];
   /** The history has the requests that clients sent to ZooKeeper. Programs do not reveal theirs. */
   readonly requests: true;
-  /** It has all writes, and later responses show what the unanswered ones did. */
+  /** The history has all writes, and later responses show whether the unanswered ones took effect. */
   readonly inferableWrites: true;
-  /** It has all writes, but only a transaction log can tell what the unanswered ones did. */
+  /** The history has all writes, but only a transaction log shows whether the unanswered ones took effect. */
   readonly opaqueWrites: true;
-  /** It has every fault that the servers met. */
+  /** The history records every fault that the servers suffered. */
   readonly allFaults: true;
-  /** Its clients spoke ZooKeeper's wire protocol. */
+  /** The clients used ZooKeeper's wire protocol. */
   readonly wire: true;
-  /** It is the traffic of an application. */
+  /** The history is the recorded traffic of an application. */
   readonly application: true;
   /** The user has named the application's election. */
   readonly election: ElectionOptions;
@@ -52,11 +52,11 @@ export interface EvidenceKinds {
     readonly electionMs: number;
     readonly untilNs: number;
   };
-  /** What the run saw when it waited for the servers at its end. */
+  /** Whether the servers recovered at the end of the run. */
   readonly recovery: Verdict;
   readonly repairs: readonly Repair[];
   readonly disks: ComparedDisks;
-  /** The folder with what the build has restored from the snapshots on them. */
+  /** The folder with the trees that the build has restored from the servers' snapshots. */
   readonly restores: string;
   /** Disks that agree on one unbroken log. */
   readonly commonLog: Omit<ResponsesInput, "events">;
@@ -75,7 +75,7 @@ export type AvailableEvidence = { readonly events: readonly Event[] } & {
   readonly [kind in keyof EvidenceKinds]?: EvidenceKinds[kind] | Missing | undefined;
 };
 
-/** What a history offers by itself. */
+/** The evidence in a history without a run directory. */
 export function evidenceInHistory(
   events: readonly Event[],
   workload: Workload | undefined,
@@ -90,7 +90,7 @@ export function evidenceInHistory(
 }
 
 /** What each kind of cluster lets a run collect. With `control`, the servers are ZooKeeper's own, and only we disturb them. */
-const collects: {
+const evidenceByCluster: {
   readonly [kind in RunManifest["cluster"]["kind"]]: {
     readonly disks?: true;
     readonly wire?: true;
@@ -121,7 +121,7 @@ export async function readLogsOfRun({
   events,
 }: StoredRun): Promise<readonly ReadServerLog[] | undefined> {
   const { cluster, spec, logsZeroMs: zeroMs = 0 } = manifest;
-  const kind = collects[cluster.kind].logs;
+  const kind = evidenceByCluster[cluster.kind].logs;
   const patterns = compilePatterns(readLogPatterns(spec["logPatterns"] ?? []));
   return (
     kind &&
@@ -129,7 +129,7 @@ export async function readLogsOfRun({
   );
 }
 
-/** What a run's directory offers. It reads and compares the disks. */
+/** Collects the evidence in a run's directory. Reads and compares the disks. */
 export function evidenceInRun(
   run: StoredRun,
   workload: Workload | undefined,
@@ -137,7 +137,7 @@ export function evidenceInRun(
 ): AvailableEvidence {
   const { directory, manifest, events } = run;
   const { cluster, build, logsZeroMs: zeroMs = 0 } = manifest;
-  const { disks: hasDisks, wire, control } = collects[cluster.kind];
+  const { disks: hasDisks, wire, control } = evidenceByCluster[cluster.kind];
   const folder = join(directory, runFiles.servers);
   const restores = join(directory, runFiles.restores);
   const history = evidenceInHistory(events, workload);
@@ -206,7 +206,7 @@ function recordedMessages(
   };
 }
 
-/** What only a run's manifest can tell about causes. */
+/** The facts in a run's manifest that `attribute` needs. */
 export function causeEvidenceIn({
   cluster,
   build,

@@ -30,8 +30,8 @@ export interface PlacedServerEvent {
 const aftermathNs = 2e9;
 
 /**
- * Answers count as slow if they took this many times as long as answers without faults. A fault has an effect if a
- * tenth of the responses are slow.
+ * A response is slow if it took this many times as long as responses without faults. A fault has an effect if
+ * a tenth of the responses are slow.
  */
 const slowFactor = 3;
 const slowQuantile = 0.9;
@@ -52,8 +52,8 @@ export function faultEvidence(
   countServerEvents(windows, serverEvents);
   countHistoryEvents(windows, events);
   countSlowResponses(windows, events);
-  const outcomes = outcomesOf(events);
-  const struck = strikes(events);
+  const outcomes = faultOutcomes(events);
+  const pending = pendingAtFaults(events);
   return faultsIn(schedule).map(({ id, family, plan }): FaultEvidence => {
     const window = windows.get(id);
     return {
@@ -63,8 +63,8 @@ export function faultEvidence(
       outcome: "not reached",
       ...outcomes.get(id),
       ...(window === undefined ? {} : { fromMs: Math.round(window.interval.startNs / 1e6) }),
-      operationsInFlight: struck.get(id)?.operations ?? 0,
-      watchesPending: struck.get(id)?.watches ?? 0,
+      operationsInFlight: pending.get(id)?.operations ?? 0,
+      watchesPending: pending.get(id)?.watches ?? 0,
       effects: Object.fromEntries(window?.effects ?? []),
     };
   });
@@ -81,7 +81,7 @@ function windowsOf(intervals: readonly FaultInterval[]): ReadonlyMap<number, Win
   );
 }
 
-function count(windows: ReadonlyMap<number, Window>, name: EffectName, timeNs: number): void {
+function countEffect(windows: ReadonlyMap<number, Window>, name: EffectName, timeNs: number): void {
   for (const { interval, endNs, effects } of windows.values()) {
     if (timeNs >= interval.startNs && timeNs <= endNs) effects.set(name, (effects.get(name) ?? 0) + 1);
   }
@@ -107,14 +107,14 @@ function countServerEvents(
 ): void {
   for (const { kind, timeNs } of serverEvents) {
     const effect = effectOfServers[kind];
-    if (effect !== undefined) count(windows, effect, timeNs);
+    if (effect !== undefined) countEffect(windows, effect, timeNs);
   }
 }
 
 function countHistoryEvents(windows: ReadonlyMap<number, Window>, events: readonly Event[]): void {
   for (const event of events) {
-    if (isUnanswered(event)) count(windows, "unanswered", event.time);
-    else if (isInvoluntaryEnd(event)) count(windows, "disconnections", event.time);
+    if (isUnanswered(event)) countEffect(windows, "unanswered", event.time);
+    else if (isInvoluntaryEnd(event)) countEffect(windows, "disconnections", event.time);
   }
 }
 
@@ -132,25 +132,27 @@ export function isInvoluntaryEnd(event: Event): boolean {
 function countSlowResponses(windows: ReadonlyMap<number, Window>, events: readonly Event[]): void {
   const all = [...windows.values()];
   if (all.length === 0) return;
-  const quiet: number[] = [];
-  const during = all.map((): number[] => []);
+
+  const baselineLatencies: number[] = [];
+  const latenciesByWindow = all.map((): number[] => []);
   for (const { process, invocation, completion } of pairOperations(events)) {
     if (typeof process !== "number" || completion === undefined || completion.type === "info") continue;
     const latencyNs = completion.time - invocation.time;
-    let met = false;
+    let overlapsFault = false;
     all.forEach(({ interval, endNs }, i) => {
       if (completion.time < interval.startNs || invocation.time > endNs) return;
-      met = true;
-      during[i]?.push(latencyNs);
+      overlapsFault = true;
+      latenciesByWindow[i]?.push(latencyNs);
     });
-    if (!met) quiet.push(latencyNs);
+    if (!overlapsFault) baselineLatencies.push(latencyNs);
   }
-  const usual = quantile(quiet);
-  if (usual === undefined) return;
+
+  const baselineNs = quantile(baselineLatencies);
+  if (baselineNs === undefined) return;
   all.forEach(({ effects }, i) => {
-    const latencies = during[i] ?? [];
-    if ((quantile(latencies) ?? 0) < slowFactor * usual) return;
-    const slow = latencies.filter((latencyNs) => latencyNs >= slowFactor * usual).length;
+    const latencies = latenciesByWindow[i] ?? [];
+    if ((quantile(latencies) ?? 0) < slowFactor * baselineNs) return;
+    const slow = latencies.filter((latencyNs) => latencyNs >= slowFactor * baselineNs).length;
     if (slow > 0) effects.set("slow responses", slow);
   });
 }
@@ -167,7 +169,7 @@ export interface FaultResult {
 }
 
 /** By the fault's position in the schedule. A fault that was not reached has no entry. */
-export function outcomesOf(events: readonly Event[]): ReadonlyMap<number, FaultResult> {
+export function faultOutcomes(events: readonly Event[]): ReadonlyMap<number, FaultResult> {
   const outcomes = new Map<number, FaultResult>();
   for (const { id, action, error } of faultEvents(events)) {
     const why = error === undefined ? {} : { reason: error };
@@ -180,10 +182,10 @@ export function outcomesOf(events: readonly Event[]): ReadonlyMap<number, FaultR
 }
 
 /** The operations in progress when each fault was applied. */
-function strikes(
+function pendingAtFaults(
   events: readonly Event[],
 ): ReadonlyMap<number, { readonly operations: number; readonly watches: number }> {
-  const struck = new Map<number, { operations: number; watches: number }>();
+  const pending = new Map<number, { operations: number; watches: number }>();
   const open = new Map<number | string, Event>();
   const watches = new PendingWatches();
   for (const event of events) {
@@ -193,14 +195,14 @@ function strikes(
       else {
         const invocation = open.get(process);
         open.delete(process);
-        if (invocation !== undefined) watches.answered(invocation, event);
+        if (invocation !== undefined) watches.onCompletion(invocation, event);
       }
     } else if (process === faultsProcess) {
       const fault = parseFaultEvent(event);
-      if (fault?.action === "apply") struck.set(fault.id, { operations: open.size, watches: watches.size });
-    } else watches.told(event);
+      if (fault?.action === "apply") pending.set(fault.id, { operations: open.size, watches: watches.size });
+    } else watches.onNotification(event);
   }
-  return struck;
+  return pending;
 }
 
 /** One-shot watches that are set and were not triggered yet. They move with their session and end when it expires. */
@@ -213,7 +215,7 @@ class PendingWatches {
     return size;
   }
 
-  answered(invocation: Event, completion: Event): void {
+  onCompletion(invocation: Event, completion: Event): void {
     const { watch, path } = fieldsOf(invocation.value);
     const { session } = completion;
     if (session === undefined) return;
@@ -226,7 +228,7 @@ class PendingWatches {
     paths.add(`${invocation.f === "getChildren" ? "children" : "data"} ${path}`);
   }
 
-  told(event: Event): void {
+  onNotification(event: Event): void {
     const fired = parseWatchEvent(event);
     if (fired !== undefined) {
       const paths = this.#bySession.get(fired.session);

@@ -11,6 +11,12 @@ import {
 } from "../../model/index.ts";
 import { fromTheWorst, lettersIn, type MarkedPicture, type ModelPicture } from "../../results/index.ts";
 
+/*
+ * Draws the servers' transaction logs side by side. The zxids are cut into columns wherever some server's log
+ * begins or ends a range. If s1 has 1:1 to 1:5 and s2 has 1:1 to 1:3, the columns are 1:1–1:3 and 1:4–1:5.
+ * Only the few columns around the first lost write are shown.
+ */
+
 /** More columns would not fit into one line. */
 const columnsMax = 6;
 const writes: ReadonlySet<string> = new Set(["create", "setData", "setACL", "delete", "multi"]);
@@ -33,42 +39,48 @@ export function pictureOfLogs(
   events: readonly Event[],
   verdicts: readonly Verdict[] = [],
 ): MarkedPicture {
-  const all = columnsOf(disks, events);
-  const firstLost = all.findIndex(({ states }) => states.includes("lost"));
-  const [found] = fromTheWorst(verdicts).flatMap(diskViolationsOf);
-  const wrong = found?.zxid;
-  const blamed = found === undefined ? [] : blamedServers(found.blame);
+  const allColumns = splitIntoColumns(disks, events);
+  const firstLost = allColumns.findIndex(({ states }) => states.includes("lost"));
+  const [violation] = fromTheWorst(verdicts).flatMap(diskViolationsOf);
+  const violatingZxid = violation?.zxid;
+  const blamed = violation === undefined ? [] : blamedServers(violation.blame);
   const focus =
     firstLost === -1
-      ? all.findIndex(({ from, to }) => from <= Number(wrong) && Number(wrong) <= to)
+      ? allColumns.findIndex(({ from, to }) => from <= Number(violatingZxid) && Number(violatingZxid) <= to)
       : firstLost;
-  const start = Math.max(0, Math.min(all.length - columnsMax, focus === -1 ? Infinity : focus - 1));
-  const columns = all.slice(start, start + columnsMax);
-  const isCut = columns.length < all.length;
+
+  const start = Math.max(0, Math.min(allColumns.length - columnsMax, focus === -1 ? Infinity : focus - 1));
+  const columns = allColumns.slice(start, start + columnsMax);
+  const isCut = columns.length < allColumns.length;
   const label = isCut ? "part of log" : "log";
-  const picture = disks.map(({ name, currentEpoch, acceptedEpoch, snapshots }, server): PicturePart => {
+  const picture = disks.map((disk, server) => {
     const items = columns.flatMap((column): readonly PictureItem[] => {
       const state = column.states[server];
-      return state === undefined ? [] : [{ text: textOf(column), state }];
+      return state === undefined ? [] : [{ text: formatColumn(column), state }];
     });
-    const snapshot = snapshots.findLast(({ invalid, zxid }) => invalid === undefined && zxid > 0);
-    const isAhead = acceptedEpoch !== undefined && acceptedEpoch.epoch !== currentEpoch?.epoch;
-    return {
-      name,
-      ...(currentEpoch === undefined ? {} : { epoch: currentEpoch.epoch }),
-      facts: isAhead ? [`accepted epoch ${acceptedEpoch.epoch}`] : [],
-      rows: [
-        { label, items },
-        ...(snapshot === undefined
-          ? []
-          : [{ label: "snapshot", items: [{ text: `at ${formatZxid(snapshot.zxid)}` }] }]),
-      ],
-    };
+    return drawServer(disk, label, items);
   });
-  if (focus !== firstLost) return { picture, marked: [textOf(all[focus]!), ...blamed] };
+
+  if (focus !== firstLost) return { picture, marked: [formatColumn(allColumns[focus]!), ...blamed] };
   const lost = columns.filter(({ states }) => states.includes("lost"));
   const losers = disks.filter((_, server) => lost.some(({ states }) => states[server] === "lost"));
-  return { picture, marked: [...lost.map(textOf), ...losers.map(({ name }) => name)] };
+  return { picture, marked: [...lost.map(formatColumn), ...losers.map(({ name }) => name)] };
+}
+
+function drawServer(disk: ServerDisk, label: string, items: readonly PictureItem[]): PicturePart {
+  const { name, currentEpoch, acceptedEpoch, snapshots } = disk;
+  const rows = [{ label, items }];
+  const snapshot = snapshots.findLast(({ invalid, zxid }) => invalid === undefined && zxid > 0);
+  if (snapshot !== undefined)
+    rows.push({ label: "snapshot", items: [{ text: `at ${formatZxid(snapshot.zxid)}` }] });
+
+  const isAhead = acceptedEpoch !== undefined && acceptedEpoch.epoch !== currentEpoch?.epoch;
+  return {
+    name,
+    ...(currentEpoch && { epoch: currentEpoch.epoch }),
+    facts: isAhead ? [`accepted epoch ${acceptedEpoch.epoch}`] : [],
+    rows,
+  };
 }
 
 /** The model's picture with the names of the real servers that played its parts, and in their order. */
@@ -93,7 +105,7 @@ export function withRealNames(
   };
 }
 
-function columnsOf(disks: readonly ServerDisk[], events: readonly Event[]): readonly Column[] {
+function splitIntoColumns(disks: readonly ServerDisk[], events: readonly Event[]): readonly Column[] {
   const logs = disks.map((disk) => runsOf(disk).flatMap(({ runs }) => runs));
   const has = (server: number, zxid: Zxid): boolean =>
     logs[server]!.some(({ from, to }) => from <= zxid && zxid <= to);
@@ -110,21 +122,24 @@ function columnsOf(disks: readonly ServerDisk[], events: readonly Event[]): read
       !disks[server]!.snapshots.some((each) => zxid <= each.zxid && each.zxid < next)
     );
   };
+
   const known = new Set(events.flatMap(writesKnownBy));
   const lost = new Set(
     [...known].filter((zxid) => disks.some((_, server) => !has(server, zxid) && hasLost(server, zxid))),
   );
+
   const edges = [...logs.flat(), ...[...lost].map((zxid) => ({ from: zxid, to: zxid }))].flatMap(
     ({ from, to }) => [from, to + 1],
   );
-  const sorted = [...new Set(edges)].toSorted((a, b) => a - b);
+  const boundaries = [...new Set(edges)].toSorted((a, b) => a - b);
   const columns: Column[] = [];
-  for (const [at, from] of sorted.slice(0, -1).entries()) {
-    const states = disks.map((_, server) =>
-      has(server, from) ? "on disk" : lost.has(from) && hasLost(server, from) ? "lost" : undefined,
-    );
+  for (const [at, from] of boundaries.slice(0, -1).entries()) {
+    const states = disks.map((_, server) => {
+      if (has(server, from)) return "on disk";
+      return lost.has(from) && hasLost(server, from) ? "lost" : undefined;
+    });
     if (states.every((state) => state === undefined)) continue;
-    const [last, to] = [columns.at(-1), sorted[at + 1]! - 1];
+    const [last, to] = [columns.at(-1), boundaries[at + 1]! - 1];
     if (last?.states.join() === states.join()) last.to = to;
     else columns.push({ from, to, states });
   }
@@ -137,6 +152,6 @@ function writesKnownBy({ type, f, zxid, value }: Event): readonly Zxid[] {
   return type === "ok" && typeof written === "number" ? [written] : [];
 }
 
-function textOf({ from, to }: Column): string {
+function formatColumn({ from, to }: Column): string {
   return from === to ? formatZxid(from) : `${formatZxid(from)}–${formatZxid(to)}`;
 }

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { type ServerDisk, type Transaction, counterOf, hexZxid, redact } from "../../model/index.ts";
 import { writeAtomically } from "../../results/index.ts";
 
-/** A browser replays them all when the reader opens the tree. */
+/** Bounds the work of the page, which replays all transactions when the reader opens the tree. */
 const transactionsMax = 100_000;
 
 /** Writes each server's `log.jsonl`, from which the page builds the tree. */

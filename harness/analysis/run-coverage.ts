@@ -9,7 +9,7 @@ import { type Schedule, faultsIn, stepFamily } from "../faults/schedule.ts";
 import { formatStep } from "../faults/step-text.ts";
 import { type ScheduleStep, kindOfStep } from "../faults/step.ts";
 import { duration } from "../terminal/progress.ts";
-import { outcomesOf, type FaultResult } from "./fault-effects.ts";
+import { faultOutcomes, type FaultResult } from "./fault-effects.ts";
 
 /** What a run was asked to do, and what happened. */
 export interface RunCoverageInput {
@@ -31,7 +31,7 @@ export interface RunCoverageInput {
   readonly own: readonly Verdict[];
 }
 
-const lessStress = "Increase --time, lower --rate, choose fewer --faults, or use a less busy machine.";
+const lessStressHint = "Increase --time, lower --rate, choose fewer --faults, or use a less busy machine.";
 
 /** This many operations of one kind can all stay unanswered by chance. */
 const unluckyMax = 10;
@@ -42,7 +42,7 @@ const unluckyMax = 10;
  */
 export function checkRunCoverage(run: RunCoverageInput): Verdict {
   const operations = countOperations(run);
-  const faults = outcomesOf(run.events);
+  const faults = faultOutcomes(run.events);
   const planned = faultsIn(run.schedule);
   const applied = planned.filter(({ id }) => faults.get(id)?.outcome === "applied").length;
   const reasons = [
@@ -51,9 +51,10 @@ export function checkRunCoverage(run: RunCoverageInput): Verdict {
     ...missingTrials(run),
     ...missingByMachine(run),
     ...missingFaults(run, faults),
-    ...missingStrikes(run.schedule, faults),
+    ...missingFailpoints(run.schedule, faults),
     ...missingOwnProperties(run),
   ];
+
   const [invoked, answered] = [total(operations, "invoked"), total(operations, "answered")];
   const named = {
     name: "run-coverage",
@@ -62,19 +63,16 @@ export function checkRunCoverage(run: RunCoverageInput): Verdict {
   };
   const counts = { operations: invoked, answered, faults: planned.length, applied };
   const limits = describeMachineLimits([run]);
-  const hasFound = run.search !== undefined && run.isViolated === true;
-  if (reasons.length > 0 && !hasFound)
+  const hasSearchFoundViolation = run.search !== undefined && run.isViolated === true;
+  if (reasons.length > 0 && !hasSearchFoundViolation)
     return { ...named, verdict: "unknown", detail: [...reasons, ...limits].join(" "), counts };
   if (run.search !== undefined)
     return { ...named, verdict: "holds", detail: describeSearch(run.search), counts };
-  const struck =
-    planned.length === 0 ? "" : `, and ${applied} of ${plural(planned.length, "fault")} took effect`;
-  return {
-    ...named,
-    verdict: "holds",
-    detail: `${answered.toLocaleString("en")} of ${plural(invoked, "operation")} ${invoked === 1 ? "was" : "were"} answered${struck}${limits.length === 0 ? "" : `. ${limits.join(" ")}`}`,
-    counts,
-  };
+
+  let detail = `${answered.toLocaleString("en")} of ${plural(invoked, "operation")} ${invoked === 1 ? "was" : "were"} answered`;
+  if (planned.length > 0) detail += `, and ${applied} of ${plural(planned.length, "fault")} took effect`;
+  if (limits.length > 0) detail += `. ${limits.join(" ")}`;
+  return { ...named, verdict: "holds", detail, counts };
 }
 
 /** The first single faults of a search are those that differ most. With a smaller share, whole kinds are missing. */
@@ -107,10 +105,10 @@ export function lacksResponses({ operations }: HistoryTally): boolean {
 }
 
 function missingResponses(counts: ReadonlyMap<string, Responses>): readonly string[] {
-  if (total(counts, "answered") === 0) return [`No operation got a response. ${lessStress}`];
+  if (total(counts, "answered") === 0) return [`No operation got a response. ${lessStressHint}`];
   return [...counts].flatMap(([f, { invoked, answered }]) =>
     answered === 0 && invoked > unluckyMax
-      ? [`None of ${invoked} ${f} operations got a response. ${lessStress}`]
+      ? [`None of ${invoked} ${f} operations got a response. ${lessStressHint}`]
       : [],
   );
 }
@@ -126,7 +124,7 @@ function missingWork({ longestOutage, durationMs, workedMs = 0 }: RunCoverageInp
   const ranMs = Math.max(durationMs, workedMs, longestOutage.fromMs + longestOutage.ms);
   return longestOutage.ms > outage.shareMax * ranMs
     ? [
-        `Too few operations succeeded: no write completed for ${duration(longestOutage.ms)} of ${duration(ranMs)}. ${lessStress}`,
+        `Too few operations succeeded: no write completed for ${duration(longestOutage.ms)} of ${duration(ranMs)}. ${lessStressHint}`,
       ]
     : [];
 }
@@ -134,10 +132,13 @@ function missingWork({ longestOutage, durationMs, workedMs = 0 }: RunCoverageInp
 /** The name of the limit that has ended a run before its time. */
 export const wholeRun = "the whole run";
 
-/** A run can do without other faults. Without partitions, it says little about a replicated service. */
+/**
+ * Only two limits of the machine make a run inconclusive: an early end, and the lack of partitions, without
+ * which a run says little about a replicated service.
+ */
 function missingByMachine({ machineLimits = [] }: RunCoverageInput): readonly string[] {
-  const isGrave = machineLimits.some(({ name }) => name === "partition" || name === wholeRun);
-  return isGrave
+  const isEssential = machineLimits.some(({ name }) => name === "partition" || name === wholeRun);
+  return isEssential
     ? ["This machine cannot perform the run as requested: see zabcheck faults, or use another machine."]
     : [];
 }
@@ -145,16 +146,19 @@ function missingByMachine({ machineLimits = [] }: RunCoverageInput): readonly st
 function missingFaults(run: RunCoverageInput, faults: ReadonlyMap<number, FaultResult>): readonly string[] {
   const { requestedFaults, interrupted, durationMs } = run;
   const { faults: timed, steps } = run.schedule;
-  const ofSteps = missingSteps(run.schedule, faults);
-  if (ofSteps.length > 0) return ofSteps;
+  const stepReasons = missingSteps(run.schedule, faults);
+  if (stepReasons.length > 0) return stepReasons;
+
   const wanted = requestedFaults === "any" ? [] : requestedFaults;
   const wantsFaults = requestedFaults === "any" || wanted.length > 0;
-  const struck = new Set([
+  const appliedFamilies = new Set([
     ...timed.flatMap(({ family }, id) => (faults.get(id)?.outcome === "applied" ? [family] : [])),
     ...steps.map(() => stepFamily),
   ]);
-  if (!wantsFaults || (struck.size > 0 && wanted.every((family) => struck.has(family)))) return [];
-  if (struck.size === 0 && interrupted && faults.size === 0)
+  if (!wantsFaults || (appliedFamilies.size > 0 && wanted.every((family) => appliedFamilies.has(family))))
+    return [];
+
+  if (appliedFamilies.size === 0 && interrupted && faults.size === 0)
     return ["The run was interrupted before its first fault: repeat it."];
   if (timed.length === 0 && run.machineLimits !== undefined)
     return ["None of the requested faults works on this machine: see zabcheck faults."];
@@ -166,28 +170,28 @@ function missingFaults(run: RunCoverageInput, faults: ReadonlyMap<number, FaultR
     return [
       `No fault that works here fits into ${duration(durationMs)}: increase --time, or see zabcheck faults.`,
     ];
-  if (wanted.length === 0 && struck.size === 0)
-    return [`No fault took effect: ${reasonOf([...timed.keys()], faults)}`];
+  if (wanted.length === 0 && appliedFamilies.size === 0)
+    return [`No fault took effect: ${explainNoEffect([...timed.keys()], faults)}`];
   return wanted
-    .filter((family) => !struck.has(family))
+    .filter((family) => !appliedFamilies.has(family))
     .map((family) => {
       const ids = timed.flatMap((entry, id) => (entry.family === family ? [id] : []));
       return ids.length === 0
         ? `${family} was requested but did not fit into the run: increase --time.`
-        : `${family} was requested but never took effect: ${reasonOf(ids, faults)}`;
+        : `${family} was requested but never took effect: ${explainNoEffect(ids, faults)}`;
     });
 }
 
 /** A schedule may hold only because no thread came to one of its failpoints. */
-function missingStrikes(
+function missingFailpoints(
   { faults: timed }: Schedule,
   faults: ReadonlyMap<number, FaultResult>,
 ): readonly string[] {
-  const strikes = timed.flatMap(({ family }, id) => (family === failpointFamily.name ? id : []));
-  const missed = strikes.filter((id) => faults.get(id)?.outcome !== "applied");
-  if (missed.length === 0 || missed.length === strikes.length) return [];
+  const failpointIds = timed.flatMap(({ family }, id) => (family === failpointFamily.name ? id : []));
+  const missed = failpointIds.filter((id) => faults.get(id)?.outcome !== "applied");
+  if (missed.length === 0 || missed.length === failpointIds.length) return [];
   return [
-    `${missed.length} of ${plural(strikes.length, "failpoint")} never took effect: ${reasonOf(missed, faults)}`,
+    `${missed.length} of ${plural(failpointIds.length, "failpoint")} never took effect: ${explainNoEffect(missed, faults)}`,
   ];
 }
 
@@ -197,7 +201,7 @@ function missingSteps(
   faults: ReadonlyMap<number, FaultResult>,
 ): readonly string[] {
   const isApplied = (id: number): boolean => faults.get(id)?.outcome === "applied";
-  const hasStruck =
+  const hasAppliedFault =
     timed.some((_, id) => isApplied(id)) ||
     steps.some((step, i) => kindOfStep(step) !== undefined && isApplied(timed.length + i));
   const reasons: string[] = [];
@@ -206,8 +210,9 @@ function missingSteps(
     if (isApplied(id)) continue;
     const named = `Step ${i + 1} of the schedule, '${formatStep(step)}',`;
     if (faults.get(id)?.outcome !== "unfired")
-      return [...reasons, `${named} was not taken: ${reasonOf([id], faults)}`];
-    if (!hasStruck || !isBarrier(step)) reasons.push(`${named} never took effect: ${reasonOf([id], faults)}`);
+      return [...reasons, `${named} was not taken: ${explainNoEffect([id], faults)}`];
+    if (!hasAppliedFault || !isBarrier(step))
+      reasons.push(`${named} never took effect: ${explainNoEffect([id], faults)}`);
   }
   return reasons;
 }
@@ -218,7 +223,7 @@ function isBarrier(step: ScheduleStep): boolean {
 }
 
 /** The reason why the first of these faults had no effect. */
-function reasonOf(ids: readonly number[], faults: ReadonlyMap<number, FaultResult>): string {
+function explainNoEffect(ids: readonly number[], faults: ReadonlyMap<number, FaultResult>): string {
   const reason = ids.map((id) => faults.get(id)?.reason).find((each) => each !== undefined);
   const advice = reason === undefined ? "Increase --time." : "Try another --seed, or other faults.";
   return `${reason ?? "the run ended first"}. ${advice}`;

@@ -26,18 +26,18 @@ export interface EvidenceInput {
  */
 export function runEvidence(input: EvidenceInput): RunEvidence {
   const { events, schedule, verdicts, logs, failpoints } = input;
-  const servers = logs.length === 0 ? undefined : logs.flatMap((log) => log.events);
+  const serverEvents = logs.length === 0 ? undefined : logs.flatMap((log) => log.events);
   const total = (kind: ServerEventKind): number =>
-    (servers ?? []).filter((event) => event.kind === kind).length;
+    (serverEvents ?? []).filter((event) => event.kind === kind).length;
   const milestones = [...new Set(logs.flatMap((log) => log.milestones ?? []))].toSorted();
   const sessions = countSessions(events);
   // The writes of programs are not seen.
   const outage = programOf(events) === undefined ? longestOutage(events, input.stoppedNs) : undefined;
   return {
-    elections: servers === undefined ? null : total("leads"),
-    deposedLeaders: servers === undefined ? null : total("is deposed"),
+    elections: serverEvents === undefined ? null : total("leads"),
+    deposedLeaders: serverEvents === undefined ? null : total("is deposed"),
     synchronizations:
-      servers === undefined ? null : { DIFF: total("DIFF"), TRUNC: total("TRUNC"), SNAP: total("SNAP") },
+      serverEvents === undefined ? null : { DIFF: total("DIFF"), TRUNC: total("TRUNC"), SNAP: total("SNAP") },
     ...sessions,
     unanswered: events.filter(isUnanswered).length,
     ...(outage && { longestOutage: outage }),
@@ -45,18 +45,21 @@ export function runEvidence(input: EvidenceInput): RunEvidence {
     staleSyncedReads: countOf(verdicts, "synced-reads", "stale-sync"),
     ...(logs.some((log) => log.milestones !== undefined) ? { milestones } : {}),
     ...(failpoints && { failpoints }),
-    faults: faultEvidence(events, schedule, placed(servers ?? [], input)),
+    faults: faultEvidence(events, schedule, onHistoryClock(serverEvents ?? [], input)),
   };
 }
 
 /** A log that is this far off comes from a changed clock, and its times are ignored. */
-const strayMs = 600_000;
+const clockSkewMaxMs = 600_000;
 
-function placed(servers: readonly ServerEvent[], { events, zeroMs }: EvidenceInput): PlacedServerEvent[] {
+function onHistoryClock(
+  serverEvents: readonly ServerEvent[],
+  { events, zeroMs }: EvidenceInput,
+): PlacedServerEvent[] {
   const endMs = (events.at(-1)?.time ?? 0) / 1e6;
-  return servers.flatMap(({ kind, timeMs }) => {
+  return serverEvents.flatMap(({ kind, timeMs }) => {
     const ms = timeMs === undefined ? Number.NaN : timeMs - zeroMs;
-    return ms >= -strayMs && ms <= endMs + strayMs ? [{ kind, timeNs: ms * 1e6 }] : [];
+    return ms >= -clockSkewMaxMs && ms <= endMs + clockSkewMaxMs ? [{ kind, timeNs: ms * 1e6 }] : [];
   });
 }
 

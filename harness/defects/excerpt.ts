@@ -15,9 +15,10 @@ import {
 import { type FinalDisk, type RunExcerpt, type ExcerptEntry, runFiles } from "../../results/index.ts";
 import type { RunResult } from "../run/run.ts";
 
-/** With more messages than this, a reader is better off without those of the broadcast. */
+/** Above this number of messages, the excerpt omits those of ordinary writes. */
 const messagesMax = 100;
 const entriesMax = 150;
+const quorumPort = 2888;
 
 /** The part of a run on ZooKeeper's servers that a report quotes. */
 export async function excerptOf(
@@ -32,7 +33,7 @@ export async function excerptOf(
     .toSorted((one, other) => one.timeMs - other.timeMs);
   const steps = stepsIn((await readHistory(history, "zabcheck")).events);
   const beginMs = 1000 * (steps[0]?.seconds ?? Infinity);
-  const letters = lettersOf(
+  const letters = assignLetters(
     cluster.servers,
     messages.filter(({ timeMs }) => timeMs < beginMs),
   );
@@ -60,13 +61,22 @@ function stepsIn(events: readonly Event[]): readonly ExcerptEntry[] {
   });
 }
 
-/** As a script gives them: L has led last before the first step. */
-function lettersOf(servers: readonly string[], before: readonly MessageEvent[]): ReadonlyMap<string, string> {
+/**
+ * Names the servers as a schedule does: L is the last leader before the first step, and the others are A, B
+ * and so on.
+ */
+function assignLetters(
+  servers: readonly string[],
+  before: readonly MessageEvent[],
+): ReadonlyMap<string, string> {
   const leader = before.findLast(({ type }) => type === "UPTODATE");
   if (leader === undefined) return new Map();
   const name = serverName(leader.from);
   const others = servers.filter((server) => server !== name);
-  return new Map([[name, "L"], ...others.map((each, i) => [each, String.fromCodePoint(65 + i)] as const)]);
+  return new Map([
+    [name, "L"],
+    ...others.map((each, i) => [each, String.fromCodePoint("A".codePointAt(0)! + i)] as const),
+  ]);
 }
 
 /** Merges steps and messages. Messages that follow each other on one link share an entry. Exported for tests. */
@@ -76,16 +86,21 @@ export function timelineOf(
   letters: ReadonlyMap<string, string>,
 ): readonly ExcerptEntry[] {
   const nameOf = (server: number): string => letters.get(serverName(server)) ?? serverName(server);
-  const told = messages.filter(({ port, type }) => port === 2888 && type !== undefined && type !== "PING");
+  const quorumMessages = messages.filter(
+    ({ port, type }) => port === quorumPort && type !== undefined && type !== "PING",
+  );
   const keyOf = ({ link, from, position }: MessageEvent): string => `${link} ${from} ${position}`;
-  const held = new Set(told.filter(({ action }) => action !== "pass").map(keyOf));
+  const held = new Set(quorumMessages.filter(({ action }) => action !== "pass").map(keyOf));
   const shown =
-    told.length <= messagesMax ? told : told.filter((each) => held.has(keyOf(each)) || !isBroadcast(each));
+    quorumMessages.length <= messagesMax
+      ? quorumMessages
+      : quorumMessages.filter((each) => held.has(keyOf(each)) || !isBroadcast(each));
   const entries = shown.map((message): ExcerptEntry => ({
     seconds: message.timeMs / 1000,
     link: `${nameOf(message.from)} → ${nameOf(message.to)}`,
     text: describeMessage(message),
   }));
+
   const merged: ExcerptEntry[] = [];
   for (const entry of [...steps, ...entries].toSorted((one, other) => one.seconds - other.seconds)) {
     const last = merged.at(-1);
@@ -93,8 +108,11 @@ export function timelineOf(
       merged[merged.length - 1] = { ...last, text: `${last.text}, ${entry.text}` };
     else merged.push({ ...entry, seconds: Math.round(entry.seconds * 100) / 100 });
   }
+
   const notes = [
-    ...(shown.length < told.length ? [`${told.length - shown.length} messages of the broadcast`] : []),
+    ...(shown.length < quorumMessages.length
+      ? [`${quorumMessages.length - shown.length} messages of the broadcast`]
+      : []),
     ...(merged.length > entriesMax ? [`${merged.length - entriesMax} later entries`] : []),
   ];
   const kept = merged.slice(0, entriesMax);

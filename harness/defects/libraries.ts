@@ -22,18 +22,18 @@ import { quoted } from "../terminal/command-line.ts";
 export const libraryPrograms: {
   readonly [library in "curator" | "kazoo" | "etcd3"]: (
     choice: string,
-    tell: ProgressListener,
+    onProgress: ProgressListener,
   ) => Promise<string>;
 } = {
   curator: curatorElection,
-  kazoo: async (choice, tell) => `${await kazooLock("2.11.0", tell)} ${choice}`,
+  kazoo: async (choice, onProgress) => `${await kazooLock("2.11.0", onProgress)} ${choice}`,
   etcd3: etcd3Election,
 };
 
 /** The options that run a script of examples/applications in a container, with Java and Apache's client. */
 export async function javaApplication(
   script: string,
-  tell: ProgressListener,
+  onProgress: ProgressListener,
 ): Promise<{ readonly app: string; readonly programImage: string }> {
   const version = "3.9.6";
   const folder = packagePath("examples/applications");
@@ -48,28 +48,30 @@ export async function javaApplication(
     programImage: await imageOfSystem(
       await connectEngine(),
       { name: "java-client", version, installation },
-      tell,
+      onProgress,
     ),
   };
 }
 
-async function curatorElection(version: string, tell: ProgressListener): Promise<string> {
+async function curatorElection(version: string, onProgress: ProgressListener): Promise<string> {
   const artifacts = [`org.apache.curator:curator-recipes:${version}`];
   const wanted = { name: `Curator ${version}`, artifacts, otherwise: "use --program (docs/programs.md)" };
-  const folder = await cachedFolder(`curator-${version}`, tell, (into) => copyJars(wanted, into, tell));
+  const folder = await cachedFolder(`curator-${version}`, onProgress, (into) =>
+    copyJars(wanted, into, onProgress),
+  );
   const java = "java -Xmx128m -XX:TieredStopAtLevel=1";
   return `${java} -cp ${quoted(`${folder}/lib/*`)} ${program("CuratorElection.java")}`;
 }
 
-async function kazooLock(version: string, tell: ProgressListener): Promise<string> {
-  const folder = await cachedFolder(`kazoo-${version}`, tell, (into) =>
+async function kazooLock(version: string, onProgress: ProgressListener): Promise<string> {
+  const folder = await cachedFolder(`kazoo-${version}`, onProgress, (into) =>
     install("python3", ["-m", "pip", "install", "--target", into, `kazoo==${version}`]),
   );
   return `PYTHONPATH=${quoted(folder)} python3 ${program("kazoo_lock.py")}`;
 }
 
-async function etcd3Election(version: string, tell: ProgressListener): Promise<string> {
-  const folder = await cachedFolder(`etcd3-${version}`, tell, (into) =>
+async function etcd3Election(version: string, onProgress: ProgressListener): Promise<string> {
+  const folder = await cachedFolder(`etcd3-${version}`, onProgress, (into) =>
     install("npm", ["install", "--ignore-scripts", "--prefix", into, `etcd3@${version}`]),
   );
   return `NODE_PATH=${quoted(`${folder}/node_modules`)} node ${program("etcd3_election.cjs")}`;

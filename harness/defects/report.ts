@@ -8,7 +8,12 @@ import {
 } from "../../results/index.ts";
 import * as written from "./findings/index.ts";
 import { describeRanges } from "./ranges.ts";
-import { type NamedReproduction, decisiveOf, findReproduction, reproductions } from "./reproductions.ts";
+import {
+  type NamedReproduction,
+  describeDecisive,
+  findReproduction,
+  reproductions,
+} from "./reproductions.ts";
 import type { DefectRow } from "./table.ts";
 import { describeTally, readTrackRecord, talliesOf } from "./track-record.ts";
 
@@ -26,9 +31,9 @@ export interface SideResult {
 
 /** "Reproduced on 3.9.3, not on 3.9.4." A side counts as "not" only if a run of it got to its end. */
 export function headlineOfSides({ reproduction }: NamedReproduction, sides: readonly SideResult[]): string {
-  const where = (some: readonly SideResult[], conjunction: string): string =>
-    some
-      .map(({ on, isControl }) => (isControl ? `without ${decisiveOf(reproduction)}` : `on ${on}`))
+  const where = (group: readonly SideResult[], conjunction: string): string =>
+    group
+      .map(({ on, isControl }) => (isControl ? `without ${describeDecisive(reproduction)}` : `on ${on}`))
       .join(conjunction);
   const shown = sides.filter((side) => side.shown > 0);
   const open = sides.filter((side) => side.shown === 0 && side.unfinished === side.runs);
@@ -36,19 +41,18 @@ export function headlineOfSides({ reproduction }: NamedReproduction, sides: read
   // A control run says nothing if the defect did not show with the decisive step either.
   const isMoot = shown.length === 0 && clean.some(({ isControl }) => !isControl);
   const absent = clean.filter(({ isControl }) => !(isControl && isMoot));
-  const clauses = [
-    ...(shown.length === 0 ? [] : [`reproduced ${where(shown, " and ")}`]),
-    ...(absent.length === 0
-      ? []
-      : [`not ${shown.length === 0 ? "reproduced " : ""}${where(absent, " or ")}`]),
-    ...(open.length === 0 ? [] : [`undecided ${where(open, " and ")}`]),
-  ];
+
+  const clauses: string[] = [];
+  if (shown.length > 0) clauses.push(`reproduced ${where(shown, " and ")}`);
+  if (absent.length > 0)
+    clauses.push(`not ${shown.length === 0 ? "reproduced " : ""}${where(absent, " or ")}`);
+  if (open.length > 0) clauses.push(`undecided ${where(open, " and ")}`);
   return `${(clauses.join(", ") || "no run has ended").replace(/^./, (first) => first.toUpperCase())}.`;
 }
 
 /** What was seen, now or according to the track record. */
 export interface ReproductionSeen extends Pick<DefectReport, "headline" | "command" | "measured"> {
-  /** Those that were taken, where the model has chosen them. */
+  /** The steps that were taken, if the model has chosen them. */
   readonly steps?: readonly string[] | undefined;
   readonly excerpt?: RunExcerpt | undefined;
 }
@@ -63,24 +67,7 @@ export function reportOf({ defect, reproduction }: NamedReproduction, seen: Repr
           typeof step === "string" ? [step] : step.decisive.map((each) => `${each}  (decisive)`),
         )
       : (seen.steps ?? []);
-  const options = { ...reproduction.run, ...reproduction.decisiveOptions };
-  const injected = steps
-    .filter((step) => /^(break|fail) /.test(step))
-    .map((step) => `\`${step.replace("  (decisive)", "")}\``);
-  const facts = [
-    ...factsOf(defect, reproduction.impact, finding),
-    ...(injected.length === 0
-      ? []
-      : [
-          [
-            "Injected",
-            `${injected.join(", ")}. Byteman stops the thread or raises the error there; the jars are unmodified.`,
-          ] as const,
-        ]),
-    ...(Object.keys(options).length === 0
-      ? []
-      : [["Options of the run", `\`${JSON.stringify(options)}\``] as const]),
-  ];
+  const facts = [...defectFacts(defect, reproduction.impact, finding), ...setupFacts(reproduction, steps)];
   return {
     ...{ id: defect.id, headline, summary: defect.summary, facts, command, measured, steps },
     ...(finding === undefined ? {} : { finding }),
@@ -88,7 +75,27 @@ export function reportOf({ defect, reproduction }: NamedReproduction, seen: Repr
   };
 }
 
-function factsOf(
+/** How the reproduction differs from a plain run: injected failures and options. */
+function setupFacts(
+  { run, decisiveOptions }: NamedReproduction["reproduction"],
+  steps: readonly string[],
+): DefectReport["facts"] {
+  const facts: [label: string, text: string][] = [];
+  const injected = steps
+    .filter((step) => /^(break|fail) /.test(step))
+    .map((step) => `\`${step.replace("  (decisive)", "")}\``);
+  if (injected.length > 0)
+    facts.push([
+      "Injected",
+      `${injected.join(", ")}. Byteman stops the thread or raises the error there; the jars are unmodified.`,
+    ]);
+
+  const options = { ...run, ...decisiveOptions };
+  if (Object.keys(options).length > 0) facts.push(["Options of the run", `\`${JSON.stringify(options)}\``]);
+  return facts;
+}
+
+function defectFacts(
   defect: Defect,
   impact: string | undefined,
   finding: DefectFinding | undefined,

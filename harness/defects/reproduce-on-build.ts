@@ -49,21 +49,24 @@ export async function reproduceOnBuild(
     progress.note,
   );
   const origin = { kind: "reproduction", of: defect.id } as const;
+
   const runs: AnalyzedRun[] = [];
   let release: string | undefined;
-  while (!signal.aborted && !saysEnough(chosen, runs, cleanMin)) {
+  while (!signal.aborted && !hasEnoughRuns(chosen, runs, cleanMin)) {
     const spec = parseRunSpec(workload, { ...options, release: undefined, ...build, seed: runs.length + 1 });
     const prepared = await prepareRun(spec, progress);
     const { directory, manifest } = await performRun(prepared, { results, progress, signal, origin, model });
     if (!signal.aborted) runs.push({ directory, verdicts: manifest.verdicts });
     [release] = /\d+\.\d+\.\d+/.exec(manifest.cluster.version) ?? [];
   }
+
   const measured = presenceIn(chosen, runs, cleanMin);
   const isExpected =
     release !== undefined &&
     hasDefect(release, defect) &&
     !defectIdsIn(build.fixed ?? "").includes(defect.id);
   const verdicts = [presenceVerdict(defect, measured, isExpected), ...measured.otherViolations];
+
   const flags = Object.entries(build).map(([option, value]) => `--${option} ${quoted(value)}`);
   const report = reportOf(chosen, {
     command: ["zabcheck reproduce", name, ...flags].join(" "),
@@ -76,7 +79,7 @@ export async function reproduceOnBuild(
   return { defect: defect.id, ...measured, verdicts, directory: path };
 }
 
-function saysEnough(chosen: ServerReproduction, runs: readonly AnalyzedRun[], cleanMin: number): boolean {
+function hasEnoughRuns(chosen: ServerReproduction, runs: readonly AnalyzedRun[], cleanMin: number): boolean {
   const clean = runs.filter(isClean).length;
   return (
     Math.max(clean, runs.length - clean) >= cleanMin ||

@@ -13,7 +13,7 @@ import {
 } from "../../results/index.ts";
 import { parseRunSpec } from "../run/parse-spec.ts";
 import { prepareRun } from "../run/prepare.ts";
-import { type RunEnvironment, performRun } from "../run/run.ts";
+import { type RunEnvironment, type RunResult, performRun } from "../run/run.ts";
 import { quoted } from "../terminal/command-line.ts";
 import { hostOf } from "../terminal/host.ts";
 import { version } from "../terminal/version.ts";
@@ -22,13 +22,13 @@ import { headlineOfSides, reportOf } from "./report.ts";
 import {
   type NamedReproduction,
   type ReproductionSteps,
-  decisiveOf,
+  describeDecisive,
   specOfReproduction,
   stepsOf,
   variantOf,
 } from "./reproductions.ts";
 import { symptomIn } from "./symptom.ts";
-import { type TrackRecorder, recipeOf } from "./track-record.ts";
+import { type Series, type TrackRecorder, recipeOf } from "./track-record.ts";
 
 /** One side of the comparison. */
 interface Side {
@@ -66,7 +66,7 @@ export interface ReproduceOptions extends Pick<RunEnvironment, "results" | "prog
   readonly onResult: (sentence: string, symptom: readonly string[]) => void;
 }
 
-/** Real servers do not behave the same every time. */
+/** The share of runs that must show the defect. Real servers do not behave the same every time. */
 const shareMin = 0.9;
 const attemptsMax = 3;
 
@@ -82,18 +82,19 @@ export async function reproduce(
   readonly manifest: ReproductionManifest;
   readonly results: readonly ReproductionResult[];
 }> {
-  const sides = sidesOf(chosen, options);
+  const sides = chooseSides(chosen, options);
   const startedAt = new Date().toISOString();
   const steps = await stepsOf(chosen, options.progress);
   const results: ReproductionResult[] = [];
   for (const side of sides) {
     if (options.signal.aborted) break;
     const own = side.isControl ? await stepsOf(chosen, options.progress, true) : steps;
-    const result = await tryOn(chosen, side, own, options);
+    const result = await runSide(chosen, side, own, options);
     if (result.runs === 0) break;
     results.push(result);
     options.onResult(describeResult(chosen, result), result.excerpt?.symptom ?? []);
   }
+
   const verdicts = results.map((result) => checkResult(chosen, result, options.runs));
   const command = [
     "zabcheck reproduce",
@@ -149,22 +150,25 @@ export async function storeReproduction(
 /** A run that broke a guarantee in another way shows neither the defect nor its absence. */
 function headlineOfResults(chosen: NamedReproduction, results: readonly ReproductionResult[]): string {
   const sides = results.map((result) => {
-    const isSpoilt = result.isAffected
+    const isInconclusive = result.isAffected
       ? result.shown === 0 && (result.otherViolations ?? []).length > 0
       : result.shown > 0;
     return {
       ...result,
-      ...(isSpoilt ? { shown: 0, unfinished: result.runs } : { unfinished: result.unfinished.length }),
+      ...(isInconclusive ? { shown: 0, unfinished: result.runs } : { unfinished: result.unfinished.length }),
     };
   });
   return headlineOfSides(chosen, sides);
 }
 
 /** By default: a release with the defect, and one with the fix or else the control run. */
-function sidesOf(chosen: NamedReproduction, { only, isControl = false }: ReproduceOptions): readonly Side[] {
+function chooseSides(
+  chosen: NamedReproduction,
+  { only, isControl = false }: ReproduceOptions,
+): readonly Side[] {
   const { affected, unaffected = [] } = chosen.reproduction;
-  const hasControl = decisiveOf(chosen.reproduction) !== undefined;
-  const plain = (on: string): Side => ({ on, isAffected: hasIt(chosen, on), isControl: false });
+  const hasControl = describeDecisive(chosen.reproduction) !== undefined;
+  const plain = (on: string): Side => ({ on, isAffected: isAffectedChoice(chosen, on), isControl: false });
   const control = (on: string): Side => ({ ...plain(on), isAffected: false, isControl: true });
   if (isControl && !hasControl)
     throw new InputError(`--control: ${chosen.name} has no decisive step`, "leave the option out");
@@ -175,7 +179,7 @@ function sidesOf(chosen: NamedReproduction, { only, isControl = false }: Reprodu
   return [plain(affected[0]), ...others];
 }
 
-function hasIt(
+function isAffectedChoice(
   { name, defect, reproduction: { affected, unaffected = [] } }: NamedReproduction,
   choice: string,
 ): boolean {
@@ -186,60 +190,103 @@ function hasIt(
   return affected.includes(choice);
 }
 
-async function tryOn(
+/** What one run of a reproduction has shown. */
+interface Attempt {
+  readonly directory: string;
+  readonly durationMs: number;
+  readonly hasSymptom: boolean;
+  /** True if the run counts in `ReproductionResult.shown`. */
+  readonly isShown: boolean;
+  readonly violatedChecks: readonly string[];
+  /** Why the run proves nothing; undefined if it is conclusive. */
+  readonly unfinished: string | undefined;
+  readonly excerpt: RunExcerpt | undefined;
+}
+
+/** Performs the runs of one side, and adds them to the track record. */
+async function runSide(
   chosen: NamedReproduction,
   side: Side,
   { steps, model }: ReproductionSteps,
   { runs, results, progress, signal, trackRecord }: ReproduceOptions,
 ): Promise<ReproductionResult> {
-  const { name, defect, reproduction } = chosen;
-  const { on, isAffected, isControl } = side;
-  const variant = variantOf(reproduction, isControl);
-  const { workload, options } = await specOfReproduction(variant, on, steps, progress.note);
-  const expectedStop = isAffected || isControl ? undefined : reproduction.fixedStopsAt;
-  const origin = { kind: "reproduction", of: defect.id } as const;
-  const [directories, unfinished]: [string[], string[]] = [[], []];
-  /** For each run that counts as shown: the checks that it violated. */
-  const shown: (readonly string[])[] = [];
-  const others = new Set<string>();
-  let excerpt: RunExcerpt | undefined;
-  let longestMs = 0;
-  const saysEnough = (): boolean =>
-    runs === undefined && (isAffected ? shown.length > 0 : directories.length > unfinished.length);
-  for (let seed = 1; seed <= (runs ?? attemptsMax) && !saysEnough() && !signal.aborted; seed++) {
+  const variant = variantOf(chosen.reproduction, side.isControl);
+  const { workload, options } = await specOfReproduction(variant, side.on, steps, progress.note);
+  const origin = { kind: "reproduction", of: chosen.defect.id } as const;
+
+  const attempts: Attempt[] = [];
+  for (let seed = 1; seed <= (runs ?? attemptsMax) && !signal.aborted; seed++) {
     const beginMs = performance.now();
     const prepared = await prepareRun(parseRunSpec(workload, { ...options, seed }), progress);
     const run = await performRun(prepared, { results, progress, signal, origin, model });
     if (signal.aborted) break;
-    longestMs = Math.max(longestMs, performance.now() - beginMs);
-    const { verdicts, stoppedAt } = run.manifest;
-    const symptom = symptomIn({ directory: run.directory, verdicts }, defect.id, reproduction);
-    const broken = verdicts.filter(({ verdict }) => verdict === "violated").map((each) => each.name);
-    const untested = verdicts.find((each) => each.name === "run-coverage" && each.verdict === "unknown");
-    if (symptom !== undefined || (!isAffected && broken.length > 0)) shown.push(broken);
-    else if (untested !== undefined && (expectedStop === undefined || stoppedAt !== expectedStop))
-      unfinished.push(untested.detail);
-    if (symptom === undefined) for (const check of broken) others.add(check);
-    if (symptom !== undefined && isAffected && isServerDefect(defect))
-      excerpt = await excerptOf(run, on, symptom);
-    directories.push(run.directory);
+    const attempt = await evaluateRun(chosen, side, run, performance.now() - beginMs);
+    attempts.push(attempt);
+    const isConclusive = side.isAffected ? attempt.isShown : attempt.unfinished === undefined;
+    if (runs === undefined && isConclusive) break;
   }
-  const counts = { runs: directories.length, shown: shown.length };
-  const series = {
-    ...{ on, ...(isControl ? { isControl } : {}), recipe: recipeOf(reproduction, isControl), ...counts },
-    ...(unfinished.length === 0 ? {} : { unfinished: unfinished.length }),
-    broke: (shown[0] ?? []).filter((check) => shown.every((each) => each.includes(check))),
-    seconds: Math.round(longestMs / 1000),
-    load: Math.round((10 * loadavg()[0]!) / availableParallelism()) / 10,
-  };
-  if (counts.runs > 0) trackRecord?.add(name, series, excerpt);
+
+  const result = summarizeAttempts(side, attempts);
+  if (attempts.length > 0) trackRecord?.add(chosen.name, toSeries(chosen, result, attempts), result.excerpt);
+  return result;
+}
+
+async function evaluateRun(
+  { defect, reproduction }: NamedReproduction,
+  { on, isAffected, isControl }: Side,
+  run: RunResult,
+  durationMs: number,
+): Promise<Attempt> {
+  const { directory } = run;
+  const { verdicts, stoppedAt } = run.manifest;
+  const symptom = symptomIn({ directory, verdicts }, defect.id, reproduction);
+  const hasSymptom = symptom !== undefined;
+  const violatedChecks = verdicts.filter(({ verdict }) => verdict === "violated").map(({ name }) => name);
+  const isShown = hasSymptom || (!isAffected && violatedChecks.length > 0);
+
+  // A fix can make a step impossible. A run that stops at that step is conclusive.
+  const expectedStop = isAffected || isControl ? undefined : reproduction.fixedStopsAt;
+  const isStoppedByFix = expectedStop !== undefined && stoppedAt === expectedStop;
+  const untested = verdicts.find(({ name, verdict }) => name === "run-coverage" && verdict === "unknown");
+  const unfinished = isShown || isStoppedByFix ? undefined : untested?.detail;
+
+  const excerpt =
+    hasSymptom && isAffected && isServerDefect(defect) ? await excerptOf(run, on, symptom) : undefined;
+  return { directory, durationMs, hasSymptom, isShown, violatedChecks, unfinished, excerpt };
+}
+
+function summarizeAttempts(side: Side, attempts: readonly Attempt[]): ReproductionResult {
+  const withoutSymptom = attempts.filter(({ hasSymptom }) => !hasSymptom);
+  const excerpt = attempts.findLast((attempt) => attempt.excerpt !== undefined)?.excerpt;
   return {
     ...side,
-    ...counts,
-    unfinished,
-    otherViolations: [...others],
-    directories,
-    ...(excerpt === undefined ? {} : { excerpt }),
+    runs: attempts.length,
+    shown: attempts.filter(({ isShown }) => isShown).length,
+    unfinished: attempts.flatMap(({ unfinished }) => unfinished ?? []),
+    otherViolations: [...new Set(withoutSymptom.flatMap(({ violatedChecks }) => violatedChecks))],
+    directories: attempts.map(({ directory }) => directory),
+    ...(excerpt && { excerpt }),
+  };
+}
+
+function toSeries(
+  { reproduction }: NamedReproduction,
+  { on, isControl, runs, shown, unfinished }: ReproductionResult,
+  attempts: readonly Attempt[],
+): Omit<Series, "date" | "commit"> {
+  const violatedByRun = attempts.filter(({ isShown }) => isShown).map(({ violatedChecks }) => violatedChecks);
+  return {
+    on,
+    ...(isControl && { isControl }),
+    recipe: recipeOf(reproduction, isControl),
+    runs,
+    shown,
+    ...(unfinished.length > 0 && { unfinished: unfinished.length }),
+    broke: (violatedByRun[0] ?? []).filter((check) =>
+      violatedByRun.every((checks) => checks.includes(check)),
+    ),
+    seconds: Math.round(Math.max(...attempts.map(({ durationMs }) => durationMs)) / 1000),
+    load: Math.round((10 * loadavg()[0]!) / availableParallelism()) / 10,
   };
 }
 
@@ -249,37 +296,37 @@ export function checkResult(
   result: ReproductionResult,
   runsAsked?: number,
 ): Verdict {
-  const { on, isAffected, isControl, runs, shown, unfinished } = result;
-  const { id } = chosen.defect;
+  const { isAffected, runs, shown, unfinished } = result;
+  const check = describeExpectation(chosen, result);
   const detail = describeResult(chosen, result);
-  const named = isAffected
-    ? { name: `shows-on-${on}`, meaning: `The runs show ${id} on ${on}.` }
-    : isControl
-      ? {
-          name: `control-on-${on}`,
-          meaning: `The runs show nothing without ${decisiveOf(chosen.reproduction)}.`,
-        }
-      : { name: `absent-on-${on}`, meaning: `The runs show nothing on ${on}, which does not have ${id}.` };
+  const counts = { runs, shown };
+  if (unfinished.length === runs) return { ...check, verdict: "unknown", detail, counts };
+
   const isAsExpected = isAffected ? shown >= Math.ceil(shareMin * (runsAsked ?? 1)) : shown === 0;
-  const verdict = unfinished.length === runs ? "unknown" : isAsExpected ? "holds" : "violated";
-  return {
-    ...named,
-    verdict,
-    detail,
-    counts: { runs, shown },
-    ...(verdict === "violated" ? { violation: { summary: detail, isInDetail: true, events: [] } } : {}),
-  };
+  if (isAsExpected) return { ...check, verdict: "holds", detail, counts };
+  const violation = { summary: detail, isInDetail: true, events: [] };
+  return { ...check, verdict: "violated", detail, counts, violation };
+}
+
+function describeExpectation(
+  { defect: { id }, reproduction }: NamedReproduction,
+  { on, isAffected, isControl }: Side,
+): Pick<Verdict, "name" | "meaning"> {
+  if (isAffected) return { name: `shows-on-${on}`, meaning: `The runs show ${id} on ${on}.` };
+  if (isControl)
+    return {
+      name: `control-on-${on}`,
+      meaning: `The runs show nothing without ${describeDecisive(reproduction)}.`,
+    };
+  return { name: `absent-on-${on}`, meaning: `The runs show nothing on ${on}, which does not have ${id}.` };
 }
 
 function describeResult(
   { defect, reproduction }: NamedReproduction,
   { on, isAffected, isControl, runs, shown, unfinished, otherViolations = [] }: ReproductionResult,
 ): string {
-  const expected = isControl
-    ? `without ${decisiveOf(reproduction)}`
-    : isAffected
-      ? "which has the defect"
-      : "which does not have it";
+  const presence = isAffected ? "which has the defect" : "which does not have it";
+  const expected = isControl ? `without ${describeDecisive(reproduction)}` : presence;
   const missed =
     unfinished.length === 0 ? "." : `; ${unfinished.length} did not finish the schedule: ${unfinished[0]}`;
   const others =

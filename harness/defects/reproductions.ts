@@ -109,9 +109,10 @@ export function variantOf(
 ): Variant {
   const taken =
     typeof steps === "object"
-      ? steps.flatMap((step) =>
-          typeof step === "string" ? [step] : isControl ? (step.otherwise ?? []) : step.decisive,
-        )
+      ? steps.flatMap((step) => {
+          if (typeof step === "string") return [step];
+          return isControl ? (step.otherwise ?? []) : step.decisive;
+        })
       : steps;
   return {
     ...(compares === undefined ? {} : { compares }),
@@ -125,7 +126,7 @@ export function variantOf(
 }
 
 /** What the control run lacks: "the step 'reset A'". Undefined if the reproduction has no control run. */
-export function decisiveOf({ steps, decisiveOptions = {} }: Reproduction): string | undefined {
+export function describeDecisive({ steps, decisiveOptions = {} }: Reproduction): string | undefined {
   const first = typeof steps === "object" ? steps.find((step) => typeof step !== "string") : undefined;
   if (first !== undefined) return `the step '${first.decisive[0]}'`;
   const [value] = Object.values(decisiveOptions);
@@ -140,31 +141,31 @@ export async function specOfReproduction(
   { compares, run = {} }: Variant,
   choice: string,
   steps: readonly string[] | undefined,
-  tell: ProgressListener,
+  onProgress: ProgressListener,
 ): Promise<{ readonly workload: string; readonly options: JsonObject }> {
   const { workload = "register", options, application, ...given } = run;
-  const app = application === undefined ? {} : await javaApplication(String(application), tell);
-  const [name = "", value = ""] = choice.split("=");
-  const own =
-    compares === undefined
-      ? // At a low rate, servers are synchronized by DIFF. With 20 keys, clients read a write before it is lost, and
-        // rarely overwrite it before the end.
-        {
-          ...runWithSteps,
-          release: choice,
-          rate: 30,
-          options: { ...(workload === "register" ? { keys: 20 } : {}), ...fieldsOf(options) },
-        }
-      : compares === "option"
-        ? { options: { ...fieldsOf(options), [name]: value } }
-        : {
-            faults: "none",
-            options: fieldsOf(options),
-            program: await libraryPrograms[compares](choice, tell),
-          };
+  const app = application === undefined ? {} : await javaApplication(String(application), onProgress);
+
+  let defaults: JsonObject;
+  if (compares === undefined) {
+    // At a low rate, servers are synchronized by DIFF. With 20 keys, clients read a write before it is lost, and
+    // rarely overwrite it before the end.
+    const keys = workload === "register" ? { keys: 20 } : {};
+    defaults = { ...runWithSteps, release: choice, rate: 30, options: { ...keys, ...fieldsOf(options) } };
+  } else if (compares === "option") {
+    const [name = "", value = ""] = choice.split("=");
+    defaults = { options: { ...fieldsOf(options), [name]: value } };
+  } else {
+    defaults = {
+      faults: "none",
+      options: fieldsOf(options),
+      program: await libraryPrograms[compares](choice, onProgress),
+    };
+  }
+
   return {
     workload: String(workload),
-    options: { ...own, ...given, ...app, ...(steps === undefined ? {} : { schedule: steps }) },
+    options: { ...defaults, ...given, ...app, ...(steps === undefined ? {} : { schedule: steps }) },
   };
 }
 

@@ -1,6 +1,6 @@
 import { serverDefect } from "../../model/index.ts";
 import { isMeasuredOn } from "./ranges.ts";
-import { type DefectRow, type Standing, type Upgrade, evidenceOfRow, rowsOf } from "./table.ts";
+import { type DefectRow, type DefectCategory, type Upgrade, evidenceOfRow, rowsOf } from "./table.ts";
 
 /** With the indentation and the gaps, a line has 100 characters. */
 const widths = [18, 19, 37, 18];
@@ -69,11 +69,11 @@ function worstOf(rows: readonly DefectRow[]): string {
   return `The worst impact, of ${count} of them: ${worst.impact}.`;
 }
 
-function section(title: string, all: readonly DefectRow[], standing: Standing): readonly string[] {
-  const rows = rowsOf(standing, all);
+function section(title: string, all: readonly DefectRow[], category: DefectCategory): readonly string[] {
+  const rows = rowsOf(category, all);
   if (rows.length === 0) return [];
   const titles =
-    standing !== "unconfirmed"
+    category !== "unconfirmed"
       ? ["", "impact", "trigger", "runs that show it"]
       : ["", "expected impact", "trigger", "known from"];
   const cells = rows.map((row) => [

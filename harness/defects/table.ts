@@ -64,7 +64,7 @@ export function rowOf(defect: ServerDefect, release?: string): DefectRow {
         Number(other.on === release) - Number(one.on === release) ||
         compareReleases(other.on, one.on),
     );
-  if (best === undefined) return { ...facts, isConfirmed: false, suspectedFrom: groundOf(defect) };
+  if (best === undefined) return { ...facts, isConfirmed: false, suspectedFrom: sourceOfSuspicion(defect) };
   const { lost, ...confirmed } = best;
   return {
     ...facts,
@@ -75,7 +75,7 @@ export function rowOf(defect: ServerDefect, release?: string): DefectRow {
   };
 }
 
-function groundOf({
+function sourceOfSuspicion({
   id,
   fixedIn,
   seenOn,
@@ -86,13 +86,13 @@ function groundOf({
   return explorations === undefined && id.startsWith("ZOOKEEPER-") ? "its issue" : "the model";
 }
 
-/** The list in which a row stands. Only "defect" is counted. */
-export type Standing = "defect" | "harmless" | "unconfirmed";
+/** The list to which a row belongs. Only "defect" is counted. */
+export type DefectCategory = "defect" | "harmless" | "unconfirmed";
 
 /** The rows of one list. */
-export function rowsOf(standing: Standing, rows: readonly DefectRow[]): readonly DefectRow[] {
+export function rowsOf(category: DefectCategory, rows: readonly DefectRow[]): readonly DefectRow[] {
   return rows.filter(({ isConfirmed, harmless }) =>
-    isConfirmed ? standing === (harmless === undefined ? "defect" : "harmless") : standing === "unconfirmed",
+    isConfirmed ? category === (harmless === undefined ? "defect" : "harmless") : category === "unconfirmed",
   );
 }
 
@@ -105,7 +105,7 @@ export function worstFirst(rows: readonly DefectRow[]): readonly DefectRow[] {
   );
 }
 
-/** What a release can lose. */
+/** The defects of a release, the worst first. */
 export function defectsOf(release: string): readonly DefectRow[] {
   return worstFirst(
     serverDefects.filter((defect) => hasDefect(release, defect)).map((defect) => rowOf(defect, release)),

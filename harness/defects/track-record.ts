@@ -6,7 +6,7 @@ import { packagePath, runTool } from "../../clusters/index.ts";
 import { InputError, type Reproduction } from "../../model/index.ts";
 import { type RunExcerpt, runExcerptSchema } from "../../results/index.ts";
 import { firstIssue, readJsonFile } from "../input/json-file.ts";
-import { type NamedReproduction, decisiveOf, variantOf } from "./reproductions.ts";
+import { type NamedReproduction, describeDecisive, variantOf } from "./reproductions.ts";
 
 /*
  * What `zabcheck reproduce --record` has measured. Each reproduction has its own file, so measurements of different defects never
@@ -111,7 +111,7 @@ export function talliesOf(
 /** "9 of 10 runs on 3.9.6 (2026-12-26, a8d7874)". */
 export function describeTally({ reproduction }: NamedReproduction, tally: RunTally): string {
   const { on, isControl, shown, runs, unfinished, date, commit } = tally;
-  const without = isControl ? ` without ${decisiveOf(reproduction)}` : "";
+  const without = isControl ? ` without ${describeDecisive(reproduction)}` : "";
   const stopped = unfinished === 0 ? "" : `, of which ${unfinished} did not finish the schedule`;
   return `${shown} of ${runs} runs on ${on}${without}${stopped} (${date}, ${commit})`;
 }

@@ -4,21 +4,21 @@ import { setTimeout as delay } from "node:timers/promises";
 import { ConnectionDecoder, Recording } from "../../clusters/index.ts";
 import { OperationError, redact } from "../../model/index.ts";
 import type { RunContext } from "../clients/run-context.ts";
-import { type Body, type BodyOptions, startBody } from "./body.ts";
+import { type ProcessHandle, type LaunchOptions, launchProgram } from "./launch.ts";
 import { ClientNetwork } from "./client-network.ts";
 import { readWholeLines } from "./whole-lines.ts";
 
 /** How long an application may take to get its first response. */
 const startMs = 180_000;
-/** How long it may take to end after SIGTERM. */
-const farewellMs = 10_000;
+/** How long an application may take to exit after SIGTERM. */
+const shutdownGraceMs = 10_000;
 const pollMs = 50;
 
 /** The process of the event that says how an application exited unexpectedly. */
 export const applicationProcess = "application";
 
 /** A command line, and the image in which it runs if it is not a process of this machine. */
-export type ApplicationCommand = Pick<BodyOptions, "command" | "image">;
+export type ApplicationCommand = Pick<LaunchOptions, "command" | "image">;
 
 /** An unmodified application as the only client of a run. It reaches each server through a relay, which records its traffic. */
 export class Application {
@@ -26,10 +26,10 @@ export class Application {
   readonly #context: RunContext;
   readonly #log: string;
   #network: ClientNetwork | undefined;
-  #body: Body | undefined;
+  #process: ProcessHandle | undefined;
   #hasResponses = false;
-  #ending: string | undefined;
-  #isOver = false;
+  #exitReason: string | undefined;
+  #isStopped = false;
 
   constructor(program: ApplicationCommand, context: RunContext) {
     this.#program = program;
@@ -51,19 +51,19 @@ export class Application {
       (server) => new ConnectionDecoder(recording, "the application", server, true),
     );
     const environment = { ZABCHECK_SERVERS: this.#network.addresses, ZABCHECK_FOLDER: dirname(this.#log) };
-    const body = (this.#body = await startBody({
+    const child = (this.#process = await launchProgram({
       ...this.#program,
       environment,
       ports: this.#network.ports,
     }));
     const log = createWriteStream(this.#log).on("error", () => undefined);
-    for (const output of [body.stdout, body.stderr])
+    for (const output of [child.stdout, child.stderr])
       readWholeLines(output, (lines) => log.write(redact(lines)));
-    void body.ended.then((how) => {
-      log.end(() => (this.#ending = how));
-      if (!this.#isOver)
-        context.record({ process: applicationProcess, type: "info", f: "ended", value: how });
-      return how;
+    void child.ended.then((reason) => {
+      log.end(() => (this.#exitReason = reason));
+      if (!this.#isStopped)
+        context.record({ process: applicationProcess, type: "info", f: "ended", value: reason });
+      return reason;
     });
   }
 
@@ -71,13 +71,13 @@ export class Application {
   async begun(): Promise<void> {
     for (let waitedMs = 0; !this.#hasResponses && !this.#context.stopping; waitedMs += pollMs) {
       // A script may leave its programs running, and end.
-      const hasFailed = this.#ending !== undefined && this.#ending !== "exit code 0";
-      if (hasFailed || waitedMs > (this.#ending === undefined ? startMs : farewellMs)) {
+      const hasFailed = this.#exitReason !== undefined && this.#exitReason !== "exit code 0";
+      if (hasFailed || waitedMs > (this.#exitReason === undefined ? startMs : shutdownGraceMs)) {
         const last = readFileSync(this.#log, "utf8").trim().split("\n").at(-1)!.slice(0, 200);
         const what =
-          this.#ending === undefined
+          this.#exitReason === undefined
             ? `got no response in ${startMs / 1000} s`
-            : `ended with ${this.#ending} before it got a response`;
+            : `ended with ${this.#exitReason} before it got a response`;
         throw new OperationError(
           "program",
           `'${this.#program.command}' ${what}${last === "" ? "" : `; it last wrote ${JSON.stringify(last)}`}`,
@@ -88,13 +88,16 @@ export class Application {
     }
   }
 
-  /** Asks it to end, so that it can close its sessions, and then kills what is left. Idempotent. */
+  /**
+   * Sends SIGTERM, so that the application can close its sessions, and then kills its remaining processes.
+   * Idempotent.
+   */
   async stop(): Promise<void> {
-    if (this.#isOver) return;
-    this.#isOver = true;
-    this.#body?.terminate();
-    await Promise.race([this.#body?.ended, delay(farewellMs, undefined, { ref: false })]);
-    this.#body?.kill();
+    if (this.#isStopped) return;
+    this.#isStopped = true;
+    this.#process?.terminate();
+    await Promise.race([this.#process?.ended, delay(shutdownGraceMs, undefined, { ref: false })]);
+    this.#process?.kill();
     await this.#network?.close();
   }
 }

@@ -90,7 +90,7 @@ test("a lost reply: the write is applied, and its client cannot know", async () 
   network.interceptors.clear();
   network.interceptors.add(({ kind }) => (kind === "reply" ? "delay" : "pass"));
   const again = ask(create);
-  await expect.poll(() => network.isHindered).toBe(true);
+  await expect.poll(() => network.hasActiveFault).toBe(true);
   expect(creates).toEqual(["invoke", "info", "invoke"]);
   network.resume();
   expect(await again).toMatchObject({ response: { error: "NodeExists" } });

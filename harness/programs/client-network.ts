@@ -25,7 +25,7 @@ interface Link {
 }
 
 /** What happens to a packet. TCP loses one only together with its connection. A delay lasts until `resume`. */
-export type Fate = "pass" | "lose" | "delay";
+export type PacketAction = "pass" | "lose" | "delay";
 
 /**
  * The network of one client. The client connects to one loopback port per server, and its bytes are forwarded to that
@@ -37,14 +37,14 @@ export class ClientNetwork {
   readonly #links = new Set<Link>();
   /** Called with the id of each session that a server grants. */
   onSession: ((session: string) => void) | undefined;
-  /** They decide about each packet of a recorded connection. */
-  readonly interceptors: Set<(packet: ClientPacket) => Fate> = new Set();
+  /** Each interceptor can lose or delay any packet of a recorded connection. */
+  readonly interceptors: Set<(packet: ClientPacket) => PacketAction> = new Set();
   /** Of the session that was granted last. */
   credentials: SessionCredentials | undefined;
   #isCut = false;
   #isRefusing = false;
 
-  /** `record` makes the dialogue that records a new connection. */
+  /** `record` creates the decoder that records a new connection. */
   static async open(
     endpoints: ReadonlyMap<ServerName, Endpoint>,
     record?: (server: ServerName) => ConnectionDecoder,
@@ -81,8 +81,8 @@ export class ClientNetwork {
     return this.#isRefusing;
   }
 
-  /** True if something waits for `resume`. */
-  get isHindered(): boolean {
+  /** True while connections are refused or a packet is delayed. `resume` ends both. */
+  get hasActiveFault(): boolean {
     return (
       this.#isRefusing || [...this.#links].some(({ held }) => held.client.length + held.server.length > 0)
     );
@@ -153,9 +153,9 @@ export class ClientNetwork {
   #route(link: Link, from: Side, piece: Piece): void {
     if (!this.#links.has(link)) return;
     if (link.held[from].length > 0) return void link.held[from].push(piece);
-    const fates = [...this.interceptors].map((intercept) => piece.packet && intercept(piece.packet));
-    if (fates.includes("lose")) this.#end(link);
-    else if (fates.includes("delay")) link.held[from].push(piece);
+    const actions = [...this.interceptors].map((intercept) => piece.packet && intercept(piece.packet));
+    if (actions.includes("lose")) this.#end(link);
+    else if (actions.includes("delay")) link.held[from].push(piece);
     else this.#deliver(link, from, piece.bytes);
   }
 

@@ -6,7 +6,7 @@ import { type ProgramEvent, programProcess } from "../../model/recipes/index.ts"
 import { ClientOperations } from "../clients/client-operations.ts";
 import type { Worker } from "../clients/worker.ts";
 import { ClientNetwork } from "./client-network.ts";
-import { type ResponseShape, type ProgramResponse, shaped } from "./lines.ts";
+import { type ResponseShape, type ProgramResponse, parseResponseValue } from "./lines.ts";
 import { ProgramClaim } from "./program-claim.ts";
 import { ProgramProcess } from "./program.ts";
 
@@ -27,7 +27,7 @@ export interface ProgramClientOptions {
 /** How long a program may take to connect for the first time. A JVM on a busy machine needs a while. */
 const startMs = 60_000;
 /** How often to check whether the run is over. */
-const sliceMs = 20;
+const pollMs = 20;
 /** How long a client may have stale data after changes have stopped, in session timeouts, and how often to ask. */
 const catchUpTimeouts = 5;
 const catchUpPauseMs = 100;
@@ -49,7 +49,7 @@ export class ProgramClient {
   /** Undefined if the value in the response means nothing. Then the history repeats the value of the request. */
   #shape: ResponseShape | undefined;
   readonly #claim = new ProgramClaim((isHeld, token) =>
-    this.tell(isHeld ? "believes" : "believes-no-more", token === undefined ? null : { token }),
+    this.recordEvent(isHeld ? "believes" : "believes-no-more", token === undefined ? null : { token }),
   );
   /** True between `lead` and `leave`, even while another client leads. */
   #isCandidate = false;
@@ -57,7 +57,7 @@ export class ProgramClient {
   #hasAcquired = false;
   #counted = 0;
   #copy = 0;
-  #done = 0;
+  #completedOperations = 0;
   #hasStarted = false;
   /** When the first start must have succeeded, in ns of the run. */
   #startDueNs: number | undefined;
@@ -67,7 +67,7 @@ export class ProgramClient {
     this.#worker = worker;
     this.#options = options;
     this.network = network;
-    network.onSession = (session) => this.tell("session", session);
+    network.onSession = (session) => this.recordEvent("session", session);
     this.#operations = new ClientOperations(worker);
   }
 
@@ -108,7 +108,7 @@ export class ProgramClient {
     return this.isRunning && this.#operations.open !== "start";
   }
 
-  get believes(): boolean {
+  get claimsRole(): boolean {
     return this.#claim.isHeld;
   }
 
@@ -124,7 +124,7 @@ export class ProgramClient {
     return this.#hasAcquired;
   }
 
-  /** Increases each time. */
+  /** Returns 0, 1, 2 and so on. */
   count(): number {
     return this.#counted++;
   }
@@ -161,7 +161,7 @@ export class ProgramClient {
 
   /** Starts a copy unless one is ready, and tries again until the run ends. */
   async start(): Promise<void> {
-    while (!this.#worker.context.stopping && (await this.#running()) === undefined)
+    while (!this.#worker.context.stopping && (await this.#ensureRunning()) === undefined)
       await this.pause(catchUpPauseMs);
   }
 
@@ -171,7 +171,7 @@ export class ProgramClient {
     shape: ResponseShape | undefined,
     ask: (program: ProgramProcess) => Promise<ProgramResponse | undefined>,
   ): Promise<Done | undefined> {
-    const program = this.operation === undefined ? await this.#running() : undefined;
+    const program = this.operation === undefined ? await this.#ensureRunning() : undefined;
     if (program === undefined) return undefined;
     this.#shape = shape;
     return this.#begin(op, value, ask(program));
@@ -180,11 +180,16 @@ export class ProgramClient {
   /** Waits for the response to the current operation, if there is one. */
   async finish(): Promise<Done | undefined> {
     if (this.#response === undefined) return undefined;
-    const response = await this.#unlessOver(this.#response);
+    const response = await this.#raceWithRunEnd(this.#response);
     if (response === "over") return undefined;
     this.#response = undefined;
     if (response?.ok === true) {
-      const value = shaped(this.#options.command, this.#operations.open ?? "", response, this.#shape);
+      const value = parseResponseValue(
+        this.#options.command,
+        this.#operations.open ?? "",
+        response,
+        this.#shape,
+      );
       const op = this.#operations.open;
       if (op === "acquire" || op === "release") this.#hasAcquired = op === "acquire" && this.isRunning;
       if (op === "lead" || op === "leave") this.#isCandidate = op === "lead" && this.isRunning;
@@ -204,17 +209,17 @@ export class ProgramClient {
     const { context } = this.#worker;
     const untilNs = context.cluster.clock.now() + catchUpTimeouts * context.options.sessionTimeoutMs * 1e6;
     while (!context.stopping) {
-      const program = await this.#running();
+      const program = await this.#ensureRunning();
       if (program === undefined) {
         await this.pause(catchUpPauseMs);
         continue;
       }
       if (this.#operations.open === undefined) this.#operations.invoke("catch-up");
-      const response = await this.#unlessOver(program.request(op));
+      const response = await this.#raceWithRunEnd(program.request(op));
       if (response === "over") return;
       if (response === undefined) this.#operations.info("the program died");
       if (response?.ok === true) {
-        const value = shaped(this.#options.command, op, response, shape);
+        const value = parseResponseValue(this.#options.command, op, response, shape);
         if (isRight(value ?? null) || context.cluster.clock.now() > untilNs)
           return this.#operations.ok(this.#nextSession(), value);
       }
@@ -244,7 +249,7 @@ export class ProgramClient {
   /** Ends the program, as a supervisor does with one that is stuck waiting. The next operation starts another copy. */
   async restart(): Promise<void> {
     const program = this.#program;
-    this.#gone();
+    this.#onProgramExit();
     await program?.kill();
   }
 
@@ -252,16 +257,16 @@ export class ProgramClient {
   async freeze(ms: number): Promise<void> {
     const program = this.#program;
     program?.freeze();
-    this.tell("frozen");
+    this.recordEvent("frozen");
     await this.pause(ms);
-    this.tell("awake");
+    this.recordEvent("awake");
     program?.thaw();
   }
 
   /** Records the request that the program has not answered, if there is one. */
   noteUnanswered(): void {
     const line = this.#program?.unanswered;
-    if (line !== undefined) this.tell("unanswered", line);
+    if (line !== undefined) this.recordEvent("unanswered", line);
   }
 
   /** Ends the program and its network. Idempotent. */
@@ -273,21 +278,23 @@ export class ProgramClient {
   }
 
   /** The program has died. */
-  #gone(): void {
+  #onProgramExit(): void {
     if (this.#program === undefined) return;
     this.#program = undefined;
     this.#copy++;
     this.#claim.forget();
     this.#isCandidate = false;
     this.#hasAcquired = false;
-    this.tell("killed");
+    this.recordEvent("killed");
   }
 
   /** The running program; starts one if there is none. Undefined if the run ends before it is ready. */
-  async #running(): Promise<ProgramProcess | undefined> {
+  async #ensureRunning(): Promise<ProgramProcess | undefined> {
     if (this.#failure !== undefined) throw this.#failure;
-    if (this.#operations.open === "start" && (await this.finish()) === undefined) return this.#notStarted();
+    if (this.#operations.open === "start" && (await this.finish()) === undefined)
+      return this.#handleFailedStart();
     if (this.#program !== undefined) return this.#program;
+
     const { context, number } = this.#worker;
     const { command, image, path, system, endpoints } = this.#options;
     const addresses = [...endpoints.values()].map(({ host, address = host }) => address);
@@ -310,18 +317,23 @@ export class ProgramClient {
       onFailure: (error, hasEnded) => {
         // A program may end when it has lost its session. It is started again, as a supervisor would.
         if (!hasEnded || !this.#hasStarted) this.#failure ??= error;
-        if (this.#copy === copy) this.#gone();
+        if (this.#copy === copy) this.#onProgramExit();
       },
     });
+
     this.#program = program;
-    this.tell("program", { command, sessionMs, ...(system === undefined ? {} : { system: system.name }) });
+    this.recordEvent("program", {
+      command,
+      sessionMs,
+      ...(system === undefined ? {} : { system: system.name }),
+    });
     this.#shape = undefined;
     const response = this.#hasStarted ? program.request("start") : this.#firstResponse(program);
-    return (await this.#begin("start", null, response)) === undefined ? this.#notStarted() : program;
+    return (await this.#begin("start", null, response)) === undefined ? this.#handleFailedStart() : program;
   }
 
   /** A copy that could not start is replaced later. One that is still starting gets more time. */
-  async #notStarted(): Promise<undefined> {
+  async #handleFailedStart(): Promise<undefined> {
     if (this.#operations.open !== "start") await this.restart();
   }
 
@@ -331,7 +343,7 @@ export class ProgramClient {
     const first = program.request("start").finally(() => (isOver = true));
     const { context } = this.#worker;
     const dueNs = (this.#startDueNs ??= context.now() + startMs * 1e6);
-    do await context.sleep(sliceMs);
+    do await context.sleep(pollMs);
     while (!isOver && context.now() < dueNs);
     const response = isOver ? await first : undefined;
     if (response?.ok === true) this.#hasStarted = true;
@@ -360,9 +372,9 @@ export class ProgramClient {
   async #lead(program: ProgramProcess, givesUp: () => boolean): Promise<ProgramResponse | undefined> {
     const joined = this.#isCandidate ? { id: 0, ok: true } : await program.request("join");
     if (joined?.ok !== true) return joined;
-    while (!this.believes && this.#program === program) {
-      await this.#worker.context.sleep(sliceMs);
-      if (this.believes || !givesUp() || this.#worker.context.stopping) continue;
+    while (!this.claimsRole && this.#program === program) {
+      await this.#worker.context.sleep(pollMs);
+      if (this.claimsRole || !givesUp() || this.#worker.context.stopping) continue;
       const left = await program.request("leave");
       this.#claim.endWaiting();
       this.#isCandidate = left !== undefined && left.ok !== true;
@@ -371,16 +383,16 @@ export class ProgramClient {
     return this.#program === program ? joined : undefined;
   }
 
-  tell(f: ProgramEvent, value: Json = null): void {
+  recordEvent(f: ProgramEvent, value: Json = null): void {
     const { number, context } = this.#worker;
     context.record({ process: programProcess(number), type: "info", f, value });
   }
 
   /** Resolves to "over" if the run ends first. Throws if the program broke its contract. */
-  async #unlessOver<Result>(promise: Promise<Result>): Promise<Result | "over"> {
+  async #raceWithRunEnd<Result>(promise: Promise<Result>): Promise<Result | "over"> {
     let isOver = false;
     const over = async (): Promise<"over"> => {
-      while (!isOver && !this.#worker.context.stopping) await this.pause(sliceMs);
+      while (!isOver && !this.#worker.context.stopping) await this.pause(pollMs);
       return "over";
     };
     const result = await Promise.race([promise, over()]);
@@ -393,6 +405,6 @@ export class ProgramClient {
    * The session behind an operation is not visible, and a new session may have older data. So each operation gets its own.
    */
   #nextSession(): string {
-    return `${this.#operations.process}.${this.#done++}`;
+    return `${this.#operations.process}.${this.#completedOperations++}`;
   }
 }

@@ -2,31 +2,34 @@ import { type ProgramTask, turnRestMs } from "./task.ts";
 
 /** How long a client usually holds an exclusive resource, in ms. */
 const holdMs = 200;
-/** Some clients hold it longer than a disconnected session lasts, so that another client may get it in the meantime. */
-const longHolds = 0.4;
+/**
+ * The share of holds that may outlast a disconnected session, so that another client gets the resource
+ * meanwhile.
+ */
+const longHoldShare = 0.4;
 const longHoldTimeouts = 6;
 /** The share of candidates that do not wait for their turn. Some give up only when others are waiting behind them. */
-const impatience = 0.7;
+const impatientShare = 0.7;
 
 /** The pace alternates, in session timeouts. Some defects need a long hold, and others a fault in the middle of a request. */
-const phases = { slow: 7, both: 11 };
+const phases = { slow: 7, period: 11 };
 
 /** Acquires an exclusive resource, holds it for a while, and releases it. */
 export function oneAtATime(take: "acquire" | "lead", give: "release" | "leave"): ProgramTask {
   return {
     turns: { take, give },
     async turn(client, { random, context }) {
-      const isFast = (context.now() / 1e6 / context.options.sessionTimeoutMs) % phases.both >= phases.slow;
+      const isFast = (context.now() / 1e6 / context.options.sessionTimeoutMs) % phases.period >= phases.slow;
       if (!isFast) await context.sleep(random.between(0, turnRestMs));
       const longMs = longHoldTimeouts * context.options.sessionTimeoutMs;
-      const someMs = (): number =>
-        isFast ? 1 : random.between(1, random.chance(longHolds) ? longMs : holdMs);
-      const forMs = client.keepMs === 0 ? someMs() : client.keepMs;
-      const isImpatient = take === "lead" && !isFast && client.keepMs === 0 && random.chance(impatience);
-      const untilNs = isImpatient ? context.now() + someMs() * 1e6 : Infinity;
+      const drawHoldMs = (): number =>
+        isFast ? 1 : random.between(1, random.chance(longHoldShare) ? longMs : holdMs);
+      const forMs = client.keepMs === 0 ? drawHoldMs() : client.keepMs;
+      const isImpatient = take === "lead" && !isFast && client.keepMs === 0 && random.chance(impatientShare);
+      const untilNs = isImpatient ? context.now() + drawHoldMs() * 1e6 : Infinity;
       const taken = isImpatient ? client.leadUnless(() => context.now() >= untilNs) : client.perform(take);
       if ((await taken) === undefined) return;
-      // A client that has lost it may get it back.
+      // The pause continues if the client loses the resource, because the client may get it back.
       await client.pause(forMs);
       if (!context.stopping) await client.giveUp(give);
     },

@@ -10,8 +10,8 @@ type RecordClaim = (isHeld: boolean, token?: number) => void;
 export class ProgramClaim {
   readonly #record: RecordClaim;
   #isHeld = false;
-  /** Undefined unless it is leaving. A leader owes the report that it has stepped down. */
-  #leaving: "owes a report" | "owes nothing" | undefined;
+  /** Undefined unless the program is leaving. A leader is expected to report that it has stepped down. */
+  #leaving: "report pending" | "no report pending" | undefined;
   #hasSteppedDown = false;
   #hasLeftSilently = false;
 
@@ -27,37 +27,37 @@ export class ProgramClaim {
   report(isHeld: boolean, token?: number): void {
     if (this.#leaving !== undefined && !isHeld) {
       this.#hasSteppedDown = true;
-      this.#leaving = "owes nothing";
+      this.#leaving = "no report pending";
     }
     this.#set(isHeld, token);
   }
 
-  /** It is asked to release its lock, so the critical section is over. */
+  /** The program is asked to release its lock, so the critical section is over. */
   release(): void {
     this.#set(false);
   }
 
-  /** It is asked to leave the election. */
+  /** The program is asked to leave the election. */
   beginLeaving(): void {
-    this.#leaving = this.#isHeld ? "owes a report" : "owes nothing";
+    this.#leaving = this.#isHeld ? "report pending" : "no report pending";
     if (!this.#hasSteppedDown || this.#hasLeftSilently) this.#set(false);
   }
 
-  /** It has answered that request. */
+  /** The program has responded to the request to leave. */
   endLeaving(): void {
-    if (this.#leaving === "owes a report") {
+    if (this.#leaving === "report pending") {
       this.#hasLeftSilently = true;
       this.#set(false);
     }
     this.#leaving = undefined;
   }
 
-  /** It has left while it waited, and may have become the leader just before. */
+  /** The program has left while it waited, and may have become the leader just before. */
   endWaiting(): void {
     if (!this.#hasSteppedDown) this.#set(false);
   }
 
-  /** Its process has ended. The event `killed` ends the claim in the history. */
+  /** The program has exited. The event `killed` ends the claim in the history. */
   forget(): void {
     this.#isHeld = false;
     this.#leaving = undefined;
@@ -65,8 +65,8 @@ export class ProgramClaim {
 
   #set(isHeld: boolean, token?: number): void {
     // A lock may be announced first, and get its token with the response.
-    const bringsToken = isHeld && token !== undefined;
-    if (isHeld === this.#isHeld && !bringsToken) return;
+    const hasToken = isHeld && token !== undefined;
+    if (isHeld === this.#isHeld && !hasToken) return;
     this.#isHeld = isHeld;
     this.#record(isHeld, token);
   }

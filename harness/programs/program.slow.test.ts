@@ -7,7 +7,7 @@ import { connectEngine, imageOfRelease } from "../../clusters/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import type { OperationError } from "../../model/index.ts";
 import type { ProgramNotification } from "./lines.ts";
-import { guardOf } from "./body.ts";
+import { startWatchdog } from "./launch.ts";
 import { ProgramProcess } from "./program.ts";
 
 interface Started {
@@ -81,7 +81,7 @@ test("a program is killed when zabcheck is, even if it is frozen", async () => {
   const group = frozen.pid ?? 0;
   process.kill(-group, "SIGSTOP");
   // What the kernel does when a process dies.
-  guardOf(group).stdin?.destroy();
+  startWatchdog(group).stdin?.destroy();
   await expect.poll(() => isRunning(group)).toBe(false);
 });
 

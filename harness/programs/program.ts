@@ -1,6 +1,6 @@
 import { appendFileSync } from "node:fs";
 import { OperationError, type Json, redact } from "../../model/index.ts";
-import { type Body, type BodyOptions, startBody } from "./body.ts";
+import { type ProcessHandle, type LaunchOptions, launchProgram } from "./launch.ts";
 import {
   expectedLine,
   isProgramNotification,
@@ -16,13 +16,13 @@ const lineMax = 1_000_000;
 /** A program that writes more lines per second than this is flooding the harness. */
 const linesPerSecondMax = 10_000;
 /** How long a program may take to end after its standard input was closed. */
-const farewellMs = 3_000;
+const shutdownGraceMs = 3_000;
 /** How much of a wrong line a message shows. */
 const shownMax = 120;
 /** How much one copy may write to standard error. A program that logs in an endless loop must not fill the disk. */
 const transcriptMebibytesMax = 64;
 
-export interface ProgramProcessOptions extends BodyOptions {
+export interface ProgramProcessOptions extends LaunchOptions {
   /** A file that records everything the program writes and everything it was sent. */
   readonly transcript: string;
   /** The time of the history in ns, with which each line of the transcript begins. */
@@ -35,40 +35,43 @@ export interface ProgramProcessOptions extends BodyOptions {
 /** One running copy of the program under test. It answers requests line by line. */
 export class ProgramProcess {
   readonly #options: ProgramProcessOptions;
-  readonly #body: Body;
+  readonly #process: ProcessHandle;
   readonly #ended: Promise<void>;
   readonly #waiting = new Map<
     number,
     { readonly line: string; resolve(response: ProgramResponse | undefined): void }
   >();
   #requests = 0;
-  #rest = "";
+  #partialLine = "";
   #logged = 0;
   /** The end of its standard error. */
-  #complaints = "";
-  #second = { begunMs: 0, lines: 0 };
+  #stderrTail = "";
+  #rateWindow = { begunMs: 0, lines: 0 };
   /** True if its exit is expected. */
   #isOver = false;
 
-  private constructor(options: ProgramProcessOptions, body: Body) {
+  private constructor(options: ProgramProcessOptions, child: ProcessHandle) {
     this.#options = options;
-    this.#body = body;
-    body.stdin.on("error", () => {});
-    body.stdout.setEncoding("utf8").on("data", (text: string) => this.#read(text));
-    readWholeLines(body.stderr, (lines) => {
+    this.#process = child;
+    child.stdin.on("error", () => {});
+    child.stdout.setEncoding("utf8").on("data", (text: string) => this.#read(text));
+    readWholeLines(child.stderr, (lines) => {
       const text = redact(lines);
-      this.#complaints = (this.#complaints + text).slice(-shownMax);
+      this.#stderrTail = (this.#stderrTail + text).slice(-shownMax);
       this.#logged += text.length;
-      if (this.#logged <= transcriptMebibytesMax * 2 ** 20) return this.#note(text);
-      this.#fail(`it logged more than ${transcriptMebibytesMax} MiB${this.#lastWords()}`, "let it log less");
+      if (this.#logged <= transcriptMebibytesMax * 2 ** 20) return this.#appendToTranscript(text);
+      this.#fail(
+        `it logged more than ${transcriptMebibytesMax} MiB${this.#describeLastError()}`,
+        "let it log less",
+      );
     });
-    this.#ended = body.ended.then((how) =>
-      this.#fail(`it ended with ${how}${this.#lastWords()}`, "start it by hand to see why", true),
+    this.#ended = child.ended.then((how) =>
+      this.#fail(`it ended with ${how}${this.#describeLastError()}`, "start it by hand to see why", true),
     );
   }
 
   static async start(options: ProgramProcessOptions): Promise<ProgramProcess> {
-    return new ProgramProcess(options, await startBody(options));
+    return new ProgramProcess(options, await launchProgram(options));
   }
 
   /**
@@ -91,8 +94,8 @@ export class ProgramProcess {
           resolve(response);
         },
       });
-      this.#note(`> ${line}`);
-      this.#body.stdin.write(line);
+      this.#appendToTranscript(`> ${line}`);
+      this.#process.stdin.write(line);
     });
   }
 
@@ -102,17 +105,17 @@ export class ProgramProcess {
   }
 
   freeze(): void {
-    this.#body.freeze();
+    this.#process.freeze();
   }
 
   thaw(): void {
-    this.#body.thaw();
+    this.#process.thaw();
   }
 
   /** As if its machine died. */
   async kill(): Promise<void> {
     this.#end();
-    this.#body.kill();
+    this.#process.kill();
     await this.#ended;
   }
 
@@ -120,20 +123,20 @@ export class ProgramProcess {
   async close(): Promise<void> {
     this.#end();
     this.thaw();
-    this.#body.stdin.end();
-    const timer = setTimeout(() => this.#body.kill(), farewellMs);
+    this.#process.stdin.end();
+    const timer = setTimeout(() => this.#process.kill(), shutdownGraceMs);
     await this.#ended;
     clearTimeout(timer);
     // Processes that the program started may keep running without it.
-    this.#body.kill();
+    this.#process.kill();
   }
 
-  #lastWords(): string {
-    const line = this.#complaints.trim().split("\n").at(-1);
+  #describeLastError(): string {
+    const line = this.#stderrTail.trim().split("\n").at(-1);
     return line === "" ? "" : `, and its last error was ${JSON.stringify(line)}`;
   }
 
-  #note(text: string): void {
+  #appendToTranscript(text: string): void {
     if (text === "") return;
     const time = (this.#options.now() / 1e9).toFixed(3).padStart(8);
     const lines = redact(text).replace(/\n$/, "").split("\n").join(`\n${time} `);
@@ -146,38 +149,38 @@ export class ProgramProcess {
 
   #end(): void {
     this.#isOver = true;
-    this.#note(this.#rest);
-    this.#rest = "";
+    this.#appendToTranscript(this.#partialLine);
+    this.#partialLine = "";
     for (const { resolve } of this.#waiting.values()) resolve(undefined);
     this.#waiting.clear();
   }
 
   #read(text: string): void {
     if (this.#isOver) return;
-    const lines = (this.#rest + text).split("\n");
-    this.#rest = lines.pop() ?? "";
-    this.#note(lines.join("\n"));
-    if (this.#rest.length > lineMax)
-      return this.#fail("it wrote a line of over a million characters", expected);
+    const lines = (this.#partialLine + text).split("\n");
+    this.#partialLine = lines.pop() ?? "";
+    this.#appendToTranscript(lines.join("\n"));
+    if (this.#partialLine.length > lineMax)
+      return this.#fail("it wrote a line of over a million characters", protocolHint);
     for (const line of lines) {
       if (this.#isFlooded()) return;
-      if (line.trim() !== "") this.#take(line);
+      if (line.trim() !== "") this.#handleLine(line);
     }
   }
 
   #isFlooded(): boolean {
     const nowMs = performance.now();
-    if (nowMs - this.#second.begunMs > 1000) this.#second = { begunMs: nowMs, lines: 0 };
-    if (++this.#second.lines <= linesPerSecondMax) return false;
-    this.#fail(`it wrote more than ${linesPerSecondMax} lines in a second`, expected);
+    if (nowMs - this.#rateWindow.begunMs > 1000) this.#rateWindow = { begunMs: nowMs, lines: 0 };
+    if (++this.#rateWindow.lines <= linesPerSecondMax) return false;
+    this.#fail(`it wrote more than ${linesPerSecondMax} lines in a second`, protocolHint);
     return true;
   }
 
-  #take(line: string): void {
+  #handleLine(line: string): void {
     const parsed = parseProgramLine(line);
     if (parsed === undefined) {
       const shown = JSON.stringify(line.slice(0, shownMax));
-      return this.#fail(`it wrote ${shown}, which is not a response`, expected);
+      return this.#fail(`it wrote ${shown}, which is not a response`, protocolHint);
     }
     if (isProgramNotification(parsed)) return this.#options.onEvent(parsed);
     const resolve = this.#waiting.get(parsed.id)?.resolve;
@@ -194,7 +197,7 @@ export class ProgramProcess {
   #fail(what: string, hint: string, hasEnded = false): void {
     if (this.#isOver) return;
     this.#end();
-    this.#body.kill();
+    this.#process.kill();
     const { command, transcript, onFailure } = this.#options;
     const error = new OperationError(
       "program",
@@ -205,4 +208,4 @@ export class ProgramProcess {
   }
 }
 
-const expected = `expected ${expectedLine}; write anything else to standard error`;
+const protocolHint = `expected ${expectedLine}; write anything else to standard error`;

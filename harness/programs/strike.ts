@@ -1,6 +1,6 @@
 import type { ClientPacket } from "../../clusters/index.ts";
 import type { StrikeClients } from "../faults/client-faults.ts";
-import type { Fate } from "./client-network.ts";
+import type { PacketAction } from "./client-network.ts";
 import type { ProgramClient } from "./client.ts";
 
 /** Applies a fault to a client, and undoes it after its time or at the end of the run. */
@@ -17,10 +17,10 @@ export async function strike(
   if (family === "kill-client") return client.restart();
   if (family !== "cut-client") return client.freeze(holdMs);
   client.network.cut();
-  client.tell("cut");
+  client.recordEvent("cut");
   await client.pause(holdMs);
   client.network.mend();
-  client.tell("mended");
+  client.recordEvent("mended");
 }
 
 async function loseReply(
@@ -30,11 +30,11 @@ async function loseReply(
   begun: () => void,
 ): Promise<void> {
   let isLost = false;
-  const intercept = ({ kind, op }: ClientPacket): Fate => {
+  const intercept = ({ kind, op }: ClientPacket): PacketAction => {
     if (isLost || kind !== "reply" || groupOf(op) !== request) return "pass";
     isLost = true;
     begun();
-    client.tell("reply-lost");
+    client.recordEvent("reply-lost");
     return "lose";
   };
   client.network.interceptors.add(intercept);

@@ -3,21 +3,27 @@ import type { RunContext } from "../clients/run-context.ts";
 import type { ProgramClient } from "../programs/client.ts";
 import type { Turns } from "../programs/task.ts";
 
-/** After this much silence, a copy is taken to have finished its reaction: if there is a sign of that, and if there is none. */
+/**
+ * A copy counts as idle after this long without a packet. The wait is short if there is a sign that the copy
+ * is done: it holds the role, has left, or has set a watch.
+ */
 const silenceMs = { withSign: 15, withoutSign: 300 };
 const retryMs = 100;
 /** A copy that fails this often to give up its role is replaced. */
 const refusalsMax = 3;
 
-/** One copy in a scenario. It is asked to join or to leave until it has done so, also after it has died. */
+/**
+ * Drives one copy of the program towards a goal: to hold the role (the lead or the lock), or to be out. It
+ * repeats its requests until the goal is reached, and restarts a copy that has died.
+ */
 export class Player {
   readonly client: ProgramClient;
   readonly #turns: Turns;
   readonly #context: RunContext;
-  #wants = false;
+  #wantsRole = false;
   #isBusy = false;
   #isWatching = false;
-  #activeNs = 0;
+  #lastActivityNs = 0;
   #refusals = 0;
   #failure: { readonly error: unknown } | undefined;
 
@@ -27,47 +33,52 @@ export class Player {
     this.#context = context;
   }
 
-  want(wants: boolean): void {
-    this.#wants = wants;
+  setWantsRole(wantsRole: boolean): void {
+    this.#wantsRole = wantsRole;
     this.#isWatching = false;
-    this.#activeNs = this.#context.now();
+    this.#lastActivityNs = this.#context.now();
   }
 
   /** Ends the faults of its network. */
   resume(): void {
-    if (this.client.network.isHindered) this.#activeNs = this.#context.now();
+    if (this.client.network.hasActiveFault) this.#lastActivityNs = this.#context.now();
     this.client.network.resume();
   }
 
-  saw({ kind, setsWatch }: ClientPacket): void {
-    this.#activeNs = this.#context.now();
+  observePacket({ kind, setsWatch }: ClientPacket): void {
+    this.#lastActivityNs = this.#context.now();
     if (kind === "event") this.#isWatching = false;
     else this.#isWatching ||= setsWatch === true;
   }
 
   /** A lock that was reported lost must still be released, because its session may own it. */
   get hasTurn(): boolean {
-    return this.#wants && !this.#isBusy && (this.client.believes || this.client.hasAcquired);
+    return this.#wantsRole && !this.#isBusy && (this.client.claimsRole || this.client.hasAcquired);
   }
 
   get isOut(): boolean {
-    return !this.#wants && !this.#isBusy && this.#next() === undefined;
+    return !this.#wantsRole && !this.#isBusy && this.#nextOperation() === undefined;
   }
 
-  /** A guess. A wrong one changes the order of events in a trial, but not how they are checked. */
-  get isAtRest(): boolean {
+  /**
+   * Guesses whether the copy has finished reacting. A wrong guess changes the order of events in a trial, but
+   * not how they are checked.
+   */
+  get isIdle(): boolean {
     const { network } = this.client;
-    if (network.isHindered) return true;
+    if (network.hasActiveFault) return true;
     if (!network.isConnected) this.#isWatching = false;
-    if (network.isWaiting && !this.isOut) this.#activeNs = this.#context.now();
-    const hasSign = this.isOut || this.hasTurn || (this.#wants && this.#isWatching);
-    return this.#context.now() - this.#activeNs >= 1e6 * silenceMs[hasSign ? "withSign" : "withoutSign"];
+    if (network.isWaiting && !this.isOut) this.#lastActivityNs = this.#context.now();
+    const hasSign = this.isOut || this.hasTurn || (this.#wantsRole && this.#isWatching);
+    return (
+      this.#context.now() - this.#lastActivityNs >= 1e6 * silenceMs[hasSign ? "withSign" : "withoutSign"]
+    );
   }
 
   /** Begins the next operation, if one is due. Throws if the program has broken its contract. */
   advance(): void {
     if (this.#failure !== undefined) throw this.#failure.error;
-    const operation = this.#isBusy ? undefined : this.#next();
+    const operation = this.#isBusy ? undefined : this.#nextOperation();
     if (operation === undefined) return;
     this.#isBusy = true;
     void operation()
@@ -76,14 +87,16 @@ export class Player {
       .finally(() => (this.#isBusy = false));
   }
 
-  #next(): (() => Promise<unknown>) | undefined {
+  #nextOperation(): (() => Promise<unknown>) | undefined {
     const { client } = this;
     if (client.operation !== undefined) return () => client.finish();
-    if (!client.isReady) return client.network.isHindered ? undefined : () => client.start();
-    if (!this.#wants) return client.hasAcquired || client.isCandidate ? () => this.#leave() : undefined;
+    if (!client.isReady) return client.network.hasActiveFault ? undefined : () => client.start();
+    if (!this.#wantsRole) return client.hasAcquired || client.isCandidate ? () => this.#leave() : undefined;
     if (this.#turns.take === "acquire")
       return client.hasAcquired ? undefined : () => client.perform("acquire");
-    return client.isCandidate && client.believes ? undefined : () => client.leadUnless(() => !this.#wants);
+    return client.isCandidate && client.claimsRole
+      ? undefined
+      : () => client.leadUnless(() => !this.#wantsRole);
   }
 
   async #leave(): Promise<unknown> {

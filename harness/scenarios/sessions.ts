@@ -13,7 +13,7 @@ export async function expireSession(client: ProgramClient, context: RunContext):
   const { network } = client;
   const wasDisconnected = network.isRefusing;
   network.disconnect();
-  if (network.credentials !== undefined) client.tell("session-ended", network.credentials.session);
+  if (network.credentials !== undefined) client.recordEvent("session-ended", network.credentials.session);
   await withSession(client, context, async (connection) => {
     const { outcome } = await connection.request({ op: "closeSession" });
     return outcome === "answered";

@@ -1,7 +1,7 @@
 import type { ClientPacket } from "../../clusters/index.ts";
 import type { RunContext } from "../clients/run-context.ts";
 import { type PacketFault, type ProgramStep, isProgramFault } from "../faults/program-steps.ts";
-import type { Fate } from "../programs/client-network.ts";
+import type { PacketAction } from "../programs/client-network.ts";
 import type { ProgramClient } from "../programs/client.ts";
 import type { Turns } from "../programs/task.ts";
 import { Player } from "./player.ts";
@@ -13,9 +13,10 @@ const startMs = 60_000;
 /** Times in session timeouts. `overlap` exceeds the time that the checker gives a holder to notice the end of its session. */
 const timeouts = { rest: 0.5, reconnect: 3, turn: 3, overlap: 2.5, passing: 2, outage: 2 };
 
-interface Trap {
+/** A fault that waits for the nth matching packet. */
+interface ArmedFault {
   readonly fault: PacketFault;
-  readonly struck: () => void;
+  readonly onApplied: () => void;
   seen: number;
 }
 
@@ -26,8 +27,8 @@ export class Stage {
   readonly #context: RunContext;
   readonly #players: readonly Player[];
   readonly #expiries: Promise<void>[] = [];
-  #traps: Trap[] = [];
-  #hasLastingOverlap = false;
+  #armedFaults: ArmedFault[] = [];
+  #hasPersistentOverlap = false;
   /** The last `drain` gave up. Further steps could only hide why. */
   #isStuck = false;
 
@@ -35,75 +36,88 @@ export class Stage {
     this.#context = context;
     this.#players = clients.map((client) => new Player(client, turns, context));
     for (const [i, { network }] of clients.entries())
-      network.interceptors.add((packet) => this.#fateOf(i, packet));
+      network.interceptors.add((packet) => this.#intercept(i, packet));
   }
 
-  /** True if no copy holds the role, waits for it, or owes a response. */
+  /** True if no copy holds the role, waits for it, or has an operation in progress. */
   get isEmpty(): boolean {
     return this.#players.every(({ isOut }) => isOut);
   }
 
   /** See `TakeProgramStep`. Throws OperationError if a program breaks its contract. */
-  async take(step: ProgramStep, struck: () => void): Promise<void> {
+  async take(step: ProgramStep, onApplied: () => void): Promise<void> {
     if (this.#context.stopping || this.#isStuck) return;
-    if ("packet" in step) return void this.#traps.push({ fault: step, struck, seen: 0 });
-    if (isProgramFault(step)) struck();
-    if (step.act === "all take turns") return this.takeTurns(this.#ms("turn"));
-    if ("client" in step) {
-      const player = this.#players[step.client]!;
-      const { client } = player;
-      if (step.act === "dies") await client.restart();
-      else if (step.act === "expire") await expireSession(client, this.#context);
-      else if (step.act === "disconnect") client.network.disconnect();
-      else if (step.act === "resume") player.resume();
-      else if (step.act === "joins") player.want(true);
-      // A copy that leaves could end a wait that the program itself would never end.
-      else if (await this.#until(() => !this.#isStalled, this.#ms("passing"))) player.want(false);
-    } else if (step.act === "outage") await this.#outage();
-    else
-      await this.#until(() => this.#overlaps, Math.max(this.#ms("passing"), this.#players[0]!.client.keepMs));
-    await this.#rest();
+    if ("packet" in step) return void this.#armedFaults.push({ fault: step, onApplied, seen: 0 });
+    if (isProgramFault(step)) onApplied();
+    if (step.act === "all take turns") return this.takeTurns(this.#timeoutMs("turn"));
+
+    if ("client" in step) await this.#actOn(this.#players[step.client]!, step.act);
+    else if (step.act === "outage") await this.#outage();
+    else await this.#letTimePass();
+    await this.#awaitQuiescence();
+  }
+
+  async #actOn(player: Player, act: ProgramStep["act"]): Promise<void> {
+    const { client } = player;
+    if (act === "dies") await client.restart();
+    else if (act === "expire") await expireSession(client, this.#context);
+    else if (act === "disconnect") client.network.disconnect();
+    else if (act === "resume") player.resume();
+    else if (act === "joins") player.setWantsRole(true);
+    else {
+      // A copy that leaves could end a stall that the program itself would never end.
+      const mayLeave = await this.#runUntil(() => !this.#isStalled, this.#timeoutMs("passing"));
+      if (mayLeave) player.setWantsRole(false);
+    }
+  }
+
+  /** Ends early if two copies claim the role. */
+  async #letTimePass(): Promise<void> {
+    const durationMs = Math.max(this.#timeoutMs("passing"), this.#players[0]!.client.keepMs);
+    await this.#runUntil(() => this.#overlaps, durationMs);
   }
 
   /** Ends all faults, and lets each copy leave when it has had its turn. Gives up if nobody gets one in this time. */
-  async drain(patienceMs: number): Promise<void> {
-    this.#traps = [];
+  async drain(timeoutMs: number): Promise<void> {
+    this.#armedFaults = [];
     for (const player of this.#players) player.resume();
     const next = (): Player | undefined => this.#players.find(({ hasTurn }) => hasTurn);
-    while (!this.isEmpty && (await this.#until(() => this.isEmpty || next() !== undefined, patienceMs))) {
-      await this.#rest();
-      next()?.want(false);
+    while (!this.isEmpty && (await this.#runUntil(() => this.isEmpty || next() !== undefined, timeoutMs))) {
+      await this.#awaitQuiescence();
+      next()?.setWantsRole(false);
     }
     this.#isStuck = !this.isEmpty;
   }
 
   /** Drains twice. The second round shows what the first has left behind, in ZooKeeper or in a copy. */
-  async takeTurns(patienceMs: number): Promise<void> {
-    await this.drain(patienceMs);
-    if (!this.isEmpty || this.#hasLastingOverlap) return;
-    for (const player of this.#players) player.want(true);
-    await this.drain(patienceMs);
+  async takeTurns(timeoutMs: number): Promise<void> {
+    await this.drain(timeoutMs);
+    if (!this.isEmpty || this.#hasPersistentOverlap) return;
+    for (const player of this.#players) player.setWantsRole(true);
+    await this.drain(timeoutMs);
   }
 
   /** What clients see while all servers are down: nobody can connect, and no session expires. */
   async #outage(): Promise<void> {
     const clients = this.#players.map(({ client }) => client);
     for (const { network } of clients) network.disconnect();
-    await Promise.all(clients.map((client) => keepSession(client, this.#context, this.#ms("outage"))));
+    await Promise.all(clients.map((client) => keepSession(client, this.#context, this.#timeoutMs("outage"))));
     for (const { network } of clients) network.resume();
   }
 
-  #fateOf(number: number, packet: ClientPacket): Fate {
+  #intercept(number: number, packet: ClientPacket): PacketAction {
     const player = this.#players[number]!;
-    player.saw(packet);
+    player.observePacket(packet);
     const name = `${packet.op} ${packet.kind}`;
     this.onPacket?.(number, name);
-    const matching = this.#traps.filter(({ fault }) => fault.client === number && fault.packet === name);
+    const matching = this.#armedFaults.filter(
+      ({ fault }) => fault.client === number && fault.packet === name,
+    );
     for (const each of matching) each.seen++;
-    const trap = matching.find(({ fault, seen }) => seen === fault.nth);
-    if (trap === undefined) return "pass";
-    trap.struck();
-    if (trap.fault.act !== "expire at") return trap.fault.act;
+    const triggered = matching.find(({ fault, seen }) => seen === fault.nth);
+    if (triggered === undefined) return "pass";
+    triggered.onApplied();
+    if (triggered.fault.act !== "expire at") return triggered.fault.act;
     const expiry = expireSession(player.client, this.#context);
     // Its error is thrown where it is awaited.
     expiry.catch(() => {});
@@ -111,35 +125,40 @@ export class Stage {
     return "lose";
   }
 
+  /** True if copies wait although nobody holds the role and no fault is active. */
   get #isStalled(): boolean {
     return (
-      !this.isEmpty && !this.#players.some(({ hasTurn, client }) => hasTurn || client.network.isHindered)
+      !this.isEmpty && !this.#players.some(({ hasTurn, client }) => hasTurn || client.network.hasActiveFault)
     );
   }
 
   get #overlaps(): boolean {
-    return this.#players.filter(({ client }) => client.believes).length > 1;
+    return this.#players.filter(({ client }) => client.claimsRole).length > 1;
   }
 
-  async #rest(): Promise<void> {
+  /** Waits until the copies have reacted to the last step, reconnected and restarted. */
+  async #awaitQuiescence(): Promise<void> {
     const all = (test: (client: ProgramClient) => boolean) => (): boolean =>
-      this.#players.every(({ client }) => client.network.isHindered || test(client));
-    const isQuiet = (): boolean => this.#players.filter(({ isAtRest }) => !isAtRest).length === 0;
+      this.#players.every(({ client }) => client.network.hasActiveFault || test(client));
+    const isQuiet = (): boolean => this.#players.filter(({ isIdle }) => !isIdle).length === 0;
     await this.#context.sleep(pollMs);
-    await this.#until(isQuiet, this.#ms("rest"));
+    await this.#runUntil(isQuiet, this.#timeoutMs("rest"));
     await Promise.all(this.#expiries.splice(0));
-    await this.#until(() => isQuiet() || all(({ network }) => network.isConnected)(), this.#ms("reconnect"));
-    await this.#until(
+    await this.#runUntil(
+      () => isQuiet() || all(({ network }) => network.isConnected)(),
+      this.#timeoutMs("reconnect"),
+    );
+    await this.#runUntil(
       all(({ isReady }) => isReady),
       startMs,
     );
-    await this.#until(isQuiet, this.#ms("rest"));
+    await this.#runUntil(isQuiet, this.#timeoutMs("rest"));
     // The next step could end an overlap that the program itself would never end.
-    this.#hasLastingOverlap ||= !(await this.#until(() => !this.#overlaps, this.#ms("overlap")));
+    this.#hasPersistentOverlap ||= !(await this.#runUntil(() => !this.#overlaps, this.#timeoutMs("overlap")));
   }
 
   /** Keeps the copies working until the condition is true. Returns false if this time or the run ends first. */
-  async #until(isMet: () => boolean, forMs: number): Promise<boolean> {
+  async #runUntil(isMet: () => boolean, forMs: number): Promise<boolean> {
     const untilNs = this.#context.now() + forMs * 1e6;
     while (!this.#context.stopping) {
       for (const player of this.#players) player.advance();
@@ -150,7 +169,7 @@ export class Stage {
     return false;
   }
 
-  #ms(time: keyof typeof timeouts): number {
+  #timeoutMs(time: keyof typeof timeouts): number {
     return timeouts[time] * this.#context.options.sessionTimeoutMs;
   }
 }

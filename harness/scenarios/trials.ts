@@ -32,7 +32,7 @@ export function scenariosFor({ take }: Turns, copies: number): readonly FaultTri
   const [two, three] = ["c0 joins, c1 joins", "c0 joins, c1 joins, c2 joins"];
   // Nobody can be asked to stop waiting for a lock.
   const middleGoes = take === "lead" ? "c1 leaves" : "expire c1";
-  // Those that take seconds get no further faults.
+  // A scenario without `from` takes seconds, and gets no further faults.
   const table: readonly (readonly [name: string, steps: string, from?: number])[] = [
     ["hand-over and rejoin", `${two}, c0 leaves, c0 joins, c1 leaves`, 0],
     ["a waiter in the middle goes", `${three}, ${middleGoes}, c0 leaves`, 2],
@@ -58,6 +58,8 @@ export function scenariosFor({ take }: Turns, copies: number): readonly FaultTri
 
 /** A program that polls repeats its requests without end. */
 const repetitionsMax = 3;
+/** A delayed packet is delivered after this many steps. */
+const delaySteps = 2;
 
 /** Every trial with one more fault: at each of these packets, and between any two steps. */
 export function withOneMoreFault(trial: FaultTrial, places: readonly FaultPlace[]): readonly FaultTrial[] {
@@ -66,26 +68,27 @@ export function withOneMoreFault(trial: FaultTrial, places: readonly FaultPlace[
     .flatMap(({ at, ...place }) => {
       const fault = (act: PacketFault["act"]): ProgramStep => ({ do: "program", act, ...place });
       return [
-        inserted(trial, at, fault("lose")),
-        inserted(trial, at, fault("delay"), 2),
-        ...(place.packet.endsWith("request") ? [inserted(trial, at, fault("expire at"))] : []),
+        insertFault(trial, at, fault("lose")),
+        insertFault(trial, at, fault("delay"), delaySteps),
+        ...(place.packet.endsWith("request") ? [insertFault(trial, at, fault("expire at"))] : []),
       ];
     });
+
   const whileIdle = [...trial.steps.keys()]
     .filter((at) => at > trial.from)
     .flatMap((at) =>
       Array.from({ length: copiesIn(trial.steps.slice(0, at)) }, (_, client) => [
-        inserted(trial, at, { do: "program", act: "expire", client }),
+        insertFault(trial, at, { do: "program", act: "expire", client }),
         ...(trial.steps[at] === takeTurns ? [0] : [0, 1]).map((span) =>
-          inserted(trial, at, { do: "program", act: "disconnect", client }, span),
+          insertFault(trial, at, { do: "program", act: "disconnect", client }, span),
         ),
       ]).flat(),
     );
   return [...atPackets, ...whileIdle];
 }
 
-/** Puts a fault before the step `at`. One that lasts is ended after `span` steps. */
-function inserted(trial: FaultTrial, at: number, fault: ProgramStep, span?: number): FaultTrial {
+/** Inserts a fault before the step `at`. With `span`, the fault is undone after that many steps. */
+function insertFault(trial: FaultTrial, at: number, fault: ProgramStep, span?: number): FaultTrial {
   const steps = [...trial.steps];
   if (span !== undefined && "client" in fault)
     steps.splice(Math.min(at + span, steps.length - 1), 0, {
@@ -94,6 +97,7 @@ function inserted(trial: FaultTrial, at: number, fault: ProgramStep, span?: numb
       client: fault.client,
     });
   steps.splice(at, 0, fault);
+
   const where =
     "packet" in fault ? [fault.packet, trial.steps[at]!.act, losesWrite(fault) && fault.nth] : [span, at > 1];
   const key = [trial.key, fault.act, ...where, "client" in fault && fault.client > 0].join();
@@ -105,22 +109,29 @@ function losesWrite(fault: ProgramStep): boolean {
   return fault.act === "lose" && /^(?:create|delete|setData|multi)/.test(fault.packet);
 }
 
+/* A trial's rank is the number of earlier trials with its key, adjusted by these two. The lowest rank is tried first. */
+const rankPerDistance = 0.25;
+const lostWriteBonus = 0.5;
+
+/** While single faults wait, only one in this many trials is a slow scenario. */
+const slowScenarioPeriod = 3;
+
 /** The trials that remain. Those with fewer faults come first, and among them those that are least like earlier ones. */
 export class TrialQueue {
   /** How many trials with no, one and two faults were ever added. */
   readonly totals: number[] = [0, 0, 0];
   #turn = 0;
-  readonly #alike = new Map<string, number>();
+  readonly #countsByKey = new Map<string, number>();
   readonly #waiting: { readonly trial: FaultTrial; readonly rank: number }[][] = [[], [], []];
 
   add(trials: readonly FaultTrial[]): void {
     for (const [i, trial] of trials.entries()) {
-      const alike = this.#alike.get(trial.key) ?? 0;
-      this.#alike.set(trial.key, alike + 1);
+      const similarCount = this.#countsByKey.get(trial.key) ?? 0;
+      this.#countsByKey.set(trial.key, similarCount + 1);
       this.totals[trial.faults.length]!++;
       // A second fault is most promising soon after the first.
-      const distance = trial.faults.length > 1 ? i / 4 : 0;
-      const rank = alike + distance - (trial.faults.some(losesWrite) ? 0.5 : 0);
+      const distance = trial.faults.length > 1 ? i * rankPerDistance : 0;
+      const rank = similarCount + distance - (trial.faults.some(losesWrite) ? lostWriteBonus : 0);
       this.#waiting[trial.faults.length]!.push({ trial, rank });
     }
   }
@@ -132,8 +143,9 @@ export class TrialQueue {
   take(): FaultTrial | undefined {
     const [scenarios = [], singles = []] = this.#waiting;
     // The slow scenarios must not use up a short search.
-    const yields = scenarios[0]?.trial.from === Infinity && singles.length > 0 && ++this.#turn % 3 !== 0;
-    const waiting = yields ? singles : this.#waiting.find(({ length }) => length > 0);
+    const prefersSingleFault =
+      scenarios[0]?.trial.from === Infinity && singles.length > 0 && ++this.#turn % slowScenarioPeriod !== 0;
+    const waiting = prefersSingleFault ? singles : this.#waiting.find(({ length }) => length > 0);
     return waiting?.sort((one, other) => one.rank - other.rank).shift()?.trial;
   }
 }

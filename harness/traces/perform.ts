@@ -7,7 +7,7 @@ import {
   type TraceScript,
 } from "../../model/recipes/index.ts";
 import { root } from "../workloads/workload.ts";
-import { TracePlayer, type Setting } from "./player.ts";
+import { TracePlayer, type PlayerContext } from "./player.ts";
 import { ModelStage, type TraceStage } from "./stage.ts";
 import { OffScript, SteppedSession } from "./stepped-session.ts";
 
@@ -32,29 +32,29 @@ export async function modelHistory(script: TraceScript): Promise<readonly Event[
  * sessions stay open, as in the last state of the model.
  */
 export async function performScript(script: TraceScript, stage: TraceStage): Promise<string | undefined> {
-  const performance = new Performance(script, stage);
+  const runner = new ScriptRunner(script, stage);
   try {
-    await performance.begin();
-    for (const move of script.moves) await performance.make(move);
-    await performance.finish();
+    await runner.begin();
+    for (const move of script.moves) await runner.make(move);
+    await runner.finish();
     return undefined;
   } catch (error) {
     if (!(error instanceof OffScript)) throw error;
     stage.record({ process: "run", type: "info", f: "off-script", value: error.message });
     return error.message;
   } finally {
-    performance.disconnect();
+    runner.disconnect();
   }
 }
 
-class Performance implements Setting {
+class ScriptRunner implements PlayerContext {
   readonly stage: TraceStage;
-  readonly role: Setting["role"];
+  readonly role: PlayerContext["role"];
   readonly czxids = new Map<number, number>();
   readonly #script: TraceScript;
   readonly #players = new Map<Client, TracePlayer>();
   readonly #sessions: SteppedSession[] = [];
-  readonly #own: SteppedSession;
+  readonly #setupSession: SteppedSession;
   /** How many process numbers each worker has used. */
   readonly #processes: number[];
   readonly #tokens: number[] = [];
@@ -65,7 +65,7 @@ class Performance implements Setting {
     this.role = role;
     this.#script = script;
     this.#processes = Array.from({ length: workersOf(script) }, () => 0);
-    this.#own = this.newSession(0);
+    this.#setupSession = this.newSession(0);
     for (const [at, client] of players.all.members.entries())
       this.#players.set(client, new TracePlayer(this, at + 1, players.decisions(client)));
   }
@@ -86,7 +86,7 @@ class Performance implements Setting {
   async begin(): Promise<void> {
     const paths = [...this.#script.paths.map(this.realPath), ...(this.role?.resource ? [guardPath] : [])];
     for (const path of new Set(paths.flatMap(withAncestors)))
-      await this.#own.perform({ op: "create", path, data: "", mode: "persistent" });
+      await this.#setupSession.perform({ op: "create", path, data: "", mode: "persistent" });
     for (const player of this.#players.values()) await player.openSession();
   }
 
@@ -105,7 +105,7 @@ class Performance implements Setting {
         // The resource is outside of ZooKeeper, so the model says which writes it accepts. A token need not be a czxid.
         const version = this.#tokens.length;
         this.#tokens.push(this.czxids.get(move.token) ?? move.token);
-        return this.#own.perform({
+        return this.#setupSession.perform({
           op: "setData",
           path: guardPath,
           data: formatTokens(this.#tokens),

@@ -15,7 +15,7 @@ import type { TraceStage } from "./stage.ts";
 import { OffScript, type SteppedSession } from "./stepped-session.ts";
 
 /** What the players of a script share. */
-export interface Setting {
+export interface PlayerContext {
   readonly stage: TraceStage;
   readonly role: Recipe["role"];
   /** The real czxids, by those of the model. */
@@ -27,15 +27,15 @@ export interface Setting {
 
 /** One client of a script. The recipe's own code decides what it sends and claims, from the servers' replies. */
 export class TracePlayer {
-  readonly #setting: Setting;
+  readonly #context: PlayerContext;
   readonly #number: number;
   readonly #decisions: Decisions<Value>;
   readonly #sessions: SteppedSession[] = [];
   #state: Value;
   #request: RecipeRequest | null = null;
 
-  constructor(setting: Setting, number: number, decisions: Decisions<Value>) {
-    this.#setting = setting;
+  constructor(context: PlayerContext, number: number, decisions: Decisions<Value>) {
+    this.#context = context;
     this.#number = number;
     this.#decisions = decisions;
     this.#state = decisions.start;
@@ -46,34 +46,40 @@ export class TracePlayer {
   }
 
   async openSession(): Promise<void> {
-    this.#sessions.push(this.#setting.newSession(this.#number));
+    this.#sessions.push(this.#context.newSession(this.#number));
     await this.session.connect();
-    this.#setting.stage.record(clientSessionDraft(this.#number, "session", this.session.id));
+    this.#context.stage.record(clientSessionDraft(this.#number, "session", this.session.id));
   }
 
   async endSession(ordinal: number): Promise<void> {
     const session = this.#sessions[ordinal]!;
-    this.#setting.stage.record(clientSessionDraft(this.#number, "session-ended", session.id));
+    this.#context.stage.record(clientSessionDraft(this.#number, "session-ended", session.id));
     await session.end();
   }
 
   async serve(): Promise<void> {
     if (this.#request === null) throw new OffScript(`c${this.#number} has no request to send`);
-    await this.session.serve(...this.#onWire(this.#request));
+    await this.session.serve(...this.#toWireRequest(this.#request));
   }
 
-  /** Lets the client learn what it learns in the model. Throws OffScript if the servers have said something else. */
+  /**
+   * Delivers the event that the client receives in the model. Throws OffScript if the servers have sent
+   * something else.
+   */
   async learn(event: RecipeEvent): Promise<void> {
     switch (event.type) {
       case "command":
         return this.#decide(event);
       case "response":
-        return this.#decide({ ...event, response: this.#checked(this.session.takeReply(), event.response) });
+        return this.#decide({
+          ...event,
+          response: this.#validateReply(this.session.takeReply(), event.response),
+        });
       case "event":
-        await this.session.takeEvent(event.event.type, this.#setting.realPath(event.event.path));
+        await this.session.takeEvent(event.event.type, this.#context.realPath(event.event.path));
         return this.#decide(event);
       case "disconnected":
-        if (this.#request !== null) this.session.send(...this.#onWire(this.#request));
+        if (this.#request !== null) this.session.send(...this.#toWireRequest(this.#request));
         this.session.disconnect("the connection was lost");
         return this.#decide(event);
       case "expired":
@@ -83,28 +89,28 @@ export class TracePlayer {
     }
   }
 
-  #onWire(request: RecipeRequest): [request: ZnodeRequest, synced: boolean] {
+  #toWireRequest(request: RecipeRequest): [request: ZnodeRequest, synced: boolean] {
     const moved = <R extends { readonly path: string }>(each: R): R => ({
       ...each,
-      path: this.#setting.realPath(each.path),
+      path: this.#context.realPath(each.path),
     });
     const real =
       request.op === "multi" ? { ...request, operations: request.operations.map(moved) } : moved(request);
     return [znodeRequest(real), "sync" in request && request.sync];
   }
 
-  /** The real reply in the recipe's form, if it says what the model's says. */
-  #checked(reply: ZnodeResponse, expected: RecipeResponse): RecipeResponse {
+  /** Converts a real reply to the recipe's form. Throws OffScript if it differs from the model's. */
+  #validateReply(reply: ZnodeResponse, expected: RecipeResponse): RecipeResponse {
     if (reply.error !== null && reply.error === expected.error) return expected;
     if (reply.error === null && expected.error === null) {
       const real = resultOf(reply.result);
       if (this.#request?.op === "multi") return real;
       const agrees =
-        (expected.path === "" || real.path === this.#setting.realPath(expected.path)) &&
+        (expected.path === "" || real.path === this.#context.realPath(expected.path)) &&
         (expected.version === -1 || real.version === expected.version) &&
         real.data === expected.data &&
         isDeepStrictEqual(real.children.toSorted(), expected.children.toSorted());
-      this.#setting.czxids.set(expected.czxid, real.czxid);
+      this.#context.czxids.set(expected.czxid, real.czxid);
       if (agrees) return { ...real, path: expected.path };
     }
     throw new OffScript(`c${this.#number} got another reply than ${JSON.stringify(expected)}`);
@@ -113,7 +119,7 @@ export class TracePlayer {
   #decide(event: RecipeEvent): void {
     const before = this.#state;
     ({ state: this.#state, request: this.#request } = this.#decisions.decide(before, event));
-    const { role, stage } = this.#setting;
+    const { role, stage } = this.#context;
     if (role === undefined) return;
     const [waited, waits] = [role.waiting(before), role.waiting(this.#state)];
     const [claimed, claim] = [role.claim(before), role.claim(this.#state)];

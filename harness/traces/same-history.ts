@@ -58,10 +58,17 @@ function normalForm(events: readonly Event[]): readonly string[] {
       .filter((word) => word !== undefined)
       .join(" ");
   });
-  // The end of a session deletes its znodes in no defined order. The checks of watches check the order of other events.
-  for (let from = 0, to = 0; from < lines.length; from = ++to) {
-    while (events[to]?.process === watchesProcess) to++;
-    lines.splice(from, to - from, ...lines.slice(from, to).toSorted());
-  }
+  sortAdjacentWatchEvents(lines, events);
   return lines;
+}
+
+/** The end of a session deletes its znodes in no defined order. The watch checkers cover the order of other events. */
+function sortAdjacentWatchEvents(lines: string[], events: readonly Event[]): void {
+  let start = 0;
+  while (start < lines.length) {
+    let end = start;
+    while (events[end]?.process === watchesProcess) end++;
+    lines.splice(start, end - start, ...lines.slice(start, end).toSorted());
+    start = end + 1;
+  }
 }

@@ -16,7 +16,7 @@ import type { TraceStage } from "./stage.ts";
 export class OffScript extends Error {}
 
 /** Only the script may end a session or lose a request, however busy the machine is. */
-const patience = { sessionTimeoutMs: 40_000, connectTimeoutMs: 20_000, requestTimeoutMs: 20_000 };
+const longTimeouts = { sessionTimeoutMs: 40_000, connectTimeoutMs: 20_000, requestTimeoutMs: 20_000 };
 
 interface Watch {
   readonly kind: "data" | "exists" | "children";
@@ -43,7 +43,7 @@ export class SteppedSession {
   #process: number;
   #connection: ClusterClient | undefined;
   #credentials: SessionCredentials | undefined;
-  #open: { readonly request: ZnodeRequest; readonly synced: boolean; reply?: RequestOutcome } | undefined;
+  #pending: { readonly request: ZnodeRequest; readonly synced: boolean; reply?: RequestOutcome } | undefined;
   #isEnded = false;
   #watches: Watch[] = [];
   /** Events that the server has sent, and that count as still in the network. */
@@ -63,7 +63,7 @@ export class SteppedSession {
     return this.#credentials!.session;
   }
 
-  get #where(): { readonly session: string; readonly server: string; readonly process: number } {
+  get #origin(): { readonly session: string; readonly server: string; readonly process: number } {
     return { session: this.id, server: this.#server, process: this.#process };
   }
 
@@ -75,7 +75,7 @@ export class SteppedSession {
     const onEvent = (event: WatchEvent): void => void inTransit.push(event);
     const result = await this.#stage.connect({
       server: this.#server,
-      ...patience,
+      ...longTimeouts,
       ...(resume && { resume }),
       onEvent,
     });
@@ -87,7 +87,7 @@ export class SteppedSession {
       timeoutMs: this.#credentials.timeoutMs,
       lastZxidSeen: resume?.lastZxidSeen ?? 0,
     };
-    this.#stage.record(sessionEventDraft({ f: "connect", ...this.#where, ...handshake }));
+    this.#stage.record(sessionEventDraft({ f: "connect", ...this.#origin, ...handshake }));
     const none = { data: [], exists: [], children: [], persistent: [], persistentRecursive: [] };
     for (const watch of this.#watches.splice(0)) {
       this.#watches.push(watch);
@@ -97,9 +97,9 @@ export class SteppedSession {
 
   /** Puts a request into the network, unless one is there or there is no connection. No server gets it yet. */
   send(request: ZnodeRequest, synced: boolean): void {
-    if (this.#open !== undefined || this.#connection === undefined) return;
-    this.#open = { request, synced };
-    this.#stage.record({ ...znodeInvocation(this.#process, request, { synced }), ...this.#where });
+    if (this.#pending !== undefined || this.#connection === undefined) return;
+    this.#pending = { request, synced };
+    this.#stage.record({ ...znodeInvocation(this.#process, request, { synced }), ...this.#origin });
   }
 
   /** Lets an up-to-date server answer a request. The reply stays in the network. */
@@ -107,15 +107,15 @@ export class SteppedSession {
     await this.connect();
     this.send(request, synced);
     await this.catchUp();
-    this.#open!.reply = await this.#connection!.request(request);
+    this.#pending!.reply = await this.#connection!.request(request);
     this.#recordEvents();
   }
 
   /** Delivers the reply to the request that was served. */
   takeReply(): ZnodeResponse {
-    const { request, synced, reply } = this.#open!;
-    this.#open = undefined;
-    this.#stage.record(znodeCompletion(this.#process, request, reply!, this.#where, { synced }));
+    const { request, synced, reply } = this.#pending!;
+    this.#pending = undefined;
+    this.#stage.record(znodeCompletion(this.#process, request, reply!, this.#origin, { synced }));
     const response = responseIn(reply!);
     const watch = watchOf(request, response);
     if (watch && !this.#watches.some(({ kind, path }) => kind === watch.kind && path === watch.path))
@@ -146,25 +146,25 @@ export class SteppedSession {
   /** Loses the connection, with the open request or its reply, and with the events that were not taken. */
   disconnect(reason: string): void {
     this.#watches.unshift(...this.#arrived.splice(0).flatMap(({ watches }) => watches));
-    this.#hangUp(reason);
+    this.#closeConnection(reason);
   }
 
   /** Closes the session from a second connection. For the servers, that is the transaction of an expiry. */
   async end(): Promise<void> {
     await this.catchUp();
-    this.#hangUp("the session is being ended");
+    this.#closeConnection("the session is being ended");
     this.#watches = [];
     await this.perform({ op: "closeSession" });
-    this.#hangUp("the session was closed");
+    this.#closeConnection("the session was closed");
     this.#isEnded = true;
   }
 
-  /** Its client stops using it. If it has ended, a server must tell the client so. */
+  /** Abandons the session. If the session has ended, a server must report it as expired. */
   async giveUp(): Promise<void> {
-    if (!this.#isEnded) return this.#hangUp("the client gave its session up");
+    if (!this.#isEnded) return this.#closeConnection("the client gave its session up");
     const result = await this.#stage.connect({
       server: this.#server,
-      ...patience,
+      ...longTimeouts,
       resume: this.#credentials!,
     });
     if (result.connected) result.client.disconnect();
@@ -173,24 +173,24 @@ export class SteppedSession {
     this.#stage.record(sessionEventDraft({ f: "session-expired", session: this.id, process: this.#process }));
   }
 
-  #hangUp(reason: string): void {
+  #closeConnection(reason: string): void {
     if (this.#connection === undefined) return;
-    if (this.#open !== undefined) {
-      const { request, synced, reply } = this.#open;
+    if (this.#pending !== undefined) {
+      const { request, synced, reply } = this.#pending;
       const xid = reply?.outcome === "answered" && { xid: reply.xid };
       const invocation = znodeInvocation(this.#process, request, { synced });
-      this.#stage.record({ ...invocation, type: "info", ...this.#where, ...xid, error: reason });
+      this.#stage.record({ ...invocation, type: "info", ...this.#origin, ...xid, error: reason });
       this.#process = this.#nextProcess();
     }
-    this.#stage.record(sessionEventDraft({ f: "disconnect", ...this.#where, reason }));
+    this.#stage.record(sessionEventDraft({ f: "disconnect", ...this.#origin, reason }));
     this.#credentials = this.#connection.credentials;
     this.#connection.disconnect();
-    this.#connection = this.#open = undefined;
+    this.#connection = this.#pending = undefined;
   }
 
   #recordEvents(): void {
     for (const event of this.#inTransit.splice(0)) {
-      this.#stage.record(watchEventDraft(event, this.#where));
+      this.#stage.record(watchEventDraft(event, this.#origin));
       const watches = this.#watches.filter(
         ({ kind, path }) => path === event.path && firedBy[event.type]?.includes(kind),
       );

@@ -13,7 +13,7 @@ import { writeResponse } from "../../protocol/replies.ts";
 import { requestType, writeRequest } from "../../protocol/requests.ts";
 import { CaptureReader } from "../capture-reader.ts";
 import { type Packet, PacketReader } from "../packets.ts";
-import { type Segment, segmentOf } from "../segments.ts";
+import { type Segment, parseSegment } from "../segments.ts";
 import { ProxyLegs } from "../proxy-legs.ts";
 import { TrafficAccount } from "../traffic-account.ts";
 
@@ -47,7 +47,7 @@ export interface TcpPacket extends Packet {
 export function packetsOf(capture: Buffer): readonly TcpPacket[] {
   const packets: TcpPacket[] = [];
   new PacketReader((packet) => {
-    const segment = segmentOf(packet);
+    const segment = parseSegment(packet);
     if (segment !== undefined) packets.push({ ...packet, segment });
   }).write(capture);
   return packets;

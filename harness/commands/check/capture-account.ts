@@ -7,19 +7,20 @@ import { plural } from "../../../model/plural.ts";
 export function checkDecoded({ total }: TrafficAccount, unfinished: readonly string[]): Verdict {
   const { bytes, undecoded, names } = total;
   const sum = [...bytes.values()].reduce((before, count) => before + count, 0);
-  const fates = [...bytes]
+  const categories = [...bytes]
     .sort(([, a], [, b]) => b - a)
     .map(([fate, count]) => `${count.toLocaleString("en")} ${fate}`);
-  const lacks = unfinished.map((file) => `${file} was not read to its end`);
+  const problems = unfinished.map((file) => `${file} was not read to its end`);
   if (undecoded > 0)
-    lacks.push(`${plural(undecoded, "connection")} could not be decoded, such as ${names.join(", ")}`);
+    problems.push(`${plural(undecoded, "connection")} could not be decoded, such as ${names.join(", ")}`);
   return {
     name: "decoded",
     meaning: "Every connection to a server's port was decoded.",
-    verdict: lacks.length === 0 ? "holds" : "unknown",
-    detail: [...lacks, `${plural(sum, "byte")} at the servers' ports: ${fates.join(", ") || "none"}`].join(
-      "; ",
-    ),
+    verdict: problems.length === 0 ? "holds" : "unknown",
+    detail: [
+      ...problems,
+      `${plural(sum, "byte")} at the servers' ports: ${categories.join(", ") || "none"}`,
+    ].join("; "),
     findings: [],
     counts: { bytes: sum, ...Object.fromEntries(bytes), "undecoded connections": undecoded },
   };

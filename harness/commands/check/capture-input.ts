@@ -23,11 +23,11 @@ interface InputOptions {
 export async function capturesIn(files: readonly string[]): Promise<readonly (readonly string[])[]> {
   if (files.length === 1) return [files];
   const spans: CaptureSpan[] = [];
-  for (const file of files) if (!isPipe(file)) spans.push(await spanOf(file, chunksOf(file, [])));
+  for (const file of files) if (!isPipe(file)) spans.push(await spanOf(file, readChunks(file, [])));
   return [...joinRotated(spans), ...files.filter(isPipe).map((pipe) => [pipe])];
 }
 
-async function* chunksOf(file: string, warnings: string[]): AsyncGenerator<Uint8Array> {
+async function* readChunks(file: string, warnings: string[]): AsyncGenerator<Uint8Array> {
   let hasBegun = false;
   try {
     for await (const chunk of unpackedChunksOf(file)) {
@@ -50,32 +50,37 @@ export class CaptureInput {
   /** The files that were not read to their end. */
   readonly unfinished: string[] = [];
   readonly #sources: readonly { readonly files: readonly string[]; readonly reader: CaptureReader }[];
-  readonly #take: (event: Event) => void;
+  readonly #onEvent: (event: Event) => void;
   #index = 0;
   #zeroUs: number | undefined;
   #isStopped = false;
 
-  constructor(captures: readonly (readonly string[])[], options: InputOptions, take: (event: Event) => void) {
+  constructor(
+    captures: readonly (readonly string[])[],
+    options: InputOptions,
+    onEvent: (event: Event) => void,
+  ) {
     const shared: SeenBytes | undefined = captures.length === 1 ? undefined : new Map();
     const common = { ...options, shared, account: this.account, legs: new ProxyLegs() };
     this.#sources = captures.map((files, first) => {
       const processes = { first, step: captures.length };
       return { files, reader: new CaptureReader({ ...common, file: files[0]!, processes }) };
     });
-    this.#take = take;
+    this.#onEvent = onEvent;
   }
 
   /** Passes on all events, up to the end of the input or to `stop`. */
   async read(): Promise<void> {
     const sources = this.#sources.map(({ files, reader }) => ({
-      batches: this.#batchesOf(files, reader),
+      batches: this.#readBatches(files, reader),
+      // Newest first, so that `pop` returns the next event.
       waiting: [] as CapturedEvent[],
     }));
     while (sources.length > 0) {
       const empty = sources.find(({ waiting }) => waiting.length === 0);
       if (empty === undefined) {
         const next = sources.reduce((a, b) => (b.waiting.at(-1)!.timeUs < a.waiting.at(-1)!.timeUs ? b : a));
-        this.#pass(next.waiting.pop()!);
+        this.#emit(next.waiting.pop()!);
         continue;
       }
       const { value } = await empty.batches.next();
@@ -87,7 +92,7 @@ export class CaptureInput {
 
   /** Passes on the newest events without waiting for more packets. Several captures have to wait for each other. */
   flush(): void {
-    if (this.#sources.length === 1) for (const each of this.#sources[0]!.reader.flush()) this.#pass(each);
+    if (this.#sources.length === 1) for (const each of this.#sources[0]!.reader.flush()) this.#emit(each);
   }
 
   stop(): void {
@@ -95,18 +100,18 @@ export class CaptureInput {
     endPipes();
   }
 
-  #pass({ timeUs, event }: CapturedEvent): void {
+  #emit({ timeUs, event }: CapturedEvent): void {
     this.#zeroUs ??= timeUs;
     const time = Math.min(Number.MAX_SAFE_INTEGER, Math.round(1000 * (timeUs - this.#zeroUs)));
-    this.#take({ index: this.#index++, time, ...event });
+    this.#onEvent({ index: this.#index++, time, ...event });
   }
 
-  async *#batchesOf(
+  async *#readBatches(
     files: readonly string[],
     reader: CaptureReader,
   ): AsyncGenerator<readonly CapturedEvent[], undefined> {
     for (const file of files) {
-      for await (const chunk of chunksOf(file, this.warnings)) {
+      for await (const chunk of readChunks(file, this.warnings)) {
         const isCutShort = this.#isStopped && !isPipe(file);
         if (!isCutShort) yield reader.write(chunk);
         if (!isCutShort && !reader.isBroken) continue;

@@ -23,7 +23,7 @@ export async function checkCaptures(files: readonly string[], flags: CheckFlags)
   const captures = await capturesIn([...new Set(files)]);
   const [file, hasOneClock] = [files.join(", "), captures.length === 1];
   refuseOptions(files, flags);
-  // A log was copied after its capture had ended.
+  // With --logs the input is never live: the log must be copied after the capture has ended.
   const isLive = files.some(isPipe) && flags.logs === undefined;
   const disguise = flags.keepData === true ? undefined : newDisguise();
   const disguiseName = flags.hashPaths === true ? newDisguise() : undefined;
@@ -37,6 +37,7 @@ export async function checkCaptures(files: readonly string[], flags: CheckFlags)
     guards: flags.guards?.map(hashed),
     onViolation: isLive ? announce : undefined,
   });
+
   const history = flags.history === undefined ? undefined : new PartialFile(flags.history);
   let hasResponses = false;
   const input = new CaptureInput(captures, { disguise, disguiseName, servers: flags.servers }, (event) => {
@@ -44,6 +45,7 @@ export async function checkCaptures(files: readonly string[], flags: CheckFlags)
     history?.append(encodeEvent(event));
     check.add(event);
   });
+
   try {
     history?.append(encodeHeader({ hasOneClock }));
     await readUntilStopped(
@@ -51,12 +53,12 @@ export async function checkCaptures(files: readonly string[], flags: CheckFlags)
       isLive ? check : undefined,
       flags.given.has("--time") ? began + flags.time : Infinity,
     );
-    if (!hasResponses && input.account.unansweredHandshakes === 0) throw noTraffic(file, input);
+    if (!hasResponses && input.account.unansweredHandshakes === 0) throw noTrafficError(file, input);
     history?.complete();
   } finally {
     history?.close();
   }
-  return conclude(file, input, check, flags, began);
+  return buildOutcome(file, input, check, flags, began);
 }
 
 function refuseOptions(files: readonly string[], flags: CheckFlags): void {
@@ -101,7 +103,7 @@ function readUntilStopped(
   return withInterruption(read, printLine, "checking what has arrived");
 }
 
-function noTraffic(file: string, { account, warnings }: CaptureInput): InputError {
+function noTrafficError(file: string, { account, warnings }: CaptureInput): InputError {
   return new InputError(
     [`${file}: no ZooKeeper server answers a client`, checkDecoded(account, []).detail, ...warnings].join(
       "; ",
@@ -110,7 +112,7 @@ function noTraffic(file: string, { account, warnings }: CaptureInput): InputErro
   );
 }
 
-async function conclude(
+async function buildOutcome(
   file: string,
   input: CaptureInput,
   check: WindowCheck,
@@ -141,7 +143,7 @@ class PartialFile {
 
   constructor(path: string) {
     this.#path = path;
-    this.#descriptor = writing(path, () => openSync(`${path}.partial`, "w"));
+    this.#descriptor = withWriteError(path, () => openSync(`${path}.partial`, "w"));
   }
 
   append(text: string): void {
@@ -151,7 +153,7 @@ class PartialFile {
 
   complete(): void {
     this.#flush();
-    writing(this.#path, () => renameSync(`${this.#path}.partial`, this.#path));
+    withWriteError(this.#path, () => renameSync(`${this.#path}.partial`, this.#path));
   }
 
   close(): void {
@@ -160,12 +162,12 @@ class PartialFile {
   }
 
   #flush(): void {
-    writing(this.#path, () => writeFileSync(this.#descriptor, this.#text));
+    withWriteError(this.#path, () => writeFileSync(this.#descriptor, this.#text));
     this.#text = "";
   }
 }
 
-function writing<Result>(path: string, write: () => Result): Result {
+function withWriteError<Result>(path: string, write: () => Result): Result {
   try {
     return write();
   } catch (error) {

@@ -26,14 +26,15 @@ export async function checkFiles(
 ): Promise<void> {
   if (flags.guards !== undefined && flags.election === undefined)
     throw new InputError("--guards needs --election", "name the znode of the election or lock, too");
-  const files = await Promise.all(names.map((name) => pathOf(name, flags.results)));
+  const files = await Promise.all(names.map((name) => resolvePath(name, flags.results)));
   const code = await withLargerHeap(await heldInMemory(files, flags));
   if (code !== undefined) {
     process.exitCode = code;
     return;
   }
+
   const checked: FileOutcome[] = [];
-  let failure: number | undefined;
+  let failureCode: number | undefined;
   const captures = await capturesAmong(files, flags);
   // The captures of an ensemble make one history.
   const inputs = files.filter((file) => !captures.slice(1).includes(file));
@@ -47,37 +48,44 @@ export async function checkFiles(
     } catch (error) {
       const isExpected = error instanceof InputError || error instanceof OperationError;
       if (!isExpected || inputs.length === 1) throw error;
-      failure ??= error instanceof InputError ? exitCodes.usage : exitCodes.internal;
+      failureCode ??= error instanceof InputError ? exitCodes.usage : exitCodes.internal;
       complain(error.message, error.hint);
       const nothing = { seconds: 0, readSeconds: 0, operations: 0, warnings: [], checks: [] };
       checked.push({ file, verdict: "unknown", error: error.message, ...nothing });
     }
   }
-  const verdict = worst(checked.map((one) => one.verdict));
-  if (flags.json === true) {
-    const checks = checked.flatMap((one) => one.checks);
-    const only = checked.length === 1 ? checked[0] : undefined;
-    printJson({
-      verdict,
-      checks,
-      ...(only === undefined ? {} : { file: only.file, format: only.format, operations: only.operations }),
-      files: checked,
-    });
-  } else printSummary(checkTerminalSummary(checked, flags, words), flags);
+
+  if (flags.json === true) printOutcomesAsJson(checked);
+  else printSummary(checkTerminalSummary(checked, flags, words), flags);
   const deciding = worst(
-    checked.map((one) => exitOutcome({ outcome: one.verdict, verdicts: one.checks }, flags.knownDefects)),
+    checked.map((outcome) =>
+      exitOutcome({ outcome: outcome.verdict, verdicts: outcome.checks }, flags.knownDefects),
+    ),
   );
-  process.exitCode = deciding === "violated" ? exitCodes.violated : (failure ?? exitCodeOf(deciding));
+  process.exitCode = deciding === "violated" ? exitCodes.violated : (failureCode ?? exitCodeOf(deciding));
+}
+
+function printOutcomesAsJson(files: readonly FileOutcome[]): void {
+  const only = files.length === 1 ? files[0] : undefined;
+  printJson({
+    verdict: worst(files.map(({ verdict }) => verdict)),
+    checks: files.flatMap(({ checks }) => checks),
+    ...(only && { file: only.file, format: only.format, operations: only.operations }),
+    files,
+  });
 }
 
 /** A name that is not a path may be that of a run: "latest", "register/latest". */
-async function pathOf(name: string, results: string): Promise<string> {
+async function resolvePath(name: string, results: string): Promise<string> {
   if (existsSync(name)) return name;
   const { findRun, isRun } = await import("../../../results/store/index.ts");
   return isRun(name, results) ? findRun(name, results) : name;
 }
 
-/** A capture needs only its window. A pipe must stay unread, because another process may take over. */
+/**
+ * The files whose size decides the size of the heap. A capture needs only its window. A pipe must stay
+ * unread, because a process with a larger heap may take over.
+ */
 async function heldInMemory(files: readonly string[], flags: CheckFlags): Promise<readonly string[]> {
   if (needsAllEvents(flags) || flags.given.has("--window")) return files;
   const held: string[] = [];
@@ -122,6 +130,7 @@ async function checkFile(file: string, flags: CheckFlags): Promise<FileOutcome> 
       `--save: ${file} is not checked as a run`,
       "give the directory of a run, without --as",
     );
+
   const isInPlace =
     zookeeperNames.has(flags.as) &&
     (flags.report ?? flags.initial ?? flags.logs ?? flags.clockError) === undefined;

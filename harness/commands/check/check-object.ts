@@ -20,7 +20,7 @@ import {
 import { decideRegister, withoutUnclear } from "./excerpts.ts";
 import type { CheckFlags } from "./flags.ts";
 import { type InitialValue, parseInitial } from "./initial-value.ts";
-import { doubted, unsure } from "./uncertain.ts";
+import { downgradeForExcerpt, downgradeToUnknown } from "./uncertain.ts";
 
 /** The verdicts on a history. */
 export interface HistoryAnalysis {
@@ -57,37 +57,53 @@ export async function checkObject(
     independentKeys: flags.independentKeys === true ? ("always" as const) : true,
     locate: (event: Event): string => history.locate(event),
   };
-  const unknown = unsureRegister(history, name, given);
-  if (unknown !== undefined) {
-    const initial: InitialValue = {
-      isAssumed: false,
-      ...(given === undefined ? {} : { value: given, isNullAtFirst: true }),
+
+  const lenient = lenientRegister(history, name, given);
+  if (lenient !== undefined && given !== undefined) {
+    const verdict = withFailedWrite(linearizable(history.events, lenient, options), history.events);
+    return {
+      verdicts: [verdict],
+      initial: { isAssumed: false, value: given, isNullAtFirst: true },
+      warnings,
     };
-    const verdict =
-      given === undefined
-        ? decideRegister(history, unknown, options)
-        : linearizable(history.events, unknown, options);
-    const isGuessed = given === undefined && verdict.verdict === "holds";
-    const doubt = isGuessed ? readOfFailedWrite(history.events, name, options) : undefined;
-    return { verdicts: [doubt ?? withFailedWrite(verdict, history.events)], initial, warnings };
   }
-  // That specification remembers the calls that it has interpreted, so another thread cannot use it.
+  if (lenient !== undefined) {
+    const verdict = decideRegister(history, lenient, options);
+    const doubt = verdict.verdict === "holds" ? readOfFailedWrite(history.events, name, options) : undefined;
+    return {
+      verdicts: [doubt ?? withFailedWrite(verdict, history.events)],
+      initial: { isAssumed: false },
+      warnings,
+    };
+  }
+
+  // The specification of zookeeper-register remembers the calls that it has seen, so another thread cannot use it.
   const found =
     name === "zookeeper-register"
       ? linearizable(history.events, specification, options)
       : await linearizableInParallel(history.events, specification, { name, initial: given }, options);
   const verdict = withFailedWrite(found, history.events);
   const value = given ?? assumed;
-  // For a semaphore, the given value is the number of permits, not who holds them.
-  const isKnown = given !== undefined && name !== "semaphore";
-  // An id that is issued twice is wrong regardless of what was issued earlier.
-  const isDoubted = history.isExcerpt && !isKnown && name !== "unique-ids";
-  const calls = verdict.verdict === "violated" ? invocationsOf(history.events) : [];
   return {
-    verdicts: [isDoubted ? doubted(verdict) : mayNameLocks(calls) ? unsure(verdict, unclearValues) : verdict],
+    verdicts: [downgradeIfUncertain(verdict, history, name, given)],
     warnings,
     ...(value === undefined ? {} : { initial: { value, isAssumed: given === undefined } }),
   };
+}
+
+/** Makes a violation `unknown` if an unknown initial state, or another reading of the values, could explain it. */
+function downgradeIfUncertain(
+  verdict: Verdict,
+  history: FileHistory,
+  name: string,
+  initial: Json | undefined,
+): Verdict {
+  if (verdict.verdict !== "violated") return verdict;
+  // For a semaphore, the given value is the number of permits, not who holds them.
+  const isStateKnown = initial !== undefined && name !== "semaphore";
+  // An id that is issued twice is wrong regardless of what was issued earlier.
+  if (history.isExcerpt && !isStateKnown && name !== "unique-ids") return downgradeForExcerpt(verdict);
+  return mayNameLocks(invocationsOf(history.events)) ? downgradeToUnknown(verdict, unclearValues) : verdict;
 }
 
 /** The file of one Jepsen key looks like an excerpt. A guessed initial value must not hide that a failed write was read. */
@@ -101,7 +117,7 @@ function readOfFailedWrite(
   const explained = withFailedWrite(fromNull, events);
   return explained === fromNull
     ? undefined
-    : unsure(explained, "only an initial value that is not known can explain it");
+    : downgradeToUnknown(explained, "only an initial value that is not known can explain it");
 }
 
 function invocationsOf(events: readonly Event[]): readonly RecordedCall[] {
@@ -110,8 +126,11 @@ function invocationsOf(events: readonly Event[]): readonly RecordedCall[] {
     .map(({ process, f, value }) => ({ process, f, argument: value, result: undefined }));
 }
 
-/** A register whose first answers are uncertain; undefined for any other object. */
-function unsureRegister(
+/**
+ * The specification of a register whose initial value is unknown, or that may read as null until its first
+ * write, as in Jepsen. Undefined for any other object.
+ */
+function lenientRegister(
   { isExcerpt, format, events }: FileHistory,
   name: string,
   initial: Json | undefined,
@@ -120,11 +139,11 @@ function unsureRegister(
   if (make === undefined) return undefined;
   if (initial === undefined) return isExcerpt ? withUnknownValue(make(null)) : undefined;
   const isJepsen = format === "jepsen-edn" || format === "jepsen-log";
-  const answersNull = events.some(
+  const readsNull = events.some(
     ({ type, f, value }) =>
       type === "ok" && f === "read" && (value === null || (Array.isArray(value) && value[1] === null)),
   );
-  return isJepsen && initial !== null && answersNull ? withNullAtFirst(make(initial)) : undefined;
+  return isJepsen && initial !== null && readsNull ? withNullAtFirst(make(initial)) : undefined;
 }
 
 /** If the unexplained response shows what a failed operation would have written, that operation belongs to the evidence. */
@@ -132,12 +151,10 @@ function withFailedWrite(verdict: Verdict, events: readonly Event[]): Verdict {
   const { violation } = verdict;
   const response = violation?.earliest;
   if (violation === undefined || response === undefined || response.value === null) return verdict;
-  const shown = new Set(
-    [
-      response.value,
-      ...(Array.isArray(response.value) && response.f !== "cas" && !isKeyed(verdict) ? response.value : []),
-    ].map((each) => JSON.stringify(each)),
-  );
+
+  const elements =
+    Array.isArray(response.value) && response.f !== "cas" && !isKeyed(verdict) ? response.value : [];
+  const observedValues = new Set([response.value, ...elements].map((value) => JSON.stringify(value)));
   const written = ({ f, value }: Event): Json => {
     if (f !== "cas" || !Array.isArray(value)) return value;
     return isKeyed(verdict) ? [value[0], value[1]?.[1]] : value[1];
@@ -147,11 +164,12 @@ function withFailedWrite(verdict: Verdict, events: readonly Event[]): Verdict {
       event.type === "fail" &&
       event.index < response.index &&
       event.f !== response.f &&
-      shown.has(JSON.stringify(written(event))),
+      observedValues.has(JSON.stringify(written(event))),
   );
   const invocation =
     failure && events.findLast(({ index, process }) => index < failure.index && process === failure.process);
   if (failure === undefined || invocation === undefined) return verdict;
+
   const summary = `${violation.summary}; the ${failure.f} of that value (process ${failure.process}, ${eventNames(invocation, failure)}) has failed, so it must not take effect`;
   return {
     ...verdict,

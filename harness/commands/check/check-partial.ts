@@ -49,7 +49,7 @@ export function verdictsByFacts(
   if (logs !== undefined && events.some(({ value }) => /\/#[\w-]{16}#/.test(JSON.stringify(value))))
     throw new InputError("--logs: hashed paths do not match a log", "check the capture without --hash-paths");
   const disks = logs === undefined ? undefined : readServerDisks(logs);
-  const logged = disks && loggedBeside(steps, disks, logs!.join(", "));
+  const logged = disks && committedTransactions(steps, disks, logs!.join(", "));
   return [
     ...(election === undefined
       ? []
@@ -67,34 +67,42 @@ export function verdictsByFacts(
 }
 
 /** The log up to the last zxid in it that a client has seen. What follows may never have been committed. */
-function loggedBeside(
+function committedTransactions(
   { answered, positioned }: ZookeeperHistory,
   disks: readonly ServerDisk[],
   folders: string,
 ): readonly Transaction[] {
-  const all = unbrokenLog(disks).records.map(({ transaction }) => transaction);
-  if (all.length === 0)
+  const transactions = unbrokenLog(disks).records.map(({ transaction }) => transaction);
+  if (transactions.length === 0)
     throw new InputError(
       `--logs: ${folders} has no transactions`,
       "give the dataLogDir of a server, which holds version-2/log.*",
     );
-  const sessions = new Map(all.map(({ header }) => [header.zxid, header.session]));
-  const end = answered.reduce((most, { zxid }) => (sessions.has(zxid) ? Math.max(most, zxid) : most), 0);
-  const named = positioned.filter(({ zxid, session }) => session.startsWith("0x") && sessions.has(zxid));
-  if (end === 0 || (named.length > 1 && named.every(({ zxid, session }) => sessions.get(zxid) !== session)))
+  const sessions = new Map(transactions.map(({ header }) => [header.zxid, header.session]));
+  const lastSeenZxid = answered.reduce(
+    (most, { zxid }) => (sessions.has(zxid) ? Math.max(most, zxid) : most),
+    0,
+  );
+  const loggedWrites = positioned.filter(
+    ({ zxid, session }) => session.startsWith("0x") && sessions.has(zxid),
+  );
+  if (
+    lastSeenZxid === 0 ||
+    (loggedWrites.length > 1 && loggedWrites.every(({ zxid, session }) => sessions.get(zxid) !== session))
+  )
     throw new InputError(
       `--logs: ${folders} has none of the history's transactions`,
       "copy the data of a server of this ensemble after the capture has ended",
     );
-  return all.filter(({ header }) => header.zxid <= end);
+  return transactions.filter(({ header }) => header.zxid <= lastSeenZxid);
 }
 
 /** Traffic does not name the release. The one difference that matters here came with the zxids in watch events. */
 function likelyTraits({ watches }: ZookeeperHistory): readonly [ServerTraits, ...ServerTraits[]] {
-  const of = (release: string): ServerTraits => ({ ...serverTraits(release), localSessions: true });
+  const traitsOf = (release: string): ServerTraits => ({ ...serverTraits(release), localSessions: true });
   return watches.some(({ zxid }) => zxid > 0)
-    ? [of(defaultRelease)]
-    : [of(previousRelease), of(defaultRelease)];
+    ? [traitsOf(defaultRelease)]
+    : [traitsOf(previousRelease), traitsOf(defaultRelease)];
 }
 
 /** A history file does not have the key of its hashes. */

@@ -7,9 +7,9 @@ import { loadWorkload, workloadNames } from "../../workloads/index.ts";
 import { type CheckFlags, electionOptions, searchOptions } from "./flags.ts";
 import { historyTypes } from "./history-types.ts";
 import type { HistoryAnalysis } from "./check-object.ts";
-import { leftOut, notChecked } from "./not-checked.ts";
+import { countUnchecked, notChecked } from "./not-checked.ts";
 import { workloadOfRun } from "./run-beside.ts";
-import { doubted } from "./uncertain.ts";
+import { downgradeForExcerpt } from "./uncertain.ts";
 
 /**
  * Checks a history by the type in `--as`: a workload of a run, an object, or one of the checks of recipes and
@@ -20,6 +20,7 @@ export async function evaluate(history: FileHistory, flags: CheckFlags): Promise
     const { initial: _, ...others } = flags;
     return evaluate({ ...history, isExcerpt: true }, others);
   }
+
   if (history.partial?.hasOneClock !== false)
     flags.given.refuse(["--clock-error"], "a history with one clock");
   if (history.partial !== undefined) {
@@ -32,39 +33,40 @@ export async function evaluate(history: FileHistory, flags: CheckFlags): Promise
       `--logs: ${history.file} has all writes`,
       "to compare it with the servers' disks, use zabcheck diagnose",
     );
+
   const declared = flags.as === undefined ? history.declared : undefined;
-  const name =
-    flags.as ??
-    declared?.as ??
-    (history.format === "etcd-report" ? "etcd" : workloadOfRun(dirname(history.file)));
-  if (name === undefined) {
-    throw new InputError(
-      `${history.file}: the type of this history is unknown`,
-      "set it with --as, for example --as cas-register",
-    );
-  }
-  if (flags.as === undefined && isModule(name))
-    throw new InputError(
-      `${history.file}: it names the module ${name}`,
-      "if you trust that code, give it with --as",
-    );
-  const check = await checkNamed(name, history.events);
+  const name = flags.as ?? inferType(history);
+  const check = await findChecks(name, history.events);
   if (check === undefined) {
     const { checkObject } = await import("./check-object.ts");
     if (declared?.initial === undefined) return checkObject(history, name, flags);
     return checkObject(history, name, { initial: JSON.stringify(declared.initial), ...flags });
   }
+
   if (flags.initial !== undefined)
     throw new InputError(`--initial: ${name} has no initial value`, "leave --initial out");
   flags.given.refuse(searchOptions, `a history of the type ${name}`);
-  const verdicts = await inFile(history, () => check.check(history.events, history));
+  const verdicts = await withFileLocation(history, () => check.check(history.events, history));
   return {
-    verdicts: history.isExcerpt ? verdicts.map(doubted) : verdicts,
+    verdicts: history.isExcerpt ? verdicts.map(downgradeForExcerpt) : verdicts,
     warnings: notChecked(
       history.file,
-      leftOut(history.events, (f) => check.checkers(f)),
+      countUnchecked(history.events, (f) => check.checkers(f)),
     ),
   };
+}
+
+/** The type of a history without `--as`. Throws InputError if it is unknown, or names code to execute. */
+function inferType({ file, format, declared }: FileHistory): string {
+  const name = declared?.as ?? (format === "etcd-report" ? "etcd" : workloadOfRun(dirname(file)));
+  if (name === undefined)
+    throw new InputError(
+      `${file}: the type of this history is unknown`,
+      "set it with --as, for example --as cas-register",
+    );
+  if (isModule(name))
+    throw new InputError(`${file}: it names the module ${name}`, "if you trust that code, give it with --as");
+  return name;
 }
 
 async function analyzePartial(
@@ -79,7 +81,7 @@ async function analyzePartial(
     );
   const { readEvents } = await import("../../../checkers/index.ts");
   const { checkWithFacts } = await import("./check-partial.ts");
-  const steps = await inFile(history, () => readEvents(history.events));
+  const steps = await withFileLocation(history, () => readEvents(history.events));
   return {
     ...checkWithFacts({ ...partial, steps, events: history.events }, flags),
     warnings: notChecked(history.file, steps.others),
@@ -94,17 +96,17 @@ interface Checks extends Pick<NamedCheck, "checkers"> {
 }
 
 /** The checks of a workload, or of a recipe; undefined for an object, which is checked by its specification. */
-async function checkNamed(name: string, events: readonly Event[]): Promise<Checks | undefined> {
-  if (name === "election") return checksOf("leader-election", events);
-  if (workloadNames.includes(name) && events.some(({ f }) => calls.has(f) || f === "program"))
-    return checksOf(name, events);
+async function findChecks(name: string, events: readonly Event[]): Promise<Checks | undefined> {
+  if (name === "election") return workloadChecks("leader-election", events);
+  if (workloadNames.includes(name) && events.some(({ f }) => zookeeperOperations.has(f) || f === "program"))
+    return workloadChecks(name, events);
   const { namedSpecifications } = await import("../../../model/sequential/data-types/index.ts");
   const isObject = namedSpecifications.some((each) => each.name === name);
   if (isObject) return undefined;
   const { namedChecks } = await import("../../../checkers/index.ts");
   const found = namedChecks.find((each) => each.name === (name === "znodes" ? "zookeeper" : name));
   if (found !== undefined) return found;
-  if (workloadNames.includes(name) || isModule(name)) return checksOf(name, events);
+  if (workloadNames.includes(name) || isModule(name)) return workloadChecks(name, events);
   const names = [...new Set([...historyTypes.map((type) => type.name), ...workloadNames])];
   throw new InputError(`unknown type '${name}' for --as`, hintOfNames(name, names));
 }
@@ -113,12 +115,12 @@ async function checkNamed(name: string, events: readonly Event[]): Promise<Check
  * Operations of ZooKeeper's clients. Some workloads have the names of objects, and these operations distinguish their
  * histories.
  */
-const calls: ReadonlySet<string> = new Set([
+const zookeeperOperations: ReadonlySet<string> = new Set([
   ...["create", "delete", "setData", "multi", "getData", "exists", "getChildren", "connect"],
   ...["sync+getData", "sync+exists", "sync+getChildren"],
 ]);
 
-async function checksOf(name: string, all: readonly Event[]): Promise<Checks> {
+async function workloadChecks(name: string, all: readonly Event[]): Promise<Checks> {
   const { findCheckers } = await import("../../workloads/checks.ts");
   const { checksFor } = await import("../../analysis/check-table.ts");
   const { evidenceInHistory } = await import("../../analysis/evidence.ts");
@@ -135,7 +137,10 @@ async function checksOf(name: string, all: readonly Event[]): Promise<Checks> {
 }
 
 /** Adds file and line to the errors of checks, which know only an event's index. */
-async function inFile<Result>(history: FileHistory, run: () => Result | Promise<Result>): Promise<Result> {
+async function withFileLocation<Result>(
+  history: FileHistory,
+  run: () => Result | Promise<Result>,
+): Promise<Result> {
   try {
     return await run();
   } catch (error) {

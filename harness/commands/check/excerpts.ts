@@ -1,14 +1,17 @@
 import type { FileHistory, Verdict } from "../../../checkers/index.ts";
 import { linearizable, type LinearizabilityOptions } from "../../../checkers/linearizability/index.ts";
 import type { Event, Json, SequentialSpecification } from "../../../model/index.ts";
-import { unsure } from "./uncertain.ts";
+import { downgradeToUnknown } from "./uncertain.ts";
 
 /*
  * An excerpt begins in the middle of a recording. The earlier state is unknown, and so are earlier operations without
  * a response, which may take effect at any time within the excerpt.
  */
 
-/** The history without the refused operations that began before the excerpt. A response need not repeat its request. */
+/**
+ * Drops the operations that began before the excerpt and that the specification `refuses`. Their invocations
+ * were rebuilt from their responses, and a response need not repeat the request's arguments.
+ */
 export function withoutUnclear(
   history: FileHistory,
   refuses: (invocation: Event) => boolean,
@@ -31,8 +34,8 @@ const pickedMax = 5;
 const lateWritesMax = 3;
 
 /**
- * Checks a register in an excerpt. If not linearizable: no order explains the responses, operations from before the excerpt may also have
- * written each value that was seen. If that explains them, the violation is not certain.
+ * Checks a register in an excerpt. After a violation it checks again, with pending writes from before the
+ * excerpt for each value that was seen. If these writes explain the responses, the verdict is `unknown`.
  */
 export function decideRegister<State>(
   { events }: FileHistory,
@@ -40,13 +43,16 @@ export function decideRegister<State>(
   options: LinearizabilityOptions,
 ): Verdict {
   const verdict = linearizable(events, specification, options);
-  if (verdict.verdict !== "violated" || arePicked(events)) return verdict;
+  if (verdict.verdict !== "violated" || isHandPicked(events)) return verdict;
   const withLate = linearizable([...lateWrites(events), ...events], specification, options);
   if (withLate.verdict === "violated") return verdict;
-  return unsure(verdict, "a write that began before the excerpt, and was never answered, may explain it");
+  return downgradeToUnknown(
+    verdict,
+    "a write that began before the excerpt, and was never answered, may explain it",
+  );
 }
 
-function arePicked(events: readonly Event[]): boolean {
+function isHandPicked(events: readonly Event[]): boolean {
   const invoked = events.filter(({ type }) => type === "invoke");
   const answered = events.filter(({ type }) => type === "ok" || type === "fail");
   return invoked.length === answered.length && invoked.length <= pickedMax;
@@ -55,8 +61,10 @@ function arePicked(events: readonly Event[]): boolean {
 function lateWrites(events: readonly Event[]): readonly Event[] {
   const seen = new Map<string, Json>();
   for (const { type, f, value } of events) {
-    const shown = f === "read" && type === "ok" ? value : f === "cas" ? oldValue(value) : undefined;
-    if (shown !== undefined) seen.set(JSON.stringify(shown), shown);
+    let observed: Json | undefined;
+    if (f === "read" && type === "ok") observed = value;
+    else if (f === "cas") observed = oldValue(value);
+    if (observed !== undefined) seen.set(JSON.stringify(observed), observed);
   }
   const time = events[0]?.time ?? 0;
   return [...seen.values()].flatMap((value, at) =>

@@ -1,7 +1,7 @@
 /** A type of history that `zabcheck check --as` can check. */
 export interface HistoryType {
   readonly name: string;
-  /** The operations with their arguments and answers. */
+  /** The operations with their arguments and results. */
   readonly operations: string;
   /** A valid operation, in the two lines of its events. */
   readonly example: readonly [invoked: string, answered: string];

@@ -1,13 +1,13 @@
 import { bystanders, type Event } from "../../../model/history/index.ts";
 
 /** How many times each operation that no check covers was invoked, by name. */
-export function leftOut(
+export function countUnchecked(
   events: readonly Event[],
-  checkers: (f: string) => boolean,
+  isChecked: (f: string) => boolean,
 ): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   for (const { type, process, f } of events) {
-    if (type !== "invoke" || checkers(f) || bystanders.has(process)) continue;
+    if (type !== "invoke" || isChecked(f) || bystanders.has(process)) continue;
     counts.set(f, (counts.get(f) ?? 0) + 1);
   }
   return counts;

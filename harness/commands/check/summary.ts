@@ -30,48 +30,59 @@ export function checkTerminalSummary(
   words: readonly string[],
 ): TerminalSummary {
   const outcome = worst(checked.map(({ verdict }) => verdict));
-  const eachFile = (linesOf: (one: FileOutcome) => readonly string[]): readonly string[] =>
-    checked.flatMap((one) => [
+  const eachFile = (linesOf: (result: FileOutcome) => readonly string[]): readonly string[] =>
+    checked.flatMap((result) => [
       ...(checked.length === 1
         ? []
-        : [`${one.file}: ${one.error === undefined ? one.verdict : "not checked"}`]),
-      ...(one.error === undefined ? linesOf(one) : []),
+        : [`${result.file}: ${result.error === undefined ? result.verdict : "not checked"}`]),
+      ...(result.error === undefined ? linesOf(result) : []),
     ]);
   const holding = checked.filter(({ verdict }) => verdict === "holds").length;
   const [only] = checked.length === 1 ? checked : [];
-  const wantsPage = outcome === "violated" && only !== undefined && flags.report === undefined;
-  const election =
-    (flags.election ?? flags.hashPaths ?? flags.save) === undefined && !flags.given.has("--window")
-      ? suggestedElection(only?.observations)
-      : undefined;
-  const more = wantsPage
-    ? ["--report", "report.html"]
-    : (election ?? (flags.verbose === true ? [] : ["--verbose"]));
+
   return {
     brief: () =>
-      eachFile((one) => [
-        ...factLines(one).flatMap((line) => wrap("", line)),
-        ...one.warnings.flatMap((warning) => marked("warning", warning, Infinity)),
-        ...briefObservationLines(one.observations),
-        ...briefVerdictLines(one.checks, lastEvents),
+      eachFile((result) => [
+        ...factLines(result).flatMap((line) => wrap("", line)),
+        ...result.warnings.flatMap((warning) => marked("warning", warning, Infinity)),
+        ...briefObservationLines(result.observations),
+        ...briefVerdictLines(result.checks, lastEvents),
       ]),
     full: () =>
-      eachFile((one) => [
-        ...factLines(one),
-        ...one.warnings.map((warning) => `warning   ${warning}`),
-        ...observationLines(one.observations),
-        ...allVerdictLines(one.checks),
+      eachFile((result) => [
+        ...factLines(result),
+        ...result.warnings.map((warning) => `warning   ${warning}`),
+        ...observationLines(result.observations),
+        ...allVerdictLines(result.checks),
       ]),
     outcome,
     about: only === undefined ? `${holding} of ${checked.length} files hold` : shortPath(only.file),
-    next: [
-      ...(only?.format === "pcap" && outcome !== "violated" && (flags.logs ?? flags.hashPaths) === undefined
-        ? ["hint:   a capture alone misses many faults; add --logs with a copy of a server's data"]
-        : []),
-      ...(flags.report === undefined ? [] : [fileLine("report", flags.report)]),
-      ...(more.length === 0 ? [] : commandLines(commandOf(...words, ...more))),
-    ],
+    next: nextSteps(only, flags, words),
   };
+}
+
+/** `only` is undefined if several files were checked. */
+function nextSteps(
+  only: FileOutcome | undefined,
+  flags: CheckFlags,
+  words: readonly string[],
+): readonly string[] {
+  const lines: string[] = [];
+  if (only?.format === "pcap" && only.verdict !== "violated" && (flags.logs ?? flags.hashPaths) === undefined)
+    lines.push("hint:   a capture alone misses many faults; add --logs with a copy of a server's data");
+  if (flags.report !== undefined) lines.push(fileLine("report", flags.report));
+  const options = suggestOptions(only, flags);
+  if (options.length > 0) lines.push(...commandLines(commandOf(...words, ...options)));
+  return lines;
+}
+
+/** The options with which the same command would show more. */
+function suggestOptions(only: FileOutcome | undefined, flags: CheckFlags): readonly string[] {
+  if (only?.verdict === "violated" && flags.report === undefined) return ["--report", "report.html"];
+  const canAddElection =
+    (flags.election ?? flags.hashPaths ?? flags.save) === undefined && !flags.given.has("--window");
+  const election = canAddElection ? suggestedElection(only?.observations) : undefined;
+  return election ?? (flags.verbose === true ? [] : ["--verbose"]);
 }
 
 function factLines({ file, read, format, operations, seconds, initial }: FileOutcome): readonly string[] {
@@ -86,12 +97,14 @@ function factLines({ file, read, format, operations, seconds, initial }: FileOut
   ];
 }
 
+const shownEventsMax = 4;
+
 /** A file has no page unless one is asked for, so the terminal shows the events up to the one that cannot be explained. */
 function lastEvents({ violation }: Verdict): readonly string[] {
   const { events = [], earliest } = violation ?? {};
   const end = events.findIndex(({ index }) => index === earliest?.index) + 1 || events.length;
   return events
-    .slice(Math.max(0, end - 4), end)
+    .slice(Math.max(0, end - shownEventsMax), end)
     .map((event) =>
       cut(
         `        ${event.index === earliest?.index ? ">" : " "} ${formatEvent(event, true).replaceAll(/\p{Cc}/gu, "?")}`,

@@ -12,19 +12,22 @@ const certainInExcerpts: ReadonlySet<string> = new Set([
 ]);
 
 /** A violation that the missing beginning of an excerpt may explain is not certain. */
-export function doubted(verdict: Verdict): Verdict {
+export function downgradeForExcerpt(verdict: Verdict): Verdict {
   if (certainInExcerpts.has(verdict.name)) return verdict;
-  return unsure(verdict, "the history begins in the middle, and its missing beginning may explain this");
+  return downgradeToUnknown(
+    verdict,
+    "the history begins in the middle, and its missing beginning may explain this",
+  );
 }
 
 /** Turns an uncertain violation into `unknown`, and keeps what was found. */
-export function unsure(verdict: Verdict, why: string): Verdict {
+export function downgradeToUnknown(verdict: Verdict, why: string): Verdict {
   if (verdict.verdict !== "violated") return verdict;
   const { violation, ...rest } = verdict;
-  const isSaid = violation === undefined || violation.isInDetail === true;
-  const found = isSaid ? verdict.detail : `${verdict.detail}: ${violation.summary}`;
-  const findings = (verdict.findings ?? []).map((each) =>
-    each.severity === "violation" ? { ...each, severity: "undecided" as const } : each,
+  const isInDetail = violation === undefined || violation.isInDetail === true;
+  const found = isInDetail ? verdict.detail : `${verdict.detail}: ${violation.summary}`;
+  const findings = (verdict.findings ?? []).map((finding) =>
+    finding.severity === "violation" ? { ...finding, severity: "undecided" as const } : finding,
   );
   return { ...rest, findings, verdict: "unknown", detail: `${found}; ${why}` };
 }

@@ -21,10 +21,13 @@ interface WindowOptions extends Partiality, PartialFlags, Pick<CheckFlags, "serv
 interface WindowOutcome {
   readonly checks: readonly Verdict[];
   readonly warnings: readonly string[];
-  /** Those of the first window with a violation, or else of the last one. */
+  /** The events of the first window with a violation, or else of the last window. */
   readonly events: readonly Event[];
   readonly observations: readonly Observation[];
 }
+
+/** The share of the time that previews may take. */
+const previewTimeShare = 0.2;
 
 const isViolated = ({ verdict }: Verdict): boolean => verdict === "violated";
 
@@ -39,9 +42,9 @@ export class WindowCheck {
   readonly #worst = new Map<string, Verdict>();
   /** By check: the last event of a violation that was announced. */
   readonly #announced = new Map<string, number>();
-  #violating: readonly Event[] | undefined;
+  #violatingEvents: readonly Event[] | undefined;
   #windows = 0;
-  #hasNews = false;
+  #hasNewEvents = false;
   #nextPreviewMs = 0;
 
   constructor(options: WindowOptions) {
@@ -51,26 +54,26 @@ export class WindowCheck {
 
   add(event: Event): void {
     if (this.#window.isFull) {
-      this.#conclude();
+      this.#closeWindow();
       this.#window.forget();
     }
     if (event.type === "invoke") this.operations++;
-    this.#hasNews = true;
+    this.#hasNewEvents = true;
     this.#window.add(event);
   }
 
   /** Announces the violations in a window that is not full yet. It uses at most a fifth of the time. */
   preview(): void {
-    if (this.#hasNews && performance.now() >= this.#nextPreviewMs) this.#evaluate();
+    if (this.#hasNewEvents && performance.now() >= this.#nextPreviewMs) this.#evaluate();
   }
 
   /** `file` names the input in warnings. */
   end(file: string): WindowOutcome {
-    const last = this.#conclude();
-    const events = this.#violating ?? this.#window.events;
+    const last = this.#closeWindow();
+    const events = this.#violatingEvents ?? this.#window.events;
     const steps = events === this.#window.events ? last : readEvents(events);
     const warnings = [...notChecked(file, steps.others)];
-    if (this.#violating !== undefined && this.#mayBeSeveralEnsembles) warnings.push(this.#groupsHint);
+    if (this.#violatingEvents !== undefined && this.#mayBeSeveralEnsembles) warnings.push(this.#groupsHint);
     const { operations, watches } = this.#window.forgotten;
     if (this.#windows > 1)
       warnings.push(
@@ -85,10 +88,10 @@ export class WindowCheck {
     };
   }
 
-  #conclude(): ZookeeperHistory {
+  #closeWindow(): ZookeeperHistory {
     const { steps, verdicts } = this.#evaluate();
     this.#windows++;
-    if (verdicts.some(isViolated)) this.#violating ??= this.#window.events;
+    if (verdicts.some(isViolated)) this.#violatingEvents ??= this.#window.events;
     for (const verdict of verdicts) {
       const before = this.#worst.get(verdict.name);
       if (before === undefined || rankOf(verdict) < rankOf(before))
@@ -103,13 +106,14 @@ export class WindowCheck {
     const steps = readEvents(events);
     this.#servers.add(steps);
     let verdicts = this.#verdictsOf(events, steps);
-    if (this.#holdsOnlyApart(verdicts)) verdicts = [this.#undecidedEnsemble(verdicts)];
+    if (this.#holdsOnlyPerGroup(verdicts)) verdicts = [this.#undecidedEnsemble(verdicts)];
     if (verdicts.some(({ findings = [] }) => findings.length > 0)) verdicts = attribute(verdicts, { events });
     for (const verdict of verdicts.filter(isViolated)) this.#announce(verdict);
+
     const tookMs = performance.now() - began;
     this.seconds += tookMs / 1000;
-    this.#nextPreviewMs = began + 5 * tookMs;
-    this.#hasNews = false;
+    this.#nextPreviewMs = began + tookMs / previewTimeShare;
+    this.#hasNewEvents = false;
     return { steps, verdicts };
   }
 
@@ -120,12 +124,12 @@ export class WindowCheck {
   #announce({ name, findings = [] }: Verdict): void {
     const endOf = ({ events }: Finding): number => events.at(-1) ?? 0;
     const before = this.#announced.get(name) ?? -1;
-    const news = findings.filter((each) => each.severity === "violation" && endOf(each) > before);
+    const unannounced = findings.filter((each) => each.severity === "violation" && endOf(each) > before);
     this.#announced.set(
       name,
-      news.reduce((last, each) => Math.max(last, endOf(each)), before),
+      unannounced.reduce((last, each) => Math.max(last, endOf(each)), before),
     );
-    if (news.length > 0) this.#options.onViolation?.(name, news[0]!);
+    if (unannounced.length > 0) this.#options.onViolation?.(name, unannounced[0]!);
   }
 
   get #mayBeSeveralEnsembles(): boolean {
@@ -138,7 +142,7 @@ export class WindowCheck {
   }
 
   /** True if unrelated servers number their writes independently, and each group is consistent in itself. */
-  #holdsOnlyApart(verdicts: readonly Verdict[]): boolean {
+  #holdsOnlyPerGroup(verdicts: readonly Verdict[]): boolean {
     if (!this.#mayBeSeveralEnsembles || (this.#options.logs ?? this.#options.election) !== undefined)
       return false;
     if (!verdicts.some((each) => each.name === "writes-linearizable" && isViolated(each))) return false;
@@ -161,7 +165,10 @@ export class WindowCheck {
   }
 }
 
-/** The lower, the more a verdict says. A window that had nothing to check gives way to one that had. */
+/**
+ * Of a check's verdicts, the one with the lowest rank is reported: the worst among the windows that exercised
+ * the check.
+ */
 function rankOf({ verdict, vacuous, coverage, findings = [] }: Verdict): number {
   const isUntested = vacuous === true || (coverage?.examined === 0 && findings.length === 0);
   return byWeight.indexOf(verdict) + (isUntested ? byWeight.length : 0);

@@ -16,15 +16,15 @@ export function failEpoch(
     throw new Obstacle(`${action} needs a third server that looks for a leader`);
   const to = out.name(leader);
   const held = (server: Server) => ({ types: ["FOLLOWERINFO"], from: out.name(server), to }) as const;
-  out.say({ do: "hold", ...held(follower) }, { do: "hold", ...held(third) });
-  out.bringBack(leader);
+  out.emit({ do: "hold", ...held(follower) }, { do: "hold", ...held(third) });
+  out.restore(leader);
   for (const server of [follower, third] as readonly Server[]) {
-    out.bringBack(server);
-    out.say({ do: "await message", ...held(server) });
+    out.restore(server);
+    out.emit({ do: "await message", ...held(server) });
   }
-  out.say(step.breakAt(breakpoints[action]!, to), { do: "release", ...held(third) }, step.awaitBreak(to));
+  out.emit(step.breakAt(breakpoints[action]!, to), { do: "release", ...held(third) }, step.awaitBreak(to));
   out.cut(third);
-  out.say({ do: "release", ...held(follower) });
+  out.emit({ do: "release", ...held(follower) });
   out.meet(leader, follower, []);
 }
 
@@ -32,7 +32,7 @@ export function failEpoch(
 export function stopInNewLeader(out: ScheduleWriter, { action, servers: [follower, leader] }: Moment): void {
   const [from, to] = [out.name(leader!), out.name(follower!)];
   out.dropPasses(from, to);
-  out.say(step.breakAt(breakpoints[action]!, to), step.pass("NEWLEADER", from, to), step.awaitBreak(to));
+  out.emit(step.breakAt(breakpoints[action]!, to), step.pass("NEWLEADER", from, to), step.awaitBreak(to));
 }
 
 /** A server is elected, and killed before it has synchronized its follower. */
@@ -47,16 +47,16 @@ export function killElected(
       ? ({ types: ["ACKEPOCH"], from: to, to: from } as const)
       : ({ types: ["LEADERINFO"], from, to } as const);
   const breakpoint = breakpoints[action];
-  out.say(breakpoint === undefined ? { do: "hold", ...last } : step.breakAt(breakpoint, from));
-  for (const server of servers) out.bringBack(server);
-  out.say(breakpoint === undefined ? { do: "await message", ...last } : step.awaitBreak(from));
+  out.emit(breakpoint === undefined ? { do: "hold", ...last } : step.breakAt(breakpoint, from));
+  for (const server of servers) out.restore(server);
+  out.emit(breakpoint === undefined ? { do: "await message", ...last } : step.awaitBreak(from));
   out.kill(leader);
   out.cut(follower);
-  if (breakpoint === undefined) out.say({ do: "release", ...last });
+  if (breakpoint === undefined) out.emit({ do: "release", ...last });
 }
 
 /** Makes a server lose its connections. */
-export function part(out: ScheduleWriter, { before, after }: Moment, server: Server): void {
+export function disconnectServer(out: ScheduleWriter, { before, after }: Moment, server: Server): void {
   if (waitsForQuorum(before, server))
     throw new Obstacle("a leader that waits for a quorum does not notice that its follower is gone");
   out.cut(server, out.threads.endTerm(server, after));

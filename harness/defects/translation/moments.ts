@@ -10,6 +10,12 @@ import {
 } from "../../../model/index.ts";
 import { zookeeperModel, type ZooKeeperState } from "../../../model/zookeeper/index.ts";
 
+/*
+ * The model can take steps that no schedule can force on a stock server. This file rewrites a counterexample
+ * into a path that can be forced, mostly by adding crashes. It replays each rewritten path in the model, and
+ * keeps the rewrite only if the path still violates the property.
+ */
+
 /** One step of a counterexample of the model `zookeeper`. */
 export interface Moment {
   readonly action: string;
@@ -31,9 +37,9 @@ export const elections: ReadonlySet<string> = new Set([
 type Step = Pick<Moment, "action" | "parameters">;
 
 /** The replacement for a step that stock servers cannot take; undefined if they can take it as it is. */
-type Change = (moments: readonly Moment[], at: number) => readonly Step[] | undefined;
+type Rewrite = (moments: readonly Moment[], at: number) => readonly Step[] | undefined;
 
-const changes: readonly Change[] = [
+const rewrites: readonly Rewrite[] = [
   /** A leader that is alone keeps waiting for a quorum for half a minute. So it is killed instead. */
   function killAbandonedLeader(moments, at) {
     const { action, servers, before, after } = moments[at]!;
@@ -107,37 +113,49 @@ export function momentsOf(
     action,
     parameters: list.map(decodeValue),
   }));
-  const breaking = (path: readonly Step[], code = model): readonly Moment[] | undefined => {
-    const walked = walk(code, first, path);
+  const replayIfViolating = (path: readonly Step[], code = model): readonly Moment[] | undefined => {
+    const walked = replayPath(code, first, path);
     return walked && isBroken(code, property, walked.at(-1)?.after ?? first) ? walked : undefined;
   };
+
   // Stock servers also have the defects that the exploration has repaired. What they keep in memory from an earlier term can
   // then lead elsewhere. One more restart, as late as possible, clears that.
   const restarted = given.flatMap((_, at) =>
     serversIn(first).map((each) => given.toSpliced(at, 0, crashOf(each))),
   );
-  const path = [given, ...restarted.toReversed()].find((each) => breaking(each, stock) && breaking(each));
-  let moments = walk(model, first, path ?? given)!;
-  for (const change of changes) {
+  const path = [given, ...restarted.toReversed()].find(
+    (each) => replayIfViolating(each, stock) && replayIfViolating(each),
+  );
+
+  let moments = replayPath(model, first, path ?? given)!;
+  for (const rewrite of rewrites) {
     for (let at = 0; at < moments.length; at++) {
-      const changed = change(moments, at);
+      const changed = rewrite(moments, at);
       if (changed === undefined) continue;
-      moments = breaking([...moments.slice(0, at), ...changed, ...moments.slice(at + 1)]) ?? moments;
+      moments = replayIfViolating([...moments.slice(0, at), ...changed, ...moments.slice(at + 1)]) ?? moments;
     }
   }
+
   if (moments.length === 0 || canBeElected(moments)) return moments;
-  // Of two equal servers, the other one could win, and take the winner's part from then on.
-  const others = moments.flatMap(({ action, servers: [one, other] }, at) => {
+  const alternatives = withSwappedWinners(moments).map((swapped) => replayIfViolating(swapped));
+  return alternatives.find((other) => other !== undefined && canBeElected(other)) ?? moments;
+}
+
+/** For each election: the path in which the loser wins, and takes the winner's part from then on. */
+function withSwappedWinners(moments: readonly Moment[]): readonly (readonly Step[])[] {
+  return moments.flatMap(({ action, servers: [winner, loser] }, at) => {
     if (action !== "Elect") return [];
-    const swap = (value: Value): Value => (value === one ? other! : value === other ? one! : value);
-    const rest = moments.slice(at).map((each) => ({ ...each, parameters: each.parameters.map(swap) }));
-    return [breaking([...moments.slice(0, at), ...rest])];
+    const swap = (value: Value): Value => {
+      if (value === winner) return loser!;
+      return value === loser ? winner! : value;
+    };
+    const rest = moments.slice(at).map((moment) => ({ ...moment, parameters: moment.parameters.map(swap) }));
+    return [[...moments.slice(0, at), ...rest]];
   });
-  return others.find((each) => each !== undefined && canBeElected(each)) ?? moments;
 }
 
 /** Undefined if a step cannot be taken. */
-function walk(
+function replayPath(
   { actions }: Model<unknown>,
   first: ZooKeeperState,
   steps: readonly Step[],

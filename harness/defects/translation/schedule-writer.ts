@@ -24,7 +24,7 @@ export class ScheduleWriter {
     this.threads = new SlowThreads(letters);
   }
 
-  say(...steps: readonly ScheduleStep[]): void {
+  emit(...steps: readonly ScheduleStep[]): void {
     this.steps.push(...steps);
   }
 
@@ -33,7 +33,7 @@ export class ScheduleWriter {
   }
 
   /** A client's operation, and the wait for its response. */
-  answered(what: ScriptedOperation["do"], server: string, orMs?: number): readonly ScheduleStep[] {
+  requestSteps(what: ScriptedOperation["do"], server: string, orMs?: number): readonly ScheduleStep[] {
     return [{ do: what, server }, step.awaitResponse(++this.operations, orMs)];
   }
 
@@ -46,23 +46,24 @@ export class ScheduleWriter {
 
   /** Servers find each other, up to the first message of the synchronization. */
   meet(leader: Server, follower: Server, returning: readonly Server[]): void {
-    for (const server of returning) this.bringBack(server);
-    this.say(step.awaitMessage(firstOfSynchronization, this.name(leader), this.name(follower)));
+    for (const server of returning) this.restore(server);
+    this.emit(step.awaitMessage(firstOfSynchronization, this.name(leader), this.name(follower)));
   }
 
-  bringBack(server: Server): void {
-    if (this.#cutOff.delete(server)) this.say(step.undo("reset", this.name(server)));
-    if (this.#dead.delete(server)) this.say(step.start(this.name(server)));
+  /** Reconnects a server that was cut off, and starts one that was killed. */
+  restore(server: Server): void {
+    if (this.#cutOff.delete(server)) this.emit(step.undo("reset", this.name(server)));
+    if (this.#dead.delete(server)) this.emit(step.start(this.name(server)));
   }
 
   kill(server: Server, how: "kill" | "power-cut" = "kill"): void {
-    this.say(step.fault(how, this.name(server)), ...this.threads.resume(server));
-    if (this.slow.delete(server)) this.say(step.undo("slow-disk", this.name(server)));
+    this.emit(step.fault(how, this.name(server)), ...this.threads.resume(server));
+    if (this.slow.delete(server)) this.emit(step.undo("slow-disk", this.name(server)));
     this.#dead.add(server);
   }
 
   cut(server: Server, meanwhile: readonly ScheduleStep[] = []): void {
-    this.say(
+    this.emit(
       step.fault("reset", this.name(server)),
       ...meanwhile,
       step.awaitRole(this.name(server), "is down"),

@@ -8,8 +8,8 @@ import {
 } from "../../../model/index.ts";
 import { breakpoints, zookeeperModel, type ZooKeeperState } from "../../../model/zookeeper/index.ts";
 import type { ScheduleStep } from "../../faults/step.ts";
-import { failEpoch, killElected, part, stopInNewLeader } from "./fault-steps.ts";
-import { stepsUntilItLeads } from "./first-leader.ts";
+import { failEpoch, killElected, disconnectServer, stopInNewLeader } from "./fault-steps.ts";
+import { stepsToElect } from "./first-leader.ts";
 import { type Letters, castOf } from "./letters.ts";
 import {
   elections,
@@ -24,11 +24,12 @@ import {
 } from "./moments.ts";
 import { runOptionsFor } from "./run-options.ts";
 import { ScheduleWriter } from "./schedule-writer.ts";
-import { silently } from "./slow-threads.ts";
+import { shortPause } from "./slow-threads.ts";
 import * as step from "../../faults/build-steps.ts";
 
 /** How long a schedule waits for a response that may come only after later steps. */
 const responseWaitMs = 500;
+const refusedReadWaitMs = 3000;
 
 /** The steps of a schedule, or why stock servers cannot be made to do the same. */
 export type Translation = TranslatedSchedule | { readonly obstacle: string };
@@ -40,7 +41,7 @@ export interface TranslatedSchedule {
 }
 
 /** The messages that the model has. The others pass freely. */
-const controlled = ["DIFF", "TRUNC", "SNAP", "PROPOSAL", "COMMIT", "NEWLEADER", "UPTODATE", "ACK"] as const;
+const heldMessages = ["DIFF", "TRUNC", "SNAP", "PROPOSAL", "COMMIT", "NEWLEADER", "UPTODATE", "ACK"] as const;
 /**
  * Long enough to kill a server before it writes. A server that correctly waits for its disk continues after twice this time.
  */
@@ -60,7 +61,7 @@ export function translate(parameters: Parameters, counterexample: Counterexample
 }
 
 /** The actions of an election by votes. */
-const votes: ReadonlySet<string> = new Set([
+const voteActions: ReadonlySet<string> = new Set([
   "LookForLeader",
   "ReceiveNotmsg",
   "NotmsgTimeout",
@@ -72,8 +73,8 @@ const logThread = "SyncThread";
 
 const tornWrite: Breakpoint = { method: "FileTxnLog.commit", fails: "after a short write" };
 
-/** What happens to servers that would otherwise continue on their own. */
-const outside: ReadonlySet<string> = new Set([
+/** The actions that a schedule must cause, because servers do not take them on their own. */
+const externalActions: ReadonlySet<string> = new Set([
   ...elections,
   "FollowLeader",
   "Crash",
@@ -111,25 +112,25 @@ class Translator {
     this.#out = new ScheduleWriter(letters);
   }
 
-  /** `forgets`: whether the first leader must have nothing to send with a DIFF. */
-  run(forgets: boolean): readonly ScheduleStep[] {
-    this.#begin(forgets);
+  /** `needsEmptyCommittedLog`: whether the first leader must have nothing to send with a DIFF. */
+  run(needsEmptyCommittedLog: boolean): readonly ScheduleStep[] {
+    this.#begin(needsEmptyCommittedLog);
     for (const [at, moment] of this.#moments.entries()) {
       const { action, servers, before, after } = moment;
       if (action === "SyncWithLeader" && servers[0] === this.#joining?.follower) {
         this.#joining!.steps.push(at);
         continue;
       }
-      if (action === "QueueNewLeader" || outside.has(action)) this.#queueNewLeader();
+      if (action === "QueueNewLeader" || externalActions.has(action)) this.#queueNewLeader();
       for (const server of serversIn(before)) {
         const isWritten = after.snapshotThread[server] === null && after.disk[server] !== before.disk[server];
         if (before.snapshotThread[server] !== null && isWritten && action !== "Crash")
-          this.#out.say(...this.#out.threads.resume(server, "StartSnapshotThread"), silently);
+          this.#out.emit(...this.#out.threads.resume(server, "StartSnapshotThread"), shortPause);
       }
       const stop = this.#out.threads.stopFor(moment, this.#moments[at + 1]);
-      this.#out.say(...stop);
-      this.#take(moment, at);
-      if (stop.length > 0) this.#out.say(step.awaitBreak(this.#out.name(servers[0]!)));
+      this.#out.emit(...stop);
+      this.#translate(moment, at);
+      if (stop.length > 0) this.#out.emit(step.awaitBreak(this.#out.name(servers[0]!)));
     }
     this.#queueNewLeader();
     this.#end();
@@ -137,22 +138,25 @@ class Translator {
   }
 
   /** Brings the servers into the model's first state, and holds their messages. */
-  #begin(forgets: boolean): void {
+  #begin(needsEmptyCommittedLog: boolean): void {
     const [leader] = this.#letters.values();
-    this.#out.say(...stepsUntilItLeads(leader!, forgets));
+    this.#out.emit(...stepsToElect(leader!, needsEmptyCommittedLog));
     this.#out.operations = this.#out.steps.filter((each) => each.do === "write").length;
     // Nothing makes a server take a snapshot at a given moment, so its thread waits from the start.
     for (const { action, servers } of this.#moments) {
       if (action !== "StartSnapshotThread") continue;
-      this.#out.say(this.#out.threads.stop(servers[0]!, action));
-      this.#out.say(...this.#out.answered("write", leader!), ...this.#out.answered("write", leader!));
-      this.#out.say(step.awaitBreak(this.#out.name(servers[0]!)), { do: "await quiet" });
+      this.#out.emit(this.#out.threads.stop(servers[0]!, action));
+      this.#out.emit(
+        ...this.#out.requestSteps("write", leader!),
+        ...this.#out.requestSteps("write", leader!),
+      );
+      this.#out.emit(step.awaitBreak(this.#out.name(servers[0]!)), { do: "await quiet" });
     }
     const more = [
       ...(this.#letters.size > 3 ? (["INFORM"] as const) : []),
       ...(this.#has("ProcessConnectRequest") ? (["REQUEST", "REVALIDATE"] as const) : []),
     ];
-    this.#out.say(step.hold([...controlled, ...more], "all", "all"));
+    this.#out.emit(step.hold([...heldMessages, ...more], "all", "all"));
   }
 
   #has(name: string): boolean {
@@ -160,127 +164,136 @@ class Translator {
   }
 
   /** Translates an action of the protocol. The next three methods take those of threads, of clients, and failures. */
-  #take(moment: Moment, at: number): void {
+  #translate(moment: Moment, at: number): void {
     const { action } = moment;
-    const [one, other] = moment.servers as readonly [Server, Server];
+    const [actor, partner] = moment.servers as readonly [Server, Server];
     switch (action) {
       case "Elect":
-        return this.#out.meet(one, other, [one, other]);
+        return this.#out.meet(actor, partner, [actor, partner]);
       case "FollowLeader":
-        return this.#follow(moment, one, other);
+        return this.#follow(moment, actor, partner);
       case "SyncWithLeader":
       case "ProcessPacket":
         this.#keepFromLogging(moment, at);
-        return this.#receive(moment, one, other);
+        return this.#receive(moment, actor, partner);
       case "ProcessAck":
-        return this.#acknowledge(moment, at, one, other);
+        return this.#acknowledge(moment, at, actor, partner);
       case "ProposeInStartZkServer":
         // The leader's main thread waits until a session has expired (`acknowledge`).
-        this.#out.say(
-          step.breakAt({ method: "Leader.propose" }, this.#out.name(one)),
-          step.awaitBreak(this.#out.name(one)),
+        this.#out.emit(
+          step.breakAt({ method: "Leader.propose" }, this.#out.name(actor)),
+          step.awaitBreak(this.#out.name(actor)),
         );
-        return this.#out.say(...this.#out.threads.resume(one), step.awaitRole(this.#out.name(one), "leads"));
+        return this.#out.emit(
+          ...this.#out.threads.resume(actor),
+          step.awaitRole(this.#out.name(actor), "leads"),
+        );
       case "AckProposalBeforeNewLeader":
         stopInNewLeader(this.#out, moment);
         // A release with the fix acknowledges nothing before that line.
-        this.#out.say(step.awaitMessage(["ACK"], this.#out.name(one), this.#out.name(other), lateMs));
-        return this.#out.say(step.continueOn(this.#out.name(one)));
+        this.#out.emit(step.awaitMessage(["ACK"], this.#out.name(actor), this.#out.name(partner), lateMs));
+        return this.#out.emit(step.continueOn(this.#out.name(actor)));
       default:
-        return this.#takeThreadAction(moment, at);
+        return this.#translateThreadAction(moment, at);
     }
   }
 
-  #takeThreadAction(moment: Moment, at: number): void {
+  #translateThreadAction(moment: Moment, at: number): void {
     const { action } = moment;
-    const [one] = moment.servers as readonly [Server, Server];
+    const [actor] = moment.servers as readonly [Server, Server];
     switch (action) {
       case "SyncRequestProcessor":
       case "QueueNewLeader":
         // A real server does it at once.
         return;
       case "StartSnapshotThread":
-        if (!this.#out.threads.waits(one, action))
+        if (!this.#out.threads.waits(actor, action))
           throw new Obstacle("a server cannot be made to take a snapshot after its restart");
         return;
       case "FinishSnapshotThread":
         return;
       case "LeaderCommitProcessor":
       case "LeaderSyncRequestProcessor":
-        this.#out.say(...this.#out.threads.resume(one, action));
-        this.#silent.add(one);
-        return this.#awaitResponses(moment, one);
+        this.#out.emit(...this.#out.threads.resume(actor, action));
+        this.#silent.add(actor);
+        return this.#awaitResponses(moment, actor);
       case "CommitProcessor":
       case "OrphanedCommitProcessor":
-        this.#out.say({ do: "release thread", thread: "CommitProcessor", server: this.#out.name(one) });
-        return this.#out.say(...this.#out.threads.resume(one, "CommitProcessor"), silently);
+        this.#out.emit({ do: "release thread", thread: "CommitProcessor", server: this.#out.name(actor) });
+        return this.#out.emit(...this.#out.threads.resume(actor, "CommitProcessor"), shortPause);
       case "FollowerRequestProcessor":
       case "PrepRequestProcessor":
-        return this.#out.say(...this.#out.threads.resume(one, action), silently);
+        return this.#out.emit(...this.#out.threads.resume(actor, action), shortPause);
       case "OrphanedSyncRequestProcessor":
-        this.#out.say({ do: "release thread", thread: logThread, server: this.#out.name(one) }, silently);
+        this.#out.emit(
+          { do: "release thread", thread: logThread, server: this.#out.name(actor) },
+          shortPause,
+        );
         return;
       default:
-        return this.#takeClientAction(moment, at);
+        return this.#translateClientAction(moment, at);
     }
   }
 
-  #takeClientAction(moment: Moment, at: number): void {
+  #translateClientAction(moment: Moment, at: number): void {
     const { action, after } = moment;
-    const [one, other] = moment.servers as readonly [Server, Server];
+    const [actor, partner] = moment.servers as readonly [Server, Server];
     switch (action) {
       case "Propose": {
         // Two clients would race for the earlier zxid.
-        if (this.#moments[at - 1]?.action === "Propose") this.#out.say(silently);
+        if (this.#moments[at - 1]?.action === "Propose") this.#out.emit(shortPause);
         // A write that is applied late only shows if another one has changed the same znode.
         const overwrites = this.#writers.size > 0 && this.#has("OrphanedCommitProcessor");
-        this.#out.say({ do: overwrites ? "overwrite" : "write", server: this.#out.name(one) });
-        const peer = after.peer[one];
+        this.#out.emit({ do: overwrites ? "overwrite" : "write", server: this.#out.name(actor) });
+        const peer = after.peer[actor];
         if (peer.state === "LEADING") this.#writers.set(peer.lastProposed, ++this.#out.operations);
-        this.#silent.add(one);
+        this.#silent.add(actor);
         return;
       }
       case "ProcessConnectRequest":
         // A follower's response comes later.
-        return this.#out.say(...this.#out.answered("connect", this.#out.name(one), responseWaitMs));
+        return this.#out.emit(...this.#out.requestSteps("connect", this.#out.name(actor), responseWaitMs));
       case "SubmitRequest":
-        return this.#out.say(...this.#out.answered("send", this.#out.name(one), responseWaitMs));
+        return this.#out.emit(...this.#out.requestSteps("send", this.#out.name(actor), responseWaitMs));
       case "RevalidateSession":
       case "Revalidate":
-        return this.#out.say(step.pass("REVALIDATE", this.#out.name(other), this.#out.name(one)), silently);
+        return this.#out.emit(
+          step.pass("REVALIDATE", this.#out.name(partner), this.#out.name(actor)),
+          shortPause,
+        );
       case "SubmitLearnerRequest":
-        return this.#out.say(step.pass("REQUEST", this.#out.name(other), this.#out.name(one)));
+        return this.#out.emit(step.pass("REQUEST", this.#out.name(partner), this.#out.name(actor)));
       case "ReadWithoutLeader":
-        return this.#out.say(...this.#out.answered("read", this.#out.name(one)));
+        return this.#out.emit(...this.#out.requestSteps("read", this.#out.name(actor)));
       default:
-        return this.#takeFailure(moment, at);
+        return this.#translateFailure(moment, at);
     }
   }
 
-  #takeFailure(moment: Moment, at: number): void {
+  #translateFailure(moment: Moment, at: number): void {
     const { action, after } = moment;
-    const [one, other] = moment.servers as readonly [Server, Server];
+    const [actor, partner] = moment.servers as readonly [Server, Server];
     switch (action) {
       case "DiskErrorInGetEpochToPropose":
-        return failEpoch(this.#out, moment, one, other);
+        return failEpoch(this.#out, moment, actor, partner);
       case "Depose":
-        return this.#depose(moment, one);
+        return this.#depose(moment, actor);
       case "CrashInNewLeader":
-        if (hasNewEpoch(after, one)) {
+        if (hasNewEpoch(after, actor)) {
           this.#keepFromLogging(moment, at);
-          this.#out.say(
-            step.pass("NEWLEADER", this.#out.name(other), this.#out.name(one)),
-            step.awaitMessage(["ACK"], this.#out.name(one), this.#out.name(other)),
+          this.#out.emit(
+            step.pass("NEWLEADER", this.#out.name(partner), this.#out.name(actor)),
+            step.awaitMessage(["ACK"], this.#out.name(actor), this.#out.name(partner)),
           );
           // Differs: the real server has written all files but the epoch, and the model's may have written fewer.
         } else stopInNewLeader(this.#out, moment);
-        return this.#lose(moment, at, one, true);
+        return this.#removeServer(moment, at, actor, true);
       case "DiskErrorInNewLeader":
         stopInNewLeader(this.#out, moment);
-        return this.#lose(moment, at, one, false);
+        return this.#removeServer(moment, at, actor, false);
       case "DiskError":
         this.#failLog(moment);
-        return this.#lose(moment, at, one, false);
+        return this.#removeServer(moment, at, actor, false);
       case "CrashInLoadData":
       case "CrashInDiscovery":
         return killElected(this.#out, moment);
@@ -290,12 +303,12 @@ class Translator {
       case "Depart":
       case "NoticeLostQuorum":
         this.#settle(moment.before);
-        this.#lose(moment, at, one, action !== "Depart" && action !== "NoticeLostQuorum");
-        if (action === "Upgrade") this.#out.say(step.fault("upgrade", this.#out.name(one)));
+        this.#removeServer(moment, at, actor, action !== "Depart" && action !== "NoticeLostQuorum");
+        if (action === "Upgrade") this.#out.emit(step.fault("upgrade", this.#out.name(actor)));
         return;
       default:
         // Real servers exchange their votes by themselves, once they can reach each other.
-        assert(votes.has(action), `a translation of ${action}`);
+        assert(voteActions.has(action), `a translation of ${action}`);
     }
   }
 
@@ -304,9 +317,9 @@ class Translator {
     const peer = after.peer[leader];
     if (peer.state !== "LEADING" || !peer.withoutNewLeader.has(follower))
       return this.#out.meet(leader, follower, [follower]);
-    this.#out.say(this.#out.threads.stop(leader, "QueueNewLeader"));
-    this.#out.bringBack(follower);
-    this.#out.say(step.awaitBreak(this.#out.name(leader)));
+    this.#out.emit(this.#out.threads.stop(leader, "QueueNewLeader"));
+    this.#out.restore(follower);
+    this.#out.emit(step.awaitBreak(this.#out.name(leader)));
     this.#joining = { leader, follower, steps: [] };
   }
 
@@ -315,15 +328,15 @@ class Translator {
     if (this.#joining === undefined) return;
     const { leader, follower, steps } = this.#joining;
     this.#joining = undefined;
-    this.#out.say(...this.#out.threads.resume(leader));
+    this.#out.emit(...this.#out.threads.resume(leader));
     this.#out.meet(leader, follower, []);
-    for (const at of steps) this.#take(this.#moments[at]!, at);
+    for (const at of steps) this.#translate(this.#moments[at]!, at);
   }
 
   /** Differs: the followers are killed, because they would take as long as their leader to notice a partition. */
   #depose({ before, after }: Moment, leader: Server): void {
     this.#settle(before);
-    this.#out.say(step.fault("partition", this.#out.name(leader)));
+    this.#out.emit(step.fault("partition", this.#out.name(leader)));
     this.#deposed.add(leader);
     for (const server of serversIn(after))
       if (isLooking(after, server) && !isLooking(before, server)) this.#out.kill(server);
@@ -332,10 +345,10 @@ class Translator {
   /** The log thread waits with a transaction (`keepFromLogging`), and now fails to write it. */
   #failLog({ before, servers: [server], parameters: [, leaves] }: Moment): void {
     const name = this.#out.name(server!);
-    this.#out.say(step.awaitBreak(name));
+    this.#out.emit(step.awaitBreak(name));
     this.#settle(before);
     const failure = leaves === "nothing" ? breakpoints["DiskError"]! : tornWrite;
-    this.#out.say(step.breakAt(failure, name), step.continueOn(name), step.awaitBreak(name));
+    this.#out.emit(step.breakAt(failure, name), step.continueOn(name), step.awaitBreak(name));
   }
 
   #receive({ before, after }: Moment, follower: Server, leader: Server): void {
@@ -347,20 +360,21 @@ class Translator {
       const stop: ScheduleStep = after.isObserver[follower]
         ? this.#out.threads.stop(follower, "CommitProcessor")
         : { do: "hold thread", thread: "CommitProcessor", server: to };
-      this.#out.say(step.awaitMessage(["UPTODATE"], from, to), stop);
+      this.#out.emit(step.awaitMessage(["UPTODATE"], from, to), stop);
     }
     if (type === "NEWLEADER") this.#out.dropPasses(from, to);
-    this.#out.say(step.pass(type, from, to));
+    this.#out.emit(step.pass(type, from, to));
     this.#silent.add(follower);
     // The follower acknowledges it once more. The leader ignores that, and the model leaves it out.
-    if (type === "UPTODATE") this.#out.say(step.pass("ACK", to, from));
+    if (type === "UPTODATE") this.#out.emit(step.pass("ACK", to, from));
   }
 
   /** If a follower must not log what this step gives it, something has to stop its log thread. */
   #keepFromLogging({ action, before, after, servers: [follower] }: Moment, at: number): void {
     const name = this.#out.name(follower!);
-    const isGiven = action === "CrashInNewLeader" || queued(after, follower!) > queued(before, follower!);
-    if (!isGiven) return;
+    const receivesTransaction =
+      action === "CrashInNewLeader" || queued(after, follower!) > queued(before, follower!);
+    if (!receivesTransaction) return;
     const next = this.#moments
       .slice(action === "CrashInNewLeader" ? at : at + 1)
       .find(
@@ -374,17 +388,18 @@ class Translator {
       next.action !== "CrashInNewLeader"
     )
       return;
+
     if (next.action === "DiskError" && next.servers[0] === follower) {
       // A thread that waits with an earlier transaction does not get to this one.
       if (queued(before, follower!) > 0) return;
       this.#settle(before);
-      this.#out.say(step.breakAt(breakpoints["SyncRequestProcessor"]!, name));
+      this.#out.emit(step.breakAt(breakpoints["SyncRequestProcessor"]!, name));
     } else if (serves(before, follower!)) {
       this.#settle(before);
-      this.#out.say({ do: "hold thread", thread: logThread, server: name });
+      this.#out.emit({ do: "hold thread", thread: logThread, server: name });
     } else if (endsUnlogged(next, follower!)) {
       // Its log thread does not exist yet.
-      this.#out.say(step.fault("slow-disk", name, lateMs));
+      this.#out.emit(step.fault("slow-disk", name, lateMs));
       this.#out.slow.add(follower!);
     }
   }
@@ -397,14 +412,14 @@ class Translator {
       .slice(at + 1)
       .find(({ action, servers }) => servers[0] === leader && action !== "ProcessAck");
     const isSlow = starts && later?.action === "ProposeInStartZkServer";
-    if (isSlow) this.#out.say(this.#out.threads.stop(leader, later.action));
-    this.#out.say(step.pass("ACK", this.#out.name(follower), name));
+    if (isSlow) this.#out.emit(this.#out.threads.stop(leader, later.action));
+    this.#out.emit(step.pass("ACK", this.#out.name(follower), name));
     this.#silent.delete(follower);
     this.#awaitResponses(moment, leader);
     if (!starts) return;
-    if (isSlow) return this.#out.say(step.awaitBreak(name));
-    this.#out.say(step.awaitRole(name, "leads"));
-    if (after.read.length > before.read.length) this.#out.say(...this.#out.answered("read", name));
+    if (isSlow) return this.#out.emit(step.awaitBreak(name));
+    this.#out.emit(step.awaitRole(name, "leads"));
+    if (after.read.length > before.read.length) this.#out.emit(...this.#out.requestSteps("read", name));
   }
 
   /** Waits for the clients whose writes this step commits. */
@@ -412,13 +427,13 @@ class Translator {
     for (const zxid of after.acknowledged) {
       const writer = this.#writers.get(zxid);
       if (writer === undefined || before.acknowledged.includes(zxid)) continue;
-      this.#out.say(step.awaitResponse(writer));
+      this.#out.emit(step.awaitResponse(writer));
       this.#silent.delete(leader);
     }
   }
 
   /** A server dies, or goes back to looking for a leader; others lose their leader, or their quorum. */
-  #lose(moment: Moment, at: number, lost: Server, isCrash: boolean): void {
+  #removeServer(moment: Moment, at: number, lost: Server, isCrash: boolean): void {
     const { before, after } = moment;
     this.#silent.clear();
     const following = this.#moments[at + 1];
@@ -427,21 +442,22 @@ class Translator {
       (server) =>
         server !== lost && server !== dying && isLooking(after, server) && !isLooking(before, server),
     );
-    const next = this.#moments.slice(at + 1).find(({ action }) => outside.has(action));
-    const free = (next?.action === "Elect" ? next.servers : []).filter(
+    const next = this.#moments.slice(at + 1).find(({ action }) => externalActions.has(action));
+    const nextElectors = (next?.action === "Elect" ? next.servers : []).filter(
       (server) => !waitsForQuorum(before, server),
     );
-    const apart = looking.filter((server) => !free.includes(server));
+    const toDisconnect = looking.filter((server) => !nextElectors.includes(server));
+
     // A remaining server has nobody to elect, so the leader stays until it is hit itself.
-    const isLeft = apart.length < looking.length || dying !== undefined;
-    const [last, ...first] = isLeft ? [undefined, ...apart] : apart;
-    for (const server of first) part(this.#out, moment, server!);
+    const hasRemainingServer = toDisconnect.length < looking.length || dying !== undefined;
+    const [last, ...first] = hasRemainingServer ? [undefined, ...toDisconnect] : toDisconnect;
+    for (const server of first) disconnectServer(this.#out, moment, server!);
     if (isCrash) this.#out.kill(lost, moment.action === "PowerCut" ? "power-cut" : "kill");
-    else part(this.#out, moment, lost);
-    if (this.#deposed.delete(lost)) this.#out.say(step.undo("partition", this.#out.name(lost)));
-    if (last !== undefined) part(this.#out, moment, last);
-    for (const server of looking.filter((each) => free.includes(each)))
-      this.#out.say(
+    else disconnectServer(this.#out, moment, lost);
+    if (this.#deposed.delete(lost)) this.#out.emit(step.undo("partition", this.#out.name(lost)));
+    if (last !== undefined) disconnectServer(this.#out, moment, last);
+    for (const server of looking.filter((each) => nextElectors.includes(each)))
+      this.#out.emit(
         ...this.#out.threads.endTerm(server, after),
         step.awaitRole(this.#out.name(server), "is down"),
       );
@@ -454,11 +470,11 @@ class Translator {
       for (const to of servers) {
         const packet = from === to ? undefined : msgs[from][to][0];
         if (packet === undefined || to === this.#joining?.follower) continue;
-        this.#out.say(step.awaitMessage([packet.type], this.#out.name(from), this.#out.name(to)));
+        this.#out.emit(step.awaitMessage([packet.type], this.#out.name(from), this.#out.name(to)));
         if (packet.type === "ACK") this.#silent.delete(from);
       }
     }
-    if (this.#silent.size > 0) this.#out.say(silently);
+    if (this.#silent.size > 0) this.#out.emit(shortPause);
     this.#silent.clear();
   }
 
@@ -470,22 +486,25 @@ class Translator {
       const peer = after.peer[server];
       if (peer.state !== "FOLLOWING" || peer.committedRequests.length === 0) continue;
       // The server refuses a client that has seen transactions that the server has not applied yet.
-      this.#out.say(
-        ...this.#out.answered("read", this.#out.name(peer.leader)),
-        ...this.#out.answered("read", this.#out.name(server), 3000),
+      this.#out.emit(
+        ...this.#out.requestSteps("read", this.#out.name(peer.leader)),
+        ...this.#out.requestSteps("read", this.#out.name(server), refusedReadWaitMs),
       );
     }
     for (const leader of this.#deposed)
-      this.#out.say(
-        ...this.#out.answered("read", this.#out.name(leader)),
+      this.#out.emit(
+        ...this.#out.requestSteps("read", this.#out.name(leader)),
         step.undo("partition", this.#out.name(leader)),
       );
-    this.#out.say(step.releaseAll, ...serversIn(after).flatMap((server) => this.#out.threads.resume(server)));
-    for (const server of this.#letters.keys()) this.#out.bringBack(server);
+    this.#out.emit(
+      step.releaseAll,
+      ...serversIn(after).flatMap((server) => this.#out.threads.resume(server)),
+    );
+    for (const server of this.#letters.keys()) this.#out.restore(server);
     // A run in which no client gets a response has tested nothing.
     if (!this.#out.steps.some((each) => each.do === "await answer"))
-      this.#out.say(...this.#out.answered("read", "leader"));
-    this.#out.say(step.end);
+      this.#out.emit(...this.#out.requestSteps("read", "leader"));
+    this.#out.emit(step.end);
   }
 }
 

@@ -12,18 +12,22 @@ export interface Display extends JobListener {
 }
 
 /**
- * Bars on a terminal, plain lines elsewhere. `total` is the number of jobs, `already` how many an earlier session
+ * Bars on a terminal, plain lines elsewhere. `total` is the number of jobs, `endedEarlier` how many an earlier session
  * did.
  */
-export async function makeDisplay(total: number, already: number, { quiet }: Verbosity): Promise<Display> {
+export async function makeDisplay(
+  total: number,
+  endedEarlier: number,
+  { quiet }: Verbosity,
+): Promise<Display> {
   const stream = process.stderr;
-  if (quiet === true) return plainDisplay(total, already, () => {});
-  if (stream.isTTY && process.env["TERM"] !== "dumb") return barDisplay(total, already, stream);
-  return plainDisplay(total, already, (line) => stream.write(`${redact(line)}\n`));
+  if (quiet === true) return plainDisplay(total, endedEarlier, () => {});
+  if (stream.isTTY && process.env["TERM"] !== "dumb") return barDisplay(total, endedEarlier, stream);
+  return plainDisplay(total, endedEarlier, (line) => stream.write(`${redact(line)}\n`));
 }
 
-function plainDisplay(total: number, already: number, write: (line: string) => void): Display {
-  let ended = already;
+function plainDisplay(total: number, endedEarlier: number, write: (line: string) => void): Display {
+  let ended = endedEarlier;
   return {
     started: () => {},
     postponed: (job, reason) => write(`${job.id} could not start and will be tried again: ${reason}`),
@@ -43,7 +47,7 @@ export function lineOf(job: Job, { verdict, seconds, status, detail }: JobResult
 
 const frameMs = 500;
 /** The largest share of a job's expected time that the bar shows, because the job may take longer. */
-const almost = 0.99;
+const shownShareMax = 0.99;
 
 const barStyle = {
   format: "{bar} {percentage}%  {text}",
@@ -59,32 +63,35 @@ const barStyle = {
 /** "5 of 20, 4 holds, 1 violated, about 3 min 10 s left" */
 function describeProgress(
   countsByVerdict: Record<string, number>,
-  { total, already, ended }: Record<"total" | "already" | "ended", number>,
+  { total, already: endedEarlier, ended }: Record<"total" | "already" | "ended", number>,
   elapsedMs: number,
 ): string {
   const parts = [`${ended} of ${total}`];
   for (const [verdict, count] of Object.entries(countsByVerdict))
     if (count > 0) parts.push(`${count} ${verdict}`);
-  if (ended > already)
-    parts.push(`about ${duration((elapsedMs / (ended - already)) * (total - ended))} left`);
+  if (ended > endedEarlier)
+    parts.push(`about ${duration((elapsedMs / (ended - endedEarlier)) * (total - ended))} left`);
   return parts.join(", ");
 }
 
-async function barDisplay(total: number, already: number, stream: NodeJS.WriteStream): Promise<Display> {
+async function barDisplay(total: number, endedEarlier: number, stream: NodeJS.WriteStream): Promise<Display> {
   const { MultiBar } = (await import("cli-progress")).default;
   const bars = new MultiBar({ ...barStyle, stream });
   const startMs = Date.now();
   const counts = { holds: 0, violated: 0, "known-defect": 0, unknown: 0 };
-  let ended = already;
-  const whole = bars.create(total, already, { text: "" });
-  const running = new Map<string, { bar: typeof whole; job: Job; startMs: number }>();
+  let ended = endedEarlier;
+  const totalBar = bars.create(total, endedEarlier, { text: "" });
+  const running = new Map<string, { bar: typeof totalBar; job: Job; startMs: number }>();
+
   const draw = (): void => {
     const now = Date.now();
     for (const { bar, job, startMs: since } of running.values()) {
-      const share = Math.min(almost, (now - since) / job.expectedMs);
+      const share = Math.min(shownShareMax, (now - since) / job.expectedMs);
       bar.update(Math.round(1000 * share), { text: `${job.id}  ${duration(now - since)}` });
     }
-    whole.update(ended, { text: describeProgress(counts, { total, already, ended }, now - startMs) });
+    totalBar.update(ended, {
+      text: describeProgress(counts, { total, already: endedEarlier, ended }, now - startMs),
+    });
   };
   const timer = setInterval(draw, frameMs);
   timer.unref();
@@ -92,18 +99,19 @@ async function barDisplay(total: number, already: number, stream: NodeJS.WriteSt
     bars.log(`${redact(line)}\n`);
     draw();
   };
+
   return {
     started(job) {
       // A job starts a second time if its worker was lost.
-      forget(job);
+      removeBar(job);
       running.set(job.id, { bar: bars.create(1000, 0, { text: job.id }), job, startMs: Date.now() });
     },
     postponed(job, reason) {
-      forget(job);
+      removeBar(job);
       log(`${job.id} could not start and will be tried again: ${reason}`);
     },
     ended(job, result) {
-      forget(job);
+      removeBar(job);
       ended++;
       counts[result.verdict]++;
       if (result.verdict === "holds") draw();
@@ -116,7 +124,7 @@ async function barDisplay(total: number, already: number, stream: NodeJS.WriteSt
     },
   };
 
-  function forget(job: Job): void {
+  function removeBar(job: Job): void {
     const entry = running.get(job.id);
     if (entry === undefined) return;
     running.delete(job.id);

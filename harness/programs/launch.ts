@@ -2,8 +2,8 @@ import { spawn, type ChildProcess } from "node:child_process";
 import type { Readable } from "node:stream";
 import { startProgramContainer } from "../../clusters/index.ts";
 
-/** What a copy of the program runs in: a process of this machine, or a container. */
-export interface Body {
+/** Controls a running copy of the program: a process of this machine, or a container. */
+export interface ProcessHandle {
   readonly stdin: NodeJS.WritableStream;
   readonly stdout: Readable;
   readonly stderr: Readable;
@@ -11,13 +11,13 @@ export interface Body {
   readonly ended: Promise<string>;
   freeze(): void;
   thaw(): void;
-  /** Includes every process that it has started. */
+  /** Sends SIGKILL to the program and to every process that it has started. */
   kill(): void;
   /** Sends SIGTERM to these processes. */
   terminate(): void;
 }
 
-export interface BodyOptions {
+export interface LaunchOptions {
   /** A command line for the shell: "python my_election.py". */
   readonly command: string;
   readonly environment: Readonly<Record<string, string>>;
@@ -28,8 +28,13 @@ export interface BodyOptions {
 }
 
 /** Throws OperationError if there is no container of this image. */
-export async function startBody({ command, environment, image, ports = [] }: BodyOptions): Promise<Body> {
-  if (image === undefined) return processBody(command, environment);
+export async function launchProgram({
+  command,
+  environment,
+  image,
+  ports = [],
+}: LaunchOptions): Promise<ProcessHandle> {
+  if (image === undefined) return launchLocalProcess(command, environment);
   const container = await startProgramContainer({ image, command, environment, ports });
   // It may have ended in the meantime.
   const ignore = (): void => {};
@@ -42,7 +47,7 @@ export async function startBody({ command, environment, image, ports = [] }: Bod
   };
 }
 
-function processBody(command: string, environment: Readonly<Record<string, string>>): Body {
+function launchLocalProcess(command: string, environment: Readonly<Record<string, string>>): ProcessHandle {
   // Its own process group, so that everything the shell starts can be frozen and killed with it.
   const child = spawn("sh", ["-c", command], {
     detached: true,
@@ -50,7 +55,7 @@ function processBody(command: string, environment: Readonly<Record<string, strin
     env: { ...process.env, ...environment },
   });
   const { stdin, stdout, stderr, pid } = child;
-  const guard = pid === undefined ? undefined : guardOf(pid);
+  const watchdog = pid === undefined ? undefined : startWatchdog(pid);
   const signal = (name: NodeJS.Signals): void => {
     if (pid === undefined) return;
     try {
@@ -67,7 +72,7 @@ function processBody(command: string, environment: Readonly<Record<string, strin
     stdin,
     stdout,
     stderr,
-    ended: ended.finally(() => guard?.kill("SIGKILL")),
+    ended: ended.finally(() => watchdog?.kill("SIGKILL")),
     freeze: () => signal("SIGSTOP"),
     thaw: () => signal("SIGCONT"),
     kill: () => signal("SIGKILL"),
@@ -78,7 +83,7 @@ function processBody(command: string, environment: Readonly<Record<string, strin
 /**
  * A watchdog that kills a process group when this process dies for any reason, which closes the watchdog's standard input.
  */
-export function guardOf(group: number): ChildProcess {
+export function startWatchdog(group: number): ChildProcess {
   const script = `read _; kill -9 -${group}`;
   return spawn("sh", ["-c", script], { detached: true, stdio: ["pipe", "ignore", "ignore"] });
 }
