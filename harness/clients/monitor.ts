@@ -40,7 +40,7 @@ export async function monitor(context: RunContext): Promise<void> {
 }
 
 /** A server closes a connection first, and then drops its watches. So a leak counts only if it stays. */
-const looksMax = 15;
+const attemptsMax = 15;
 
 /** Saves what each server says about its connections and watches at the end of a run, in its own sub-folder. */
 export async function saveWatchLists({ cluster, traits, tally }: RunContext, folder: string): Promise<void> {
@@ -48,12 +48,12 @@ export async function saveWatchLists({ cluster, traits, tally }: RunContext, fol
   if (traits.optimizedWatches || cluster.build?.settings["secureClientPort"] !== undefined) return;
   if (!tally.hasWatchEvents) return;
   const save = async ([server, endpoint]: readonly [ServerName, Endpoint]): Promise<void> => {
-    for (let looks = 1; looks <= looksMax; looks++) {
+    for (let attempt = 1; attempt <= attemptsMax; attempt++) {
       const cons = await askServer("cons", endpoint);
       const wchc = await askServer("wchc", endpoint);
       if (cons.answered && wchc.answered && cons.text.includes("queued=")) {
         const lists = { cons: cons.text, wchc: wchc.text };
-        if (looks === looksMax || leakedSessions({ server, ...lists }).length === 0) {
+        if (attempt === attemptsMax || leakedSessions({ server, ...lists }).length === 0) {
           mkdirSync(join(folder, server), { recursive: true });
           for (const [word, text] of Object.entries(lists))
             writeAtomically(join(folder, server, `${word}.txt`), text);

@@ -66,7 +66,7 @@ export class RecipeClient<State extends Value, Command extends string> {
   #isLeaving = false;
   /** Watch events that wait until the current request is answered. */
   #events: WatchEvent[] = [];
-  /** What the history says about it so far. */
+  /** The session and the claim that were last recorded in the history. */
   #recorded: { readonly session?: string | undefined; readonly claims: boolean } = { claims: false };
 
   constructor(worker: Worker, options: RecipeClientOptions<State, Command>) {
@@ -79,16 +79,16 @@ export class RecipeClient<State extends Value, Command extends string> {
       onWatch: (event) => {
         if (this.#isLeaving) return;
         this.#events.push(event);
-        this.#tellEvents();
+        this.#deliverWatchEvents();
       },
       onDisconnected: () => {
         // If a request is in flight, its outcome reports the loss.
-        if (!this.#isInFlight && !this.#isLeaving) this.#learn({ type: "disconnected" });
+        if (!this.#isInFlight && !this.#isLeaving) this.#dispatch({ type: "disconnected" });
       },
       onExpired: () => {
         this.#events = [];
         if (this.#isInFlight) this.#isExpired = true;
-        else if (!this.#isLeaving) this.#learn({ type: "expired" });
+        else if (!this.#isLeaving) this.#dispatch({ type: "expired" });
       },
     });
   }
@@ -106,7 +106,7 @@ export class RecipeClient<State extends Value, Command extends string> {
   command(command: Command, tag: string): void {
     if (!this.commands.includes(command))
       throw new RangeError(`${command} in the state ${JSON.stringify(this.#state)}`);
-    this.#learn({ type: "command", command, tag });
+    this.#dispatch({ type: "command", command, tag });
   }
 
   /** Runs until a state is reached. Returns false if the run ends first or `forMs` has elapsed. */
@@ -127,16 +127,16 @@ export class RecipeClient<State extends Value, Command extends string> {
         // Watches are set again, and missed changes are reported, only after it has connected.
         if (this.session.id !== undefined && this.session.connectedTo === undefined)
           await this.session.connect();
-        await this.#newsOr(context.sleep(sliceMs));
+        await this.#awaitEventOr(context.sleep(sliceMs));
       }
     }
     return true;
   }
 
   /** Waits for an event, or until the time is up. */
-  #newsOr(time: Promise<void>): Promise<void> {
-    const news = new Promise<void>((resolve) => (this.#wake = resolve));
-    return Promise.race([time, news]);
+  #awaitEventOr(time: Promise<void>): Promise<void> {
+    const nextEvent = new Promise<void>((resolve) => (this.#wake = resolve));
+    return Promise.race([time, nextEvent]);
   }
 
   /** As if its machine died: it forgets everything, and its session has to expire. */
@@ -183,16 +183,16 @@ export class RecipeClient<State extends Value, Command extends string> {
     } finally {
       this.#isInFlight = false;
     }
-    if (this.#isExpired) return this.#learn({ type: "expired" });
+    if (this.#isExpired) return this.#dispatch({ type: "expired" });
     if (performed.type === "none") return;
     const response = responseOf(performed);
-    if (response !== undefined) return this.#learn({ type: "response", request, response });
+    if (response !== undefined) return this.#dispatch({ type: "response", request, response });
     if (performed.type === "fail" && this.session.connectedTo !== undefined)
       throw refused(request, performed.error);
-    this.#learn({ type: "disconnected" });
+    this.#dispatch({ type: "disconnected" });
   }
 
-  #learn(event: RecipeEvent<Command>): void {
+  #dispatch(event: RecipeEvent<Command>): void {
     const before = this.#state;
     const { state, request } = this.#options.decisions.decide(before, event);
     this.#state = state;
@@ -200,17 +200,17 @@ export class RecipeClient<State extends Value, Command extends string> {
     this.#recordClaim();
     this.#options.onDecision?.(state, before, event);
     this.#wake();
-    this.#tellEvents();
+    this.#deliverWatchEvents();
   }
 
   /** Delivers events one by one while no request is in flight. */
-  #tellEvents(): void {
+  #deliverWatchEvents(): void {
     if (this.#request !== null || this.#isInFlight) return;
     const event = this.#events.shift();
     if (event === undefined) return;
     const { type, path } = event;
-    if (isOneShot(type)) this.#learn({ type: "event", event: { type, path } });
-    else this.#tellEvents();
+    if (isOneShot(type)) this.#dispatch({ type: "event", event: { type, path } });
+    else this.#deliverWatchEvents();
   }
 }
 

@@ -20,6 +20,7 @@ export async function performScripted(
   const session = open({ readOnly: readOnly && number === 0 });
   if (!(await session.connect())) return;
   scripted.ready();
+
   const perform = async (operation: ScriptedOperation): Promise<void> => {
     const paths =
       operation.do === "read"
@@ -28,33 +29,38 @@ export async function performScripted(
     const isDone = await (operation.do === "read" ? read(session, paths) : write(session, paths));
     if (isDone) scripted.done(operation);
   };
+
   /** The moving client waits for no earlier response. */
   const performAtOnce = async (operation: ScriptedOperation, count: number): Promise<void> => {
     const request = { op: "setData", path: pathOf(number), data: `sent as ${count}`, version: -1 } as const;
-    const isDone =
-      operation.do === "connect"
-        ? await session.connectOnce(operation.server, handshakeMs)
-        : (await Promise.all([session.post(request), session.post({ op: "exists", path: request.path })]))[0]
-            .type === "ok";
-    if (isDone) scripted.done(operation);
+    if (operation.do === "connect") {
+      if (await session.connectOnce(operation.server, handshakeMs)) scripted.done(operation);
+      return;
+    }
+    const [written] = await Promise.all([
+      session.post(request),
+      session.post({ op: "exists", path: request.path }),
+    ]);
+    if (written.type === "ok") scripted.done(operation);
   };
+
   let taken = 0;
-  let doing: Promise<unknown> = Promise.resolve();
+  let inProgress: Promise<unknown> = Promise.resolve();
   while (!context.stopping) {
     for (const operation of scripted.of(number).slice(taken)) {
       taken++;
       if (operation.do === "connect" || operation.do === "send") {
-        doing = Promise.all([doing, performAtOnce(operation, taken)]);
+        inProgress = Promise.all([inProgress, performAtOnce(operation, taken)]);
         continue;
       }
       // This also ends operations that get no response.
       session.moveTo(operation.server);
-      doing = doing.then(() => perform(operation));
+      inProgress = inProgress.then(() => perform(operation));
     }
     await context.sleep(pollMs);
   }
   session.move();
-  await doing;
+  await inProgress;
   // It may have connected in the meantime.
   session.move();
 }

@@ -37,8 +37,9 @@ export class ScriptedOperations {
 
   give(operation: ScriptedOperation): void {
     const writes = this.#given.filter((each) => each.operation.do.endsWith("write")).length;
-    const client =
-      operation.do === "read" ? reader : operation.do.endsWith("write") ? 1 + writes : this.clients - 1;
+    let client = this.clients - 1;
+    if (operation.do === "read") client = reader;
+    else if (operation.do.endsWith("write")) client = 1 + writes;
     this.#given.push({ operation, client });
   }
 

@@ -120,21 +120,21 @@ export class Session {
 
   /** Connects if necessary, and sets the watches again. Returns false if that fails or if the session has expired. */
   async connect(): Promise<boolean> {
-    return (await this.#connected()) !== undefined;
+    return (await this.#ensureConnected()) !== undefined;
   }
 
   /** Performs one operation, connecting first if necessary. With `synced`, a sync comes first, as part of the operation. */
   async perform(request: ClientRequest, options: InvocationOptions = {}): Promise<Performed> {
-    const connection = await this.#connected();
+    const connection = await this.#ensureConnected();
     if (connection === undefined) return { type: "none" };
     return this.#performOn(connection, request, options);
   }
 
-  /** Sends the requests on one connection without waiting for answers in between. Returns their results, in order. */
+  /** Sends the requests on one connection without waiting for responses in between. Returns their results, in order. */
   async pipeline(requests: readonly ClientRequest[]): Promise<readonly Performed[]> {
-    const connection = await this.#connected();
+    const connection = await this.#ensureConnected();
     if (connection === undefined) return requests.map(() => ({ type: "none" }));
-    while (this.#processes.length < requests.length) this.#renew(this.#processes.length);
+    while (this.#processes.length < requests.length) this.#renewProcess(this.#processes.length);
     return Promise.all(requests.map((request, lane) => this.#performOn(connection, request, {}, lane)));
   }
 
@@ -148,7 +148,7 @@ export class Session {
   async post(request: ClientRequest): Promise<Performed> {
     const [connection, lane] = [this.#connection, this.#processes.length];
     if (connection === undefined) return { type: "none" };
-    this.#renew(lane);
+    this.#renewProcess(lane);
     return this.#performOn(connection, request, {}, lane);
   }
 
@@ -206,7 +206,7 @@ export class Session {
   crash(): void {
     this.#disconnect(departures.crash);
     this.#forget();
-    this.#renew(0);
+    this.#renewProcess(0);
   }
 
   /** Closes the session if there is a connection, then the connection. */
@@ -228,35 +228,37 @@ export class Session {
     const where = { server: client.server, session: client.credentials.session };
     const shown = withoutPasswords(request);
     this.#context.record({ ...znodeInvocation(process, shown, options), ...where });
-    let outcome = settled(await send(client, request, options));
+    let outcome = withUncertainAsUnknown(await send(client, request, options));
     // Only the logs show whether a failed request has made the session global, and so its close a transaction.
     if (request.op === "closeSession" && this.#isLocal && outcome.outcome === "answered")
       outcome = { outcome: "unknown", reason: departures.closed, xid: outcome.xid };
     const completion = znodeCompletion(process, shown, outcome, where, options);
     this.#context.record(completion);
+
     if (outcome.outcome === "unknown") {
-      this.#renew(lane);
-      this.#ended(connection, outcome.reason);
+      this.#renewProcess(lane);
+      this.#endConnection(connection, outcome.reason);
       return { type: "info", reason: outcome.reason };
     }
     if (outcome.outcome === "unsent") {
-      this.#ended(connection, outcome.reason);
+      this.#endConnection(connection, outcome.reason);
       return { type: "fail", error: outcome.reason };
     }
+
     const { response } = outcome;
     this.#watches.answered(request, response);
     if (response.error === null && createsEphemeral(request)) this.#isLocal = false;
     if (response.error === null) return { type: "ok", response };
-    if (response.error === "SessionExpired") this.#expired();
-    else if (response.error === "SessionMoved") this.#ended(connection, "the session moved");
+    if (response.error === "SessionExpired") this.#onExpired();
+    else if (response.error === "SessionMoved") this.#endConnection(connection, "the session moved");
     return { type: "fail", error: response.error };
   }
 
-  #renew(lane: number): void {
+  #renewProcess(lane: number): void {
     this.#processes[lane] = this.#context.successor(Math.max(...this.#processes));
   }
 
-  async #connected(): Promise<Connection | undefined> {
+  async #ensureConnected(): Promise<Connection | undefined> {
     if (this.#context.now() > this.#context.stoppedNs + overtimeNs)
       throw new OperationError(
         "workload",
@@ -275,13 +277,11 @@ export class Session {
         const connection = this.#connection as Connection | undefined;
         if (connection !== undefined && (await this.#restore(connection, resume))) return connection;
       } else if (failure === "expired") {
-        this.#expired();
+        this.#onExpired();
         if (this.#options.pausesAtExpiry === true) return undefined;
       } else {
-        const isPatient = attempt >= backOff.afterAttempts && this.#context.cluster.kind === "docker";
-        await this.#context.sleep(
-          this.#options.random.between(...retryMs) * (isPatient ? backOff.factor : 1),
-        );
+        const backsOff = attempt >= backOff.afterAttempts && this.#context.cluster.kind === "docker";
+        await this.#context.sleep(this.#options.random.between(...retryMs) * (backsOff ? backOff.factor : 1));
       }
     }
     return undefined;
@@ -295,7 +295,7 @@ export class Session {
   ): Promise<string | undefined> {
     const { sessionTimeoutMs, requestTimeoutMs } = this.#context.options;
     let connection: Connection | undefined;
-    const early: WatchEvent[] = [];
+    const earlyEvents: WatchEvent[] = [];
     this.#lastServer = server;
     // The client offers to accept a read-only server, to test that such a server refuses a global session.
     const isGlobal =
@@ -308,11 +308,11 @@ export class Session {
       ...(resume === undefined ? {} : { resume }),
       ...(this.#options.readOnly === true || isGlobal ? { readOnly: true } : {}),
       onEvent: (event) => {
-        if (connection === undefined) early.push(event);
+        if (connection === undefined) earlyEvents.push(event);
         else this.#watchFired(connection, event);
       },
       onClose: (reason, breach) => {
-        if (connection !== undefined) this.#ended(connection, reason, breach);
+        if (connection !== undefined) this.#endConnection(connection, reason, breach);
       },
     });
     if (!result.connected) {
@@ -323,6 +323,7 @@ export class Session {
         );
       return result.failure;
     }
+
     if (resume === undefined) this.#isLocal = this.#context.traits.localSessions;
     const { client } = result;
     // Two handshakes may have overlapped.
@@ -337,7 +338,7 @@ export class Session {
       this.move();
       return "refused";
     }
-    for (const event of early) this.#watchFired(connection, event);
+    for (const event of earlyEvents) this.#watchFired(connection, event);
     return undefined;
   }
 
@@ -396,23 +397,23 @@ export class Session {
     this.#options.onWatch?.(event);
   }
 
-  #expired(): void {
+  #onExpired(): void {
     const session = this.#credentials?.session;
     if (session !== undefined && !this.#isLocal) {
       this.#context.record(sessionEventDraft({ f: "session-expired", session, process: this.process }));
     }
     this.#disconnect("the session expired");
     this.#forget();
-    this.#renew(0);
+    this.#renewProcess(0);
     this.#options.onExpired?.();
   }
 
   #disconnect(reason: string): void {
-    if (this.#connection !== undefined) this.#ended(this.#connection, reason);
+    if (this.#connection !== undefined) this.#endConnection(this.#connection, reason);
   }
 
   /** Records the end of a connection once, and closes it. */
-  #ended(connection: Connection, reason: string, breach?: ProtocolBreach): void {
+  #endConnection(connection: Connection, reason: string, breach?: ProtocolBreach): void {
     if (!connection.live) return;
     connection.live = false;
     const { client } = connection;
@@ -457,7 +458,7 @@ async function send(
   return client.request(request);
 }
 
-function settled(outcome: RequestOutcome): RequestOutcome {
+function withUncertainAsUnknown(outcome: RequestOutcome): RequestOutcome {
   if (outcome.outcome !== "answered" || outcome.response.error === null) return outcome;
   const { error } = outcome.response;
   return uncertainErrors.has(error) ? { outcome: "unknown", reason: error, xid: outcome.xid } : outcome;

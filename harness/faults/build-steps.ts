@@ -40,7 +40,7 @@ export function awaitMessage(
   to: string,
   orMs?: number,
 ): ScheduleStep {
-  return { do: "await message", types, from, to, ...patience(orMs) };
+  return { do: "await message", types, from, to, ...waitLimit(orMs) };
 }
 
 export function breakAt(breakpoint: Breakpoint, server: string): ScheduleStep {
@@ -48,7 +48,7 @@ export function breakAt(breakpoint: Breakpoint, server: string): ScheduleStep {
 }
 
 export function awaitBreak(server: string, orMs?: number): ScheduleStep {
-  return { do: "await break", server, ...patience(orMs) };
+  return { do: "await break", server, ...waitLimit(orMs) };
 }
 
 export function continueOn(server: string): ScheduleStep {
@@ -56,13 +56,13 @@ export function continueOn(server: string): ScheduleStep {
 }
 
 export function awaitRole(server: string, role: AwaitedRole, orMs?: number): ScheduleStep {
-  return { do: "await role", server, role, ...patience(orMs) };
+  return { do: "await role", server, role, ...waitLimit(orMs) };
 }
 
 export function awaitResponse(number: number, orMs?: number): ScheduleStep {
-  return { do: "await answer", number, ...patience(orMs) };
+  return { do: "await answer", number, ...waitLimit(orMs) };
 }
 
-export function patience(orMs: number | undefined): { readonly orMs?: number } {
+export function waitLimit(orMs: number | undefined): { readonly orMs?: number } {
   return orMs === undefined ? {} : { orMs };
 }

@@ -54,39 +54,48 @@ export function drawClientFaults(
     sessionTimeout,
   }: { readonly [name in "seed" | "clients" | "time" | "sessionTimeout"]: number },
 ): readonly TimedClientFault[] {
-  const drawStream = (
-    stream: readonly ClientFault[],
-    target: string | undefined,
-  ): readonly TimedClientFault[] => {
+  const draw = (stream: readonly ClientFault[], target: string | undefined): readonly TimedClientFault[] => {
     const chosen = stream.filter((name) => among.includes(name));
     const random = new Random(seed).fork(`${stream[0]}/${target}`);
-    const drawn = ([min, max]: readonly [number, number]): number =>
-      Math.round(sessionTimeout * (min + random.fraction() * (max - min)));
-    const faults: TimedClientFault[] = [];
-    // Even a short run gets one.
-    for (let startMs = Math.min(drawn(pauses), Math.round(time / 3)); chosen.length > 0 && startMs < time;) {
-      const family = random.pick(chosen);
-      const isLoss = family === "lose-reply";
-      // A lost reply waits for the client's next request, until the next one is due.
-      const holdMs =
-        family === "kill-client"
-          ? 0
-          : drawn(isLoss ? pauses : family === "freeze-clients" ? allFrozen : lengths);
-      // A client mostly waits for something that it holds or will hold, so its next request would rarely be a create.
-      const request = isLoss ? { request: random.pick(["create", "create", "read", "other"] as const) } : {};
-      faults.push({
-        startMs,
-        holdMs,
-        family,
-        plan: { ...(target === undefined ? {} : { target }), ...request },
-      });
-      startMs += holdMs + (isLoss ? 1 : drawn(pauses));
-    }
-    return faults;
+    return chosen.length === 0 ? [] : drawStream(random, chosen, target, { time, sessionTimeout });
   };
   const targets = Array.from({ length: clients }, (_, i) => clientProcess(i));
   return [
-    ...targets.flatMap((target) => streams.flatMap((stream) => drawStream(stream, target))),
-    ...drawStream(["freeze-clients"], undefined),
+    ...targets.flatMap((target) => streams.flatMap((stream) => draw(stream, target))),
+    ...draw(["freeze-clients"], undefined),
   ];
+}
+
+/** A client mostly waits for something that it holds or will hold, so its next request would rarely be a create. */
+const lostRequests = ["create", "create", "read", "other"] as const;
+
+/** Draws consecutive faults for one client, or for all clients if there is no target. */
+function drawStream(
+  random: Random,
+  families: readonly ClientFault[],
+  target: string | undefined,
+  { time, sessionTimeout }: { readonly time: number; readonly sessionTimeout: number },
+): readonly TimedClientFault[] {
+  const drawMs = ([min, max]: readonly [number, number]): number =>
+    Math.round(sessionTimeout * (min + random.fraction() * (max - min)));
+  const plan = target === undefined ? {} : { target };
+
+  const faults: TimedClientFault[] = [];
+  // Even a short run gets one fault.
+  let startMs = Math.min(drawMs(pauses), Math.round(time / 3));
+  while (startMs < time) {
+    const family = random.pick(families);
+    if (family === "lose-reply") {
+      // The fault waits for a matching request until the next fault is due.
+      const holdMs = drawMs(pauses);
+      faults.push({ startMs, holdMs, family, plan: { ...plan, request: random.pick(lostRequests) } });
+      startMs += holdMs + 1;
+    } else {
+      const range = family === "freeze-clients" ? allFrozen : lengths;
+      const holdMs = family === "kill-client" ? 0 : drawMs(range);
+      faults.push({ startMs, holdMs, family, plan });
+      startMs += holdMs + drawMs(pauses);
+    }
+  }
+  return faults;
 }

@@ -29,17 +29,19 @@ export function schedules(
   bounds: ScheduleBounds,
 ): Arbitrary<readonly TimedFault[]> {
   const plans = chosen.flatMap((family) => {
-    const of = family.plans(bounds.servers, bounds.observers ?? 0);
-    return of === undefined ? [] : [of.map((plan) => ({ family: family.name, plan }))];
+    const arbitrary = family.plans(bounds.servers, bounds.observers ?? 0);
+    return arbitrary === undefined ? [] : [arbitrary.map((plan) => ({ family: family.name, plan }))];
   });
   if (plans.length === 0) return fc.constant([]);
-  const single = new Set(chosen.filter(({ once }) => once === true).map(({ name }) => name));
+  const onceOnly = new Set(chosen.filter(({ once }) => once === true).map(({ name }) => name));
+
   const [holdMin, holdMax] = bounds.holdMs;
   const [gapMin, gapMax] = bounds.gapMs;
   const average = (holdMin + holdMax + gapMin + gapMax) / 2;
-  const usual = Math.min(faultsMax, Math.ceil((2 * bounds.durationMs) / Math.max(1, average)) + 1);
-  const length = bounds.wholeRound === true ? Math.max(usual, plans.length) : usual;
-  const steps = exactly(
+  // Draws twice as many faults as fit on average, so that short ones still fill the run.
+  const faultCount = Math.min(faultsMax, Math.ceil((2 * bounds.durationMs) / Math.max(1, average)) + 1);
+  const length = bounds.wholeRound === true ? Math.max(faultCount, plans.length) : faultCount;
+  const timings = exactly(
     length,
     fc.record({
       gapMs: fc.oneof(
@@ -49,29 +51,39 @@ export function schedules(
       holdMs: fc.integer({ min: holdMin, max: holdMax }),
     }),
   );
+
   const order = fc.shuffledSubarray([...plans.keys()], { minLength: plans.length, maxLength: plans.length });
   const round = fc
     .tuple(order, fc.tuple(...plans))
     .map(([turns, drawn]) => turns.map((turn) => drawn[turn]!));
   const rounds = exactly(Math.ceil(length / plans.length), round);
-  return fc.tuple(steps, rounds).map(([timing, drawn]) => {
+  return fc.tuple(timings, rounds).map(([timing, drawn]) => {
     const [first = [], ...later] = drawn;
-    const turns = [...first, ...later.flat().filter(({ family }) => !single.has(family))];
-    const paced = bounds.wholeRound === true ? withFirstRound(timing, plans.length, bounds) : timing;
-    const schedule: TimedFault[] = [];
-    let end = 0;
-    for (const [i, { gapMs, holdMs: drawnMs }] of paced.entries()) {
-      const startMs = Math.max(0, end + (i === 0 ? Math.abs(gapMs) : gapMs));
-      const turn = turns[i];
-      if (turn === undefined || startMs + drawnMs > bounds.durationMs) break;
-      const holdMs = drawnMs + (targetedFamily(turn.family)?.lastsMs ?? 0);
-      // A shorter one may still fit.
-      if (startMs + holdMs > bounds.durationMs) continue;
-      schedule.push({ startMs, holdMs, ...turn });
-      end = startMs + holdMs;
-    }
-    return schedule;
+    const turns = [...first, ...later.flat().filter(({ family }) => !onceOnly.has(family))];
+    const paced = bounds.wholeRound === true ? fitFirstRound(timing, plans.length, bounds) : timing;
+    return placeInTime(turns, paced, bounds.durationMs);
   });
+}
+
+/** Gives the faults their times, in order, until the run is full. A negative gap makes two faults overlap. */
+function placeInTime(
+  faults: readonly Pick<TimedFault, "family" | "plan">[],
+  timing: readonly Timing[],
+  durationMs: number,
+): readonly TimedFault[] {
+  const schedule: TimedFault[] = [];
+  let endMs = 0;
+  for (const [i, { gapMs, holdMs: drawnMs }] of timing.entries()) {
+    const startMs = Math.max(0, endMs + (i === 0 ? Math.abs(gapMs) : gapMs));
+    const fault = faults[i];
+    if (fault === undefined || startMs + drawnMs > durationMs) break;
+    const holdMs = drawnMs + (targetedFamily(fault.family)?.lastsMs ?? 0);
+    // A later, shorter fault may still fit.
+    if (startMs + holdMs > durationMs) continue;
+    schedule.push({ startMs, holdMs, ...fault });
+    endMs = startMs + holdMs;
+  }
+  return schedule;
 }
 
 interface Timing {
@@ -80,7 +92,7 @@ interface Timing {
 }
 
 /** Shortens the gaps and faults of the first `count` towards their minima until they fit. */
-function withFirstRound(
+function fitFirstRound(
   timing: readonly Timing[],
   count: number,
   { durationMs, holdMs: [holdMin], gapMs: [gapMin] }: ScheduleBounds,

@@ -77,17 +77,17 @@ export class FaultRunner {
   readonly #schedule: Schedule;
   #applied = 0;
   #failed = 0;
-  /** The number of the cluster's known defects that are in the history. */
-  #recorded = 0;
+  /** The number of the cluster's repairs that are in the history. */
+  #recordedRepairs = 0;
 
   readonly #seen: SeenMessages | undefined;
   readonly #clients: FaultClients;
   /** Resolves when the last of the queued targeted faults has ended. */
-  #aiming: Promise<void> = Promise.resolve();
+  #targetedQueue: Promise<void> = Promise.resolve();
   /** The next number for a part of a targeted fault. */
   #nextPart = faultsMax;
   /** The position of the first step that was not taken. */
-  #missed = Infinity;
+  #firstMissedStep = Infinity;
   /** The triggers of the steps that are in force, by id. */
   readonly #triggers = new Map<number, Trigger>();
 
@@ -115,15 +115,15 @@ export class FaultRunner {
   async run(): Promise<void> {
     const startNs = this.#context.cluster.clock.now();
     await Promise.all([
-      ...this.#schedule.faults.map((entry, id) => this.#one(entry, id, startNs)),
-      this.#steps(),
+      ...this.#schedule.faults.map((entry, id) => this.#runTimedFault(entry, id, startNs)),
+      this.#runSteps(),
       this.striker?.watch(),
     ]);
   }
 
   /** The first step of the schedule that was not taken; undefined if all were. */
   get stoppedAt(): ScheduleStep | undefined {
-    return this.#schedule.steps[this.#missed];
+    return this.#schedule.steps[this.#firstMissedStep];
   }
 
   /** Records which of the steps that are still in force have never fired. Call it before the cluster is healed. */
@@ -145,7 +145,7 @@ export class FaultRunner {
   }
 
   /** Takes the steps of the schedule one after the other. Steps after a failed one are not reached. */
-  async #steps(): Promise<void> {
+  async #runSteps(): Promise<void> {
     const { faults, steps } = this.#schedule;
     const seen = this.#seen;
     if (steps.length === 0 || seen === undefined) return;
@@ -153,7 +153,8 @@ export class FaultRunner {
       family: stepFamily,
       plan: { step: formatStep(steps[id - faults.length]!) },
     });
-    const miss = (id: number): void => void (this.#missed = Math.min(this.#missed, id - faults.length));
+    const miss = (id: number): void =>
+      void (this.#firstMissedStep = Math.min(this.#firstMissedStep, id - faults.length));
     const handles = new Map<number, AppliedFault>();
     const script = new Script({
       run: this.#context,
@@ -165,7 +166,7 @@ export class FaultRunner {
           if (fault.kind === "breakpoint" && isDeepStrictEqual(trigger.fault, fault))
             await this.#conclude(earlier);
         const trigger = watchTrigger(fault, this.#context.cluster, seen);
-        const handle = await this.#begin(entryOf(id), id, { fault, leader });
+        const handle = await this.#applyAndRecord(entryOf(id), id, { fault, leader });
         if (handle === undefined) miss(id);
         else {
           if (trigger !== undefined) this.#triggers.set(id, trigger);
@@ -186,6 +187,7 @@ export class FaultRunner {
         }),
       taken: (id) => this.#record({ id, action: "applied", ...entryOf(id) }),
     });
+
     const stop = await script.run(steps, faults.length);
     if (stop === undefined) return;
     this.#failed++;
@@ -193,27 +195,28 @@ export class FaultRunner {
     this.#record({ id: stop.stoppedAt, action: "failed", ...entryOf(stop.stoppedAt), error: stop.reason });
   }
 
-  async #one(entry: TimedFault, id: number, startNs: number): Promise<void> {
+  async #runTimedFault(entry: TimedFault, id: number, startNs: number): Promise<void> {
     if (!(await this.#sleepUntil(startNs + entry.startMs * 1e6))) return;
-    if (isClientFault(entry.family)) return this.#strike({ ...entry, family: entry.family }, id);
+    if (isClientFault(entry.family)) return this.#runClientFault({ ...entry, family: entry.family }, id);
     if (entry.family === failpointFamily.name) return this.#awaitFailpoint(entry, id);
     const targeted = targetedFamily(entry.family);
     if (targeted !== undefined) {
       // Each targeted fault needs the servers in the state in which the previous one left them.
       const dueNs = this.#context.cluster.clock.now();
-      this.#aiming = this.#aiming.then(async () => {
+      this.#targetedQueue = this.#targetedQueue.then(async () => {
         if (this.#context.cluster.clock.now() > dueNs + sliceMs * 1e6) await this.#letClientsWork();
-        return this.#aim(targeted, entry, id);
+        return this.#runTargetedFault(targeted, entry, id);
       });
-      return this.#aiming;
+      return this.#targetedQueue;
     }
+
     const resolved = await this.#resolve(entry);
     if (resolved === undefined) {
       this.#record({ family: entry.family, id, action: "skipped", plan: entry.plan, error: "no target" });
       return;
     }
     const trigger = watchTrigger(resolved.fault, this.#context.cluster, this.#seen);
-    const handle = await this.#begin(entry, id, resolved);
+    const handle = await this.#applyAndRecord(entry, id, resolved);
     if (handle === undefined) return;
     this.#applied++;
     await this.#sleepUntil(this.#context.cluster.clock.now() + entry.holdMs * 1e6);
@@ -237,7 +240,12 @@ export class FaultRunner {
 
   readonly #inject: Inject = async (id, plan, fault, undo) => {
     const entry = { family: failpointFamily.name, plan };
-    const handle = await this.#begin(entry, id, { fault, leader: undefined }, undo && { fault, undo });
+    const handle = await this.#applyAndRecord(
+      entry,
+      id,
+      { fault, leader: undefined },
+      undo && { fault, undo },
+    );
     if (handle === undefined) return undefined;
     this.#applied++;
     return () => this.#undo(entry, id, handle);
@@ -253,7 +261,7 @@ export class FaultRunner {
     await this.#sleepUntil(cluster.clock.now() + workMs * 1e6);
   }
 
-  async #strike(fault: Parameters<StrikeClients>[0], id: number): Promise<void> {
+  async #runClientFault(fault: Parameters<StrikeClients>[0], id: number): Promise<void> {
     const { family, plan } = fault;
     let hasBegun = false;
     await this.#clients.strike?.(fault, () => {
@@ -270,7 +278,7 @@ export class FaultRunner {
   }
 
   /** Takes the steps of a targeted fault, and undoes what they leave. */
-  async #aim(family: TargetedFamily, entry: TimedFault, id: number): Promise<void> {
+  async #runTargetedFault(family: TargetedFamily, entry: TimedFault, id: number): Promise<void> {
     if (this.#seen === undefined || this.#context.stopping) return;
     const { clock } = this.#context.cluster;
     const untilNs = clock.now() + busyFactor * entry.holdMs * 1e6;
@@ -288,7 +296,7 @@ export class FaultRunner {
           id: this.#nextPart++,
         };
         const trigger = watchTrigger(fault, this.#context.cluster, this.#seen);
-        const handle = await this.#begin(part.entry, part.id, { fault, leader: undefined });
+        const handle = await this.#applyAndRecord(part.entry, part.id, { fault, leader: undefined });
         if (handle === undefined) return false;
         if (begun.size === 0) {
           this.#applied++;
@@ -304,19 +312,20 @@ export class FaultRunner {
       },
       isOver: () => clock.now() >= untilNs,
     });
+
     const steps = family.steps(entry.plan);
     this.#record({ family: entry.family, id, action: "apply", plan: entry.plan });
     const error = (await script.run(steps))?.reason ?? "none of its faults could be applied";
     await script.heal();
     if (begun.size === 0)
       return this.#record({ family: entry.family, id, action: "skipped", plan: entry.plan, error });
-    // Its kills alone do not show that it has met the moment at which it aims.
+    // Kills alone do not show that a targeted fault has hit its moment: one of its triggers must have fired.
     if (!misses.includes(undefined)) this.#noteUnfired(entry.family, id, misses[0]);
     this.#record({ family: entry.family, id, action: "undone" });
   }
 
   /** Applies a fault, with events before and after it; undefined if it could not be applied. `own` is one that needs no cluster. */
-  async #begin(
+  async #applyAndRecord(
     entry: Entry,
     id: number,
     resolved: Resolved,
@@ -325,7 +334,7 @@ export class FaultRunner {
     const { family, plan } = entry;
     const { fault, leader = null } = resolved;
     this.#record({ family, id, action: "apply", plan, fault, leader });
-    const handle = own ?? (await this.#attempt(entry, id, () => this.#apply(fault)));
+    const handle = own ?? (await this.#recordingErrors(entry, id, () => this.#applyWithRetry(fault)));
     if (handle === undefined) return undefined;
     this.#record({ family: entry.family, id, action: "applied" });
     return handle;
@@ -335,7 +344,7 @@ export class FaultRunner {
    * Applies a fault. If the cluster refuses it in its current state, for example because of another fault, it waits a
    * little.
    */
-  async #apply(fault: Fault): Promise<AppliedFault> {
+  async #applyWithRetry(fault: Fault): Promise<AppliedFault> {
     const { cluster } = this.#context;
     const untilNs = cluster.clock.now() + refusedMsMax * 1e6;
     for (;;) {
@@ -351,19 +360,19 @@ export class FaultRunner {
 
   async #undo(entry: Entry, id: number, handle: AppliedFault): Promise<void> {
     this.#record({ family: entry.family, id, action: "undo" });
-    const undone = await this.#attempt(entry, id, async () => {
+    const undone = await this.#recordingErrors(entry, id, async () => {
       await handle.undo();
       return true;
     });
-    for (const repair of this.#context.cluster.repairs.slice(this.#recorded)) {
-      this.#recorded++;
+    for (const repair of this.#context.cluster.repairs.slice(this.#recordedRepairs)) {
+      this.#recordedRepairs++;
       this.#record({ family: entry.family, id, action: "finding", repair });
     }
     if (undone === undefined) return;
     this.#record({ family: entry.family, id, action: "undone" });
   }
 
-  async #attempt<T>(entry: Entry, id: number, step: () => Promise<T>): Promise<T | undefined> {
+  async #recordingErrors<T>(entry: Entry, id: number, step: () => Promise<T>): Promise<T | undefined> {
     try {
       return await step();
     } catch (error) {

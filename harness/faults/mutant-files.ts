@@ -13,12 +13,9 @@ export function findMutants(list: string | undefined): readonly string[] {
   const builtIn = rulesIn(packagePath("harness/nightly/mutants/rules"));
   const files = (list?.split(",") ?? [""]).flatMap((word) => {
     const given = statSync(word, { throwIfNoEntry: false });
-    const found =
-      given === undefined
-        ? builtIn.filter((path) => basename(path).startsWith(word))
-        : given.isDirectory()
-          ? rulesIn(word)
-          : [resolve(word)];
+    let found: readonly string[];
+    if (given === undefined) found = builtIn.filter((path) => basename(path).startsWith(word));
+    else found = given.isDirectory() ? rulesIn(word) : [resolve(word)];
     if (found.length === 0)
       throw new InputError(
         `unknown mutant '${word}'`,
@@ -27,9 +24,9 @@ export function findMutants(list: string | undefined): readonly string[] {
     return found;
   });
   const unique = [...new Set(files)];
-  const twice = unique.map(mutantName).find((name, at, all) => all.indexOf(name) < at);
-  if (twice !== undefined)
-    throw new InputError(`--mutants: two files have the name '${twice}'`, "rename one of them");
+  const duplicate = unique.map(mutantName).find((name, at, all) => all.indexOf(name) < at);
+  if (duplicate !== undefined)
+    throw new InputError(`--mutants: two files have the name '${duplicate}'`, "rename one of them");
   return unique;
 }
 

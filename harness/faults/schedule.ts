@@ -102,8 +102,8 @@ export function parseSchedule(written: unknown, where: string): Schedule {
   const [faults, steps]: [TimedFault[], ScheduleStep[]] = [[], []];
   for (const [i, entry] of parsed.data.entries()) {
     if (typeof entry === "string")
-      steps.push(locatingErrors(`${where}: step ${i + 1}`, () => following(steps, parseStep(entry))));
-    else faults.push(locatingErrors(`${where}: fault ${i + 1}`, () => checked(entry)));
+      steps.push(locatingErrors(`${where}: step ${i + 1}`, () => validateStepOrder(steps, parseStep(entry))));
+    else faults.push(locatingErrors(`${where}: fault ${i + 1}`, () => validateFault(entry)));
   }
   return { faults, steps };
 }
@@ -117,7 +117,7 @@ export function kindsOfFaults({ faults, steps }: Schedule): readonly FaultKind[]
 }
 
 /** The step, if it can come after the earlier ones. */
-function following(earlier: readonly ScheduleStep[], step: ScheduleStep): ScheduleStep {
+function validateStepOrder(earlier: readonly ScheduleStep[], step: ScheduleStep): ScheduleStep {
   if (step.do !== "send") return step;
   const connection = earlier.findLast((each) => each.do === "connect");
   if (connection?.do === "connect" && connection.server === step.server) return step;
@@ -127,7 +127,7 @@ function following(earlier: readonly ScheduleStep[], step: ScheduleStep): Schedu
   );
 }
 
-function checked(fault: TimedFault): TimedFault {
+function validateFault(fault: TimedFault): TimedFault {
   if (!isClientFault(fault.family)) named("fault", fault.family, allFamilies);
   targetedFamily(fault.family)?.steps(fault.plan);
   if (fault.family === failpointFamily.name) parseStrike(fault.plan);

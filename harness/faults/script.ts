@@ -23,8 +23,8 @@ import {
 } from "./step.ts";
 import type { ProgramStep } from "./program-steps.ts";
 
-/** How long a step waits for the servers. Starved ones can take half a minute to start. */
-const awaitedMs = 60_000;
+/** How long a step waits for the servers. Throttled ones can take half a minute to start. */
+const stepTimeoutMs = 60_000;
 /** How often a script polls the messages that it has seen, and the roles that it has to ask for. */
 const pollMs = { messages: 1, roles: 20 };
 
@@ -49,11 +49,11 @@ export interface ScriptContext {
   taken?(id: number): void;
 }
 
-interface InForce {
+interface ActiveFault {
   readonly id: number;
   readonly fault: Fault;
   /** The servers that its step named. */
-  readonly hit: readonly ServerName[];
+  readonly targets: readonly ServerName[];
 }
 
 /** The step at which a script could not continue. */
@@ -67,7 +67,7 @@ export class Script {
   readonly #context: ScriptContext;
   readonly #names = new Map<string, ServerName>();
   #seen: MessageLog = { events: [] };
-  #inForce: InForce[] = [];
+  #activeFaults: ActiveFault[] = [];
 
   constructor(context: ScriptContext) {
     this.#context = context;
@@ -82,10 +82,10 @@ export class Script {
       if (steps.some(namesLetter)) await this.#nameServers();
       const { scripted } = this.#context;
       if (scripted !== undefined)
-        await this.#awaited("a session of every client", async () => scripted.areReady || undefined);
+        await this.#poll("a session of every client", async () => scripted.areReady || undefined);
       for (const step of steps) {
         if (this.#context.isOver?.() === true) return { stoppedAt: id, reason: "its time was up" };
-        await this.#take(id, step);
+        await this.#takeStep(id, step);
         if (!isFaultStep(step)) this.#context.taken?.(id);
         id++;
       }
@@ -113,20 +113,21 @@ export class Script {
   /** L is the leader, and A, B, ... are the others. */
   async #nameServers(): Promise<void> {
     const { cluster } = this.#context.run;
-    const leader = await this.#awaited("a leader", () => this.#leader());
+    const leader = await this.#poll("a leader", () => this.#leader());
     this.#names.set("L", leader);
     const others = cluster.servers.filter((server) => server !== leader);
-    for (const [i, server] of others.entries()) this.#names.set(String.fromCodePoint(65 + i), server);
+    for (const [i, server] of others.entries())
+      this.#names.set(String.fromCodePoint("A".codePointAt(0)! + i), server);
   }
 
   /** Throws OperationError for a step that could not be taken in time, or that names no server. */
-  async #take(id: number, step: ScheduleStep): Promise<void> {
+  async #takeStep(id: number, step: ScheduleStep): Promise<void> {
     const { run } = this.#context;
     switch (step.do) {
       case "fault": {
         this.#seen.events = [];
-        const hit = await this.#servers(step.server);
-        return this.#apply(id, faultOfStep(step, hit, run.cluster), hit);
+        const targets = await this.#servers(step.server);
+        return this.#apply(id, faultOfStep(step, targets, run.cluster), targets);
       }
       case "hold": {
         this.#seen.events = [];
@@ -175,11 +176,12 @@ export class Script {
       case "undo": {
         this.#seen.events = [];
         const named = await this.#servers(step.server);
-        const ending = this.#inForce.filter(
-          ({ fault, hit }) =>
-            step.kinds.some((kind) => kind === fault.kind) && hit.some((server) => named.includes(server)),
+        const ending = this.#activeFaults.filter(
+          ({ fault, targets }) =>
+            step.kinds.some((kind) => kind === fault.kind) &&
+            targets.some((server) => named.includes(server)),
         );
-        if (ending.some(({ hit }) => hit.length > named.length))
+        if (ending.some(({ targets }) => targets.length > named.length))
           throw new OperationError(
             "step",
             `a fault that hit all servers cannot be undone for ${step.server} alone`,
@@ -209,10 +211,10 @@ export class Script {
       case "continue": {
         const named = await this.#servers(step.server);
         return this.#undo(
-          ({ fault, hit }) =>
+          ({ fault, targets }) =>
             fault.kind === "breakpoint" &&
             fault.fails === undefined &&
-            hit.some((each) => named.includes(each)),
+            targets.some((each) => named.includes(each)),
         );
       }
       case "release all":
@@ -228,7 +230,7 @@ export class Script {
       case "await answer": {
         const isDone = async (): Promise<true | undefined> =>
           this.#context.scripted?.isDone(step.number) === true || undefined;
-        await this.#awaited(`answer ${step.number}`, isDone, pollMs.messages, step.orMs);
+        await this.#poll(`answer ${step.number}`, isDone, pollMs.messages, step.orMs);
         return;
       }
       case "await quiet": {
@@ -239,7 +241,7 @@ export class Script {
           await run.sleep(quietMs);
           return (seen.isQuiet && seen.writes === writes) || undefined;
         };
-        await this.#awaited("the end of all writes", isQuiet, pollMs.messages, step.orMs);
+        await this.#poll("the end of all writes", isQuiet, pollMs.messages, step.orMs);
         return;
       }
       case "await message":
@@ -248,9 +250,9 @@ export class Script {
         const named = await this.#servers(step.server);
         const hasRole = async (): Promise<true | undefined> => {
           const roles = await run.cluster.roles();
-          return named.every((server) => fits(step.role, roles.get(server) ?? "none")) || undefined;
+          return named.every((server) => matchesRole(step.role, roles.get(server) ?? "none")) || undefined;
         };
-        await this.#awaited(`${named.join(", ")} ${step.role}`, hasRole, pollMs.roles, step.orMs);
+        await this.#poll(`${named.join(", ")} ${step.role}`, hasRole, pollMs.roles, step.orMs);
         return;
       }
     }
@@ -272,7 +274,7 @@ export class Script {
     };
     const hasCome = async (): Promise<true | undefined> =>
       this.#seen.events.some(matches) || [...links].some(isHeldNow) || undefined;
-    await this.#awaited(what, hasCome, pollMs.messages, step.orMs);
+    await this.#poll(what, hasCome, pollMs.messages, step.orMs);
     this.#seen.events = [];
   }
 
@@ -281,17 +283,17 @@ export class Script {
     const { cluster } = this.#context.run;
     const named = await this.#servers(server);
     const isNamed = (each: ServerName): boolean => named.includes(each);
-    const newest = this.#inForce.findLast(
-      ({ fault, hit }) => fault.kind === "breakpoint" && hit.some(isNamed),
+    const newest = this.#activeFaults.findLast(
+      ({ fault, targets }) => fault.kind === "breakpoint" && targets.some(isNamed),
     );
     if (newest?.fault.kind !== "breakpoint")
       throw new OperationError("step", `no breakpoint is set on ${server}`, "set one with 'break at'");
-    const { fault, hit } = newest;
+    const { fault, targets } = newest;
     const isReached = async (): Promise<true | undefined> => {
-      for (const each of hit.filter(isNamed)) if (await cluster.hasReached?.(each, fault)) return true;
+      for (const each of targets.filter(isNamed)) if (await cluster.hasReached?.(each, fault)) return true;
       return undefined;
     };
-    await this.#awaited(`the break at ${placeOf(fault)}`, isReached, pollMs.roles, orMs);
+    await this.#poll(`the break at ${placeOf(fault)}`, isReached, pollMs.roles, orMs);
   }
 
   /** Lets held messages pass, up to and including the next one of these types. */
@@ -301,7 +303,7 @@ export class Script {
     const links = await this.#links(selection);
     const what = `${types.join(" or ")} from ${from} to ${to}`;
     for (let isLast = false; !isLast;) {
-      const [link, event] = await this.#awaited(
+      const [link, event] = await this.#poll(
         what,
         async () =>
           links.map((each) => [each, seen.held(each)] as const).find(([, held]) => held !== undefined),
@@ -310,12 +312,12 @@ export class Script {
       isLast = isSelected(selection, event!);
       run.cluster.letPass?.(link);
       const hasPassed = async (): Promise<true | undefined> => seen.held(link) !== event || undefined;
-      await this.#awaited(`the passing of ${what}`, hasPassed, pollMs.messages);
+      await this.#poll(`the passing of ${what}`, hasPassed, pollMs.messages);
     }
   }
 
   #isHeld([from, to]: Link, event: MessageEvent): boolean {
-    return this.#inForce.some(
+    return this.#activeFaults.some(
       ({ fault }) =>
         fault.kind === "hold" &&
         isSelected(fault, event) &&
@@ -323,18 +325,19 @@ export class Script {
     );
   }
 
-  async #apply(id: number, fault: Fault, hit: readonly ServerName[] = []): Promise<void> {
-    if (await this.#context.apply(id, fault, this.#names.get("L"))) this.#inForce.push({ id, fault, hit });
+  async #apply(id: number, fault: Fault, targets: readonly ServerName[] = []): Promise<void> {
+    if (await this.#context.apply(id, fault, this.#names.get("L")))
+      this.#activeFaults.push({ id, fault, targets });
   }
 
-  async #undo(matches: (each: InForce) => boolean): Promise<void> {
-    const ending = this.#inForce.filter(matches);
-    this.#inForce = this.#inForce.filter((each) => !ending.includes(each));
+  async #undo(matches: (each: ActiveFault) => boolean): Promise<void> {
+    const ending = this.#activeFaults.filter(matches);
+    this.#activeFaults = this.#activeFaults.filter((each) => !ending.includes(each));
     for (const { id } of ending.toReversed()) await this.#context.undo(id);
   }
 
   async #server(name: string): Promise<ServerName> {
-    if (name === "leader") return await this.#awaited("a leader", () => this.#leader());
+    if (name === "leader") return await this.#poll("a leader", () => this.#leader());
     const server = this.#names.get(name) ?? name;
     const { servers, spares } = this.#context.run.cluster;
     if (servers.includes(server) || spares.includes(server)) return server;
@@ -353,10 +356,10 @@ export class Script {
   #hitClients({ do: what, session: wanted }: Extract<ScheduleStep, { session: string }>): void {
     const { cluster } = this.#context.run;
     assert(cluster instanceof ServedCluster, "an ensemble that serves programs");
-    const hit = cluster.clients().filter(({ session }) => wanted === "all" || session === wanted);
+    const targets = cluster.clients().filter(({ session }) => wanted === "all" || session === wanted);
     const whose = wanted === "all" ? "" : ` with session ${wanted}`;
-    if (hit.length === 0) throw new OperationError("step", `no client${whose} is connected`, "");
-    for (const client of hit) {
+    if (targets.length === 0) throw new OperationError("step", `no client${whose} is connected`, "");
+    for (const client of targets) {
       if (what === "disconnect") client.disconnect();
       else if (what === "lose-reply") client.loseNextReply();
       else if (client.session !== "") cluster.expireSession(client.session);
@@ -365,27 +368,27 @@ export class Script {
 
   async #leader(): Promise<ServerName | undefined> {
     const roles = await this.#context.run.cluster.roles();
-    return [...roles].find(([, role]) => fits("leads", role))?.[0];
+    return [...roles].find(([, role]) => matchesRole("leads", role))?.[0];
   }
 
-  async #awaited<T>(what: string, look: () => Promise<T | undefined>, everyMs?: number): Promise<T>;
+  async #poll<T>(what: string, probe: () => Promise<T | undefined>, everyMs?: number): Promise<T>;
   /** Resolves to undefined if it does not happen within `orMs`. */
-  async #awaited<T>(
+  async #poll<T>(
     what: string,
-    look: () => Promise<T | undefined>,
+    probe: () => Promise<T | undefined>,
     everyMs: number,
     orMs: number | undefined,
   ): Promise<T | undefined>;
-  async #awaited<T>(
+  async #poll<T>(
     what: string,
-    look: () => Promise<T | undefined>,
+    probe: () => Promise<T | undefined>,
     everyMs = pollMs.roles,
     orMs?: number,
   ): Promise<T | undefined> {
     const { run } = this.#context;
-    const untilNs = run.cluster.clock.now() + (orMs ?? awaitedMs) * 1e6;
+    const untilNs = run.cluster.clock.now() + (orMs ?? stepTimeoutMs) * 1e6;
     for (;;) {
-      const found = await look();
+      const found = await probe();
       if (found !== undefined) return found;
       if (run.stopping || this.#context.isOver?.() === true)
         throw new OperationError("step", `the run ended while waiting for ${what}`, "");
@@ -393,7 +396,7 @@ export class Script {
         if (orMs !== undefined) return undefined;
         throw new OperationError(
           "step",
-          `timed out after ${awaitedMs / 1000} s while waiting for ${what}`,
+          `timed out after ${stepTimeoutMs / 1000} s while waiting for ${what}`,
           "",
         );
       }
@@ -402,7 +405,7 @@ export class Script {
   }
 }
 
-function fits(wanted: AwaitedRole, role: ServerRole): boolean {
+function matchesRole(wanted: AwaitedRole, role: ServerRole): boolean {
   switch (wanted) {
     case "leads":
       return role === "leader" || role === "standalone";
@@ -416,6 +419,7 @@ function fits(wanted: AwaitedRole, role: ServerRole): boolean {
 }
 
 function namesLetter(step: ScheduleStep): boolean {
-  const names = "server" in step ? [step.server] : "from" in step ? [step.from, step.to] : [];
-  return names.some((name) => /^[A-Z]$/.test(name));
+  const isLetter = (name: string): boolean => /^[A-Z]$/.test(name);
+  if ("server" in step) return isLetter(step.server);
+  return "from" in step && (isLetter(step.from) || isLetter(step.to));
 }

@@ -111,7 +111,7 @@ const forms: readonly (readonly [example: string, pattern: string, parse: (parts
     [
       "wait for ACK from A to L or 5s",
       `wait for ${messages}${orTime}`,
-      (parts) => ({ do: "await message", ...selection(parts), ...step.patience(optionalTime(parts[3])) }),
+      (parts) => ({ do: "await message", ...selection(parts), ...step.waitLimit(optionalTime(parts[3])) }),
     ],
     [
       "wait until A serves",
@@ -126,7 +126,7 @@ const forms: readonly (readonly [example: string, pattern: string, parse: (parts
     [
       "wait until quiet",
       `wait until quiet${orTime}`,
-      ([time]) => ({ do: "await quiet", ...step.patience(optionalTime(time)) }),
+      ([time]) => ({ do: "await quiet", ...step.waitLimit(optionalTime(time)) }),
     ],
     ["wait 200ms", String.raw`wait (\S+)`, ([time]) => step.sleep(parseTime(time))],
     ["write at A", `write at ${server}`, ([target]) => ({ do: "write", server: target })],

@@ -23,15 +23,15 @@ export type ScheduleStep =
   | { readonly do: "undo"; readonly kinds: readonly StepFault[]; readonly server: string }
   | ({ readonly do: "hold"; readonly instead?: "drop" | "cut" } & MessageSelection)
   | ({ readonly do: "release" | "pass" } & MessageSelection)
-  | ({ readonly do: "await message" } & MessageSelection & Patience)
+  | ({ readonly do: "await message" } & MessageSelection & WaitLimit)
   | { readonly do: "hold thread" | "release thread"; readonly thread: string; readonly server: string }
   | { readonly do: "break"; readonly breakpoint: Breakpoint; readonly server: string }
-  | ({ readonly do: "await break"; readonly server: string } & Patience)
+  | ({ readonly do: "await break"; readonly server: string } & WaitLimit)
   | { readonly do: "continue"; readonly server: string }
-  | ({ readonly do: "await role"; readonly server: string; readonly role: AwaitedRole } & Patience)
+  | ({ readonly do: "await role"; readonly server: string; readonly role: AwaitedRole } & WaitLimit)
   | { readonly do: "write" | "overwrite" | "read" | "connect" | "send"; readonly server: string }
-  | ({ readonly do: "await answer"; readonly number: number } & Patience)
-  | ({ readonly do: "await quiet" } & Patience)
+  | ({ readonly do: "await answer"; readonly number: number } & WaitLimit)
+  | ({ readonly do: "await quiet" } & WaitLimit)
   /** `session` is in hex, or `all`. */
   | { readonly do: "expire" | "disconnect" | "lose-reply"; readonly session: string }
   | { readonly do: "sleep"; readonly ms: number }
@@ -59,7 +59,7 @@ export interface MessageSelection {
   readonly to: string;
 }
 
-interface Patience {
+interface WaitLimit {
   /** After this time, the script stops waiting and continues. By default, it ends there. */
   readonly orMs?: number;
 }

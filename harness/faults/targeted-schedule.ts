@@ -11,19 +11,19 @@ type Pace = Pick<ScheduleBounds, "holdMs" | "gapMs">;
 const streamName = "aimed";
 
 /** Between targeted faults, the ensemble gets time to synchronize all servers. */
-const usual: Pace = { holdMs: [0, 500], gapMs: [1000, 4000] };
+const targetedPace: Pace = { holdMs: [0, 500], gapMs: [1000, 4000] };
 
 /**
  * Streams of kills that wait neither for the targeted faults nor for each other. With three servers, defects need several
  * overlapping kills: a long one, and short ones during it.
  */
-const besides: readonly (Pace & { readonly families: readonly Family[] })[] = [
+const backgroundStreams: readonly (Pace & { readonly families: readonly Family[] })[] = [
   { families: [kill], holdMs: [100, 800], gapMs: [2000, 10_000] },
   { families: [kill, reset], holdMs: [2000, 10_000], gapMs: [5000, 15_000] },
 ];
 
 /** The share of runs that have each of these streams. In the others, nothing disturbs the targeted faults. */
-const share = 0.3;
+const backgroundShare = 0.3;
 
 /** The schedule of `--faults targeted` for a seed: one to three streams of faults, each drawn independently. */
 export function drawTargetedSchedule(
@@ -32,8 +32,8 @@ export function drawTargetedSchedule(
   bounds: Omit<ScheduleBounds, keyof Pace>,
 ): Schedule {
   const random = new Random(seed).fork(streamName);
-  const streams = besides.filter(() => random.chance(share));
-  const faults = [{ families: chosen, ...usual }, ...streams]
+  const streams = backgroundStreams.filter(() => random.chance(backgroundShare));
+  const faults = [{ families: chosen, ...targetedPace }, ...streams]
     .flatMap(
       ({ families, holdMs, gapMs }) =>
         drawSchedule(random.below(2 ** 31), families, { ...bounds, holdMs, gapMs }).faults,

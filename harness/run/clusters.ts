@@ -24,7 +24,7 @@ import { type RunSpec, canUpgrade, clusterKindOf } from "./spec.ts";
 /** Creates an ensemble without starting it. Throws InputError, and OperationError if there is no Docker Engine or no image. */
 export async function makeCluster(
   spec: RunSpec,
-  tell: (line: string) => void,
+  onProgress: (line: string) => void,
   breakpoints: readonly Breakpoint[] = [],
   failpoints?: FailpointOptions,
 ): Promise<Cluster> {
@@ -41,7 +41,7 @@ export async function makeCluster(
     distribution,
     config,
   } = spec;
-  if (connect !== undefined) return connected(spec, connect);
+  if (connect !== undefined) return createConnectedCluster(spec, connect);
   if (clusterKindOf(spec) === "embedded") {
     const options = { seed, servers, observers, ...(isServerVariant(variant) ? { variant } : {}) };
     return (spec.program ?? spec.app) === undefined
@@ -68,7 +68,7 @@ export async function makeCluster(
     firstId: spec.firstId,
     configuration: config && parseSettings(config.join("\n"), "--config"),
     system: system === undefined ? undefined : named("system", system, systems),
-    progress: tell,
+    progress: onProgress,
   });
 }
 
@@ -86,7 +86,10 @@ export function isServerVariant(name: string | undefined): name is ServerVariant
   return name !== undefined && Object.hasOwn(serverVariants, name);
 }
 
-async function connected({ credentials, yes, faultCommand }: RunSpec, connect: string): Promise<Cluster> {
+async function createConnectedCluster(
+  { credentials, yes, faultCommand }: RunSpec,
+  connect: string,
+): Promise<Cluster> {
   const endpoints = parseServers(connect);
   const logins = credentials === undefined ? {} : readCredentials(credentials);
   if (!yes) await askBefore(endpoints);

@@ -68,11 +68,11 @@ export function readCredentials(path: string): Pick<ConnectedOptions, "digest" |
   };
 }
 
-/** Asks before anything is written to an ensemble on other machines. Throws InputError if the response is not yes. */
+/** Asks before anything is written to an ensemble on other machines. Throws InputError unless the user agrees. */
 export async function askBefore(endpoints: readonly Endpoint[]): Promise<void> {
-  const far = endpoints.find(({ host }) => !isLoopback(host));
-  if (far === undefined) return;
-  const what = `${far.host}:${far.port} is on another machine`;
+  const remote = endpoints.find(({ host }) => !isLoopback(host));
+  if (remote === undefined) return;
+  const what = `${remote.host}:${remote.port} is on another machine`;
   await requireConsent(`--connect: ${what}, and zabcheck would load it and write to /zabcheck-runs`, []);
 }
 

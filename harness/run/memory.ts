@@ -30,7 +30,7 @@ function heapPerByte(servers: number): number {
 }
 
 /** The heap in bytes that is left for a run's events. */
-function room(): number {
+function availableHeapBytes(): number {
   const limit = Math.min(
     chosenHeapBytes() ?? getHeapStatistics().heap_size_limit,
     heapShareMax * machineMemory(),
@@ -47,17 +47,20 @@ export function requireMemory(spec: RunSpec, schedule: Schedule | undefined): vo
   const operations = Math.round((rate * time) / 1000);
   const neededBytes =
     operations * fileBytesPerOperation * heapPerByte(connect === undefined ? servers + observers : 0);
-  if (neededBytes <= room()) return;
-  const share = room() / neededBytes / (plainWorkloads.includes(spec.workload) ? 1 : recipeFactor);
-  const [needed, available] = [neededBytes, room()].map((bytes) => Math.ceil((bytes + baseBytes) / mebibyte));
-  const remedies = [
-    ...(share * time >= 1000 ? [`--time ${formatDuration(1000 * Math.floor((share * time) / 1000))}`] : []),
-    ...(share * rate >= 1 ? [`--rate ${Math.floor(share * rate)}`] : []),
-    ...(neededBytes + baseBytes < heapShareMax * machineMemory()
-      ? [`NODE_OPTIONS=--max-old-space-size=${needed}`]
-      : []),
-    "several shorter runs",
-  ];
+  if (neededBytes <= availableHeapBytes()) return;
+
+  const share =
+    availableHeapBytes() / neededBytes / (plainWorkloads.includes(spec.workload) ? 1 : recipeFactor);
+  const [needed, available] = [neededBytes, availableHeapBytes()].map((bytes) =>
+    Math.ceil((bytes + baseBytes) / mebibyte),
+  );
+  const remedies: string[] = [];
+  if (share * time >= 1000)
+    remedies.push(`--time ${formatDuration(1000 * Math.floor((share * time) / 1000))}`);
+  if (share * rate >= 1) remedies.push(`--rate ${Math.floor(share * rate)}`);
+  if (neededBytes + baseBytes < heapShareMax * machineMemory())
+    remedies.push(`NODE_OPTIONS=--max-old-space-size=${needed}`);
+  remedies.push("several shorter runs");
   throw new InputError(
     `the check of ${operations.toLocaleString("en")} operations needs about ${needed} MiB of memory, and this process has ${available} MiB`,
     `use ${remedies.join(", or ")}`,
@@ -69,6 +72,7 @@ export function isMemoryFull(directory: RunDirectory): boolean {
   const size = (file: "history" | "messages"): number =>
     statSync(directory.file(file), { throwIfNoEntry: false })?.size ?? 0;
   return (
-    (size("history") + size("messages")) * heapPerByte(directory.manifest.cluster.servers.length) > room()
+    (size("history") + size("messages")) * heapPerByte(directory.manifest.cluster.servers.length) >
+    availableHeapBytes()
   );
 }

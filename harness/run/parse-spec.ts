@@ -40,28 +40,27 @@ export function parseRunSpec(
     throw new InputError(firstIssue(parsed.error), "the options are those of zabcheck run --help");
   learnSecrets(parsed.data);
   refuseRedacted(parsed.data);
+
   const spec: { [name: string]: unknown } = { ...parsed.data, workload };
   const kind = clusterKindOf(spec);
   for (const [name, option] of runOptions) {
-    const { clusters = [kind], default: usual } = option;
+    const { clusters = [kind], default: defaultValue } = option;
     const applies = clusters.includes(kind);
-    if (!applies && spec[name] !== undefined && spec[name] !== usual)
+    if (!applies && spec[name] !== undefined && spec[name] !== defaultValue)
       throw new InputError(
         `${spell(name)} does not apply to ${clusterWords[kind]}`,
         remedy(clusters, kind, spell),
       );
-    const written = !isDerived(usual)
-      ? usual
-      : applies
-        ? usual.derive(spec as DecidingOptions, kind)
-        : undefined;
+    let written = defaultValue;
+    if (isDerived(defaultValue))
+      written = applies ? defaultValue.derive(spec as DecidingOptions, kind) : undefined;
     spec[name] ??= written === undefined ? undefined : option.schema.parse(written);
   }
-  return withoutConflicts(spec as RunSpec, spell);
+  return refuseConflicts(spec as RunSpec, spell);
 }
 
-export function isDerived(usual: unknown): usual is DerivedDefault<unknown> {
-  return isRecord(usual) && "derive" in usual;
+export function isDerived(defaultValue: unknown): defaultValue is DerivedDefault<unknown> {
+  return isRecord(defaultValue) && "derive" in defaultValue;
 }
 
 function remedy(
@@ -74,7 +73,7 @@ function remedy(
   return `leave it out, or use ${clusters.includes("docker") ? `${spell("cluster")} docker` : spell("connect")}`;
 }
 
-function withoutConflicts(spec: RunSpec, spell: (name: string) => string): RunSpec {
+function refuseConflicts(spec: RunSpec, spell: (name: string) => string): RunSpec {
   const { families, clientFaults, isOpen } = chooseFaults(spec.faults);
   const exclude = (one: string, other: string): InputError =>
     new InputError(`${spell(one)} and ${spell(other)} exclude each other`, "give one of them");
@@ -82,6 +81,7 @@ function withoutConflicts(spec: RunSpec, spell: (name: string) => string): RunSp
     (name) => spec[name] !== undefined,
   );
   if (build !== undefined && otherBuild !== undefined) throw exclude(build, otherBuild);
+
   if ((spec.app !== undefined) !== (spec.workload === "app"))
     throw spec.app === undefined
       ? new InputError("the workload app needs a command", `give it with ${spell("app")}`)
@@ -97,6 +97,7 @@ function withoutConflicts(spec: RunSpec, spell: (name: string) => string): RunSp
   ] as const)
     if (spec[option] !== undefined && spec[needed] === undefined)
       throw new InputError(`${spell(option)} needs ${spell(needed)}`, "add that, or leave it out");
+
   // A schedule can take the place of a search for failpoints. The run then draws the settings of that search.
   if (spec.schedule !== undefined && families.length > 0 && spec.faults !== "failpoints")
     throw exclude("schedule", "faults");
@@ -107,6 +108,7 @@ function withoutConflicts(spec: RunSpec, spell: (name: string) => string): RunSp
     );
   if (!isOpen && clientFaults.includes("lose-reply") && spec.system !== undefined)
     throw new InputError(`${spell("faults")}: lose-reply needs ZooKeeper's protocol`, "leave it out");
+
   if (spec.system !== undefined && spec.cluster === "embedded")
     throw new InputError(
       `${spell("system")} does not apply to the embedded ensemble`,
@@ -162,11 +164,11 @@ export function wordsOfRun(spec: RunSpec): readonly string[] {
 /** The flags that set these options as the run has them; by default, all options. */
 export function flagsOfRun(spec: RunSpec, only?: readonly RunOptionName[]): readonly string[] {
   const written = formatRunSpec(spec);
-  return runOptions.flatMap(([name, { default: usual, placeholder }]) => {
+  return runOptions.flatMap(([name, { default: defaultValue, placeholder }]) => {
     const [flag, value] = [flagOfOption(name), written[name]];
     if (only?.includes(name) === false) return [];
     // Switches and observers are left out while they have their default.
-    if (value === undefined || (value === usual && placeholder === undefined)) return [];
+    if (value === undefined || (value === defaultValue && placeholder === undefined)) return [];
     if (name === "observers" && value === 0 && !spec.vary) return [];
     if (typeof value === "boolean") return [value ? flag : flag.replace("--", "--no-")];
     if (isRecord(value))

@@ -59,7 +59,7 @@ const pace = {
   embedded: { holdMs: [1_500, 6_000], gapMs: [1_000, 5_000] },
   docker: { holdMs: [500, 4_000], gapMs: [2_000, 8_000] },
   connected: { holdMs: [500, 4_000], gapMs: [2_000, 8_000] },
-  /** Some take seconds to replace a leader. */
+  /** Some systems take seconds to replace a leader. */
   system: { holdMs: [5_000, 10_000], gapMs: [3_000, 6_000] },
 } as const;
 
@@ -71,16 +71,20 @@ const scriptedSessionMs = 60_000;
 
 /** Creates the cluster and the schedule of a run. Throws InputError and OperationError before anything is written. */
 export async function prepareRun(
-  asked: RunSpec,
+  requested: RunSpec,
   progress: Progress,
   overrides: Overrides = {},
 ): Promise<PreparedRun> {
-  const workload = overrides.workload ?? (await loadWorkload(asked.workload));
-  const given = overrides.schedule ?? asked.schedule;
+  const workload = overrides.workload ?? (await loadWorkload(requested.workload));
+  const given = overrides.schedule ?? requested.schedule;
   const copies = copiesIn(given?.steps.filter((step) => step.do === "program") ?? []);
   const fitted =
-    given === undefined ? await withDrawnOptions(asked, workload) : withScriptedClients(asked, given);
-  const spec = { ...fitted, schedule: asked.schedule && given, clients: Math.max(fitted.clients, copies) };
+    given === undefined ? await withDrawnOptions(requested, workload) : withScriptedClients(requested, given);
+  const spec = {
+    ...fitted,
+    schedule: requested.schedule && given,
+    clients: Math.max(fitted.clients, copies),
+  };
   const clients = prepareClients(spec, workload, copies > 0);
   if (copies > 0 || spec.faults === "systematic") requireScenarios(spec, workload);
   requireMemory(spec, given);
@@ -99,7 +103,7 @@ export async function prepareRun(
     const serverFaults = await (given === undefined
       ? drawServerFaults(cluster, spec, leaveOut)
       : prepareSchedule(cluster, given));
-    const granted = withKeptSessions(spec, cluster, progress);
+    const granted = withGrantedSessionTimeout(spec, cluster, progress);
     // A run that is repeated has the clients' faults in its schedule.
     const clientFaults = hasPrograms(spec) && overrides.schedule === undefined ? choice.clientFaults : [];
     const faults = withClientFaults(serverFaults, { ...choice, clientFaults }, granted);
@@ -112,8 +116,8 @@ export async function prepareRun(
 }
 
 /** Adds the options that the seed decides: the number of keys, and whether the servers are upgraded. */
-async function withDrawnOptions(asked: RunSpec, workload: Workload): Promise<RunSpec> {
-  const spec = withTargetedKeys(asked, workload);
+async function withDrawnOptions(requested: RunSpec, workload: Workload): Promise<RunSpec> {
+  const spec = withTargetedKeys(requested, workload);
   const drawsUpgrade =
     ["all", "all-but-disk"].includes(spec.faults) &&
     new Random(spec.seed).fork("upgrade").chance(upgradeShare);
@@ -249,7 +253,7 @@ function paceOf({ kind, timing }: Cluster): {
 }
 
 /** Clients must use the timeout that the servers grant. */
-function withKeptSessions(spec: RunSpec, { timing }: Cluster, progress: Progress): RunSpec {
+function withGrantedSessionTimeout(spec: RunSpec, { timing }: Cluster, progress: Progress): RunSpec {
   const [min, max] = timing?.sessionMs ?? [0, Infinity];
   const sessionTimeout = Math.min(max, Math.max(min, spec.sessionTimeout));
   if (sessionTimeout !== spec.sessionTimeout)

@@ -53,6 +53,7 @@ export async function runWorkload(
       await Promise.race([workload.begun(context), firstFailure(workers)]);
       startNs = cluster.clock.now();
     }
+
     const faulting = Promise.all([
       faults.run(),
       searchActions.length > 0 && searchFailpoints(searchActions, faultContext, faults.striker!, directory),
@@ -60,13 +61,15 @@ export async function runWorkload(
     const isSteady = needsSteadyWrites(request, context);
     const background = isSteady ? [writeSteadily(context)] : [];
     if (isSteady && spec.vary) background.push(monitor(context));
+
     const failure = firstFailure([...workers, ...background, faulting]);
     const endNs = startNs + spec.time * 1e6;
-    await Promise.race([timeUp(context, endNs, () => stopIfMemoryIsFull(context, directory)), failure]);
+    await Promise.race([sleepUntil(context, endNs, () => stopIfMemoryIsFull(context, directory)), failure]);
     isTimeUp = true;
     // Real servers can take long to finish a restart or an upgrade. That tests nothing unless clients see it.
     if (cluster.kind === "docker") await Promise.race([faulting, failure]);
     if (isSteady) await Promise.race([workOvertime(context, spec.time), failure]);
+
     context.stop();
     await faulting;
     const settles = await Promise.all(workers);
@@ -100,7 +103,7 @@ async function workOvertime(context: RunContext, durationMs: number): Promise<vo
   const { cluster, tally } = context;
   const gapMs = tally.outages.longest(context.now())?.ms ?? 0;
   if (durationMs >= outage.fromRunMs && gapMs > longOutageShare * durationMs)
-    await timeUp(context, cluster.clock.now() + overtimeShare * gapMs * 1e6);
+    await sleepUntil(context, cluster.clock.now() + overtimeShare * gapMs * 1e6);
   const untilNs = cluster.clock.now() + 1e6 * slowStartMs;
   while (!context.stopping && cluster.clock.now() < untilNs && lacksResponses(tally))
     await context.sleep(1000);
@@ -131,7 +134,7 @@ function stopIfMemoryIsFull(context: RunContext, directory: RunDirectory): void 
   directory.update({ machineLimits: [...machineLimits, { name: wholeRun, reason }] });
 }
 
-async function timeUp(context: RunContext, atNs: number, meanwhile?: () => void): Promise<void> {
+async function sleepUntil(context: RunContext, atNs: number, meanwhile?: () => void): Promise<void> {
   while (!context.stopping) {
     const leftMs = (atNs - context.cluster.clock.now()) / 1e6;
     if (leftMs <= 0) return;

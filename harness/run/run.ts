@@ -70,16 +70,18 @@ export async function performRun(
   const { cluster, workload } = request;
   try {
     const directory = RunDirectory.create(results, {
-      ...manifestOf(request),
+      ...initialManifest(request),
       ...(origin === undefined ? {} : { origin }),
       ...(search === undefined ? {} : { search }),
     });
     directory.update({ command: repeatingCommand(request.spec, directory) });
     if (trace !== undefined) writeAtomically(directory.file("trace"), JSON.stringify(trace));
+
     const seen = needsMessages(request.schedule) ? new SeenMessages(cluster) : undefined;
-    const context = await begin(request, directory, progress);
-    await record(request, directory, progress, signal, context, seen);
+    const context = await startCluster(request, directory, progress);
+    await recordHistory(request, directory, progress, signal, context, seen);
     if (!signal.aborted) await restoreCollected(cluster, directory, progress);
+
     const { events } = await readHistory(directory.file("history"), "zabcheck");
     // Embedded servers write a readable log themselves.
     const onDisks: CheckingOptions["onDisks"] = (disks, verdicts) => {
@@ -90,6 +92,7 @@ export async function performRun(
       writeAtomically(directory.file("logs"), JSON.stringify(redactData(logs)));
     };
     saveAnalysis(directory, await analyzeRun(directory.path, { events, workload, progress, onDisks }));
+
     if (report) {
       progress.stage("writing the report");
       await renderRun(directory.path);
@@ -117,16 +120,21 @@ function repeatingCommand(spec: RunSpec, { path, manifest: { origin } }: RunDire
 }
 
 /** Starts the ensemble. If that fails, nothing is left behind. */
-async function begin(request: PreparedRun, directory: RunDirectory, progress: Progress): Promise<RunContext> {
+async function startCluster(
+  request: PreparedRun,
+  directory: RunDirectory,
+  progress: Progress,
+): Promise<RunContext> {
   const { cluster, spec } = request;
-  const many = `${cluster.servers.length} servers`;
-  progress.stage(cluster.kind === "connected" ? `connecting to ${many}` : `starting ${many}`);
+  const serverCount = `${cluster.servers.length} servers`;
+  progress.stage(cluster.kind === "connected" ? `connecting to ${serverCount}` : `starting ${serverCount}`);
   try {
     if (request.recordsMessages) cluster.recordMessages?.(directory.file("messages"));
     if (spec.diskEvents) cluster.recordDisks?.(directory.file("disks"));
     await cluster.start();
     // For a cluster with a given image, the release is only known now.
     directory.update({ cluster: { ...directory.manifest.cluster, version: cluster.version } });
+
     const recorder = new HistoryRecorder(
       directory.file("history"),
       cluster.kind !== "embedded" || spec.app !== undefined,
@@ -160,7 +168,7 @@ async function begin(request: PreparedRun, directory: RunDirectory, progress: Pr
  * Runs the workload and the faults, then heals the ensemble and makes the final reads. Stores whether it recovered.
  * Whatever fails, the history is complete on disk afterwards.
  */
-async function record(
+async function recordHistory(
   request: PreparedRun,
   directory: RunDirectory,
   progress: Progress,
@@ -227,7 +235,7 @@ async function collect(cluster: Cluster, directory: RunDirectory): Promise<void>
     if (/\.(?:log|out)\b[\d.-]*$/.test(path)) writeAtomically(path, redact(readFileSync(path, "utf8")));
 }
 
-function manifestOf({
+function initialManifest({
   spec,
   workload,
   cluster,

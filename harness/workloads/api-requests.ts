@@ -102,13 +102,16 @@ export class ApiRequests {
 
   draw(): ClientRequest {
     const random = this.#random;
-    const path = this.#path();
+    const path = this.#drawPath();
     const choice = this.#drawKind();
     switch (choice) {
       case "write":
-        return this.#write(path);
+        return this.#drawWrite(path);
       case "multi":
-        return { op: "multi", operations: Array.from({ length: random.between(1, 4) }, () => this.#part()) };
+        return {
+          op: "multi",
+          operations: Array.from({ length: random.between(1, 4) }, () => this.#drawSubRequest()),
+        };
       case "sureMulti": {
         // Most random multis with several parts fail, and so change nothing.
         const change = { op: "setData", path: places.tree, data: this.#unique(), version: -1 } as const;
@@ -131,20 +134,20 @@ export class ApiRequests {
           ? { op: "getACL", path }
           : { op: choice, path, acl: random.pick([openAcl, ...acls]), version: random.between(-1, 1) };
       case "queue":
-        return this.#queue();
+        return this.#drawQueueRequest();
       case "quota":
-        return this.#quota();
+        return this.#drawQuotaRequest();
       case "large":
         return this.drawLarge();
       case "lease":
-        return this.#lease();
+        return this.#drawLeaseRequest();
       case "removeWatches":
       case "checkWatches":
         return { op: choice, path, kind: random.pick(["data", "children", "any"] as const) };
       case "addWatch":
         return { op: choice, path, mode: random.pick(["persistent", "persistent-recursive"] as const) };
       case "query":
-        return this.#query(path);
+        return this.#drawQuery(path);
       case "whoAmI":
         return { op: choice };
     }
@@ -153,7 +156,7 @@ export class ApiRequests {
   /** The numbers are relative frequencies. Requests that the servers do not support get none. */
   #drawKind() {
     const { features, optimizedWatches } = this.#traits;
-    const given = (isThere: boolean, weight: number): number => (isThere ? weight : 0);
+    const weightIf = (isSupported: boolean, weight: number): number => (isSupported ? weight : 0);
     return this.#random.weighted({
       write: 300,
       multi: 60,
@@ -165,12 +168,12 @@ export class ApiRequests {
       queue: 70,
       quota: 30,
       large: 0.5,
-      lease: given(features.extendedOperations, 30),
-      removeWatches: given(features.extendedOperations, 30),
-      checkWatches: given(features.extendedOperations, 15),
-      addWatch: given(features.persistentWatches && !optimizedWatches, 15),
-      query: given(features.persistentWatches, 40),
-      whoAmI: given(features.hardQuotas, 2),
+      lease: weightIf(features.extendedOperations, 30),
+      removeWatches: weightIf(features.extendedOperations, 30),
+      checkWatches: weightIf(features.extendedOperations, 15),
+      addWatch: weightIf(features.persistentWatches && !optimizedWatches, 15),
+      query: weightIf(features.persistentWatches, 40),
+      whoAmI: weightIf(features.hardQuotas, 2),
     });
   }
 
@@ -187,42 +190,42 @@ export class ApiRequests {
   }
 
   /** One of 15 paths. The name "a" is a prefix of "ab", which a careless comparison of paths confuses. */
-  #path(): string {
+  #drawPath(): string {
     const names = Array.from({ length: this.#random.pick([0, 1, 1, 1, 2, 2, 2, 3, 3]) }, () =>
       this.#random.pick(["a", "ab"]),
     );
     return [places.tree, ...names].join("/");
   }
 
-  #write(path: string): Exclude<SubRequest, CheckRequest> {
+  #drawWrite(path: string): Exclude<SubRequest, CheckRequest> {
     const random = this.#random;
     const data = random.chance(0.05) ? null : this.#unique();
     const op = path === places.tree ? "setData" : random.weighted({ create: 4, delete: 3, setData: 4 });
-    if (op === "delete") return { op, path, version: this.#version(path) };
-    if (op === "setData") return { op, path, data, version: this.#version(path) };
+    if (op === "delete") return { op, path, version: this.#drawVersion(path) };
+    if (op === "setData") return { op, path, data, version: this.#drawVersion(path) };
     const mode = random.chance(0.25) ? "ephemeral" : "persistent";
     return { op, path, data, mode, ...(random.chance(0.3) ? { acl: random.pick(acls) } : {}) };
   }
 
-  #part(): SubRequest {
-    const path = this.#path();
+  #drawSubRequest(): SubRequest {
+    const path = this.#drawPath();
     switch (this.#random.weighted({ write: 6, check: 2, item: 1, counted: 1 })) {
       case "write":
-        return this.#write(path);
+        return this.#drawWrite(path);
       case "check":
-        return { op: "check", path, version: this.#version(path) };
+        return { op: "check", path, version: this.#drawVersion(path) };
       case "item":
         return ephemeralItem;
       case "counted":
-        return this.#write(`${places.counted}/a`);
+        return this.#drawWrite(`${places.counted}/a`);
     }
   }
 
-  #version(path: string): number {
+  #drawVersion(path: string): number {
     return this.#random.chance(0.6) ? -1 : (this.#versions.get(path) ?? 0);
   }
 
-  #queue(): ClientRequest {
+  #drawQueueRequest(): ClientRequest {
     const [items, random] = [this.#items, this.#random];
     const op = random.weighted({ list: 1, getACL: items.length > 0 ? 1 : 0, passing: 3, change: 5 });
     if (op === "list") return { op: "getChildren", path: places.queue, watch: true };
@@ -239,17 +242,17 @@ export class ApiRequests {
     return { ...create, path: `${places.queue}/item-`, mode };
   }
 
-  #quota(): ClientRequest {
+  #drawQuotaRequest(): ClientRequest {
     const random = this.#random;
     if (random.chance(0.3))
       return { op: "getData", path: `/zookeeper/quota${places.counted}/zookeeper_stats` };
-    return this.#write(
+    return this.#drawWrite(
       `${random.chance(0.2) ? places.full : places.counted}/${random.pick(["a", "b", "a/a"])}`,
     );
   }
 
   /** Containers and TTL znodes have unique names, because the leader deletes by name what it has chosen earlier. */
-  #lease(): ClientRequest {
+  #drawLeaseRequest(): ClientRequest {
     const random = this.#random;
     if (this.#leases.length === 0 || random.chance(0.2)) {
       const path = `${places.leases}/${this.#unique()}`;
@@ -270,9 +273,12 @@ export class ApiRequests {
     ]);
   }
 
-  #query(path: string): QueryRequest {
+  #drawQuery(path: string): QueryRequest {
     const random = this.#random;
-    const one = (): SubRead => ({ op: random.pick(["getData", "getChildren"] as const), path: this.#path() });
+    const one = (): SubRead => ({
+      op: random.pick(["getData", "getChildren"] as const),
+      path: this.#drawPath(),
+    });
     const op = random.pick(["multiRead", "multiRead", "getEphemerals", "getAllChildrenNumber"] as const);
     if (op === "multiRead") return { op, operations: Array.from({ length: random.between(1, 4) }, one) };
     return op === "getEphemerals" ? { op, prefix: random.pick([path, "/"]) } : { op, path };

@@ -27,8 +27,8 @@ const digests = ["alice:a", "bob:b", undefined];
 
 const creationsPerMulti = 100;
 const itemsReadMax = 200;
-const lookAgainMs = 100;
-const patienceMs = 600;
+const pollMs = 100;
+const slowResponseMs = 600;
 
 /** Short, because every client waits for it at the end. */
 const lastTtlMs = 200;
@@ -121,10 +121,10 @@ async function sendBurst(
   if (manner === "closes") {
     // The whole life of some sessions is one pipeline.
     if (random.chance(0.3)) await session.close();
-    const mayCreateBehindClose = upgradesLate || !context.traits.localSessions;
-    const behind = [...requests.drawEphemerals(), ...burst.splice(random.between(0, length))];
+    const mayCreateAfterClose = upgradesLate || !context.traits.localSessions;
+    const afterClose = [...requests.drawEphemerals(), ...burst.splice(random.between(0, length))];
     burst.push(...requests.drawEphemerals(), { op: "closeSession" });
-    burst.push(...behind.filter((request) => mayCreateBehindClose || !createsEphemeral(request)));
+    burst.push(...afterClose.filter((request) => mayCreateAfterClose || !createsEphemeral(request)));
   }
   if (!(await session.connect())) return;
   const responses = session.pipeline(burst);
@@ -144,7 +144,7 @@ async function leaveIfSlow(
   const server = session.connectedTo;
   const isSlow = await Promise.race([
     responses.then(() => false),
-    context.sleep(patienceMs).then(() => true),
+    context.sleep(slowResponseMs).then(() => true),
   ]);
   if (isSlow && server !== undefined && session.connectedTo === server) session.move();
 }
@@ -157,7 +157,7 @@ async function awaitCollection(worker: Worker, session: Session): Promise<void> 
   operations.invoke("await-collection", {
     waitsFor: "the servers to delete empty containers, expired TTL znodes and the znodes of ended sessions",
   });
-  const doomed = [`${places.queue}/${ephemeralPrefix}`, ...(await createDoomed(worker, session))];
+  const expiring = [`${places.queue}/${ephemeralPrefix}`, ...(await createExpiringZnodes(worker, session))];
   while (!context.stopping) {
     const parents = [places.queue, places.leases];
     const lists = await session.pipeline(parents.map((path) => ({ op: "getChildren", path })));
@@ -165,20 +165,23 @@ async function awaitCollection(worker: Worker, session: Session): Promise<void> 
       (list, i) =>
         list.type !== "ok" ||
         list.response.result.children?.some((name) =>
-          doomed.some((path) => `${parents[i]}/${name}`.startsWith(path)),
+          expiring.some((path) => `${parents[i]}/${name}`.startsWith(path)),
         ),
     );
     if (!isLeft) {
       operations.ok(session.id, "deleted");
       break;
     }
-    await context.sleep(lookAgainMs);
+    await context.sleep(pollMs);
   }
   await session.close();
 }
 
 /** Creates znodes that the leader has to delete soon, and returns their paths. */
-async function createDoomed({ context, number }: Worker, session: Session): Promise<readonly string[]> {
+async function createExpiringZnodes(
+  { context, number }: Worker,
+  session: Session,
+): Promise<readonly string[]> {
   const { features, extendedTypes } = context.traits;
   // The leader's timer for this follows the wall clock. After a jump back, it rests until the clock has caught up.
   if (!features.extendedOperations || context.tally.hasClockFaults) return [];

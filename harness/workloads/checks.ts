@@ -51,7 +51,7 @@ export function findCheckers(
   return { functions, checks: checks.map(validated) };
 }
 
-/** A workload may be a user's module, so its verdicts cross the border. */
+/** A workload may be a user's module, so its verdicts are validated like any other input. */
 function validated(check: Check): Check {
   return { ...check, name: check.name, run: (history) => runCheck(check, history) };
 }

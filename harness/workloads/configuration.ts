@@ -133,7 +133,7 @@ async function write(worker: Worker, options: ConfigurationOptions, writing: Wri
   };
 }
 
-function mistaken(recipe: ReaderDecisions, name: string | undefined): ReaderDecisions {
+function applyVariant(recipe: ReaderDecisions, name: string | undefined): ReaderDecisions {
   if (name === "watch-after-read") return configurationMistakes.watchesLate(recipe, configurationPath);
   return name === "watch-lost-with-session" ? configurationMistakes.forgetsWatch(recipe) : recipe;
 }
@@ -143,7 +143,7 @@ async function read(worker: Worker, writing: Writing): Promise<Settle> {
   const operations = new ClientOperations(worker);
   let isCatchingUp = false;
   const client = new RecipeClient(worker, {
-    decisions: mistaken(readerDecisions(configurationPath), worker.variant),
+    decisions: applyVariant(readerDecisions(configurationPath), worker.variant),
     onDecision: (state: ReaderState) => {
       if (isCatchingUp) return;
       if (state.phase === "reading" && operations.open === undefined) operations.invoke("read");
@@ -159,7 +159,7 @@ async function read(worker: Worker, writing: Writing): Promise<Settle> {
     if (operations.open !== undefined) operations.info("time is up");
     isCatchingUp = true;
     operations.invoke("catch-up");
-    while (!context.stopping && !(await isLast(client))) await client.run(() => false, 100);
+    while (!context.stopping && !(await hasLatestVersion(client))) await client.run(() => false, 100);
     const { state } = client;
     if (!context.stopping && state.phase === "settled") operations.ok(client.session.id, valueOf(state));
     await client.close();
@@ -174,7 +174,7 @@ function valueOf({ version, data }: Extract<ReaderState, { phase: "settled" }>):
 }
 
 /** True if a synced read shows what the reader has. */
-async function isLast(client: RecipeClient<ReaderState, "read">): Promise<boolean> {
+async function hasLatestVersion(client: RecipeClient<ReaderState, "read">): Promise<boolean> {
   if (client.state.phase !== "settled") return false;
   const read = await client.session.perform({ op: "exists", path: configurationPath }, { synced: true });
   const { state } = client;

@@ -46,26 +46,27 @@ interface Rounds {
   /** The round that each client is in. */
   readonly current: Map<ProgramClient, number>;
   /** The rounds that a client left early. Nobody can count on getting through them. */
-  readonly spoilt: Set<number>;
+  readonly brokenRounds: Set<number>;
   /** The last round that all clients go through once the run ends. */
   last: number | undefined;
 }
 
 function roundsOf(context: RunContext): Rounds {
-  return context.shared("rounds", () => ({ current: new Map(), spoilt: new Set(), last: undefined }));
+  return context.shared("rounds", () => ({ current: new Map(), brokenRounds: new Set(), last: undefined }));
 }
 
-/** How long clients may wait at a spoilt barrier before they are terminated, in session timeouts. */
+/** How long clients may wait at a broken barrier before they are terminated, in session timeouts. */
 const patienceTimeouts = 2;
 
 /** Goes through the barrier of its current round, and moves to the next round. */
-async function meet(client: ProgramClient, context: RunContext, workMs: number): Promise<void> {
-  const { current, spoilt } = roundsOf(context);
+async function passBarrier(client: ProgramClient, context: RunContext, workMs: number): Promise<void> {
+  const { current, brokenRounds } = roundsOf(context);
   const round = current.get(client) ?? 0;
   current.set(client, round);
   const barrier = { barrier: `${round}`, size: context.options.workers };
   const waiting = { isOver: false };
-  const supervised = endIfSpoilt(client, context, round, waiting);
+  const supervised = restartIfBroken(client, context, round, waiting);
+
   let isThrough = false;
   if (client.operation === undefined) isThrough = (await client.perform("enter", barrier)) !== undefined;
   else if (client.operation === "enter") isThrough = (await client.finish()) !== undefined;
@@ -75,33 +76,34 @@ async function meet(client: ProgramClient, context: RunContext, workMs: number):
   } else if (client.operation === "leave") isThrough = (await client.finish()) !== undefined;
   waiting.isOver = true;
   await supervised;
+
   if (client.operation !== undefined) return;
-  if (!isThrough) spoilt.add(round);
+  if (!isThrough) brokenRounds.add(round);
   current.set(client, round + 1);
 }
 
-async function endIfSpoilt(
+async function restartIfBroken(
   client: ProgramClient,
   context: RunContext,
   round: number,
   waiting: { isOver: boolean },
 ): Promise<void> {
-  const { spoilt } = roundsOf(context);
+  const { brokenRounds } = roundsOf(context);
   const patience = patienceTimeouts * context.options.sessionTimeoutMs;
   for (let waitedMs = 0; !waiting.isOver && !context.stopping; await context.sleep(pollMs)) {
-    if (spoilt.has(round)) waitedMs += pollMs;
+    if (brokenRounds.has(round)) waitedMs += pollMs;
     if (waitedMs > patience) return client.restart();
   }
 }
 
 /** All clients meet at one barrier after the other. */
 const task: ProgramTask = {
-  turn: (client, { random, context }) => meet(client, context, random.between(0, turnRestMs)),
+  turn: (client, { random, context }) => passBarrier(client, context, random.between(0, turnRestMs)),
   async settle(client, { context }) {
     const rounds = roundsOf(context);
     rounds.last ??= Math.max(...rounds.current.values()) + 1;
     while ((rounds.current.get(client) ?? 0) <= rounds.last && !context.stopping)
-      await meet(client, context, 1);
+      await passBarrier(client, context, 1);
   },
 };
 
@@ -130,7 +132,7 @@ export const doubleBarrier: Workload<DoubleBarrierOptions> = {
     const size = Math.floor((workers - 1 - group) / options.keys) + 1;
     const rounds = worker.context.shared(`rounds ${group}`, () => new Map<number, number>());
     const participant = new Participant(worker, options, { name: `${barrierPrefix}${group}`, size, rounds });
-    while (await worker.pace()) await participant.meet();
+    while (await worker.pace()) await participant.passBarrier();
     return () => participant.settle();
   },
 
@@ -185,9 +187,9 @@ class Participant {
   }
 
   /** Continues with its current barrier, or with the next one if it has passed this one. */
-  async meet(crash: number = this.#options.crash): Promise<void> {
+  async passBarrier(crash: number = this.#options.crash): Promise<void> {
     const { random, context } = this.#worker;
-    const client = (this.#client ??= this.#begin());
+    const client = (this.#client ??= this.#createClient());
     if (client.state.phase === "outside") {
       if (!(await this.#makeBarrier(client))) return;
       client.command("enter", "");
@@ -199,19 +201,19 @@ class Participant {
       if (!context.stopping && random.chance(crash)) {
         this.#operations.tell("lost", this.#path);
         client.crash();
-        return this.#next(client);
+        return this.#nextRound(client);
       }
       client.command("leave", "");
     }
     if (!isOver(client.state)) return;
     await client.close();
-    this.#next(client);
+    this.#nextRound(client);
   }
 
   /** Continues until everyone in its group has passed the last barrier that anyone has reached, and one more. */
   async settle(): Promise<void> {
     const last = Math.max(...this.#group.rounds.values()) + 1;
-    while (this.#round <= last && !this.#worker.context.stopping) await this.meet(0);
+    while (this.#round <= last && !this.#worker.context.stopping) await this.passBarrier(0);
     await this.#client?.close();
   }
 
@@ -220,7 +222,7 @@ class Participant {
   }
 
   /** Goes to the next barrier with a new session. */
-  #next(client: RecipeClient<ParticipantState, ParticipantCommand>): void {
+  #nextRound(client: RecipeClient<ParticipantState, ParticipantCommand>): void {
     this.#process = client.session.process;
     this.#client = undefined;
     this.#group.rounds.set(this.#worker.number, ++this.#round);
@@ -235,17 +237,17 @@ class Participant {
     return false;
   }
 
-  #begin(): RecipeClient<ParticipantState, ParticipantCommand> {
+  #createClient(): RecipeClient<ParticipantState, ParticipantCommand> {
     const recipe = participantDecisions(this.#path, `${this.#worker.number}`, this.#group.size);
     const client = new RecipeClient<ParticipantState, ParticipantCommand>(this.#worker, {
       decisions: mistakes[this.#worker.variant ?? ""]?.(recipe) ?? recipe,
-      onDecision: (state, before, event) => this.#note(client.session.id, state, before, event),
+      onDecision: (state, before, event) => this.#recordTransition(client.session.id, state, before, event),
       process: this.#process,
     });
     return client;
   }
 
-  #note(
+  #recordTransition(
     session: string | undefined,
     state: ParticipantState,
     before: ParticipantState,

@@ -69,10 +69,10 @@ export const leaderElection: Workload<LeaderElectionOptions> = {
 
   async work(worker, options) {
     const candidate = new Candidate(worker);
-    while (await worker.pace()) await candidate.standOnce(options);
+    while (await worker.pace()) await candidate.runCandidacy(options);
     return async () => {
       // It finishes its candidacy, and leads once more.
-      for (let turn = 0; turn < 2; turn++) await candidate.standOnce(undisturbed);
+      for (let turn = 0; turn < 2; turn++) await candidate.runCandidacy(undisturbed);
       await candidate.close();
     };
   },
@@ -123,12 +123,12 @@ class Candidate {
     this.#client = new RecipeClient(worker, {
       decisions: candidate(candidateDecisions(candidatesPath), candidatesPath),
       claimIn: candidateClaim,
-      onDecision: (state) => this.#note(state),
+      onDecision: (state) => this.#recordTransition(state),
     });
   }
 
   /** One candidacy, from joining to leaving. */
-  async standOnce(options: LeaderElectionOptions): Promise<void> {
+  async runCandidacy(options: LeaderElectionOptions): Promise<void> {
     const { random, context } = this.#worker;
     await context.sleep(random.between(0, options.restMs));
     if (this.#client.commands.includes("join")) this.#client.command("join", random.hex(16));
@@ -158,7 +158,10 @@ class Candidate {
     else await this.#client.run(isOver);
   }
 
-  /** It is about to write again, and stops for so long that its session expires. Only the guarded znode can refuse the write. */
+  /**
+   * Pauses a leader before its next write, until its session has expired. Only the guarded znode can refuse
+   * that write.
+   */
   async #stall(write: GuardedWrite | undefined): Promise<void> {
     const { context } = this.#worker;
     this.#client.crash();
@@ -192,7 +195,7 @@ class Candidate {
   }
 
   /** The operation `lead` lasts while it waits for its turn. */
-  #note({ phase }: CandidateState): void {
+  #recordTransition({ phase }: CandidateState): void {
     const operations = this.#operations;
     if (operations.open === undefined) {
       if (phase !== "leading" && phase !== "leaving" && phase !== "out") operations.invoke("lead");

@@ -155,7 +155,7 @@ type Holding = Extract<LockState, { phase: "holding" | "waiting" | "releasing" }
 const usesPerHold = 2;
 
 /** How long clients that can give up wait for the lock. */
-const patienceMs = 200;
+const giveUpAfterMs = 200;
 
 const isSettled = ({ phase }: LockState): boolean => phase === "holding" || phase === "free";
 
@@ -178,7 +178,7 @@ class Locker {
         state.phase === "holding"
           ? { key: name, znode: `${lockPath(name)}/${state.node}`, shared: state.mode === "read" }
           : undefined,
-      onDecision: (state, before, event) => this.#note(state, before, event),
+      onDecision: (state, before, event) => this.#recordTransition(state, before, event),
     });
   }
 
@@ -219,7 +219,7 @@ class Locker {
 
   /** Returns false if the run ends first. */
   async #untilSettled(): Promise<boolean> {
-    while (!(await this.#client.run(isSettled, patienceMs))) {
+    while (!(await this.#client.run(isSettled, giveUpAfterMs))) {
       if (this.#worker.context.stopping) return false;
       if (this.#client.commands.includes("give-up")) this.#client.command("give-up", "");
     }
@@ -242,7 +242,7 @@ class Locker {
   }
 
   /** Records whether the client believes that it holds the lock. */
-  #note(state: LockState, before: LockState, event: RecipeEvent): void {
+  #recordTransition(state: LockState, before: LockState, event: RecipeEvent): void {
     const [name, operations, session] = [this.#name, this.#operations, this.#client.session.id];
     if (before.phase === "holding" && state.phase !== "holding") {
       if (event.type === "command") operations.invoke(`release-${before.mode}`, name);

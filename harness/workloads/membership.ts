@@ -67,7 +67,7 @@ function groupOf(context: RunContext): Map<ProgramClient, ProgramMember> {
   return context.shared("group", () => new Map());
 }
 
-function isRight(listed: Json, group: ReadonlyMap<ProgramClient, ProgramMember>): boolean {
+function matchesGroup(listed: Json, group: ReadonlyMap<ProgramClient, ProgramMember>): boolean {
   const members = [...group.values()]
     .filter(({ client, copy }) => client.copy === copy)
     .map(({ name }) => name);
@@ -105,7 +105,7 @@ const task: ProgramTask = {
     const settled = context.shared("settled members", () => new Set<ProgramClient>());
     settled.add(client);
     while (settled.size < context.options.workers && !context.stopping) await context.sleep(pollMs);
-    await client.catchUp("members", names, (listed) => isRight(listed, groupOf(context)));
+    await client.catchUp("members", names, (listed) => matchesGroup(listed, groupOf(context)));
   },
 };
 
@@ -148,12 +148,12 @@ export const membership: Workload<MembershipOptions> = {
   },
 
   async work(worker, options) {
-    const behind = worker.context.shared("consumers behind", () => new Set<number>());
+    const laggingConsumers = worker.context.shared("consumers behind", () => new Set<number>());
     const crashed = worker.context.shared("crashed members", () => new Set<string>());
-    if (worker.number < options.consumers) return consume(worker, behind, crashed);
+    if (worker.number < options.consumers) return consume(worker, laggingConsumers, crashed);
     const member = new Member(worker, options, crashed);
-    while (await worker.pace()) await member.comeAndGo();
-    return () => member.settle(() => behind.size > 0);
+    while (await worker.pace()) await member.joinAndLeave();
+    return () => member.settle(() => laggingConsumers.size > 0);
   },
 
   async read(session) {
@@ -186,10 +186,10 @@ class Member {
     this.#crashed = crashed;
     this.#operations = new ClientOperations(worker);
     this.#name = this.#nextName();
-    this.#client = this.#begin(worker.number);
+    this.#client = this.#createClient(worker.number);
   }
 
-  async comeAndGo(): Promise<void> {
+  async joinAndLeave(): Promise<void> {
     const { random, context } = this.#worker;
     await context.sleep(random.between(0, this.#options.awayMs));
     if (this.#client.commands.includes("join")) this.#client.command("join", "");
@@ -201,7 +201,7 @@ class Member {
       this.#crashed.add(this.#name);
       this.#client.crash();
       this.#name = this.#nextName();
-      this.#client = this.#begin(this.#client.session.process);
+      this.#client = this.#createClient(this.#client.session.process);
       return;
     }
     this.#client.command("leave", "");
@@ -224,16 +224,21 @@ class Member {
     return `${this.#worker.number}.${this.#lives++}`;
   }
 
-  #begin(process: number): RecipeClient<MemberState, MemberCommand> {
+  #createClient(process: number): RecipeClient<MemberState, MemberCommand> {
     const client = new RecipeClient<MemberState, MemberCommand>(this.#worker, {
       decisions: memberDecisions(groupPath, this.#name, this.#worker.variant !== "persistent-members"),
-      onDecision: (state, before, event) => this.#note(client.session.id, state, before, event),
+      onDecision: (state, before, event) => this.#recordTransition(client.session.id, state, before, event),
       process,
     });
     return client;
   }
 
-  #note(session: string | undefined, state: MemberState, before: MemberState, event: RecipeEvent): void {
+  #recordTransition(
+    session: string | undefined,
+    state: MemberState,
+    before: MemberState,
+    event: RecipeEvent,
+  ): void {
     if (state.phase === before.phase) return;
     const operations = this.#operations;
     if (state.phase === "joining") operations.invoke("join", this.#name);
@@ -247,7 +252,11 @@ class Member {
 }
 
 /** One client that follows the list of members. */
-async function consume(worker: Worker, behind: Set<number>, crashed: ReadonlySet<string>): Promise<Settle> {
+async function consume(
+  worker: Worker,
+  laggingConsumers: Set<number>,
+  crashed: ReadonlySet<string>,
+): Promise<Settle> {
   const operations = new ClientOperations(worker);
   const recipe = membersDecisions(groupPath);
   let isCatchingUp = false;
@@ -262,7 +271,7 @@ async function consume(worker: Worker, behind: Set<number>, crashed: ReadonlySet
   });
   client.command("read", "");
   while (!worker.context.stopping) await client.run(() => false);
-  behind.add(worker.number);
+  laggingConsumers.add(worker.number);
   return async () => {
     const { context } = worker;
     await client.run(({ phase }) => phase === "settled");
@@ -273,18 +282,20 @@ async function consume(worker: Worker, behind: Set<number>, crashed: ReadonlySet
     // accepted.
     let known: readonly string[] | undefined;
     while (!context.stopping) {
-      known = await rightList(client);
+      known = await confirmedMembers(client);
       if (known?.some((member) => crashed.has(member)) === false) break;
       await client.run(() => false, 100);
     }
     if (known !== undefined) operations.ok(client.session.id, known);
-    behind.delete(worker.number);
+    laggingConsumers.delete(worker.number);
     await client.close();
   };
 }
 
 /** The consumer's list, if a synced read shows the same one. */
-async function rightList(client: RecipeClient<MembersState, "read">): Promise<readonly string[] | undefined> {
+async function confirmedMembers(
+  client: RecipeClient<MembersState, "read">,
+): Promise<readonly string[] | undefined> {
   if (client.state.phase !== "settled") return undefined;
   const read = await client.session.perform({ op: "getChildren", path: groupPath }, { synced: true });
   const { state } = client;

@@ -36,8 +36,8 @@ export function prepareWorkload<Options extends object>(
   const parsed = fields(declared).safeParse(given);
   if (!parsed.success) {
     const known = Object.keys(declared).join(", ");
-    const hint =
-      "mistake" in given ? "use --variant" : known === "" ? "it has no options" : `its options are: ${known}`;
+    const available = known === "" ? "it has no options" : `its options are: ${known}`;
+    const hint = "mistake" in given ? "use --variant" : available;
     const problem = firstIssue(parsed.error)
       .replace(/^unknown key (.*?);.*/, "unknown option $1")
       .replace(/^(\w+): /, "option '$1': ");

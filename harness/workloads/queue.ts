@@ -130,7 +130,7 @@ class Consumer {
     const recipe = consumerDecisions(queuePaths, delivery);
     this.#client = new RecipeClient(worker, {
       decisions: worker.variant === undefined ? recipe : queueMistakes.takesAny(recipe, queuePaths.queue),
-      onDecision: (state, before, event) => this.#note(state, before, event),
+      onDecision: (state, before, event) => this.#recordTransition(state, before, event),
     });
   }
 
@@ -163,7 +163,7 @@ class Consumer {
     }
   }
 
-  #note(state: ConsumerState, before: ConsumerState, event: RecipeEvent): void {
+  #recordTransition(state: ConsumerState, before: ConsumerState, event: RecipeEvent): void {
     const operations = this.#operations;
     const session = this.#client.session.id;
     const isAnswered = event.type === "response";

@@ -100,13 +100,13 @@ export const register: Workload<RegisterOptions> = {
       const value = filled(`${worker.number}.${writes}`, size);
       switch (worker.random.weighted(weights)) {
         case "getData":
-          await read(session, path, versions, false);
+          await read(session, path, versions);
           break;
         case "watch":
-          await read(session, path, versions, true);
+          await read(session, path, versions, { watch: true });
           break;
         case "syncGetData":
-          await read(session, path, versions, false, true);
+          await read(session, path, versions, { synced: true });
           break;
         case "setData":
           writes++;
@@ -143,8 +143,7 @@ async function read(
   session: Session,
   path: string,
   versions: Map<string, number>,
-  watch: boolean,
-  synced = false,
+  { watch = false, synced = false } = {},
 ): Promise<void> {
   const performed = await session.perform({ op: "getData", path, ...(watch ? { watch } : {}) }, { synced });
   if (performed.type === "ok") versions.set(path, performed.response.result.stat?.version ?? 0);

@@ -69,7 +69,8 @@ export const sequentialIdsWorkload: Workload<SequentialIdsOptions> = {
     const operations = new ClientOperations(worker);
     const client = new RecipeClient(worker, {
       decisions: decisionsOf(source, worker),
-      onDecision: (state, before, event) => note(operations, client.session.id, state, before, event),
+      onDecision: (state, before, event) =>
+        recordTransition(operations, client.session.id, state, before, event),
     });
     const generate = async (): Promise<void> => {
       if (client.commands.includes("generate")) {
@@ -105,7 +106,7 @@ function decisionsOf(source: IdSource, { variant }: Worker): TakerDecisions {
   return variant === undefined ? versionIds(idsCounter) : uniqueIdsMistakes.readThenWrite(idsCounter);
 }
 
-function note(
+function recordTransition(
   operations: ClientOperations,
   session: string | undefined,
   state: TakerState,

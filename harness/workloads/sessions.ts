@@ -68,7 +68,7 @@ export const sessions: Workload<SessionsOptions> = {
 
 type Act = "create" | "remove" | "look" | "watch" | "move" | "crash" | "close";
 
-const lookAgainMs = 100;
+const pollMs = 100;
 
 /** One client that opens a series of sessions. */
 class Owner {
@@ -89,18 +89,18 @@ class Owner {
 
   async act(act: Act): Promise<void> {
     const session = this.#session;
-    const one = this.#own.length === 0 ? undefined : this.#worker.random.pick(this.#own);
+    const ownPath = this.#own.length === 0 ? undefined : this.#worker.random.pick(this.#own);
     switch (act) {
       case "create":
         if (this.#own.length < this.#keys) await this.#create();
         return;
       case "remove":
-        if (one === undefined) return;
-        this.#own = this.#own.filter((path) => path !== one);
-        await session.perform({ op: "delete", path: one, version: -1 });
+        if (ownPath === undefined) return;
+        this.#own = this.#own.filter((path) => path !== ownPath);
+        await session.perform({ op: "delete", path: ownPath, version: -1 });
         return;
       case "look":
-        if (one !== undefined) await session.perform({ op: "exists", path: one });
+        if (ownPath !== undefined) await session.perform({ op: "exists", path: ownPath });
         return;
       case "watch":
         return this.#watch();
@@ -127,7 +127,7 @@ class Owner {
         operations.ok(this.#session.id);
         break;
       }
-      await context.sleep(lookAgainMs);
+      await context.sleep(pollMs);
     }
     await this.#session.close();
   }

@@ -3,6 +3,7 @@ import { clientCommand, type System } from "../../clusters/index.ts";
 import { InputError } from "../../model/index.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import type { Session } from "../clients/session.ts";
+import type { Worker } from "../clients/worker.ts";
 import { Stage } from "../scenarios/stage.ts";
 import { ProgramClient } from "../programs/client.ts";
 import { strike } from "../programs/strike.ts";
@@ -45,9 +46,6 @@ export interface ProgramClients {
  * part in it.
  */
 export function withPrograms({ name, programs }: Workload, given: ProgramClients): PreparedWorkload {
-  const { image, system } = given;
-  const own = given.command === undefined ? system : undefined;
-  const command = own === undefined ? (given.command ?? "") : clientCommand(own);
   if (programs === undefined)
     throw new InputError(
       `--program: the workload '${name}' does not support programs`,
@@ -58,19 +56,13 @@ export function withPrograms({ name, programs }: Workload, given: ProgramClients
   const turns = given.isDirected === true ? task.turns : undefined;
   let stage: Stage | undefined;
   let draining: Promise<void> | undefined;
+
   const workload: Workload<ProgramOptions> = {
     name,
-    options: optionsFor(own),
-    setup: async (session) => (system === undefined ? createFolder(session) : undefined),
-    async work(worker, { keepMs, ...settings }) {
-      const client = await ProgramClient.open(worker, {
-        command,
-        path: `${worker.context.cluster.folder ?? ""}${path}`,
-        keepMs,
-        endpoints: worker.context.cluster.endpoints?.() ?? new Map(),
-        ...(image === undefined ? {} : { image }),
-        ...(own === undefined ? {} : { system: { name: own.name, settings } }),
-      });
+    options: optionsFor(systemOfBuiltInClient(given)),
+    setup: async (session) => (given.system === undefined ? createFolder(session) : undefined),
+    async work(worker, options) {
+      const client = await openClient(worker, given, options);
       clients.push(client);
       if (turns !== undefined) await client.start();
       else while (!worker.context.stopping) await task.turn(client, worker);
@@ -81,6 +73,7 @@ export function withPrograms({ name, programs }: Workload, given: ProgramClients
     },
     read: listZnodes,
   };
+
   return {
     ...prepareWorkload(workload, given.options),
     hasPrograms: true,
@@ -102,6 +95,29 @@ export function withPrograms({ name, programs }: Workload, given: ProgramClients
       await Promise.all(clients.map((client) => client.close()));
     },
   };
+}
+
+/** The system whose built-in client is the program; undefined if the user has given a command. */
+function systemOfBuiltInClient({ command, system }: ProgramClients): System | undefined {
+  return command === undefined ? system : undefined;
+}
+
+function openClient(
+  worker: Worker,
+  given: ProgramClients,
+  { keepMs, ...settings }: ProgramOptions,
+): Promise<ProgramClient> {
+  const { command = "", image } = given;
+  const { cluster } = worker.context;
+  const system = systemOfBuiltInClient(given);
+  return ProgramClient.open(worker, {
+    command: system === undefined ? command : clientCommand(system),
+    path: `${cluster.folder ?? ""}${path}`,
+    keepMs,
+    endpoints: cluster.endpoints?.() ?? new Map(),
+    ...(image === undefined ? {} : { image }),
+    ...(system === undefined ? {} : { system: { name: system.name, settings } }),
+  });
 }
 
 async function createFolder(session: Session): Promise<void> {

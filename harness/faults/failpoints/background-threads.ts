@@ -9,27 +9,27 @@ export class BackgroundThreads {
   /** By server: the highest number of a thread in its current term. */
   readonly #newest = new Map<ServerName, number>();
   /** By code: how often it was a server's newest thread. */
-  readonly #fresh = new Map<string, number>();
+  readonly #newThreadCounts = new Map<string, number>();
   /** By code: how often it was an older one. */
-  readonly #lasting = new Map<string, number>();
+  readonly #oldThreadCounts = new Map<string, number>();
 
   see(arrival: Arrival): void {
     const { server, thread, point } = arrival;
     if (point.role === "none") return void this.#newest.delete(server);
     const newest = this.#newest.get(server) ?? 0;
     if (thread === newest) return;
-    const counts = thread > newest ? this.#fresh : this.#lasting;
-    counts.set(codeOf(arrival), (counts.get(codeOf(arrival)) ?? 0) + 1);
+    const counts = thread > newest ? this.#newThreadCounts : this.#oldThreadCounts;
+    counts.set(entryMethod(arrival), (counts.get(entryMethod(arrival)) ?? 0) + 1);
     this.#newest.set(server, Math.max(newest, thread));
   }
 
   /** True if its code has mostly run on a thread that was newer than all others. */
   has(arrival: Arrival): boolean {
-    const code = codeOf(arrival);
-    return (this.#fresh.get(code) ?? 0) >= newThreadsMin + (this.#lasting.get(code) ?? 0);
+    const code = entryMethod(arrival);
+    return (this.#newThreadCounts.get(code) ?? 0) >= newThreadsMin + (this.#oldThreadCounts.get(code) ?? 0);
   }
 }
 
-function codeOf({ stack }: Arrival): string {
+function entryMethod({ stack }: Arrival): string {
   return stack.at(-1)?.split(":")[0] ?? "";
 }

@@ -10,7 +10,7 @@ import { interestOf } from "./interest.ts";
 import type { Arrival, Striker } from "./striker.ts";
 
 /** How often each action is drawn, and how long it lasts. A reset is the cheapest way to a recovery, because no JVM starts. */
-const habits: {
+const actionProfiles: {
   readonly [action in StrikeAction]: {
     readonly weight: number;
     readonly holdMs: readonly [min: number, max: number];
@@ -32,14 +32,14 @@ const followUpsMax = 4;
 /** How long clients work after an episode: a time, and a share of its length. */
 const calm = { ms: 1500, share: 0.2 };
 /** How long a strike waits for its thread, and an episode for the servers. */
-const patienceMs = 10_000;
+const waitMsMax = 10_000;
 /** A server may take this long to show that it was struck. */
 const noticedMs = 1000;
 /**
  * A strike lets at most this share of the known points pass. Rare points may not come again, so the share halves as it waits.
  * Delays are cheap, and the least choosy.
  */
-const choosiness = {
+const skipping = {
   delay: { share: 0.01, halvesMs: 200 },
   first: { share: 0.3, halvesMs: 300 },
   followUp: { share: 0.7, halvesMs: 2000 },
@@ -47,7 +47,7 @@ const choosiness = {
 /** Before its first recovery, a run knows none of its points, and would always strike the first. Few points can break a disk. */
 const candidatesMin = 15;
 
-interface Seen {
+interface KnownPoint {
   readonly point: Point;
   readonly site: FailpointSite;
   /** True if a thread has come here while all was well. The other points belong to a recovery. */
@@ -59,7 +59,7 @@ export interface SearchInput {
   readonly striker: Striker;
   readonly counts: StrikeCounts;
   readonly random: Random;
-  /** Those that this run may take. */
+  /** The actions that this run may take. */
   readonly actions: readonly StrikeAction[];
   /** Adds a fault to the run's schedule, and returns its number. */
   schedule(fault: TimedFault): number;
@@ -72,7 +72,7 @@ export interface SearchInput {
  */
 export class FailpointSearch {
   readonly #input: SearchInput;
-  readonly #seen = new Map<string, Seen>();
+  readonly #seen = new Map<string, KnownPoint>();
   readonly #startNs: number;
   readonly #background = new BackgroundThreads();
   /** The classes in which a background thread takes locks. */
@@ -82,7 +82,7 @@ export class FailpointSearch {
   constructor(input: SearchInput) {
     this.#input = input;
     this.#startNs = input.context.now();
-    input.striker.onArrival = (arrival) => this.#see(arrival);
+    input.striker.onArrival = (arrival) => this.#recordArrival(arrival);
   }
 
   /** Resolves when the run has ended, and every strike is undone. */
@@ -93,7 +93,7 @@ export class FailpointSearch {
     await Promise.all(lanes);
   }
 
-  #see(arrival: Arrival): void {
+  #recordArrival(arrival: Arrival): void {
     const { point, site } = arrival;
     this.#background.see(arrival);
     if (site.kind === "lock" && this.#background.has(arrival)) {
@@ -102,7 +102,7 @@ export class FailpointSearch {
     }
     const { counts, striker, actions } = this.#input;
     const key = keyOf(point);
-    const isRoutine = this.#isCalm && striker.isWhole;
+    const isRoutine = this.#isCalm && striker.isHealthy;
     const known = this.#seen.get(key);
     if (known !== undefined) return void (known.isRoutine ||= isRoutine);
     this.#seen.set(key, { point, site, isRoutine });
@@ -119,9 +119,9 @@ export class FailpointSearch {
   async #delays(): Promise<void> {
     const { context, striker } = this.#input;
     while (!context.stopping) {
-      const wins = this.#lottery("delay", choosiness.delay, ({ point }) => point.role !== "none");
+      const isSampled = this.#weightedSampler("delay", skipping.delay, ({ point }) => point.role !== "none");
       const isWanted = (arrival: Arrival): boolean =>
-        !this.#delaysBackground(arrival) && !this.#background.has(arrival) && wins(arrival);
+        !this.#delaysBackground(arrival) && !this.#background.has(arrival) && isSampled(arrival);
       const arrival = await striker.next("delay", isWanted, () => false);
       if (arrival !== undefined) await this.#strike("delay", arrival, this.#nowMs());
     }
@@ -149,13 +149,16 @@ export class FailpointSearch {
       this.#isCalm = true;
       await striker.rest(calm.ms + calm.share * (this.#nowMs() - struckMs));
       const action = this.#drawAction();
-      const isWanted = this.#lottery(action, choosiness.first, ({ isRoutine }) => isRoutine);
-      const arrival = await striker.next(action, isWanted, this.#after(patienceMs));
+      const isWanted = this.#weightedSampler(action, skipping.first, ({ isRoutine }) => isRoutine);
+      const arrival = await striker.next(action, isWanted, this.#deadlineIn(waitMsMax));
       struckMs = this.#nowMs();
       if (arrival === undefined) continue;
       this.#isCalm = false;
       await this.#followUp(this.#strike(action, arrival, this.#nowMs()), followUpsMax);
-      for (const isOver = this.#after(patienceMs); !striker.isWhole && !isOver() && !context.stopping;) {
+      for (
+        const isOver = this.#deadlineIn(waitMsMax);
+        !striker.isHealthy && !isOver() && !context.stopping;
+      ) {
         await striker.repair();
         await context.sleep(noticedMs / 2);
       }
@@ -170,9 +173,9 @@ export class FailpointSearch {
     const startMs = this.#nowMs();
     let undoneMs = Infinity;
     const undone = last.finally(() => (undoneMs = this.#nowMs()));
-    const isOver = (): boolean => this.#nowMs() > undoneMs + (striker.isWhole ? noticedMs : patienceMs);
+    const isOver = (): boolean => this.#nowMs() > undoneMs + (striker.isHealthy ? noticedMs : waitMsMax);
     const action = this.#drawAction();
-    const isWanted = this.#lottery(action, choosiness.followUp, ({ isRoutine }) => !isRoutine);
+    const isWanted = this.#weightedSampler(action, skipping.followUp, ({ isRoutine }) => !isRoutine);
     const next = striker
       .next(action, isWanted, isOver)
       .then((arrival) => arrival && this.#followUp(this.#strike(action, arrival, startMs), left - 1));
@@ -180,16 +183,17 @@ export class FailpointSearch {
   }
 
   /**
-   * A test that accepts one of the next arrivals, with a probability in proportion to its weight. Each must be decided at once,
-   * so their weights are subtracted from a random part of the weight of all known candidates.
+   * Weighted sampling from a stream, in which each arrival must be accepted or released at once. The sampler
+   * draws a budget: a random part of the total weight of all known candidates. Each arrival's weight is
+   * subtracted from the budget, and the arrival that exhausts it is accepted.
    */
-  #lottery(
+  #weightedSampler(
     action: StrikeAction,
-    { share, halvesMs }: typeof choosiness.first,
-    isCandidate: (seen: Seen) => boolean,
+    { share, halvesMs }: typeof skipping.first,
+    isCandidate: (seen: KnownPoint) => boolean,
   ): (arrival: Arrival) => boolean {
     const { counts, random } = this.#input;
-    const weightOf = ({ point, site }: Seen): number => {
+    const weightOf = ({ point, site }: KnownPoint): number => {
       const rarity = 1 / (1 + counts.of(action, point)) ** 2;
       return rarity * interestOf(action, site, point.role, this.#contested.has(site.className));
     };
@@ -198,21 +202,23 @@ export class FailpointSearch {
     );
     const beganMs = this.#nowMs();
     const unseen = Math.max(0, candidatesMin - candidates.length);
-    let left =
-      share *
-      random.fraction() *
-      candidates.reduce((sum, seen) => sum + weightOf(seen), breaksDisk(action) ? 0 : unseen);
+    const totalWeight = candidates.reduce(
+      (sum, seen) => sum + weightOf(seen),
+      breaksDisk(action) ? 0 : unseen,
+    );
+
+    let budget = share * random.fraction() * totalWeight;
     return ({ point }) => {
       const seen = this.#seen.get(keyOf(point))!;
-      if (isCandidate(seen)) left -= weightOf(seen) * 2 ** ((this.#nowMs() - beganMs) / halvesMs);
-      return left < 0;
+      if (isCandidate(seen)) budget -= weightOf(seen) * 2 ** ((this.#nowMs() - beganMs) / halvesMs);
+      return budget < 0;
     };
   }
 
   #drawAction(): StrikeAction {
     const { random, actions } = this.#input;
     return random.pick(
-      actions.flatMap((action) => Array.from({ length: habits[action].weight }, () => action)),
+      actions.flatMap((action) => Array.from({ length: actionProfiles[action].weight }, () => action)),
     );
   }
 
@@ -220,7 +226,7 @@ export class FailpointSearch {
     action: StrikeAction,
     arrival: Arrival,
     startMs: number,
-    [min, max] = habits[action].holdMs,
+    [min, max] = actionProfiles[action].holdMs,
   ): Promise<void> {
     const { random, counts, striker } = this.#input;
     // Every order of magnitude is equally likely.
@@ -233,7 +239,7 @@ export class FailpointSearch {
     return striker.strike(id, arrival, plan, holdMs);
   }
 
-  #after(ms: number): () => boolean {
+  #deadlineIn(ms: number): () => boolean {
     const untilMs = this.#nowMs() + ms;
     return () => this.#nowMs() > untilMs;
   }

@@ -5,6 +5,12 @@ import { InputError } from "../../../model/index.ts";
 import { firstIssue } from "../../input/json-file.ts";
 import type { FaultPlan } from "../families/fault-family.ts";
 
+/*
+ * A failpoint is a place in the server's code at which Byteman stops a thread and asks us what to do. A point
+ * is a failpoint with a call stack and a server role. A strike injects one fault while a thread waits at a
+ * point.
+ */
+
 export const actions = ["delay", "reset", "kill", "power-cut", "io-error", "short-write"] as const;
 export type StrikeAction = (typeof actions)[number];
 

@@ -46,7 +46,7 @@ export class Striker {
   }
 
   /** True if every server served a moment ago. */
-  get isWhole(): boolean {
+  get isHealthy(): boolean {
     return this.#roles.size > 0 && ![...this.#roles.values()].includes("none");
   }
 

@@ -2,14 +2,14 @@ import { expect, test } from "vitest";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import { runJob } from "../plan/jobs-of-plan.ts";
 import { notRun } from "../scheduler/job-result.ts";
-import { onBaseline } from "./follow-up.ts";
+import { compareWithBaseline } from "./follow-up.ts";
 
 const spec = parseRunSpec("api", { cluster: "docker", image: "my/zookeeper", vary: true, seed: 7 });
 
 /** The stock release breaks these properties, one in each run. */
 async function compared(broken: readonly string[]): Promise<readonly [string, readonly string[]]> {
   const commands: string[] = [];
-  const sentence = await onBaseline(runJob("api", spec), spec, "3.9.6", "responses", async (job) => {
+  const sentence = await compareWithBaseline(runJob("api", spec), spec, "3.9.6", "responses", async (job) => {
     const name = broken[commands.push(job.words.join(" ")) - 1];
     const failed = name === undefined ? [] : [{ name, verdict: "violated" as const, summary: "" }];
     return { ...notRun(job, ""), status: "done", failed };

@@ -35,7 +35,7 @@ export async function followUp(
   const deadlineMs = performance.now() + options.leftMs;
   const followed: FailureGroup[] = [];
   /** A job that broke several properties is followed up once. */
-  const done = new Map<string, Pick<FailureGroup, "baseline" | "shrunk">>();
+  const followUpsByJob = new Map<string, Pick<FailureGroup, "baseline" | "shrunk">>();
   for (const group of failures) {
     const job = nightlyRun.jobs.find(({ id }) => id === group.jobs[0]?.id);
     const run =
@@ -46,30 +46,32 @@ export async function followUp(
       followed.push(group);
       continue;
     }
+
     const spec = specOfJob(nightlyRun.plan, job);
-    if (spec !== undefined && !done.has(job.id)) {
+    if (spec !== undefined && !followUpsByJob.has(job.id)) {
       const perform = async (other: Job): Promise<JobResult> => {
         note(`${group.property} in ${job.id}: ${other.id.split("-")[0]}`);
         return (await doJob(other, { directory: nightlyRun.directory, command: ownCommand() }, stop)).result;
       };
       const isCompared = baseline !== undefined && clusterKindOf(spec) === "docker";
       const compared = isCompared
-        ? { baseline: await onBaseline(job, spec, baseline, group.property, perform) }
+        ? { baseline: await compareWithBaseline(job, spec, baseline, group.property, perform) }
         : {};
+
       const leftMs = Math.floor(deadlineMs - performance.now() - job.expectedMs);
       const shrunk =
         leftMs < shrinkingMsMin
           ? undefined
           : await shrink(job, spec, run.directory, group.property, leftMs, nightlyRun, perform);
-      done.set(job.id, { ...compared, ...(shrunk === undefined ? {} : { shrunk }) });
+      followUpsByJob.set(job.id, { ...compared, ...(shrunk === undefined ? {} : { shrunk }) });
     }
-    followed.push({ ...group, ...done.get(job.id) });
+    followed.push({ ...group, ...followUpsByJob.get(job.id) });
   }
   return followed;
 }
 
 /** The sentence that says whether the property also breaks on the stock release. */
-export async function onBaseline(
+export async function compareWithBaseline(
   job: Job,
   spec: RunSpec,
   release: string,
@@ -108,7 +110,7 @@ async function shrink(
 ): Promise<string | undefined> {
   const timeMs = Math.min(leftMs, shrinkingMsMax);
   const words = ["shrink", directory, "--property", property, "--time", formatDuration(timeMs)];
-  // The run is the nightly run's own, and only the plan has its secrets.
+  // We stored this run ourselves, so it needs no consent. Its secrets come from the plan.
   words.push("--yes", ...flagsOfRun(spec, secretOptions));
   const search = { ...job, id: jobId("shrink", job.id), words, limitMs: timeMs + job.limitMs };
   await perform(search);

@@ -65,7 +65,7 @@ export interface NightlyFlags extends Verbosity {
  * if something is unknown or did not run, 64 for an invalid plan, and 70 if nothing could start or the disk is full.
  */
 export async function nightlyCommand(
-  word: string,
+  planName: string,
   flags: NightlyFlags,
   build: RunOptions,
   given: GivenOptions,
@@ -75,14 +75,18 @@ export async function nightlyCommand(
       ["--seed", "--fresh", "--queue", "--baseline", "--known-defects", "--memory", "--mutants"],
       "--print",
     );
-  refuseBoth(flags);
-  if (word === "mutants" && !existsSync(word)) {
+  refuseLimitsWithQueue(flags);
+  if (planName === "mutants" && !existsSync(planName)) {
     given.allowOnly(optionsOfMutants, "the plan 'mutants'");
     return (await import("./mutants-command.ts")).mutantsCommand(flags);
   }
   if (flags.mutants !== undefined)
     throw new InputError("--mutants needs the plan 'mutants'", "use: zabcheck nightly mutants");
-  const { name, written: plan } = withBuild(withPatterns(await planOf(word, flags, build), flags), build);
+
+  const { name, written: plan } = withBuild(
+    withPatterns(await loadPlan(planName, flags, build), flags),
+    build,
+  );
   const written = flags.record === true ? { ...plan, record: true } : plan;
   const parsed = await parsePlan(written, name);
   refuseIgnored(given, parsed, name);
@@ -90,7 +94,8 @@ export async function nightlyCommand(
     print(formatPlan(redactData(written)));
     return;
   }
-  // Checks this before it creates a nightly run that nobody could work on.
+
+  // Fail before creating a nightly run whose jobs could not start.
   if (flags.queue !== undefined) await (await import("../queue/address.ts")).tryRedis(flags.queue);
   else await requirePartitions(parsed, flags.quiet === true ? () => {} : printNote);
   const { results, seed, fresh } = flags;
@@ -101,8 +106,9 @@ export async function nightlyCommand(
       ? `nightly run ${nightlyRun.directory}, seed ${nightlyRun.seed}, ${plural(nightlyRun.jobs.length, "job")}`
       : `resuming ${nightlyRun.directory}: ${state.results.size} of ${nightlyRun.jobs.length} jobs are done`,
   );
-  const command = repeatCommand(word, nightlyRun.seed, flags, given);
-  const summary = await carryOut(nightlyRun, state, display, command, flags);
+
+  const command = repeatCommand(planName, nightlyRun.seed, flags, given);
+  const summary = await executePlan(nightlyRun, state, display, command, flags);
   if (flags.json === true)
     printJson({
       verdict: summary.verdict,
@@ -115,12 +121,12 @@ export async function nightlyCommand(
 }
 
 /** The command that runs the same jobs again. */
-function repeatCommand(word: string, seed: number, flags: NightlyFlags, given: GivenOptions): string {
+function repeatCommand(planName: string, seed: number, flags: NightlyFlags, given: GivenOptions): string {
   const words = given.words(["--seed", "--fresh", "--record", "--json", "--verbose", "--quiet"]);
   // The size of the plan `docker` depends on the machine.
-  if (word === "docker" && flags.processors === undefined && flags.queue === undefined)
+  if (planName === "docker" && flags.processors === undefined && flags.queue === undefined)
     words.push("--processors", String(availableParallelism()));
-  return commandOf("nightly", word, ...words.map(redact), "--fresh", "--seed", String(seed));
+  return commandOf("nightly", planName, ...words.map(redact), "--fresh", "--seed", String(seed));
 }
 
 const optionsOfMutants = [
@@ -142,13 +148,13 @@ function refuseIgnored(
   { runs, reproductions, reproduceOn }: NightlyPlan,
   name: string,
 ): void {
-  const ofBuild = reproduceOn === undefined ? ["--distribution", "--image", "--fixed"] : [];
-  const ofSettings = ["--config", "--set", "--jvm"];
+  const buildFlags = reproduceOn === undefined ? ["--distribution", "--image", "--fixed"] : [];
+  const settingFlags = ["--config", "--set", "--jvm"];
   if (reproductions.length === 0)
     given.refuse(["--record"], `the plan '${name}', which has no reproductions`);
   else
     given.refuse(
-      ofSettings,
+      settingFlags,
       `the reproductions of the plan '${name}', which have their own settings`,
       "use a plan without them",
     );
@@ -156,7 +162,7 @@ function refuseIgnored(
     !runs.some(({ combinations }) => combinations.some(({ options }) => clusterKindOf(options) === "docker"))
   )
     given.refuse(
-      [...ofBuild, ...ofSettings, "--baseline", "--log-patterns"],
+      [...buildFlags, ...settingFlags, "--baseline", "--log-patterns"],
       `the plan '${name}', which has no runs on ZooKeeper in Docker`,
       "use the plan docker",
     );
@@ -182,6 +188,7 @@ function withBuild({ name, written }: NamedPlan, build: RunOptions): NamedPlan {
     ...(build.jvm === undefined ? {} : { jvm: [run["jvm"] ?? [], build.jvm as Json].flat() }),
   });
   const plan = { ...written, runs: runs.map((run) => (isInDocker(run) ? changed(run) : run)) };
+
   const reproduceOn = Object.fromEntries(
     Object.entries(build as JsonObject).filter(([key]) => ["distribution", "image", "fixed"].includes(key)),
   );
@@ -197,26 +204,29 @@ function withPatterns({ name, written }: NamedPlan, { logPatterns }: NightlyFlag
 }
 
 /** A built-in plan depends on `--time` and on how many jobs the machine can run at once. */
-async function planOf(
-  word: string,
+async function loadPlan(
+  planName: string,
   flags: NightlyFlags,
   { image, distribution }: RunOptions,
 ): Promise<NamedPlan> {
-  const make = existsSync(word) ? undefined : shippedPlans[word];
-  if (make === undefined && /^[\w-]+$/.test(word) && !existsSync(word)) {
+  const make = existsSync(planName) ? undefined : shippedPlans[planName];
+  if (make === undefined && /^[\w-]+$/.test(planName) && !existsSync(planName)) {
     const names = [...Object.keys(shippedPlans), "mutants"];
-    throw new InputError(`unknown plan '${word}'`, `${hintOfNames(word, names)}; or a file: ./my-plan.json`);
+    throw new InputError(
+      `unknown plan '${planName}'`,
+      `${hintOfNames(planName, names)}; or a file: ./my-plan.json`,
+    );
   }
   const releases = flags.release?.split(",").map((each) => each.trim());
-  if (releases !== undefined && (make === undefined || word !== "docker"))
+  if (releases !== undefined && (make === undefined || planName !== "docker"))
     throw new InputError(
-      `--release: the plan '${word}' has releases of its own`,
+      `--release: the plan '${planName}' has releases of its own`,
       "use it with the plan docker",
     );
   const isOwnBuild = (image ?? distribution) !== undefined;
   if (isOwnBuild && releases !== undefined)
     throw new InputError("--release excludes --image and --distribution", "give one of them");
-  if (make === undefined) return readPlan(word);
+  if (make === undefined) return readPlan(planName);
   const { processors } = capacityOf({}, flags);
   const written = await make(
     flags.time,
@@ -224,16 +234,16 @@ async function planOf(
     isOwnBuild ? [defaultRelease] : releases,
   );
   // The defects of other products say nothing about a build.
-  const isNarrowed = isOwnBuild && word === "defects";
+  const isNarrowed = isOwnBuild && planName === "defects";
   return {
-    name: word,
+    name: planName,
     written: isNarrowed
       ? { ...written, reproductions: reproductionsForBuilds.map(({ name }) => name) }
       : written,
   };
 }
 
-async function carryOut(
+async function executePlan(
   nightlyRun: NightlyRun,
   state: Parameters<typeof runJobs>[0]["state"],
   display: Display,
@@ -264,6 +274,7 @@ async function carryOut(
     );
     let summary = summarize(nightlyRun, outcome, earlier, command, flags.knownDefects);
     writeSummary(directory, summary);
+
     if (outcome.ending === "finished" || outcome.ending === "out of time") {
       const options = {
         baseline: flags.baseline,
@@ -286,7 +297,7 @@ async function carryOut(
   }
 }
 
-function refuseBoth({ queue, memory, processors }: NightlyFlags): void {
+function refuseLimitsWithQueue({ queue, memory, processors }: NightlyFlags): void {
   if (queue === undefined || (memory === undefined && processors === undefined)) return;
   throw new InputError(
     "--memory and --processors limit this machine, which runs no jobs with --queue",
@@ -315,8 +326,8 @@ async function chooseExecutor(
   }
   const { openQueue } = await import("../queue/queue-executor.ts");
   const executor = await openQueue(flags.queue, nightlyRun, display.note);
-  const boundless = { memoryBytes: Number.POSITIVE_INFINITY, processors: Number.POSITIVE_INFINITY };
-  return { executor, capacity: boundless, close: () => executor.close() };
+  const unlimited = { memoryBytes: Number.POSITIVE_INFINITY, processors: Number.POSITIVE_INFINITY };
+  return { executor, capacity: unlimited, close: () => executor.close() };
 }
 
 function capacityOf(

@@ -40,7 +40,7 @@ export function summarize(
     startedAt,
     endedAt: new Date().toISOString(),
     ending,
-    // A known defect that passes must not stand before what fails the nightly run.
+    // A known defect that is only reported must not hide the outcome that fails the nightly run.
     verdict: deciding === "holds" ? worst(summaries.map(({ verdict }) => verdict)) : deciding,
     knownDefects,
     failures,

@@ -27,7 +27,7 @@ import { lineOf } from "./display.ts";
 /** If a job has lost this many workers, it is probably killing them, and is abandoned. */
 const lostMax = 2;
 /** How often to check whether a plan wants to end its jobs. */
-const lookMs = 1000;
+const pollMs = 1000;
 
 /**
  * Runs `zabcheck worker`: takes jobs from a queue, as many at a time as memory and processors allow, until it is
@@ -35,24 +35,24 @@ const lookMs = 1000;
  * a plan has another version.
  */
 export async function workerCommand(flags: WorkerFlags): Promise<void> {
-  const tell = printNote;
-  const redis = await connectRedis(flags.queue, tell);
+  const log = printNote;
+  const redis = await connectRedis(flags.queue, log);
   sweepJobFolders(flags.results);
-  const host = new Host(redis, flags, tell);
+  const host = new Host(redis, flags, log);
   try {
-    tell(`${thisHost()}, zabcheck ${version()}, takes jobs from ${flags.queue.shown}`);
-    await withInterruption((interruption) => host.serve(interruption), tell);
+    log(`${thisHost()}, zabcheck ${version()}, takes jobs from ${flags.queue.shown}`);
+    await withInterruption((interruption) => host.serve(interruption), log);
   } finally {
     redis.disconnect();
   }
 }
 
-interface UnderWay {
+interface RunningJob {
   readonly order: Order;
   /** Ends the job. */
   readonly stop: AbortController;
   /** True if the plan stopped the job. Then its results are delivered; otherwise the job goes back to the queue. */
-  byPlan: boolean;
+  isStoppedByPlan: boolean;
   /** True if another worker may have the job. */
   isLost: boolean;
 }
@@ -62,16 +62,16 @@ class Host {
   readonly #worker: Worker;
   readonly #capacity: Capacity;
   readonly #results: string;
-  readonly #tell: (line: string) => void;
-  readonly #underWay = new Map<string, UnderWay>();
+  readonly #log: (line: string) => void;
+  readonly #running = new Map<string, RunningJob>();
   #refusal: OperationError | undefined;
-  #leave: () => void = () => undefined;
+  #shutDown: () => void = () => undefined;
   #done = 0;
 
-  constructor(redis: Redis, flags: WorkerFlags, tell: (line: string) => void) {
+  constructor(redis: Redis, flags: WorkerFlags, log: (line: string) => void) {
     this.#redis = redis;
     this.#results = flags.results;
-    this.#tell = tell;
+    this.#log = log;
     const processors = flags.processors ?? availableParallelism();
     this.#capacity = { processors, memoryBytes: flags.memory ?? memoryShare * machineMemory() };
     this.#worker = new Worker(
@@ -90,7 +90,7 @@ class Host {
     // The connection that was made first reports errors, and the next event reports a lost lock.
     this.#worker.on("error", () => undefined);
     this.#worker.on("lockRenewalFailed", (ids) => {
-      for (const id of ids) this.#lost(id);
+      for (const id of ids) this.#onLockLost(id);
     });
   }
 
@@ -99,24 +99,24 @@ class Host {
    * version.
    */
   async serve(interruption: AbortSignal): Promise<void> {
-    const left = new Promise<void>((resolve) => (this.#leave = resolve));
+    const shutdown = new Promise<void>((resolve) => (this.#shutDown = resolve));
     const end = (): void => {
-      this.#leave();
-      for (const { stop } of this.#underWay.values()) stop.abort();
+      this.#shutDown();
+      for (const { stop } of this.#running.values()) stop.abort();
     };
     interruption.addEventListener("abort", end);
     if (interruption.aborted) end();
-    const timer = setInterval(() => void this.#lookForStops().catch(() => undefined), lookMs);
+    const timer = setInterval(() => void this.#pollStopRequests().catch(() => undefined), pollMs);
     void this.#worker.run();
     try {
-      await left;
+      await shutdown;
       await this.#worker.close();
     } finally {
       clearInterval(timer);
       interruption.removeEventListener("abort", end);
     }
     if (this.#refusal !== undefined) throw this.#refusal;
-    this.#tell(`${this.#done} jobs ran here`);
+    this.#log(`${this.#done} jobs ran here`);
   }
 
   async #process(entry: Entry, token: string, signal?: AbortSignal): Promise<JobDelivery> {
@@ -124,29 +124,29 @@ class Host {
     const { job } = order;
     if (order.zabcheck !== version()) {
       this.#refuse(order);
-      return giveBack(entry, token);
+      return requeue(entry, token);
     }
-    if (this.#refusal !== undefined) return giveBack(entry, token);
-    const running = [...this.#underWay.values()].map(({ order: { job: each } }) => each);
+    if (this.#refusal !== undefined) return requeue(entry, token);
+    const running = [...this.#running.values()].map(({ order: { job: each } }) => each);
     if (nextJob([job], running, this.#capacity) === undefined) {
       // Another host may have room for it. This one takes no job until one of its own has ended.
       await this.#worker.pause(true);
-      return giveBack(entry, token);
+      return requeue(entry, token);
     }
-    const underWay: UnderWay = { order, stop: new AbortController(), byPlan: false, isLost: false };
-    signal?.addEventListener("abort", () => underWay.stop.abort());
-    this.#underWay.set(entry.id ?? "", underWay);
+    const active: RunningJob = { order, stop: new AbortController(), isStoppedByPlan: false, isLost: false };
+    signal?.addEventListener("abort", () => active.stop.abort());
+    this.#running.set(entry.id ?? "", active);
     try {
-      await this.#lookForStops();
-      return await this.#do(entry, token, underWay);
+      await this.#pollStopRequests();
+      return await this.#runJob(entry, token, active);
     } finally {
-      this.#underWay.delete(entry.id ?? "");
+      this.#running.delete(entry.id ?? "");
       if (this.#worker.isPaused()) await this.#worker.resume();
     }
   }
 
-  async #do(entry: Entry, token: string, underWay: UnderWay): Promise<JobDelivery> {
-    const { order, stop } = underWay;
+  async #runJob(entry: Entry, token: string, active: RunningJob): Promise<JobDelivery> {
+    const { order, stop } = active;
     const { job } = order;
     await entry.updateProgress(thisHost());
     const directory = makeJobFolder(this.#results);
@@ -154,15 +154,15 @@ class Host {
       const outcome = await doJob(job, { directory, command: ownCommand() }, stop.signal);
       const { result } = outcome;
       // The queue ignores this job's outcome.
-      if (underWay.isLost) throw new Error(`${job.id} is another worker's`);
-      const isHalf = result.status === "ended early" && result.verdict !== "violated";
-      if (isHalf && !underWay.byPlan) {
-        this.#tell(`${job.id} goes back to the queue`);
-        return await giveBack(entry, token);
+      if (active.isLost) throw new Error(`${job.id} is another worker's`);
+      const isUnfinished = result.status === "ended early" && result.verdict !== "violated";
+      if (isUnfinished && !active.isStoppedByPlan) {
+        this.#log(`${job.id} goes back to the queue`);
+        return await requeue(entry, token);
       }
       const delivery = await this.#deliver(order, outcome, directory, token);
       this.#done++;
-      this.#tell(lineOf(job, delivery.outcome.result));
+      this.#log(lineOf(job, delivery.outcome.result));
       return delivery;
     } finally {
       removeJobFolder(directory);
@@ -184,29 +184,33 @@ class Host {
       const kept = keepForGood(directory, job.id);
       const detail = `its files are too large to send, and are kept on ${host} in ${kept}`;
       const { result } = outcome;
-      const told = { ...result, directory: null, detail: [result.detail, detail].filter(Boolean).join("; ") };
-      return { outcome: { ...outcome, result: told }, host, archive: null };
+      const withoutFiles = {
+        ...result,
+        directory: null,
+        detail: [result.detail, detail].filter(Boolean).join("; "),
+      };
+      return { outcome: { ...outcome, result: withoutFiles }, host, archive: null };
     }
   }
 
   /** Another worker may have the job by now. */
-  #lost(id: string): void {
-    const underWay = this.#underWay.get(id);
-    if (underWay === undefined || underWay.stop.signal.aborted) return;
-    this.#tell(
-      `${underWay.order.job.id} was given to another worker, because the queue did not hear from this one`,
+  #onLockLost(id: string): void {
+    const active = this.#running.get(id);
+    if (active === undefined || active.stop.signal.aborted) return;
+    this.#log(
+      `${active.order.job.id} was given to another worker, because the queue did not hear from this one`,
     );
-    underWay.isLost = true;
-    underWay.stop.abort();
+    active.isLost = true;
+    active.stop.abort();
   }
 
-  async #lookForStops(): Promise<void> {
-    const underWay = [...this.#underWay.values()].filter(({ stop }) => !stop.signal.aborted);
-    if (underWay.length === 0) return;
-    const stops = await this.#redis.mget(underWay.map(({ order }) => stopKey(order.nightlyRun)));
-    for (const [i, each] of underWay.entries()) {
+  async #pollStopRequests(): Promise<void> {
+    const active = [...this.#running.values()].filter(({ stop }) => !stop.signal.aborted);
+    if (active.length === 0) return;
+    const stops = await this.#redis.mget(active.map(({ order }) => stopKey(order.nightlyRun)));
+    for (const [i, each] of active.entries()) {
       if (stops[i] === null || stops[i] === undefined) continue;
-      each.byPlan = true;
+      each.isStoppedByPlan = true;
       each.stop.abort();
     }
   }
@@ -218,12 +222,12 @@ class Host {
       `the plan ${nightlyRun} needs zabcheck ${zabcheck}, this worker runs ${version()}`,
       "install the same version on both sides",
     );
-    this.#leave();
+    this.#shutDown();
   }
 }
 
 /** Returns the job as if it had never been taken. */
-async function giveBack(entry: Entry, token: string): Promise<never> {
+async function requeue(entry: Entry, token: string): Promise<never> {
   await entry.moveToWait(token);
   throw new WaitingError();
 }

@@ -52,8 +52,9 @@ export interface ScoringOptions {
 }
 
 /**
- * Runs a nightly run's jobs, each with all mutants that are still at large. If a job fails, it runs again with smaller groups (group
- * testing; Dorfman, 1943). A mutant is caught only by a run in which no other took effect.
+ * Runs a plan's jobs, each with all mutants that have survived so far. If a job fails, it runs again with
+ * smaller groups (group testing; Dorfman, 1943). A mutant is caught only by a run in which no other mutant
+ * took effect.
  */
 export async function scoreMutants(
   mutants: readonly string[],
@@ -61,35 +62,38 @@ export async function scoreMutants(
   options: ScoringOptions,
 ): Promise<void> {
   const { timeMs, parallel, stop, tryMutants, onScore } = options;
-  const atLarge = new Map(mutants.map((file) => [file, untried(file)]));
+  const survivors = new Map(mutants.map((file) => [file, untried(file)]));
   // A failed run of a group counts for no score, but shows which mutants take effect.
   const fired = new Set<string>();
-  const leftMs = (file: string): number => timeMs - 1000 * atLarge.get(file)!.seconds;
+  const leftMs = (file: string): number => timeMs - 1000 * survivors.get(file)!.seconds;
+
   const tryGroup = async ({ job, group }: Attempt): Promise<readonly Attempt[]> => {
     const trial = await tryMutants(job, group, Math.min(...group.map(leftMs)));
     if (stop.aborted) return [];
     for (const file of trial.fired) fired.add(file);
-    const { settled, again } = divide(group, trial, (file) => atLarge.get(file)!.tookEffect);
+    const { settled, again } = splitGroup(group, trial, (file) => survivors.get(file)!.tookEffect);
     for (const file of settled) {
-      const score = withTrial(atLarge.get(file)!, trial, trial.fired.includes(file));
-      atLarge.set(file, score);
-      if (score.caughtBy.length > 0 && atLarge.delete(file)) onScore(score);
+      const score = withTrial(survivors.get(file)!, trial, trial.fired.includes(file));
+      survivors.set(file, score);
+      if (score.caughtBy.length > 0 && survivors.delete(file)) onScore(score);
     }
     return again.map((part) => ({ job: trial.replay ?? job, group: part }));
   };
+
   for (const job of jobs) {
-    const inTime = [...atLarge.keys()].filter((file) => job.expectedMs <= leftMs(file));
+    const inTime = [...survivors.keys()].filter((file) => job.expectedMs <= leftMs(file));
     const waiting: Attempt[] = inTime.length === 0 ? [] : [{ job, group: inTime }];
     while (waiting.length > 0 && !stop.aborted) {
       const more = await Promise.all(waiting.splice(0, parallel).map(tryGroup));
       waiting.push(...more.flat());
     }
   }
-  if (!stop.aborted) for (const [file, score] of atLarge) onScore({ ...score, tookEffect: fired.has(file) });
+  if (!stop.aborted)
+    for (const [file, score] of survivors) onScore({ ...score, tookEffect: fired.has(file) });
 }
 
 /** The mutants of a group for which a trial counts, and the smaller groups that need the job again. */
-function divide(
+function splitGroup(
   group: readonly string[],
   { hasFailed, fired }: MutantTrial,
   hasPassedBefore: (file: string) => boolean,

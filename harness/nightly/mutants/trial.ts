@@ -12,16 +12,17 @@ import { type KeptRun, newestRun } from "../scheduler/job-result.ts";
 import { mutantName } from "../../faults/mutant-files.ts";
 import { type TryMutants } from "./score.ts";
 
-/** Runs jobs in this place. A trial throws OperationError if the servers do not start with a single mutant. */
-export function trialsIn(place: JobEnvironment, stop: AbortSignal): TryMutants {
+/** Runs jobs with mutants. A trial throws OperationError if the servers do not start with a single mutant. */
+export function trialsIn(environment: JobEnvironment, stop: AbortSignal): TryMutants {
   return async (ordinary, mutants, timeMs) => {
-    const rules = mutants.length === 1 ? mutants[0]! : writeGroup(mutants, place.directory);
+    const rules = mutants.length === 1 ? mutants[0]! : writeGroup(mutants, environment.directory);
     const name = mutantName(rules);
     const job = { ...ordinary, id: jobId(name, ordinary.id), words: [...ordinary.words, "--mutant", rules] };
     // As in a nightly run, a job ends when the time is up, and what it has done is checked.
     const end = AbortSignal.any([stop, AbortSignal.timeout(Math.ceil(timeMs))]);
-    const { kind, result } = await doJob(job, place, end);
-    const run = newestRun(place.directory, job);
+    const { kind, result } = await doJob(job, environment, end);
+    const run = newestRun(environment.directory, job);
+
     const isRefused = run === undefined && (kind === "could not start" || result.status === "refused");
     if (isRefused && mutants.length === 1 && !end.aborted)
       throw new OperationError(
@@ -29,6 +30,7 @@ export function trialsIn(place: JobEnvironment, stop: AbortSignal): TryMutants {
         `the servers did not start with ${name}: ${result.detail}`,
         "see docs/mutants.md",
       );
+
     const verdicts = run?.manifest.verdicts ?? [];
     // A defect of recovery may take effect only where the snapshots are restored.
     const logs =

@@ -29,6 +29,11 @@ const reproductionMs = 45_000;
 /** At the usual rate, virtual time passes about three times as fast as real time, and checking takes as long again. */
 const embeddedShare = 0.6;
 const embeddedOverheadMs = 3000;
+/** Added to a multiple of a job's expected time, before the job counts as hung. */
+const limitMarginMs = 300_000;
+/** How long a job may take to stop after SIGINT. */
+const graceMs = { inProcess: 30_000, withServers: 90_000 };
+const smokeTestMsMax = 10_000;
 
 /**
  * The jobs of a plan in the order in which they run. Every combination runs with its first seed before any runs with its
@@ -41,35 +46,49 @@ export function jobsOf(
   nightlySeed: number,
   exercised: (topic: JobTopic) => number = () => 0,
 ): readonly Job[] {
-  const parts = new Map<string, readonly PossibleRun[]>();
+  const runs = interleave(groupRuns(plan, nightlySeed, exercised));
+  return withUniqueIds([
+    ...plan.explorations.map((planned) => explorationJob(planned, nightlySeed)),
+    ...plan.reproductions.map((name) => reproductionJob(name, plan)),
+    ...withPairwiseSettings(runs),
+  ]);
+}
+
+/** Expands the matrices, and groups their runs by faults. A matrix with `runsMax` is a group of its own. */
+function groupRuns(
+  plan: NightlyPlan,
+  nightlySeed: number,
+  exercised: (topic: JobTopic) => number,
+): readonly (readonly PossibleRun[])[] {
+  const groups = new Map<string, readonly PossibleRun[]>();
   for (const [i, matrix] of plan.runs.entries()) {
     const all = matrix.combinations.flatMap(({ workload, name, options }, k) =>
       seedsOf(matrix, nightlySeed, `${i}/${k}`).map((seed, round) => {
         const withSeed = (chosen: number): Job =>
           runJob(name, parseRunSpec(workload, { ...options, seed: chosen }), matrix.limit);
         const job = withSeed(seed);
-        const isOpen = options.vary === true && typeof matrix.seeds === "number";
-        return { round, share: exercised(job.topic), seed, job, withSeed: isOpen ? withSeed : undefined };
+        const isSeedFree = options.vary === true && typeof matrix.seeds === "number";
+        return { round, share: exercised(job.topic), seed, job, withSeed: isSeedFree ? withSeed : undefined };
       }),
     );
     if (matrix.runsMax !== undefined) {
-      parts.set(String(i), all.toSorted((a, b) => byNeed(a, b) || a.seed - b.seed).slice(0, matrix.runsMax));
+      groups.set(String(i), all.toSorted((a, b) => byNeed(a, b) || a.seed - b.seed).slice(0, matrix.runsMax));
       continue;
     }
     const key = [...new Set(matrix.combinations.map(({ options }) => options.faults))].join(" ");
-    parts.set(key, [...(parts.get(key) ?? []), ...all]);
+    groups.set(key, [...(groups.get(key) ?? []), ...all]);
   }
-  const runs = [...parts.values()]
-    .flatMap((part) =>
-      part.toSorted(byNeed).map((run, at) => ({ run, turn: isSmokeTest(run.job) ? -1 : at / part.length })),
+  return [...groups.values()];
+}
+
+/** Spreads the runs of each group evenly over the whole order. Smoke tests come first. */
+function interleave(groups: readonly (readonly PossibleRun[])[]): readonly PossibleRun[] {
+  return groups
+    .flatMap((group) =>
+      group.toSorted(byNeed).map((run, at) => ({ run, turn: isSmokeTest(run.job) ? -1 : at / group.length })),
     )
     .toSorted((a, b) => a.turn - b.turn)
     .map(({ run }) => run);
-  return withUniqueIds([
-    ...plan.explorations.map((planned) => explorationJob(planned, nightlySeed)),
-    ...plan.reproductions.map((name) => reproductionJob(name, plan)),
-    ...withPairwiseSettings(runs),
-  ]);
 }
 
 /** All pairs have met long before this many runs, and choosing takes time. */
@@ -108,7 +127,9 @@ interface PossibleRun {
 
 /** A short run without faults finds a broken build soonest. */
 function isSmokeTest({ topic, expectedMs }: Job): boolean {
-  return topic.faults === "none" && topic.where !== "embedded" && expectedMs <= dockerOverheadMs + 10_000;
+  return (
+    topic.faults === "none" && topic.where !== "embedded" && expectedMs <= dockerOverheadMs + smokeTestMsMax
+  );
 }
 
 function byNeed(a: PossibleRun, b: PossibleRun): number {
@@ -145,8 +166,8 @@ export function runJob(name: string, spec: RunSpec, limitMs?: number): Job {
     topic: { kind: "run", name, where, faults, seed },
     words: wordsOfRun(spec),
     expectedMs,
-    limitMs: limitMs ?? 300_000 + 2 * expectedMs,
-    graceMs: isVirtual ? 30_000 : 90_000,
+    limitMs: limitMs ?? limitMarginMs + 2 * expectedMs,
+    graceMs: isVirtual ? graceMs.inProcess : graceMs.withServers,
     memoryBytes: processBytes + (hasContainers ? (servers + observers) * serverBytes : 0),
     processBytes,
     processors: isVirtual ? 1 : 2,
@@ -203,7 +224,7 @@ function explorationJob(
     ],
     expectedMs: time,
     limitMs: limit ?? 2 * time + 120_000,
-    graceMs: 30_000,
+    graceMs: graceMs.inProcess,
     memoryBytes: memory + 256 * mebibyte,
     processBytes: 2 * memory + 512 * mebibyte,
     processors: typeof processors === "number" ? processors : 1,
@@ -224,8 +245,8 @@ function reproductionJob(name: string, { record, reproduceOn = {} }: NightlyPlan
     topic: { kind: "reproduction", name, where, faults: "", seed: null },
     words: ["reproduce", name, ...wordsOfOptions(reproduceOn), ...(record === true ? ["--record"] : [])],
     expectedMs: (build === undefined ? 2 : 3) * reproductionMs,
-    limitMs: 300_000 + 6 * reproductionMs,
-    graceMs: 90_000,
+    limitMs: limitMarginMs + 6 * reproductionMs,
+    graceMs: graceMs.withServers,
     memoryBytes: processBytesMin + servers * serverBytes,
     processBytes: processBytesMin,
     processors: 2,

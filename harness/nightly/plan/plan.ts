@@ -216,24 +216,24 @@ export async function parsePlan(written: unknown, where: string): Promise<Nightl
   const { runs, logPatterns, ...plan } = parsed.data;
   const matrices: RunMatrix[] = [];
   for (const [i, matrix] of runs.entries())
-    matrices.push(await at(`${where}: runs[${i}]`, () => parseMatrix(matrix, logPatterns)));
+    matrices.push(await withLocation(`${where}: runs[${i}]`, () => parseMatrix(matrix, logPatterns)));
   for (const [i, { model, options }] of plan.explorations.entries()) {
-    const command = await at(`${where}: explorations[${i}].model`, async () =>
+    const command = await withLocation(`${where}: explorations[${i}].model`, async () =>
       commandFor(model, (await loadModel(model)).definition),
     );
-    await at(`${where}: explorations[${i}].options`, () =>
+    await withLocation(`${where}: explorations[${i}].options`, () =>
       command.parse(wordsOfOptions(options), { from: "user" }),
     );
   }
   for (const [i, name] of plan.reproductions.entries())
-    await at(`${where}: reproductions[${i}]`, () =>
+    await withLocation(`${where}: reproductions[${i}]`, () =>
       plan.reproduceOn === undefined ? findReproduction(name) : findServerReproduction(name),
     );
   return { ...plan, runs: matrices };
 }
 
 /** Adds the place in the plan to an InputError. */
-async function at<T>(where: string, step: () => T | Promise<T>): Promise<T> {
+async function withLocation<T>(where: string, step: () => T | Promise<T>): Promise<T> {
   try {
     return await step();
   } catch (error) {
@@ -259,9 +259,10 @@ async function parseMatrix(
     ...rest
   } = matrix;
   const { seeds: seedList = seed === undefined ? 1 : [seed], ...shared } = rest;
-  for (const one of ["workload", "release", "seed"] as const) {
-    if (matrix[one] !== undefined && matrix[`${one}s`] !== undefined)
-      throw new InputError(`${one} and ${one}s exclude each other`, "give one of them");
+
+  for (const key of ["workload", "release", "seed"] as const) {
+    if (matrix[key] !== undefined && matrix[`${key}s`] !== undefined)
+      throw new InputError(`${key} and ${key}s exclude each other`, "give one of them");
   }
   if (workloads === undefined)
     throw new InputError("workloads: expected a list of workloads", 'such as ["register"], or "all"');
@@ -272,23 +273,20 @@ async function parseMatrix(
   )
     throw new InputError('upgradeTo: needs the fault "upgrade"', "add it to faults");
   const patterns = clusterKindOf(shared) === "docker" ? { logPatterns } : {};
-  const mayHave = (family: string, list: string | undefined): boolean =>
-    list === undefined ||
-    shared.schedule !== undefined ||
-    chooseFaults(list).families.some(({ name }) => name === family);
+
   const combinations: Combination[] = [];
-  for (const each of releaseList) {
+  for (const oneRelease of releaseList) {
     for (const given of workloads.flatMap((name) => (name === "all" ? workloadNames : [name]))) {
       const loaded = await loadWorkload(given);
       for (const list of faults) {
         const options = {
           ...patterns,
           ...shared,
-          release: each,
+          release: oneRelease,
           faults: list,
           // In a matrix, these are meant for the runs that have their fault.
-          upgradeTo: mayHave("upgrade", list) ? shared.upgradeTo : undefined,
-          faultCommand: mayHave("command", list) ? shared.faultCommand : undefined,
+          upgradeTo: mayHaveFault("upgrade", list, shared) ? shared.upgradeTo : undefined,
+          faultCommand: mayHaveFault("command", list, shared) ? shared.faultCommand : undefined,
         };
         prepareClients(parseRunSpec(given, { ...options, seed: seed ?? 0 }, String), loaded);
         combinations.push({ workload: given, name: loaded.name, options });
@@ -296,6 +294,16 @@ async function parseMatrix(
     }
   }
   return { combinations, seeds: seedList, limit, runsMax };
+}
+
+/** `list` is a value of `--faults`. The default faults and a schedule may include any family. */
+function mayHaveFault(
+  family: string,
+  list: string | undefined,
+  { schedule }: Pick<RunOptions, "schedule">,
+): boolean {
+  if (list === undefined || schedule !== undefined) return true;
+  return chooseFaults(list).families.some(({ name }) => name === family);
 }
 
 /** Turns `{ "servers": 3, "symmetry": true }` into command-line arguments. */

@@ -121,52 +121,57 @@ async function dockerPlan(
   parallel: number,
   releases: readonly string[] = usualReleases,
 ): Promise<WrittenPlan> {
-  const common = { releases, cluster: "docker", vary: true };
-  const { explorations, totalMs } = explorationsWithin(modelShare * timeMs);
+  const { explorations, totalMs: explorationsMs } = explorationsWithin(modelShare * timeMs);
   // Most defects need no fault, and a busy machine does not hide them in a run without one.
-  const allQuietMs = quietShare * timeMs * parallel - totalMs;
-  const quietRuns = Math.min(
-    quietRunsMax,
-    Math.max(1, Math.floor(allQuietMs / (quietMs + dockerOverheadMs))),
-  );
-  const quiet = {
-    workloads: ["api"],
-    faults: ["none"],
-    servers,
-    ...common,
-    time: formatDuration(quietMs),
-  };
-  const special = specialRuns.slice(0, quietRuns - 1);
-  const quietParts = [
-    { ...quiet, seeds: seedsFor(quietRuns, releases.length), runsMax: quietRuns - special.length },
-    ...special.map((options) => ({ ...quiet, ...options, seeds: 1, runsMax: 1 })),
-  ];
-  const leftMs = timeMs - totalMs / parallel - (quietRuns / parallel) * (quietMs + dockerOverheadMs);
-  let [dueMs, plannedMs] = [0, 0];
-  const runs = dockerParts.flatMap(({ share, ...part }) => {
-    const time = longerMs[part.faults[0]!] ?? runMs;
-    const eachMs = time + dockerOverheadMs;
-    dueMs += share * leftMs;
-    const rounds = Math.max(
-      0,
-      Math.min(
-        Math.max(1, Math.round((dueMs - plannedMs) / eachMs)),
-        Math.floor((leftMs - plannedMs) / eachMs),
-      ),
-    );
-    plannedMs += rounds * eachMs;
-    const runsMax = rounds * parallel;
-    const seeds = seedsFor(runsMax, releases.length * part.workloads.length);
-    return runsMax === 0 ? [] : [{ ...part, ...common, time: formatDuration(time), seeds, runsMax }];
-  });
+  const quietBudgetMs = quietShare * timeMs * parallel - explorationsMs;
+  const quietJobMs = quietMs + dockerOverheadMs;
+  const quietRuns = Math.min(quietRunsMax, Math.max(1, Math.floor(quietBudgetMs / quietJobMs)));
+  const faultBudgetMs = timeMs - explorationsMs / parallel - (quietRuns / parallel) * quietJobMs;
   return {
     name: "docker",
     ...budget(timeMs),
     fillsTime: true,
     keep: { days: 30, size: "40g" },
-    runs: [...quietParts, ...runs],
+    runs: [...runsWithoutFaults(quietRuns, releases), ...runsWithFaults(faultBudgetMs, parallel, releases)],
     explorations,
   };
+}
+
+const variedInDocker = { cluster: "docker", vary: true };
+
+function runsWithoutFaults(count: number, releases: readonly string[]) {
+  const common = {
+    workloads: ["api"],
+    faults: ["none"],
+    servers,
+    releases,
+    ...variedInDocker,
+    time: formatDuration(quietMs),
+  };
+  const special = specialRuns.slice(0, count - 1);
+  return [
+    { ...common, seeds: seedsFor(count, releases.length), runsMax: count - special.length },
+    ...special.map((options) => ({ ...common, ...options, seeds: 1, runsMax: 1 })),
+  ];
+}
+
+/** Divides the time among `dockerParts`, in rounds of `parallel` runs. Rounding errors carry over to the next part. */
+function runsWithFaults(budgetMs: number, parallel: number, releases: readonly string[]) {
+  let dueMs = 0;
+  let plannedMs = 0;
+  return dockerParts.flatMap(({ share, ...part }) => {
+    const timeMs = longerMs[part.faults[0]!] ?? runMs;
+    const roundMs = timeMs + dockerOverheadMs;
+    dueMs += share * budgetMs;
+    const wantedRounds = Math.max(1, Math.round((dueMs - plannedMs) / roundMs));
+    const rounds = Math.min(wantedRounds, Math.floor((budgetMs - plannedMs) / roundMs));
+    if (rounds <= 0) return [];
+
+    plannedMs += rounds * roundMs;
+    const runsMax = rounds * parallel;
+    const seeds = seedsFor(runsMax, releases.length * part.workloads.length);
+    return [{ ...part, releases, ...variedInDocker, time: formatDuration(timeMs), seeds, runsMax }];
+  });
 }
 
 function seedsFor(runs: number, combinations: number): number {

@@ -36,32 +36,32 @@ export function requireQueuePackages(): void {
 }
 
 const connectMs = 5000;
-const againMsMax = 5000;
+const retryDelayMsMax = 5000;
 
 /**
  * Connects to a Redis server. After its first response, a broken connection is restored as often as necessary, and
- * commands wait in the meantime. `tell` receives a line about both. Throws OperationError if nothing answers.
+ * commands wait in the meantime. `log` receives a line about both. Throws OperationError if nothing answers.
  */
-export async function connectRedis(address: QueueAddress, tell: (line: string) => void): Promise<Redis> {
+export async function connectRedis(address: QueueAddress, log: (line: string) => void): Promise<Redis> {
   const { Redis } = await import("ioredis");
   let connected = false;
   let reason = "";
-  let away = false;
+  let isReconnecting = false;
   const redis = new Redis(address.url, {
     lazyConnect: true,
     // BullMQ requires this: commands wait until the connection is back.
     maxRetriesPerRequest: null,
     connectTimeout: connectMs,
-    retryStrategy: (times) => (connected ? Math.min(againMsMax, 200 * times) : null),
+    retryStrategy: (times) => (connected ? Math.min(retryDelayMsMax, 200 * times) : null),
   });
   redis.on("error", (error: Error) => (reason = error.message));
   redis.on("reconnecting", () => {
-    if (!away) tell(`the connection to ${address.shown} was lost and is being restored`);
-    away = true;
+    if (!isReconnecting) log(`the connection to ${address.shown} was lost and is being restored`);
+    isReconnecting = true;
   });
   redis.on("ready", () => {
-    if (away) tell(`${address.shown} answers again`);
-    away = false;
+    if (isReconnecting) log(`${address.shown} answers again`);
+    isReconnecting = false;
   });
   try {
     await redis.connect();
@@ -70,10 +70,10 @@ export async function connectRedis(address: QueueAddress, tell: (line: string) =
     return redis;
   } catch (error) {
     redis.disconnect();
-    const said = reason === "" && error instanceof Error ? error.message : reason;
+    const cause = reason === "" && error instanceof Error ? error.message : reason;
     throw new OperationError(
       "queue",
-      `no Redis server answers at ${address.shown}: ${said}`,
+      `no Redis server answers at ${address.shown}: ${cause}`,
       "start one there, or correct --queue",
       error,
     );

@@ -88,23 +88,24 @@ export async function takeArchive(
   nightlyRun: string,
 ): Promise<boolean> {
   if ((await redis.llen(key)) !== chunks) return false;
-  const aside = join(nightlyRun, "incoming", key.replaceAll(/[^\w.+-]+/g, "-"));
-  rmSync(aside, { recursive: true, force: true });
-  mkdirSync(aside, { recursive: true });
+  const staging = join(nightlyRun, "incoming", key.replaceAll(/[^\w.+-]+/g, "-"));
+  rmSync(staging, { recursive: true, force: true });
+  mkdirSync(staging, { recursive: true });
   try {
     const archive = createGunzip();
-    const inflated = pipeline(Readable.from(piecesOf(redis, key, chunks)), archive);
-    await Promise.all([inflated, extractFiles(archive, aside)]);
-    for (const log of below(join(aside, nightlyFiles.logs))) move(aside, nightlyRun, log);
-    for (const job of below(join(aside, nightlyFiles.runs)))
-      for (const scenario of below(job)) for (const run of below(scenario)) move(aside, nightlyRun, run);
+    const inflated = pipeline(Readable.from(readChunks(redis, key, chunks)), archive);
+    await Promise.all([inflated, extractFiles(archive, staging)]);
+    for (const log of listEntries(join(staging, nightlyFiles.logs))) move(staging, nightlyRun, log);
+    for (const job of listEntries(join(staging, nightlyFiles.runs)))
+      for (const scenario of listEntries(job))
+        for (const run of listEntries(scenario)) move(staging, nightlyRun, run);
     return true;
   } finally {
-    rmSync(aside, { recursive: true, force: true });
+    rmSync(staging, { recursive: true, force: true });
   }
 }
 
-async function* piecesOf(redis: Redis, key: string, chunks: number): AsyncGenerator<Buffer> {
+async function* readChunks(redis: Redis, key: string, chunks: number): AsyncGenerator<Buffer> {
   for (let i = 0; i < chunks; i++) {
     const piece = await redis.lindexBuffer(key, i);
     if (piece === null) throw new Error(`${key} is incomplete`);
@@ -112,7 +113,7 @@ async function* piecesOf(redis: Redis, key: string, chunks: number): AsyncGenera
   }
 }
 
-function below(folder: string): readonly string[] {
+function listEntries(folder: string): readonly string[] {
   return existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : [];
 }
 

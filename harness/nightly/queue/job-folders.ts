@@ -19,7 +19,7 @@ import { unwritable } from "../../../results/index.ts";
 const prefix = "job-";
 const ownerFile = "owner.json";
 /** A run whose worker was killed shuts down gracefully, and needs its files for that. */
-const endingMs = 600_000;
+const shutdownMs = 600_000;
 
 /** Throws OperationError if the folder cannot be created. */
 export function makeJobFolder(root: string): string {
@@ -51,12 +51,12 @@ export function sweepJobFolders(root: string): void {
   if (!existsSync(root)) return;
   for (const name of readdirSync(root)) {
     const directory = join(root, name);
-    if (name.startsWith(prefix) && isLeft(directory)) removeJobFolder(directory);
+    if (name.startsWith(prefix) && isAbandoned(directory)) removeJobFolder(directory);
   }
 }
 
-function isLeft(directory: string): boolean {
-  const isOld = Date.now() - statSync(directory).mtimeMs > endingMs;
+function isAbandoned(directory: string): boolean {
+  const isOld = Date.now() - statSync(directory).mtimeMs > shutdownMs;
   if (!isOld) return false;
   try {
     const owner: unknown = JSON.parse(readFileSync(join(directory, ownerFile), "utf8"));

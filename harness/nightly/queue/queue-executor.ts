@@ -20,13 +20,13 @@ import {
 } from "./orders.ts";
 
 /** The interval between checks of the queue. Events trigger a check at once, but they can be lost with a connection. */
-const lookMs = 3000;
+const pollMs = 3000;
 /** When a worker is asked to end a job, it gets the job's grace time and this time to send the results. */
 const sendMs = 120_000;
 /** The time limit for the last commands, because Redis may not be available. */
-const goodbyeMs = 10_000;
+const commandTimeoutMs = 10_000;
 /** A warning is shown if there is no worker for this long. */
-const lonelyMs = 10_000;
+const noWorkerWarningMs = 10_000;
 
 interface Waiting {
   readonly job: Job;
@@ -34,7 +34,7 @@ interface Waiting {
   readonly resolve: (outcome: JobOutcome | undefined) => void;
   readonly reject: (error: unknown) => void;
   /** True while a check is in progress. */
-  looking: boolean;
+  isPolling: boolean;
 }
 
 /**
@@ -49,19 +49,15 @@ class QueueExecutor implements JobExecutor {
   readonly #queue: Queue;
   readonly #events: QueueEvents;
   readonly #waiting = new Map<string, Waiting>();
-  readonly #tell: (line: string) => void;
+  readonly #log: (line: string) => void;
   readonly #timer: NodeJS.Timeout;
-  #lonelySinceMs: number | undefined;
+  #noWorkerSinceMs: number | undefined;
 
-  constructor(
-    redis: Redis,
-    nightlyRun: Pick<NightlyRun, "directory" | "name">,
-    tell: (line: string) => void,
-  ) {
+  constructor(redis: Redis, nightlyRun: Pick<NightlyRun, "directory" | "name">, log: (line: string) => void) {
     this.#redis = redis;
     this.#nightlyRun = nightlyRun;
     this.#id = nightlyId(nightlyRun);
-    this.#tell = tell;
+    this.#log = log;
     this.#queue = new Queue(queueName, { connection: redis });
     this.#events = new QueueEvents(queueName, { connection: redis.duplicate() });
     // The connection that was made first reports errors.
@@ -71,16 +67,16 @@ class QueueExecutor implements JobExecutor {
       const waiting = this.#waiting.get(jobId);
       if (waiting === undefined) return;
       waiting.events.started();
-      this.#tell(`${waiting.job.id} was taken by ${String(data)}`);
+      this.#log(`${waiting.job.id} was taken by ${String(data)}`);
     });
     this.#events.on("stalled", ({ jobId }) => {
       const waiting = this.#waiting.get(jobId);
       if (waiting !== undefined)
-        this.#tell(`${waiting.job.id}: its worker is silent, and another one takes the job`);
+        this.#log(`${waiting.job.id}: its worker is silent, and another one takes the job`);
     });
     for (const event of ["completed", "failed"] as const)
-      this.#events.on(event, ({ jobId }: { jobId: string }) => void this.#look(jobId));
-    this.#timer = setInterval(() => void this.#lookAtAll(), lookMs);
+      this.#events.on(event, ({ jobId }: { jobId: string }) => void this.#pollJob(jobId));
+    this.#timer = setInterval(() => void this.#pollAll(), pollMs);
   }
 
   /** If the last session of this nightly run stopped its jobs, they may run again. */
@@ -92,15 +88,15 @@ class QueueExecutor implements JobExecutor {
   async perform(job: Job, stop: AbortSignal, events: JobEvents): Promise<JobOutcome | undefined> {
     const entry = entryId(this.#id, job);
     const done = new Promise<JobOutcome | undefined>((resolve, reject) => {
-      this.#waiting.set(entry, { job, events, resolve, reject, looking: false });
+      this.#waiting.set(entry, { job, events, resolve, reject, isPolling: false });
     });
     const onStop = (): void => void this.#stop(entry);
     stop.addEventListener("abort", onStop, { once: true });
     try {
-      await this.#put(job);
+      await this.#enqueue(job);
       if (stop.aborted) onStop();
       // The job may have ended while nobody was waiting for it.
-      await this.#look(entry);
+      await this.#pollJob(entry);
       return await done;
     } finally {
       stop.removeEventListener("abort", onStop);
@@ -109,17 +105,17 @@ class QueueExecutor implements JobExecutor {
   }
 
   async settled(job: Job): Promise<void> {
-    await inTime(this.#forget(entryId(this.#id, job)));
+    await withTimeout(this.#forget(entryId(this.#id, job)));
   }
 
   async close(): Promise<void> {
     clearInterval(this.#timer);
-    await inTime(Promise.all([this.#events.close(), this.#queue.close()]));
+    await withTimeout(Promise.all([this.#events.close(), this.#queue.close()]));
     this.#redis.disconnect();
   }
 
   /** Does nothing if the job is already in the queue. */
-  async #put(job: Job): Promise<void> {
+  async #enqueue(job: Job): Promise<void> {
     const order: Order = { zabcheck: version(), nightlyRun: this.#id, job };
     const keep = { age: keptSeconds };
     await this.#queue.add(job.id, order, {
@@ -129,39 +125,39 @@ class QueueExecutor implements JobExecutor {
     });
   }
 
-  async #lookAtAll(): Promise<void> {
+  async #pollAll(): Promise<void> {
     if (this.#redis.status !== "ready" || this.#waiting.size === 0) return;
-    for (const entry of this.#waiting.keys()) await this.#look(entry);
-    await this.#lookForWorkers().catch(() => undefined);
+    for (const entry of this.#waiting.keys()) await this.#pollJob(entry);
+    await this.#warnIfNoWorker().catch(() => undefined);
   }
 
-  async #lookForWorkers(): Promise<void> {
+  async #warnIfNoWorker(): Promise<void> {
     if ((await this.#queue.getWorkersCount()) > 0) {
-      this.#lonelySinceMs = undefined;
+      this.#noWorkerSinceMs = undefined;
       return;
     }
     const nowMs = performance.now();
-    this.#lonelySinceMs ??= nowMs;
-    if (nowMs - this.#lonelySinceMs < lonelyMs) return;
-    this.#tell("no worker takes jobs from the queue; start one with: zabcheck worker --queue URL");
+    this.#noWorkerSinceMs ??= nowMs;
+    if (nowMs - this.#noWorkerSinceMs < noWorkerWarningMs) return;
+    this.#log("no worker takes jobs from the queue; start one with: zabcheck worker --queue URL");
     // Shows no further warning until another worker has come and gone.
-    this.#lonelySinceMs = Number.POSITIVE_INFINITY;
+    this.#noWorkerSinceMs = Number.POSITIVE_INFINITY;
   }
 
   /** Resolves the job if it has ended. */
-  async #look(id: string): Promise<void> {
+  async #pollJob(id: string): Promise<void> {
     const waiting = this.#waiting.get(id);
-    if (waiting === undefined || waiting.looking) return;
-    waiting.looking = true;
+    if (waiting === undefined || waiting.isPolling) return;
+    waiting.isPolling = true;
     try {
       const entry = (await this.#queue.getJob(id)) as Entry | undefined;
       // Redis was restarted and has lost its data.
-      if (entry === undefined) await this.#put(waiting.job);
+      if (entry === undefined) await this.#enqueue(waiting.job);
       else if (entry.finishedOn !== undefined) waiting.resolve(await this.#outcomeOfJob(waiting.job, entry));
     } catch (error) {
       waiting.reject(error);
     } finally {
-      waiting.looking = false;
+      waiting.isPolling = false;
     }
   }
 
@@ -178,10 +174,10 @@ class QueueExecutor implements JobExecutor {
     }
     const delivery = readDelivery(entry.returnvalue);
     if (delivery === undefined) return crashed("its worker sent an invalid result");
-    return this.#take(job, delivery);
+    return this.#receiveFiles(job, delivery);
   }
 
-  async #take(job: Job, { outcome, archive, host }: JobDelivery): Promise<JobOutcome> {
+  async #receiveFiles(job: Job, { outcome, archive, host }: JobDelivery): Promise<JobOutcome> {
     if (archive === null) return outcome;
     if (await takeArchive(this.#redis, archive, this.#nightlyRun.directory)) return outcome;
     const detail = `its files on ${host} did not arrive`;
@@ -198,8 +194,8 @@ class QueueExecutor implements JobExecutor {
     const deadlineMs = performance.now() + waiting.job.graceMs + sendMs;
     // Repeated, because its worker may be gone.
     while (this.#waiting.get(id) === waiting && performance.now() < deadlineMs) {
-      if ((await inTime(this.#withdraw(id))) !== false) break;
-      await sleep(lookMs, undefined, { ref: false });
+      if ((await withTimeout(this.#withdraw(id))) !== false) break;
+      await sleep(pollMs, undefined, { ref: false });
     }
     waiting.resolve(undefined);
   }
@@ -230,19 +226,19 @@ class QueueExecutor implements JobExecutor {
 export async function openQueue(
   address: QueueAddress,
   nightlyRun: Pick<NightlyRun, "directory" | "name">,
-  tell: (line: string) => void,
+  log: (line: string) => void,
 ): Promise<QueueExecutor> {
-  const executor = new QueueExecutor(await connectRedis(address, tell), nightlyRun, tell);
+  const executor = new QueueExecutor(await connectRedis(address, log), nightlyRun, log);
   await executor.open();
   return executor;
 }
 
 /** The result of a command; undefined if Redis failed or took too long. */
-async function inTime<T>(asked: Promise<T>): Promise<T | undefined> {
+async function withTimeout<T>(command: Promise<T>): Promise<T | undefined> {
   const over = new AbortController();
-  const late = sleep(goodbyeMs, undefined, { signal: over.signal }).catch(() => undefined);
+  const late = sleep(commandTimeoutMs, undefined, { signal: over.signal }).catch(() => undefined);
   try {
-    return await Promise.race([asked, late]);
+    return await Promise.race([command, late]);
   } catch {
     return undefined;
   } finally {

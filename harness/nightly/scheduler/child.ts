@@ -6,7 +6,7 @@ import { OperationError } from "../../../model/index.ts";
 import { supervisedVariable } from "../../terminal/interruption.ts";
 
 /** How to run a child process, and when to end it. */
-export interface ChildOrder {
+export interface ChildOptions {
   /** The program and its arguments. */
   readonly command: readonly string[];
   /** The file for all its output. */
@@ -34,7 +34,7 @@ export interface ChildEnd {
   readonly ms: number;
 }
 
-const lookMs = 1000;
+const pollMs = 1000;
 
 /**
  * Runs a child until it exits. To stop early, the child first gets a SIGINT, which makes it heal the ensemble and keep its
@@ -44,21 +44,21 @@ const lookMs = 1000;
  * input is a pipe that ends when this process dies. Then the child ends itself (`withInterruption`). Throws
  * OperationError if the child cannot be started.
  */
-export async function runChild(order: ChildOrder): Promise<ChildEnd> {
+export async function runChild(options: ChildOptions): Promise<ChildEnd> {
   const startMs = performance.now();
-  const child = await start(order);
+  const child = await start(options);
   const ended = new Promise<{ code: number | null; signal: NodeJS.Signals | null }>((resolve) => {
     child.once("exit", (code, signal) => resolve({ code, signal }));
   });
-  const over = new AbortController();
-  const watching = watch(order, child, startMs, over.signal);
+  const exited = new AbortController();
+  const watching = enforceLimits(options, child, startMs, exited.signal);
   const { code, signal } = await ended;
-  over.abort();
+  exited.abort();
   const { ending, killed } = await watching;
   return { code, signal, ending, killed, ms: performance.now() - startMs };
 }
 
-async function start({ command, log, onStart }: ChildOrder): Promise<ChildProcess> {
+async function start({ command, log, onStart }: ChildOptions): Promise<ChildProcess> {
   const [program = "", ...words] = command;
   const descriptor = openSync(log, "a");
   try {
@@ -90,29 +90,32 @@ async function start({ command, log, onStart }: ChildOrder): Promise<ChildProces
 }
 
 /** Ends the child when it reaches a limit. Resolves when it has ended. */
-async function watch(
-  order: ChildOrder,
+async function enforceLimits(
+  options: ChildOptions,
   child: ChildProcess,
   startMs: number,
-  over: AbortSignal,
+  exited: AbortSignal,
 ): Promise<{ readonly ending: ChildEnding; readonly killed: boolean }> {
-  const { limitMs, memoryBytesMax, stop, graceMs } = order;
-  const pause = (ms: number): Promise<void> => sleep(ms, undefined, { signal: over }).catch(() => undefined);
-  const stopped = aborted(stop, over);
+  const { limitMs, memoryBytesMax, stop, graceMs } = options;
+  const pause = (ms: number): Promise<void> =>
+    sleep(ms, undefined, { signal: exited }).catch(() => undefined);
+  const stopped = aborted(stop, exited);
   let ending: ChildEnding = "by itself";
-  while (!over.aborted && ending === "by itself") {
+  while (!exited.aborted && ending === "by itself") {
     const leftMs = limitMs - (performance.now() - startMs);
     if (stop.aborted) ending = "the supervisor";
     else if (leftMs <= 0) ending = "its limit";
     else if (residentBytes(child.pid ?? 0) > memoryBytesMax) ending = "its memory";
-    else await Promise.race([pause(Math.min(lookMs, leftMs)), stopped]);
+    else await Promise.race([pause(Math.min(pollMs, leftMs)), stopped]);
   }
-  if (over.aborted) return { ending: "by itself", killed: false };
+
+  if (exited.aborted) return { ending: "by itself", killed: false };
   child.kill("SIGINT");
   // It would keep its memory during a graceful shutdown, so it gets no time for that.
   await pause(ending === "its memory" ? 0 : graceMs);
-  if (over.aborted) return { ending, killed: false };
+  if (exited.aborted) return { ending, killed: false };
   killGroup(child.pid ?? 0);
+  // The child's exit ends this pause.
   await pause(2 ** 30);
   return { ending, killed: true };
 }
@@ -121,11 +124,11 @@ async function watch(
  * Resolves when either signal is aborted. The first may outlive many children, so its listener is removed after the
  * second.
  */
-function aborted(signal: AbortSignal, over: AbortSignal): Promise<void> {
-  if (signal.aborted || over.aborted) return Promise.resolve();
+function aborted(signal: AbortSignal, exited: AbortSignal): Promise<void> {
+  if (signal.aborted || exited.aborted) return Promise.resolve();
   return new Promise((resolve) => {
-    signal.addEventListener("abort", () => resolve(), { once: true, signal: over });
-    over.addEventListener("abort", () => resolve(), { once: true });
+    signal.addEventListener("abort", () => resolve(), { once: true, signal: exited });
+    exited.addEventListener("abort", () => resolve(), { once: true });
   });
 }
 

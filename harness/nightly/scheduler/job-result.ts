@@ -20,22 +20,22 @@ export type JobOutcome =
 /** The outcome of a job whose process has ended, according to its files. `nightlyRun` is the nightly run's directory. */
 export function outcomeOfJob(job: Job, end: ChildEnd, nightlyRun: string): JobOutcome {
   const run = newestRun(nightlyRun, job);
-  const { status, detail } = statusOf(job, end, run, lastLine(logOf(nightlyRun, job.id)));
-  const result = resultOf(job, nightlyRun, run, { status, detail, ms: end.ms });
+  const { status, detail } = classifyExit(job, end, run, lastLine(logOf(nightlyRun, job.id)));
+  const result = buildResult(job, nightlyRun, run, { status, detail, ms: end.ms });
   return { kind: status === "could not start" ? "could not start" : "ended", result };
 }
 
 /** The result of a job whose supervisor died; undefined if its run has no verdicts yet. */
-export function resultLeft(job: Job, nightlyRun: string): JobResult | undefined {
+export function resultOfOrphan(job: Job, nightlyRun: string): JobResult | undefined {
   const run = newestRun(nightlyRun, job);
   if (run === undefined) return undefined;
   const { manifest } = run;
   const ms = Date.parse(manifest.endedAt ?? manifest.startedAt) - Date.parse(manifest.startedAt);
   if (manifest.status === "complete")
-    return resultOf(job, nightlyRun, run, { status: "done", detail: "", ms });
+    return buildResult(job, nightlyRun, run, { status: "done", detail: "", ms });
   // It ended early, together with its supervisor. Only violations count.
   if (manifest.outcome !== "violated") return undefined;
-  return resultOf(job, nightlyRun, run, { status: "ended early", detail: "its supervisor died", ms });
+  return buildResult(job, nightlyRun, run, { status: "ended early", detail: "its supervisor died", ms });
 }
 
 /** The result of a job that never started. */
@@ -62,7 +62,7 @@ export interface KeptRun {
 
 type Ended = Pick<JobResult, "status" | "detail">;
 
-function statusOf(job: Job, end: ChildEnd, run: KeptRun | undefined, said: string): Ended {
+function classifyExit(job: Job, end: ChildEnd, run: KeptRun | undefined, lastOutput: string): Ended {
   const manifest = run?.manifest;
   const { code, signal, ending, killed } = end;
   if (ending === "its limit") {
@@ -76,13 +76,14 @@ function statusOf(job: Job, end: ChildEnd, run: KeptRun | undefined, said: strin
     };
   if (ending === "the supervisor") return { status: "ended early", detail: "the plan was ended" };
   if (manifest?.status === "interrupted") return { status: "ended early", detail: "it was interrupted" };
+
   const expected =
     manifest?.kind === "run" && manifest.outcome !== null ? exitOutcome(manifest) : manifest?.outcome;
   if (manifest?.status === "complete" && expected && code === exitCodeOf(expected))
     return { status: "done", detail: "" };
-  if (code === exitCodes.usage) return { status: "refused", detail: said };
+  if (code === exitCodes.usage) return { status: "refused", detail: lastOutput };
   const how = signal === null ? `exit code ${code ?? "unknown"}` : `killed by ${signal}`;
-  const detail = said === "" ? how : `${how}: ${said}`;
+  const detail = lastOutput === "" ? how : `${how}: ${lastOutput}`;
   return { status: run !== undefined && hasBegun(run) ? "crashed" : "could not start", detail };
 }
 
@@ -93,24 +94,21 @@ function hasBegun({ directory, manifest }: KeptRun): boolean {
   return isRecorded || manifest.outcome !== null;
 }
 
-function resultOf(
+function buildResult(
   job: Job,
   nightlyRun: string,
   run: KeptRun | undefined,
   { status, detail, ms }: Ended & { readonly ms: number },
 ): JobResult {
-  const machineLimits = run?.manifest.kind === "run" ? run.manifest.machineLimits : undefined;
-  const found = run?.manifest.verdicts ?? [];
-  const verdicts =
-    job.topic.kind === "run"
-      ? asNews(found)
-      : job.topic.kind === "reproduction"
-        ? found.map(asKnownDefect)
-        : withPassedWalks(job, status, found);
-  const outcomes: readonly Outcome[] = [
-    ...verdicts.map(({ verdict }) => verdict),
-    ...(status === "done" && verdicts.length > 0 ? [] : (["unknown"] as const)),
-  ];
+  const manifest = run?.manifest.kind === "run" ? run.manifest : undefined;
+  const machineLimits = manifest?.machineLimits;
+  const verdicts = interpretVerdicts(job, status, run?.manifest.verdicts ?? []);
+  const holding = verdicts.filter(({ verdict }) => verdict === "holds");
+  const isConsequence = ({ sameCauseAs }: Verdict): boolean =>
+    verdicts.some(({ name, verdict }) => name === sameCauseAs && verdict === "violated");
+  const outcomes: Outcome[] = verdicts.map(({ verdict }) => verdict);
+  if (status !== "done" || verdicts.length === 0) outcomes.push("unknown");
+
   return {
     status,
     verdict: worst(outcomes),
@@ -122,23 +120,25 @@ function resultOf(
         ? `zabcheck replay ${quoted(run.directory)}`
         : commandOfJob(job),
     // One cause is one entry. The run's report has its consequences.
-    failed: verdicts
-      .filter(
-        ({ sameCauseAs }) =>
-          !verdicts.some(({ name, verdict }) => name === sameCauseAs && verdict === "violated"),
-      )
-      .flatMap(failedProperty),
-    held: verdicts.flatMap(({ name, verdict, vacuous }) =>
-      verdict === "holds" && vacuous !== true ? [name] : [],
-    ),
-    vacuous: verdicts.flatMap(({ name, verdict, vacuous }) =>
-      verdict === "holds" && vacuous === true ? [name] : [],
-    ),
+    failed: verdicts.filter((verdict) => !isConsequence(verdict)).flatMap(failedProperty),
+    held: holding.filter(({ vacuous }) => vacuous !== true).map(({ name }) => name),
+    vacuous: holding.filter(({ vacuous }) => vacuous === true).map(({ name }) => name),
     ...(machineLimits && { machineLimits }),
-    operations: run?.manifest.kind === "run" ? run.manifest.operations : 0,
+    operations: manifest?.operations ?? 0,
     seconds: Math.max(0, ms / 1000),
-    evidence: (run?.manifest.kind === "run" ? run.manifest.evidence : undefined) ?? null,
+    evidence: manifest?.evidence ?? null,
   };
+}
+
+/** What the stored verdicts mean for a nightly run depends on the kind of job. */
+function interpretVerdicts(
+  job: Job,
+  status: Ended["status"],
+  stored: readonly Verdict[],
+): readonly Verdict[] {
+  if (job.topic.kind === "run") return asNews(stored);
+  if (job.topic.kind === "reproduction") return stored.map(asKnownDefect);
+  return withPassedWalks(job, status, stored);
 }
 
 /** A defect that a build shares with its release is not news. */

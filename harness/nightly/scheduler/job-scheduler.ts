@@ -7,7 +7,7 @@ import type { Job } from "../plan/job.ts";
 import { killGroup } from "./child.ts";
 import { freeBytes, freeBytesMin, Reserve } from "./disk-space.ts";
 import type { JobExecutor } from "./job-executor.ts";
-import { notRun, resultLeft, type JobOutcome } from "./job-result.ts";
+import { notRun, resultOfOrphan, type JobOutcome } from "./job-result.ts";
 import { Journal, type OwnedJournalLine, type OwnedNightlyState } from "./journal.ts";
 import { nextJob, type Capacity } from "./next-job.ts";
 import type { NightlyRun } from "./nightly.ts";
@@ -46,7 +46,7 @@ export interface NightlyRunOutcome {
 }
 
 /** The delay before a job that could not start is started again. It doubles each time. */
-const backoffUsualMs = 2000;
+const defaultBackoffMs = 2000;
 const backoffMsMax = 60_000;
 const idleMs = 1000;
 /** The maximum delay of setTimeout: three and a half weeks. */
@@ -92,6 +92,7 @@ class JobScheduler {
     const interrupted = (): void => this.#end("ended early");
     interruption.addEventListener("abort", interrupted);
     if (interruption.aborted) interrupted();
+
     const leftMs = budgetMs === undefined ? undefined : Math.max(0, budgetMs - (state?.activeMs ?? 0));
     if (leftMs !== undefined) this.#deadlineMs = performance.now() + leftMs;
     const timer =
@@ -100,7 +101,7 @@ class JobScheduler {
         ? undefined
         : setTimeout(() => this.#end("out of time"), Math.min(timerMsMax, leftMs));
     try {
-      await this.#takeUp(state);
+      await this.#adoptOrphans(state);
       this.#waiting = nightlyRun.jobs
         .filter(({ id }) => !this.#results.has(id))
         .map((job) => ({ job, notBeforeMs: 0 }));
@@ -115,14 +116,14 @@ class JobScheduler {
   }
 
   /** Ends the processes that an earlier session left running, and uses their results. */
-  async #takeUp(state: OwnedNightlyState | undefined): Promise<void> {
+  async #adoptOrphans(state: OwnedNightlyState | undefined): Promise<void> {
     const { nightlyRun, observer } = this.#options;
     await Promise.all(
       [...(state?.underWay ?? [])].map(async ([id, owner]) => {
         const job = nightlyRun.jobs.find((each) => each.id === id);
         if (job === undefined) return;
         if (owner !== null) await endOrphan(owner, job.graceMs);
-        const result = resultLeft(job, nightlyRun.directory);
+        const result = resultOfOrphan(job, nightlyRun.directory);
         if (result === undefined) observer.note(`${id} was interrupted and runs again`);
         else this.#record(job, result);
       }),
@@ -147,9 +148,9 @@ class JobScheduler {
     if (inTime.length === 0 && this.#waiting.length > 0 && this.#running.size === 0) this.#end("out of time");
     const ready = inTime.filter(({ notBeforeMs }) => notBeforeMs <= nowMs).map(({ job }) => job);
     const job = nextJob(ready, [...this.#running.keys()], capacity);
-    if (job === undefined || !this.#hasRoom()) return false;
+    if (job === undefined || !this.#ensureDiskSpace()) return false;
     this.#waiting = this.#waiting.filter((each) => each.job !== job);
-    this.#running.set(job, this.#do(job));
+    this.#running.set(job, this.#runJob(job));
     return true;
   }
 
@@ -158,17 +159,11 @@ class JobScheduler {
     const { jobs, plan } = this.#options.nightlyRun;
     const done = plan.fillsTime === true ? jobs.filter(({ id }) => this.#results.has(id)) : [];
     const tookMs = done.reduce((sum, { id }) => sum + 1000 * this.#results.get(id)!.seconds, 0);
-    return Math.max(
-      1,
-      tookMs /
-        Math.max(
-          1,
-          done.reduce((sum, { expectedMs }) => sum + expectedMs, 0),
-        ),
-    );
+    const plannedMs = done.reduce((sum, { expectedMs }) => sum + expectedMs, 0);
+    return Math.max(1, tookMs / Math.max(1, plannedMs));
   }
 
-  async #do(job: Job): Promise<void> {
+  async #runJob(job: Job): Promise<void> {
     const { executor, observer } = this.#options;
     const started = (): void => {
       this.#write({ event: "started", at: now(), job: job.id });
@@ -180,7 +175,7 @@ class JobScheduler {
     try {
       const done = executor.perform(job, this.#stop.signal, { started, running });
       const outcome = await done.catch((error: unknown) => failed(job, error));
-      if (outcome !== undefined) this.#settle(job, outcome);
+      if (outcome !== undefined) this.#handleOutcome(job, outcome);
       await executor.settled(job);
     } finally {
       this.#running.delete(job);
@@ -199,13 +194,14 @@ class JobScheduler {
     }
   }
 
-  #settle(job: Job, outcome: JobOutcome): void {
-    const { nightlyRun, observer, backoffMs = backoffUsualMs } = this.#options;
+  #handleOutcome(job: Job, outcome: JobOutcome): void {
+    const { nightlyRun, observer, backoffMs = defaultBackoffMs } = this.#options;
     const { kind, result } = outcome;
     // A failure on a full disk does not count. The job runs again when there is space.
-    if (result.status !== "done" && result.verdict !== "violated" && !this.#hasRoom()) return;
-    if (result.status === "ended early" && result.verdict !== "violated" && this.#goesOn()) return;
+    if (result.status !== "done" && result.verdict !== "violated" && !this.#ensureDiskSpace()) return;
+    if (result.status === "ended early" && result.verdict !== "violated" && this.#isResumable()) return;
     if (kind === "ended") return this.#record(job, result);
+
     const failures = (this.#postponed.get(job.id) ?? 0) + 1;
     this.#postponed.set(job.id, failures);
     if (failures >= nightlyRun.plan.attempts) return this.#record(job, result);
@@ -222,11 +218,11 @@ class JobScheduler {
   }
 
   /** True if the nightly run can be resumed later, including the jobs that were ended now. */
-  #goesOn(): boolean {
+  #isResumable(): boolean {
     return this.#ending === "ended early" || this.#ending === "the disk is full";
   }
 
-  #hasRoom(): boolean {
+  #ensureDiskSpace(): boolean {
     const { nightlyRun, makeRoom, free = freeBytes, freeBytesMin: min = freeBytesMin } = this.#options;
     if (free(nightlyRun.directory) >= min) return true;
     makeRoom();
@@ -245,7 +241,7 @@ class JobScheduler {
   #close(): NightlyRunOutcome {
     const { nightlyRun } = this.#options;
     const ending = this.#ending ?? "finished";
-    if (!this.#goesOn()) this.#write({ event: "finished", at: now() });
+    if (!this.#isResumable()) this.#write({ event: "finished", at: now() });
     const results = new Map(this.#results);
     const reason = ending === "out of time" ? "there was no time left" : ending;
     if (
@@ -271,7 +267,7 @@ function failed(job: Job, error: unknown): JobOutcome {
   return { kind: "ended", result: { ...notRun(job, reason), status: "crashed" } };
 }
 
-const lookMs = 200;
+const pollMs = 200;
 
 /**
  * A process that has lost its supervisor ends itself. If it does not, it is killed, provided that it is certainly the
@@ -285,7 +281,7 @@ async function endOrphan(owner: Owner, graceMs: number): Promise<void> {
       killGroup(owner.pid);
       return;
     }
-    await sleep(lookMs);
+    await sleep(pollMs);
   }
 }
 

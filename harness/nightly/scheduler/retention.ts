@@ -21,7 +21,7 @@ export interface Removed {
 /**
  * Deletes passing runs of a plan's nightly runs: first those that are older than the plan allows, then the oldest ones
  * until the rest fits into the size limit. Everything else stays: runs that are violated, unknown or incomplete, that
- * repeat or shrink another run, and the journal, logs and summary of every nightly run. `current` names the jobs that are
+ * repeat or shrink another run, and the journal, logs and summary of every nightly run. `isRunning` names the jobs that are
  * running now. Their runs are not touched.
  */
 export function retain(
@@ -29,11 +29,11 @@ export function retain(
   name: string,
   keep: NightlyPlan["keep"],
   nowMs: number,
-  isAtWork: (directory: string) => boolean = () => false,
+  isRunning: (directory: string) => boolean = () => false,
 ): Removed {
   const runs = nightlyFolderOf(results, name)
     .flatMap(passedRuns)
-    .filter(({ directory }) => !isAtWork(directory))
+    .filter(({ directory }) => !isRunning(directory))
     .toSorted((a, b) => a.startedMs - b.startedMs);
   let bytes = runs.reduce((sum, run) => sum + run.bytes, 0);
   const removed: PassedRun[] = [];
@@ -50,9 +50,9 @@ export function retain(
 
 /** The runs of a nightly run that have verdicts and hold. */
 function passedRuns(nightlyRun: string): readonly PassedRun[] {
-  return below(join(nightlyRun, nightlyFiles.runs))
-    .flatMap(below)
-    .flatMap(below)
+  return subfolders(join(nightlyRun, nightlyFiles.runs))
+    .flatMap(subfolders)
+    .flatMap(subfolders)
     .flatMap((directory) => {
       const manifest = manifestOf(directory);
       if (manifest === undefined || !isExpendable(manifest)) return [];
@@ -77,7 +77,7 @@ function manifestOf(directory: string): Manifest | undefined {
 }
 
 /** The sub-folders of a folder. Does not follow links. */
-function below(folder: string): readonly string[] {
+function subfolders(folder: string): readonly string[] {
   if (!existsSync(folder)) return [];
   return readdirSync(folder, { withFileTypes: true })
     .filter((entry) => entry.isDirectory())

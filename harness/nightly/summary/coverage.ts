@@ -69,20 +69,20 @@ function ofRealServers(
 /** What drawn settings should have led to. */
 function neverVaried(seen: readonly Seen[]): readonly string[] {
   const reached = new Set(seen.flatMap((each) => each.milestones ?? []));
-  const met = new Set(seen.flatMap(({ restartedWith = [] }) => restartedWith.flatMap(pairsOf)));
+  const covered = new Set(seen.flatMap(({ restartedWith = [] }) => restartedWith.flatMap(pairsOf)));
   const pairs = pairsOf(settingNames);
-  const unmet = pairs.filter((pair) => !met.has(pair));
+  const uncovered = pairs.filter((pair) => !covered.has(pair));
   return [
     ...[...milestones.keys()].filter((name) => !reached.has(name)),
-    ...(unmet.length === 0
+    ...(uncovered.length === 0
       ? []
-      : [`a restart with ${unmet.length} of ${pairs.length} pairs of settings, such as ${unmet[0]}`]),
+      : [`a restart with ${uncovered.length} of ${pairs.length} pairs of settings, such as ${uncovered[0]}`]),
   ];
 }
 
 /** The share of a job's faults that had an effect on its workload in these nightly runs. */
 export function exercisedIn(nightlyRuns: readonly NightlySummary[]): (topic: JobTopic) => number {
-  const met = new Set(
+  const covered = new Set(
     nightlyRuns.flatMap(({ coverage }) =>
       coverage.cells
         .filter(({ effective }) => effective > 0)
@@ -91,7 +91,7 @@ export function exercisedIn(nightlyRuns: readonly NightlySummary[]): (topic: Job
   );
   return ({ name, faults }) => {
     const all = faultsOf(faults);
-    return all.filter((fault) => met.has(`${name} ${fault}`)).length / Math.max(1, all.length);
+    return all.filter((fault) => covered.has(`${name} ${fault}`)).length / Math.max(1, all.length);
   };
 }
 
@@ -177,7 +177,7 @@ function figuresOfGroup(group: readonly DoneRun[]): CoverageFigures {
 }
 
 /** What each kind of server should go through at least once, in the words of the summary. */
-const experiences: readonly {
+const coverageGoals: readonly {
   readonly words: string;
   readonly seen: (figures: CoverageFigures) => boolean;
 }[] = [
@@ -206,14 +206,14 @@ function neverSeen(planned: readonly Planned[], seen: readonly Seen[]): readonly
     planned.flatMap(({ workload, faults }) => faults.map((fault) => ({ workload, fault }))),
     ({ workload, fault }) => `${workload} ${fault}`,
   );
-  const met = (workload: string, fault: string): boolean =>
+  const isCovered = (workload: string, fault: string): boolean =>
     cells.some((cell) => cell.workload === workload && cell.fault === fault && cell.effective > 0);
-  const unmet = pairs.filter(({ workload, fault }) => !met(workload, fault));
+  const uncovered = pairs.filter(({ workload, fault }) => !isCovered(workload, fault));
   const places = [...new Set(planned.map(({ where }) => where))];
   return [
-    ...byFault(unmet),
+    ...byFault(uncovered),
     ...places.flatMap((where) =>
-      experiences
+      coverageGoals
         .filter(({ seen: has }) => !figures.some((each) => each.where === where && has(each)))
         .map(({ words }) => `${where}: ${words}`),
     ),

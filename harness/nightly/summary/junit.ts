@@ -31,7 +31,7 @@ ${cases.map((each) => testcase(each, name))}  </testsuite>
 `,
 )}  <system-out>${[headline(summary), ...describeMachineLimits(summary.jobs)].join("\n")}</system-out>
 </testsuites>`;
-  return `<?xml version="1.0" encoding="UTF-8"?>\n${allowed(document.text)}\n`;
+  return `<?xml version="1.0" encoding="UTF-8"?>\n${replaceInvalidCharacters(document.text)}\n`;
 }
 
 type Result = "passed" | "failure" | "error" | "skipped";
@@ -51,8 +51,8 @@ function resultOf({ status, verdict, failed }: JobSummary, knownDefects: "fail" 
 }
 
 function totals(cases: readonly Case[]): Html {
-  const of = (wanted: Result): number => cases.filter(({ result }) => result === wanted).length;
-  return xml`tests="${cases.length}" failures="${of("failure")}" errors="${of("error")}" skipped="${of("skipped")}"`;
+  const count = (wanted: Result): number => cases.filter(({ result }) => result === wanted).length;
+  return xml`tests="${cases.length}" failures="${count("failure")}" errors="${count("error")}" skipped="${count("skipped")}"`;
 }
 
 function total(cases: readonly Case[]): string {
@@ -86,7 +86,7 @@ function outcome({ status, detail, failed, command }: JobSummary, result: Result
 }
 
 /** Removes characters that XML does not allow. A server's message may contain any character. */
-function allowed(text: string): string {
+function replaceInvalidCharacters(text: string): string {
   // eslint-disable-next-line no-control-regex
   return text.replaceAll(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]/g, "�");
 }

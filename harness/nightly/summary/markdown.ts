@@ -16,13 +16,15 @@ const commandsShown = 2;
 export function markdownOf(summary: NightlySummary): string {
   const { plan, verdict, failures, gone, coverage, startedAt, seed } = summary;
   return [
-    `## ${mark[verdict]} zabcheck nightly ${text(plan)}: ${verdict}`,
+    `## ${mark[verdict]} zabcheck nightly ${escapeMarkdown(plan)}: ${verdict}`,
     `${headline(summary)}${endingSentence(summary)}`,
-    ...describeMachineLimits(summary.jobs).map((sentence) => `⚠️ ${text(sentence)}`),
+    ...describeMachineLimits(summary.jobs).map((sentence) => `⚠️ ${escapeMarkdown(sentence)}`),
     ...failures.map(failure),
     ...(gone.length === 0
       ? []
-      : [`**Gone:** ${gone.map(({ property, where }) => `${text(property)} (${text(where)})`).join(", ")}`]),
+      : [
+          `**Gone:** ${gone.map(({ property, where }) => `${escapeMarkdown(property)} (${escapeMarkdown(where)})`).join(", ")}`,
+        ]),
     ...coverageTable(summary),
     ...notCoveredList(notCovered(coverage)),
     `<sub>${startedAt}, seed ${seed}, ${countsOf(summary)}. Reproduce: ${code(summary.command)}</sub>`,
@@ -32,7 +34,7 @@ export function markdownOf(summary: NightlySummary): string {
 
 function notCoveredList(cases: readonly string[]): readonly string[] {
   if (cases.length === 0) return [];
-  const items = cases.map((words) => `- ${text(words)}`).join("\n");
+  const items = cases.map((words) => `- ${escapeMarkdown(words)}`).join("\n");
   return [`<details><summary>Not covered yet (${cases.length})</summary>\n\n${items}\n\n</details>`];
 }
 
@@ -41,9 +43,9 @@ function failure(group: FailureGroup): string {
   const when = isNew ? "**new**" : `since ${since.slice(0, 10)}`;
   const rest = jobs.length - commandsShown;
   return [
-    `### ${mark[verdict]} ${text(property)}: ${text(where)} (${when}, ${jobs.length} ${jobs.length === 1 ? "job" : "jobs"})`,
-    text(summary),
-    ...(baseline === undefined ? [] : [text(baseline)]),
+    `### ${mark[verdict]} ${escapeMarkdown(property)}: ${escapeMarkdown(where)} (${when}, ${jobs.length} ${jobs.length === 1 ? "job" : "jobs"})`,
+    escapeMarkdown(summary),
+    ...(baseline === undefined ? [] : [escapeMarkdown(baseline)]),
     fence(
       [
         ...(shrunk === undefined ? [] : [shrunk]),
@@ -60,14 +62,14 @@ function coverageTable({ coverage }: NightlySummary): readonly string[] {
   const faults = [...new Set(cells.map(({ fault }) => fault))].toSorted();
   const workloads = [...new Set(cells.map(({ workload }) => workload))].toSorted();
   const rows = workloads.map((workload) => {
-    const of = faults.map((fault) => {
+    const counts = faults.map((fault) => {
       const found = cells.find((each) => each.workload === workload && each.fault === fault);
       return found === undefined ? "" : `${found.effective}/${found.applied}`;
     });
-    return `| ${text(workload)} | ${of.join(" | ")} |`;
+    return `| ${escapeMarkdown(workload)} | ${counts.join(" | ")} |`;
   });
   const table = [
-    `| faults with an effect, of those applied | ${faults.map(text).join(" | ")} |`,
+    `| faults with an effect, of those applied | ${faults.map(escapeMarkdown).join(" | ")} |`,
     `| --- | ${faults.map(() => "---:").join(" | ")} |`,
     ...rows,
   ];
@@ -75,7 +77,7 @@ function coverageTable({ coverage }: NightlySummary): readonly string[] {
 }
 
 /** Escapes Markdown and HTML, on one line. */
-function text(words: string): string {
+function escapeMarkdown(words: string): string {
   return words
     .replaceAll(/\s+/g, " ")
     .replaceAll("&", "&amp;")
