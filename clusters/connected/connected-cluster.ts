@@ -45,7 +45,7 @@ export interface ConnectedOptions {
 /** All runs against this ensemble have a folder in here. */
 const home = "/zabcheck-runs";
 /** An ephemeral znode in the folder of a run that has not ended. */
-const signOfLife = "running";
+const livenessMarker = "running";
 
 const killedAfterDefaultMs = 3_600_000;
 
@@ -125,13 +125,13 @@ export class ConnectedCluster implements Cluster {
       await keeper.close();
       throw error;
     }
-    const sign = `${this.folder}/${signOfLife}`;
+    const marker = `${this.folder}/${livenessMarker}`;
     const operations = [
       { op: "create", path: this.folder, data: "", mode: "persistent" },
-      { op: "create", path: sign, data: "", mode: "ephemeral" },
+      { op: "create", path: marker, data: "", mode: "ephemeral" },
     ] as const;
     await expectDone(client, { op: "multi", operations });
-    keeper.stay(sign);
+    keeper.keepAlive(marker);
     await sweep(client, this.folder, this.#options.killedAfterMs ?? killedAfterDefaultMs);
   }
 
@@ -256,7 +256,7 @@ async function sweep(client: ClusterClient, own: string, killedAfterMs: number):
   for (const name of await childrenOf(client, home)) {
     const folder = `${home}/${name}`;
     const isOld = now - (await createdAt(client, folder)) > killedAfterMs;
-    if (isOld && !(await childrenOf(client, folder)).includes(signOfLife)) await remove(client, folder);
+    if (isOld && !(await childrenOf(client, folder)).includes(livenessMarker)) await remove(client, folder);
   }
 }
 

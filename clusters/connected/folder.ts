@@ -17,7 +17,7 @@ export function inFolder(client: ClusterClient, folder: string): ClusterClient {
     async request(request: ClientRequest): Promise<RequestOutcome> {
       const outcome = await client.request(requestInside(request, folder));
       if (outcome.outcome !== "answered") return outcome;
-      return { ...outcome, response: answerFromInside(outcome.response, folder) };
+      return { ...outcome, response: responseFromInside(outcome.response, folder) };
     },
     close: () => client.close(),
     disconnect: () => client.disconnect(),
@@ -69,7 +69,7 @@ function requestInside(request: ClientRequest, folder: string): ClientRequest {
   }
 }
 
-function answerFromInside(response: ZnodeResponse, folder: string): ZnodeResponse {
+function responseFromInside(response: ZnodeResponse, folder: string): ZnodeResponse {
   const result = (each: SubResult): SubResult =>
     each.op === "create" ? { ...each, path: fromInside(each.path, folder) } : each;
   if (response.error !== null) return response;

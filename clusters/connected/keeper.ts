@@ -10,7 +10,7 @@ export class Keeper {
   readonly #servers: readonly ServerName[];
   readonly #dial: Dial;
   #client: ClusterClient;
-  #sign: string | undefined;
+  #marker: string | undefined;
   #isOver = false;
 
   private constructor(servers: readonly ServerName[], dial: Dial, client: ClusterClient) {
@@ -31,9 +31,9 @@ export class Keeper {
   }
 
   /** From now on, recreates the existing ephemeral znode at this path whenever its session expires. */
-  stay(sign: string): void {
-    this.#sign = sign;
-    void this.#stay();
+  keepAlive(marker: string): void {
+    this.#marker = marker;
+    void this.#reconnectLoop();
   }
 
   async close(): Promise<void> {
@@ -41,7 +41,7 @@ export class Keeper {
     await this.#client.close();
   }
 
-  async #stay(): Promise<void> {
+  async #reconnectLoop(): Promise<void> {
     for (let next = 0; !this.#isOver; next++) {
       const timer = new Promise((resolve) => setTimeout(resolve, pauseMs).unref());
       await timer;
@@ -49,16 +49,16 @@ export class Keeper {
       const server = this.#servers[next % this.#servers.length]!;
       const moved = await this.#dial(server, this.#client.credentials);
       if (moved.connected) this.#client = moved.client;
-      else if (moved.failure === "expired") await this.#begin(server);
+      else if (moved.failure === "expired") await this.#openNewSession(server);
     }
   }
 
-  async #begin(server: ServerName): Promise<void> {
+  async #openNewSession(server: ServerName): Promise<void> {
     const result = await this.#dial(server);
     if (!result.connected) return;
     this.#client = result.client;
-    if (this.#sign !== undefined)
-      await result.client.request({ op: "create", path: this.#sign, data: "", mode: "ephemeral" });
+    if (this.#marker !== undefined)
+      await result.client.request({ op: "create", path: this.#marker, data: "", mode: "ephemeral" });
   }
 }
 

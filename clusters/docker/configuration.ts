@@ -69,7 +69,7 @@ export function ensembleSettings(
     ...("secureClientPort" in asked ? forClientTls : {}),
     ...(String(asked["sslQuorum"]) === "true" ? forTls : {}),
   };
-  const base = own === undefined ? { ...forTests, ...(holdsMessages ? patience : {}) } : {};
+  const base = own === undefined ? { ...forTests, ...(holdsMessages ? forHeldMessages : {}) } : {};
   const kept = Object.entries(asked).filter(([name]) => !ofOtherHosts.test(name));
   const overridden = Object.entries(asked).flatMap(([name, value]) => {
     if (ofOtherHosts.test(name)) return [`without ${name}`];
@@ -85,8 +85,8 @@ export function ensembleSettings(
 
 /** The times that follow from these settings. The defaults are those of QuorumPeerConfig. */
 export function timingOf(settings: Settings): ServerTiming {
-  const number = (name: string, usual: number): number =>
-    Number(settings[name]) > 0 ? Number(settings[name]) : usual;
+  const number = (name: string, defaultValue: number): number =>
+    Number(settings[name]) > 0 ? Number(settings[name]) : defaultValue;
   const tickMs = number("tickTime", 3000);
   return {
     electionMs: tickMs * (number("initLimit", 10) + number("syncLimit", 5)),
@@ -116,7 +116,7 @@ export function parseSettings(text: string, where: string): Settings {
  * reach its new leader. On a busy machine the leader may listen only after the usual half a second, and would then have no
  * followers until `initLimit`.
  */
-const patience: Settings = {
+const forHeldMessages: Settings = {
   initLimit: 150,
   syncLimit: 150,
   leaderConnectDelayDuringRetryMs: 500,

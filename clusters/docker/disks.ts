@@ -103,10 +103,14 @@ export class Disks {
       await startKeeper(engine, { name, folder, labels, image });
       const shell = await Shell.open(engine, name);
       const { Mountpoint } = await engine.getVolume(name).inspect();
-      await need(shell, makeDisk, "prepare the servers' disks");
+      await runOrThrow(shell, makeDisk, "prepare the servers' disks");
       for (const server of servers) {
         const disk = `${folder}/${server}`;
-        await need(shell, `make_disk ${disk}.img && ln -s $loop ${disk}.device`, `make a disk for ${server}`);
+        await runOrThrow(
+          shell,
+          `make_disk ${disk}.img && ln -s $loop ${disk}.device`,
+          `make a disk for ${server}`,
+        );
       }
       return new Disks(engine, name, shell, folder, Mountpoint);
     } catch (error) {
@@ -128,21 +132,21 @@ export class Disks {
       [ $free -le 0 ] || fallocate -l $free ${ballast}
       dd if=/dev/zero of=${ballast}-rest bs=4k count=4096 2>/dev/null
       [ "$(stat -f -c %a /mnt/disk)" = 0 ]`;
-    await this.#on(server, fill, "fill");
+    await this.#runOnDisk(server, fill, "fill");
   }
 
   async empty(server: ServerName): Promise<void> {
-    await this.#on(server, `rm -f ${ballast} ${ballast}-rest`, "empty");
+    await this.#runOnDisk(server, `rm -f ${ballast} ${ballast}-rest`, "empty");
   }
 
   /** Flushes the cache to the disk. */
   async flush(server: ServerName): Promise<void> {
-    await this.#on(server, "sync -f /mnt/disk", "flush");
+    await this.#runOnDisk(server, "sync -f /mnt/disk", "flush");
   }
 
   /** From now on, nothing reaches the disk until it is replaced. */
   async cutPower(server: ServerName): Promise<void> {
-    await this.#on(server, "perl /zabcheck/cut-power.pl /mnt/disk", "cut the power of");
+    await this.#runOnDisk(server, "perl /zabcheck/cut-power.pl /mnt/disk", "cut the power of");
   }
 
   /**
@@ -155,9 +159,9 @@ export class Disks {
     // A second attempt finds the old device without its holder.
     const replace = `cp ${disk}.img ${disk}.next && { kill $(cat ${disk}.img.holder) 2>/dev/null; true; } &&
       mv ${disk}.next ${disk}.img && attach_disk ${disk}.img && ln -sfn $loop ${disk}.device`;
-    await need(this.#shell, replace, `copy the disk of ${server} after its power cut`, copyMsMax);
+    await runOrThrow(this.#shell, replace, `copy the disk of ${server} after its power cut`, copyMsMax);
     const works = `rm -f /mnt/disk/.zabcheck-disk-* && touch /mnt/disk/${mark} && sync -f /mnt/disk`;
-    await this.#on(server, works, "write to");
+    await this.#runOnDisk(server, works, "write to");
     return mark;
   }
 
@@ -165,7 +169,7 @@ export class Disks {
   async tryDisk(server: ServerName): Promise<string | undefined> {
     const file = "/mnt/disk/.zabcheck-trial";
     try {
-      await this.#on(server, `echo written >${file} && sync ${file} && rm ${file}`, "write to");
+      await this.#runOnDisk(server, `echo written >${file} && sync ${file} && rm ${file}`, "write to");
       return undefined;
     } catch (error) {
       if (error instanceof OperationError && error.code === "disk") return error.message;
@@ -173,9 +177,9 @@ export class Disks {
     }
   }
 
-  async #on(server: ServerName, command: string, what: string): Promise<string> {
+  async #runOnDisk(server: ServerName, command: string, what: string): Promise<string> {
     const device = `${this.#folder}/${server}.device`;
-    return await need(this.#shell, mounted(device, command), `${what} the disk of ${server}`);
+    return await runOrThrow(this.#shell, mounted(device, command), `${what} the disk of ${server}`);
   }
 
   /** The servers' containers and volumes must be removed first. */
@@ -220,7 +224,7 @@ async function startKeeper(engine: Engine, { name, folder, labels, image }: Keep
   }
 }
 
-async function need(shell: Shell, command: string, what: string, timeoutMs?: number): Promise<string> {
+async function runOrThrow(shell: Shell, command: string, what: string, timeoutMs?: number): Promise<string> {
   const { code, output } = await shell.run(command, "", timeoutMs);
   if (code === 0) return output;
   throw new OperationError(

@@ -50,7 +50,7 @@ import {
   hasReached,
   type DockerEnsemble,
   type FaultEntry,
-  type TrialEnvironment,
+  type ProbeEnvironment,
   type Preparation,
 } from "./faults/index.ts";
 import { repairAll } from "./faults/repair.ts";
@@ -60,7 +60,7 @@ import { type Images, imagesOf } from "./images/of-ensemble.ts";
 import { type DockerClusterOptions, validate } from "./options.ts";
 import { temporaryLabels } from "./owner.ts";
 import { planMembers } from "./plans.ts";
-import { awaitQuorum, exitedServers, statusesOf, type Watched } from "./quorum.ts";
+import { awaitQuorum, exitedServers, statusesOf, type QuorumView } from "./quorum.ts";
 import { removeNetwork } from "./removal.ts";
 import { restoreSnapshots } from "./restore.ts";
 import { makeScratch, removeScratch } from "./scratch.ts";
@@ -97,15 +97,15 @@ export class DockerCluster implements Cluster {
   readonly #scratch: string;
   readonly #journal: UndoJournal;
   /** The ensemble, as faults see it. */
-  readonly #seen: DockerEnsemble;
+  readonly #faultView: DockerEnsemble;
   readonly #faults: FaultControl;
-  readonly #watched: Watched;
+  readonly #quorumView: QuorumView;
   readonly #entrance: Entrance;
   readonly #repairs: Repair[] = [];
   readonly #prepared = new Set<Preparation>();
   /** The results of probes. Some kinds of faults share one. */
   readonly #probes = new Map<FaultEntry["probe"], Promise<string | undefined> | undefined>();
-  #placed: Promise<TrialEnvironment> | undefined;
+  #probeEnvironment: Promise<ProbeEnvironment> | undefined;
   /** The servers, then the spares. */
   #members: readonly DockerServer[] = [];
   #failpoints: DockerFailpoints | undefined;
@@ -154,9 +154,9 @@ export class DockerCluster implements Cluster {
     this.voters = this.servers.slice(0, servers);
     this.#scratch = makeScratch("run");
     this.#journal = new UndoJournal(this.#scratch);
-    this.#seen = this.#ensemble();
-    this.#faults = new FaultControl(this.#journal, this.#seen);
-    this.#watched = this.#watchedBy();
+    this.#faultView = this.#createFaultView();
+    this.#faults = new FaultControl(this.#journal, this.#faultView);
+    this.#quorumView = this.#createQuorumView();
     this.clock = realClock();
   }
 
@@ -208,9 +208,9 @@ export class DockerCluster implements Cluster {
     if (kind === "hold" && String(this.#settings()["sslQuorum"]) === "true")
       return { supported: false, reason: "TLS hides the messages between the servers" };
     const entry = entries[kind];
-    const place = await (this.#placed ??= this.#place());
-    const misfit = entry.misfit?.(place);
-    if (misfit !== undefined) return { supported: false, reason: misfit };
+    const place = await (this.#probeEnvironment ??= this.#createProbeEnvironment());
+    const whyUnsupported = entry.whyUnsupported?.(place);
+    if (whyUnsupported !== undefined) return { supported: false, reason: whyUnsupported };
     if (!this.#probes.has(entry.probe)) this.#probes.set(entry.probe, entry.probe?.(place));
     const reason = await this.#probes.get(entry.probe);
     if (reason !== undefined) return { supported: false, reason, isMachineLimit: true };
@@ -298,7 +298,7 @@ export class DockerCluster implements Cluster {
     const { failpoints } = this.#options;
     if (failpoints === undefined) return;
     const sites = await sitesOfImage(this.#engine, this.#images.ids[0]!, this.#images.tools);
-    this.#failpoints = await openFailpoints(sites, failpoints, this.servers, this.#seen);
+    this.#failpoints = await openFailpoints(sites, failpoints, this.servers, this.#faultView);
   }
 
   async #startServers(): Promise<void> {
@@ -329,12 +329,13 @@ export class DockerCluster implements Cluster {
 
   async #create(): Promise<void> {
     const { subnet } = this.#options;
-    const place = await this.#place();
+    const place = await this.#createProbeEnvironment();
     const labels = place.labels;
     for (const [i, image] of place.images.entries()) {
       const release = place.releases[i];
       if (release !== undefined) this.#releases.set(image, release);
     }
+
     const name = `zabcheck-${this.run}`;
     this.#network = name;
     const names = [...this.servers, ...this.spares];
@@ -344,13 +345,14 @@ export class DockerCluster implements Cluster {
       ...(subnet === undefined ? {} : { subnet }),
     };
     // Waits for both before it throws, so that the cleanup misses nothing.
-    const [networked, disked] = await Promise.allSettled([
+    const [networkResult, disksResult] = await Promise.allSettled([
       createNetwork(this.#engine, options),
       this.#prepared.has("disks") ? this.#makeDisks(labels, names) : undefined,
     ]);
-    if (networked.status === "rejected") throw networked.reason;
-    if (disked.status === "rejected") throw disked.reason;
-    const network = networked.value;
+    if (networkResult.status === "rejected") throw networkResult.reason;
+    if (disksResult.status === "rejected") throw disksResult.reason;
+
+    const network = networkResult.value;
     const entrance = addressIn(network.subnet, names.length + 2);
     const planned = await planMembers({
       engine: this.#engine,
@@ -390,7 +392,7 @@ export class DockerCluster implements Cluster {
     this.#disks = await Disks.make(this.#engine, this.run, labels, this.#images.tools, servers);
   }
 
-  async #place(): Promise<TrialEnvironment> {
+  async #createProbeEnvironment(): Promise<ProbeEnvironment> {
     const { servers: images, other, tools } = this.#images;
     const releases = await Promise.all(
       images.map(
@@ -416,30 +418,30 @@ export class DockerCluster implements Cluster {
   }
 
   async roles(): Promise<ReadonlyMap<ServerName, ServerRole>> {
-    const statuses = await statusesOf(this.#watched);
+    const statuses = await statusesOf(this.#quorumView);
     return new Map([...statuses].map(([server, status]) => [server, status?.role ?? "none"]));
   }
 
   exited(): Promise<readonly ServerName[]> {
-    return exitedServers(this.#watched);
+    return exitedServers(this.#quorumView);
   }
 
   async awaitQuorum(timeoutMs: number): Promise<void> {
     try {
       await this.#awaitQuorum(timeoutMs, false);
     } catch (error) {
-      throw (await hindranceIn(this.servers, this.#seen)) ?? error;
+      throw (await hindranceIn(this.servers, this.#faultView)) ?? error;
     }
   }
 
   async #awaitQuorum(timeoutMs: number, starting: boolean): Promise<void> {
-    for (const [server, status] of await awaitQuorum(this.#watched, timeoutMs, starting)) {
+    for (const [server, status] of await awaitQuorum(this.#quorumView, timeoutMs, starting)) {
       if (status?.release !== undefined) this.#releases.set(this.#member(server).image, status.release);
     }
   }
 
   async hindrance(): Promise<string | undefined> {
-    return (await hindranceIn(this.servers, this.#seen))?.message;
+    return (await hindranceIn(this.servers, this.#faultView))?.message;
   }
 
   async apply(fault: Fault): Promise<AppliedFault> {
@@ -450,7 +452,7 @@ export class DockerCluster implements Cluster {
 
   async heal(): Promise<void> {
     await this.#faults.heal();
-    if (this.#state === "started") await repairAll(this.servers, this.#seen);
+    if (this.#state === "started") await repairAll(this.servers, this.#faultView);
   }
 
   async collect(directory: string): Promise<void> {
@@ -501,7 +503,7 @@ export class DockerCluster implements Cluster {
     return this.#entrance.endpoints(this.servers);
   }
 
-  #watchedBy(): Watched {
+  #createQuorumView(): QuorumView {
     return {
       members: () => this.#members.filter((member, i) => i < this.servers.length || !member.killed),
       voters: () => this.voters,
@@ -516,7 +518,7 @@ export class DockerCluster implements Cluster {
     };
   }
 
-  #ensemble(): DockerEnsemble {
+  #createFaultView(): DockerEnsemble {
     const disks = (): Disks | undefined => this.#disks;
     return {
       get disks() {

@@ -15,7 +15,7 @@ interface Active {
   /** The reason why it could not be applied. */
   failure?: unknown;
   /** The steps of the fault that are still in progress. */
-  striking?: Promise<void>;
+  injecting?: Promise<void>;
   ending?: Promise<void>;
 }
 
@@ -63,8 +63,8 @@ export class FaultControl {
     const active = await this.inTurn(() => this.#begin(fault));
     try {
       if (active.failure !== undefined) throw active.failure;
-      active.striking = entries[fault.kind].strike?.(fault, this.#ensemble) ?? Promise.resolve();
-      await active.striking;
+      active.injecting = entries[fault.kind].inject?.(fault, this.#ensemble) ?? Promise.resolve();
+      await active.injecting;
     } catch (error) {
       // A fault that cannot be applied completely is undone. If that fails too, `heal` tries again.
       await this.#end(active).catch(() => undefined);
@@ -82,7 +82,7 @@ export class FaultControl {
     const active: Active = { fault, number: this.#journal.intend(fault, this.#undoOf(fault)) };
     this.#inForce.add(active);
     this.#unfinished.add(active);
-    await this.#settle(fault).catch((error: unknown) => {
+    await this.#reconcile(fault).catch((error: unknown) => {
       active.failure = error;
     });
     return active;
@@ -120,28 +120,28 @@ export class FaultControl {
     await this.inTurn(async () => {
       if (!this.#inForce.delete(active)) return;
       try {
-        await this.#settle(active.fault);
+        await this.#reconcile(active.fault);
       } catch (error) {
         this.#inForce.add(active);
         throw error;
       }
     });
     // The steps notice that the fault is no longer in force, and stop as soon as possible.
-    await active.striking?.catch(() => undefined);
+    await active.injecting?.catch(() => undefined);
     if (this.#stopped) return;
-    await entries[active.fault.kind].mend?.(active.fault, this.#ensemble);
+    await entries[active.fault.kind].revert?.(active.fault, this.#ensemble);
     if (this.#stopped) return;
     this.#journal.undone(active.number);
     this.#unfinished.delete(active);
   }
 
-  async #settle(fault: Fault): Promise<void> {
+  async #reconcile(fault: Fault): Promise<void> {
     const { mechanisms } = entries[fault.kind];
     const inForce = this.inForce();
     await all(serversOf(fault), async (server) => {
       const member = this.#ensemble.member(server);
       for (const mechanism of mechanismsInOrder) {
-        if (mechanisms.includes(mechanism)) await mechanism.settle(member, inForce, this.#ensemble);
+        if (mechanisms.includes(mechanism)) await mechanism.reconcile(member, inForce, this.#ensemble);
       }
     });
   }

@@ -14,7 +14,7 @@ import {
   falseClockEnvironment,
   falseClockFiles,
   falseClockUser,
-  type TrialEnvironment,
+  type ProbeEnvironment,
   type Preparation,
 } from "./faults/index.ts";
 import { serverTools } from "./images/tools-image.ts";
@@ -27,7 +27,7 @@ export interface MembersWanted {
   readonly options: DockerClusterOptions;
   /** For zoo.cfg. */
   readonly settings: Settings;
-  readonly place: TrialEnvironment;
+  readonly place: ProbeEnvironment;
   readonly run: string;
   readonly network: string;
   /** Voters, observers and spares. */
@@ -81,11 +81,8 @@ export async function planMembers(wanted: MembersWanted): Promise<PlannedMembers
       disk: wanted.disks?.deviceOf(name),
     });
   });
-  const tools = {
-    ...(prepared.has("slow-links") ? { "zabcheck/slow-links.pl": toolText("slow-links.pl") } : {}),
-    ...(wanted.messages ? { [relayPath.slice(1)]: await bundleProgram("interposer/relay-main") } : {}),
-  };
-  const archive = await archiveOf(tools);
+
+  const archive = await packSideTools(wanted);
   const needsTools = hasFalseClock || options.bytemanRules !== undefined;
   const inServer = needsTools ? await serverTools(engine, place.toolsImage) : {};
   return {
@@ -94,7 +91,7 @@ export async function planMembers(wanted: MembersWanted): Promise<PlannedMembers
       await all([...members.entries()], ([i, member]) => {
         const process = processes[i];
         return member.create(
-          process === undefined ? { ...filesOf(wanted, member), ...inServer } : (process.files ?? {}),
+          process === undefined ? { ...serverFiles(wanted, member), ...inServer } : (process.files ?? {}),
           archive,
         );
       });
@@ -102,7 +99,15 @@ export async function planMembers(wanted: MembersWanted): Promise<PlannedMembers
   };
 }
 
-function filesOf(wanted: MembersWanted, member: DockerServer): Record<string, string | Buffer> {
+/** The archive of programs that run in a side container. */
+async function packSideTools({ prepared, messages }: MembersWanted): Promise<Buffer> {
+  const tools: Record<string, string> = {};
+  if (prepared.has("slow-links")) tools["zabcheck/slow-links.pl"] = toolText("slow-links.pl");
+  if (messages) tools[relayPath.slice(1)] = await bundleProgram("interposer/relay-main");
+  return archiveOf(tools);
+}
+
+function serverFiles(wanted: MembersWanted, member: DockerServer): Record<string, string | Buffer> {
   const { prepared, voters, spares, names } = wanted;
   const { bytemanRules } = wanted.options;
   const { id, disk } = member.plan;

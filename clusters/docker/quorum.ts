@@ -5,6 +5,7 @@ import { askServer, parseServerStatus, type ServerStatus } from "../protocol/ind
 import type { DockerServer } from "./docker-server.ts";
 
 const pollMs = 50;
+const pollsPerLivenessCheck = 10;
 /** A slow server answers within this time. */
 const statusTimeoutMs = 1_000;
 
@@ -26,11 +27,11 @@ export interface Watched {
 }
 
 /** The status that each server reports; undefined if it does not answer. */
-export async function statusesOf(watched: Watched): Promise<Statuses> {
-  const members = watched.members();
-  const silent = watched.silent();
+export async function statusesOf(view: Watched): Promise<Statuses> {
+  const members = view.members();
+  const silent = view.silent();
   const statuses = await Promise.all(
-    members.map((member) => (silent.has(member.name) ? undefined : watched.status(member))),
+    members.map((member) => (silent.has(member.name) ? undefined : view.status(member))),
   );
   return new Map(members.map(({ name }, i) => [name, statuses[i]]));
 }
@@ -51,14 +52,14 @@ export async function statusOf(where: {
  * Waits until a quorum serves, and so does every server that no fault affects. Returns the servers' statuses. Throws
  * OperationError "no-quorum" after the time limit, and "server-died" if a server exited although no fault killed it.
  */
-export async function awaitQuorum(watched: Watched, timeoutMs: number, starting: boolean): Promise<Statuses> {
+export async function awaitQuorum(view: Watched, timeoutMs: number, starting: boolean): Promise<Statuses> {
   const deadline = performance.now() + timeoutMs;
   for (let round = 0; ; round++) {
-    const statuses = await statusesOf(watched);
-    if (watched.needsLeader) refuseStandalone(watched, statuses);
-    if (isQuorum(statuses, new Set(watched.voters()), watched.faulty())) return statuses;
-    if (round % 10 === 9) await assertAlive(watched, starting);
-    if (performance.now() > deadline) throw await noQuorum(watched, timeoutMs, statuses, starting);
+    const statuses = await statusesOf(view);
+    if (view.needsLeader) refuseStandalone(view, statuses);
+    if (isQuorum(statuses, new Set(view.voters()), view.faulty())) return statuses;
+    if ((round + 1) % pollsPerLivenessCheck === 0) await assertAlive(view, starting);
+    if (performance.now() > deadline) throw await noQuorum(view, timeoutMs, statuses, starting);
     await sleep(pollMs);
   }
 }
@@ -86,8 +87,8 @@ const contractHint =
   "the image must read /conf/zoo.cfg and /data/myid, as the official one does; or give its jars with --distribution";
 
 /** Servers that do not know each other would seem to lose writes. */
-function refuseStandalone(watched: Watched, statuses: Statuses): void {
-  const alone = watched.members().find(({ name }) => statuses.get(name)?.role === "standalone");
+function refuseStandalone(view: Watched, statuses: Statuses): void {
+  const alone = view.members().find(({ name }) => statuses.get(name)?.role === "standalone");
   if (alone === undefined) return;
   throw new OperationError(
     "ignored-configuration",
@@ -97,15 +98,15 @@ function refuseStandalone(watched: Watched, statuses: Statuses): void {
 }
 
 /** The servers whose containers do not run. */
-export async function exitedServers(watched: Watched): Promise<readonly ServerName[]> {
-  const members = watched.members();
+export async function exitedServers(view: Watched): Promise<readonly ServerName[]> {
+  const members = view.members();
   const states = await Promise.all(members.map((member) => member.state()));
   return members.filter((_, at) => !states[at]!.running).map(({ name }) => name);
 }
 
-async function assertAlive(watched: Watched, starting: boolean): Promise<void> {
-  const faulty = watched.faulty();
-  for (const member of watched.members()) {
+async function assertAlive(view: Watched, starting: boolean): Promise<void> {
+  const faulty = view.faulty();
+  for (const member of view.members()) {
     if (member.killed || faulty.has(member.name)) continue;
     const { running, exitCode, outOfMemory } = await member.state();
     if (running) continue;
@@ -122,23 +123,20 @@ async function assertAlive(watched: Watched, starting: boolean): Promise<void> {
 }
 
 async function noQuorum(
-  watched: Watched,
+  view: Watched,
   timeoutMs: number,
   statuses: Statuses,
   starting: boolean,
 ): Promise<OperationError> {
   const roles = [...statuses].map(([server, status]) => `${server} ${status?.role ?? "silent"}`).join(", ");
   const allSilent = [...statuses.values()].every((status) => status === undefined);
-  const members = watched.members();
+  const members = view.members();
   const member = members.find(({ name }) => (statuses.get(name)?.role ?? "none") === "none") ?? members[0]!;
   const reason = starting ? await member.startFailure() : `its log ends: ${await member.lastLogLines()}`;
+  const hint = starting ? "is a setting wrong, or is the machine overloaded?" : "is the machine overloaded?";
   return new OperationError(
     "no-quorum",
     `no quorum within ${timeoutMs} ms: ${roles}; as for ${member.name}, ${reason}`,
-    allSilent && starting
-      ? contractHint
-      : starting
-        ? "is a setting wrong, or is the machine overloaded?"
-        : "is the machine overloaded?",
+    allSilent && starting ? contractHint : hint,
   );
 }

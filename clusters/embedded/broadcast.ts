@@ -16,7 +16,7 @@ import { acknowledge, type Logged, type ServerId } from "./zab-state.ts";
 /** The leader's learners, as its broadcast uses them. */
 export interface Learners {
   /** True if new requests must wait, because a learner is waiting for all pending ones to commit. */
-  readonly isJoined: boolean;
+  readonly hasJoiningLearner: boolean;
   /** Sends a message to the connected learners among the recipients. */
   send(recipients: ReadonlyMap<ServerId, { readonly connected: boolean }>, message: ZabMessage): void;
   committed(transactions: readonly Logged[]): void;
@@ -81,7 +81,13 @@ export class Broadcast {
 
   /** Writes all waiting transactions to the disk at once. The next write begins after this one has ended. */
   takeRequests(): void {
-    if (this.#busy !== undefined || this.#over || this.#leader.isJoined || this.#waiting.length === 0) return;
+    if (
+      this.#busy !== undefined ||
+      this.#over ||
+      this.#leader.hasJoiningLearner ||
+      this.#waiting.length === 0
+    )
+      return;
     this.#logging = this.#waiting;
     this.#waiting = [];
     if (this.#server.skipsSync) return this.#logged();
@@ -103,7 +109,7 @@ export class Broadcast {
         zab.lastCommitted = position;
         committed.push(transaction);
       }
-      this.#server.took("CountAck", id, learner);
+      this.#server.traceStep("CountAck", id, learner);
     }
     if (committed.length > 0) this.#leader.committed(committed);
   }
@@ -248,7 +254,7 @@ export class Broadcast {
     this.#busy = undefined;
     for (let i = 0; i < count; i++) {
       zab.history.push(written[i] as Logged);
-      this.#server.took("Propose", id);
+      this.#server.traceStep("Propose", id);
     }
   }
 

@@ -94,7 +94,10 @@ export class ClientService implements Clients {
     }
   }
 
-  /** Commits travel in batches, so a write can overtake the response to an earlier sync. Its own commit proves as much. */
+  /**
+   * Commits travel in batches, so a write can overtake the response to an earlier sync. The write's commit
+   * shows that the server has caught up, so the sync is answered first.
+   */
   applying(write: PendingRequest): void {
     const { pending } = write.connection;
     while (pending[0]?.request.op === "sync" && pending.includes(write)) this.synced(pending[0], undefined);
@@ -132,7 +135,7 @@ export class ClientService implements Clients {
   }
 
   /** The sessions that were active since the last call, for the leader. */
-  takeHeard(): string[] {
+  takeActiveSessions(): string[] {
     const heard: string[] = [];
     for (const connection of this.#connections) {
       if (!connection.heard || connection.session === "") continue;
@@ -202,7 +205,7 @@ export class ClientService implements Clients {
     if (request.op === "addAuth") return this.#authenticate(connection, xid, request);
     if (isWrite(request) || request.op === "sync") {
       connection.pending.push(pending);
-      const kind = request.op === "closeSession" ? "closeSession" : request.op === "sync" ? "sync" : "write";
+      const kind = request.op === "closeSession" || request.op === "sync" ? request.op : "write";
       return this.#server.submit({
         kind,
         session: connection.session,

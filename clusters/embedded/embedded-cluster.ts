@@ -107,7 +107,7 @@ export class EmbeddedCluster implements Cluster {
   async awaitQuorum(timeoutMs: number): Promise<void> {
     const { clock } = this.ensemble;
     const deadline = clock.now() + timeoutMs * 1e6;
-    while (!this.#isWhole()) {
+    while (!this.#isHealthy()) {
       if (clock.now() >= deadline || this.#stopped) {
         const roles = this.ensemble.servers.map(({ name, role }) => `${name} ${role}`).join(", ");
         throw new OperationError(
@@ -186,7 +186,7 @@ export class EmbeddedCluster implements Cluster {
   }
 
   /** True if one leader serves and so does every server without a fault. */
-  #isWhole(): boolean {
+  #isHealthy(): boolean {
     const touched = this.#faults.touched();
     const roles = this.ensemble.servers.map(({ name, role }) => ({ name, role }));
     const leaders = roles.filter(({ role }) => role === "leader" || role === "standalone");

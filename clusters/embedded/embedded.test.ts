@@ -171,7 +171,7 @@ describe("the embedded ensemble", () => {
     const [deposed, observer] = [servers.find(({ name }) => name === old)!, servers[3]!];
     expect([deposed.role, observer.role]).toEqual(["leader", "observer"]);
     expect(observer.zab.acceptedEpoch).toBe(deposed.zab.acceptedEpoch + 1);
-    observer.look("it is misled");
+    observer.lookForLeader("it is misled");
     observer.follow(deposed.id);
     await cluster.clock.sleep(1_000);
     expect(observer.notes).toContainEqual(expect.stringMatching(/epoch 1 is over/));

@@ -84,7 +84,7 @@ export class EmbeddedEnsemble implements ServerContext {
     return this.#onSteps !== undefined;
   }
 
-  took(action: TracedAction): void {
+  traceStep(action: TracedAction): void {
     this.#steps.push(action);
   }
 

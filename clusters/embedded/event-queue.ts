@@ -9,11 +9,11 @@ export interface Host {
   /** Increases with each crash, so that events from before are dropped. */
   incarnation: number;
   paused: boolean;
-  /** Events that came due during a pause, or that a starved process has not handled yet, in order. */
+  /** Events that came due during a pause, or that a throttled process has not handled yet, in order. */
   held: Task[];
-  /** How long a starved process takes for each event; 0 if it is not starved. */
+  /** How long a throttled process takes for each event; 0 if it is not throttled. */
   eventNs: number;
-  /** The time at which a starved process can handle its next event. */
+  /** The time at which a throttled process can handle its next event. */
   freeNs: number;
 }
 

@@ -4,10 +4,10 @@ import { refuseDamage, refuseDamageOf } from "../disk-rules.ts";
 import { type Fault, type FaultKind, linksOf, serversOf } from "../../model/fault.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import type { EmbeddedEnsemble } from "./ensemble.ts";
-import type { Weather } from "./network.ts";
+import type { LinkConditions } from "./network.ts";
 import type { ServerConditions, EmbeddedServer } from "./server.ts";
 
-/** The time for each event on a server with a whole processor, in ns. A starved server takes longer in proportion. */
+/** The time for each event on a server with a whole processor, in ns. A throttled server takes longer in proportion. */
 const eventNs = 50_000;
 /** How long a rolling restart waits for each server. */
 const servingMsMax = 15_000;
@@ -75,7 +75,7 @@ export class EmbeddedFaults {
   }
 
   #undone(fault: Fault): void {
-    if (fault.kind === "corrupt-log") for (const name of fault.servers) this.#server(name).mendLog();
+    if (fault.kind === "corrupt-log") for (const name of fault.servers) this.#server(name).repairLog();
     this.#enforce();
   }
 
@@ -124,23 +124,23 @@ export class EmbeddedFaults {
     for (const server of servers) {
       for (const other of servers) {
         if (other !== server)
-          route(server.id, other.id).setWeather(weather(server.name, other.name, inForce));
+          route(server.id, other.id).setConditions(linkConditions(server.name, other.name, inForce));
       }
-      const hits = (kind: FaultKind): boolean => hitting(server.name, inForce, kind).length > 0;
-      server.setConditions(conditions(server.name, inForce));
-      const starved = starvedNs(server.name, inForce);
-      if (starved !== server.host.eventNs) clock.throttle(server.host, starved);
+      const hits = (kind: FaultKind): boolean => faultsOn(server.name, inForce, kind).length > 0;
+      server.setConditions(serverConditions(server.name, inForce));
+      const throttledNs = throttledEventNs(server.name, inForce);
+      if (throttledNs !== server.host.eventNs) clock.throttle(server.host, throttledNs);
       const [killed, unpowered] = [hits("kill"), hits("power-cut")];
       if (killed || unpowered) server.crash(unpowered ? "power" : "killed");
       if (hits("pause")) server.host.paused = true;
       else if (server.host.paused) clock.resume(server.host);
-      if (!killed && !unpowered && !server.isUp && server.isSound && server.wasBooted) server.boot();
+      if (!killed && !unpowered && !server.isUp && server.canBoot && server.wasBooted) server.boot();
     }
     this.#ensemble.settleSteps();
   }
 }
 
-function hitting<K extends FaultKind>(
+function faultsOn<K extends FaultKind>(
   server: ServerName,
   inForce: readonly Fault[],
   kind: K,
@@ -152,8 +152,8 @@ function hitting<K extends FaultKind>(
 }
 
 /** Two losses on one link are independent, delays add up, and a cut overrides a reset. */
-function weather(from: ServerName, to: ServerName, inForce: readonly Fault[]): Weather {
-  let way: Weather["way"] = "open";
+function linkConditions(from: ServerName, to: ServerName, inForce: readonly Fault[]): LinkConditions {
+  let way: LinkConditions["way"] = "open";
   let passing = 1;
   let [min, max] = [0, 0];
   const held: MessageType[] = [];
@@ -168,18 +168,18 @@ function weather(from: ServerName, to: ServerName, inForce: readonly Fault[]): W
   return { way, loss: 1 - passing, delayMs: [min, max], held };
 }
 
-function conditions(server: ServerName, inForce: readonly Fault[]): ServerConditions {
-  const fails = [...hitting(server, inForce, "disk-error"), ...hitting(server, inForce, "disk-full")];
+function serverConditions(server: ServerName, inForce: readonly Fault[]): ServerConditions {
+  const fails = [...faultsOn(server, inForce, "disk-error"), ...faultsOn(server, inForce, "disk-full")];
   const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
   return {
     disk: fails.length > 0 ? "failing" : "well",
-    slowDiskMs: sum(hitting(server, inForce, "slow-disk").map(({ delayMs }) => delayMs)),
-    clockOffsetMs: sum(hitting(server, inForce, "clock").map(({ offsetMs }) => offsetMs)),
-    clockRate: hitting(server, inForce, "clock-rate").reduce((product, { rate }) => product * rate, 1),
+    slowDiskMs: sum(faultsOn(server, inForce, "slow-disk").map(({ delayMs }) => delayMs)),
+    clockOffsetMs: sum(faultsOn(server, inForce, "clock").map(({ offsetMs }) => offsetMs)),
+    clockRate: faultsOn(server, inForce, "clock-rate").reduce((product, { rate }) => product * rate, 1),
   };
 }
 
-function starvedNs(server: ServerName, inForce: readonly Fault[]): number {
-  const shares = hitting(server, inForce, "cpu-throttle").map(({ share }) => share);
+function throttledEventNs(server: ServerName, inForce: readonly Fault[]): number {
+  const shares = faultsOn(server, inForce, "cpu-throttle").map(({ share }) => share);
   return shares.length === 0 ? 0 : Math.round(eventNs / Math.max(0.001, Math.min(...shares)));
 }

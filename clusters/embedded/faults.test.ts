@@ -4,7 +4,7 @@ import type { ClusterClient } from "../cluster.ts";
 import type { Fault, Link } from "../../model/fault.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import { EmbeddedCluster } from "./embedded-cluster.ts";
-import { fairWeather, Route } from "./network.ts";
+import { healthyLink, Route } from "./network.ts";
 import type { EmbeddedOptions } from "./options.ts";
 import { Random } from "../../model/random.ts";
 import type { EmbeddedServer } from "./server.ts";
@@ -14,7 +14,7 @@ import { VirtualClock } from "./virtual-clock.ts";
 describe("faults of the embedded ensemble", () => {
   it("loss: some datagrams are lost, and a connection's messages arrive late but in order", () => {
     const route = new Route(new VirtualClock(), new Random(1), [5, 200]);
-    route.setWeather({ ...fairWeather, loss: 0.3 });
+    route.setConditions({ ...healthyLink, loss: 0.3 });
     const datagrams = Array.from({ length: 2000 }, () => route.extraNsOfDatagram());
     const lost = datagrams.filter((ns) => ns === undefined).length;
     expect(lost / 2000).toBeGreaterThan(0.25);
@@ -22,7 +22,7 @@ describe("faults of the embedded ensemble", () => {
     const messages = Array.from({ length: 2000 }, () => route.extraNs());
     expect(messages.filter((ns) => ns === 0).length).toBe(2000 - messages.filter((ns) => ns >= 200e6).length);
     expect(messages.filter((ns) => ns >= 600e6).length).toBeGreaterThan(100);
-    route.setWeather(fairWeather);
+    route.setConditions(healthyLink);
     expect(route.extraNs()).toBe(0);
     expect(route.extraNsOfDatagram()).toBe(0);
   });

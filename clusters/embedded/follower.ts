@@ -41,7 +41,7 @@ export class Follower extends Learner {
   /** The current write is completed. */
   protected override leave(): void {
     super.leave();
-    this.server.took("leaves", this.server.id);
+    this.server.traceStep("leaves", this.server.id);
   }
 
   /** Ends the current write. `written` returns how many of its transactions reached the disk. */
@@ -90,7 +90,7 @@ export class Follower extends Learner {
     zab.acceptedEpoch = epoch;
     zab.zabState = "SYNCHRONIZATION";
     this.link?.toLeader.send({ type: "ACKEPOCH", epoch: zab.currentEpoch, history: zab.captured, isPromise });
-    this.server.took("AcceptEpoch", this.server.id);
+    this.server.traceStep("AcceptEpoch", this.server.id);
   }
 
   #beginNEWLEADER(message: NewLeader): void {
@@ -114,14 +114,14 @@ export class Follower extends Learner {
     this.server.note(
       `synchronized by ${sync.kind}, epoch ${zab.currentEpoch}, ${zab.history.length} transactions`,
     );
-    this.server.took("AcceptHistory", this.server.id);
+    this.server.traceStep("AcceptHistory", this.server.id);
   }
 
   #startServing(zxid: number): void {
     const { zab } = this.server;
     zab.lastCommitted = positionUpTo(zab.captured, zxid);
     zab.zabState = "BROADCAST";
-    this.server.took("StartServing", this.server.id);
+    this.server.traceStep("StartServing", this.server.id);
     this.server.applyCommitted();
     this.server.note(`follows ${this.server.nameOf(this.leaderId)} in epoch ${zab.currentEpoch}`);
     this.server.service.start();
@@ -143,7 +143,7 @@ export class Follower extends Learner {
   #acceptProposal(transaction: Logged): void {
     const { zab, id } = this.server;
     zab.history.push(transaction);
-    this.server.took("AcceptProposal", id);
+    this.server.traceStep("AcceptProposal", id);
   }
 
   #deliver(transactions: readonly Logged[]): void {
@@ -154,7 +154,7 @@ export class Follower extends Learner {
         return this.shutdown("a commit out of order");
       }
       zab.lastCommitted++;
-      this.server.took("Deliver", id);
+      this.server.traceStep("Deliver", id);
     }
     this.server.applyCommitted();
   }

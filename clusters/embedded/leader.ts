@@ -43,7 +43,7 @@ export class Leader {
   }
 
   /** True if new requests must wait, because a learner is waiting for all pending ones to commit. */
-  get isJoined(): boolean {
+  get hasJoiningLearner(): boolean {
     return this.#joining.size > 0;
   }
 
@@ -61,7 +61,7 @@ export class Leader {
     const old = this.#links.get(learner.id);
     if (old !== undefined) this.#removeLearner(old, "it has connected again");
     this.#links.set(learner.id, link);
-    this.#server.took("Follow", learner.id, this.#server.id);
+    this.#server.traceStep("Follow", learner.id, this.#server.id);
   }
 
   /** Only established leaders serve observers. */
@@ -104,7 +104,7 @@ export class Leader {
     for (const link of [...this.#links.values(), ...this.#observers.values()]) {
       if (link.leaderOpen) link.toLearner.send({ type: "PING" });
     }
-    this.#broadcast?.touch(service.takeHeard());
+    this.#broadcast?.touch(service.takeActiveSessions());
     if (++this.#ticks % 2 === 1) return;
     const limit = this.#broadcast === undefined ? timing.initLimitTicks : timing.syncLimitTicks;
     for (const link of this.#links.values()) {
@@ -132,8 +132,8 @@ export class Leader {
     this.#over = true;
     this.#broadcast?.end((pending) => pending);
     this.#closeLinks();
-    this.#server.took("leaves", this.#server.id);
-    this.#server.look(reason);
+    this.#server.traceStep("leaves", this.#server.id);
+    this.#server.lookForLeader(reason);
   }
 
   /** The server has crashed. Part of the current write is on disk. */
@@ -190,7 +190,7 @@ export class Leader {
       zab.acceptedEpoch = variant === "reused-epoch" ? Math.max(1, highest) : highest + 1;
       this.send(zab.cepochRecv, { type: "NEWEPOCH", epoch: zab.acceptedEpoch });
     }
-    this.#server.took("CountEpoch", id, link.learner.id);
+    this.#server.traceStep("CountEpoch", id, link.learner.id);
   }
 
   // ---- synchronization
@@ -222,7 +222,7 @@ export class Leader {
         if (connected && other !== undefined) this.#sendNEWLEADER(other);
       }
     }
-    this.#server.took("CountPromise", id, link.learner.id);
+    this.#server.traceStep("CountPromise", id, link.learner.id);
   }
 
   /** The latest epoch, then the longest log. */
@@ -264,7 +264,7 @@ export class Leader {
       this.#establish();
       this.send(zab.ackldRecv, { type: "COMMITLD", zxid: this.#committedZxid() });
     }
-    this.#server.took("CountSynced", id, link.learner.id);
+    this.#server.traceStep("CountSynced", id, link.learner.id);
   }
 
   #establish(): void {
@@ -323,7 +323,7 @@ export class Leader {
       if (entry !== undefined) entry.connected = false;
     }
     this.#server.note(`loses ${link.learner.name}: ${reason}`);
-    this.#server.took("disconnects", id, learner);
+    this.#server.traceStep("disconnects", id, learner);
     if (this.#joining.size === 0) this.#broadcast?.takeRequests();
   }
 

@@ -63,7 +63,7 @@ export abstract class Learner {
     if (this.#isOver) return;
     this.#isOver = true;
     this.leave();
-    this.server.look(reason);
+    this.server.lookForLeader(reason);
   }
 
   /** The server has crashed. `written` returns how many transactions of the current write reached the disk. */
@@ -98,7 +98,7 @@ export abstract class Learner {
     const { service, name } = this.server;
     switch (message.type) {
       case "PING":
-        this.#link?.toLeader.send({ type: "PONG", sessions: service.takeHeard() });
+        this.#link?.toLeader.send({ type: "PONG", sessions: service.takeActiveSessions() });
         return;
       case "SYNC":
         return service.synced(message.request, message.error);

@@ -4,7 +4,7 @@ import type { Random } from "../../model/random.ts";
 import type { VirtualClock } from "./virtual-clock.ts";
 
 /** The condition of the network from one server to another. */
-export interface Weather {
+export interface LinkConditions {
   /** `resets`: packets are answered with a reset of their connection. */
   readonly way: "open" | "cut" | "resets";
   /** The share of packets that is lost. */
@@ -14,7 +14,7 @@ export interface Weather {
   readonly held: readonly MessageType[];
 }
 
-export const fairWeather: Weather = { way: "open", loss: 0, delayMs: [0, 0], held: [] };
+export const healthyLink: LinkConditions = { way: "open", loss: 0, delayMs: [0, 0], held: [] };
 
 /** TCP's first retransmission timeout (RFC 6298's minimum on Linux). It doubles with each attempt. */
 const retransmissionMs = 200;
@@ -28,7 +28,7 @@ export class Route {
   readonly #clock: VirtualClock;
   readonly #random: Random;
   readonly #retransmitMs: readonly [number, number];
-  #weather: Weather = fairWeather;
+  #conditions: LinkConditions = healthyLink;
   #stalled: Task[] = [];
 
   constructor(clock: VirtualClock, random: Random, retransmitMs: readonly [number, number]) {
@@ -39,19 +39,19 @@ export class Route {
 
   /** True if no connection can be made and no datagram passes. */
   get isClosed(): boolean {
-    return this.#weather.way !== "open";
+    return this.#conditions.way !== "open";
   }
 
   get resets(): boolean {
-    return this.#weather.way === "resets";
+    return this.#conditions.way === "resets";
   }
 
-  setWeather(weather: Weather): void {
-    const { way, held } = this.#weather;
-    this.#weather = weather;
+  setConditions(conditions: LinkConditions): void {
+    const { way, held } = this.#conditions;
+    this.#conditions = conditions;
     // Waiting packets continue, or are reset now.
-    const isSame = weather.way === way && weather.held.join() === held.join();
-    if (isSame || weather.way === "cut") return;
+    const isSame = conditions.way === way && conditions.held.join() === held.join();
+    if (isSame || conditions.way === "cut") return;
     const [min, max] = this.#retransmitMs;
     for (const task of this.#stalled.splice(0)) {
       this.#clock.schedule(this.#random.between(min * 1e6, max * 1e6), undefined, task);
@@ -59,7 +59,7 @@ export class Route {
   }
 
   holds(types: readonly MessageType[]): boolean {
-    return this.#weather.held.some((type) => types.includes(type));
+    return this.#conditions.held.some((type) => types.includes(type));
   }
 
   /** Runs the task some time after the network works again. */
@@ -69,7 +69,7 @@ export class Route {
 
   /** The additional delay of a connection's message, in ns. */
   extraNs(): number {
-    const { loss } = this.#weather;
+    const { loss } = this.#conditions;
     let ns = this.#delayNs();
     for (let i = 0; i < retransmissionsMax && loss > 0 && this.#random.chance(loss); i++) {
       ns += retransmissionMs * 2 ** i * 1e6 + this.#delayNs();
@@ -79,12 +79,12 @@ export class Route {
 
   /** The additional delay of a datagram; undefined if it is lost. */
   extraNsOfDatagram(): number | undefined {
-    const { loss } = this.#weather;
+    const { loss } = this.#conditions;
     return loss > 0 && this.#random.chance(loss) ? undefined : this.#delayNs();
   }
 
   #delayNs(): number {
-    const [min, max] = this.#weather.delayMs;
+    const [min, max] = this.#conditions.delayMs;
     return max === 0 ? 0 : Math.round((min + (max - min) * this.#random.fraction()) * 1e6);
   }
 }

@@ -33,9 +33,9 @@ export interface Replica {
   adopt(history: Logged[]): void;
   restore(snapshot: Extract<Synchronization, { kind: "SNAP" }>): void;
   applyCommitted(): void;
-  look(reason: string): void;
+  lookForLeader(reason: string): void;
 
-  took(name: TracedName, first: ServerId, second?: ServerId): void;
+  traceStep(name: TracedName, first: ServerId, second?: ServerId): void;
   note(text: string): void;
   count(what: Counted): void;
 }
@@ -44,7 +44,7 @@ export interface Replica {
 export interface Clients {
   readonly serving: boolean;
   start(): void;
-  takeHeard(): string[];
+  takeActiveSessions(): string[];
   synced(pending: PendingRequest, error: "SessionExpired" | "SessionMoved" | undefined): void;
   revalidated(token: object, valid: boolean): void;
 }

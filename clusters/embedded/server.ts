@@ -35,7 +35,7 @@ export interface ServerContext {
   passwordOf(session: string): string;
   /** True if a listener for steps is registered. */
   readonly tracing: boolean;
-  took(action: TracedAction): void;
+  traceStep(action: TracedAction): void;
 }
 
 /** The condition of a server's disk and clocks. */
@@ -182,7 +182,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   }
 
   /** True if the process would start. */
-  get isSound(): boolean {
+  get canBoot(): boolean {
     return this.#broken === undefined;
   }
 
@@ -229,9 +229,9 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   }
 
   /** Reports a step of the model by its name. */
-  took(name: TracedName, first: ServerId, second?: ServerId): void {
+  traceStep(name: TracedName, first: ServerId, second?: ServerId): void {
     if (!this.#ensemble.tracing) return;
-    this.#ensemble.took(second === undefined ? [name, first] : [name, first, second]);
+    this.#ensemble.traceStep(second === undefined ? [name, first] : [name, first, second]);
   }
 
   note(text: string): void {
@@ -252,7 +252,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     this.after(this.#random.between(this.timing.bootMs, this.timing.bootMs * 2), () => {
       this.#ready = true;
       this.#halfTick();
-      this.look("started");
+      this.lookForLeader("started");
     });
     if (this.skipsSync) this.#writeBack();
   }
@@ -280,12 +280,12 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     this.zab.lastCommitted = 0;
     this.#applied = 0;
     this.#tree = this.service.makeTree();
-    this.took("leaves", this.id);
+    this.traceStep("leaves", this.id);
   }
 
   /**
    * Damages the log of a server that is not running. `torn`: the last transaction is lost. `flipped`: the server notices the
-   * damage when it starts, and exits. `mendLog` undoes it.
+   * damage when it starts, and exits. `repairLog` undoes it.
    */
   damageLog(damage: LogDamage): void {
     if (this.#up) throw new Error(`${this.name} is up`);
@@ -296,14 +296,14 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     this.note(`finds its log ${damage}`);
   }
 
-  mendLog(): void {
+  repairLog(): void {
     if (this.#broken === "log") this.#broken = undefined;
   }
 
   // ---- roles
 
   /** Returns to the election. */
-  look(reason: string): void {
+  lookForLeader(reason: string): void {
     this.note(`looks for a leader: ${reason}`);
     this.service.stop(`${this.name} has no leader`);
     this.#leader = undefined;

@@ -4,7 +4,7 @@ import { EventQueue, type Host, type Task } from "./event-queue.ts";
 /** Timers, signals and I/O get a turn of the event loop after this much real time. */
 const turnMs = 20;
 /** The number of events between two checks of the real time. */
-const eventsPerLook = 512;
+const eventsPerTimeCheck = 512;
 
 /** In real time, events may happen this much early, because timers are not more precise. */
 const aheadNs = 1e6;
@@ -101,7 +101,7 @@ export class VirtualClock implements Clock {
   }
 
   /**
-   * Resumes a paused host. Events that came due during the pause run now, in order. A starved host handles them at
+   * Resumes a paused host. Events that came due during the pause run now, in order. A throttled host handles them at
    * its own speed.
    */
   resume(host: Host): void {
@@ -109,23 +109,23 @@ export class VirtualClock implements Clock {
     this.#release(host);
   }
 
-  /** From now on, the host takes this long for each event; 0 ends the starvation. */
+  /** From now on, the host takes this long for each event; 0 ends the throttling. */
   throttle(host: Host, eventNs: number): void {
     host.eventNs = eventNs;
     if (!host.paused) this.#release(host);
   }
 
   #release(host: Host): void {
-    if (host.eventNs > 0) return this.#workOff(host);
+    if (host.eventNs > 0) return this.#drainThrottled(host);
     for (const task of host.held.splice(0)) this.schedule(0, host, task);
   }
 
-  /** A starved host handles the waiting events one after the other. */
-  #workOff(host: Host): void {
+  /** A throttled host handles the waiting events one after the other. */
+  #drainThrottled(host: Host): void {
     if (host.held.length === 0) return;
     const { incarnation } = host;
     const next = (): void => {
-      // A crash, a pause or the end of the starvation has already handled the rest.
+      // A crash, a pause or the end of the throttling has already handled the rest.
       if (host.incarnation !== incarnation || host.paused || host.eventNs === 0) return;
       if (this.#now < host.freeNs) return this.scheduleAt(host.freeNs, undefined, { fire: next });
       const task = host.held.shift();
@@ -149,18 +149,19 @@ export class VirtualClock implements Clock {
   };
 
   readonly #pump = (): void => {
-    let looks = eventsPerLook;
+    let eventsLeft = eventsPerTimeCheck;
     while (this.#real === undefined ? this.#waiting > 0 : this.#events.nextTime <= this.#realNs() + aheadNs) {
       this.#settled = false;
       this.#step();
       if (this.#settled) {
-        if (--looks > 0 && performance.now() - this.#lastTurn < turnMs) queueMicrotask(this.#afterMicrotasks);
-        else this.#giveTurn();
+        if (--eventsLeft > 0 && performance.now() - this.#lastTurn < turnMs)
+          queueMicrotask(this.#afterMicrotasks);
+        else this.#yieldToEventLoop();
         return;
       }
-      if (--looks <= 0) {
-        looks = eventsPerLook;
-        if (performance.now() - this.#lastTurn >= turnMs) return this.#giveTurn();
+      if (--eventsLeft <= 0) {
+        eventsLeft = eventsPerTimeCheck;
+        if (performance.now() - this.#lastTurn >= turnMs) return this.#yieldToEventLoop();
       }
     }
     this.#pumping = false;
@@ -190,7 +191,7 @@ export class VirtualClock implements Clock {
     real.timer = setTimeout(() => this.#wake(), Math.min(sleepMsMax, Math.max(0, leftMs)));
   }
 
-  #giveTurn(): void {
+  #yieldToEventLoop(): void {
     setImmediate(() => {
       this.#lastTurn = performance.now();
       this.#pump();
@@ -207,7 +208,7 @@ export class VirtualClock implements Clock {
       if (host.incarnation !== incarnation) return;
       if (host.paused || host.eventNs > 0) {
         host.held.push(task);
-        if (!host.paused && host.held.length === 1) this.#workOff(host);
+        if (!host.paused && host.held.length === 1) this.#drainThrottled(host);
         return;
       }
     }

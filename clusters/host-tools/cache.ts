@@ -10,13 +10,13 @@ export function cacheDirectory(): string {
 /** A folder in the user's cache. It gets its name only when it is complete. */
 export async function cachedFolder(
   name: string,
-  tell: (line: string) => void,
+  onProgress: (line: string) => void,
   fill: (into: string) => Promise<void>,
 ): Promise<string> {
   const cache = cacheDirectory();
   const folder = join(cache, name);
   if (existsSync(folder)) return folder;
-  tell(`installing ${name} in ${cache}`);
+  onProgress(`installing ${name} in ${cache}`);
   mkdirSync(cache, { recursive: true });
   const partial = mkdtempSync(`${folder}-partial-`);
   try {

@@ -60,7 +60,7 @@ export class Interposer {
           relayPath,
           JSON.stringify({ own: number, address, peers } satisfies RelayOptions),
         ]);
-        this.#taps.set(number, await Tap.open(name, relay, (lines) => this.#lines(lines)));
+        this.#taps.set(number, await Tap.open(name, relay, (lines) => this.#onLines(lines)));
         await redirect();
       }),
     );
@@ -99,18 +99,18 @@ export class Interposer {
     for (const tap of this.#taps.values()) tap.send({ do: "step", from, to });
   }
 
-  #lines(lines: string): void {
+  #onLines(lines: string): void {
     // Writes synchronously: a server's next action must not reach the disk before the message that caused it.
     if (this.#record !== undefined) writeSync(this.#record, lines);
     if (this.#listeners.length === 0 && this.#tables.size === 0) return;
     for (const line of lines.split("\n")) {
       if (line === "") continue;
-      if (line.startsWith("rules ")) this.#answered(Number(line.slice(6)));
-      else if (this.#listeners.length > 0) this.#tell(parseMessageLine(line));
+      if (line.startsWith("rules ")) this.#onRulesApplied(Number(line.slice("rules ".length)));
+      else if (this.#listeners.length > 0) this.#emit(parseMessageLine(line));
     }
   }
 
-  #answered(id: number): void {
+  #onRulesApplied(id: number): void {
     const table = this.#tables.get(id);
     if (table === undefined) return;
     table.missing -= 1;
@@ -119,7 +119,7 @@ export class Interposer {
     table.resolve();
   }
 
-  #tell(event: MessageEvent): void {
+  #emit(event: MessageEvent): void {
     for (const listener of this.#listeners) listener(event);
   }
 

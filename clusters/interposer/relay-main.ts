@@ -28,7 +28,7 @@ function flush(): void {
 function letEverythingPass(): void {
   isWatched = false;
   batch = "";
-  relay.obey({ do: "set rules", id: 0, rules: [] });
+  relay.execute({ do: "set rules", id: 0, rules: [] });
 }
 
 const relay = new Relay(JSON.parse(process.argv[2]!) as RelayOptions, (event, isUrgent) =>
@@ -42,6 +42,6 @@ createInterface(process.stdin)
   .on("line", (line) => {
     const command = JSON.parse(line) as RelayCommand;
     if (command.do === "set rules") print(`rules ${command.id}`, true);
-    relay.obey(command);
+    relay.execute(command);
   });
 print("ready", true);

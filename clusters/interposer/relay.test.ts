@@ -68,12 +68,12 @@ test("forwards every byte and reports every packet, wherever the stream is split
 
 test("holds a packet and those behind it, steps, drops and cuts", async () => {
   const { relay, peer, accepted, said, bytes } = await connected();
-  relay.obey({ do: "set rules", id: 1, rules: [{ action: "hold", from: 1, types: ["ACK"] }] });
+  relay.execute({ do: "set rules", id: 1, rules: [{ action: "hold", from: 1, types: ["ACK"] }] });
   peer.write(Buffer.concat([1, 2, 3, 4].map((zxid) => packet(ack, zxid))));
   await soon(() => expect(said()).toEqual(["open", "hold ACK 1"]));
-  relay.obey({ do: "step", from: 1, to: 2 });
+  relay.execute({ do: "step", from: 1, to: 2 });
   await soon(() => expect(bytes()).toEqual(packet(ack, 1)));
-  relay.obey({
+  relay.execute({
     do: "set rules",
     id: 2,
     rules: [

@@ -10,7 +10,7 @@ import {
 } from "../protocol/quorum-messages.ts";
 import { actionFor, type MessageRule } from "./rules.ts";
 
-/** Where a relay stands. */
+/** The server beside which a relay runs, and its peers. */
 export interface RelayOptions {
   /** The number and the address of its own server. */
   readonly own: number;
@@ -28,6 +28,9 @@ export type RelayCommand =
 export type RelayListener = (event: MessageEvent, isUrgent: boolean) => void;
 
 type Port = MessageEvent["port"];
+
+const quorumPort = 2888;
+const electionPort = 3888;
 
 /** One direction of a connection. */
 interface Flow extends Pick<MessageEvent, "from" | "to" | "port" | "link"> {
@@ -84,14 +87,14 @@ export class Relay {
     );
   }
 
-  obey(command: RelayCommand): void {
+  execute(command: RelayCommand): void {
     this.#readClock();
     if (command.do === "set rules") this.#rules = command.rules;
     for (const flow of this.#flows) {
       if (
         command.do === "step" &&
         flow.isHeld &&
-        flow.port === 2888 &&
+        flow.port === quorumPort &&
         flow.from === command.from &&
         flow.to === command.to
       )
@@ -113,25 +116,25 @@ export class Relay {
       steps: 0,
       hasEnded: false,
     };
-    const there: Flow = {
+    const inbound: Flow = {
       ...common,
       from,
       to: own,
       source: peer,
       target: server,
-      read: port === 3888 ? readGreeting : readPacket,
+      read: port === electionPort ? readGreeting : readPacket,
     };
-    const back: Flow = {
+    const outbound: Flow = {
       ...common,
       from: own,
       to: from,
       source: server,
       target: peer,
-      read: port === 3888 ? readNotification : readPacket,
+      read: port === electionPort ? readNotification : readPacket,
     };
     this.#readClock();
-    this.#tell(there, "open");
-    for (const flow of [there, back]) {
+    this.#report(inbound, "open");
+    for (const flow of [inbound, outbound]) {
       const received = (bytes: Buffer | undefined): void => {
         // After the message arrives and before it is forwarded, so that times follow causal order across all servers.
         this.#readClock();
@@ -151,7 +154,7 @@ export class Relay {
     if (!this.#flows.has(flow)) return;
     const { source, target } = flow;
     const passing: Buffer[] = [];
-    const isCut = this.#take(flow, passing);
+    const isCut = this.#takePassing(flow, passing);
     if (passing.length > 0) target.write(passing.length === 1 ? passing[0]! : Buffer.concat(passing));
     if (isCut) this.#end(flow, "cut");
     else if (flow.hasEnded) {
@@ -164,7 +167,7 @@ export class Relay {
   }
 
   /** Moves what may pass from the buffer to `passing`. True if a rule cuts the connection after that. */
-  #take(flow: Flow, passing: Buffer[]): boolean {
+  #takePassing(flow: Flow, passing: Buffer[]): boolean {
     while (flow.buffer.length > 0) {
       const part = this.#nextPart(flow);
       if (part === undefined) break;
@@ -186,7 +189,7 @@ export class Relay {
       if (flow.read !== undefined) return flow.read(flow.buffer);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
-      this.#tell(flow, "undecoded");
+      this.#report(flow, "undecoded");
     }
     return { length: flow.buffer.length };
   }
@@ -213,11 +216,11 @@ export class Relay {
   #end(flow: Flow, reason: "close" | "cut"): void {
     if (!this.#flows.has(flow)) return;
     for (const each of this.#flows) if (each.link === flow.link) this.#flows.delete(each);
-    this.#tell(flow, reason);
+    this.#report(flow, reason);
     for (const socket of [flow.source, flow.target]) socket.resetAndDestroy();
   }
 
-  #tell({ from, to, port, link }: Flow, action: MessageAction): void {
+  #report({ from, to, port, link }: Flow, action: MessageAction): void {
     this.#listener(
       { timeMs: this.#nowMs, action, from, to, port, link },
       action === "close" || action === "cut",

@@ -45,13 +45,13 @@ export class Tap {
     onLines: (lines: string) => void,
   ): Promise<Tap> {
     return await new Promise((resolve, reject) => {
-      let said = "";
+      let startupOutput = "";
       const fail = (): void => {
         stream.destroy();
         reject(
           new OperationError(
             "messages",
-            `the messages between servers cannot be watched beside ${server}: ${said.trim()}`,
+            `the messages between servers cannot be watched beside ${server}: ${startupOutput.trim()}`,
             "leave them out with --no-messages",
           ),
         );
@@ -60,12 +60,12 @@ export class Tap {
       let ready = false;
       const tap = new Tap(stream, output, (lines) => {
         if (ready) return onLines(lines);
-        said += lines;
-        if (!said.includes("ready\n")) return;
+        startupOutput += lines;
+        if (!startupOutput.includes("ready\n")) return;
         ready = true;
         clearTimeout(timer);
         resolve(tap);
-        const rest = said.slice(said.indexOf("ready\n") + 6);
+        const rest = startupOutput.slice(startupOutput.indexOf("ready\n") + "ready\n".length);
         if (rest !== "") onLines(rest);
       });
       stream.once("end", () => {

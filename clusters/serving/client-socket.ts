@@ -52,7 +52,7 @@ export class ClientSocket {
   received = 0;
   sent = 0;
 
-  /** `dialogue` records the connection. */
+  /** `decoder` records the connection. */
   constructor(socket: Socket, server: EmbeddedServer, clock: VirtualClock, decoder?: ConnectionDecoder) {
     this.#decoder = decoder;
     this.#socket = socket;
@@ -96,7 +96,7 @@ export class ClientSocket {
     try {
       this.#frames.push(chunk);
       for (let frame = this.#frames.next(); frame !== undefined; frame = this.#frames.next()) {
-        this.#take(frame);
+        this.#handleFrame(frame);
       }
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
@@ -122,7 +122,7 @@ export class ClientSocket {
     this.#socket.destroySoon();
   }
 
-  #take(frame: Buffer): void {
+  #handleFrame(frame: Buffer): void {
     this.received++;
     if (this.#state === "new") return this.#connect(frame);
     if (this.#early.length === 0 && this.#state === "connected") this.#request(frame);
@@ -160,14 +160,14 @@ export class ClientSocket {
     this.sent++;
     switch (message.type) {
       case "connected":
-        this.#greet(message);
+        this.#writeHandshake(message);
         this.#state = "connected";
-        this.#takeEarly();
+        this.#submitEarlyRequests();
         break;
       case "refused":
         // A client whose session is gone must be notified. Other clients try another server.
         if (message.failure === "expired")
-          this.#greet({ session: "0x0", password: "00".repeat(16), timeoutMs: 0 });
+          this.#writeHandshake({ session: "0x0", password: "00".repeat(16), timeoutMs: 0 });
         break;
       case "reply": {
         const received = this.#open.get(message.xid);
@@ -199,7 +199,7 @@ export class ClientSocket {
     this.#flush();
   }
 
-  #takeEarly(): void {
+  #submitEarlyRequests(): void {
     try {
       while (this.#early.length > 0 && this.#state === "connected") this.#request(this.#early.shift()!);
     } catch (error) {
@@ -208,7 +208,11 @@ export class ClientSocket {
     }
   }
 
-  #greet(session: { readonly session: string; readonly password: string; readonly timeoutMs: number }): void {
+  #writeHandshake(session: {
+    readonly session: string;
+    readonly password: string;
+    readonly timeoutMs: number;
+  }): void {
     this.#writer.frame((writer) =>
       writeConnectResponse(writer, {
         protocolVersion: 0,

@@ -34,7 +34,7 @@ export function isWord(text: string): boolean {
   return Object.hasOwn(responses, text);
 }
 
-export function responseWord(word: string, context: WordContext): string {
+export function respondToWord(word: string, context: WordContext): string {
   return responses[word]?.(context) ?? "";
 }
 

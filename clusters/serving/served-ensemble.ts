@@ -7,7 +7,7 @@ import { EmbeddedCluster, type ServerVariant, type Timing } from "../embedded/in
 import type { EmbeddedServer } from "../embedded/server.ts";
 import type { VirtualClock } from "../embedded/virtual-clock.ts";
 import { ClientSocket } from "./client-socket.ts";
-import { responseWord, isWord, wordBytes } from "./four-letter-responses.ts";
+import { respondToWord, isWord, wordBytes } from "./four-letter-responses.ts";
 
 export interface ServingOptions {
   readonly seed: number;
@@ -54,7 +54,7 @@ export class ServedCluster extends EmbeddedCluster {
   readonly #port: number;
   readonly #sockets = new Set<Socket>();
   readonly #listeners: Server[] = [];
-  readonly #receptions: readonly Reception[];
+  readonly #acceptors: readonly ClientAcceptor[];
   readonly #recording: Recording | undefined;
 
   constructor({ port, record, ...options }: ServingOptions) {
@@ -64,9 +64,9 @@ export class ServedCluster extends EmbeddedCluster {
     const recording = (this.#recording = record && new Recording({ record, isEmbedded: true }));
     const decoderWith = ({ name }: EmbeddedServer): ConnectionDecoder | undefined =>
       recording && new ConnectionDecoder(recording, "a client", name, true);
-    this.#receptions = servers.map(
+    this.#acceptors = servers.map(
       (server) =>
-        new Reception(
+        new ClientAcceptor(
           server,
           (socket) => new ClientSocket(socket, server, clock, decoderWith(server)),
           clock,
@@ -94,11 +94,11 @@ export class ServedCluster extends EmbeddedCluster {
   /** Throws the error of `listen` if a port cannot be used. */
   override async start(): Promise<void> {
     try {
-      for (const [i, reception] of this.#receptions.entries()) {
+      for (const [i, acceptor] of this.#acceptors.entries()) {
         const listener = createServer({ noDelay: true }, (socket) => {
           this.#sockets.add(socket);
           socket.on("close", () => this.#sockets.delete(socket));
-          reception.accept(socket);
+          acceptor.accept(socket);
         });
         await listen(listener, this.#port === 0 ? 0 : this.#port + i);
         this.#listeners.push(listener);
@@ -123,7 +123,7 @@ export class ServedCluster extends EmbeddedCluster {
 
   /** The clients that are connected now. */
   clients(): readonly ServedClient[] {
-    return this.#receptions.flatMap((reception) => reception.clients);
+    return this.#acceptors.flatMap((acceptor) => acceptor.clients);
   }
 
   endpoints(): ReadonlyMap<ServerName, Endpoint> {
@@ -151,7 +151,7 @@ async function listen(listener: Server, port: number): Promise<void> {
 }
 
 /** The clients of one server. */
-class Reception {
+class ClientAcceptor {
   readonly #server: EmbeddedServer;
   readonly #clock: VirtualClock;
   readonly #clients = new Set<ClientSocket>();
@@ -194,16 +194,16 @@ class Reception {
       if (first.length < wordBytes) return;
       const start = first;
       first = undefined;
-      if (!this.#responseWord(start.toString("latin1", 0, wordBytes), socket)) client.receive(start);
+      if (!this.#tryFourLetterWord(start.toString("latin1", 0, wordBytes), socket)) client.receive(start);
     });
   }
 
   /** The first four bytes show whether a client wants a session or the response to a four-letter word. */
-  #responseWord(word: string, socket: Socket): boolean {
+  #tryFourLetterWord(word: string, socket: Socket): boolean {
     if (!isWord(word)) return false;
     const context = { server: this.#server, port: socket.localPort ?? 0, clients: this.#clients };
     // A paused server answers nobody.
-    this.#clock.schedule(0, this.#server.host, { fire: () => socket.end(responseWord(word, context)) });
+    this.#clock.schedule(0, this.#server.host, { fire: () => socket.end(respondToWord(word, context)) });
     return true;
   }
 }

@@ -33,7 +33,7 @@ export class Channel extends Duplex {
     this.#send = send;
   }
 
-  /** Tells the end that has opened it that its connection stands. */
+  /** Confirms to the dialing end that the connection is established. */
   confirm(): void {
     this.#send("opened");
   }

@@ -43,10 +43,10 @@ export class Tunnel {
       else channel.destroy();
     });
     // A program that cannot start says why, in place of its first frame.
-    let said = "";
+    let firstOutput = "";
     output.once(
       "data",
-      (bytes: Buffer) => (said = bytes.toString("utf8", 0, 300).replaceAll(/\p{C}+/gu, " ")),
+      (bytes: Buffer) => (firstOutput = bytes.toString("utf8", 0, 300).replaceAll(/\p{C}+/gu, " ")),
     );
     const clock = multiplexer.dial({ host: loopback, port: clockPort });
     try {
@@ -57,7 +57,7 @@ export class Tunnel {
       const hint = "a proxy in front of the Engine must let `docker exec --interactive` pass";
       throw new OperationError(
         "tunnel",
-        `cannot open a tunnel through the Docker Engine: ${said || "no response"}`,
+        `cannot open a tunnel through the Docker Engine: ${firstOutput || "no response"}`,
         hint,
         error,
       );

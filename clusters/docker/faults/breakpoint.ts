@@ -13,14 +13,14 @@ export const breakpoint: FaultEntry = {
   how: "Byteman makes one thread wait at a line, or gives it the error of a full disk",
   mechanisms: [],
   needs: "breakpoints",
-  strike: (fault, ensemble) =>
+  inject: (fault, ensemble) =>
     inFolders(
       fault,
       ensemble,
       "rm -f reached && { [ -p gate ] || { rm -f gate && mkfifo -m 666 gate; }; } && : >armed",
     ),
   // A thread that is still on its way to the pipe finds an ordinary file, and does not wait.
-  mend: (fault, ensemble) =>
+  revert: (fault, ensemble) =>
     inFolders(fault, ensemble, "rm -f armed && { : >open && mv open gate; } 3<>gate"),
 };
 

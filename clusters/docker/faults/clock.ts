@@ -2,7 +2,7 @@ import { OperationError } from "../../../model/index.ts";
 import type { DockerServer } from "../docker-server.ts";
 import { serverTools } from "../images/tools-image.ts";
 import { tryOut } from "../try-out.ts";
-import { type FaultEntry, hits, type Mechanism, oneLine, type TrialEnvironment } from "./effect.ts";
+import { type FaultEntry, hits, type Mechanism, oneLine, type ProbeEnvironment } from "./effect.ts";
 
 /** A file in the volume /logs, which the side container also has. libfaketime reads it once a second. */
 const file = "logs/false-clock";
@@ -45,7 +45,7 @@ const offsets = new WeakMap<DockerServer, number>();
 export const wallClock: Mechanism = {
   // The file is removed with its volume.
   undo: () => [],
-  async settle(member, inForce) {
+  async reconcile(member, inForce) {
     let offsetMs = 0;
     for (const fault of hits(member.name, inForce, "clock")) {
       if (fault.kind === "clock") offsetMs += fault.offsetMs;
@@ -62,7 +62,7 @@ export const wallClock: Mechanism = {
 };
 
 /** The library comes from the tools image. It does not fit an image with an older or another C library. */
-async function probeClock(place: TrialEnvironment): Promise<string | undefined> {
+async function probeClock(place: ProbeEnvironment): Promise<string | undefined> {
   const { engine, labels, toolsImage, images, otherImage } = place;
   const files = await serverTools(engine, toolsImage);
   const script = `now=$(date +%s); later=$(LD_PRELOAD=${library} FAKETIME=+3600 date +%s) && [ $((later - now)) -ge 3590 ]`;
@@ -83,6 +83,6 @@ export const clock: FaultEntry = {
 export const clockRate: FaultEntry = {
   how: "nothing does it",
   mechanisms: [],
-  misfit: () =>
+  whyUnsupported: () =>
     "a JVM whose monotonic clock runs at another rate waits wrongly (libfaketime fakes its clocks, not the kernel's waits)",
 };

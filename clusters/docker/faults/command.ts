@@ -4,5 +4,5 @@ import type { FaultEntry } from "./effect.ts";
 export const command: FaultEntry = {
   how: "",
   mechanisms: [],
-  misfit: () => "your command is for an ensemble of your own (--connect)",
+  whyUnsupported: () => "your command is for an ensemble of your own (--connect)",
 };

@@ -13,7 +13,7 @@ const copies = new WeakMap<DockerServer, Readonly<Record<string, Buffer>>>();
 export const corruptLog: FaultEntry = {
   how: "the log's file is changed while its server is stopped",
   mechanisms: [],
-  misfit: ({ voters }) => refuseDamageOf(voters),
+  whyUnsupported: ({ voters }) => refuseDamageOf(voters),
 
   async refuse(fault, ensemble) {
     if (fault.kind !== "corrupt-log") return undefined;
@@ -23,7 +23,7 @@ export const corruptLog: FaultEntry = {
     );
   },
 
-  async strike(fault, ensemble) {
+  async inject(fault, ensemble) {
     if (fault.kind !== "corrupt-log") return;
     for (const server of fault.servers) {
       await restart(server, ensemble, { meanwhile: (member) => damageLog(member, fault.damage) });
@@ -32,9 +32,9 @@ export const corruptLog: FaultEntry = {
   },
 
   /** Does not touch a server that is running with its damaged log. A server that has exited gets its old log back. */
-  async mend(fault, ensemble) {
+  async revert(fault, ensemble) {
     for (const server of "servers" in fault ? fault.servers : []) {
-      await ensemble.inTurn(() => mendLog(server, ensemble));
+      await ensemble.inTurn(() => repairLog(server, ensemble));
     }
   },
 };
@@ -52,7 +52,7 @@ async function damageLog(member: DockerServer, damage: LogDamage): Promise<void>
   throw new OperationError("fault", `${member.name} has logged nothing yet`, "let the workload write first");
 }
 
-async function mendLog(server: ServerName, ensemble: DockerEnsemble): Promise<void> {
+async function repairLog(server: ServerName, ensemble: DockerEnsemble): Promise<void> {
   const member = ensemble.member(server);
   const copy = copies.get(member);
   copies.delete(member);

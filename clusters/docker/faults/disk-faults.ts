@@ -4,7 +4,7 @@ import { toolText } from "../data-files.ts";
 import { diskHost, makeDisk } from "../disks.ts";
 import { tryOut } from "../try-out.ts";
 import { diskSpace } from "./disk-space.ts";
-import { type DockerEnsemble, type FaultEntry, oneLine, type TrialEnvironment } from "./effect.ts";
+import { type DockerEnsemble, type FaultEntry, oneLine, type ProbeEnvironment } from "./effect.ts";
 import { lifeMechanisms } from "./lifecycle.ts";
 import { logWrites, probeTrace } from "./log-writes.ts";
 import { repair, restartAndRepair } from "./repair.ts";
@@ -14,7 +14,7 @@ export const powerCut: FaultEntry = {
   mechanisms: lifeMechanisms,
   needs: "disks",
   probe: probeDisks,
-  mend: repair,
+  revert: repair,
 };
 
 export const diskFull: FaultEntry = {
@@ -23,7 +23,7 @@ export const diskFull: FaultEntry = {
   needs: "disks",
   probe: probeDisks,
   refuse,
-  mend: restartAndRepair,
+  revert: restartAndRepair,
 };
 
 export const diskError: FaultEntry = {
@@ -31,7 +31,7 @@ export const diskError: FaultEntry = {
   mechanisms: [logWrites],
   probe: probeTrace,
   refuse,
-  mend: restartAndRepair,
+  revert: restartAndRepair,
 };
 
 export const slowDisk: FaultEntry = {
@@ -47,7 +47,7 @@ function refuse(fault: Fault, { voters, unfinished }: DockerEnsemble): Promise<s
 }
 
 /** Makes a small disk, cuts its power and mounts it again. */
-async function probeDisks({ engine, labels, toolsImage }: TrialEnvironment): Promise<string | undefined> {
+async function probeDisks({ engine, labels, toolsImage }: ProbeEnvironment): Promise<string | undefined> {
   const script = `set -e
     ${makeDisk}
     mkdir -p /disks; make_disk /disks/trial.img >/tmp/made; loop=$(tail -n 1 /tmp/made)

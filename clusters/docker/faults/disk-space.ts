@@ -7,7 +7,7 @@ const full = new WeakSet<DockerServer>();
 export const diskSpace: Mechanism = {
   // The disk is removed with its keeper.
   undo: () => [],
-  async settle(member, inForce, { disks }) {
+  async reconcile(member, inForce, { disks }) {
     const isFull = hits(member.name, inForce, "disk-full").length > 0;
     if (disks === undefined || isFull === full.has(member)) return;
     if (isFull) {

@@ -43,7 +43,7 @@ export interface DockerEnsemble {
  */
 export interface Mechanism {
   /** Idempotent, and fast if the server already has the right state. */
-  settle(member: DockerServer, inForce: readonly Fault[], ensemble: DockerEnsemble): Promise<void>;
+  reconcile(member: DockerServer, inForce: readonly Fault[], ensemble: DockerEnsemble): Promise<void>;
   /** The steps with which another process can undo this one's changes to a server, after this one was killed. */
   undo(member: DockerServer, fault: Fault): readonly UndoStep[];
   /**
@@ -76,7 +76,7 @@ export interface FaultEntry {
   readonly mechanisms: readonly Mechanism[];
   readonly needs?: Preparation;
   /** The reason why the fault makes no sense for this ensemble, on any machine. */
-  misfit?(place: TrialEnvironment): string | undefined;
+  whyUnsupported?(place: TrialEnvironment): string | undefined;
   /** Tries the fault. Returns the reason why this machine cannot do it; undefined if it can. */
   probe?(place: TrialEnvironment): Promise<string | undefined>;
   /**
@@ -84,10 +84,10 @@ export interface FaultEntry {
    * anything is done.
    */
   refuse?(fault: Fault, ensemble: DockerEnsemble): Promise<string | undefined>;
-  /** Additional steps after the mechanisms have settled. Each step has its own turn. */
-  strike?(fault: Fault, ensemble: DockerEnsemble): Promise<void>;
+  /** Additional steps after the mechanisms have been reconciled. Each step has its own turn. */
+  inject?(fault: Fault, ensemble: DockerEnsemble): Promise<void>;
   /** Additional steps to undo the fault, in the same way. */
-  mend?(fault: Fault, ensemble: DockerEnsemble): Promise<void>;
+  revert?(fault: Fault, ensemble: DockerEnsemble): Promise<void>;
 }
 
 /** The faults of these kinds that hit a server. */

@@ -17,7 +17,7 @@ const endlessUs = 86_400_000_000;
 export const threads: Mechanism = {
   undo: (member, fault) =>
     isOfThread(fault) ? [{ step: "remove", container: containerOf(member, fault.thread) }] : [],
-  async settle(member, inForce) {
+  async reconcile(member, inForce) {
     const before = held.get(member) ?? new Set();
     const wanted = new Set(hits(member.name, inForce, "hold-thread").filter(isOfThread).map(threadOf));
     held.set(member, wanted);

@@ -10,6 +10,6 @@ export const hold: FaultEntry = {
   mechanisms: [],
   needs: "messages",
   probe: (place) => probeTable(place, redirection),
-  strike: followFaults,
-  mend: followFaults,
+  inject: followFaults,
+  revert: followFaults,
 };

@@ -17,7 +17,7 @@ import { processor, cpuThrottle } from "./processor.ts";
 import { rollingRestart, upgrade } from "./rolling.ts";
 import { delay, slowLinks } from "./slow-links.ts";
 
-export type { DockerEnsemble, FaultEntry, Mechanism, TrialEnvironment, Preparation } from "./effect.ts";
+export type { DockerEnsemble, FaultEntry, Mechanism, ProbeEnvironment, Preparation } from "./effect.ts";
 export { diskFaultHits } from "./log-writes.ts";
 export { hasHeld } from "./hold-thread.ts";
 export { breakpointRules, bytemanBootFlag, bytemanFlag, bytemanRulesFile, hasReached } from "./breakpoint.ts";

@@ -9,7 +9,7 @@ import {
   isRemoved,
   type Mechanism,
   oneLine,
-  type TrialEnvironment,
+  type ProbeEnvironment,
 } from "./effect.ts";
 import { logWrites } from "./log-writes.ts";
 
@@ -19,7 +19,7 @@ export const lifecycle: Mechanism = {
     { step: "unpause", container: member.serverContainer },
     { step: "start", container: member.serverContainer },
   ],
-  async settle(member, inForce, ensemble) {
+  async reconcile(member, inForce, ensemble) {
     if (heldDead(member.name, inForce)) {
       if (member.killed) return;
       if (hits(member.name, inForce, "power-cut").length > 0) await cutPower(member, ensemble);
@@ -105,7 +105,7 @@ export const pause: FaultEntry = {
 };
 
 /** A rootless Engine may have no freezer. */
-async function probePause({ engine, labels, toolsImage }: TrialEnvironment): Promise<string | undefined> {
+async function probePause({ engine, labels, toolsImage }: ProbeEnvironment): Promise<string | undefined> {
   const { code, output } = await tryOut(engine, labels, {
     image: toolsImage,
     script: "sleep infinity",

@@ -3,7 +3,7 @@ import type { ServerName } from "../../../model/server-names.ts";
 import { traceContainerOf, traceHost } from "../containers.ts";
 import type { DockerServer } from "../docker-server.ts";
 import { tryOut } from "../try-out.ts";
-import { heldDead, hits, type Mechanism, oneLine, type TrialEnvironment } from "./effect.ts";
+import { heldDead, hits, type Mechanism, oneLine, type ProbeEnvironment } from "./effect.ts";
 
 /** The traced start of the server's container, and the options of the trace. */
 interface Trace {
@@ -19,7 +19,7 @@ const traces = new WeakMap<DockerServer, Trace>();
  */
 export const logWrites: Mechanism = {
   undo: (member) => [{ step: "remove", container: containerOf(member) }],
-  async settle(member, inForce) {
+  async reconcile(member, inForce) {
     const words = wordsOf(member.name, inForce);
     const before = traces.get(member);
     if (before === undefined && words.length === 0) return;
@@ -80,7 +80,7 @@ export async function probeTrace({
   engine,
   labels,
   toolsImage,
-}: TrialEnvironment): Promise<string | undefined> {
+}: ProbeEnvironment): Promise<string | undefined> {
   const script = `perl -e 'for (1..3000) { open(F, ">", "/tmp/x") or exit; select(undef, undef, undef, 0.01) }' &
 strace -qq -o /tmp/trace -e inject=openat:error=EIO -p $! 2>/tmp/error
     grep -q INJECTED /tmp/trace || { cat /tmp/error; false; }`;

@@ -18,7 +18,7 @@ export const reconfig: FaultEntry = {
   how: "requests of an administrator's session, and a spare server",
   mechanisms: [],
   needs: "spare",
-  misfit({ voters, releases }) {
+  whyUnsupported({ voters, releases }) {
     if (voters < 3) {
       return `an ensemble of ${voters} is too small to lose a server: --servers 3 or more`;
     }
@@ -32,12 +32,12 @@ export const reconfig: FaultEntry = {
     const left = ensemble.voters.length - fault.leaving.length;
     return left < 2 ? "two voters must be left" : undefined;
   },
-  async strike(fault, ensemble) {
+  async inject(fault, ensemble) {
     if (fault.kind !== "reconfig") return;
     for (const server of fault.joining) await join(server, ensemble);
     for (const server of fault.leaving) await leave(server, ensemble);
   },
-  async mend(fault, ensemble) {
+  async revert(fault, ensemble) {
     if (fault.kind !== "reconfig") return;
     for (const server of fault.leaving) await join(server, ensemble);
     for (const server of fault.joining) {

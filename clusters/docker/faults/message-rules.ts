@@ -9,7 +9,7 @@ import type { DockerEnsemble, Mechanism } from "./effect.ts";
 export const cuts: Mechanism = {
   // If zabcheck dies, the interposer lets everything pass.
   undo: () => [],
-  settle: async (_, inForce, ensemble) => ensemble.setMessageRules(rulesOf(inForce)),
+  reconcile: async (_, inForce, ensemble) => ensemble.setMessageRules(rulesOf(inForce)),
 };
 
 /** Makes the interposer apply the active faults. */

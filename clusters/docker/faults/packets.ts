@@ -6,12 +6,12 @@ import { temporaryLabels } from "../owner.ts";
 import { tryOut } from "../try-out.ts";
 import { filterOf, filterPrograms, openFilter, type PacketFilter, tableOf } from "../packet-filter.ts";
 import { cuts } from "./message-rules.ts";
-import { type FaultEntry, type Mechanism, oneLine, type TrialEnvironment } from "./effect.ts";
+import { type FaultEntry, type Mechanism, oneLine, type ProbeEnvironment } from "./effect.ts";
 
 /** Determines whose packets arrive. */
 export const packets: Mechanism = {
   undo: (member) => [{ step: "open-network", container: member.sideContainer }],
-  async settle(member, inForce, { addressOf }) {
+  async reconcile(member, inForce, { addressOf }) {
     await member.setFilter(filterOf(member.name, inForce, addressOf));
   },
   async hindrance(member) {
@@ -43,7 +43,7 @@ export async function probePartitions(progress: ProgressListener): Promise<strin
   return probeFilter({ engine, toolsImage, labels: temporaryLabels("probe") }, dropping);
 }
 
-type ProbedEngine = Pick<TrialEnvironment, "engine" | "labels" | "toolsImage">;
+type ProbedEngine = Pick<ProbeEnvironment, "engine" | "labels" | "toolsImage">;
 
 /** Installs a filter in a container without a server. */
 export function probeFilter(place: ProbedEngine, attempt: PacketFilter): Promise<string | undefined> {

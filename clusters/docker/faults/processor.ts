@@ -6,7 +6,7 @@ const limits = new WeakMap<DockerServer, number>();
 /** Limits the processor time of the server's container with the kernel's quota. */
 export const processor: Mechanism = {
   undo: (member) => [{ step: "unlimit", container: member.serverContainer }],
-  async settle(member, inForce) {
+  async reconcile(member, inForce) {
     const shares = hits(member.name, inForce, "cpu-throttle").map((fault) =>
       fault.kind === "cpu-throttle" ? fault.share : 1,
     );

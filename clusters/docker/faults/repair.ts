@@ -12,6 +12,7 @@ import { lostRecords } from "./lost-records.ts";
 export const servingMsMax = 15_000;
 
 const pollMs = 250;
+const rolePollsMax = 20;
 
 /** Fewer lines than a server writes during its start, so that none is from an earlier start. */
 const logTailLines = 50;
@@ -21,7 +22,7 @@ export async function startDead(member: DockerServer, ensemble: DockerEnsemble):
   const inForce = ensemble.inForce();
   if (heldDead(member.name, inForce)) return false;
   await start(member, ensemble);
-  await logWrites.settle(member, inForce, ensemble);
+  await logWrites.reconcile(member, inForce, ensemble);
   return true;
 }
 
@@ -56,7 +57,7 @@ export async function restart(
 const lastRestarts = new WeakMap<DockerEnsemble, Promise<unknown>>();
 
 /** Restarts servers one at a time, however many faults request it. */
-async function alone<T>(ensemble: DockerEnsemble, work: () => Promise<T>): Promise<T> {
+async function withRestartLock<T>(ensemble: DockerEnsemble, work: () => Promise<T>): Promise<T> {
   const previous = lastRestarts.get(ensemble) ?? Promise.resolve();
   const result = previous.then(work);
   lastRestarts.set(
@@ -67,7 +68,7 @@ async function alone<T>(ensemble: DockerEnsemble, work: () => Promise<T>): Promi
 }
 
 /** Restarts a server and waits until it serves again or is repaired. */
-async function restartWhole(
+async function restartUntilServing(
   server: ServerName,
   ensemble: DockerEnsemble,
   options: RestartOptions,
@@ -81,16 +82,16 @@ async function restartWhole(
  */
 export async function restartAndRepair(fault: Fault, ensemble: DockerEnsemble): Promise<void> {
   for (const server of serversOf(fault)) {
-    await alone(ensemble, async () => {
+    await withRestartLock(ensemble, async () => {
       await othersServe(server, ensemble);
       const meanwhile = (member: DockerServer): Promise<void> => repairLog(member, ensemble);
-      await restartWhole(server, ensemble, { revive: true, meanwhile });
+      await restartUntilServing(server, ensemble, { revive: true, meanwhile });
     });
   }
 }
 
 /** How long a rolling restart waits for all servers to serve before it continues. */
-const wholeMsMax = 30_000;
+const allServingMsMax = 30_000;
 
 /**
  * Restarts servers one after the other, like an operator. Each restart begins when all servers serve. Ends early when
@@ -104,15 +105,15 @@ export async function rollingRestarts(
 ): Promise<void> {
   for (const server of servers) {
     for (let isDone = false; !isDone && isWanted();) {
-      const silent = await silentServers(ensemble, wholeMsMax);
+      const silent = await silentServers(ensemble, allServingMsMax);
       if (silent.length > 0 && isWanted()) {
-        const problem = `${server} was not restarted, because ${inWords(silent)} did not serve for ${wholeMsMax / 1000} s`;
+        const problem = `${server} was not restarted, because ${inWords(silent)} did not serve for ${allServingMsMax / 1000} s`;
         throw new OperationError("restart", problem, "the log of each server is in the run's folder");
       }
-      isDone = await alone(ensemble, async () => {
+      isDone = await withRestartLock(ensemble, async () => {
         // Another restart may have had its turn first.
         if ((await silentServers(ensemble, 0)).length > 0) return false;
-        await restartWhole(server, ensemble, meanwhile === undefined ? {} : { meanwhile });
+        await restartUntilServing(server, ensemble, meanwhile === undefined ? {} : { meanwhile });
         return true;
       });
     }
@@ -147,11 +148,11 @@ async function repairLog(member: DockerServer, ensemble: DockerEnsemble): Promis
   if (lost === undefined) return;
   const emptied = await othersServe(member.name, ensemble);
   if (emptied) await member.emptyData();
-  const summary = `Its transaction log has a hole: ${lost.summary}. ${outcome(emptied)}`;
+  const summary = `Its transaction log has a hole: ${lost.summary}. ${describeRepair(emptied)}`;
   ensemble.repaired({ ...lost, server: member.name, isEmptied: emptied, summary });
 }
 
-function outcome(emptied: boolean): string {
+function describeRepair(emptied: boolean): string {
   return emptied
     ? "Its data directory was wiped, and it resynchronized from the leader."
     : "It was left as it is.";
@@ -192,12 +193,12 @@ export async function repairWhereRefused(server: ServerName, ensemble: DockerEns
   const refusal = knownRefusal(await member.log(logTailLines));
   if (refusal === undefined) return;
   const serve = await othersServe(server, ensemble);
-  const emptied = serve && (await ensemble.inTurn(() => beginAnew(member, ensemble)));
+  const emptied = serve && (await ensemble.inTurn(() => startWithEmptyDisk(member, ensemble)));
   ensemble.repaired({
     server,
     kind: "refusal",
     isEmptied: emptied,
-    summary: `${refusal.summary} ${outcome(emptied)}`,
+    summary: `${refusal.summary} ${describeRepair(emptied)}`,
   });
   if (emptied) await ensemble.awaitServing(server, servingMsMax);
 }
@@ -206,7 +207,7 @@ export async function repairWhereRefused(server: ServerName, ensemble: DockerEns
  * Starts a dead server with an empty disk. The caller must hold the turn. Returns false if the server is running: another
  * fault, such as an upgrade, may have started it in the meantime, and a running server must not lose its files.
  */
-async function beginAnew(member: DockerServer, ensemble: DockerEnsemble): Promise<boolean> {
+async function startWithEmptyDisk(member: DockerServer, ensemble: DockerEnsemble): Promise<boolean> {
   if ((await member.state()).running) return false;
   await member.emptyData();
   await startDead(member, ensemble);
@@ -217,7 +218,7 @@ async function beginAnew(member: DockerServer, ensemble: DockerEnsemble): Promis
 async function othersServe(server: ServerName, ensemble: DockerEnsemble): Promise<boolean> {
   // The only voter has nobody to fetch its data from.
   if (ensemble.voters.every((other) => other === server)) return false;
-  for (let attempt = 0; attempt < 20; attempt++) {
+  for (let attempt = 0; attempt < rolePollsMax; attempt++) {
     const roles = await ensemble.roles();
     const serve = ensemble.voters.every((other) => other === server || roles.get(other) !== "none");
     if (serve) return true;

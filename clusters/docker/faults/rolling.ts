@@ -4,7 +4,7 @@ import { rollingRestarts } from "./repair.ts";
 export const rollingRestart: FaultEntry = {
   how: "the Engine stops each container with SIGTERM and starts it",
   mechanisms: [],
-  async strike(fault, ensemble) {
+  async inject(fault, ensemble) {
     if (!("servers" in fault)) return;
     await rollingRestarts(fault.servers, ensemble, () => ensemble.inForce().includes(fault));
   },
@@ -14,7 +14,7 @@ export const rollingRestart: FaultEntry = {
 export const upgrade: FaultEntry = {
   how: "containers from another image on the same volumes",
   mechanisms: [],
-  misfit({ otherImage, releases }) {
+  whyUnsupported({ otherImage, releases }) {
     if (otherImage === undefined) {
       return "there is no release to upgrade to: give --upgrade-to, such as 3.9.5";
     }
@@ -26,7 +26,7 @@ export const upgrade: FaultEntry = {
     const isDone = voters.every((server) => member(server).image === otherImage);
     return Promise.resolve(isDone ? "the servers are upgraded already" : undefined);
   },
-  async strike(fault, ensemble) {
+  async inject(fault, ensemble) {
     const { otherImage } = ensemble;
     if (!("servers" in fault) || otherImage === undefined) return;
     const old = fault.servers.filter((server) => ensemble.member(server).image !== otherImage);

@@ -6,7 +6,7 @@ import { toolText } from "../data-files.ts";
 import type { DockerServer } from "../docker-server.ts";
 import { openFilter } from "../packet-filter.ts";
 import { tryOut } from "../try-out.ts";
-import { type FaultEntry, type Mechanism, oneLine, type TrialEnvironment } from "./effect.ts";
+import { type FaultEntry, type Mechanism, oneLine, type ProbeEnvironment } from "./effect.ts";
 import { packets, probeFilter } from "./packets.ts";
 
 /** The process of slow-links.pl for each member, with its arguments. */
@@ -19,7 +19,7 @@ const running = new WeakMap<DockerServer, { readonly pid: string; readonly words
 export const slowLinks: Mechanism = {
   // The process, its device and its route belong to the container.
   undo: (member) => [{ step: "remove", container: member.sideContainer }],
-  async settle(member, inForce, { addressOf }) {
+  async reconcile(member, inForce, { addressOf }) {
     const words = wordsOf(member.name, inForce, addressOf);
     const before = running.get(member);
     if ((before?.words ?? "") === words) return;
@@ -72,7 +72,7 @@ export const delay: FaultEntry = {
   // The process starts before the marks that route packets to it. When the fault is undone, the held packets are still sent.
   mechanisms: [slowLinks, packets],
   needs: "slow-links",
-  async probe(place: TrialEnvironment) {
+  async probe(place: ProbeEnvironment) {
     const filter = await probeFilter(place, { ...openFilter, slowTo: ["192.0.2.255"] });
     if (filter !== undefined) return filter;
     const { engine, labels, toolsImage } = place;

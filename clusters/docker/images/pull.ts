@@ -5,12 +5,12 @@ import { followEvents, reportLastLine } from "./build-image.ts";
 import { findImage } from "./local-images.ts";
 
 /** How long a registry may take to answer, and how long a download may pause, in ms. */
-export interface Patience {
+export interface PullTimeouts {
   readonly responseMs: number;
   readonly standstillMs: number;
 }
 
-const usualPatience: Patience = { responseMs: 30_000, standstillMs: 60_000 };
+const defaultTimeouts: PullTimeouts = { responseMs: 30_000, standstillMs: 60_000 };
 
 /** Pulls an image unless the Engine has it. Throws OperationError "unknown-image". */
 export async function requireImage(engine: Engine, image: string, progress: ProgressListener): Promise<void> {
@@ -28,7 +28,7 @@ export async function requireImage(engine: Engine, image: string, progress: Prog
 export async function pullImage(
   image: string,
   progress: ProgressListener,
-  { responseMs, standstillMs }: Patience = usualPatience,
+  { responseMs, standstillMs }: PullTimeouts = defaultTimeouts,
 ): Promise<string | undefined> {
   // The time to load the client does not count against the registry.
   const engine = await streamingEngine();

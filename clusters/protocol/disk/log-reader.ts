@@ -23,6 +23,10 @@ const recordHeaderBytes = 12;
 const endOfRecord = 0x42;
 /** The minimum size of a TxnHeader. */
 const payloadBytesMin = 32;
+/** Offsets in a TxnHeader. */
+const zxidOffset = 12;
+const typeOffset = 28;
+const checksumBytes = 8;
 
 export interface LogReaderOptions {
   /** Longer records count as torn; 64 MiB by default. */
@@ -57,7 +61,7 @@ export function* readLog(
   source: ByteSource,
   options: LogReaderOptions = {},
 ): Generator<LoggedTransaction, LogEnd> {
-  return yield* recordsOf(source, options, (payload, offset) => decode(payload, offset, options.known));
+  return yield* readRecords(source, options, (payload, offset) => decode(payload, offset, options.known));
 }
 
 /** Like `readLog`, without decoding the records. */
@@ -66,13 +70,15 @@ export function skimLog(
   options: LogReaderOptions = {},
 ): Pick<SkimmedLog, "runs" | "end"> {
   const runs: { from: Zxid; to: Zxid; sum: number }[] = [];
-  const records = recordsOf(source, options, (payload) => {
+  const records = readRecords(source, options, (payload) => {
     if (payload.length < payloadBytesMin)
       return new ProtocolError(`expected a transaction, found ${payload.length} bytes`);
-    const zxid = payload.readUInt32BE(12) * 2 ** 32 + payload.readUInt32BE(16);
+    const zxid = payload.readUInt32BE(zxidOffset) * 2 ** 32 + payload.readUInt32BE(zxidOffset + 4);
     const [last, sum] = [runs.at(-1), adler32(payload, 1, payloadBytesMin)];
-    if (last?.to === zxid - 1 && zxid % runLengthMax !== 0) [last.to, last.sum] = [zxid, last.sum + sum];
-    else runs.push({ from: zxid, to: zxid, sum });
+    if (last?.to === zxid - 1 && zxid % runLengthMax !== 0) {
+      last.to = zxid;
+      last.sum += sum;
+    } else runs.push({ from: zxid, to: zxid, sum });
     return undefined;
   });
   for (;;) {
@@ -81,19 +87,19 @@ export function skimLog(
   }
 }
 
-function* recordsOf<Record>(
+function* readRecords<Record>(
   source: ByteSource,
   options: LogReaderOptions,
   read: (payload: Buffer, offset: number) => Record | undefined | ProtocolError,
 ): Generator<Record, LogEnd> {
-  const cut = readHeader(source);
-  if (cut !== undefined) {
+  const headerProblem = readHeader(source);
+  if (headerProblem !== undefined) {
     return {
       kind: "torn",
       ...(source.size === 0 && { isEmpty: true }),
       offset: 0,
-      reason: cut,
-      ...behind(source, logHeaderBytes, options),
+      reason: headerProblem,
+      ...salvageRecords(source, logHeaderBytes, options),
     };
   }
   const recordBytesMax = options.recordBytesMax ?? recordBytesMaxDefault;
@@ -106,19 +112,24 @@ function* recordsOf<Record>(
         options.onOversized?.({
           offset,
           bytes: payload.length,
-          isSessionEnd: payload.readInt32BE(28) === opCode.closeSession,
+          isSessionEnd: payload.readInt32BE(typeOffset) === opCode.closeSession,
         });
       const record = read(payload, offset);
       if (record instanceof ProtocolError) {
         if (isOwnLimit(record)) return { kind: "unread", offset, reason: ownLimit };
-        return { kind: "damaged", offset, reason: record.message, ...behind(source, framed.next, options) };
+        return {
+          kind: "damaged",
+          offset,
+          reason: record.message,
+          ...salvageRecords(source, framed.next, options),
+        };
       }
       if (record !== undefined) yield record;
       offset = framed.next;
     } else if (framed.kind === "end") {
-      return { kind: "clean", offset, ...behind(source, offset, options) };
+      return { kind: "clean", offset, ...salvageRecords(source, offset, options) };
     } else {
-      return { ...framed, offset, ...behind(source, offset + 1, options) };
+      return { ...framed, offset, ...salvageRecords(source, offset + 1, options) };
     }
   }
 }
@@ -153,6 +164,7 @@ function frameAt(source: ByteSource, offset: number, recordBytesMax: number): Fr
       ? { kind: "torn", reason: `the file ends ${header.length} bytes into the record` }
       : { kind: "end" };
   }
+
   const checksumHigh = header.readUInt32BE(0);
   const checksum = header.readUInt32BE(4);
   const length = header.readInt32BE(8);
@@ -160,6 +172,7 @@ function frameAt(source: ByteSource, offset: number, recordBytesMax: number): Fr
   if (length < 0 || length > recordBytesMax) {
     return { kind: "torn", reason: `expected a length from 0 to ${recordBytesMax}, found ${length}`, length };
   }
+
   const body = source.at(offset + recordHeaderBytes, length + 1);
   if (body.length < length + 1) {
     return { kind: "torn", reason: `the file ends ${body.length} bytes into a payload of ${length}`, length };
@@ -171,6 +184,7 @@ function frameAt(source: ByteSource, offset: number, recordBytesMax: number): Fr
       length,
     };
   }
+
   const payload = body.subarray(0, length);
   const found = adler32(payload);
   if (checksumHigh !== 0 || found !== checksum) {
@@ -207,7 +221,7 @@ function hexByte(byte: number | undefined): string {
 }
 
 function decode(payload: Buffer, offset: number, known?: KnownRecords): LoggedTransaction | ProtocolError {
-  const key = identity(payload);
+  const key = contentKey(payload);
   const decoded = known?.get(key);
   if (decoded !== undefined) return { ...decoded, offset };
   try {
@@ -215,7 +229,7 @@ function decode(payload: Buffer, offset: number, known?: KnownRecords): LoggedTr
     const { header, body } = transaction;
     // Servers may log the parts of a failed multi differently (see readTransaction). None of them has an effect.
     const hasFailed = body.type === "multi" && body.transactions.some(({ type }) => type === "error");
-    const own = contentEnd === payload.length ? key : identity(payload.subarray(0, contentEnd));
+    const own = contentEnd === payload.length ? key : contentKey(payload.subarray(0, contentEnd));
     const content = hasFailed ? `failed multi ${Object.values(header).join(" ")}` : own;
     const record = {
       transaction,
@@ -235,7 +249,7 @@ function decode(payload: Buffer, offset: number, known?: KnownRecords): LoggedTr
 const keptBytesMax = 256;
 
 /** A string that is equal only for equal bytes. */
-function identity(bytes: Buffer): string {
+function contentKey(bytes: Buffer): string {
   if (bytes.length <= keptBytesMax) return bytes.toString("latin1");
   return `${bytes.length} bytes, SHA-256 ${createHash("sha256").update(bytes).digest("base64")}`;
 }
@@ -244,7 +258,11 @@ function identity(bytes: Buffer): string {
  * Searches for complete records starting at `start`. The work is limited: checksums are computed only for what begins and
  * ends like a record, and over at most four times the number of bytes.
  */
-function behind(source: ByteSource, start: number, options: LogReaderOptions): { behind?: RecordsBehind } {
+function salvageRecords(
+  source: ByteSource,
+  start: number,
+  options: LogReaderOptions,
+): { behind?: RecordsBehind } {
   const recordBytesMax = options.recordBytesMax ?? recordBytesMaxDefault;
   const behindMax = options.behindMax ?? behindMaxDefault;
   const records: LoggedTransaction[] = [];
@@ -284,7 +302,8 @@ function nextCandidate(source: ByteSource, start: number): number | undefined {
   while (offset + recordHeaderBytes + payloadBytesMin < source.size) {
     const block = source.at(offset, blockBytes);
     if (block.length === blockBytes && block.equals(zeroBlock)) {
-      offset += blockBytes - 7;
+      // A checksum may begin in the last zeros.
+      offset += blockBytes - (checksumBytes - 1);
       continue;
     }
     const zeros = block.indexOf(fourZeros);
@@ -292,15 +311,15 @@ function nextCandidate(source: ByteSource, start: number): number | undefined {
       offset += Math.max(1, block.length - 3);
       continue;
     }
-    if (zeros + 8 > block.length) {
+    if (zeros + checksumBytes > block.length) {
       if (zeros === 0) return undefined;
       offset += zeros;
       continue;
     }
     if (block.readUInt32BE(zeros + 4) !== 0) return offset + zeros;
-    let run = zeros + 8;
+    let run = zeros + checksumBytes;
     while (run < block.length && block[run] === 0) run += 1;
-    offset += run - 7;
+    offset += run - (checksumBytes - 1);
   }
   return undefined;
 }

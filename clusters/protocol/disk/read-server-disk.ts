@@ -59,61 +59,78 @@ export function readServerDisks(
   return serverFolders(directories).map((folder) => readServer(folder, { known, ...options }));
 }
 
-function readServer(folder: ServerFolder, options: ServerDiskOptions): ServerDisk {
-  const files = folder.files;
-  const strange: StrangeFile[] = [];
-  const named = (pattern: RegExp): { path: string; zxid: Zxid }[] =>
-    files
-      .flatMap((path) => {
-        const zxid = pattern.exec(basename(path))?.[1];
-        if (zxid === undefined) return [];
-        if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true)
-          return [{ path, zxid: Number.parseInt(zxid, 16) }];
-        strange.push({ path, reason: "expected a file, found a directory" });
-        return [];
-      })
-      .sort((a, b) => a.zxid - b.zxid);
-  const { skimmed, kept } = skimOlderLogs(named(logName), options);
-  const logs = kept.flatMap(({ path, zxid }) => {
+function readServer({ name, place, files }: ServerFolder, options: ServerDiskOptions): ServerDisk {
+  const malformed: StrangeFile[] = [];
+  const { skimmed, kept } = skimOlderLogs(listByZxid(files, logName, malformed), options);
+  const logs: LogFile[] = [];
+  for (const { path, zxid } of kept) {
     const log = readLogFile(path, zxid, options);
-    if ("end" in log) return [log];
-    strange.push(log);
-    return [];
-  });
-  const epochs: { [name in "currentEpoch" | "acceptedEpoch" | "unfinishedEpoch"]?: EpochFile } = {};
-  const numberIn = (name: string): EpochFile | undefined => {
-    const found = readNumber(files.find((file) => basename(file) === name));
-    if (found === undefined || "epoch" in found) return found;
-    strange.push(found);
-    return undefined;
-  };
-  for (const [which, name] of [
-    ["currentEpoch", "currentEpoch"],
-    ["acceptedEpoch", "acceptedEpoch"],
-    ["unfinishedEpoch", "currentEpoch.tmp"],
-  ] as const) {
-    const found = numberIn(name);
-    if (found !== undefined) epochs[which] = found;
+    if ("end" in log) logs.push(log);
+    else malformed.push(log);
   }
-  const id = numberIn("myid")?.epoch;
-  const configurations = files.filter((path) => configurationName.test(basename(path))).flatMap(textOf);
-  const [, dynamicPath = ""] = /^\s*dynamicConfigFile\s*=\s*(\S+)/m.exec(configurations.join("\n")) ?? [];
-  const [dynamicConfiguration] = files
-    .filter((path) => basename(path) === basename(dynamicPath))
-    .flatMap(textOf);
-  const snapshots = named(snapshotName).map(({ path, zxid }) => readSnapshotFile(path, zxid, options));
+
+  const epochs = readEpochs(files, malformed);
+  const myid = readNumberFile(files, "myid", malformed);
+  const snapshots = listByZxid(files, snapshotName, malformed).map(({ path, zxid }) =>
+    readSnapshotFile(path, zxid, options),
+  );
   return {
-    name: folder.name,
-    place: folder.place,
-    ...(id === undefined ? {} : { id }),
-    ...(skimmed.length === 0 ? {} : { skimmed }),
-    ...(configurations.length === 0 ? {} : { configurations }),
-    ...(dynamicConfiguration === undefined ? {} : { dynamicConfiguration }),
+    name,
+    place,
+    ...(myid && { id: myid.value }),
+    ...(skimmed.length > 0 && { skimmed }),
+    ...readConfigurations(files),
     logs,
     snapshots,
     ...epochs,
-    ...(strange.length === 0 ? {} : { strange }),
+    ...(malformed.length > 0 && { strange: malformed }),
   };
+}
+
+/** The logs or the snapshots, ordered by the zxids in their names. Adds directories with such names to `malformed`. */
+function listByZxid(
+  files: readonly string[],
+  pattern: RegExp,
+  malformed: StrangeFile[],
+): readonly { readonly path: string; readonly zxid: Zxid }[] {
+  const found: { path: string; zxid: Zxid }[] = [];
+  for (const path of files) {
+    const hex = pattern.exec(basename(path))?.[1];
+    if (hex === undefined) continue;
+    if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true)
+      malformed.push({ path, reason: "expected a file, found a directory" });
+    else found.push({ path, zxid: Number.parseInt(hex, 16) });
+  }
+  return found.sort((a, b) => a.zxid - b.zxid);
+}
+
+const epochFiles = [
+  { field: "currentEpoch", name: "currentEpoch" },
+  { field: "acceptedEpoch", name: "acceptedEpoch" },
+  { field: "unfinishedEpoch", name: "currentEpoch.tmp" },
+] as const;
+
+type Epochs = { [field in (typeof epochFiles)[number]["field"]]?: EpochFile };
+
+function readEpochs(files: readonly string[], malformed: StrangeFile[]): Epochs {
+  const epochs: Epochs = {};
+  for (const { field, name } of epochFiles) {
+    const file = readNumberFile(files, name, malformed);
+    if (file !== undefined) epochs[field] = { path: file.path, epoch: file.value };
+  }
+  return epochs;
+}
+
+function readConfigurations(
+  files: readonly string[],
+): Pick<ServerDisk, "configurations" | "dynamicConfiguration"> {
+  const configurations = files.filter((path) => configurationName.test(basename(path))).flatMap(tryReadText);
+  if (configurations.length === 0) return {};
+  const [, dynamicPath = ""] = /^\s*dynamicConfigFile\s*=\s*(\S+)/m.exec(configurations.join("\n")) ?? [];
+  const [dynamicConfiguration] = files
+    .filter((path) => basename(path) === basename(dynamicPath))
+    .flatMap(tryReadText);
+  return dynamicConfiguration === undefined ? { configurations } : { configurations, dynamicConfiguration };
 }
 
 /** Splits logs into the newest ones, which fit `recordsMax`, and the others. */
@@ -123,41 +140,34 @@ function skimOlderLogs<Named extends { readonly path: string; readonly zxid: Zxi
 ): { readonly skimmed: readonly SkimmedLog[]; readonly kept: readonly Named[] } {
   const { recordsMax } = options;
   if (recordsMax === undefined) return { skimmed: [], kept: logs };
-  const all = logs.map(({ path, zxid: firstZxid }): SkimmedLog => {
-    let source: ByteSource | undefined;
-    try {
-      source = openLog(path, options);
-      options.onFile?.(path, source.size);
-      const oversized: OversizedRecord[] = [];
-      return {
-        path,
-        firstZxid,
-        oversized,
-        ...skimLog(source, { onOversized: (record) => oversized.push(record) }),
-      };
-    } catch (error) {
-      return {
-        path,
-        firstZxid,
-        runs: [],
-        end: {
-          kind: error instanceof ProtocolError ? "damaged" : "unread",
-          offset: 0,
-          reason: messageOf(error),
-        },
-      };
-    } finally {
-      if (source instanceof FileSource) source.close();
-    }
-  });
-  let count = 0;
-  const last = all.findLastIndex(
-    ({ runs }) => (count += runs.reduce((sum, { from, to }) => sum + to - from + 1, 0)) > recordsMax,
-  );
+  const all = logs.map(({ path, zxid }) => skimLogFile(path, zxid, options));
   // Zxids that a number cannot hold exactly would look like holes.
-  return logs.every(({ zxid }) => Number.isSafeInteger(zxid))
-    ? { skimmed: all.slice(0, last + 1), kept: logs.slice(last + 1) }
-    : { skimmed: [], kept: logs };
+  if (!logs.every(({ zxid }) => Number.isSafeInteger(zxid))) return { skimmed: [], kept: logs };
+
+  let firstKept = all.length;
+  let records = 0;
+  for (const { runs } of all.toReversed()) {
+    records += runs.reduce((sum, { from, to }) => sum + to - from + 1, 0);
+    if (records > recordsMax) break;
+    firstKept--;
+  }
+  return { skimmed: all.slice(0, firstKept), kept: logs.slice(firstKept) };
+}
+
+function skimLogFile(path: string, firstZxid: Zxid, options: ServerDiskOptions): SkimmedLog {
+  let source: ByteSource | undefined;
+  try {
+    source = openLog(path, options);
+    options.onFile?.(path, source.size);
+    const oversized: OversizedRecord[] = [];
+    const { runs, end } = skimLog(source, { onOversized: (record) => oversized.push(record) });
+    return { path, firstZxid, oversized, runs, end };
+  } catch (error) {
+    const kind = error instanceof ProtocolError ? "damaged" : "unread";
+    return { path, firstZxid, runs: [], end: { kind, offset: 0, reason: messageOf(error) } };
+  } finally {
+    if (source instanceof FileSource) source.close();
+  }
 }
 
 function readLogFile(path: string, firstZxid: Zxid, options: ServerDiskOptions): LogFile | StrangeFile {
@@ -229,6 +239,7 @@ function isSkippedSnapshot(path: string): boolean {
   try {
     if (path.endsWith(".gz")) return source.at(0, 2).toString("hex") !== "1f8b";
     if (path.endsWith(".snappy")) return source.at(0, 8).toString("latin1") !== "\x82SNAPPY\0";
+    // A complete snapshot ends with the string "/" in Jute's encoding.
     return source.size < 10 || source.at(source.size - 5, 5).toString("hex") !== "000000012f";
   } finally {
     source.close();
@@ -251,19 +262,28 @@ function unpack(path: string, bytes: Buffer, options: ServerDiskOptions): Buffer
   }
 }
 
-/** The decimal number in the first line of a file, read as strictly as a server does; undefined if the file does not exist. */
-function readNumber(path: string | undefined): EpochFile | StrangeFile | undefined {
+/**
+ * Reads the decimal number in the first line of a file, as strictly as a server does. Undefined if the file
+ * is absent or invalid; an invalid file is added to `malformed`.
+ */
+function readNumberFile(
+  files: readonly string[],
+  name: string,
+  malformed: StrangeFile[],
+): { readonly path: string; readonly value: number } | undefined {
+  const path = files.find((file) => basename(file) === name);
   if (path === undefined) return undefined;
   try {
     const [line = ""] = readFileSync(path, "latin1").split(/[\r\n]/);
-    if (/^[-+]?[0-9]{1,18}$/.test(line)) return { path, epoch: Number(line) };
-    return { path, reason: `expected a decimal number, found ${JSON.stringify(line.slice(0, 40))}` };
+    if (/^[-+]?[0-9]{1,18}$/.test(line)) return { path, value: Number(line) };
+    malformed.push({ path, reason: `expected a decimal number, found ${JSON.stringify(line.slice(0, 40))}` });
   } catch (error) {
-    return { path, reason: messageOf(error), isUnread: true };
+    malformed.push({ path, reason: messageOf(error), isUnread: true });
   }
+  return undefined;
 }
 
-function textOf(path: string): readonly string[] {
+function tryReadText(path: string): readonly string[] {
   try {
     return [readFileSync(path, "utf8")];
   } catch {

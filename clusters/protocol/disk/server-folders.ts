@@ -18,12 +18,12 @@ export interface ServerFolder {
   /** The shortest ending of its place that distinguishes it. */
   readonly name: string;
   readonly place: string;
-  /** Its disk's, its myid, and its configurations. */
+  /** The server's logs, snapshots, epoch files, myid and configurations. */
   readonly files: readonly string[];
 }
 
-/** Words in the names of folders that say what is in them, and not whose it is. */
-const partWords =
+/** Words in a folder's name that describe its content, and do not identify a server. */
+const genericWords =
   /^(data|datadir|datalog|datalogdir|log|logs|txn|txnlog|txnlogs|txlog|snap|snapshot|snapshots|conf|config|etc|var|lib|opt|dir)(?=\d*$)/i;
 
 /** The path of a folder without such words. It is the same for "zk1/data/version-2" and "zk1/datalog", and for "data/1" and "log/1". */
@@ -31,14 +31,16 @@ export function placeOfServer(folder: string): string {
   const parts = resolve(folder)
     .split("/")
     .filter((part) => !["version-2", "zookeeper"].includes(part));
-  const own = (part: string): string =>
+  const stripGenericWords = (part: string): string =>
     part
       .split("-")
-      .map((word) => word.replace(partWords, ""))
+      .map((word) => word.replace(genericWords, ""))
       .filter((word) => word !== "")
       .join("-");
   return parts
-    .map((part) => (part.replace(partWords, "") === part && !part.includes("-") ? part : own(part)))
+    .map((part) =>
+      part.replace(genericWords, "") === part && !part.includes("-") ? part : stripGenericWords(part),
+    )
     .filter((part) => part !== "")
     .join("/");
 }
@@ -75,6 +77,10 @@ export function filesBelow(directory: string, above: readonly string[] = []): re
 
 /** Sorts the files in these directories by server. Throws InputError if one has no disk, or if a server would have a file twice. */
 export function serverFolders(directories: readonly string[]): readonly ServerFolder[] {
+  return groupByServer(collectFiles(directories));
+}
+
+function collectFiles(directories: readonly string[]): ReadonlySet<string> {
   const all = new Set<string>();
   for (const directory of directories) {
     const own = filesBelow(directory);
@@ -90,11 +96,15 @@ export function serverFolders(directories: readonly string[]): readonly ServerFo
         `${directory}: expected a server's data directory, found no version-2 folder in it`,
         "give the folders that hold each server's snapshot.* and log.* files",
       );
-    const twice = own.find((path) => isDiskFile(path) && all.has(path));
-    if (twice !== undefined)
-      throw new InputError(`${dirname(twice)}: is given twice`, "give each server's directory once");
+    const duplicate = own.find((path) => isDiskFile(path) && all.has(path));
+    if (duplicate !== undefined)
+      throw new InputError(`${dirname(duplicate)}: is given twice`, "give each server's directory once");
     for (const path of [...own, ...beside]) all.add(path);
   }
+  return all;
+}
+
+function groupByServer(all: ReadonlySet<string>): readonly ServerFolder[] {
   const byPlace = new Map<string, string[]>();
   for (const path of [...all].filter((each) => isDiskFile(each) || basename(each) === "myid")) {
     const place = placeOfServer(dirname(path));
@@ -106,6 +116,7 @@ export function serverFolders(directories: readonly string[]): readonly ServerFo
       );
     byPlace.set(place, [...own, path]);
   }
+
   const names = distinctNames([...byPlace.keys()]);
   const configurations = [...all].filter((path) => configurationName.test(basename(path)));
   return [...byPlace].map(([place, files], at) => ({

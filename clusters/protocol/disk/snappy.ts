@@ -35,6 +35,12 @@ export function unpackSnappyStream(bytes: Buffer, outputBytesMax: number): Buffe
   return Buffer.concat(blocks, total);
 }
 
+/* A block consists of literals and of copies of earlier output. The two lowest bits of an element's tag are its kind. */
+const literal = 0;
+/** The tag of a short copy has three bits of the length minus 4, and the three highest bits of the distance. */
+const shortCopy = 1;
+const offsetBytesByKind = [0, 1, 2, 4];
+
 /** Decompresses one raw Snappy block. Throws ProtocolError. */
 export function unpackSnappyBlock(bytes: Buffer, outputBytesMax: number): Buffer {
   const { value: size, next } = readVarint(bytes);
@@ -47,30 +53,34 @@ export function unpackSnappyBlock(bytes: Buffer, outputBytesMax: number): Buffer
   for (let at = next; at < bytes.length;) {
     const tag = bytes[at] as number;
     const kind = tag & 3;
-    if (kind === 0) {
-      const extra = Math.max(0, (tag >> 2) - 59);
-      need(bytes, at, 1 + extra);
-      const length = (extra === 0 ? tag >> 2 : bytes.readUIntLE(at + 1, extra)) + 1;
-      need(bytes, at + 1 + extra, length);
-      room(size, filled, length);
-      bytes.copy(output, filled, at + 1 + extra, at + 1 + extra + length);
+    if (kind === literal) {
+      // The upper six bits are the length minus 1. The values 60 to 63 say that it follows in 1 to 4 bytes.
+      const extraBytes = Math.max(0, (tag >> 2) - 59);
+      requireInput(bytes, at, 1 + extraBytes);
+      const length = (extraBytes === 0 ? tag >> 2 : bytes.readUIntLE(at + 1, extraBytes)) + 1;
+      requireInput(bytes, at + 1 + extraBytes, length);
+      requireOutputSpace(size, filled, length);
+      bytes.copy(output, filled, at + 1 + extraBytes, at + 1 + extraBytes + length);
       filled += length;
-      at += 1 + extra + length;
+      at += 1 + extraBytes + length;
       continue;
     }
-    const extra = kind === 1 ? 1 : kind === 2 ? 2 : 4;
-    need(bytes, at, 1 + extra);
-    const length = kind === 1 ? ((tag >> 2) & 7) + 4 : (tag >> 2) + 1;
-    const low = bytes.readUIntLE(at + 1, extra);
-    const back = kind === 1 ? ((tag >> 5) << 8) | low : low;
-    if (back === 0 || back > filled) {
-      throw new ProtocolError(`expected a copy from 1 to ${filled} bytes back at byte ${at}, found ${back}`);
+
+    const extraBytes = offsetBytesByKind[kind]!;
+    requireInput(bytes, at, 1 + extraBytes);
+    const length = kind === shortCopy ? ((tag >> 2) & 7) + 4 : (tag >> 2) + 1;
+    const low = bytes.readUIntLE(at + 1, extraBytes);
+    const distance = kind === shortCopy ? ((tag >> 5) << 8) | low : low;
+    if (distance === 0 || distance > filled) {
+      throw new ProtocolError(
+        `expected a copy from 1 to ${filled} bytes back at byte ${at}, found ${distance}`,
+      );
     }
-    room(size, filled, length);
+    requireOutputSpace(size, filled, length);
     for (let count = 0; count < length; count += 1)
-      output[filled + count] = output[filled - back + count] as number;
+      output[filled + count] = output[filled - distance + count] as number;
     filled += length;
-    at += 1 + extra;
+    at += 1 + extraBytes;
   }
   if (filled !== size) throw new ProtocolError(`expected ${size} unpacked bytes, found ${filled}`);
   return output;
@@ -87,7 +97,7 @@ function readVarint(bytes: Buffer): { value: number; next: number } {
   throw new ProtocolError("expected the unpacked length of a Snappy block");
 }
 
-function need(bytes: Buffer, at: number, count: number): void {
+function requireInput(bytes: Buffer, at: number, count: number): void {
   if (count > bytes.length - at) {
     throw new ProtocolError(
       `expected ${count} more bytes of the Snappy block at byte ${at}, found ${bytes.length - at}`,
@@ -95,7 +105,7 @@ function need(bytes: Buffer, at: number, count: number): void {
   }
 }
 
-function room(size: number, filled: number, length: number): void {
+function requireOutputSpace(size: number, filled: number, length: number): void {
   if (length > size - filled) {
     throw new ProtocolError(`expected at most ${size} unpacked bytes, found ${filled + length}`);
   }

@@ -23,8 +23,9 @@ import { outputOf } from "./output.ts";
 import { parametersFrom } from "./parameter-options.ts";
 import { progressOf } from "./progress-text.ts";
 import { exploreSelected } from "./selection.ts";
-import { explorationTerminalSummary } from "./summary.ts";
-import { labelSteps } from "./step-labels.ts";
+import { explorationTerminalSummary, type ExplorationView } from "./summary.ts";
+import type { ShownDetails } from "./text.ts";
+import { labelSteps, type StepLabels } from "./step-labels.ts";
 import { watchOf } from "./watched.ts";
 import { type Why, whyBroken } from "./why-broken.ts";
 import { writeFiles, writeTests } from "./written-files.ts";
@@ -38,116 +39,91 @@ export async function exploreCommand(words: readonly string[]): Promise<void> {
     throw new InputError(`expected a model before '${name}'`, "such as: zabcheck explore zab --servers 3");
   }
   try {
-    await exploreNamed(name, rest);
+    await exploreAndReport(await parseRequest(name, rest));
   } catch (error) {
     throw blameModel(name, error);
   }
 }
 
-async function exploreNamed(name: string, rest: readonly string[]): Promise<void> {
-  const words = [name, ...rest];
+/** A parsed command line, and the model that it selects. */
+interface ExplorationRequest extends Pick<ExplorationView, "model" | "choice" | "words"> {
+  readonly found: FoundModel;
+  readonly flags: Flags;
+  readonly parameters: Parameters;
+  readonly watch: ShownDetails["watch"];
+}
+
+async function parseRequest(name: string, rest: readonly string[]): Promise<ExplorationRequest> {
   const found = await loadModel(name);
-  const command = commandFor(name, found.definition);
+  const { definition } = found;
+  const command = commandFor(name, definition);
   command.parse(rest, { from: "user" });
-  refuseIgnored(command, found.definition);
+  refuseIgnored(command, definition);
   const flags = command.opts<Flags>();
-  const given = parametersFrom(found.definition, flags);
-  const choice = chooseDefect(found.definition, given, flags);
+
+  const given = parametersFrom(definition, flags);
+  const choice = chooseDefect(definition, given, flags);
   const parameters = choice?.parameters ?? given;
-  const model = buildModel(found.definition, {
-    parameters,
-    ...(flags.variant === undefined ? {} : { variant: flags.variant }),
-  });
+  const model = buildModel(definition, { parameters, ...withoutUndefined({ variant: flags.variant }) });
   const watch = watchOf(model, flags.watch ?? []);
+  return { found, flags, choice, parameters, model, watch, words: [name, ...rest] };
+}
+
+async function exploreAndReport(request: ExplorationRequest): Promise<void> {
+  const { found, model, flags, choice, words } = request;
+  const { definition } = found;
   const { tests } = flags;
   if (tests !== undefined) {
     for (const line of await writeTests(found, model, { ...flags, tests })) print(line);
     return;
   }
-  const keeping = flags.keep
-    ? (await import("./keep.ts")).startStoring(found, model, flags, words)
-    : undefined;
-  const explored = await withKnownDefects(
-    found.definition,
-    await exploreWithProgress(found, model, parameters, flags, keeping?.log),
-  );
-  const { result } = explored;
-  const labels = labelSteps(model, result);
-  const whyOf = (counterexample: Counterexample): Why | undefined => explain(model, counterexample);
+
+  const store = flags.keep ? (await import("./keep.ts")).startStoring(found, model, flags, words) : undefined;
+  const explored = await withKnownDefects(definition, await exploreWithProgress(request, store?.log));
+  const labels = labelSteps(model, explored.result);
   const written = await writeFiles(found, model, explored, flags);
-  const directory = (await keeping?.finish(explored)) ?? null;
-  if (flags.json === true) printJson(outputOf(explored, labels, whyOf, directory));
+  const directory = (await store?.finish(explored)) ?? null;
+
+  if (flags.json === true) printJson(outputOf(explored, labels, (path) => explain(model, path), directory));
   else {
-    const variant = found.definition.variants?.[flags.variant ?? ""]?.summary;
-    const hidden = hiddenVariables(model, flags.hide ?? []);
-    const shown = {
-      ...labels,
-      changes: flags.changes === true,
-      hidden,
-      watch,
-      whyOf,
-      variant,
-      hasSeveralStarts: model.initial.length > 1,
-    };
+    const shown = detailsToShow(request, labels);
     const wantsValues = (flags.changes ?? flags.watch ?? flags.hide) !== undefined;
-    const { definition } = found;
-    printSummary(
-      explorationTerminalSummary({
-        definition,
-        model,
-        explored,
-        shown,
-        wantsValues,
-        written,
-        directory,
-        words,
-        choice,
-      }),
-      flags,
-    );
+    const view = { definition, model, explored, shown, wantsValues, written, directory, words, choice };
+    printSummary(explorationTerminalSummary(view), flags);
   }
-  exitWith(worst(result.verdicts.map(({ verdict }) => verdict)));
+  exitWith(worst(explored.result.verdicts.map(({ verdict }) => verdict)));
+}
+
+function detailsToShow({ found, model, flags, watch }: ExplorationRequest, labels: StepLabels): ShownDetails {
+  return {
+    ...labels,
+    changes: flags.changes === true,
+    hidden: hiddenVariables(model, flags.hide ?? []),
+    watch,
+    whyOf: (path) => explain(model, path),
+    variant: found.definition.variants?.[flags.variant ?? ""]?.summary,
+    hasSeveralStarts: model.initial.length > 1,
+  };
 }
 
 async function exploreWithProgress(
-  found: FoundModel,
-  model: Model<unknown>,
-  parameters: Parameters,
-  flags: Flags,
+  request: ExplorationRequest,
   log: ExplorationLog | undefined,
 ): Promise<ShownExploration> {
+  const { found, model, flags } = request;
+  const { definition } = found;
   const progress = await makeProgress(flags);
-  const { definition, code, sourceText = "" } = found;
   progress.stage(`exploring ${definition.name}`);
-  const timeMs = flags.time;
-  const show = progressOf(progress, timeMs);
+  const show = progressOf(progress, flags.time);
   const startMs = performance.now();
   const options: ExplorationOptions = {
-    parameters,
-    ...(flags.variant === undefined ? {} : { variant: flags.variant }),
-    ...(code === null ? {} : { module: code }),
-    sourceText,
-    mode: flags.simulate === true ? "simulation" : "breadth-first",
-    symmetry: flags.symmetry ?? definition.exploration?.symmetry ?? false,
-    view: flags.view === true,
-    deadlock: flags.deadlock === true,
-    workers: flags.processors,
-    seed: flags.seed,
-    ...(flags.audit === undefined ? {} : { audit: flags.audit }),
-    ...(flags.memory === undefined ? {} : { memoryBytesMax: memoryLeft(flags.memory) }),
-    ...(timeMs === undefined ? {} : { timeMs }),
-    ...(flags.depth === undefined ? {} : { depthMax: flags.depth }),
-    ...(flags.walks === undefined ? {} : { walksMax: flags.walks }),
-    ...(flags.checkpoint === undefined ? {} : { checkpoint: flags.checkpoint }),
-    ...(flags.resume === undefined ? {} : { resume: flags.resume }),
-    ...(flags.spill === undefined ? {} : { spill: flags.spill }),
-    ...(flags.recoverability === undefined ? {} : { recoverability: flags.recoverability }),
-    ...(flags.liveness === undefined ? {} : { liveness: flags.liveness }),
+    ...engineOptions(request),
     onProgress(now) {
       show(now);
       log?.add(now, performance.now() - startMs);
     },
   };
+
   try {
     return await withInterruption(
       (signal) => exploreSelected(definition, model, flags, { ...options, signal }),
@@ -160,6 +136,41 @@ async function exploreWithProgress(
   } finally {
     progress.done();
   }
+}
+
+function engineOptions({ found, flags, parameters }: ExplorationRequest): ExplorationOptions {
+  const { definition, code, sourceText = "" } = found;
+  return withoutUndefined({
+    parameters,
+    variant: flags.variant,
+    module: code ?? undefined,
+    sourceText,
+    mode: flags.simulate === true ? "simulation" : "breadth-first",
+    symmetry: flags.symmetry ?? definition.exploration?.symmetry ?? false,
+    view: flags.view === true,
+    deadlock: flags.deadlock === true,
+    workers: flags.processors,
+    seed: flags.seed,
+    audit: flags.audit,
+    memoryBytesMax: flags.memory === undefined ? undefined : memoryLeft(flags.memory),
+    timeMs: flags.time,
+    depthMax: flags.depth,
+    walksMax: flags.walks,
+    checkpoint: flags.checkpoint,
+    resume: flags.resume,
+    spill: flags.spill,
+    recoverability: flags.recoverability,
+    liveness: flags.liveness,
+  });
+}
+
+type Defined<Options> = { [Name in keyof Options]?: Exclude<Options[Name], undefined> };
+
+/** Options are spread over defaults, so a flag that was not given must be absent. */
+function withoutUndefined<const Options extends object>(options: Options): Defined<Options> {
+  return Object.fromEntries(
+    Object.entries(options).filter(([, value]) => value !== undefined),
+  ) as Defined<Options>;
 }
 
 function explain(model: Model<unknown>, counterexample: Counterexample): Why | undefined {

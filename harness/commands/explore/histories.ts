@@ -17,7 +17,7 @@ import type { KeptExploration } from "../../../results/index.ts";
 export type ShownExploration = Pick<HistoryExploration, "result" | "examples">;
 
 /** An exploration of a model that records no histories. */
-export function plainly(result: ExplorationResult): ShownExploration {
+export function withoutHistories(result: ExplorationResult): ShownExploration {
   return { result, examples: [] };
 }
 

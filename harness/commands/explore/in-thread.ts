@@ -5,7 +5,7 @@ import { parseDurationMs } from "../../terminal/command-line.ts";
 import { supervisedVariable, withInterruption } from "../../terminal/interruption.ts";
 
 /** The thread's input: the command's arguments, and details of the terminal, which only the main thread knows. */
-export interface ThreadOrder {
+export interface ThreadInput {
   readonly words: readonly string[];
   readonly terminal: { readonly isTTY: boolean; readonly columns: number };
 }
@@ -17,8 +17,8 @@ export interface ThreadOutput {
 }
 
 /** How long a function of the model may still run after the exploration should have ended. */
-const patienceMs = 2000;
-const lookMs = 100;
+const graceMs = 2000;
+const pollMs = 100;
 
 /**
  * Runs `zabcheck explore` in a separate thread, and resolves to its exit code. This lets the main thread handle signals and
@@ -29,10 +29,11 @@ export async function exploreInThread(words: readonly string[]): Promise<number>
   const { isTTY, columns } = process.stderr;
   const { [supervisedVariable]: _, ...env } = process.env;
   const terminal = { isTTY: isTTY === true, columns: columns ?? 80 };
-  const order: ThreadOrder = { words, terminal };
-  const thread = new Worker(new URL("./thread.js", import.meta.url), { workerData: order, env });
-  let endAtMs = performance.now() + timeOf(words);
-  let watching: NodeJS.Timeout | undefined;
+  const input: ThreadInput = { words, terminal };
+  const thread = new Worker(new URL("./thread.js", import.meta.url), { workerData: input, env });
+
+  let endAtMs = performance.now() + parseTimeLimit(words);
+  let watchdog: NodeJS.Timeout | undefined;
   try {
     return await withInterruption(
       (interruption) =>
@@ -42,27 +43,14 @@ export async function exploreInThread(words: readonly string[]): Promise<number>
             threads.end();
             endAtMs = Math.min(endAtMs, performance.now());
           });
-          watching = setInterval(() => {
+          watchdog = setInterval(() => {
             const call = threads.running(performance.now());
-            if (call === undefined || performance.now() < Math.max(endAtMs, call.sinceMs) + patienceMs)
-              return;
+            if (call === undefined || performance.now() < Math.max(endAtMs, call.sinceMs) + graceMs) return;
             reject(
               new InputError(`${words[0]}: ${call.name} does not return`, "look for an endless loop in it"),
             );
-          }, lookMs);
-          thread.on("message", (message: ThreadOutput | number) => {
-            if (typeof message === "number") resolve(message);
-            else process[message.stream].write(message.text);
-          });
-          thread.once("error", (error: NodeJS.ErrnoException) => reject(reasonOf(error)));
-          thread.once("exit", () =>
-            reject(
-              new InputError(
-                `${words[0]}: ended before it was explored`,
-                "a model must not end the process, or wait for what never comes",
-              ),
-            ),
-          );
+          }, pollMs);
+          relayOutput(thread, words[0]!).then(resolve, reject);
         }),
       () => undefined,
     );
@@ -71,12 +59,27 @@ export async function exploreInThread(words: readonly string[]): Promise<number>
     const { blameModel } = await import("../../../checkers/exploration/index.ts");
     throw blameModel(words[0]!, error);
   } finally {
-    clearInterval(watching);
+    clearInterval(watchdog);
     await thread.terminate();
   }
 }
 
-function reasonOf(error: NodeJS.ErrnoException): Error {
+/** Prints the thread's output, and resolves to its exit code. */
+function relayOutput(thread: Worker, modelName: string): Promise<number> {
+  return new Promise((resolve, reject) => {
+    thread.on("message", (message: ThreadOutput | number) => {
+      if (typeof message === "number") resolve(message);
+      else process[message.stream].write(message.text);
+    });
+    thread.once("error", (error: NodeJS.ErrnoException) => reject(translateError(error)));
+    thread.once("exit", () => {
+      const hint = "a model must not end the process, or wait for what never comes";
+      reject(new InputError(`${modelName}: ended before it was explored`, hint));
+    });
+  });
+}
+
+function translateError(error: NodeJS.ErrnoException): Error {
   return error?.code === "ERR_WORKER_OUT_OF_MEMORY"
     ? new OperationError(
         "memory",
@@ -88,7 +91,7 @@ function reasonOf(error: NodeJS.ErrnoException): Error {
 }
 
 /** The value of `--time`, in ms. */
-function timeOf(words: readonly string[]): number {
+function parseTimeLimit(words: readonly string[]): number {
   const text = /(?:^| )--time[ =](\S+)/.exec(words.join(" "))?.[1];
   try {
     return text === undefined ? Number.POSITIVE_INFINITY : parseDurationMs(text);

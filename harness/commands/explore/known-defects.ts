@@ -44,7 +44,7 @@ export interface DefectChoice {
 }
 
 /** The parameters that say which code runs. All others are bounds. */
-const ofCode: readonly string[] = ["release", "with", "without"];
+const codeParameters: readonly string[] = ["release", "with", "without"];
 
 /**
  * Decides what the model `zookeeper` explores: the defect of `--defect`; else the user's own bounds or question; else the worst
@@ -56,36 +56,45 @@ export function chooseDefect(
   flags: Pick<Flags, "defect" | "property" | "show" | "continue" | "simulate" | "tests">,
 ): DefectChoice | undefined {
   if (!hasKnownDefects(definition)) return undefined;
-  const asked = flags.defect === undefined ? undefined : modelled(flags.defect);
+  const asked = flags.defect === undefined ? undefined : findModelledDefect(flags.defect);
   const isOlder = asked !== undefined && !hasDefect(defaultRelease, asked);
   const release = String(given["release"] ?? (isOlder ? asked.explorations![0]!.release : defaultRelease));
-  const isIn = (list: string, { id, explorations }: Pick<ServerDefect, "id" | "explorations">): boolean =>
+  const isListedIn = (
+    list: string,
+    { id, explorations }: Pick<ServerDefect, "id" | "explorations">,
+  ): boolean =>
     String(given[list] ?? "")
       .split(",")
       .some((name) => name === shortId(id) || (name === "all" && explorations !== undefined));
   const present = serverDefects
-    .filter((defect) => isIn("without", defect) || (hasDefect(release, defect) && !isIn("with", defect)))
+    .filter(
+      (defect) =>
+        isListedIn("without", defect) || (hasDefect(release, defect) && !isListedIn("with", defect)),
+    )
     .toSorted((one, other) => compareDefects(one, other, release));
-  const hasQuestion =
-    Object.keys(given).some((name) => !ofCode.includes(name)) ||
+
+  const hasOwnQuery =
+    Object.keys(given).some((name) => !codeParameters.includes(name)) ||
     [flags.property, flags.show, flags.continue, flags.simulate, flags.tests].some(
       (each) => each !== undefined,
     );
   const candidates = present.filter(({ explorations }) => explorations !== undefined);
   const chosen =
-    asked ?? (hasQuestion ? undefined : (candidates.find((each) => isIn("without", each)) ?? candidates[0]));
+    asked ??
+    (hasOwnQuery ? undefined : (candidates.find((each) => isListedIn("without", each)) ?? candidates[0]));
   if (chosen === undefined) return { parameters: given, present };
+
   const { bounds, beside = [] } = explorationOn(chosen, release);
   const kept = present.includes(chosen) ? [chosen.id, ...beside] : [];
   const code = { release, upgradeTo: "none", with: given["with"] ?? "", without: given["without"] ?? "" };
   const repaired = definition.defects!(code)
     .map(({ issue }) => issue)
-    .filter((id) => !kept.includes(id) && !isIn("without", { id }));
+    .filter((id) => !kept.includes(id) && !isListedIn("without", { id }));
   const fixes = [String(code.with), ...repaired.map(shortId)].filter((each) => each !== "");
   return { parameters: { ...bounds, ...given, release, with: fixes.join(",") }, present, chosen };
 }
 
-function modelled(name: string): ServerDefect {
+function findModelledDefect(name: string): ServerDefect {
   const defect = serverDefectNamed(name);
   if (defect?.explorations !== undefined) return defect;
   const names = serverDefects.flatMap(({ id, explorations }) =>
@@ -101,12 +110,15 @@ function modelled(name: string): ServerDefect {
   );
 }
 
-/** The one for the newest release that is not newer than this one; else the first. */
+/** The defect's exploration for the newest release up to `release`; otherwise its first exploration. */
 function explorationOn({ explorations = [] }: ServerDefect, release: string): DefectExploration {
   return explorations.findLast((each) => compareReleases(each.release, release) <= 0) ?? explorations[0]!;
 }
 
-/** By the kind. Among equals: first one that an upgrade fixes, then one whose path ends with that kind, then the shortest. */
+/**
+ * Orders defects by impact. Ties go to a defect that an upgrade fixes, then to one whose path ends in a lost
+ * write, then to the one with the fewest states.
+ */
 function compareDefects(one: ServerDefect, other: ServerDefect, release: string): number {
   const rank = (defect: ServerDefect): readonly number[] => {
     const exploration = defect.explorations === undefined ? undefined : explorationOn(defect, release);
@@ -136,7 +148,8 @@ export function defectLines(
   const { chosen, present } = choice;
   const release = String(result.parameters["release"]);
   const others = otherDefects(choice, result);
-  const namesOf = (some: readonly ServerDefect[]): string => some.map(({ id }) => shortId(id)).join(", ");
+  const namesOf = (defects: readonly ServerDefect[]): string =>
+    defects.map(({ id }) => shortId(id)).join(", ");
   const inModel = others.filter(({ explorations }) => explorations !== undefined);
   const outside = others.filter((defect) => !inModel.includes(defect));
   const command = (head: string): readonly string[] =>
@@ -148,6 +161,7 @@ export function defectLines(
   // A counterexample fills the screen. A pass must name all that it did not look for.
   if (isBrief && result.counterexample !== null && inModel.length > 0)
     return command(`${plural(others.length, "more defect")}, such as: `);
+
   const about =
     chosen === undefined
       ? ""

@@ -10,7 +10,7 @@ import {
 import { InputError, type HistoryGuarantee, type Model, type ModelDefinition } from "../../../model/index.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 import type { Flags } from "./flags.ts";
-import { plainly, type ShownExploration } from "./histories.ts";
+import { withoutHistories, type ShownExploration } from "./histories.ts";
 
 /** Explores a model and checks what was asked for: all properties, some of them, or one witness. Throws InputError. */
 export async function exploreSelected(
@@ -25,17 +25,20 @@ export async function exploreSelected(
       throw new InputError("--show and --property cannot be combined", "choose one of them");
     if (options.deadlock === true)
       throw new InputError("--show and --deadlock cannot be combined", "choose one of them");
-    check(
+    requireKnownNames(
       "witness",
       [show],
       (model.witnesses ?? []).map(({ name }) => name),
     );
-    return plainly(shownWitness(await explore(definition, { ...options, properties: [show] }), show));
+    return withoutHistories(
+      shownWitness(await explore(definition, { ...options, properties: [show] }), show),
+    );
   }
+
   const guarantees = model.history?.guarantees ?? [];
   if (property !== undefined)
-    check("property", property, [...propertiesOf(model), ...guarantees.map(({ name }) => name)]);
-  // A user who asks for a property by name wants the response, however long it takes.
+    requireKnownNames("property", property, [...propertiesOf(model), ...guarantees.map(({ name }) => name)]);
+  // A user who asks for a property by name wants a verdict, however long it takes.
   const isNamed = ({ name }: { readonly name: string }): boolean => property?.includes(name) === true;
   const selected: ExplorationOptions = {
     ...(model.temporalProperties?.some(isNamed) === true ? { liveness: true } : {}),
@@ -43,6 +46,7 @@ export async function exploreSelected(
     ...options,
     ...(property === undefined ? {} : { properties: property }),
   };
+
   const checked = property === undefined ? guarantees : guarantees.filter(isNamed);
   const explored = await exploreChecked(definition, model, checked, flags, selected);
   const others = guarantees.filter((each) => !checked.includes(each)).map(({ name }) => notSelected(name));
@@ -67,11 +71,11 @@ async function exploreChecked(
       flags.continue === true ? (_, all) => exploreEach(definition, all) : explore,
     );
   }
-  const each = definition.defects === undefined ? exploreEach : exploreEachDefect;
-  return plainly(await (flags.continue === true ? each : explore)(definition, options));
+  const exploreAll = definition.defects === undefined ? exploreEach : exploreEachDefect;
+  return withoutHistories(await (flags.continue === true ? exploreAll : explore)(definition, options));
 }
 
-function check(what: string, names: readonly string[], known: readonly string[]): void {
+function requireKnownNames(what: string, names: readonly string[], known: readonly string[]): void {
   for (const name of names) {
     if (known.includes(name)) continue;
     const hint = known.length === 0 ? "it has none" : hintOfNames(name, known);
@@ -83,10 +87,10 @@ function check(what: string, names: readonly string[], known: readonly string[])
 function shownWitness(result: ExplorationResult, name: string): ExplorationResult {
   const { counterexample, distinct, ending } = result;
   const seen = counterexample !== null;
-  const far = ending === "complete" ? "in all" : "in the first";
+  const extent = ending === "complete" ? "in all" : "in the first";
   const detail = seen
     ? `seen after ${counterexample.length - 1} steps`
-    : `not reached ${far} ${distinct.toLocaleString("en")} states`;
+    : `not reached ${extent} ${distinct.toLocaleString("en")} states`;
   const meaning = result.verdicts.find((each) => each.name === name)?.meaning;
   return {
     ...result,

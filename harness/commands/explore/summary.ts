@@ -25,7 +25,7 @@ import { joinSteps } from "./joined-steps.ts";
 import { type DefectChoice, defectLines } from "./known-defects.ts";
 import { counterexamplesOf, linesOf, pathHeading, type ShownDetails, whyLines } from "./text.ts";
 
-/** An exploration, and all that is needed to tell it. */
+/** An exploration, with everything that its terminal summary needs. */
 export interface ExplorationView {
   readonly definition: ModelDefinition;
   readonly model: Model<unknown>;
@@ -45,23 +45,17 @@ export interface ExplorationView {
 
 /** What an exploration prints at its end. */
 export function explorationTerminalSummary(view: ExplorationView): TerminalSummary {
-  const { explored, shown, written, directory, words, choice } = view;
+  const { explored, shown, written, directory, choice } = view;
   const { result } = explored;
   const { counterexample, distinct, seconds, ending } = result;
   const states = `${ending === "complete" ? "all " : ""}${plural(distinct, "state")} in ${seconds.toFixed(1)} s`;
-  const next =
-    counterexample === null
-      ? commandOf("explore", words[0]!, "--help")
-      : directory === null
-        ? commandOf("explore", ...words.filter((word) => word !== "--verbose" && word !== "-v"), "--verbose")
-        : commandOf("serve", shortPath(directory), "--open");
   const defects = (isBrief: boolean): readonly string[] =>
     choice === undefined ? [] : defectLines(choice, result, isBrief);
   const outcome = worst(result.verdicts.map(({ verdict }) => verdict));
   const isHarmless = result.variant !== null && outcome === "holds";
   const subject = isHarmless ? `the variant ${result.variant} does no harm` : result.model;
   return {
-    brief: () => briefLines(view, [...defects(true), ...written]),
+    brief: () => [...briefLines(view), ...defects(true), ...written],
     full: () => [...linesOf(explored, shown, directory), ...defects(false), ...written],
     outcome,
     about:
@@ -70,53 +64,58 @@ export function explorationTerminalSummary(view: ExplorationView): TerminalSumma
         : `${describeKind(counterexample)}; ${plural(counterexample.steps.length, "step")}; explored ${states}`,
     next: [
       ...(directory === null ? [] : [fileLine("report", `${directory}/report.html`)]),
-      ...commandLines(next),
+      ...commandLines(nextCommand(view)),
     ],
   };
 }
 
-function briefLines(view: ExplorationView, last: readonly string[]): readonly string[] {
+function nextCommand({ explored, directory, words }: ExplorationView): string {
+  if (explored.result.counterexample === null) return commandOf("explore", words[0]!, "--help");
+  if (directory !== null) return commandOf("serve", shortPath(directory), "--open");
+  return commandOf("explore", ...words.filter((word) => word !== "--verbose" && word !== "-v"), "--verbose");
+}
+
+function briefLines(view: ExplorationView): readonly string[] {
   const { result } = view.explored;
-  const { variant, whyOf } = view.shown;
+  const { variant } = view.shown;
   const paths = counterexamplesOf(result);
-  const verdicts = result.verdicts.map((verdict) => briefly(verdict, view));
-  // Models that have sentences for their steps need no expressions.
-  const why = ({ name }: Verdict): readonly string[] => {
-    const path = paths.find(({ property }) => property === name);
+
+  // Bounds limit a pass, but say little about a counterexample.
+  const head = `${result.model}: `;
+  const lines = [...(paths.length === 0 ? wrapList(head, boundsOf(view)) : wrap(head, boundsOf(view), 1))];
+  if (variant !== undefined) lines.push(...wrap(`variant ${result.variant}: `, variant, 2));
+
+  for (const [index, path] of paths.entries()) {
+    if (index > 0) lines.push("");
+    if (paths.length > 1 || path.kind === "witness") lines.push(...wrap("", pathHeading(path, result.mode)));
+    for (const line of briefPath(path, view)) lines.push(line);
+  }
+  if (paths.length === 0) lines.push(...coverageLines(view));
+  return [...lines, ...skippedLines(result), ...verdictLines(view)];
+}
+
+function skippedLines({ notChecked }: ExplorationResult): readonly string[] {
+  const reasons = new Set(notChecked.map(({ reason }) => reason));
+  return [...reasons].flatMap((reason) => {
+    const properties = notChecked.filter((property) => property.reason === reason);
+    return namesLine("skipped", `${reason}: `, properties);
+  });
+}
+
+function verdictLines(view: ExplorationView): readonly string[] {
+  const { result } = view.explored;
+  const verdicts = result.verdicts.map((verdict) => shortenVerdict(verdict, view));
+  const violated = verdicts.filter(({ verdict }) => verdict === "violated");
+  if (violated.length === 0) return briefVerdictLines(verdicts);
+
+  const explainViolation = ({ name }: Verdict): readonly string[] => {
+    const path = counterexamplesOf(result).find(({ property }) => property === name);
+    // Models that have sentences for their steps need no expressions.
     const { step, explanation } = view.model.presentation ?? {};
     if (path === undefined || (step ?? explanation) !== undefined) return [];
-    return whyLines(whyOf(path)).flatMap((line) => wrap(`     ${/^ */.exec(line)![0]}`, line, 2));
+    return whyLines(view.shown.whyOf(path)).flatMap((line) => wrap(`     ${/^ */.exec(line)![0]}`, line, 2));
   };
-  const bounds = `${result.model}: `;
-  const head = [
-    // Bounds limit a pass, but say little about a counterexample.
-    ...(paths.length === 0 ? wrapList(bounds, boundsOf(view)) : wrap(bounds, boundsOf(view), 1)),
-    ...(variant === undefined ? [] : wrap(`variant ${result.variant}: `, variant, 2)),
-  ];
-  const violated = verdicts.filter(({ verdict }) => verdict === "violated");
-  const tail = [
-    ...(paths.length === 0 ? coverageLines(view) : []),
-    ...[...new Set(result.notChecked.map(({ reason }) => reason))].flatMap((reason) =>
-      namesLine(
-        "skipped",
-        `${reason}: `,
-        result.notChecked.filter((each) => each.reason === reason),
-      ),
-    ),
-    ...(violated.length === 0
-      ? briefVerdictLines(verdicts)
-      : [...othersLine(verdicts, result), ...briefVerdictLines(violated, why)]),
-    ...last,
-  ];
-  return [
-    ...head,
-    ...paths.flatMap((path, index) => [
-      ...(index === 0 ? [] : [""]),
-      ...(paths.length > 1 || path.kind === "witness" ? wrap("", pathHeading(path, result.mode)) : []),
-      ...briefPath(path, view),
-    ]),
-    ...tail,
-  ];
+  return [...othersLine(verdicts, result), ...briefVerdictLines(violated, explainViolation)];
 }
 
 /** Beside a violation, the other properties are only counted. */
@@ -144,7 +143,7 @@ function boundsOf({ definition, explored: { result }, choice }: ExplorationView)
 }
 
 /** The first line has the bounds, so a verdict need not repeat them. A model may have a sentence for what broke. */
-function briefly(verdict: Verdict, { model, explored: { result } }: ExplorationView): Verdict {
+function shortenVerdict(verdict: Verdict, { model, explored: { result } }: ExplorationView): Verdict {
   const { name, violation } = verdict;
   const detail = verdict.brief ?? verdict.detail;
   if (violation === undefined) return { ...verdict, detail };

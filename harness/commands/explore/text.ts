@@ -36,9 +36,9 @@ export function linesOf(
   return [
     `${result.model}: ${describeBounds(result)}`,
     ...(shown.variant === undefined ? [] : [`variant ${result.variant}: ${shown.variant}`]),
-    `${number(result.generated)} generated, ${number(result.distinct)} distinct, up to ${plural(Math.max(0, result.depth - 1), "step")} deep; ` +
-      `${result.seconds.toFixed(1)} s, ${number(Math.round(result.generatedPerSecond))} states/s` +
-      (result.unexpanded > 0 ? `; ${number(result.unexpanded)} left unexplored` : ""),
+    `${formatCount(result.generated)} generated, ${formatCount(result.distinct)} distinct, up to ${plural(Math.max(0, result.depth - 1), "step")} deep; ` +
+      `${result.seconds.toFixed(1)} s, ${formatCount(Math.round(result.generatedPerSecond))} states/s` +
+      (result.unexpanded > 0 ? `; ${formatCount(result.unexpanded)} left unexplored` : ""),
     "",
     ...actionLines(result),
     "",
@@ -68,14 +68,14 @@ function witnessLines(
   { measures }: ShownDetails,
 ): readonly string[] {
   const others = witnesses.filter(({ name }) => !measures.some((measure) => isMeasuring([measure], name)));
-  const far = ending === "complete" && view.length === 0 ? "" : " in what was explored";
+  const extent = ending === "complete" && view.length === 0 ? "" : " in what was explored";
   return [
     ...others.map(({ name, meaning, seen }) =>
       seen
         ? `coverage  reached: ${name}`
-        : `coverage  not reached: ${name}${far}${meaning === undefined ? "" : `: ${meaning}`}`,
+        : `coverage  not reached: ${name}${extent}${meaning === undefined ? "" : `: ${meaning}`}`,
     ),
-    ...measures.map((measure) => `measured  ${measure.name}: ${measure.greatest} at most${far}`),
+    ...measures.map((measure) => `measured  ${measure.name}: ${measure.greatest} at most${extent}`),
   ];
 }
 
@@ -107,13 +107,14 @@ function namesBy<T extends { readonly name: string }>(
 }
 
 function actionLines({ actions, ending }: ExplorationResult): string[] {
-  const wide = Math.max(6, ...actions.map(({ name }) => name.length));
+  const idleNote = ending === "complete" ? "  never enabled" : "  not enabled so far";
+  const width = Math.max("action".length, ...actions.map(({ name }) => name.length));
   return [
-    `${"action".padEnd(wide)} ${"generated".padStart(14)} ${"new".padStart(14)}`,
+    `${"action".padEnd(width)} ${"generated".padStart(14)} ${"new".padStart(14)}`,
     ...actions.map(
       ({ name, generated, distinct }) =>
-        `${name.padEnd(wide)} ${number(generated).padStart(14)} ${number(distinct).padStart(14)}` +
-        (generated > 0 ? "" : ending === "complete" ? "  never enabled" : "  not enabled so far"),
+        `${name.padEnd(width)} ${formatCount(generated).padStart(14)} ${formatCount(distinct).padStart(14)}` +
+        (generated > 0 ? "" : idleNote),
     ),
   ];
 }
@@ -121,11 +122,11 @@ function actionLines({ actions, ending }: ExplorationResult): string[] {
 /** "Agreement is broken: a shortest path there, of 12 steps" */
 export function pathHeading(path: Counterexample, mode: ExplorationResult["mode"]): string {
   const { loop, steps } = path;
-  const how = loop === undefined ? wayThere(path, mode) : describeLoop(loop.at, steps.length, loop);
+  const how = loop === undefined ? describePathLength(path, mode) : describeLoop(loop.at, steps.length, loop);
   return `${describeKind(path)}: ${how}`;
 }
 
-function wayThere({ length }: Counterexample, mode: ExplorationResult["mode"]): string {
+function describePathLength({ length }: Counterexample, mode: ExplorationResult["mode"]): string {
   return `${mode === "breadth-first" ? "a shortest path" : "a path"} there, of ${plural(length - 1, "step")}`;
 }
 
@@ -146,14 +147,14 @@ function counterexampleLines(
 export function whyLines(why: Why | undefined): readonly string[] {
   if (why === undefined) return [];
   const { part, values, property, action } = why;
-  const wide = Math.max(0, ...values.map(([expression]) => expression.length));
+  const width = Math.max(0, ...values.map(([expression]) => expression.length));
   const places = [
     property === null ? [] : [`the property: ${property}`],
     action === null ? [] : [`the last step: ${action}`],
   ].flat();
   return [
     ...(part === null ? [] : [`     false: ${part}`]),
-    ...values.map(([expression, value]) => `       ${expression.padEnd(wide)}  ${value}`),
+    ...values.map(([expression, value]) => `       ${expression.padEnd(width)}  ${value}`),
     ...(places.length === 0 ? [] : [`     ${places.join("; ")}`]),
   ];
 }
@@ -173,7 +174,7 @@ function exampleLines(
     const file = files[index];
     return [
       "",
-      `a history ${what}: ${wayThere(counterexample, result.mode)}`,
+      `a history ${what}: ${describePathLength(counterexample, result.mode)}`,
       ...pathLines(counterexample, shown.wordsOf(counterexample), shown, shown.departureOf(counterexample)),
       `     the history${file === undefined ? " (--history FILE writes it)" : ""}:`,
       ...events.map(eventLine),
@@ -191,6 +192,6 @@ function eventLine({ process, type, f, value, zxid, server }: Event): string {
   return `       ${process}  ${type.padEnd(6)}  ${f}  ${JSON.stringify(Object.fromEntries(plain))}${seen}${where}`;
 }
 
-function number(value: number): string {
+function formatCount(value: number): string {
   return value.toLocaleString("en");
 }

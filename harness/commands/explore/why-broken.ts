@@ -26,17 +26,22 @@ export function whyBroken(model: Model<unknown>, counterexample: Counterexample)
   const now = decodeValue(last?.state ?? initial) as Now<unknown>;
   const before = decodeValue(steps.at(-2)?.state ?? initial) as Now<unknown>;
   const taken = { action: last?.action ?? "", parameters: (last?.parameters ?? []).map(decodeValue) };
-  const given = (list: readonly Value[]): readonly unknown[] =>
-    kind === "step" ? [before, now, ...list, taken] : [now, ...list];
-  const properties = kind === "step" ? model.stepProperties : kind === "invariant" ? model.invariants : [];
-  const operator = model.temporalProperties?.find(({ name }) => kind === "temporal" && name === property);
-  if (operator !== undefined)
-    return { part: null, values: [], property: placeOfFunction(operator.to) ?? null, action: null };
+  const argumentsFor = (parameters: readonly Value[]): readonly unknown[] =>
+    kind === "step" ? [before, now, ...parameters, taken] : [now, ...parameters];
+
+  const temporal = model.temporalProperties?.find(({ name }) => kind === "temporal" && name === property);
+  if (temporal !== undefined)
+    return { part: null, values: [], property: placeOfFunction(temporal.to) ?? null, action: null };
+
+  if (kind !== "step" && kind !== "invariant") return undefined;
+  const properties = kind === "step" ? model.stepProperties : model.invariants;
   const broken = properties?.find(({ name }) => name === property);
   if (broken === undefined) return undefined;
+
   const holds = broken.holds as Condition;
-  const list = broken.parameters.find((each) => holds(...given(each)) === false);
-  const found = list === undefined ? undefined : whyFalse(holds, given(list), kind === "step" ? 2 : 1);
+  const parameters = broken.parameters.find((each) => holds(...argumentsFor(each)) === false);
+  const stateCount = kind === "step" ? 2 : 1;
+  const found = parameters === undefined ? undefined : whyFalse(holds, argumentsFor(parameters), stateCount);
   return {
     part: found?.part ?? null,
     values: found?.values ?? [],

@@ -37,7 +37,7 @@ export async function writeFiles(
   if (flags.history !== undefined)
     lines.push(...(await writeShownHistory(model, explored, flags, flags.history)));
   if (flags.trace !== undefined) {
-    const [walk] = flags.simulate === true ? drawn(model, flags, 1) : [];
+    const [walk] = flags.simulate === true ? drawWalks(model, flags, 1) : [];
     const path = counterexample ?? walk;
     lines.push(
       path === undefined
@@ -72,7 +72,8 @@ async function writeShownHistory(
   }
   if ((model.pathHistory ?? model.recipe) === undefined)
     return [`no history was written to ${file}: the model ${model.name} has none for this result`];
-  const path = counterexample ?? drawn(model, flags, 1)[0]!;
+
+  const path = counterexample ?? drawWalks(model, flags, 1)[0]!;
   const { states, taken } = decodePath(path);
   if (model.pathHistory === undefined) {
     const { modelHistory } = await import("../../traces/perform.ts");
@@ -91,16 +92,14 @@ async function writeSchedule(result: ExplorationResult, path: string): Promise<r
       "use zookeeper",
     );
   if (counterexample === null) return [`no schedule was written to ${path}: nothing is broken`];
+
   const translation = translate(parameters, counterexample);
   const obstacle =
     "obstacle" in translation ? `stock servers cannot do this, as ${translation.obstacle}` : undefined;
-  const schedule =
-    "steps" in translation
-      ? translation
-      : mode === "simulation"
-        ? await scheduleNear(result, counterexample)
-        : undefined;
+  let schedule = "steps" in translation ? translation : undefined;
+  if (mode === "simulation") schedule ??= await scheduleNear(result, counterexample);
   if (schedule === undefined) return [`no schedule was written to ${path}: ${obstacle}`];
+
   const { steps, options } = schedule;
   write(path, JSON.stringify(steps.map(formatStep), null, 2));
   const release = String(parameters["release"]);
@@ -117,7 +116,7 @@ export async function writeTests(
   model: Model<unknown>,
   flags: Flags & { readonly tests: number },
 ): Promise<string[]> {
-  const walks = drawn(model, flags, flags.tests);
+  const walks = drawWalks(model, flags, flags.tests);
   const base = (flags.trace ?? `${model.name}.json`).replace(/(\.itf)?\.json$/, "");
   const checking = await withItsGuarantees(model);
   const lines = walks.map((walk, index) => writeTrace(found, checking, walk, `${base}-${index + 1}.json`));
@@ -138,7 +137,7 @@ export function sampleWalk(
   }
 }
 
-function drawn(model: Model<unknown>, { seed, depth }: Flags, count: number): readonly Counterexample[] {
+function drawWalks(model: Model<unknown>, { seed, depth }: Flags, count: number): readonly Counterexample[] {
   return walksOf(model, { count, seed, depthMax: depth ?? walkStepsMax });
 }
 
