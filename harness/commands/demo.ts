@@ -89,17 +89,18 @@ async function demoCommand(flags: DemoFlags): Promise<void> {
     }
     return interruption.aborted;
   }, progress.note);
+
   // The remaining parts are unknown.
   const missing: readonly Outcome[] = endedEarly ? ["unknown"] : [];
   const verdict = worst([...missing, ...parts.map((part) => part.verdict)]);
   const seconds = (performance.now() - start) / 1000;
   if (flags.json === true) {
-    const told = parts.map(({ name, verdict: each, directory }) => ({
+    const partSummaries = parts.map(({ name, verdict: each, directory }) => ({
       name,
       verdict: each,
       ...(directory === undefined ? {} : { directory }),
     }));
-    printJson({ verdict, checks: parts.flatMap(({ checks }) => checks), parts: told, seconds });
+    printJson({ verdict, checks: parts.flatMap(({ checks }) => checks), parts: partSummaries, seconds });
   } else {
     const expected = parts.filter((part) => part.verdict === "holds").length;
     const ending = endedEarly ? "; ended early" : "";
@@ -113,6 +114,7 @@ async function demoCommand(flags: DemoFlags): Promise<void> {
     if (shown !== undefined && flags.quiet !== true)
       print(fileLine("open", `${shown.directory}/report.html`));
   }
+
   const counting = [
     ...missing,
     ...parts.flatMap((part) => [part.verdict, ...part.checks.map((check) => check.verdict)]),
@@ -126,26 +128,26 @@ function partsOf(
   interruption: AbortSignal,
 ): readonly (() => Promise<Part>)[] {
   const ensemble = flags.servers.cluster === "docker" ? "real servers" : "an embedded ensemble";
-  let found: Awaited<ReturnType<typeof twoLeaders>>;
+  let found: Awaited<ReturnType<typeof exploreElection>>;
   return [
-    async () => (found = await twoLeaders(progress)),
-    () => aReplay(`the same steps on ${ensemble}`, found.trace, flags, progress, interruption),
+    async () => (found = await exploreElection(progress)),
+    () => replayCounterexample(`the same steps on ${ensemble}`, found.trace, flags, progress, interruption),
     () =>
-      aRun(
+      runUnderFaults(
         `the correct election on ${ensemble} under faults`,
         "leader-election",
         flags,
         progress,
         interruption,
       ),
-    () => exploration(progress),
-    () => aRun(`registers on ${ensemble} under faults`, "register", flags, progress, interruption),
-    () => aDefect(flags, progress, interruption),
+    () => exploreZab(progress),
+    () => runUnderFaults(`registers on ${ensemble} under faults`, "register", flags, progress, interruption),
+    () => runWithSeededBug(flags, progress, interruption),
   ];
 }
 
 /** The counterexample to a common mistake in the election recipe. */
-async function twoLeaders(progress: Progress): Promise<Part & { readonly trace: Trace }> {
+async function exploreElection(progress: Progress): Promise<Part & { readonly trace: Trace }> {
   progress.stage("exploring the model of an election");
   const model = buildModel(leaderElectionModel, { variant: "lead-when-notified" });
   const { counterexample, verdicts } = await explore(model, { symmetry: true });
@@ -171,7 +173,7 @@ async function twoLeaders(progress: Progress): Promise<Part & { readonly trace: 
 }
 
 /** The ensemble must give the model's history, and the checker must find the model's violation in it, and no other. */
-async function aReplay(
+async function replayCounterexample(
   name: string,
   trace: Trace,
   flags: DemoFlags,
@@ -195,7 +197,7 @@ async function aReplay(
   return { name, verdict, checks, lines, details: verdicts, directory };
 }
 
-async function exploration(progress: Progress): Promise<Part> {
+async function exploreZab(progress: Progress): Promise<Part> {
   progress.stage("exploring the model of ZAB");
   const result = await explore(zabModel, { parameters: bounds, symmetry: true });
   const verdict = worst(result.verdicts.map((each) => each.verdict));
@@ -211,7 +213,7 @@ async function exploration(progress: Progress): Promise<Part> {
   };
 }
 
-async function aRun(
+async function runUnderFaults(
   name: string,
   workload: string,
   flags: DemoFlags,
@@ -245,7 +247,11 @@ async function aRun(
 }
 
 /** A run of an ensemble with a defect. A checker that cannot fail would be exposed here. */
-async function aDefect(flags: DemoFlags, progress: Progress, interruption: AbortSignal): Promise<Part> {
+async function runWithSeededBug(
+  flags: DemoFlags,
+  progress: Progress,
+  interruption: AbortSignal,
+): Promise<Part> {
   const { seed } = flags;
   // A fault and a rate with which the bug shows for any seed.
   const options = {

@@ -36,7 +36,7 @@ export async function buildCommand(name: string, build: OwnBuild, flags: BuildFl
     return;
   }
   if (name === "all") throw new InputError("--bisect does not apply to all defects", "name one");
-  // Git would take the exit code of a build that is missing, or does not start, for a response.
+  // Git would take the exit code of a build that is missing, or does not start, for a result.
   const [result] = await measure(chosen, build, flags).catch((error: unknown) => {
     printNote(`this build cannot be tested: ${messageOf(error)}`);
     return [];

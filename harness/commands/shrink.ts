@@ -76,10 +76,10 @@ async function shrinkCommand(name: string, flags: ShrinkFlags, supplied: RunOpti
       `${directory}: a run that follows a trace cannot be shrunk`,
       "explore finds a shortest trace",
     );
-  const of = await specOfRun(manifest, directory, { ...supplied, yes: flags.yes });
+  const spec = await specOfRun(manifest, directory, { ...supplied, yes: flags.yes });
   const original = effective({
-    durationMs: of.time,
-    clients: of.clients,
+    durationMs: spec.time,
+    clients: spec.clients,
     ...scheduleOfRun(manifest, directory),
   });
   const property = propertyOf(manifest, directory, flags.property);
@@ -89,10 +89,10 @@ async function shrinkCommand(name: string, flags: ShrinkFlags, supplied: RunOpti
   try {
     const outcome = await withInterruption(async (interruption) => {
       const over = AbortSignal.any([interruption, deadline.signal]);
-      const repeats = flags.repeat ?? (of.cluster === "docker" ? dockerRepeats : 1);
+      const repeats = flags.repeat ?? (spec.cluster === "docker" ? dockerRepeats : 1);
       const { results } = flags;
-      const tell = (line: string): void => progress.note(line);
-      const trials = new Trials({ of, original: directory, property, repeats, results, over, tell });
+      const log = (line: string): void => progress.note(line);
+      const trials = new Trials({ of: spec, original: directory, property, repeats, results, over, log });
       try {
         const ending = await search(trials, original, manifest, progress, over);
         return { found: trials.found, runs: trials.runs, ending: ending ?? endingOf(interruption, deadline) };
@@ -161,14 +161,14 @@ interface Shrunk {
 
 async function report(
   { found, runs, ending }: Shrunk,
-  told: {
+  context: {
     readonly directory: string;
     readonly property: string;
     readonly before: Candidate;
     readonly json: boolean;
   },
 ): Promise<void> {
-  const { directory: of, property, before, json } = told;
+  const { directory: of, property, before, json } = context;
   const verdicts = found?.directory.manifest.verdicts ?? [];
   const outcome = found === undefined ? "unknown" : worst(verdicts.map(({ verdict }) => verdict));
   const page = found === undefined ? undefined : await renderRun(found.directory.path);

@@ -13,7 +13,7 @@ import { checksFor } from "../analysis/check-table.ts";
 import { causeEvidenceIn, evidenceInRun, readLogsOfRun } from "../analysis/evidence.ts";
 import { analyzeRun } from "../analysis/analyze-run.ts";
 import { present } from "../analysis/missing.ts";
-import { asNews } from "../terminal/known-defects.ts";
+import { collapseKnownDefects } from "../terminal/known-defects.ts";
 import { loadWorkload } from "../workloads/index.ts";
 import fc from "fast-check";
 
@@ -49,7 +49,7 @@ async function eventsIn(directory: string): Promise<readonly Event[]> {
 }
 
 const nightlyOutcome = (verdicts: readonly Verdict[]): string =>
-  worst(asNews(verdicts).map(({ verdict }) => verdict));
+  worst(collapseKnownDefects(verdicts).map(({ verdict }) => verdict));
 
 const sentences: ReadonlySet<string> = new Set([
   "summary",
@@ -96,7 +96,7 @@ async function decisions(name: string, directory: string, change: typeof without
   const { reproduction } = findReproduction(steps);
   return {
     verdicts: withoutSentences(verdicts),
-    nightly: withoutSentences(asNews(verdicts)),
+    nightly: withoutSentences(collapseKnownDefects(verdicts)),
     isReproduced: symptomIn({ directory, verdicts }, defect.id, reproduction) !== undefined,
   };
 }
@@ -139,7 +139,7 @@ describe.each(Object.entries(explained))("a run of %s", (name, defect) => {
 
   test("is blamed on that defect alone, and each of its checks counts what it examined", async () => {
     const { verdicts } = await analyzeRun(directory);
-    const failed = asNews(verdicts).filter(({ verdict }) => verdict !== "holds");
+    const failed = collapseKnownDefects(verdicts).filter(({ verdict }) => verdict !== "holds");
     expect(failed.map((each) => `${shortId(each.name)} ${each.verdict}`)).toEqual([`${defect} known-defect`]);
     expect(verdicts.filter(({ coverage, name }) => coverage === undefined && name !== "recovery")).toEqual(
       [],

@@ -60,8 +60,9 @@ export async function runOrSearch(run: PreparedRun, environment: RunEnvironment)
 }
 
 /**
- * Plays trials side by side, with copies that are used again and again. That only raises suspicions. The result is always an
- * ordinary run of one schedule with fresh processes of the program and servers: the first that fails, or else the first scenario.
+ * Runs trials in parallel lanes, which reuse their copies of the program. A failure in a lane is only a
+ * suspicion, and is confirmed by an ordinary run with fresh programs and servers. The result is the first
+ * such run that fails, or else a run of the first scenario.
  */
 class Search {
   readonly #run: PreparedRun;
@@ -73,8 +74,8 @@ class Search {
   readonly #tried = [0, 0, 0];
   readonly #unconfirmed: Lane[] = [];
   #missed = 0;
-  #playing = 0;
-  #working = 0;
+  #activeTrials = 0;
+  #activeLanes = 0;
   #isStarting = false;
   /** When the first copies were ready. */
   #startMs = Infinity;
@@ -123,18 +124,18 @@ class Search {
   }
 
   get #isOver(): boolean {
-    return this.#isAborted || this.#elapsed >= 1 || (this.#queue.isEmpty && this.#playing === 0);
+    return this.#isAborted || this.#elapsed >= 1 || (this.#queue.isEmpty && this.#activeTrials === 0);
   }
 
   /** Lanes start one after the other, so a slow program or a busy machine gets fewer. Trials that have begun are finished. */
   async #runLanes(): Promise<void> {
-    while (!this.#isOver || this.#working > 0) {
+    while (!this.#isOver || this.#activeLanes > 0) {
       const hasRoom =
-        this.#working < lanesMax &&
+        this.#activeLanes < lanesMax &&
         this.#lagMs < lagMs.full &&
         this.#elapsed < growth.share &&
         freemem() > growth.freeBytesMin;
-      if (!this.#isOver && !this.#isStarting && !this.#isConfirming && (hasRoom || this.#working === 0))
+      if (!this.#isOver && !this.#isStarting && !this.#isConfirming && (hasRoom || this.#activeLanes === 0))
         this.#addLane();
       if (this.#isAborted) for (const lane of this.#lanes) lane.stop();
       this.#environment.progress.update(
@@ -151,32 +152,32 @@ class Search {
   #addLane(): void {
     const lane = new Lane(this.#run, this.#folder, this.#lanes.length);
     this.#lanes.push(lane);
-    this.#working++;
+    this.#activeLanes++;
     const fail = (error: unknown): void => {
       this.#failure ??= { error };
     };
-    void this.#work(lane)
+    void this.#runLane(lane)
       .catch(fail)
       .then(() => lane.close())
       .catch(fail)
-      .finally(() => this.#working--);
+      .finally(() => this.#activeLanes--);
   }
 
-  async #work(lane: Lane): Promise<void> {
+  async #runLane(lane: Lane): Promise<void> {
     this.#isStarting = true;
     await lane.start();
     this.#startMs = Math.min(this.#startMs, performance.now());
     this.#isStarting = false;
     let isUsable = await this.#passes(lane, warmUp, await lane.play(warmUp));
-    while (isUsable && !this.#isOver && (this.#lagMs < lagMs.overloaded || this.#working <= 2)) {
+    while (isUsable && !this.#isOver && (this.#lagMs < lagMs.overloaded || this.#activeLanes <= 2)) {
       const trial = this.#isConfirming ? undefined : this.#queue.take();
       if (trial === undefined) await this.#run.cluster.clock.sleep(pollMs);
-      else isUsable = await this.#try(lane, trial);
+      else isUsable = await this.#runTrial(lane, trial);
     }
   }
 
-  async #try(lane: Lane, trial: FaultTrial): Promise<boolean> {
-    this.#playing++;
+  async #runTrial(lane: Lane, trial: FaultTrial): Promise<boolean> {
+    this.#activeTrials++;
     let played = await lane.play(trial);
     if (played.outcome === "missed") played = await lane.play(trial);
     const passes = await this.#passes(lane, trial, played);
@@ -185,7 +186,7 @@ class Search {
       this.#tried[trial.faults.length]!++;
       if (trial.faults.length < 2) this.#queue.add(withOneMoreFault(trial, played.places));
     }
-    this.#playing--;
+    this.#activeTrials--;
     return passes;
   }
 

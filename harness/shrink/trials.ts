@@ -23,7 +23,7 @@ export interface TrialOptions {
   readonly results: string;
   /** Ends the current trial. All later ones count as passing. */
   readonly over: AbortSignal;
-  readonly tell: (line: string) => void;
+  readonly log: (line: string) => void;
 }
 
 /** The smallest failing run so far, in the store. */
@@ -84,7 +84,7 @@ export class Trials {
 
   /** The run's directory if it failed as expected. Otherwise the run is deleted. */
   async #run(candidate: Candidate): Promise<string | undefined> {
-    const { of, over, original, property, tell } = this.#options;
+    const { of, over, original, property, log } = this.#options;
     this.#runs++;
     const { durationMs: time, clients, faults, steps } = candidate;
     try {
@@ -103,7 +103,7 @@ export class Trials {
       rmSync(directory, { recursive: true, force: true });
     } catch (error) {
       if (!(error instanceof OperationError)) throw error;
-      tell(`trial ${this.#runs} could not run: ${error.message}`);
+      log(`trial ${this.#runs} could not run: ${error.message}`);
     }
     return undefined;
   }
@@ -116,7 +116,7 @@ export class Trials {
     const before = this.#found;
     this.#found = { candidate, directory };
     before?.directory.discard();
-    this.#options.tell(`trial ${this.#runs}: it fails with ${sizeOf(candidate)}`);
+    this.#options.log(`trial ${this.#runs}: it fails with ${sizeOf(candidate)}`);
   }
 }
 
@@ -148,7 +148,7 @@ function makeScratch(results: string): string {
     mkdirSync(results, { recursive: true });
     for (const name of readdirSync(results)) {
       const pid = Number(scratchName.exec(name)?.[1] ?? 0);
-      if (pid > 0 && !lives(pid)) rmSync(join(results, name), { recursive: true, force: true });
+      if (pid > 0 && !isAlive(pid)) rmSync(join(results, name), { recursive: true, force: true });
     }
     return mkdtempSync(join(results, `.shrinking-${process.pid}-`));
   } catch (error) {
@@ -156,7 +156,7 @@ function makeScratch(results: string): string {
   }
 }
 
-function lives(pid: number): boolean {
+function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);
     return true;

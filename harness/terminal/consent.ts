@@ -6,7 +6,7 @@ import { printNote } from "./command-line.ts";
 /** The help of `--yes`, for the commands that repeat what a file describes. */
 export const consentHelp = "do not ask before executing, reading or connecting to what the file names";
 
-/** Shows the `items`, and asks on a terminal. Throws InputError unless `yes` or the response allows it. */
+/** Shows the `items`, and asks on a terminal. Throws InputError unless `yes` is set or the user agrees. */
 export async function requireConsent(what: string, items: readonly string[], yes = false): Promise<void> {
   // A control character could hide a part of a command.
   const lines = items.map((item) => `  ${item.replaceAll(/\p{C}/gu, "\uFFFD")}`);

@@ -20,15 +20,15 @@ export const supervisedVariable = "ZABCHECK_SUPERVISED";
  * containers. `last`: the work that remains after the first signal.
  */
 export async function withInterruption<T>(
-  long: (interruption: AbortSignal) => Promise<T>,
-  tell: (line: string) => void,
+  operation: (interruption: AbortSignal) => Promise<T>,
+  log: (line: string) => void,
   last = "healing, collecting and checking the results so far",
 ): Promise<T> {
   const controller = new AbortController();
   const end = (): void => {
     if (controller.signal.aborted) return;
     controller.abort();
-    tell(`ending early: ${last}; press again to quit at once`);
+    log(`ending early: ${last}; press again to quit at once`);
   };
   const onSignal = (signal: NodeJS.Signals): void => {
     if (controller.signal.aborted) process.exit(codeOfSignal(signal));
@@ -37,7 +37,7 @@ export async function withInterruption<T>(
   for (const signal of endingSignals) process.on(signal, onSignal);
   const forget = process.env[supervisedVariable] === "1" ? onEndOfInput(end) : () => undefined;
   try {
-    return await long(controller.signal);
+    return await operation(controller.signal);
   } finally {
     forget();
     for (const signal of endingSignals) process.off(signal, onSignal);

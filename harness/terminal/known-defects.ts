@@ -22,10 +22,10 @@ export function counted(outcomes: readonly Outcome[], how: KnownDefects = "fail"
 }
 
 /**
- * A run's verdicts as exit codes and nightly runs count them. One entry for each known defect stands for all that `attribute` has blamed on
- * it. Whatever has no cause keeps its verdict.
+ * A run's verdicts as exit codes and nightly runs count them. All findings that `attribute` has blamed on one
+ * known defect become one verdict with the defect's name. A finding without a known cause keeps its verdict.
  */
-export function asNews(verdicts: readonly Verdict[]): readonly Verdict[] {
+export function collapseKnownDefects(verdicts: readonly Verdict[]): readonly Verdict[] {
   const renamed = verdicts.flatMap((verdict): readonly Verdict[] => {
     const { name, causedBy, findings = [] } = verdict;
     if (verdict.verdict === "holds") return [verdict];
@@ -35,10 +35,12 @@ export function asNews(verdicts: readonly Verdict[]): readonly Verdict[] {
         .map((id): Verdict => ({ name: id, verdict: "known-defect", detail: describeFinding(finding) })),
     );
     if (causedBy === undefined || defects.length === 0) return [verdict, ...defects];
-    const open = findings.find(({ severity, causes }) => severity === "undecided" && causes === undefined);
-    return open === undefined
+    const undecided = findings.find(
+      ({ severity, causes }) => severity === "undecided" && causes === undefined,
+    );
+    return undecided === undefined
       ? defects
-      : [...defects, { name, verdict: "unknown", detail: describeFinding(open) }];
+      : [...defects, { name, verdict: "unknown", detail: describeFinding(undecided) }];
   });
   return renamed.filter(
     (verdict) =>
@@ -52,6 +54,6 @@ export function exitOutcome(
   how?: KnownDefects,
 ): Outcome {
   if (outcome === null) return "unknown";
-  const outcomes = asNews(verdicts).map(({ verdict }) => verdict);
+  const outcomes = collapseKnownDefects(verdicts).map(({ verdict }) => verdict);
   return worst(counted(outcome === "violated" ? outcomes : [outcome, ...outcomes], how));
 }

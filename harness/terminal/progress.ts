@@ -32,17 +32,17 @@ export async function makeProgress({ quiet }: { readonly quiet?: boolean } = {})
 export function plainProgress(write: (line: string) => void, nowMs: () => number): Progress {
   let stage = "";
   let stageAtMs = nowMs();
-  let toldAtMs = nowMs();
+  let printedAtMs = nowMs();
   return {
     stage(text) {
       stage = text;
-      stageAtMs = toldAtMs = nowMs();
+      stageAtMs = printedAtMs = nowMs();
       write(text);
     },
     update(fraction, text) {
       const now = nowMs();
-      if (now - toldAtMs < plainIntervalMs) return;
-      toldAtMs = now;
+      if (now - printedAtMs < plainIntervalMs) return;
+      printedAtMs = now;
       const left = fraction === null ? "" : remaining(fraction, now - stageAtMs);
       const parts = [fraction === null ? "" : percent(fraction), left, text];
       write(`${stage}: ${parts.filter((part) => part !== "").join(", ")}`);

@@ -29,6 +29,9 @@ export const verdictMarks: { readonly [outcome in Outcome]: string } = {
   unknown: "unknown ",
 };
 
+/** How many events or messages are printed for a violation. */
+const shownMax = 8;
+
 /** The lines for one verdict. */
 function verdictLines(
   verdict: Verdict,
@@ -47,16 +50,17 @@ function verdictLines(
   if (verdict.violation === undefined) return [first, ...notes, ...messages];
   const { summary, isInDetail = false, events, earliest } = verdict.violation;
   const shown = events
-    .slice(-8)
+    .slice(-shownMax)
     .map((event) => `        ${event.index === earliest?.index ? ">" : " "} ${formatEvent(event)}`);
-  const more = events.length > 8 ? [`          and ${events.length - 8} events before them`] : [];
+  const more =
+    events.length > shownMax ? [`          and ${events.length - shownMax} events before them`] : [];
   return [first, ...(isInDetail ? [] : [`          ${summary}`]), ...notes, ...shown, ...more, ...messages];
 }
 
 /** The unexplained message and the last ones before it. */
 function messageLines(messages: readonly ServerMessage[]): readonly string[] {
   const end = messages.findIndex(({ isUnexplained }) => isUnexplained === true) + 1;
-  return messages.slice(Math.max(0, end - 8), end).map(({ time, from, to, text, isUnexplained }) => {
+  return messages.slice(Math.max(0, end - shownMax), end).map(({ time, from, to, text, isUnexplained }) => {
     const here = isUnexplained === true ? ">" : " ";
     return `        ${here} ${time.toFixed(3)} s: ${from} to ${to}: ${text}`;
   });

@@ -60,6 +60,7 @@ export async function gather(paths: readonly string[], options: GatheringOptions
   const loose = named.find(isOfDisk);
   if (loose !== undefined)
     throw new InputError(`${loose}: is a part of a disk`, "give the folder that holds it");
+
   const servers = readDisks(roots, all, progress);
   const shown = (path: string): string =>
     path.startsWith(scratch) ? relative(scratch, path) : shortPath(path);
@@ -79,6 +80,7 @@ export async function gather(paths: readonly string[], options: GatheringOptions
       `${paths.join(", ")}: expected a server's data directory or log, found no version-2 folder and no log in it`,
       "see docs/diagnose.md for how to collect them",
     );
+
   const emptyPlaces = roots.flatMap(emptyLogFolders).map(placeOfServer);
   const names = distinctNames(servers.all.map(({ place }) => place));
   return {
@@ -153,17 +155,22 @@ class Servers {
   find(place: string, id: number | undefined, isFree: (server: Collected) => boolean): Collected {
     const word = (text: string): string => basename(text).replace(/^zookeeper-(?=\D)/, "");
     const number = (text: string): string | undefined => /(\d+)\D*$/.exec(basename(text))?.[1];
-    const fits: readonly ((server: Collected) => boolean)[] = [
+    // From the most reliable match to the least. The first that selects exactly one server decides.
+    const matchers: readonly ((server: Collected) => boolean)[] = [
       (server) => server.place === place,
       (server) => place.startsWith(`${server.place}/`) && server.disk !== undefined,
       (server) => word(server.place) === word(place),
       (server) => id !== undefined && (server.disk?.id ?? server.log?.facts?.id) === id,
       (server) => number(place) !== undefined && number(server.place) === number(place),
     ];
-    const only = fits
-      .map((fit) => this.all.filter((server) => fit(server) && isFree(server)))
+    const only = matchers
+      .map((matches) => this.all.filter((server) => matches(server) && isFree(server)))
       .find(({ length }) => length === 1)?.[0];
-    return only ?? this.all[this.all.push({ place, files: [] }) - 1]!;
+    if (only !== undefined) return only;
+
+    const added: Collected = { place, files: [] };
+    this.all.push(added);
+    return added;
   }
 }
 
@@ -182,6 +189,21 @@ function placeOfText(path: string): string {
 const notRegular = "it is not a regular file";
 const beginningCharacters = 1 << 18;
 
+/** One file of a server's rotated log. */
+interface LogPart {
+  readonly path: string;
+  /** The container whose lines to take, if the file mixes several. */
+  readonly source: string | undefined;
+  /** The time of its first entry. */
+  readonly timeMs: number;
+}
+
+async function* concatenateParts(parts: readonly LogPart[]): AsyncGenerator<string> {
+  for (const { path, source } of parts)
+    for await (const line of readLines(path))
+      if (source === undefined || unwrap(line).source === source) yield line;
+}
+
 /** Reads logs and saved responses into `servers`, and returns the other files. */
 async function readTexts(
   paths: readonly string[],
@@ -189,10 +211,7 @@ async function readTexts(
   options: GatheringOptions,
 ): Promise<GivenFiles["unread"]> {
   const unread: GivenFiles["unread"][number][] = [];
-  const rotations = new Map<
-    string,
-    { readonly path: string; readonly source: string | undefined; readonly timeMs: number }[]
-  >();
+  const rotations = new Map<string, LogPart[]>();
   for (const path of paths) {
     const couldMatter =
       /\.(log|out)\b/.test(basename(path)) &&
@@ -201,15 +220,10 @@ async function readTexts(
       if (!statSync(path).isFile()) throw new Error(notRegular);
       const { sources, beginning } = await sourcesIn(path);
       const status = sources.size === 0 ? parseSavedStatus(beginning) : undefined;
-      for (const [source, timeMs] of sources) {
-        const place =
-          source === undefined || sources.size === 1
-            ? placeOfText(path)
-            : `${placeOfServer(dirname(path))}/${source}`;
-        rotations.set(place, [
-          ...(rotations.get(place) ?? []),
-          { path, source: sources.size === 1 ? undefined : source, timeMs },
-        ]);
+      for (const [container, timeMs] of sources) {
+        const source = sources.size === 1 ? undefined : container;
+        const place = source === undefined ? placeOfText(path) : `${placeOfServer(dirname(path))}/${source}`;
+        rotations.set(place, [...(rotations.get(place) ?? []), { path, source, timeMs }]);
       }
       if (status !== undefined) {
         const server = servers.find(placeOfText(path), status.id, () => true);
@@ -225,15 +239,11 @@ async function readTexts(
       unread.push({ file: path, reason: messageOf(error), couldMatter });
     }
   }
+
   options.progress.stage("reading the logs");
   for (const [place, files] of rotations) {
     const inOrder = files.toSorted((a, b) => a.timeMs - b.timeMs);
-    async function* lines(): AsyncGenerator<string> {
-      for (const { path, source } of inOrder)
-        for await (const line of linesOf(path))
-          if (source === undefined || unwrap(line).source === source) yield line;
-    }
-    const log = (await readServerLines(lines(), { ...options, server: place }))!;
+    const log = (await readServerLines(concatenateParts(inOrder), { ...options, server: place }))!;
     const server = servers.find(place, log.facts?.id, (each) => each.log === undefined);
     server.log = log;
     server.files.push(...inOrder.map(({ path }) => path));
@@ -247,7 +257,7 @@ async function sourcesIn(
 ): Promise<{ readonly sources: ReadonlyMap<string | undefined, number>; readonly beginning: string }> {
   const sources = new Map<string | undefined, number>();
   let beginning = "";
-  for await (const line of linesOf(path)) {
+  for await (const line of readLines(path)) {
     const { source, lines } = unwrap(line);
     const head = sources.has(source) ? undefined : parseEntryHead(lines[0] ?? "");
     if (head?.level !== undefined) sources.set(source, head.timeMs ?? statSync(path).mtimeMs);
@@ -257,7 +267,7 @@ async function sourcesIn(
   return { sources, beginning: beginning.trim() };
 }
 
-async function* linesOf(path: string): AsyncGenerator<string> {
+async function* readLines(path: string): AsyncGenerator<string> {
   const decoder = new TextDecoder();
   let rest = "";
   for await (const chunk of unpackedChunksOf(path)) {

@@ -68,16 +68,7 @@ export function diagnosisLines(
     );
   const recent = isWhole ? timeline : timeline.slice(-timelineMax);
   const warnings = isWhole ? diagnosis.warnings : diagnosis.warnings.slice(0, warningsMax);
-  const listed = (paths: readonly string[]): string => {
-    const ofDisk = paths.filter((path) => isDiskFile(path) || basename(path) === "myid");
-    const folders = [
-      ...new Set(ofDisk.filter(isDiskFile).map((path) => path.replace(/\/?[^/]*$/, "") || ".")),
-    ];
-    return [
-      ...(ofDisk.length === 0 ? [] : [`${ofDisk.length} files in ${folders.join(" and ")}`]),
-      ...paths.filter((path) => !ofDisk.includes(path)),
-    ].join(", ");
-  };
+
   return [
     summary,
     "",
@@ -100,12 +91,21 @@ export function diagnosisLines(
         : "Timeline",
       table(timelineRows(recent)),
     ),
-    ...indented("Files", table([...files].map(([name, paths]) => [name, listed(paths)]))),
+    ...indented("Files", table([...files].map(([name, paths]) => [name, describeFiles(paths)]))),
     ...indented(
       "Not read",
       unread.map(({ file, reason }) => `${file}: ${reason}`),
     ),
   ];
+}
+
+/** Counts the files of a disk, and names the others. */
+function describeFiles(paths: readonly string[]): string {
+  const ofDisk = paths.filter((path) => isDiskFile(path) || basename(path) === "myid");
+  const others = paths.filter((path) => !ofDisk.includes(path));
+  if (ofDisk.length === 0) return others.join(", ");
+  const folders = new Set(ofDisk.filter(isDiskFile).map((path) => path.replace(/\/?[^/]*$/, "") || "."));
+  return [`${ofDisk.length} files in ${[...folders].join(" and ")}`, ...others].join(", ");
 }
 
 /** The first row has the names of the columns. */

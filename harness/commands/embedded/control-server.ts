@@ -18,9 +18,9 @@ const bodyBytesMax = 64 * 1024;
 export async function serveControl(faults: RequestedFaults, port: number): Promise<ControlServer> {
   const server = createServer((request, response) => {
     respond(faults, request, response).catch((error: unknown) => {
-      if (error instanceof InputError) say(response, 400, error);
-      else if (error instanceof OperationError) say(response, 409, error);
-      else say(response, 500, new OperationError("internal", String(error), "please report it"));
+      if (error instanceof InputError) sendError(response, 400, error);
+      else if (error instanceof OperationError) sendError(response, 409, error);
+      else sendError(response, 500, new OperationError("internal", String(error), "please report it"));
     });
   });
   await new Promise<void>((resolve, reject) => {
@@ -46,32 +46,32 @@ async function respond(
   // Requests from web pages have an origin, or name another host that resolves to this one. They must not break anything.
   const isLocal = /^(127\.0\.0\.1|localhost):\d+$/.test(request.headers.host ?? "");
   if (!isLocal || request.headers.origin !== undefined) {
-    return say(
+    return sendError(
       response,
       403,
       new InputError("this server refuses requests from browsers", "use curl or your test"),
     );
   }
   if (request.url !== "/faults") {
-    return say(response, 404, new InputError(`there is no ${request.url}`, "there is /faults"));
+    return sendError(response, 404, new InputError(`there is no ${request.url}`, "there is /faults"));
   }
   switch (request.method) {
     case "GET":
       break;
     case "POST":
-      await faults.take(stepsOf(await bodyOf(request)));
+      await faults.take(parseSteps(await readBody(request)));
       break;
     case "DELETE":
       await faults.heal();
       break;
     default:
-      return say(response, 405, new InputError(`no ${request.method} here`, "use GET, POST or DELETE"));
+      return sendError(response, 405, new InputError(`no ${request.method} here`, "use GET, POST or DELETE"));
   }
   response.writeHead(200, { "content-type": "application/json" });
   response.end(`${JSON.stringify(await faults.state())}\n`);
 }
 
-async function bodyOf(request: IncomingMessage): Promise<string> {
+async function readBody(request: IncomingMessage): Promise<string> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of request as AsyncIterable<Buffer>) {
@@ -83,7 +83,7 @@ async function bodyOf(request: IncomingMessage): Promise<string> {
 }
 
 /** A JSON list of steps, or one step on each line. */
-function stepsOf(body: string): readonly string[] {
+function parseSteps(body: string): readonly string[] {
   if (!body.trimStart().startsWith("[")) return body.split("\n").filter((line) => line.trim() !== "");
   let steps: unknown;
   try {
@@ -102,7 +102,11 @@ function stepsOf(body: string): readonly string[] {
   );
 }
 
-function say(response: ServerResponse, status: number, { message, hint }: InputError | OperationError): void {
+function sendError(
+  response: ServerResponse,
+  status: number,
+  { message, hint }: InputError | OperationError,
+): void {
   response.writeHead(status, { "content-type": "text/plain; charset=utf-8" });
   response.end(`${message}${hint === "" ? "" : ` (${hint})`}\n`);
 }

@@ -73,16 +73,18 @@ async function embeddedCommand(flags: EmbeddedFlags): Promise<void> {
     recorder && ((event: EventDraft): void => void recorder.append({ time: cluster.clock.now(), ...event }));
   const cluster: ServedCluster = new ServedCluster({ seed, port, servers, observers, record });
   const seen = new SeenMessages(cluster);
-  await listening("--port", port, () => cluster.start());
+  await withPortError("--port", port, () => cluster.start());
   const faults = new RequestedFaults(cluster, seen);
   try {
     const random = await randomFaults(flags, seed, cluster, faults);
-    const control = await listening("--control", flags.control, () => serveControl(faults, flags.control));
+    const control = await withPortError("--control", flags.control, () =>
+      serveControl(faults, flags.control),
+    );
     try {
       await withInterruption(
         (interruption) => {
           // A caller may stop the command as soon as it has read the addresses.
-          tell(cluster, control, flags);
+          printAddresses(cluster, control, flags);
           return Promise.race([untilAborted(interruption), random()]);
         },
         () => undefined,
@@ -104,7 +106,7 @@ async function recorderFor(file: string | undefined): Promise<HistoryRecorder | 
   return new (await import("../../../results/index.ts")).HistoryRecorder(file, true);
 }
 
-async function listening<T>(option: string, port: number, listen: () => Promise<T>): Promise<T> {
+async function withPortError<T>(option: string, port: number, listen: () => Promise<T>): Promise<T> {
   try {
     return await listen();
   } catch (error) {
@@ -125,10 +127,14 @@ async function randomFaults(
   const note = (line: string): void => void process.stderr.write(`${line}\n`);
   note(`seed ${seed}`);
   const { seededFaults } = await import("./seeded-faults.ts");
-  return seededFaults({ list, seed, cluster, isStopping: () => control.stopping, tell: note });
+  return seededFaults({ list, seed, cluster, isStopping: () => control.stopping, log: note });
 }
 
-function tell({ addresses, ports }: ServedCluster, { url }: ControlServer, { json }: EmbeddedFlags): void {
+function printAddresses(
+  { addresses, ports }: ServedCluster,
+  { url }: ControlServer,
+  { json }: EmbeddedFlags,
+): void {
   if (json === true) return printJson({ connect: addresses, ports, control: url });
   print(addresses);
   print(`${url}faults`);

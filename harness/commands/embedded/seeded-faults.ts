@@ -26,7 +26,7 @@ export interface SeededFaults {
   readonly seed: number;
   readonly cluster: ServedCluster;
   readonly isStopping: () => boolean;
-  readonly tell: (line: string) => void;
+  readonly log: (line: string) => void;
 }
 
 /**
@@ -34,7 +34,7 @@ export interface SeededFaults {
  * times. Throws InputError for a fault that does not exist, or that this ensemble does not support.
  */
 export async function seededFaults(options: SeededFaults): Promise<() => Promise<void>> {
-  const { cluster, seed, tell } = options;
+  const { cluster, seed, log } = options;
   const names = options.list.split(",").map((name) => name.trim());
   const chosen = names.filter((name) => name !== "lose-reply").map((name) => named("fault", name, families));
   for (const { family, support } of await tryFamilies(cluster, chosen)) {
@@ -44,8 +44,10 @@ export async function seededFaults(options: SeededFaults): Promise<() => Promise
         "see: zabcheck faults --cluster embedded",
       );
   }
+
   const startNs = cluster.clock.now();
   const now = (): number => cluster.clock.now() - startNs;
+  const logWithTime = (text: string): void => log(`${(now() / 1e9).toFixed(1)} s: ${text}`);
   const context: FaultContext = {
     cluster,
     get stopping() {
@@ -56,7 +58,7 @@ export async function seededFaults(options: SeededFaults): Promise<() => Promise
     now,
     record: (event) => {
       const text = describeEvent(parseFaultEvent(event));
-      if (text !== undefined) tell(`${(now() / 1e9).toFixed(1)} s: ${text}`);
+      if (text !== undefined) logWithTime(text);
     },
   };
   const voters = cluster.voters.length;
@@ -66,17 +68,7 @@ export async function seededFaults(options: SeededFaults): Promise<() => Promise
     observers: cluster.servers.length - voters,
     ...pace,
   };
-  const loseReplies = async (): Promise<void> => {
-    const random = new Random(seed).fork("lose-reply");
-    while (names.includes("lose-reply") && !context.stopping) {
-      await context.sleep(random.between(...pace.gapMs));
-      const clients = cluster.clients().filter(({ session }) => session !== "");
-      if (clients.length === 0) continue;
-      const client = random.pick(clients);
-      client.loseNextReply();
-      tell(`${(now() / 1e9).toFixed(1)} s: session ${client.session} will lose the reply to its next write`);
-    }
-  };
+
   const strikeServers = async (): Promise<void> => {
     for (let round = 0; !context.stopping; round++) {
       await new FaultRunner(context, drawSchedule(seed + round, chosen, bounds)).run();
@@ -84,7 +76,23 @@ export async function seededFaults(options: SeededFaults): Promise<() => Promise
       if (!context.stopping) await context.sleep(Math.max(1, restMs));
     }
   };
-  return async () => void (await Promise.all([strikeServers(), loseReplies()]));
+  return async () => {
+    const tasks = [strikeServers()];
+    if (names.includes("lose-reply")) tasks.push(loseReplies({ ...options, log: logWithTime }));
+    await Promise.all(tasks);
+  };
+}
+
+async function loseReplies({ cluster, seed, isStopping, log }: SeededFaults): Promise<void> {
+  const random = new Random(seed).fork("lose-reply");
+  while (!isStopping()) {
+    await cluster.clock.sleep(random.between(...pace.gapMs));
+    const clients = cluster.clients().filter(({ session }) => session !== "");
+    if (clients.length === 0) continue;
+    const client = random.pick(clients);
+    client.loseNextReply();
+    log(`session ${client.session} will lose the reply to its next write`);
+  }
 }
 
 /** Describes a fault event; undefined for events that need not be shown. */

@@ -41,7 +41,7 @@ export interface Repetition {
  * compared. Throws InputError for runs that cannot be repeated, and the errors of `run`.
  */
 export async function replayRun(directory: string, flags: ReplayFlags, supplied: RunOptions): Promise<void> {
-  const { results, json, knownDefects } = flags;
+  const { results, knownDefects } = flags;
   const before = readRunManifest(directory);
   const spec = await specOfRun(before, directory, { ...supplied, yes: flags.yes });
   if (before.origin?.kind === "trace") {
@@ -49,6 +49,7 @@ export async function replayRun(directory: string, flags: ReplayFlags, supplied:
     const { workload: _, ...options } = formatRunSpec(spec);
     return replayOnCluster(join(directory, runFiles.trace), options, flags);
   }
+
   const progress = await makeProgress(flags);
   const prepared = await prepareRun(spec, progress, {
     schedule: scheduleOfRun(before, directory),
@@ -58,9 +59,25 @@ export async function replayRun(directory: string, flags: ReplayFlags, supplied:
     (signal) => performRun(prepared, { results, progress, signal, origin }),
     progress.note,
   );
-  const repetition = repetitionOf(directory, before, result);
+  const repetition = compareRuns(directory, before, result);
+  printRepetition(directory, before, result, repetition, flags);
+  exitWith(
+    worst([
+      exitOutcome(result.manifest, knownDefects),
+      ...unknownIfDiverged(repetition, before, result.manifest),
+    ]),
+  );
+}
+
+function printRepetition(
+  directory: string,
+  before: RunManifest,
+  result: RunResult,
+  repetition: Repetition,
+  flags: ReplayFlags,
+): void {
   const lines = linesOf(repetition, before, result.manifest);
-  if (json === true) {
+  if (flags.json === true) {
     const { history, changed } = repetition;
     const sameHistory = history === null ? null : isExpected(history, before, result.manifest);
     printJson({
@@ -87,12 +104,9 @@ export async function replayRun(directory: string, flags: ReplayFlags, supplied:
       flags,
     );
   }
-  exitWith(
-    worst([exitOutcome(result.manifest, knownDefects), ...strayed(repetition, before, result.manifest)]),
-  );
 }
 
-function repetitionOf(directory: string, before: RunManifest, result: RunResult): Repetition {
+function compareRuns(directory: string, before: RunManifest, result: RunResult): Repetition {
   const now = result.manifest.verdicts;
   // Programs run in real time.
   const embedded =
@@ -125,11 +139,15 @@ function isEndedEarly({ status }: RunManifest): boolean {
 }
 
 function outcomeOf(repetition: Repetition, before: RunManifest, now: RunManifest): Outcome {
-  return worst([now.outcome ?? "unknown", ...strayed(repetition, before, now)]);
+  return worst([now.outcome ?? "unknown", ...unknownIfDiverged(repetition, before, now)]);
 }
 
 /** An embedded run with a different history is not a repetition. */
-function strayed({ history }: Repetition, before: RunManifest, now: RunManifest): readonly Outcome[] {
+function unknownIfDiverged(
+  { history }: Repetition,
+  before: RunManifest,
+  now: RunManifest,
+): readonly Outcome[] {
   return history !== null && !isExpected(history, before, now) ? ["unknown"] : [];
 }
 
@@ -163,7 +181,7 @@ function differing(what: string, before: string, now: string): readonly string[]
 
 function verdictLines({ before, now }: Repetition, changed: readonly string[]): readonly string[] {
   if (changed.length === 0) return [`the same verdicts: ${now.length}`];
-  const of = (verdicts: readonly Verdict[], name: string): string =>
+  const outcomeIn = (verdicts: readonly Verdict[], name: string): string =>
     verdicts.find((verdict) => verdict.name === name)?.verdict ?? "absent";
-  return changed.map((name) => `${name}: ${of(before, name)} then, ${of(now, name)} now`);
+  return changed.map((name) => `${name}: ${outcomeIn(before, name)} then, ${outcomeIn(now, name)} now`);
 }

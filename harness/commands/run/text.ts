@@ -128,6 +128,8 @@ export function runTerminalSummary({ manifest, directory }: RunResult): Terminal
 }
 
 const shownStepsMax = 20;
+/** The width of a list of names within a sentence. */
+const listColumns = 60;
 
 /** Which trial of a search this run is; undefined for any other run. */
 function searchLines({ search, schedule, outcome }: RunManifest): readonly string[] | undefined {
@@ -173,32 +175,32 @@ function faultSentences(evidence: RunEvidence | undefined): readonly string[] {
   // What a fault does to a program cannot be seen from outside.
   const idle = evidence.hasPrograms === true ? [] : withoutEffect(evidence);
   const missing = notApplied(evidence);
-  const some = (faults: readonly FaultEvidence[]): string =>
+  const listLabels = (faults: readonly FaultEvidence[]): string =>
     namesWithin(
       [...new Set(faults.map(({ label }) => label))].map((name) => ({ name })),
-      60,
+      listColumns,
     );
-  return [
-    applied.length === 0 ? "No fault was injected." : `${injected} (${namesWithin(families, 60)}).`,
-    ...(idle.length === 0 ? [] : [`${idle.length} had no visible effect (${some(idle)}).`]),
-    ...(missing.length === 0
-      ? []
-      : [
-          `${plural(missing.length, "fault was", "faults were")} planned but not injected (${some(missing)}).`,
-        ]),
+
+  const sentences = [
+    applied.length === 0 ? "No fault was injected." : `${injected} (${namesWithin(families, listColumns)}).`,
   ];
+  if (idle.length > 0) sentences.push(`${idle.length} had no visible effect (${listLabels(idle)}).`);
+  if (missing.length > 0)
+    sentences.push(
+      `${plural(missing.length, "fault was", "faults were")} planned but not injected (${listLabels(missing)}).`,
+    );
+  return sentences;
 }
 
 function effectSentences(evidence: RunEvidence | undefined): readonly string[] {
   if (evidence === undefined) return [];
   const { elections, longestOutage, staleSyncedReads } = evidence;
-  return [
-    ...(elections === null ? [] : [`The servers held ${plural(elections, "election")}.`]),
-    ...(longestOutage === undefined ? [] : [describeOutage(longestOutage)]),
-    ...((staleSyncedReads ?? 0) === 0
-      ? []
-      : [`${plural(staleSyncedReads!, "read after a sync was", "reads after a sync were")} stale.`]),
-  ];
+  const sentences: string[] = [];
+  if (elections !== null) sentences.push(`The servers held ${plural(elections, "election")}.`);
+  if (longestOutage !== undefined) sentences.push(describeOutage(longestOutage));
+  if (staleSyncedReads)
+    sentences.push(`${plural(staleSyncedReads, "read after a sync was", "reads after a sync were")} stale.`);
+  return sentences;
 }
 
 /** The last fault before the first event that cannot be explained. It need not be the cause. */

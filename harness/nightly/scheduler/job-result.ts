@@ -6,7 +6,7 @@ import { readManifest, runFiles, type Manifest } from "../../../results/index.ts
 import { nightlyFiles, type FailedProperty, type JobResult } from "../../../results/nightly/index.ts";
 import { quoted } from "../../terminal/command-line.ts";
 import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
-import { asNews, exitOutcome } from "../../terminal/known-defects.ts";
+import { collapseKnownDefects, exitOutcome } from "../../terminal/known-defects.ts";
 import { duration } from "../../terminal/progress.ts";
 import { commandOfJob, type Job } from "../plan/job.ts";
 import type { ChildEnd } from "./child.ts";
@@ -136,7 +136,7 @@ function interpretVerdicts(
   status: Ended["status"],
   stored: readonly Verdict[],
 ): readonly Verdict[] {
-  if (job.topic.kind === "run") return asNews(stored);
+  if (job.topic.kind === "run") return collapseKnownDefects(stored);
   if (job.topic.kind === "reproduction") return stored.map(asKnownDefect);
   return withPassedWalks(job, status, stored);
 }
