@@ -12,7 +12,7 @@ const statusTimeoutMs = 1_000;
 export type Statuses = ReadonlyMap<ServerName, ServerStatus | undefined>;
 
 /** What the wait for a quorum reads from the cluster at each check. */
-export interface Watched {
+export interface QuorumView {
   /** The servers, and spares that have been started. */
   members(): readonly DockerServer[];
   voters(): readonly ServerName[];
@@ -27,7 +27,7 @@ export interface Watched {
 }
 
 /** The status that each server reports; undefined if it does not answer. */
-export async function statusesOf(view: Watched): Promise<Statuses> {
+export async function statusesOf(view: QuorumView): Promise<Statuses> {
   const members = view.members();
   const silent = view.silent();
   const statuses = await Promise.all(
@@ -52,7 +52,7 @@ export async function statusOf(where: {
  * Waits until a quorum serves, and so does every server that no fault affects. Returns the servers' statuses. Throws
  * OperationError "no-quorum" after the time limit, and "server-died" if a server exited although no fault killed it.
  */
-export async function awaitQuorum(view: Watched, timeoutMs: number, starting: boolean): Promise<Statuses> {
+export async function awaitQuorum(view: QuorumView, timeoutMs: number, starting: boolean): Promise<Statuses> {
   const deadline = performance.now() + timeoutMs;
   for (let round = 0; ; round++) {
     const statuses = await statusesOf(view);
@@ -87,7 +87,7 @@ const contractHint =
   "the image must read /conf/zoo.cfg and /data/myid, as the official one does; or give its jars with --distribution";
 
 /** Servers that do not know each other would seem to lose writes. */
-function refuseStandalone(view: Watched, statuses: Statuses): void {
+function refuseStandalone(view: QuorumView, statuses: Statuses): void {
   const alone = view.members().find(({ name }) => statuses.get(name)?.role === "standalone");
   if (alone === undefined) return;
   throw new OperationError(
@@ -98,13 +98,13 @@ function refuseStandalone(view: Watched, statuses: Statuses): void {
 }
 
 /** The servers whose containers do not run. */
-export async function exitedServers(view: Watched): Promise<readonly ServerName[]> {
+export async function exitedServers(view: QuorumView): Promise<readonly ServerName[]> {
   const members = view.members();
   const states = await Promise.all(members.map((member) => member.state()));
   return members.filter((_, at) => !states[at]!.running).map(({ name }) => name);
 }
 
-async function assertAlive(view: Watched, starting: boolean): Promise<void> {
+async function assertAlive(view: QuorumView, starting: boolean): Promise<void> {
   const faulty = view.faulty();
   for (const member of view.members()) {
     if (member.killed || faulty.has(member.name)) continue;
@@ -123,7 +123,7 @@ async function assertAlive(view: Watched, starting: boolean): Promise<void> {
 }
 
 async function noQuorum(
-  view: Watched,
+  view: QuorumView,
   timeoutMs: number,
   statuses: Statuses,
   starting: boolean,

@@ -69,7 +69,7 @@ export function isProgramNotification(
 }
 
 /** The value in a response, in the form that the checks expect. Throws OperationError if it has another shape. */
-export function shaped(
+export function parseResponseValue(
   command: string,
   op: string,
   { value }: ProgramResponse,

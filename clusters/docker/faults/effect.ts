@@ -57,7 +57,7 @@ export interface Mechanism {
 export type Preparation = "disks" | "slow-links" | "false-clock" | "spare" | "messages" | "breakpoints";
 
 /** Where probes test whether a fault is possible. */
-export interface TrialEnvironment {
+export interface ProbeEnvironment {
   readonly engine: Engine;
   readonly labels: Record<string, string>;
   readonly toolsImage: string;
@@ -76,9 +76,9 @@ export interface FaultEntry {
   readonly mechanisms: readonly Mechanism[];
   readonly needs?: Preparation;
   /** The reason why the fault makes no sense for this ensemble, on any machine. */
-  whyUnsupported?(place: TrialEnvironment): string | undefined;
+  whyUnsupported?(place: ProbeEnvironment): string | undefined;
   /** Tries the fault. Returns the reason why this machine cannot do it; undefined if it can. */
-  probe?(place: TrialEnvironment): Promise<string | undefined>;
+  probe?(place: ProbeEnvironment): Promise<string | undefined>;
   /**
    * The reason why this fault does not fit the current state of the ensemble; undefined if it does. Called before
    * anything is done.

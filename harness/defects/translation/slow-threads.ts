@@ -6,7 +6,7 @@ import type { Letters } from "./letters.ts";
 import type { Moment } from "./moments.ts";
 
 /** The wait for something that a server does without sending a message. */
-export const silently: ScheduleStep = step.sleep(500);
+export const shortPause: ScheduleStep = step.sleep(500);
 
 type Peer = ZooKeeperState["peer"][Server];
 
