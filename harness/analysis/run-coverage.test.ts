@@ -84,7 +84,7 @@ test("is unknown with the reason if requested faults had no effect", () => {
     "unknown: pause was requested but never took effect: no target. Try another --seed, or other faults.",
   );
   expect(detailOf({ ...run(3, "ok", [["applied"]]), ...asked, schedule: of(kill) })).toBe(
-    "unknown: pause was requested but had no turn: increase --time.",
+    "unknown: pause was requested but did not fit into the run: increase --time.",
   );
   expect(detailOf({ ...run(3, "ok"), ...asked, interrupted: true })).toBe(
     "unknown: The run was ended before its first fault.",

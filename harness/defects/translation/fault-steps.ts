@@ -1,13 +1,13 @@
 import type { Server } from "../../../model/index.ts";
 import { breakpoints } from "../../../model/zookeeper/index.ts";
 import * as step from "../../faults/build-steps.ts";
-import { type Moment, Obstacle, serversIn, waitsForQuorum } from "./moments.ts";
+import { type PathTransition, Obstacle, serversIn, waitsForQuorum } from "./moments.ts";
 import type { ScheduleWriter } from "./schedule-writer.ts";
 
 /** The third server's handler completes the quorum for the new epoch, and fails to write it. */
 export function failEpoch(
   out: ScheduleWriter,
-  { action, before }: Moment,
+  { action, before }: PathTransition,
   leader: Server,
   follower: Server,
 ): void {
@@ -29,7 +29,10 @@ export function failEpoch(
 }
 
 /** A follower gets NEWLEADER, and comes as far as the action's breakpoint. */
-export function stopInNewLeader(out: ScheduleWriter, { action, servers: [follower, leader] }: Moment): void {
+export function stopInNewLeader(
+  out: ScheduleWriter,
+  { action, servers: [follower, leader] }: PathTransition,
+): void {
   const [from, to] = [out.name(leader!), out.name(follower!)];
   out.dropPasses(from, to);
   out.emit(step.breakAt(breakpoints[action]!, to), step.pass("NEWLEADER", from, to), step.awaitBreak(to));
@@ -38,7 +41,7 @@ export function stopInNewLeader(out: ScheduleWriter, { action, servers: [followe
 /** A server is elected, and killed before it has synchronized its follower. */
 export function killElected(
   out: ScheduleWriter,
-  { action, servers, parameters: [, , isAccepted] }: Moment,
+  { action, servers, parameters: [, , isAccepted] }: PathTransition,
 ): void {
   const [leader, follower] = servers as readonly [Server, Server];
   const [from, to] = [out.name(leader), out.name(follower)];
@@ -56,7 +59,11 @@ export function killElected(
 }
 
 /** Makes a server lose its connections. */
-export function disconnectServer(out: ScheduleWriter, { before, after }: Moment, server: Server): void {
+export function disconnectServer(
+  out: ScheduleWriter,
+  { before, after }: PathTransition,
+  server: Server,
+): void {
   if (waitsForQuorum(before, server))
     throw new Obstacle("a leader that waits for a quorum does not notice that its follower is gone");
   out.cut(server, out.threads.endTerm(server, after));

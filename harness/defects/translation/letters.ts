@@ -1,6 +1,6 @@
 import type { Counterexample } from "../../../checkers/exploration/index.ts";
 import type { Server, Parameters } from "../../../model/index.ts";
-import { elections, serversIn, type Moment, momentsOf, Obstacle } from "./moments.ts";
+import { elections, serversIn, type PathTransition, momentsOf, Obstacle } from "./moments.ts";
 
 /** Maps the model's servers to the letters of a schedule. The model's first leader comes first. */
 export type Letters = ReadonlyMap<Server, string>;
@@ -12,7 +12,7 @@ const orders = ["LAB", "LBA", "BAL", "BLA", "ABL", "ALB"];
  * Names the servers so that each election has the winner that the model chose. Between two equal servers, the higher number
  * wins: B's is higher than A's, and L's is almost always the highest. An observer is C. Undefined if no names fit.
  */
-function lettersFor(moments: readonly Moment[]): Letters | undefined {
+function lettersFor(moments: readonly PathTransition[]): Letters | undefined {
   const initial = moments[0]!.before;
   const rank = (server: Server): number =>
     initial.isObserver[server] ? 2 : Number(initial.peer[server].state !== "LEADING");
@@ -32,7 +32,7 @@ function lettersFor(moments: readonly Moment[]): Letters | undefined {
 export function castOf(
   parameters: Parameters,
   counterexample: Counterexample,
-): { readonly moments: readonly Moment[]; readonly letters: Letters } {
+): { readonly moments: readonly PathTransition[]; readonly letters: Letters } {
   const moments = momentsOf(parameters, counterexample, (some) => lettersFor(some) !== undefined);
   if (moments.length === 0) throw new Obstacle("nothing happens");
   const letters = lettersFor(moments);
@@ -42,7 +42,7 @@ export function castOf(
 }
 
 /** Whether both servers have the same epoch and history, so that only their numbers decide. */
-function isTie({ before: { disk, database }, servers: [one, other] }: Moment): boolean {
+function isTie({ before: { disk, database }, servers: [one, other] }: PathTransition): boolean {
   return (
     disk[one!].currentEpoch === disk[other!].currentEpoch &&
     database[one!].lastProcessedZxid === database[other!].lastProcessedZxid

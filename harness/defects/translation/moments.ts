@@ -17,7 +17,7 @@ import { zookeeperModel, type ZooKeeperState } from "../../../model/zookeeper/in
  */
 
 /** One step of a counterexample of the model `zookeeper`. */
-export interface Moment {
+export interface PathTransition {
   readonly action: string;
   /** Who acts, and with whom. */
   readonly servers: readonly Server[];
@@ -34,10 +34,10 @@ export const elections: ReadonlySet<string> = new Set([
   "CrashInDiscovery",
 ]);
 
-type Step = Pick<Moment, "action" | "parameters">;
+type Step = Pick<PathTransition, "action" | "parameters">;
 
 /** The replacement for a step that stock servers cannot take; undefined if they can take it as it is. */
-type Rewrite = (moments: readonly Moment[], at: number) => readonly Step[] | undefined;
+type Rewrite = (moments: readonly PathTransition[], at: number) => readonly Step[] | undefined;
 
 const rewrites: readonly Rewrite[] = [
   /** A leader that is alone keeps waiting for a quorum for half a minute. So it is killed instead. */
@@ -55,7 +55,7 @@ const rewrites: readonly Rewrite[] = [
   function restartBeforeSynchronization(moments, at) {
     const { action, servers } = moments[at]!;
     if (action !== "Elect" && action !== "FollowLeader") return undefined;
-    const meetsAgain = (server: Server, { action: later, servers: involved }: Moment): boolean =>
+    const meetsAgain = (server: Server, { action: later, servers: involved }: PathTransition): boolean =>
       involved.includes(server) && (later === "Elect" || later === "FollowLeader");
     const late = servers.find((server) => {
       const rest = moments.slice(at + 1);
@@ -72,7 +72,7 @@ function crashOf(server: Server): Step {
 }
 
 /** Whether a server is killed before it has logged what its leader sent. */
-export function endsUnlogged({ action, servers, before, after }: Moment, server: Server): boolean {
+export function endsUnlogged({ action, servers, before, after }: PathTransition, server: Server): boolean {
   if (servers[0] !== server) return false;
   const peer = before.peer[server];
   return (
@@ -87,7 +87,7 @@ export function hasNewEpoch({ disk }: ZooKeeperState, server: Server): boolean {
 }
 
 /** Whether a server was started, and has not met a leader since. */
-function isFresh(moments: readonly Moment[], server: Server): boolean {
+function isFresh(moments: readonly PathTransition[], server: Server): boolean {
   const last = moments.findLast(({ servers }) => servers.includes(server));
   return last?.action === "Crash" || last?.action === "CrashInNewLeader";
 }
@@ -102,8 +102,8 @@ export class Obstacle extends Error {}
 export function momentsOf(
   parameters: Parameters,
   { initial, steps, property }: Counterexample,
-  canBeElected: (moments: readonly Moment[]) => boolean,
-): readonly Moment[] {
+  canBeElected: (moments: readonly PathTransition[]) => boolean,
+): readonly PathTransition[] {
   // Crashes that replace another step are not counted.
   const { maximum } = zookeeperModel.parameters["crashes"] as { readonly maximum: number };
   const model = zookeeperModel.build({ ...parameters, crashes: maximum });
@@ -113,7 +113,7 @@ export function momentsOf(
     action,
     parameters: list.map(decodeValue),
   }));
-  const replayIfViolating = (path: readonly Step[], code = model): readonly Moment[] | undefined => {
+  const replayIfViolating = (path: readonly Step[], code = model): readonly PathTransition[] | undefined => {
     const walked = replayPath(code, first, path);
     return walked && isBroken(code, property, walked.at(-1)?.after ?? first) ? walked : undefined;
   };
@@ -142,7 +142,7 @@ export function momentsOf(
 }
 
 /** For each election: the path in which the loser wins, and takes the winner's part from then on. */
-function withSwappedWinners(moments: readonly Moment[]): readonly (readonly Step[])[] {
+function withSwappedWinners(moments: readonly PathTransition[]): readonly (readonly Step[])[] {
   return moments.flatMap(({ action, servers: [winner, loser] }, at) => {
     if (action !== "Elect") return [];
     const swap = (value: Value): Value => {
@@ -159,8 +159,8 @@ function replayPath(
   { actions }: Model<unknown>,
   first: ZooKeeperState,
   steps: readonly Step[],
-): readonly Moment[] | undefined {
-  const moments: Moment[] = [];
+): readonly PathTransition[] | undefined {
+  const moments: PathTransition[] = [];
   let before = first;
   for (const { action, parameters } of steps) {
     const after = take(

@@ -1,10 +1,10 @@
 import { type JsonObject, type Parameters, isRecord } from "../../../model/index.ts";
 import { flagOf } from "../../terminal/command-line.ts";
 import { commandOf } from "../../terminal/summary.ts";
-import type { Moment } from "./moments.ts";
+import type { PathTransition } from "./moments.ts";
 
 /** The options of `zabcheck run`, as in a plan, without which stock servers cannot take these steps. */
-export function runOptionsFor(parameters: Parameters, moments: readonly Moment[]): JsonObject {
+export function runOptionsFor(parameters: Parameters, moments: readonly PathTransition[]): JsonObject {
   const has = (name: string): boolean => moments.some(({ action }) => action === name);
   const sendsSnapshot = moments.some(
     ({ action, before, servers: [follower, leader] }) =>

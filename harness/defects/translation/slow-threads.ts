@@ -3,7 +3,7 @@ import { breakpoints, type ZooKeeperState } from "../../../model/zookeeper/index
 import * as step from "../../faults/build-steps.ts";
 import type { ScheduleStep } from "../../faults/step.ts";
 import type { Letters } from "./letters.ts";
-import type { Moment } from "./moments.ts";
+import type { PathTransition } from "./moments.ts";
 
 /** The wait for something that a server does without sending a message. */
 export const shortPause: ScheduleStep = step.sleep(500);
@@ -41,8 +41,8 @@ export class SlowThreads {
 
   /** The breakpoint for the thread that gets work in this step, unless it does that work in the next one. */
   stopFor(
-    { action, before, after, servers: [server] }: Moment,
-    next: Moment | undefined,
+    { action, before, after, servers: [server] }: PathTransition,
+    next: PathTransition | undefined,
   ): readonly ScheduleStep[] {
     // The threads of a follower that synchronizes do not exist yet.
     if (server === undefined || action === "SyncWithLeader" || this.#waiting.has(server)) return [];

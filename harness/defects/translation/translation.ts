@@ -20,7 +20,7 @@ import {
   serves,
   serversIn,
   waitsForQuorum,
-  type Moment,
+  type PathTransition,
 } from "./moments.ts";
 import { runOptionsFor } from "./run-options.ts";
 import { ScheduleWriter } from "./schedule-writer.ts";
@@ -95,7 +95,7 @@ const externalActions: ReadonlySet<string> = new Set([
  * leader stays dead or cut off until it meets another server in the model.
  */
 class Translator {
-  readonly #moments: readonly Moment[];
+  readonly #moments: readonly PathTransition[];
   readonly #letters: Letters;
   /** Servers that did something since their last message. */
   readonly #silent = new Set<Server>();
@@ -106,7 +106,7 @@ class Translator {
   /** A follower whose leader has yet to queue NEWLEADER, and the positions of the steps that it has taken meanwhile. */
   #joining: { readonly leader: Server; readonly follower: Server; readonly steps: number[] } | undefined;
 
-  constructor(moments: readonly Moment[], letters: Letters) {
+  constructor(moments: readonly PathTransition[], letters: Letters) {
     this.#moments = moments;
     this.#letters = letters;
     this.#out = new ScheduleWriter(letters);
@@ -164,7 +164,7 @@ class Translator {
   }
 
   /** Translates an action of the protocol. The next three methods take those of threads, of clients, and failures. */
-  #translate(moment: Moment, at: number): void {
+  #translate(moment: PathTransition, at: number): void {
     const { action } = moment;
     const [actor, partner] = moment.servers as readonly [Server, Server];
     switch (action) {
@@ -198,7 +198,7 @@ class Translator {
     }
   }
 
-  #translateThreadAction(moment: Moment, at: number): void {
+  #translateThreadAction(moment: PathTransition, at: number): void {
     const { action } = moment;
     const [actor] = moment.servers as readonly [Server, Server];
     switch (action) {
@@ -235,7 +235,7 @@ class Translator {
     }
   }
 
-  #translateClientAction(moment: Moment, at: number): void {
+  #translateClientAction(moment: PathTransition, at: number): void {
     const { action, after } = moment;
     const [actor, partner] = moment.servers as readonly [Server, Server];
     switch (action) {
@@ -270,7 +270,7 @@ class Translator {
     }
   }
 
-  #translateFailure(moment: Moment, at: number): void {
+  #translateFailure(moment: PathTransition, at: number): void {
     const { action, after } = moment;
     const [actor, partner] = moment.servers as readonly [Server, Server];
     switch (action) {
@@ -313,7 +313,7 @@ class Translator {
   }
 
   /** A server joins a leader. Its handler there may wait before it queues NEWLEADER. */
-  #follow({ after }: Moment, leader: Server, follower: Server): void {
+  #follow({ after }: PathTransition, leader: Server, follower: Server): void {
     const peer = after.peer[leader];
     if (peer.state !== "LEADING" || !peer.withoutNewLeader.has(follower))
       return this.#out.meet(leader, follower, [follower]);
@@ -334,7 +334,7 @@ class Translator {
   }
 
   /** Differs: the followers are killed, because they would take as long as their leader to notice a partition. */
-  #depose({ before, after }: Moment, leader: Server): void {
+  #depose({ before, after }: PathTransition, leader: Server): void {
     this.#settle(before);
     this.#out.emit(step.fault("partition", this.#out.name(leader)));
     this.#deposed.add(leader);
@@ -343,7 +343,7 @@ class Translator {
   }
 
   /** The log thread waits with a transaction (`keepFromLogging`), and now fails to write it. */
-  #failLog({ before, servers: [server], parameters: [, leaves] }: Moment): void {
+  #failLog({ before, servers: [server], parameters: [, leaves] }: PathTransition): void {
     const name = this.#out.name(server!);
     this.#out.emit(step.awaitBreak(name));
     this.#settle(before);
@@ -351,7 +351,7 @@ class Translator {
     this.#out.emit(step.breakAt(failure, name), step.continueOn(name), step.awaitBreak(name));
   }
 
-  #receive({ before, after }: Moment, follower: Server, leader: Server): void {
+  #receive({ before, after }: PathTransition, follower: Server, leader: Server): void {
     const { type } = before.msgs[leader][follower][0]!;
     const [from, to] = [this.#out.name(leader), this.#out.name(follower)];
     const peer = after.peer[follower];
@@ -370,7 +370,7 @@ class Translator {
   }
 
   /** If a follower must not log what this step gives it, something has to stop its log thread. */
-  #keepFromLogging({ action, before, after, servers: [follower] }: Moment, at: number): void {
+  #keepFromLogging({ action, before, after, servers: [follower] }: PathTransition, at: number): void {
     const name = this.#out.name(follower!);
     const receivesTransaction =
       action === "CrashInNewLeader" || queued(after, follower!) > queued(before, follower!);
@@ -404,7 +404,7 @@ class Translator {
     }
   }
 
-  #acknowledge(moment: Moment, at: number, leader: Server, follower: Server): void {
+  #acknowledge(moment: PathTransition, at: number, leader: Server, follower: Server): void {
     const { before, after } = moment;
     const name = this.#out.name(leader);
     const starts = !serves(before, leader) && serves(after, leader);
@@ -423,7 +423,7 @@ class Translator {
   }
 
   /** Waits for the clients whose writes this step commits. */
-  #awaitResponses({ before, after }: Moment, leader: Server): void {
+  #awaitResponses({ before, after }: PathTransition, leader: Server): void {
     for (const zxid of after.acknowledged) {
       const writer = this.#writers.get(zxid);
       if (writer === undefined || before.acknowledged.includes(zxid)) continue;
@@ -433,7 +433,7 @@ class Translator {
   }
 
   /** A server dies, or goes back to looking for a leader; others lose their leader, or their quorum. */
-  #removeServer(moment: Moment, at: number, lost: Server, isCrash: boolean): void {
+  #removeServer(moment: PathTransition, at: number, lost: Server, isCrash: boolean): void {
     const { before, after } = moment;
     this.#silent.clear();
     const following = this.#moments[at + 1];

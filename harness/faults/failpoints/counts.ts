@@ -2,12 +2,12 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { z } from "zod";
 import { type FailpointCoverage, writeAtomically } from "../../../results/index.ts";
-import type { StrikeAction, Point } from "./strike.ts";
+import type { StrikeAction, StrikePoint } from "./strike.ts";
 
 const countsSchema = z.record(z.string(), z.int().nonnegative());
 
 /** The same for equal points. */
-export function keyOf({ at, stack, role }: Point): string {
+export function keyOf({ at, stack, role }: StrikePoint): string {
   return `${role} ${at} in ${stack.join(" < ")}`;
 }
 
@@ -22,12 +22,12 @@ export class StrikeCounts {
     this.#earlier = readCounts(path);
   }
 
-  of(action: StrikeAction, point: Point): number {
+  of(action: StrikeAction, point: StrikePoint): number {
     const key = `${action} ${keyOf(point)}`;
     return (this.#earlier.get(key) ?? 0) + (this.#own.get(key) ?? 0);
   }
 
-  add(action: StrikeAction, point: Point, strikes: number): void {
+  add(action: StrikeAction, point: StrikePoint, strikes: number): void {
     const key = `${action} ${keyOf(point)}`;
     this.#own.set(key, (this.#own.get(key) ?? 0) + strikes);
   }

@@ -4,7 +4,7 @@ import type { FaultContext } from "../../clients/run-context.ts";
 import type { TimedFault } from "../schedule.ts";
 import { BackgroundThreads } from "./background-threads.ts";
 import { type StrikeCounts, keyOf } from "./counts.ts";
-import { type StrikeAction, type Point, breaksDisk, fits } from "./strike.ts";
+import { type StrikeAction, type StrikePoint, breaksDisk, fits } from "./strike.ts";
 import { failpointFamily } from "../families/failpoints.ts";
 import { interestOf } from "./interest.ts";
 import type { Arrival, Striker } from "./striker.ts";
@@ -48,7 +48,7 @@ const skipping = {
 const candidatesMin = 15;
 
 interface KnownPoint {
-  readonly point: Point;
+  readonly point: StrikePoint;
   readonly site: FailpointSite;
   /** True if a thread has come here while all was well. The other points belong to a recovery. */
   isRoutine: boolean;

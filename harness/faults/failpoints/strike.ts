@@ -15,7 +15,7 @@ export const actions = ["delay", "reset", "kill", "power-cut", "io-error", "shor
 export type StrikeAction = (typeof actions)[number];
 
 /** A call, and how a thread has come to it. */
-export type Point = {
+export type StrikePoint = {
   /** "FileTxnLog.commit before FileChannel.force". */
   readonly at: string;
   /** The innermost frames, with or without their lines. */
@@ -25,7 +25,7 @@ export type Point = {
 };
 
 /** The plan of a failpoint in a schedule. */
-export type Strike = Point & {
+export type Strike = StrikePoint & {
   readonly action: StrikeAction;
   /** With `reset`: the thread waits until the links are back, and so outlives its server's term. */
   readonly stalls: boolean;
@@ -47,7 +47,7 @@ export function parseStrike(plan: FaultPlan): Strike {
 }
 
 /** True if a thread at this point is the one for which the strike waits. */
-export function isAwaited(strike: Strike, { at, stack, role }: Point): boolean {
+export function isAwaited(strike: Strike, { at, stack, role }: StrikePoint): boolean {
   const hasStack = strike.stack.every((frame, i) => frame === stack[i] || stack[i]?.startsWith(`${frame}:`));
   return strike.at === at && hasStack && (strike.role === "none" || strike.role === role);
 }

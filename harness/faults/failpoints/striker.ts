@@ -7,10 +7,10 @@ import {
 import { type Fault, type ServerName, placeOf } from "../../../model/index.ts";
 import type { FaultContext } from "../../clients/run-context.ts";
 import { faultOfStep } from "../step.ts";
-import { type StrikeAction, type Point, type Strike, breaksDisk, fits } from "./strike.ts";
+import { type StrikeAction, type StrikePoint, type Strike, breaksDisk, fits } from "./strike.ts";
 
 /** A thread that waits at a point. */
-export type Arrival = FailpointHit & { readonly point: Point };
+export type Arrival = FailpointHit & { readonly point: StrikePoint };
 
 /** Applies a fault and records it. Resolves to its recorded undo; undefined if it could not be applied. */
 export type Inject = (
