@@ -87,7 +87,7 @@ test("is unknown with the reason if requested faults had no effect", () => {
     "unknown: pause was requested but did not fit into the run: increase --time.",
   );
   expect(detailOf({ ...run(3, "ok"), ...asked, interrupted: true })).toBe(
-    "unknown: The run was ended before its first fault.",
+    "unknown: The run was interrupted before its first fault: repeat it.",
   );
   expect(detailOf({ ...run(3, "ok"), ...asked, schedule: of() })).toMatch(
     /^unknown: No fault .* fits into 9.0 s/,
@@ -103,7 +103,7 @@ test("is unknown with the reason if requested faults had no effect", () => {
       ]),
       ...all,
     }),
-  ).toBe("unknown: No fault took effect: no disk.");
+  ).toBe("unknown: No fault took effect: no disk. Try another --seed, or other faults.");
 });
 
 test("is unknown if the workload's own check had nothing to check", () => {
