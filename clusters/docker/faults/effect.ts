@@ -43,7 +43,7 @@ export interface DockerEnsemble {
  */
 export interface Mechanism {
   /** Idempotent, and fast if the server already has the right state. */
-  settle(member: DockerServer, inForce: readonly Fault[], ensemble: DockerEnsemble): Promise<void>;
+  reconcile(member: DockerServer, inForce: readonly Fault[], ensemble: DockerEnsemble): Promise<void>;
   /** The steps with which another process can undo this one's changes to a server, after this one was killed. */
   undo(member: DockerServer, fault: Fault): readonly UndoStep[];
   /**
@@ -57,7 +57,7 @@ export interface Mechanism {
 export type Preparation = "disks" | "slow-links" | "false-clock" | "spare" | "messages" | "breakpoints";
 
 /** Where probes test whether a fault is possible. */
-export interface TrialEnvironment {
+export interface ProbeEnvironment {
   readonly engine: Engine;
   readonly labels: Record<string, string>;
   readonly toolsImage: string;
@@ -76,18 +76,18 @@ export interface FaultEntry {
   readonly mechanisms: readonly Mechanism[];
   readonly needs?: Preparation;
   /** The reason why the fault makes no sense for this ensemble, on any machine. */
-  misfit?(place: TrialEnvironment): string | undefined;
+  whyUnsupported?(place: ProbeEnvironment): string | undefined;
   /** Tries the fault. Returns the reason why this machine cannot do it; undefined if it can. */
-  probe?(place: TrialEnvironment): Promise<string | undefined>;
+  probe?(place: ProbeEnvironment): Promise<string | undefined>;
   /**
    * The reason why this fault does not fit the current state of the ensemble; undefined if it does. Called before
    * anything is done.
    */
   refuse?(fault: Fault, ensemble: DockerEnsemble): Promise<string | undefined>;
-  /** Additional steps after the mechanisms have settled. Each step has its own turn. */
-  strike?(fault: Fault, ensemble: DockerEnsemble): Promise<void>;
+  /** Additional steps after the mechanisms have been reconciled. Each step has its own turn. */
+  inject?(fault: Fault, ensemble: DockerEnsemble): Promise<void>;
   /** Additional steps to undo the fault, in the same way. */
-  mend?(fault: Fault, ensemble: DockerEnsemble): Promise<void>;
+  revert?(fault: Fault, ensemble: DockerEnsemble): Promise<void>;
 }
 
 /** The faults of these kinds that hit a server. */
