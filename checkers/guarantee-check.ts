@@ -104,7 +104,7 @@ type Conclusion = Pick<Verdict, "verdict" | "detail" | "vacuous" | "violation">;
 function conclusionFrom([first, ...others]: readonly BrokenGuarantee[]): Conclusion | undefined {
   if (first === undefined) return undefined;
   const summary = describeBriefly(first);
-  const detail = others.length === 0 ? summary : `${summary} (and ${others.length} more)`;
+  const detail = others.length === 0 ? summary : `${summary} (and ${others.length} more like it)`;
   return first.doubt === undefined
     ? { verdict: "violated", detail, violation: toViolation(first) }
     : { verdict: "unknown", detail: `${detail}; ${describeDoubt(first.doubt)}` };

@@ -30,7 +30,7 @@ export interface WalkOptions {
   readonly variant?: string;
 }
 
-export interface WalkResult {
+export interface ConformanceWalk {
   /** How often the model took each step. */
   readonly taken: ReadonlyMap<StepName, number>;
   /** The number of messages that were compared with the model. */
@@ -46,7 +46,11 @@ export interface WalkResult {
  * SEFM 2024). Differs: there is no search. A step that writes to a disk is taken as late as possible, and `Hindsight` says which
  * steps a server took before it died. `events` are sorted by time.
  */
-export function walk(events: readonly MessageEvent[], voters: number, options: WalkOptions = {}): WalkResult {
+export function walk(
+  events: readonly MessageEvent[],
+  voters: number,
+  options: WalkOptions = {},
+): ConformanceWalk {
   return new Walker(events, voters, options).run();
 }
 
@@ -89,7 +93,7 @@ class Walker {
     this.#discoveries = new Discoveries(this.#links, this.#quorum);
   }
 
-  run(): WalkResult {
+  run(): ConformanceWalk {
     let checked = 0;
     let deviation: Deviation | undefined;
     try {

@@ -248,7 +248,7 @@ function overviewOf(server: ExaminedServer): ServerOverview {
   const state = log?.facts?.last.state;
   const hasFailed = start?.starts === "yes" && state === "has failed" && !isServing(server);
   const outlook = hasFailed
-    ? ({ starts: "unknown", reason: "its data load, but it ended with an error" } as const)
+    ? ({ starts: "unknown", reason: "its data can be loaded, but it ended with an error" } as const)
     : start;
   const isUnchanged = start?.starts === "yes" && start.zxid === start.snapshot?.zxid;
   return {

@@ -59,6 +59,8 @@ function rankOfDoubt({ name, findings = [] }: Verdict): number {
 function leadOf({ name, verdict, counts }: Verdict, isAboutAll: boolean): string {
   if (verdict === "known-defect") return "A server showed a known defect: ";
   if (name === "serves") return isAboutAll && verdict === "violated" ? "No server serves; " : "";
+  if (verdict === "unknown" && name === "server-logs")
+    return "Inconclusive: a log reports a problem that the other files do not confirm. ";
   if (verdict === "unknown") return name === "warnings" ? "" : "Inconclusive: ";
   const missing = counts?.["missing"] ?? 0;
   return missing === 0 ? "" : `${missing} ${missing === 1 ? "transaction is" : "transactions are"} missing: `;

@@ -38,7 +38,7 @@ export function observeElections({ answered }: ZookeeperHistory, checked: string
       `Not checked: ${path} looks like an election or a lock` +
       (found.length > 1 ? `, like ${counted(found.length - 1, "more path")}.` : ".") +
       (foreign > 0
-        ? ` ${counted(foreign, "write")} of ${sibling} came from sessions not seen as candidates; if only the owner may write it, add --guards.`
+        ? ` ${counted(foreign, "write")} of ${sibling} came from sessions not seen as candidates; if only the leader may write it, add --guards ${sibling}.`
         : ""),
     columns: ["path", "busiest sibling", "candidates", "its writes by other sessions"],
     rows,

@@ -31,7 +31,7 @@ export function observeSessions({
     const last = sessionSteps.at(-1)!;
     const isClosed = sessionSteps.some(({ op }) => op === "closeSession");
     const isExpired = expired.has(session) || sessionSteps.some(({ error }) => error === "SessionExpired");
-    let end = "not seen";
+    let end = "no end seen";
     if (isClosed) end = "closed";
     else if (isExpired) end = "expired";
     else if ((ephemeralLostAt.get(session) ?? 0) > last.invokedAt) end = "its ephemeral znodes vanished";
@@ -45,10 +45,10 @@ export function observeSessions({
     };
   });
 
-  const ends = [...groupBy(rows, ({ end }) => end)].map(([end, group]) => `${end} ${group.length}`);
+  const ends = [...groupBy(rows, ({ end }) => end)].map(([end, group]) => `${end}: ${group.length}`);
   return {
     name: "sessions",
-    summary: `${counted(rows.length, "session")} or unnamed connections. Their ends: ${ends.join(", ")}.`,
+    summary: `${counted(rows.length, "session")} (${ends.join(", ")}).`,
     columns: ["session", "servers", "requests", "first (s)", "last (s)", "end"],
     rows: rows
       .toSorted((a, b) => b.requests - a.requests)

@@ -48,7 +48,7 @@ export function checkAccounts(events: readonly Event[], { prefix, initial }: Acc
 
   return [
     audits.verdict("balances that are read at one time have the correct sum", "audits"),
-    failedMultis.verdict("a multi whose check fails is refused", "failed-multis"),
+    failedMultis.verdict("a multi whose check fails is refused", "multis"),
     checkFinalBalances(operations, prefix, boundsFor),
   ];
 }

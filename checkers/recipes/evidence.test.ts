@@ -103,7 +103,7 @@ test.each([
   ["increasing-ids", "generate", "increasing-ids"],
 ])("--as %s checks %s, and gives the verdict %s", (name, functions, verdict) => {
   const named = namedChecks.find((each) => each.name === name)!;
-  expect(functions.split(" ").filter((f) => !named.checkers(f))).toEqual([]);
+  expect(functions.split(" ").filter((f) => !named.covers(f))).toEqual([]);
   const found = named
     .check(numbered([call("kill", null, null, { process: "nemesis" })]))
     .find((each) => each.name === verdict);

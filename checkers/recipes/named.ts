@@ -15,17 +15,17 @@ type Check = (events: readonly Event[], options?: LockCheckOptions) => readonly 
 export interface NamedCheck {
   readonly name: string;
   /** Whether it looks at operations of this name. */
-  checkers(f: string): boolean;
+  covers(f: string): boolean;
   /** Throws InputError for an operation that it does not know. */
   readonly check: Check;
 }
 
 /** The specifications of `namedSpecifications` are checked by linearizability instead. */
 export const namedChecks: readonly NamedCheck[] = [
-  { name: "zookeeper", checkers: checksRequest, check: (events) => checkZookeeper(events) },
+  { name: "zookeeper", covers: checksRequest, check: (events) => checkZookeeper(events) },
   {
     name: "election",
-    checkers: checksRequest,
+    covers: checksRequest,
     check: (events) => [...checkLeadership(events), ...checkZookeeper(events)],
   },
   recipe("lock", lockFunctions, checkLocks, (f) => lockFunction(f) !== undefined),
@@ -45,7 +45,7 @@ function recipe(
 ): NamedCheck {
   return {
     name,
-    checkers: knows,
+    covers: knows,
     check: (events, options) => {
       let others = 0;
       for (const { index, process, type, f, session } of events) {

@@ -8,7 +8,7 @@ import type { Verdict } from "../verdict.ts";
 import { findUnwrittenData, readEvents } from "../zookeeper/index.ts";
 import { collectExchanges } from "./exchanges.ts";
 import type { ForeignClients } from "./foreign-clients.ts";
-import { type Mismatch, type Topic, replay } from "./replay.ts";
+import { type ResponseMismatch, type Topic, replay } from "./replay.ts";
 import { checkRequestOrder, withGrowingXids } from "./request-order.ts";
 
 export interface ResponsesInput {
@@ -51,7 +51,7 @@ export function checkResponses({ events, disks, traits, foreign }: ResponsesInpu
   const exchanges = collectExchanges(events, clients);
   const [oldest, ...others] = traits;
   const { mismatches, checked, skipped } = replay(log, exchanges, oldest, foreign);
-  const keyOf = ({ topic, key }: Mismatch): string => `${topic} ${key}`;
+  const keyOf = ({ topic, key }: ResponseMismatch): string => `${topic} ${key}`;
   const elsewhere = others.map((release) => {
     // A replay changes its log's tree and its exchanges, so each release gets new ones.
     const result = replay(committedLog(disks)!, collectExchanges(events, clients), release, foreign);

@@ -36,7 +36,7 @@ import { TransactionChecker, sessionErrors } from "./transactions.ts";
 export type Topic = "transactions" | "responses" | "watch-events";
 
 /** Something that the model does differently. */
-export type Mismatch = BrokenGuarantee & {
+export type ResponseMismatch = BrokenGuarantee & {
   readonly topic: Topic;
   /** Equal for the same transaction or answer in every replay. */
   readonly key: number;
@@ -46,7 +46,7 @@ export type Mismatch = BrokenGuarantee & {
 type WrongResponse = ReportWithout<"answered">;
 
 export interface LogReplayResult {
-  readonly mismatches: readonly Mismatch[];
+  readonly mismatches: readonly ResponseMismatch[];
   readonly checked: Readonly<Record<Topic, number>>;
   /** The number of cases that were left out, by reason. */
   readonly skipped: Readonly<Record<Topic, ReadonlyMap<string, number>>>;
@@ -65,7 +65,7 @@ export function replay(
 }
 
 class LogReplay implements LogReplayResult {
-  readonly mismatches: Mismatch[] = [];
+  readonly mismatches: ResponseMismatch[] = [];
   readonly checked = { transactions: 0, responses: 0, "watch-events": 0 };
   readonly skipped = { transactions: new Map(), responses: new Map(), "watch-events": new Map() };
   readonly #log: CommittedLog;

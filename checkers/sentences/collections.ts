@@ -44,8 +44,8 @@ export const collectionSentences: Sentences<CollectionDetails> = {
   "accepted-failing-multi": () => "a multi succeeded, although its version check had to fail",
   "wrong-final-balance": ({ path, balance, least, most }) =>
     `the final balance of ${path} is ${balance}; expected ${least === most ? least : `${least} to ${most}`}`,
-  "wrong-sum": ({ balances, sum, due }) => `the balances ${balances.join(", ")} are ${sum}, not ${due}`,
-  "negative-balance": ({ balances }) => `a balance of ${balances.join(", ")} is negative`,
+  "wrong-sum": ({ balances, sum, due }) => `the balances ${balances.join(", ")} sum to ${sum}, not ${due}`,
+  "negative-balance": ({ balances }) => `one of the balances ${balances.join(", ")} is negative`,
   "repeated-list-element": ({ element, list }) => `${element} is in ${list} twice`,
   "unappended-element": ({ element, list }) => `${element} is in ${list}, but no client appended it`,
   "refused-list-element": ({ element, list }) => `${element} is in ${list}, although its append failed`,
@@ -73,13 +73,13 @@ export const collectionSentences: Sentences<CollectionDetails> = {
   "replaced-value": ({ value, by, staleNs }) =>
     `${value} was read ${shortSeconds(staleNs)} after ${by} had replaced it`,
   "stale-members": ({ member, reader }) =>
-    `${JSON.stringify(member)} had joined, and is missing from the list that ${nameOfProcess(reader)} got`,
-  "missing-final-member": ({ member }) => `${member} is a member, but the final list lacks it`,
-  "surviving-member": ({ member }) => `${member} has left, but the final list still has it`,
-  "member-never-joined": ({ member }) => `${member} is listed as a member before it began to join`,
+    `member ${JSON.stringify(member)} had joined, and is missing from the list that ${nameOfProcess(reader)} got`,
+  "missing-final-member": ({ member }) => `member ${member} is alive, but the final member list lacks it`,
+  "surviving-member": ({ member }) => `member ${member} has left, but the final member list still has it`,
+  "member-never-joined": ({ member }) => `member ${member} is listed before it began to join`,
   "absent-member-listed": ({ member, why, shownBy }) =>
-    `${member} is listed as a member and ${absences[why]} (${eventName(shownBy)})`,
-  "member-returns": ({ member }) => `${member} is listed as a member again, and had not begun to join again`,
+    `member ${member} is listed and ${absences[why]} (${eventName(shownBy)})`,
+  "member-returns": ({ member }) => `member ${member} is listed again, and had not begun to join again`,
 };
 
 const absences = {

@@ -75,7 +75,7 @@ export const serverSentences: Sentences<ServerDetails> = {
   "server-down": (outage) => `${outage.server} ended with an error${quoted(outage)}`,
   "not-serving": (outage) => `${outage.server} does not serve${quoted(outage)}`,
   "no-sign-of-service": (outage) =>
-    `${outage.server} shows no sign of service at the end of its log${quoted(outage)}`,
+    `${outage.server} is not seen to serve clients at the end of its log${quoted(outage)}`,
   "cannot-join": (outage) =>
     `${outage.server} does not serve, and has failed ${outage.failedJoins} times to join a leader${quoted(outage)}`,
   "without-leader": (outage) =>

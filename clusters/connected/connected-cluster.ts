@@ -99,7 +99,8 @@ export class ConnectedCluster implements Cluster {
   async prepare(kinds: readonly FaultKind[]): Promise<void> {
     for (const kind of kinds) {
       const support = await this.supports(kind);
-      if (!support.supported) throw new OperationError("fault", `no ${kind} here`, support.reason);
+      if (!support.supported)
+        throw new OperationError("fault", `the fault ${kind} cannot be injected`, support.reason);
     }
   }
 
@@ -172,7 +173,7 @@ export class ConnectedCluster implements Cluster {
 
   async apply(fault: Fault): Promise<AppliedFault> {
     if (fault.kind !== "command" || this.#faults === undefined)
-      throw new OperationError("fault", `no ${fault.kind} here`, "use --fault-command");
+      throw new OperationError("fault", `the fault ${fault.kind} cannot be injected`, "use --fault-command");
     return this.#faults.apply();
   }
 

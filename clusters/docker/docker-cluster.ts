@@ -555,5 +555,9 @@ export class DockerCluster implements Cluster {
 }
 
 function refused(kind: FaultKind, reason: string): OperationError {
-  return new OperationError("fault", `no ${kind} here: ${reason}`, "choose other --faults");
+  return new OperationError(
+    "fault",
+    `the fault ${kind} cannot be injected: ${reason}`,
+    "choose other --faults",
+  );
 }

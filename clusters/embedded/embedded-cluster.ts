@@ -54,7 +54,8 @@ export class EmbeddedCluster implements Cluster {
     this.#faults = new EmbeddedFaults(this.ensemble);
     this.servers = this.ensemble.servers.map(({ name }) => name);
     this.voters = this.servers.slice(0, settings.voters);
-    this.version = settings.variant === undefined ? "embedded" : `embedded with ${settings.variant}`;
+    this.version =
+      settings.variant === undefined ? "embedded" : `embedded with seeded bug ${settings.variant}`;
   }
 
   get clock(): Clock {
@@ -195,5 +196,9 @@ export class EmbeddedCluster implements Cluster {
 }
 
 function refused(kind: FaultKind, reason: string): OperationError {
-  return new OperationError("fault", `no ${kind} here: ${reason}`, "choose other --faults");
+  return new OperationError(
+    "fault",
+    `the fault ${kind} cannot be injected: ${reason}`,
+    "choose other --faults",
+  );
 }

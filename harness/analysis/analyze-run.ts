@@ -161,7 +161,9 @@ async function findWorkload(
   given: Workload | undefined,
 ): Promise<{ readonly workload?: Workload; readonly problem?: string }> {
   if (given === undefined && isModule(spec.workload))
-    return { problem: `the run names the module ${spec.workload}; if you trust it, give it with --workload` };
+    return {
+      problem: `they would execute the module ${spec.workload}; if you trust it, give it with --workload`,
+    };
   try {
     if (given === undefined && origin?.kind === "trace") {
       const { readTrace, traceWorkload } = await import("../traces/trace-workload.ts");

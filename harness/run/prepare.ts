@@ -283,7 +283,7 @@ function withScriptedClients(spec: RunSpec, schedule: Schedule): RunSpec {
 type LeaveOut = (name: string, support: Extract<Support, { supported: false }>) => void;
 
 const refuse: LeaveOut = (name, { reason }) => {
-  throw new InputError(`no ${name} here: ${reason}`, "leave it out of --faults");
+  throw new InputError(`the fault ${name} cannot be injected: ${reason}`, "leave it out of --faults");
 };
 
 /** A machine that cannot show the messages between servers can still run them. */
@@ -300,7 +300,10 @@ async function prepareSteps(cluster: Cluster, steps: readonly ScheduleStep[]): P
   for (const kind of kindsOfFaults({ faults: [], steps })) {
     const support = await cluster.supports(kind);
     if (!support.supported)
-      throw new InputError(`no ${kind} here: ${support.reason}`, "leave its steps out of the schedule");
+      throw new InputError(
+        `the fault ${kind} cannot be injected: ${support.reason}`,
+        "leave its steps out of the schedule",
+      );
     await cluster.prepare([kind]);
   }
   for (const step of steps) {

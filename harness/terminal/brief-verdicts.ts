@@ -41,7 +41,7 @@ export function briefVerdictLines(
     ...issueLines(failed),
     ...namesLine(
       "",
-      "resembles, without proof: ",
+      "similar known defects (unconfirmed): ",
       [...new Set(resembled)].map((name) => ({ name })),
     ),
   ];
@@ -123,7 +123,7 @@ function issueLines(failed: readonly Verdict[]): readonly string[] {
     ...marked("known as", describeIssue(first)),
     ...namesLine(
       "",
-      "also named: ",
+      "other known defects seen: ",
       [...names].map((name) => ({ name })),
     ),
   ];

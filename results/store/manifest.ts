@@ -134,14 +134,14 @@ export interface ReproductionManifest extends ManifestBase {
 export function titleOf(manifest: Manifest): string {
   switch (manifest.kind) {
     case "run": {
-      const {
-        scenario,
-        cluster,
-        build,
-        spec: { mutant },
-      } = manifest;
-      const seeded = typeof mutant === "string" ? ` with ${mutant.replaceAll(/^.*\/|\.btm$/g, "")}` : "";
-      return `${scenario} on ${cluster.version}${build?.name ? ` (${build.name})` : ""}${seeded}`;
+      const { scenario, cluster, build } = manifest;
+      const { mutant, variant } = manifest.spec;
+      // The version of an embedded ensemble already names a variant of the servers.
+      const hasBuggyClients = typeof variant === "string" && !cluster.version.endsWith(variant);
+      const workload = hasBuggyClients ? `${scenario} with seeded bug ${variant}` : scenario;
+      const buildName = build?.name ? ` (${build.name})` : "";
+      const mutation = typeof mutant === "string" ? ` with ${mutant.replaceAll(/^.*\/|\.btm$/g, "")}` : "";
+      return `${workload} on ${cluster.version}${buildName}${mutation}`;
     }
     case "exploration":
       return `the model ${manifest.model}${manifest.variant === null ? "" : `, variant ${manifest.variant}`}`;

@@ -150,7 +150,11 @@ export function readManifest(directory: string): Manifest {
   try {
     text = readFileSync(path, "utf8");
   } catch (error) {
-    throw new InputError(`${directory}: no run is kept here (${path} cannot be read)`, hint, error);
+    throw new InputError(
+      `${directory}: this is not the directory of a run (${path} cannot be read)`,
+      hint,
+      error,
+    );
   }
   let parsed: Json;
   try {
@@ -203,7 +207,7 @@ export function findRun(name: string, root: string): string {
     return link ? resolve(dirname(found), readlinkSync(found)) : resolve(found);
   }
   throw new InputError(
-    name === "latest" ? `no run is kept in ${root}` : `${name}: no run is kept here`,
+    name === "latest" ? `no run is kept in ${root}` : `${name}: this is not the directory of a run`,
     name === "latest" ? "make one: zabcheck run register" : "give a run's directory, or 'latest'",
   );
 }

@@ -91,7 +91,7 @@ const table = [
   [
     "coverage",
     "c1 create /a; unseen c1 create /b; c2 exists /b; c2 whoAmI",
-    "The history is partial: 2 responses of 2 servers, with 0 gaps. It has the requests of 50 % of the 2 transactions in its time. 1 operations are not checked. Only zxids order what different servers did.",
+    "The history is partial: 2 responses of 2 servers, with 0 gaps. It has the requests of 50 % of the 2 transactions in its time. 1 operations are not checked. The servers' clocks may differ, so real-time order between servers is not checked.",
   ],
   [
     "consistent-facts",
@@ -168,7 +168,7 @@ const table = [
   [
     "coverage",
     "c1 create /a",
-    "The history is partial: 1 responses of 1 server, with 0 gaps. It has the requests of 100 % of the 1 transactions in its time. Only zxids order what different servers did.",
+    "The history is partial: 1 responses of 1 server, with 0 gaps. It has the requests of 100 % of the 1 transactions in its time. The servers' clocks may differ, so real-time order between servers is not checked.",
   ],
 ] as const;
 

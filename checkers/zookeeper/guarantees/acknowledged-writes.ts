@@ -28,7 +28,7 @@ export function checkAcknowledgedWrites(history: ZookeeperHistory, lost: readonl
     return { ...common, verdict: "holds", vacuous: true, detail: "no write was acknowledged", counts };
   const [first] = everywhere.length > 0 ? everywhere : lost;
   if (first === undefined) {
-    const detail = `no response lacks an acknowledged write: ${plural(writes, "write")}`;
+    const detail = `no acknowledged write was lost: ${plural(writes, "write")}`;
     return { ...common, verdict: "holds", detail, counts };
   }
 

@@ -1,3 +1,4 @@
+import { plural } from "../../../model/plural.ts";
 import type { Event, Partiality } from "../../../model/history/index.ts";
 import { type Transaction, missingPackets } from "../../../model/sequential/znodes/index.ts";
 import { type Zxid, counterOf, epochOf } from "../../../model/zxid.ts";
@@ -113,10 +114,12 @@ function coverageVerdict(
 
   const share = Math.floor((100 * counts.written) / Math.max(1, counts.transactions));
   const detail = [
-    `The history is partial: ${counts.answered} responses of ${counts.servers} ${counts.servers === 1 ? "server" : "servers"}, with ${counts.gaps} ${counts.gaps === 1 ? "gap" : "gaps"}.`,
-    `It has the requests of ${share} % of the ${counts.transactions} transactions in its time${logged === 0 ? "" : `, and the log has ${logged} transactions`}.`,
+    `The history is partial: ${plural(counts.answered, "response")} from ${plural(counts.servers, "server")}, with ${plural(counts.gaps, "gap")}.`,
+    `The zxids span ${plural(counts.transactions, "transaction")}; the history has the requests of ${share} % of them${logged === 0 ? "" : `, and the log has ${logged} transactions`}.`,
     ...(counts["not checked"] === 0 ? [] : [`${counts["not checked"]} operations are not checked.`]),
-    ...(hasOneClock ? [] : ["Only zxids order what different servers did."]),
+    ...(hasOneClock
+      ? []
+      : ["The servers' clocks may differ, so real-time order between servers is not checked."]),
   ].join(" ");
   return {
     name: "coverage",

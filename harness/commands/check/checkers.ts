@@ -51,7 +51,7 @@ export async function evaluate(history: FileHistory, flags: CheckFlags): Promise
     verdicts: history.isExcerpt ? verdicts.map(downgradeForExcerpt) : verdicts,
     warnings: notChecked(
       history.file,
-      countUnchecked(history.events, (f) => check.checkers(f)),
+      countUnchecked(history.events, (f) => check.covers(f)),
     ),
   };
 }
@@ -65,7 +65,10 @@ function inferType({ file, format, declared }: FileHistory): string {
       "set it with --as, for example --as cas-register",
     );
   if (isModule(name))
-    throw new InputError(`${file}: it names the module ${name}`, "if you trust that code, give it with --as");
+    throw new InputError(
+      `${file}: checking it would execute the module ${name}`,
+      "if you trust that code, give it with --as",
+    );
   return name;
 }
 
@@ -133,7 +136,7 @@ async function workloadChecks(name: string, all: readonly Event[]): Promise<Chec
       verdicts.push(...[await each.run(events)].flat());
     return verdicts;
   };
-  return { check, checkers: (f) => checksRequest(f) || functions.includes(f) };
+  return { check, covers: (f) => checksRequest(f) || functions.includes(f) };
 }
 
 /** Adds file and line to the errors of checks, which know only an event's index. */

@@ -56,9 +56,15 @@ export function checkTerminalSummary(
         ...allVerdictLines(result.checks),
       ]),
     outcome,
-    about: only === undefined ? `${holding} of ${checked.length} files hold` : shortPath(only.file),
+    about: only === undefined ? `${holding} of ${checked.length} files hold` : describeScope(only),
     next: nextSteps(only, flags, words),
   };
+}
+
+/** A pass must not read as if it included an election that nobody checked. */
+function describeScope({ file, verdict, observations }: FileOutcome): string {
+  const hasUncheckedElection = verdict === "holds" && suggestedElection(observations) !== undefined;
+  return shortPath(file) + (hasUncheckedElection ? " (ZooKeeper only; the election was not checked)" : "");
 }
 
 /** `only` is undefined if several files were checked. */

@@ -186,11 +186,12 @@ function printDiagnosis(diagnosis: Diagnosis, files: GivenFiles, flags: Diagnose
   const verbose = flags.verbose === true || flags.timeline === true;
   const hint =
     "next:   add --verbose for the timeline and the znodes that differ, or --report FILE for a page";
+  const undecided = " prove no violation, but the checks marked unknown need a look";
   const summary = {
     brief: () => briefDiagnosisLines(diagnosis, files),
     full: () => diagnosisLines(diagnosis, files, flags.timeline === true),
     outcome: verdict,
-    about: `the files of ${plural(servers.length, "server")}`,
+    about: `the files of ${plural(servers.length, "server")}${verdict === "unknown" ? undecided : ""}`,
     next: verbose ? [] : [hint],
   };
   printSummary(summary, { ...flags, verbose });

@@ -9,7 +9,7 @@ import type { GivenFiles } from "./given-files.ts";
 
 const timelineMax = 20;
 const warningsMax = 20;
-const startCells = { yes: "its data load", no: "NO", unknown: "unknown" };
+const startCells = { yes: "disk loads", no: "NO", unknown: "unknown" };
 
 /** What is wrong and what to do about it, within the width of the screen. */
 export function briefDiagnosisLines(diagnosis: Diagnosis, { unread }: GivenFiles): readonly string[] {
@@ -26,7 +26,7 @@ export function briefDiagnosisLines(diagnosis: Diagnosis, { unread }: GivenFiles
       unread.map(({ file }) => ({ name: file })),
     ),
     ...section(
-      "Before you repair",
+      "Before you change anything",
       cautions(diagnosis).flatMap((caution) => wrap("  ", caution)),
     ),
     ...stepLines(diagnosis),
@@ -73,7 +73,7 @@ export function diagnosisLines(
     summary,
     "",
     ...table(serverTable(diagnosis)),
-    ...indented("Before you repair", cautions(diagnosis)),
+    ...indented("Before you change anything", cautions(diagnosis)),
     ...stepLines(diagnosis),
     ...indented("Remedies", remedies),
     "",
@@ -111,7 +111,7 @@ function describeFiles(paths: readonly string[]): string {
 /** The first row has the names of the columns. */
 export function serverTable({ overview }: Diagnosis): readonly (readonly string[])[] {
   return [
-    ["server", "id", "epoch", "accepted", "last zxid", "znodes", "last role", "will it start"],
+    ["server", "id", "epoch", "acceptedEpoch", "last zxid", "znodes", "last role", "will it start"],
     ...overview.map(
       ({ name, id, currentEpoch, acceptedEpoch, lastZxid, znodes, lastRole, starts, release }) =>
         [

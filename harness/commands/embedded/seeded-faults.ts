@@ -40,7 +40,7 @@ export async function seededFaults(options: SeededFaults): Promise<() => Promise
   for (const { family, support } of await tryFamilies(cluster, chosen)) {
     if (!support.supported)
       throw new InputError(
-        `no ${family.name} here: ${support.reason}`,
+        `the fault ${family.name} cannot be injected: ${support.reason}`,
         "see: zabcheck faults --cluster embedded",
       );
   }

@@ -103,7 +103,7 @@ export const namedSpecifications: readonly NamedSpecification[] = [
         return eraseStateType(semaphore(initial));
       if (initial !== undefined) throw wrongInitial("semaphore", initial, "the number of its permits");
       throw new InputError(
-        "a semaphore is checked by the number of its permits",
+        "the semaphore's number of permits is missing",
         "give it with --initial, such as --initial 2",
       );
     },
