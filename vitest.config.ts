@@ -6,8 +6,8 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 const root = import.meta.dirname;
 
 /**
- * `npm test` has just built the package, so its tests import the files that ship. Node also runs these much faster than
- * sources that vitest has rewritten.
+ * `npm test` has just built the package, so its tests import the files that ship. Node also runs these much
+ * faster than sources that vitest has rewritten.
  */
 export const builtFiles = (folder: string): Plugin => ({
   name: "built-files",

@@ -1,4 +1,6 @@
-/** The index of the first of the ascending numbers that is not below the value; their count if there is none. */
+/**
+ * The index of the first of the ascending numbers that is not below the value; their count if there is none.
+ */
 export function firstAtLeast(ascending: ArrayLike<number>, value: number): number {
   let from = 0;
   let to = ascending.length;

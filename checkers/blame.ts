@@ -26,8 +26,8 @@ export interface ServerResponse {
 }
 
 /**
- * The blame for a wrong response. The `others` contradict it, and a read among them may be the wrong one instead. The
- * leader decides the result of a write, and a history does not say who led.
+ * The blame for a wrong response. The `others` contradict it, and a read among them may be the wrong one
+ * instead. The leader decides the result of a write, and a history does not say who led.
  */
 export function blameFor(wrong: ServerResponse, ...others: readonly ServerResponse[]): Blame {
   if (wrong.isWrite) return unknownBlame;

@@ -1,6 +1,9 @@
 import type { Event } from "../model/index.ts";
 
-/** An event with its line in a file. Files that do not show indexes have it, because an index is hard to find there. */
+/**
+ * An event with its line in a file. Files that do not show indexes have it, because an index is hard to find
+ * there.
+ */
 export interface LinedEvent extends Event {
   readonly line?: number;
 }

@@ -14,8 +14,8 @@ export function describeFix({ issue, fixedIn }: KnownIssue): string {
 }
 
 /**
- * Describes the known issues in one text, where several verdicts may name the same issue. The first mention describes it in
- * full. Later mentions give only its name, and the reason if that differs.
+ * Describes the known issues in one text, where several verdicts may name the same issue. The first mention
+ * describes it in full. Later mentions give only its name, and the reason if that differs.
  */
 export function describeEachOnce(): (issue: KnownIssue) => string {
   const reasons = new Map<string, Set<string | undefined>>();
@@ -32,7 +32,10 @@ export function describeEachOnce(): (issue: KnownIssue) => string {
   };
 }
 
-/** False if none of these releases has the defect. Any defect is possible if the releases, or the defect, are unknown. */
+/**
+ * False if none of these releases has the defect. Any defect is possible if the releases, or the defect, are
+ * unknown.
+ */
 export function isPossibleIn(releases: readonly string[], issue: string): boolean {
   const defect = serverDefect(issue);
   return (

@@ -1,7 +1,7 @@
 /// <reference types="node" preserve="true" />
 /**
- * `zabcheck/checkers`: explore models and check histories, transaction logs and server logs. Only names that are listed here
- * are stable; modules use `index.ts`.
+ * `zabcheck/checkers`: explore models and check histories, transaction logs and server logs. Only names that
+ * are listed here are stable; modules use `index.ts`.
  */
 export type { Finding } from "../model/index.ts";
 export type { Outcome, Verdict, Violation } from "./verdict.ts";

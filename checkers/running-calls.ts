@@ -1,15 +1,18 @@
 import { getEnvironmentData, setEnvironmentData, threadId } from "node:worker_threads";
 
 /*
- * Tracks which function of a model each thread runs. A thread that is caught in an endless loop cannot report that or
- * receive signals. So each thread records what it calls, and another one watches. This file is outside of `exploration`, so
- * that the watching thread need not load the engine.
+ * Tracks which function of a model each thread runs. A thread that is caught in an endless loop cannot report
+ * that or receive signals. So each thread records what it calls, and another one watches. This file is
+ * outside of `exploration`, so that the watching thread need not load the engine.
  */
 
 const key = "zabcheck.running-calls";
 const threadsMax = 256;
 const nameMax = 60;
-/** The words of a thread: how often a call has begun or ended, how many have not ended, and the name of the last one. */
+/**
+ * The words of a thread: how often a call has begun or ended, how many have not ended, and the name of the
+ * last one.
+ */
 const word = { ticks: 0, depth: 1, length: 2, name: 3, count: 3 + nameMax } as const;
 
 /** The word after those of all threads: 1 if they should end. */

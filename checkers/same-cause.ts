@@ -6,7 +6,10 @@ export interface VerdictGroup {
   readonly caused: readonly Verdict[];
 }
 
-/** Verdicts as people read them, in their order: one group for each cause, and apart from them those that nothing tested. */
+/**
+ * Verdicts as people read them, in their order: one group for each cause, and apart from them those that
+ * nothing tested.
+ */
 export function groupByCause(verdicts: readonly Verdict[]): {
   readonly groups: readonly VerdictGroup[];
   readonly untested: readonly Verdict[];

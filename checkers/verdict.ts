@@ -4,8 +4,9 @@ import { omitUndefined } from "./omit-undefined.ts";
 import { storedFinding } from "./sentences/index.ts";
 
 /**
- * Neither `unknown` nor `known-defect` is a pass. `unknown` says what was not tested or not decided. `known-defect` says
- * that no guarantee was seen broken, but that a server showed a defect that ZooKeeper's issue tracker describes.
+ * Neither `unknown` nor `known-defect` is a pass. `unknown` says what was not tested or not decided.
+ * `known-defect` says that no guarantee was seen broken, but that a server showed a defect that ZooKeeper's
+ * issue tracker describes.
  */
 export type Outcome = "holds" | "violated" | "known-defect" | "unknown";
 
@@ -14,26 +15,39 @@ export interface Verdict {
   /** The property: "linearizable", "session-order", "TotalOrder". */
   readonly name: string;
   readonly verdict: Outcome;
-  /** What the property guarantees, in one sentence, regardless of the outcome: "Every acknowledged write survives." */
+  /**
+   * What the property guarantees, in one sentence, regardless of the outcome: "Every acknowledged write
+   * survives."
+   */
   readonly meaning?: string;
   /** One sentence for people: what held and within which bounds, what broke, or what was left undone. */
   readonly detail: string;
-  /** For an exploration: the same for readers who see the name and the bounds already, such as "holds in all 20 states". */
+  /**
+   * For an exploration: the same for readers who see the name and the bounds already, such as "holds in all
+   * 20 states".
+   */
   readonly brief?: string;
   /** True when nothing in the input exercised the property: it holds vacuously. */
   readonly vacuous?: boolean;
-  /** Everything that the check has found. A stored verdict keeps a few of each kind and cause (`storedVerdict`). */
+  /**
+   * Everything that the check has found. A stored verdict keeps a few of each kind and cause
+   * (`storedVerdict`).
+   */
   readonly findings?: readonly Finding[];
   readonly coverage?: CheckCoverage;
   /** The smallest convincing evidence. Present if and only if `verdict` is "violated". */
   readonly violation?: Violation;
-  /** The name of another violated property, if that violation is the cause of everything that broke this one. */
+  /**
+   * The name of another violated property, if that violation is the cause of everything that broke this one.
+   */
   readonly sameCauseAs?: string;
   /** The id of a known defect, if known defects explain every finding that broke this property. */
   readonly causedBy?: string;
   /** The known defects that explain at least one of its findings. */
   readonly issues?: readonly KnownIssue[];
-  /** Known defects with the symptom of an unexplained finding. They are hints for people, and decide nothing. */
+  /**
+   * Known defects with the symptom of an unexplained finding. They are hints for people, and decide nothing.
+   */
   readonly resembles?: readonly KnownIssue[];
   /** Figures: operations checked, keys, states, anomalies by class. */
   readonly counts?: { readonly [name: string]: number };
@@ -102,7 +116,10 @@ export function withDetail(verdict: Verdict, detail: string): Verdict {
   return { ...verdict, detail, violation: { ...violation, isInDetail: false } };
 }
 
-/** The violations that the servers' disks show without a history; empty if the verdict is about something else. */
+/**
+ * The violations that the servers' disks show without a history; empty if the verdict is about something
+ * else.
+ */
 export function diskViolationsOf(verdict: Verdict | undefined): readonly Finding[] {
   return (verdict?.findings ?? []).filter(
     ({ kind, severity, events }) =>
@@ -113,7 +130,10 @@ export function diskViolationsOf(verdict: Verdict | undefined): readonly Finding
 /** How many findings with one kind, severity, blame and cause a stored verdict keeps. */
 const alikeMax = 20;
 
-/** A verdict for a manifest or for `--json`. Call it after attribution, which needs all findings. `counts` still covers all. */
+/**
+ * A verdict for a manifest or for `--json`. Call it after attribution, which needs all findings. `counts`
+ * still covers all.
+ */
 export function storedVerdict(verdict: Verdict): Verdict {
   const plain = plainVerdict(verdict);
   if (plain.findings === undefined) return plain;

@@ -16,13 +16,14 @@ import type { Failpoints } from "./failpoints.ts";
 /**
  * The clock of a cluster: real time for Docker, virtual time for the embedded ensemble.
  *
- * Code that uses a cluster is the same for both. It awaits `sleep`, requests, connections and awaitQuorum, and reads the
- * time from `now`. Virtual time stands still while code runs, and advances only while code awaits one of these promises.
- * Before anything else happens, the code that was waiting runs, with all its microtasks.
+ * Code that uses a cluster is the same for both. It awaits `sleep`, requests, connections and awaitQuorum,
+ * and reads the time from `now`. Virtual time stands still while code runs, and advances only while code
+ * awaits one of these promises. Before anything else happens, the code that was waiting runs, with all its
+ * microtasks.
  *
- * For a run to be reproducible from its seed, such code must not await anything that real time decides (files, sockets,
- * timers) while others wait for the cluster. Virtual time would continue, and how far depends on the machine. Write files
- * synchronously.
+ * For a run to be reproducible from its seed, such code must not await anything that real time decides
+ * (files, sockets, timers) while others wait for the cluster. Virtual time would continue, and how far
+ * depends on the machine. Write files synchronously.
  */
 export interface Clock {
   /** Nanoseconds since the cluster was created. An integer that never decreases. */
@@ -37,8 +38,9 @@ export interface ClockReading {
 }
 
 /**
- * The outcome of a request. `answered` contains ZooKeeper's reply, which may be an error. `unsent` means that nothing
- * was written to the socket, so the request certainly did not happen. `unknown` means that it may have happened.
+ * The outcome of a request. `answered` contains ZooKeeper's reply, which may be an error. `unsent` means that
+ * nothing was written to the socket, so the request certainly did not happen. `unknown` means that it may
+ * have happened.
  */
 export type RequestOutcome =
   | { readonly outcome: "answered"; readonly response: ZnodeResponse; readonly xid: number }
@@ -70,7 +72,10 @@ export interface ConnectOptions {
   readonly resume?: SessionCredentials;
   readonly readOnly?: boolean;
   readonly onEvent?: (event: WatchEvent) => void;
-  /** Called once when the connection has ended, with the reason. `breach` is set if the server broke the protocol. */
+  /**
+   * Called once when the connection has ended, with the reason. `breach` is set if the server broke the
+   * protocol.
+   */
   readonly onClose?: (reason: string, breach?: ProtocolBreach) => void;
 }
 
@@ -88,7 +93,9 @@ export interface ClusterClient {
   disconnect(): void;
 }
 
-/** Why a session could not be opened. "expired" is final for that session. The other failures may be retried. */
+/**
+ * Why a session could not be opened. "expired" is final for that session. The other failures may be retried.
+ */
 export type ConnectFailure = "expired" | "refused" | "timeout" | "closed";
 
 export type ConnectResult =
@@ -104,8 +111,8 @@ export type Support =
   | { readonly supported: false; readonly reason: string; readonly isMachineLimit?: true };
 
 /**
- * An ensemble under test. Faults accumulate until they are undone. `undo` is idempotent, and `heal` undoes all
- * faults. Methods throw OperationError (model/errors.ts) if an operation fails.
+ * An ensemble under test. Faults accumulate until they are undone. `undo` is idempotent, and `heal` undoes
+ * all faults. Methods throw OperationError (model/errors.ts) if an operation fails.
  */
 export interface Cluster {
   /** "system": a system other than ZooKeeper, in containers. It has no znodes and no sessions. */
@@ -122,7 +129,9 @@ export interface Cluster {
   /** Servers that run only while a fault lets them join. They are not in `servers`. */
   readonly spares: readonly ServerName[];
   readonly clock: Clock;
-  /** How far the clocks in the servers' logs and messages are ahead of this machine's. Known after the start. */
+  /**
+   * How far the clocks in the servers' logs and messages are ahead of this machine's. Known after the start.
+   */
   readonly clocksAhead?: ClockReading | undefined;
   /** The servers that have needed a repair so far. */
   readonly repairs: readonly Repair[];
@@ -131,30 +140,39 @@ export interface Cluster {
   /** Tests whether a kind of fault works here. Can be called before and after the start. */
   supports(kind: FaultKind): Promise<Support>;
   /**
-   * Prepares the cluster for faults of these kinds. Call it before the start. Kinds that need no preparation can be
-   * left out; all others are refused later if they were not prepared. Throws OperationError "fault" for a kind that
-   * is not supported.
+   * Prepares the cluster for faults of these kinds. Call it before the start. Kinds that need no preparation
+   * can be left out; all others are refused later if they were not prepared. Throws OperationError "fault"
+   * for a kind that is not supported.
    */
   prepare(kinds: readonly FaultKind[]): Promise<void>;
   /**
-   * Appends every message between the servers to this file (clusters/interposer). Call it before the start. Absent if the
-   * servers are not separate processes.
+   * Appends every message between the servers to this file (clusters/interposer). Call it before the start.
+   * Absent if the servers are not separate processes.
    */
   recordMessages?(path: string): void;
   /** The same for every record that a server logs, every sync, and every epoch that it writes. */
   recordDisks?(path: string): void;
-  /** Calls `see` for every message between the servers that arrives or that a fault holds. Call it before the start. */
+  /**
+   * Calls `see` for every message between the servers that arrives or that a fault holds. Call it before the
+   * start.
+   */
   watchMessages(see: (event: MessageEvent) => void): void;
   /**
-   * Releases the message that a fault holds between the first server and the second. Later messages stay held. Absent if the
-   * servers are not separate processes.
+   * Releases the message that a fault holds between the first server and the second. Later messages stay
+   * held. Absent if the servers are not separate processes.
    */
   letPass?(link: Link): void;
-  /** Whether a thread of the server has got to a breakpoint since a fault set it. Absent if the servers are not Java processes. */
+  /**
+   * Whether a thread of the server has got to a breakpoint since a fault set it. Absent if the servers are
+   * not Java processes.
+   */
   hasReached?(server: ServerName, breakpoint: Breakpoint): Promise<boolean>;
   /** Whether the fault that holds this thread has found it. Absent if the servers have no threads. */
   hasHeld?(server: ServerName, thread: string): Promise<boolean>;
-  /** How many writes and syncs of its log `disk-error` and `slow-disk` have hit so far. Absent without such faults. */
+  /**
+   * How many writes and syncs of its log `disk-error` and `slow-disk` have hit so far. Absent without such
+   * faults.
+   */
   diskFaultHits?(server: ServerName): Promise<number>;
   /** Starts every server and waits until a quorum serves. */
   start(): Promise<void>;
@@ -163,13 +181,14 @@ export interface Cluster {
   roles(): Promise<ReadonlyMap<ServerName, ServerRole>>;
   /**
    * Resolves when one leader serves, and every other server without a fault does, too. Throws OperationError
-   * "no-quorum" after the time limit, and "server-died" if a server exited unexpectedly. If it is not the servers' fault,
-   * the code is different: "hindered" by a fault that was not undone, or by something outside of the run.
+   * "no-quorum" after the time limit, and "server-died" if a server exited unexpectedly. If it is not the
+   * servers' fault, the code is different: "hindered" by a fault that was not undone, or by something outside
+   * of the run.
    */
   awaitQuorum(timeoutMs: number): Promise<void>;
   /**
-   * The reason why the servers are not to blame although no fault is in force, such as a busy machine. Undefined if
-   * there is no such reason.
+   * The reason why the servers are not to blame although no fault is in force, such as a busy machine.
+   * Undefined if there is no such reason.
    */
   hindrance(): Promise<string | undefined>;
   /** The servers whose processes have ended. Absent if the servers are not our processes. */
@@ -183,7 +202,10 @@ export interface Cluster {
   restore?(plans: readonly PlannedRestore[], directory: string): Promise<void>;
   /** Stops and removes everything. Idempotent. Clients must be closed first. */
   stop(): Promise<void>;
-  /** Where any ZooKeeper client can connect. Absent if the servers exist only in this process. Call it after the start. */
+  /**
+   * Where any ZooKeeper client can connect. Absent if the servers exist only in this process. Call it after
+   * the start.
+   */
   endpoints?(): ReadonlyMap<ServerName, Endpoint>;
   /** The znode that clients of `connect` see as their root. Those that use `endpoints` must stay below it. */
   readonly folder?: string;

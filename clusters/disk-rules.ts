@@ -3,9 +3,9 @@ import { type Fault, type FaultKind, type FaultOf, serversOf } from "../model/fa
 import type { ServerName } from "../model/server-names.ts";
 
 /**
- * The reason why logs may not be damaged now; undefined if they may. What one server loses must be safe on the
- * others, because ZAB does not tolerate a disk that forgets what it had confirmed. So there must be no other fault at
- * that time, and fewer than half of the voters may be hit.
+ * The reason why logs may not be damaged now; undefined if they may. What one server loses must be safe on
+ * the others, because ZAB does not tolerate a disk that forgets what it had confirmed. So there must be no
+ * other fault at that time, and fewer than half of the voters may be hit.
  */
 export function refuseDamage(
   { servers }: FaultOf<"corrupt-log">,
@@ -29,9 +29,9 @@ export function refuseDamageOf(voters: number): string | undefined {
 const destroying: readonly FaultKind[] = ["disk-full", "disk-error", "corrupt-log"];
 
 /**
- * The reason why a server's disk may not fail now; undefined if it may. `unfinished` contains all faults that are not
- * over, including those that are being undone. A disk that fails may cost its server what it had logged
- * (ZOOKEEPER-4882). As with damaged logs, that must affect fewer than half of the voters at a time.
+ * The reason why a server's disk may not fail now; undefined if it may. `unfinished` contains all faults that
+ * are not over, including those that are being undone. A disk that fails may cost its server what it had
+ * logged (ZOOKEEPER-4882). As with damaged logs, that must affect fewer than half of the voters at a time.
  */
 export function refuseDiskFault(
   fault: Fault,
@@ -46,8 +46,9 @@ export function refuseDiskFault(
 }
 
 /**
- * The reason why a fault must keep off a server's disk; undefined if it need not. The repair after a disk fault looks for lost
- * records. It would blame the server for a log that we have damaged on purpose, so the two never share a disk.
+ * The reason why a fault must keep off a server's disk; undefined if it need not. The repair after a disk
+ * fault looks for lost records. It would blame the server for a log that we have damaged on purpose, so the
+ * two never share a disk.
  */
 export function refuseSharedDisk(fault: Fault, unfinished: readonly Fault[]): string | undefined {
   const rivals = unfinished.filter(

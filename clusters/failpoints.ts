@@ -1,6 +1,9 @@
 import type { DiskFailure, ServerName } from "../model/index.ts";
 
-/** `file` creates, renames, truncates or deletes a file. `send` goes to a server, `reply` to a client. `hand-over` passes work to another thread. */
+/**
+ * `file` creates, renames, truncates or deletes a file. `send` goes to a server, `reply` to a client.
+ * `hand-over` passes work to another thread.
+ */
 export type FailpointKind = "write" | "sync" | "file" | "send" | "reply" | "lock" | "hand-over";
 
 /** A call in the server's code at which a fault can strike. */
@@ -21,7 +24,10 @@ export interface FailpointHit {
   readonly site: FailpointSite;
   /** ZooKeeper's frames, the innermost first: "FileTxnLog.commit:394". */
   readonly stack: readonly string[];
-  /** Asks the server to stop at this call stack again without waiting for the period. Call it before `release`. */
+  /**
+   * Asks the server to stop at this call stack again without waiting for the period. Call it before
+   * `release`.
+   */
   recall(): void;
   /** Lets the thread continue. With `failure`, its next write or sync of a file fails. Idempotent. */
   release(failure?: DiskFailure): void;
@@ -52,8 +58,9 @@ export function isInputOutput({ kind }: FailpointSite): boolean {
 }
 
 /**
- * The site as a breakpoint. A thread that takes from a queue stops after the call, with the work in its hands. So does one that
- * creates, renames or deletes a file, so that a crash leaves the changed directory behind.
+ * The site as a breakpoint. A thread that takes from a queue stops after the call, with the work in its
+ * hands. So does one that creates, renames or deletes a file, so that a crash leaves the changed directory
+ * behind.
  */
 export function breakpointAt({ className, method, call, kind }: FailpointSite): {
   method: string;

@@ -1,7 +1,7 @@
 /// <reference types="node" preserve="true" />
 /**
- * `zabcheck/clusters`: start an ensemble, connect clients, inject faults, and read the servers' disks. Only names that are
- * listed here are stable; modules use `index.ts`.
+ * `zabcheck/clusters`: start an ensemble, connect clients, inject faults, and read the servers' disks. Only
+ * names that are listed here are stable; modules use `index.ts`.
  */
 export type { ClusterClient, Cluster, ConnectOptions, ConnectResult, RequestOutcome } from "./cluster.ts";
 export type { Fault, FaultKind } from "../model/fault.ts";

@@ -21,8 +21,8 @@ import { createDockerCluster, type DockerCluster } from "./docker/docker-cluster
 import { below, type ClientStep, clientSteps } from "./testing/znode-operations.ts";
 
 /*
- * Compares the specification of znodes with a real server. Both execute the same random lists of operations, and
- * every response, error, event, zxid and Stat is compared, except for times.
+ * Compares the specification of znodes with a real server. Both execute the same random lists of operations,
+ * and every response, error, event, zxid and Stat is compared, except for times.
  */
 const docker = await dockerForTests();
 
@@ -244,8 +244,8 @@ class SideBySide {
 }
 
 /**
- * Everything that must be equal: all fields except times, the order of children, and what the protocol does not
- * contain.
+ * Everything that must be equal: all fields except times, the order of children, and what the protocol does
+ * not contain.
  */
 function comparable(request: ZnodeRequest, response: ZnodeResponse, real: ZnodeResponse = response): unknown {
   const zxid = request.op === "addAuth" ? 0 : response.zxid;

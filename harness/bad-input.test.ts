@@ -18,8 +18,8 @@ afterEach(() => {
 });
 
 /**
- * Expects one line with a hint on standard error, nothing on standard output, this exit code, and an empty results
- * folder.
+ * Expects one line with a hint on standard error, nothing on standard output, this exit code, and an empty
+ * results folder.
  */
 async function refuses(code: number, message: RegExp, ...words: readonly string[]): Promise<void> {
   const results = join(folder, "results");

@@ -10,8 +10,8 @@ process.on("uncaughtException", (error: unknown) => {
 });
 
 /**
- * The error codes of a stream whose reader is gone: `zabcheck ... | head -1`, a supervisor that closed its pipes, or
- * a closed terminal.
+ * The error codes of a stream whose reader is gone: `zabcheck ... | head -1`, a supervisor that closed its
+ * pipes, or a closed terminal.
  */
 const readerIsGone: ReadonlySet<string | undefined> = new Set(["EPIPE", "EIO", "ECONNRESET"]);
 

@@ -67,7 +67,10 @@ describe.concurrent("keeps the exit code if nobody reads the verdict", () => {
   });
 });
 
-/** Stops a command after it has started to work, and closes its pipes, as Node's `spawnSync` does on a timeout. */
+/**
+ * Stops a command after it has started to work, and closes its pipes, as Node's `spawnSync` does on a
+ * timeout.
+ */
 async function stopped(
   words: string,
   working: RegExp,

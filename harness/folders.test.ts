@@ -7,7 +7,9 @@ const root = join(dirname(fileURLToPath(import.meta.url)), "..");
 
 type Import = readonly [from: string, to: string];
 
-/** Every import between two files of the product, including those of types and those that are loaded later. */
+/**
+ * Every import between two files of the product, including those of types and those that are loaded later.
+ */
 function imports(folder: string): readonly Import[] {
   return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry): readonly Import[] => {
     const path = posix.join(folder, entry.name);
@@ -19,7 +21,10 @@ function imports(folder: string): readonly Import[] {
   });
 }
 
-/** The imports that lie on a cycle between folders with the same parent. An import counts for each folder that it leaves. */
+/**
+ * The imports that lie on a cycle between folders with the same parent. An import counts for each folder that
+ * it leaves.
+ */
 function importsOnCycles(all: readonly Import[]): readonly string[] {
   const edges = all.flatMap(([from, to]) => {
     const [source, target] = [from, to].map((file) => posix.dirname(file).split("/")) as [string[], string[]];

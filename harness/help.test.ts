@@ -9,7 +9,9 @@ const commands: readonly Command[] = [
   ...models.map((model) => commandFor(model.name, model)),
 ];
 
-/** The default that help prints for an option with a value; undefined if help describes the default in words. */
+/**
+ * The default that help prints for an option with a value; undefined if help describes the default in words.
+ */
 function shownDefault(command: Command, option: Option): string | undefined {
   if (!option.required) return undefined;
   const text = command.createHelp().optionDescription(option);

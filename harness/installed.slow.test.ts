@@ -52,8 +52,8 @@ async function refuses(words: string, message: RegExp): Promise<void> {
 }
 
 /**
- * For each command: arguments that work within a second or two, and arguments with a bad value. Commands that need
- * Docker, Redis or more time have their own tests.
+ * For each command: arguments that work within a second or two, and arguments with a bad value. Commands that
+ * need Docker, Redis or more time have their own tests.
  */
 const commands: { readonly [name: string]: { readonly valid?: string; readonly bad: string } } = {
   explore: { valid: "explore two-phase-commit --no-keep", bad: "explore zab --servers 99" },

@@ -11,7 +11,10 @@ type Define = (command: Command, isHelp: boolean) => void | Promise<void>;
 
 type Row = readonly [name: string, summary: string, load: () => Promise<Define>];
 
-/** The commands by purpose, as `--help` lists them. Only the one that was called is loaded, so that it starts at once. */
+/**
+ * The commands by purpose, as `--help` lists them. Only the one that was called is loaded, so that it starts
+ * at once.
+ */
 const commands: { readonly [heading: string]: readonly Row[] } = {
   "Start here:": [
     [

@@ -8,8 +8,8 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { installed } from "./testing/index.ts";
 
 /**
- * The names that users can import. Removing or renaming one breaks their programs. Add a name if it is useful by
- * itself and will stay.
+ * The names that users can import. Removing or renaming one breaks their programs. Add a name if it is useful
+ * by itself and will stay.
  */
 const publicNames: { readonly [entry: string]: { readonly values: string; readonly types: string } } = {
   model: {

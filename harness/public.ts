@@ -1,7 +1,7 @@
 /// <reference types="node" preserve="true" />
 /**
- * `zabcheck/harness`: run a workload of your own under faults, or give a test an ensemble. Only names that are listed here
- * are stable. See docs/library.md.
+ * `zabcheck/harness`: run a workload of your own under faults, or give a test an ensemble. Only names that
+ * are listed here are stable. See docs/library.md.
  */
 import * as option from "./workloads/options.ts";
 

@@ -30,7 +30,10 @@ const neverTaken: { readonly [model: string]: readonly string[] } = {
   raft: ["RejectAppendEntriesRequest"],
 };
 
-/** These variants have one write and one read, so that all histories can be checked. They exercise only the property that they are about. */
+/**
+ * These variants have one write and one read, so that all histories can be checked. They exercise only the
+ * property that they are about.
+ */
 const narrow: { readonly [variant: string]: string } = { "quorum-reads": "ReadsLinearizable" };
 
 interface Output extends Omit<ExplorationResult, "verdicts"> {

@@ -50,7 +50,9 @@ export type OperationErrorCode =
   | "unwritable"
   | "workload";
 
-/** An operational failure (no Docker, a full disk): one readable line and a hint, never a stack. Exit code 70. */
+/**
+ * An operational failure (no Docker, a full disk): one readable line and a hint, never a stack. Exit code 70.
+ */
 export class OperationError extends Error {
   readonly code: OperationErrorCode;
   readonly hint: string;
@@ -64,8 +66,8 @@ export class OperationError extends Error {
 }
 
 /**
- * Unusable input: a bad option, or a file that is not a history. The message names the file, the line and what was
- * expected. Exit code 64.
+ * Unusable input: a bad option, or a file that is not a history. The message names the file, the line and
+ * what was expected. Exit code 64.
  */
 export class InputError extends Error {
   readonly hint: string;
@@ -80,7 +82,9 @@ export class InputError extends Error {
   }
 }
 
-/** An event that a check cannot use. The reader of the history can name its file and line instead of `place`. */
+/**
+ * An event that a check cannot use. The reader of the history can name its file and line instead of `place`.
+ */
 export class EventError extends InputError {
   readonly index: number;
   readonly problem: string;
@@ -92,7 +96,10 @@ export class EventError extends InputError {
   }
 }
 
-/** Stops the program if the condition is false. Only a bug, or a limit that nobody expects to reach, can cause that. */
+/**
+ * Stops the program if the condition is false. Only a bug, or a limit that nobody expects to reach, can cause
+ * that.
+ */
 export function assert(condition: boolean, expected: string): asserts condition {
   if (!condition) throw new Error(`assertion failed: expected ${expected}`);
 }
@@ -106,7 +113,9 @@ export function messageOf(error: unknown): string {
   }
 }
 
-/** Runs `work`. An InputError that it throws gets `where` in front of its message: a file, or a place in one. */
+/**
+ * Runs `work`. An InputError that it throws gets `where` in front of its message: a file, or a place in one.
+ */
 export function locatingErrors<T>(where: string, work: () => T): T {
   try {
     return work();

@@ -17,11 +17,14 @@ export type Fault =
       readonly links: readonly Link[];
       readonly delayMs: readonly [min: number, max: number];
     }
-  /** Packets from the first to the second server are answered with a reset (RST), including attempts to connect. */
+  /**
+   * Packets from the first to the second server are answered with a reset (RST), including attempts to
+   * connect.
+   */
   | { readonly kind: "reset"; readonly links: readonly Link[] }
   /**
-   * Messages of these types from the first server to the second are held until the fault is undone, along with everything
-   * after them on their connection.
+   * Messages of these types from the first server to the second are held until the fault is undone, along
+   * with everything after them on their connection.
    */
   | {
       readonly kind: "hold";
@@ -33,11 +36,14 @@ export type Fault =
       readonly instead?: "drop" | "cut";
     }
   /**
-   * The thread with this name, such as "SyncThread", stops at its next system call. The rest of the server keeps
-   * running. A thread that replaces it later is not held.
+   * The thread with this name, such as "SyncThread", stops at its next system call. The rest of the server
+   * keeps running. A thread that replaces it later is not held.
    */
   | { readonly kind: "hold-thread"; readonly servers: readonly ServerName[]; readonly thread: string }
-  /** The first thread that gets to a line of Java waits there until the fault is undone, or gets the error of a full disk. */
+  /**
+   * The first thread that gets to a line of Java waits there until the fault is undone, or gets the error of
+   * a full disk.
+   */
   | ({ readonly kind: "breakpoint"; readonly servers: readonly ServerName[] } & Breakpoint)
   /** SIGKILL: what the process had written survives. */
   | { readonly kind: "kill"; readonly servers: readonly ServerName[] }
@@ -60,15 +66,15 @@ export type Fault =
   /** The servers' wall clocks jump forwards or backwards. */
   | { readonly kind: "clock"; readonly servers: readonly ServerName[]; readonly offsetMs: number }
   /**
-   * The servers' own timers run at this rate. They decide when sessions expire and when servers give up on each
-   * other.
+   * The servers' own timers run at this rate. They decide when sessions expire and when servers give up on
+   * each other.
    */
   | { readonly kind: "clock-rate"; readonly servers: readonly ServerName[]; readonly rate: number }
   /** The servers are stopped gracefully and restarted one at a time, in this order. */
   | { readonly kind: "rolling-restart"; readonly servers: readonly ServerName[] }
   /**
-   * The servers switch to the other release one at a time, in this order. Undoing the fault does not restore the old
-   * release.
+   * The servers switch to the other release one at a time, in this order. Undoing the fault does not restore
+   * the old release.
    */
   | { readonly kind: "upgrade"; readonly servers: readonly ServerName[] }
   /** Servers leave the ensemble, and spares join it. */

@@ -1,6 +1,6 @@
 /**
- * `zabcheck/model`: write a model or a data type, and build or read histories. Only names that are listed here are stable;
- * modules use `index.ts`.
+ * `zabcheck/model`: write a model or a data type, and build or read histories. Only names that are listed
+ * here are stable; modules use `index.ts`.
  */
 
 // Models: state, actions, properties.

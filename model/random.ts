@@ -1,6 +1,7 @@
 /**
- * A seeded generator of pseudo-random numbers: sfc32 of Chris Doty-Humphrey's PractRand. The same seed gives the same
- * numbers on every machine. Models do not use it; it is here because every module may import `model`.
+ * A seeded generator of pseudo-random numbers: sfc32 of Chris Doty-Humphrey's PractRand. The same seed gives
+ * the same numbers on every machine. Models do not use it; it is here because every module may import
+ * `model`.
  *
  * Each purpose draws from its own fork, so an extra draw in one place does not change the draws in another.
  */

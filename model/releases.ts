@@ -1,11 +1,41 @@
 /** ZooKeeper's releases from 3.4.10 on, without alphas, the oldest first. To add a release, add it here. */
 export const releases: readonly string[] = [
-  ...["3.4.10", "3.4.11", "3.4.12", "3.4.13", "3.4.14"],
-  ...["3.5.3", "3.5.4", "3.5.5", "3.5.6", "3.5.7", "3.5.8", "3.5.9", "3.5.10"],
-  ...["3.6.0", "3.6.1", "3.6.2", "3.6.3", "3.6.4"],
-  ...["3.7.0", "3.7.1", "3.7.2"],
-  ...["3.8.0", "3.8.1", "3.8.2", "3.8.3", "3.8.4", "3.8.5", "3.8.6", "3.8.7"],
-  ...["3.9.0", "3.9.1", "3.9.2", "3.9.3", "3.9.4", "3.9.5", "3.9.6"],
+  "3.4.10",
+  "3.4.11",
+  "3.4.12",
+  "3.4.13",
+  "3.4.14",
+  "3.5.3",
+  "3.5.4",
+  "3.5.5",
+  "3.5.6",
+  "3.5.7",
+  "3.5.8",
+  "3.5.9",
+  "3.5.10",
+  "3.6.0",
+  "3.6.1",
+  "3.6.2",
+  "3.6.3",
+  "3.6.4",
+  "3.7.0",
+  "3.7.1",
+  "3.7.2",
+  "3.8.0",
+  "3.8.1",
+  "3.8.2",
+  "3.8.3",
+  "3.8.4",
+  "3.8.5",
+  "3.8.6",
+  "3.8.7",
+  "3.9.0",
+  "3.9.1",
+  "3.9.2",
+  "3.9.3",
+  "3.9.4",
+  "3.9.5",
+  "3.9.6",
 ];
 
 /** The newest release of each line, the newest line first. */
@@ -20,8 +50,8 @@ export const defaultRelease: string = newestOfEachLine[0]!;
 export const previousRelease: string = newestOfEachLine[1]!;
 
 /**
- * The known release that stands for this one. For a later release or a snapshot, that is the newest one of its line, or the
- * newest of all if the line is new. Undefined for any other text.
+ * The known release that stands for this one. For a later release or a snapshot, that is the newest one of
+ * its line, or the newest of all if the line is new. Undefined for any other text.
  */
 export function knownRelease(release: string): string | undefined {
   if (releases.includes(release)) return release;
@@ -54,7 +84,10 @@ export function releaseLine(release: string): string {
   return parseRelease(release)?.slice(0, 2).join(".") ?? release;
 }
 
-/** Negative if the first release is older, positive if it is newer. A text that is not a release counts as the newest. */
+/**
+ * Negative if the first release is older, positive if it is newer. A text that is not a release counts as the
+ * newest.
+ */
 export function compareReleases(one: string, other: string): number {
   // Each part has at most four digits.
   const base = 10_000;
@@ -65,7 +98,10 @@ export function compareReleases(one: string, other: string): number {
   return rank(one) - rank(other);
 }
 
-/** True if a release includes a change, given the first release with that change in each line. Later lines inherit it. */
+/**
+ * True if a release includes a change, given the first release with that change in each line. Later lines
+ * inherit it.
+ */
 export function includesChange(release: string, firsts: readonly string[]): boolean {
   const inLine = firsts.filter((first) => releaseLine(first) === releaseLine(release));
   const deciding = inLine.length > 0 ? inLine : firsts;

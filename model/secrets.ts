@@ -1,7 +1,7 @@
 /*
  * Finds secrets in two ways. Patterns recognize a secret by its context, as in `password=x`, `--token x` or
- * `https://user:x@host`. And `learnSecrets` remembers the secrets in the options, which are then replaced wherever they
- * appear, even without a context.
+ * `https://user:x@host`. And `learnSecrets` remembers the secrets in the options, which are then replaced
+ * wherever they appear, even without a context.
  */
 
 /** Stands for a secret in everything that zabcheck stores or prints. It needs no quotes in a shell. */
@@ -11,7 +11,9 @@ const secretWord =
   "(?:password|passwd|passphrase|(?:store|key|db)pass|secret|superDigest|(?:api|access|private)[-_.]?key)";
 /** A name such as `passwordFile` only says where the secret is. */
 const secretName = String.raw`${secretWord}[\w.-]{0,40}(?<!path|file|location|name|stdin)`;
-/** Models and locks have tokens too, so these names count only with a value of some length that is no number. */
+/**
+ * Models and locks have tokens too, so these names count only with a value of some length that is no number.
+ */
 const likelyName =
   "(?:token|credential|[a-z_.]credentials|credentials(?=[ =][^ ]{1,64}:)|(?<![a-z])(?:auth|pass|pwd))";
 const likelyValue = String.raw`(?=["']?[^\s"'{[]{6})(?!\d+(?![^\s,;)"]))`;

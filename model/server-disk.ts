@@ -4,8 +4,8 @@ import type { ZnodeTree } from "./sequential/znodes/tree.ts";
 import type { Zxid } from "./zxid.ts";
 
 /**
- * The decoded contents of a server's disk: the format shared by the reader of ZooKeeper's files and the checker that
- * compares servers.
+ * The decoded contents of a server's disk: the format shared by the reader of ZooKeeper's files and the
+ * checker that compares servers.
  */
 export interface ServerDisk {
   /** "s1", or whatever its directory is called. */
@@ -18,7 +18,9 @@ export interface ServerDisk {
   readonly unfinishedEpoch?: EpochFile;
   /** The server's number in the configuration, from its file `myid`; absent where there is no such file. */
   readonly id?: number;
-  /** Texts that may name the ensemble's members (`server.1=...`): the server's zoo.cfg and its dynamic part. */
+  /**
+   * Texts that may name the ensemble's members (`server.1=...`): the server's zoo.cfg and its dynamic part.
+   */
   readonly configurations?: readonly string[];
   /** The one of them that zoo.cfg names as its dynamicConfigFile. */
   readonly dynamicConfiguration?: string;
@@ -59,7 +61,10 @@ export interface OversizedRecord {
   readonly isSessionEnd: boolean;
 }
 
-/** Twice the default of jute.maxbuffer. A server refuses to read a longer record (BinaryInputArchive.checkLength). */
+/**
+ * Twice the default of jute.maxbuffer. A server refuses to read a longer record
+ * (BinaryInputArchive.checkLength).
+ */
 export const recordBytesUsualMax: number = 2 * 0xfffff;
 
 /** A log whose checksums were verified, and of whose records only the headers were read. */
@@ -138,11 +143,17 @@ export interface RecordsBehind {
 
 export interface SnapshotFile {
   readonly path: string;
-  /** The zxid in its name. It contains every transaction up to that zxid, and maybe later ones (snapshots are fuzzy). */
+  /**
+   * The zxid in its name. It contains every transaction up to that zxid, and maybe later ones (snapshots are
+   * fuzzy).
+   */
   readonly zxid: Zxid;
   /** Why a server would not load it; undefined for a valid one. */
   readonly invalid: string | undefined;
-  /** True if a server does not even try it, because its end or its beginning is wrong (SnapStream.isValidSnapshot). */
+  /**
+   * True if a server does not even try it, because its end or its beginning is wrong
+   * (SnapStream.isValidSnapshot).
+   */
   readonly isSkipped?: boolean;
   /** Why 3.9 and later would not load it, although earlier releases do. */
   readonly invalidLastPart?: string;
@@ -152,7 +163,10 @@ export interface SnapshotFile {
   readonly nodes: number;
   /** The newest transaction that left a trace on a node (czxid, mzxid, pzxid). */
   readonly newestZxid: Zxid;
-  /** The digest of the nodes in the file (see nodeDigest), for every release; absent where the file is not valid. */
+  /**
+   * The digest of the nodes in the file (see nodeDigest), for every release; absent where the file is not
+   * valid.
+   */
   readonly treeDigest?: number;
   /** The content of /zookeeper/config, which names the ensemble's members (3.5 and later). */
   readonly configuration?: string;
@@ -164,7 +178,9 @@ export interface SnapshotFile {
   readonly readAcls?: () => SnapshotAcls;
 }
 
-/** A snapshot begins with a table of ACLs, so a znode that changes later can have an id that the table lacks. */
+/**
+ * A snapshot begins with a table of ACLs, so a znode that changes later can have an id that the table lacks.
+ */
 export interface SnapshotAcls {
   readonly table: ReadonlyMap<number, readonly Acl[]>;
   readonly idByPath: ReadonlyMap<string, number>;
@@ -181,7 +197,10 @@ export interface PlannedRestore {
   readonly logs: readonly { readonly path: string; readonly start: number; readonly end: number }[];
 }
 
-/** The znodes that can be reached from the root, and the sessions; or what was thrown, and the last zxid before that. */
+/**
+ * The znodes that can be reached from the root, and the sessions; or what was thrown, and the last zxid
+ * before that.
+ */
 export type RestoreResult =
   | { readonly tree: ZnodeTree }
   | { readonly exception: string; readonly applied: Zxid };

@@ -5,8 +5,8 @@ const release = "https://github.com/apache/zookeeper/blob/release-3.9.5";
 const server = `${release}/zookeeper-server/src/main/java/org/apache/zookeeper/server`;
 
 /**
- * A method of ZooKeeper's server: "quorum/Leader.waitForEpochAck" begins at this line of its file. Its package is relative
- * to `org.apache.zookeeper.server`.
+ * A method of ZooKeeper's server: "quorum/Leader.waitForEpochAck" begins at this line of its file. Its
+ * package is relative to `org.apache.zookeeper.server`.
  */
 export function javaSource(method: string, line: number): Source {
   const [file] = method.split(".", 1);

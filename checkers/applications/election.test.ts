@@ -128,7 +128,10 @@ test("the implied claims name owners, and no waiter", () => {
   ]);
 });
 
-/** The twin knows the queue. It returns the script, and the zxids' counters of the writes by others than the owner. */
+/**
+ * The twin knows the queue. It returns the script, and the zxids' counters of the writes by others than the
+ * owner.
+ */
 function simulate(
   isQueue: boolean,
   moves: readonly (readonly [number, boolean, boolean])[],

@@ -90,7 +90,9 @@ function evictionsIn(
   });
 }
 
-/** Whether an evicted owner has a successor, and had become the owner unseen, or may have stepped down unseen. */
+/**
+ * Whether an evicted owner has a successor, and had become the owner unseen, or may have stepped down unseen.
+ */
 function isUnchecked(tenures: readonly ImpliedTenure[]): (eviction: OwnerDeletion) => boolean {
   const byCandidacy = new Map(tenures.map((tenure) => [tenure.candidacy, tenure]));
   return ({ step, candidacy }) => {
@@ -100,7 +102,10 @@ function isUnchecked(tenures: readonly ImpliedTenure[]): (eviction: OwnerDeletio
   };
 }
 
-/** A partial history may lack the end of a session. So two tenures overlap only if a response shows that the older one lived on. */
+/**
+ * A partial history may lack the end of a session. So two tenures overlap only if a response shows that the
+ * older one lived on.
+ */
 function findOverlap(
   older: ImpliedTenure,
   newer: ImpliedTenure,
@@ -147,8 +152,9 @@ function findOverlap(
 }
 
 /**
- * The history with the sessions, waits and claims that its traffic implies (model/recipes/claims.ts), for pictures. An added event
- * follows the one from which it derives and has its index, so the indexes in findings stay valid.
+ * The history with the sessions, waits and claims that its traffic implies (model/recipes/claims.ts), for
+ * pictures. An added event follows the one from which it derives and has its index, so the indexes in
+ * findings stay valid.
  */
 export function withImpliedClaims(events: readonly Event[], options: ElectionOptions): readonly Event[] {
   const history = readEvents(events);

@@ -15,7 +15,10 @@ import {
   isWithin,
 } from "./ownership.ts";
 
-/** A guarded write is a violation if its session surely had no candidate at that zxid, or if another one surely came first. */
+/**
+ * A guarded write is a violation if its session surely had no candidate at that zxid, or if another one
+ * surely came first.
+ */
 export function checkGuardedWrites(
   history: ZookeeperHistory,
   { writes, candidacies }: Ownership,

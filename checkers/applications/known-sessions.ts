@@ -5,7 +5,9 @@ import { writesOf } from "../zookeeper/history/written.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
 import type { ElectionOptions } from "./ownership.ts";
 
-/** False for the name of a connection whose handshake is not in the history. That could belong to any session. */
+/**
+ * False for the name of a connection whose handshake is not in the history. That could belong to any session.
+ */
 export function isSessionId(session: string): boolean {
   return session.startsWith("0x");
 }

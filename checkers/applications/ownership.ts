@@ -36,7 +36,10 @@ export interface SeenCandidacy {
   readonly grants: Step[];
 }
 
-/** A successful write of a guarded znode, with the lowest candidates that were not known to be gone at its zxid. */
+/**
+ * A successful write of a guarded znode, with the lowest candidates that were not known to be gone at its
+ * zxid.
+ */
 export interface GuardedWrite {
   readonly step: Step;
   readonly path: string;
@@ -60,7 +63,10 @@ export interface OwnerDeletion {
 /** The order at one zxid. A multi may take the lock and write, or write and release it. */
 const phases = { create: 0, write: 1, delete: 2, read: 3 } as const;
 
-/** Follows the znodes of an election in the order of the zxids, so clocks do not matter. O(n log n + n · waiters). */
+/**
+ * Follows the znodes of an election in the order of the zxids, so clocks do not matter. O(n log n + n ·
+ * waiters).
+ */
 export class Ownership {
   readonly candidacies: SeenCandidacy[] = [];
   readonly writes: GuardedWrite[] = [];

@@ -12,7 +12,10 @@ import type { SeenCandidacy, ElectionOptions } from "./ownership.ts";
 /** A response to a session that had every reason to act as the owner when it asked. */
 type Served = Pick<Step, "invokedAt" | "completedAt" | "zxid"> & { readonly isWrite: boolean };
 
-/** The claim that traffic implies: from the response that makes a session the owner, until it gives that up or learns that it has lost it. */
+/**
+ * The claim that traffic implies: from the response that makes a session the owner, until it gives that up or
+ * learns that it has lost it.
+ */
 export interface ImpliedTenure extends Tenure {
   readonly session: string;
   readonly znode: string;

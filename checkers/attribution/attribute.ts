@@ -20,8 +20,9 @@ import { type MetTrigger, findTriggers } from "./triggers.ts";
  */
 
 /**
- * Says for each finding which known defect has caused it, and concludes the verdicts from that (README.md). Nothing else in
- * zabcheck decides a cause. It reads only the fields of findings, so a verdict without findings is never excused.
+ * Says for each finding which known defect has caused it, and concludes the verdicts from that (README.md).
+ * Nothing else in zabcheck decides a cause. It reads only the fields of findings, so a verdict without
+ * findings is never excused.
  */
 export function attribute(verdicts: readonly Verdict[], evidence: CauseEvidence = {}): readonly Verdict[] {
   const all = verdicts.flatMap(({ findings = [] }) => findings);
@@ -121,7 +122,9 @@ class Causes {
     });
   }
 
-  /** A server sends no response for a write that fails on its own tree, and continues with the next request. */
+  /**
+   * A server sends no response for a write that fails on its own tree, and continues with the next request.
+   */
   #failedCommits(finding: Finding): readonly Finding[] {
     const { kind, blame, timeNs = Infinity } = finding;
     if (kind !== "skipped-response") return [];
@@ -131,7 +134,10 @@ class Causes {
       .map((trigger) => ({ ...finding, kind: "commit-failed", timeNs: trigger.timeNs }));
   }
 
-  /** A server that loads its database again after an error does not exit if that fails. It tries in every election. */
+  /**
+   * A server that loads its database again after an error does not exit if that fails. It tries in every
+   * election.
+   */
   #keepsRefusing(server: string, { kind, details, timeNs = -Infinity }: Finding): boolean {
     return preventsStart(kind) && Number(details?.["count"]) > 1 && !this.#facts.joinsAfter(server, timeNs);
   }

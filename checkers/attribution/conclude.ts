@@ -5,8 +5,9 @@ import { describeFinding } from "../sentences/index.ts";
 import { type Verdict, type Violation, outcomeOfSeverity } from "../verdict.ts";
 
 /**
- * A verdict whose findings have their causes. A broken guarantee stays violated, whatever has caused it. Anything milder becomes
- * `known-defect` once all of it is explained. If only a part is explained, the verdict shows the rest.
+ * A verdict whose findings have their causes. A broken guarantee stays violated, whatever has caused it.
+ * Anything milder becomes `known-defect` once all of it is explained. If only a part is explained, the
+ * verdict shows the rest.
  */
 export function concludeVerdict(
   verdict: Verdict,

@@ -17,7 +17,10 @@ const wrongLogs: ReadonlySet<FindingKind> = new Set([
   "logged-out-of-order",
 ]);
 
-/** Marks each verdict whose violations all follow from those of one other verdict. That orders reports, and excuses nothing. */
+/**
+ * Marks each verdict whose violations all follow from those of one other verdict. That orders reports, and
+ * excuses nothing.
+ */
 export function withConsequences(verdicts: readonly Verdict[]): readonly Verdict[] {
   const roots = verdicts.filter((verdict) =>
     violationsOf(verdict).some(({ kind }) => lostWrites.has(kind) || wrongLogs.has(kind)),

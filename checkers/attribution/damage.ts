@@ -88,7 +88,9 @@ export class WrongData {
     return blame.oneOf.length > 0 ? blame.oneOf.some(isReached) : this.#wasSeenIn(finding);
   }
 
-  /** For a finding that names no server: true if one of its events, or a client in them, got the wrong data. */
+  /**
+   * For a finding that names no server: true if one of its events, or a client in them, got the wrong data.
+   */
   #wasSeenIn({ events, timeNs = Infinity }: Finding): boolean {
     return events.some((index) => {
       const event = this.#events.at(index);

@@ -16,7 +16,10 @@ export interface CauseEvidence {
   readonly release?: string | undefined;
   /** The ids of defects that this build has fixed, whatever its release says. */
   readonly fixed?: readonly string[] | undefined;
-  /** True for zabcheck's embedded servers. They share no code with ZooKeeper, so nothing resembles its defects. */
+  /**
+   * True for zabcheck's embedded servers. They share no code with ZooKeeper, so nothing resembles its
+   * defects.
+   */
   readonly isEmbedded?: boolean | undefined;
   /** The observers that may learn from any follower, as with observer masters. */
   readonly relayed?: readonly ServerName[] | undefined;
@@ -89,7 +92,9 @@ export class Facts {
     return found?.timeNs ?? Infinity;
   }
 
-  /** True if the server leads, or is synchronized by a leader, after `timeNs`; or if its log cannot tell when. */
+  /**
+   * True if the server leads, or is synchronized by a leader, after `timeNs`; or if its log cannot tell when.
+   */
   joinsAfter(server: ServerName, timeNs: number): boolean {
     return this.#eventsOf(server).some(
       (event) =>

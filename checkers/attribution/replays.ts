@@ -23,7 +23,10 @@ interface Pattern {
   readonly fits: (finding: Finding) => boolean;
 }
 
-/** The triggers in replays over fuzzy snapshots: in ours after the run, and in those of the servers (README.md). */
+/**
+ * The triggers in replays over fuzzy snapshots: in ours after the run, and in those of the servers
+ * (README.md).
+ */
 export function replayTriggers(
   findings: readonly Finding[],
   { disks, logs, clock }: Facts,
@@ -126,7 +129,8 @@ function loadPatterns(
   { snapshots }: ServerDisk,
   committed: { readonly after: Zxid; readonly changes: readonly LoggedChange[] },
 ): readonly Pattern[] {
-  // A learner writes what it has received to its disk at once. If that file is lost, the next one bounds the range.
+  // A learner writes what it has received to its disk at once. If that file is lost, the next one bounds the
+  // range.
   const file = snapshots.find(
     (snapshot) =>
       snapshot.invalid === undefined && (isReceived ? snapshot.zxid >= zxid : snapshot.zxid === zxid),
@@ -178,7 +182,10 @@ function pathsWithAclAtRisk(changes: readonly LoggedChange[]): readonly string[]
   return replaces ? given : [];
 }
 
-/** A test for findings about these subtrees, or about no znode. A response about an ancestor can count or watch them. */
+/**
+ * A test for findings about these subtrees, or about no znode. A response about an ancestor can count or
+ * watch them.
+ */
 function concernsSubtrees(roots: readonly string[]): (finding: Finding) => boolean {
   return (finding) => {
     const difference = differenceIn(finding);

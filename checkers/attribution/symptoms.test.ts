@@ -11,7 +11,10 @@ import { disk, record } from "../transaction-logs/testing/server-disks.ts";
 import { attribute } from "./index.ts";
 import { type Scene, causeOfLast, evidenceOf, found, logs, repaired, verdictOn } from "./testing/scene.ts";
 
-/* A defect explains a symptom only after its own trigger, on the same server. Each table varies one thing in a row. */
+/*
+ * A defect explains a symptom only after its own trigger, on the same server. Each table varies one thing in
+ * a row.
+ */
 
 type Row = readonly [what: string, cause: string, scene: Scene, ...findings: readonly Finding[]];
 
@@ -258,7 +261,10 @@ table("a vote between NEWLEADER and UPTODATE", [
   ["it logged nothing", "new", voted({ 2: "0 txns have been persisted" }), onFollower("4:10")],
 ]);
 
-/** s3 skipped a request of a session, and answered the next at `zxid`. The leader logged `body` for request 4 as 1:2. */
+/**
+ * s3 skipped a request of a session, and answered the next at `zxid`. The leader logged `body` for request 4
+ * as 1:2.
+ */
 function unanswered(body: TransactionBody, zxid = "1:2", skippedXid = 4): Scene {
   const logged = record(parseZxid("1:2"), { body, session: "0x1", cxid: 4 });
   const breach = { kind: "skipped", skippedXid, answeredXid: 5, zxid: parseZxid(zxid) } as const;

@@ -5,9 +5,10 @@ import { parentPath } from "../../model/sequential/znodes/index.ts";
 const writes: ReadonlySet<string> = new Set(["create", "delete", "setData", "setACL", "multi"]);
 
 /**
- * Returns a test for the znodes that can be wrong on a server which lacks, or wrongly keeps, the transactions that these findings
- * name. A write without a response may be one of them. So may the end of a session, or of a container, which no client requests.
- * A write affects its znode, the znode's parent and its descendants. O(events).
+ * Returns a test for the znodes that can be wrong on a server which lacks, or wrongly keeps, the transactions
+ * that these findings name. A write without a response may be one of them. So may the end of a session, or of
+ * a container, which no client requests. A write affects its znode, the znode's parent and its descendants.
+ * O(events).
  */
 export function touchedZnodes(
   located: readonly Finding[],

@@ -82,8 +82,8 @@ function resolveTrigger(
 const loggingLagNs = 10e9;
 
 /**
- * The transactions that a disk error can cost. The server had logged those that it had served well before. After its next start,
- * its memory fits its disk again.
+ * The transactions that a disk error can cost. The server had logged those that it had served well before.
+ * After its next start, its memory fits its disk again.
  */
 function zxidsAtRisk(server: ServerName, timeNs: number, facts: Facts): ZxidRange {
   const safeAgainNs = facts.next("starts", server, timeNs) + loggingLagNs;
@@ -122,7 +122,10 @@ function tornRecords(logged: readonly MetTrigger[], findings: readonly Finding[]
     .map((trigger) => ({ ...trigger, kind: "append-after-torn-record" }));
 }
 
-/** The server's memory stays right, and it does not start from that log. So this explains only what is found on the disks. */
+/**
+ * The server's memory stays right, and it does not start from that log. So this explains only what is found
+ * on the disks.
+ */
 function paddedRecords({ disks }: Facts): readonly MetTrigger[] {
   return disks.flatMap(({ name: server, logs }) =>
     logs.flatMap(({ path, firstZxid, end }, at): MetTrigger | [] => {
@@ -143,9 +146,9 @@ export function isWithin({ zxid, lastZxid = zxid }: Finding, range: ZxidRange | 
 }
 
 /**
- * A leader logs an error for a write that comes from another server than the session's owner. That write gets no response.
- * The server must have applied that error before it skipped the response. A client moves its session after any breach, so a
- * later refusal is an effect, and not the cause.
+ * A leader logs an error for a write that comes from another server than the session's owner. That write gets
+ * no response. The server must have applied that error before it skipped the response. A client moves its
+ * session after any breach, so a later refusal is an effect, and not the cause.
  */
 function movedSessions({ disks, events }: Facts): readonly MetTrigger[] {
   const refusedAt = new Map<string, Zxid>();

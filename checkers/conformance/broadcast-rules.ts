@@ -5,9 +5,9 @@ import { type LearnerConnection, lastSyncedZxid, collectLinks } from "./links.ts
 import { isEpochStart, parseZxid } from "./zxids.ts";
 
 /**
- * Checks messages from position `from` on by the rules of the broadcast alone. They need no history of the servers, so they
- * still apply after the members have changed or a disk was replaced. Each learner acknowledges and commits in order, and a
- * leader commits only what enough followers have acknowledged. O(n).
+ * Checks messages from position `from` on by the rules of the broadcast alone. They need no history of the
+ * servers, so they still apply after the members have changed or a disk was replaced. Each learner
+ * acknowledges and commits in order, and a leader commits only what enough followers have acknowledged. O(n).
  */
 export function checkBroadcast(
   events: readonly MessageEvent[],

@@ -7,7 +7,10 @@ import { checkSyncedAcks } from "./synced-acks.ts";
 import { oneIsOpen, recordOf } from "./testing/records.ts";
 import { walk } from "./walk.ts";
 
-/** What three servers of 3.9.5 sent each other while single ones were killed three times; pings and requests left out. */
+/**
+ * What three servers of 3.9.5 sent each other while single ones were killed three times; pings and requests
+ * left out.
+ */
 const recorded: readonly MessageEvent[] = readFileSync(
   new URL("testing/three-kills.log", import.meta.url),
   "utf8",
@@ -454,7 +457,8 @@ it("recognises the defect of a follower that acknowledges a proposal before its 
 });
 
 it("lets a server lead one that has a later zxid in an older epoch", () => {
-  // Stock 3.9.6: server 2, with currentEpoch 3 and last zxid 1:203, leads server 3, with currentEpoch 2 and last zxid 2:11.
+  // Stock 3.9.6: server 2, with currentEpoch 3 and last zxid 1:203, leads server 3, with currentEpoch 2 and
+  // last zxid 2:11.
   const record = readMessages(readFileSync(new URL("testing/legal-election.log", import.meta.url), "utf8"));
   expect(
     checkConformance(

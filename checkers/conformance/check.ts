@@ -32,11 +32,10 @@ export interface RecordEnd {
 }
 
 /**
- * Checks whether the recorded messages of a run are a behaviour of the Zab model. The model cannot continue after a
- * deviation, so later messages are checked by the rules of the broadcast alone.
- * `events` may be in any order. The model has no observers. For them, it only checks when a leader sends its new
- * epoch, and the mode of the synchronization.
- * Votes, pings and the messages about sessions are not checked.
+ * Checks whether the recorded messages of a run are a behaviour of the Zab model. The model cannot continue
+ * after a deviation, so later messages are checked by the rules of the broadcast alone. `events` may be in
+ * any order. The model has no observers. For them, it only checks when a leader sends its new epoch, and the
+ * mode of the synchronization. Votes, pings and the messages about sessions are not checked.
  */
 export function checkConformance(events: readonly MessageEvent[], options: ConformanceOptions): Verdict {
   const sorted = withGreetingsInOrder(events.toSorted((one, other) => one.timeMs - other.timeMs));
@@ -104,7 +103,8 @@ function describeRest(byRules: number, skipped: number): string {
 /** A server that deviates from the protocol has not broken a guarantee for its clients yet. */
 function asFinding({ server, event, wrong }: Deviation, zeroMs: number): Finding {
   const { kind } = wrong;
-  // What a synchronization must contain follows from the histories of both servers, and either may have changed.
+  // What a synchronization must contain follows from the histories of both servers, and either may have
+  // changed.
   const isAboutBoth = kind === "sync-omits-transactions" || kind === "sync-keeps-transactions";
   const timeMs = event.timeMs - zeroMs;
   return {

@@ -2,7 +2,10 @@ import type { MessageEvent } from "../../model/index.ts";
 import type { WrongMessage } from "./deviation.ts";
 import { parseZxid } from "./zxids.ts";
 
-/** In the model, a zxid names one transaction. This checks the same for the real contents, which the model does not have. */
+/**
+ * In the model, a zxid names one transaction. This checks the same for the real contents, which the model
+ * does not have.
+ */
 export class ProposalContents {
   /** By zxid: its first proposal, and the first that was not part of a synchronization. */
   readonly #first = new Map<string, MessageEvent>();

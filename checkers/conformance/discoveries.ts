@@ -15,7 +15,10 @@ export class Discoveries {
     this.#quorum = quorum;
   }
 
-  /** Takes a LEADERINFO. Throws DeviationError if it tells an observer a new epoch before a quorum of voters has connected. */
+  /**
+   * Takes a LEADERINFO. Throws DeviationError if it tells an observer a new epoch before a quorum of voters
+   * has connected.
+   */
   checkLeaderInfo({ from: leader, to, link, zxid = "0" }: MessageEvent, at: number): void {
     const [epoch] = parseZxid(zxid);
     const before = this.#newest.get(leader) ?? { epoch: -1, at: -1 };

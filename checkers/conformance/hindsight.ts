@@ -26,8 +26,8 @@ type DiskMark =
   | { readonly at: number; readonly kind: "changes" };
 
 /**
- * What later messages reveal. No message shows what a server wrote just before it died, but its next vote does. This only chooses
- * among steps that the model allows, so it cannot make a wrong record pass.
+ * What later messages reveal. No message shows what a server wrote just before it died, but its next vote
+ * does. This only chooses among steps that the model allows, so it cannot make a wrong record pass.
  */
 export class Hindsight {
   readonly #links: readonly LearnerConnection[];
@@ -66,7 +66,8 @@ export class Hindsight {
       if (mark.kind === "changes") break;
       const { zxid, currentEpoch = vote?.currentEpoch } = mark.report;
       if (mark.kind === "ACKEPOCH") return { zxid, currentEpoch };
-      // The last vote counts. An earlier one can name transactions that were only in memory, and that a restart has lost.
+      // The last vote counts. An earlier one can name transactions that were only in memory, and that a
+      // restart has lost.
       vote = mark.report;
     }
     return vote;

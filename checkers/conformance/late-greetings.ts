@@ -2,8 +2,8 @@ import type { MessageEvent } from "../../model/index.ts";
 import { type LearnerConnection, collectLinks } from "./links.ts";
 
 /**
- * The record shows a message when it arrives. After a partition, a FOLLOWERINFO can arrive although its sender has long joined
- * somebody else. This moves such a message back to where it can have been sent.
+ * The record shows a message when it arrives. After a partition, a FOLLOWERINFO can arrive although its
+ * sender has long joined somebody else. This moves such a message back to where it can have been sent.
  */
 export function withGreetingsInOrder(events: readonly MessageEvent[]): readonly MessageEvent[] {
   const links = [...collectLinks(events).values()];
@@ -17,12 +17,15 @@ export function withGreetingsInOrder(events: readonly MessageEvent[]): readonly 
   return ordered;
 }
 
-/** The first connection that the learner must have made after this one, although the record shows it before. */
+/**
+ * The first connection that the learner must have made after this one, although the record shows it before.
+ */
 function firstOvertaking(
   late: LearnerConnection,
   before: readonly LearnerConnection[],
 ): LearnerConnection | undefined {
-  // The learner cannot have connected before the leader's term, or before its own previous connection to that leader.
+  // The learner cannot have connected before the leader's term, or before its own previous connection to that
+  // leader.
   const barrier = before.findLastIndex(({ leader, learner, number, epoch = late.epoch }) => {
     if (leader !== late.leader) return learner === late.leader;
     return epoch !== late.epoch || (learner === late.learner && number < late.number);

@@ -64,7 +64,8 @@ export function collectLinks(
   const links = new Map<string, LearnerConnection>();
   for (const [at, event] of events.entries()) {
     const { action, type, port, zxid = "0" } = event;
-    // The leader has the new epoch when it sends it, even if a fault holds the message until the connection ends.
+    // The leader has the new epoch when it sends it, even if a fault holds the message until the connection
+    // ends.
     const isSent = action === "pass" || (action === "hold" && type === "LEADERINFO");
     if (port !== quorumPort || !isSent) continue;
     if (type === greeting && !links.has(event.link)) links.set(event.link, newLink(event, at));

@@ -17,7 +17,10 @@ export function serverAt(model: ZabExecution, number: number): Server {
   return model.servers[number - 1]!;
 }
 
-/** The server logs the proposals up to this zxid, and delivers what it can. It may be a leader, which follows itself. */
+/**
+ * The server logs the proposals up to this zxid, and delivers what it can. It may be a leader, which follows
+ * itself.
+ */
 export function logUpTo(model: ZabExecution, server: Server, zxid: ZabZxid): void {
   for (const message of model.state.toFollower[server]) {
     if (message.type === "PROPOSE" && !isLater(message.transaction.zxid, zxid))
@@ -28,8 +31,8 @@ export function logUpTo(model: ZabExecution, server: Server, zxid: ZabZxid): voi
 }
 
 /**
- * Throws DeviationError if an invariant is false for this server. While a server serves, what it has delivered only grows. So it is
- * enough to check it when it begins to serve and when it stops.
+ * Throws DeviationError if an invariant is false for this server. While a server serves, what it has
+ * delivered only grows. So it is enough to check it when it begins to serve and when it stops.
  */
 export function checkInvariants(model: ZabExecution, server: Server): void {
   const invariant = model.brokenInvariant(server);
@@ -40,7 +43,10 @@ export function checkInvariants(model: ZabExecution, server: Server): void {
   });
 }
 
-/** The follower takes the steps that it had no time to report, and leaves its leader. `at` is the present moment. */
+/**
+ * The follower takes the steps that it had no time to report, and leaves its leader. `at` is the present
+ * moment.
+ */
 export function leaveLeader(
   model: ZabExecution,
   hindsight: Hindsight,

@@ -14,14 +14,14 @@ import type { LearnerConnection } from "./links.ts";
 import { checkInvariants, logUpTo, serverAt } from "./model-follower.ts";
 
 /**
- * The most proposals that are inferred at once. ZooKeeper accepts 1,000 open requests by default. Without a limit, one wrong
- * zxid would make the model take billions of steps.
+ * The most proposals that are inferred at once. ZooKeeper accepts 1,000 open requests by default. Without a
+ * limit, one wrong zxid would make the model take billions of steps.
  */
 const unseenProposalsMax = 20_000;
 
 /**
- * One term of a leader in the model. It counts a follower's message only after the record has shown it. Its methods take the steps
- * that are possible; the caller compares the result with the record.
+ * One term of a leader in the model. It counts a follower's message only after the record has shown it. Its
+ * methods take the steps that are possible; the caller compares the result with the record.
  */
 export class ModelLeader {
   /** Known when a follower has connected that the leader will answer. */
@@ -57,7 +57,10 @@ export class ModelLeader {
     return this.#links.get(serverAt(this.#model, link.learner)) === link;
   }
 
-  /** A follower connects. What it sent on its previous connection still counts, as far as the leader will need it. */
+  /**
+   * A follower connects. What it sent on its previous connection still counts, as far as the leader will need
+   * it.
+   */
   accept(link: LearnerConnection): boolean {
     const follower = serverAt(this.#model, link.learner);
     const previous = this.#links.get(follower);
@@ -82,7 +85,10 @@ export class ModelLeader {
       .toSorted((a, b) => acceptedEpoch(b) - acceptedEpoch(a));
   }
 
-  /** No message shows which followers were the leader's quorum. So it first counts those that lead to the epoch that it chose. */
+  /**
+   * No message shows which followers were the leader's quorum. So it first counts those that lead to the
+   * epoch that it chose.
+   */
   countEpochs(chosen: number): void {
     for (const follower of [...this.followersBelow(chosen), ...this.#links.keys()])
       this.#model.take("CountEpoch", this.#server, follower);
@@ -99,7 +105,10 @@ export class ModelLeader {
     this.countEpochs(this.epoch + 1);
   }
 
-  /** A real leader never takes a follower's history, so one that is ahead is not part of its quorum (`Leader.waitForEpochAck`). */
+  /**
+   * A real leader never takes a follower's history, so one that is ahead is not part of its quorum
+   * (`Leader.waitForEpochAck`).
+   */
   countPromises(): void {
     const own = candidateOf(this.#model.state, this.#server);
     const ahead: Server[] = [];

@@ -28,7 +28,10 @@ const left = [...oneIsOpen, "3>2 2.1 close"];
 const returned = [...left, "3>2 2.2 FOLLOWERINFO 100000000", "2>3 2.2 LEADERINFO 100000000"];
 const waitsForSync = [...returned, "3>2 2.2 ACKEPOCH 100000001 epoch=-1"];
 
-/** `unsynced-ack` needs a record of the disk, too. Its cases are in check.test.ts. The right model cannot break an invariant: see seeded-defects.test.ts. */
+/**
+ * `unsynced-ack` needs a record of the disk, too. Its cases are in check.test.ts. The right model cannot
+ * break an invariant: see seeded-defects.test.ts.
+ */
 const rules: Record<Exclude<MessageFindingKind, "unsynced-ack" | "invariant-broken">, Rule> = {
   "conflicting-proposals": {
     after: [...waitsForSync, "2>3 2.2 DIFF 100000001"],

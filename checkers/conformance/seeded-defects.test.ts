@@ -5,8 +5,9 @@ import { zabModel } from "../../model/zab/index.ts";
 import { walk } from "./walk.ts";
 
 /**
- * What three stock servers of 3.9 sent each other. In `stale-epoch`, a server refuses its leader, and then raises the next epoch. In
- * `broken-sync`, one returns to its leader, and later dies before it writes a new epoch.
+ * What three stock servers of 3.9 sent each other. In `stale-epoch`, a server refuses its leader, and then
+ * raises the next epoch. In `broken-sync`, one returns to its leader, and later dies before it writes a new
+ * epoch.
  */
 const records = ["stale-epoch", "broken-sync", "three-kills", "legal-election"].map((name) => {
   const events = readMessages(readFileSync(new URL(`testing/${name}.log`, import.meta.url), "utf8"));
@@ -28,7 +29,8 @@ it("a model with a seeded defect does not, unless it can do all that real server
   const unnoticed = ofServers
     .map(([variant]) => variant)
     .filter((variant) => records.every((record) => walk(record, 3, { variant }).deviation === undefined));
-  // A real election picks the server with the most recent history. And what half of the servers have, every real quorum has.
+  // A real election picks the server with the most recent history. And what half of the servers have, every
+  // real quorum has.
   expect(unnoticed).toEqual(["half-quorum", "own-history"]);
 });
 

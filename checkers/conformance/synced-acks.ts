@@ -21,8 +21,9 @@ export interface RecordedDiskEvent {
 const toleranceMs = 2;
 
 /**
- * Checks that a follower acknowledges a proposal only after it has synced the file with it. It checks the acknowledgements of
- * transactions whose write was recorded. A leader acknowledges to itself, which no message shows. O(n log n).
+ * Checks that a follower acknowledges a proposal only after it has synced the file with it. It checks the
+ * acknowledgements of transactions whose write was recorded. A leader acknowledges to itself, which no
+ * message shows. O(n log n).
  */
 export function checkSyncedAcks(
   messages: readonly MessageEvent[],

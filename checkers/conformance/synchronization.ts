@@ -7,12 +7,15 @@ import { type LearnerConnection, lastSyncedZxid } from "./links.ts";
 import { isEpochStart, lengthUpTo } from "./zxids.ts";
 
 /**
- * A leader keeps at least its last 500 transactions in memory (`ZKDatabase.commitLogCount`). A learner that lacks fewer than this
- * many is among them for certain.
+ * A leader keeps at least its last 500 transactions in memory (`ZKDatabase.commitLogCount`). A learner that
+ * lacks fewer than this many is among them for certain.
  */
 const rememberedMin = 490;
 
-/** The first packet must name a part of the leader's history, and must not truncate its initial history. Undefined if so. */
+/**
+ * The first packet must name a part of the leader's history, and must not truncate its initial history.
+ * Undefined if so.
+ */
 export function checkSyncStart(
   history: Log,
   { learner, sync, epoch }: LearnerConnection,
@@ -38,8 +41,8 @@ function containsZxid(history: Log, zxid: ZabZxid): boolean {
 }
 
 /**
- * A server's log ends with `kept` in place of `known`. Throws DeviationError if that is its last leader's fault: it only lacks
- * proposals which it had acknowledged, and then had to truncate.
+ * A server's log ends with `kept` in place of `known`. Throws DeviationError if that is its last leader's
+ * fault: it only lacks proposals which it had acknowledged, and then had to truncate.
  */
 export function checkTruncation(last: LearnerConnection | undefined, kept: ZabZxid, known: ZabZxid): void {
   if (last?.sync.mode !== "TRUNC" || known[0] !== last.epoch || !isLater(known, kept)) return;
@@ -52,7 +55,10 @@ export function checkTruncation(last: LearnerConnection | undefined, kept: ZabZx
   throw new DeviationError(leader, { kind, details: { zxid: known, learner, kept } });
 }
 
-/** Like `checkTruncation`, for a new leader whose synchronization of `link` ends too early. It sends no ACKEPOCH, so its vote shows its log. */
+/**
+ * Like `checkTruncation`, for a new leader whose synchronization of `link` ends too early. It sends no
+ * ACKEPOCH, so its vote shows its log.
+ */
 export function checkLeaderTruncation(
   last: LearnerConnection | undefined,
   history: Log,
@@ -65,7 +71,10 @@ export function checkLeaderTruncation(
   if (vote !== undefined && isLater(known, lastSyncedZxid(link))) checkTruncation(last, vote.zxid, known);
 }
 
-/** The learner must end up with a prefix of its leader's history, with all of the initial history and all up to `requiredZxid`. Undefined if it does. */
+/**
+ * The learner must end up with a prefix of its leader's history, with all of the initial history and all up
+ * to `requiredZxid`. Undefined if it does.
+ */
 export function checkSyncContents(
   history: Log,
   { learner, sync, epoch = 0, requiredZxid = [0, 0] }: LearnerConnection,
@@ -89,8 +98,9 @@ export function checkSyncContents(
 }
 
 /**
- * Compares a leader's choice of DIFF, TRUNC or SNAP with that of `model/zookeeper`. No message shows how much of its history the
- * leader could read, so each amount that makes a difference is tried. Undefined if one gives the real choice.
+ * Compares a leader's choice of DIFF, TRUNC or SNAP with that of `model/zookeeper`. No message shows how much
+ * of its history the leader could read, so each amount that makes a difference is tried. Undefined if one
+ * gives the real choice.
  */
 export function checkSyncMode(
   releases: readonly string[],
@@ -117,7 +127,10 @@ export function checkSyncMode(
   };
 }
 
-/** The possible contents of the leader's committedLog. Only the transactions around the learner's last one matter, and its own last one. */
+/**
+ * The possible contents of the leader's committedLog. Only the transactions around the learner's last one
+ * matter, and its own last one.
+ */
 function committedLogs(applied: Log, epoch: number, peerLastZxid: ZabZxid): readonly (readonly Zxid[])[] {
   const shared = lengthUpTo(applied, peerLastZxid);
   const positions = [...new Set([shared - 1, shared, applied.length - 1])].filter(

@@ -41,10 +41,11 @@ export interface ConformanceWalk {
 }
 
 /**
- * Runs the model of ZAB beside the recorded messages of real servers. For each message that a real server sends, steps of the model
- * must make its server send the same (Cirstea et al., "Validating Traces of Distributed Programs Against TLA+ Specifications",
- * SEFM 2024). Differs: there is no search. A step that writes to a disk is taken as late as possible, and `Hindsight` says which
- * steps a server took before it died. `events` are sorted by time.
+ * Runs the model of ZAB beside the recorded messages of real servers. For each message that a real server
+ * sends, steps of the model must make its server send the same (Cirstea et al., "Validating Traces of
+ * Distributed Programs Against TLA+ Specifications", SEFM 2024). Differs: there is no search. A step that
+ * writes to a disk is taken as late as possible, and `Hindsight` says which steps a server took before it
+ * died. `events` are sorted by time.
  */
 export function walk(
   events: readonly MessageEvent[],
@@ -201,7 +202,10 @@ class Walker {
     if (leader.recorded === undefined) this.#chooseUnsentEpoch(leader, link.leader);
   }
 
-  /** True for a connection that has no effect: its handshake never completes, and both servers keep their roles. */
+  /**
+   * True for a connection that has no effect: its handshake never completes, and both servers keep their
+   * roles.
+   */
   #isStray(link: LearnerConnection): boolean {
     const isBusy = (server: number): boolean => {
       const leader = this.#leaders.get(server);
@@ -222,14 +226,16 @@ class Walker {
 
   #onLeaderInfo(leader: ModelLeader, link: LearnerConnection, epoch: number): void {
     const isFirst = leader.awaits === "CEPOCH";
-    // An epoch that is right for its follower, but not above its own, shows that the leader has forgotten that one.
+    // An epoch that is right for its follower, but not above its own, shows that the leader has forgotten
+    // that one.
     if (isFirst && link.accepted < epoch && epoch <= leader.epoch)
       reject(link.leader, {
         kind: "accepted-epoch-forgotten",
         details: { case: "accepted-epoch-proposed", epoch, known: leader.epoch },
       });
     leader.countEpochs(epoch);
-    // A real leader also stays above the epoch of an observer (`Leader.getEpochToPropose`). The model gets there by starting again.
+    // A real leader also stays above the epoch of an observer (`Leader.getEpochToPropose`). The model gets
+    // there by starting again.
     if (isFirst && this.#hasObserverWith(link.leader, epoch - 1))
       for (let skipped = leader.epoch; skipped < epoch; skipped++) leader.skipEpoch();
     if ((leader.awaits ?? "CEPOCH") === "CEPOCH") rejectWithoutQuorum(link, "LEADERINFO");
@@ -253,7 +259,9 @@ class Walker {
     leader?.countPromises();
   }
 
-  /** The model's follower accepts the epoch. Its last zxid and current epoch must be those in the ACKEPOCH. */
+  /**
+   * The model's follower accepts the epoch. Its last zxid and current epoch must be those in the ACKEPOCH.
+   */
   #acceptEpoch(link: LearnerConnection, zxid: ZabZxid, epoch: number): void {
     const { state } = this.#model;
     const follower = this.#followerOf(link);
@@ -336,7 +344,8 @@ class Walker {
     if (!leader.propose(zxid)) rejectStep("Propose", link.leader);
     const { lastProposal, learner, sync } = link;
     reject(link.leader, this.#contents.compare(event, lastProposal !== undefined));
-    // NEWLEADER checks the proposals before it. After a snapshot, a leader repeats some that the snapshot contains.
+    // NEWLEADER checks the proposals before it. After a snapshot, a leader repeats some that the snapshot
+    // contains.
     const isInSnapshot = sync.mode === "SNAP" && zxid[0] === leader.epoch && !isLater(zxid, sync.zxid);
     if (lastProposal === undefined || isInSnapshot) return;
 

@@ -25,11 +25,14 @@ export interface Branch {
   /** The disk itself shows that the transactions up to this one were committed. */
   readonly committed: Zxid;
   /**
-   * The leader's clock at each transaction that a record or a Stat still shows, in ms. An ensemble that has lost its disks
-   * uses the same zxids again, but at other times.
+   * The leader's clock at each transaction that a record or a Stat still shows, in ms. An ensemble that has
+   * lost its disks uses the same zxids again, but at other times.
    */
   readonly times: ReadonlyMap<Zxid, number>;
-  /** True if its tree is not the one that its last leader had, as when that leader took another history for its own. */
+  /**
+   * True if its tree is not the one that its last leader had, as when that leader took another history for
+   * its own.
+   */
   readonly isMixed: boolean;
   /** Where its log changes the epoch. It has no transaction between these two. */
   readonly jumps: readonly { readonly from: Zxid; readonly to: Zxid }[];
@@ -42,7 +45,10 @@ export function currentBranch(disk: ServerDisk): Branch {
   return { ...branchBefore(disk, Infinity), newest: newestOnDisk(disk) };
 }
 
-/** The history before each snapshot that may have come from a leader, and that snapshot. It reads one pair at a time, the newest first. */
+/**
+ * The history before each snapshot that may have come from a leader, and that snapshot. It reads one pair at
+ * a time, the newest first.
+ */
 export function* replacedBranches(
   disk: ServerDisk,
   current: Branch,
@@ -73,7 +79,8 @@ function receivedSnapshots(disk: ServerDisk): readonly SnapshotFile[] {
 
 function branchBefore(disk: ServerDisk, end: Zxid): Branch {
   const snapshots = validSnapshots(disk).filter(({ zxid }) => zxid < end);
-  // Earlier records may belong to another history. A purge can have deleted the snapshot that would show that.
+  // Earlier records may belong to another history. A purge can have deleted the snapshot that would show
+  // that.
   const first = receivedSnapshots(disk).findLast(({ zxid }) => zxid < end) ?? snapshots[0];
   const begin = first?.zxid ?? 0;
   const transactions = disk.logs
@@ -109,7 +116,9 @@ function* timesIn(tree: ZnodeTree | undefined): Generator<readonly [Zxid, number
   }
 }
 
-/** Compares the tree with the digest that the leader logged last, unless the snapshot is still fuzzy there. */
+/**
+ * Compares the tree with the digest that the leader logged last, unless the snapshot is still fuzzy there.
+ */
 function hasWrongDigest(
   { logs }: ServerDisk,
   tree: ZnodeTree | undefined,
@@ -175,7 +184,8 @@ function lastCommitted(
 ): Zxid {
   // A standalone server needs no quorum.
   if (epochOf(last) === 0) return last;
-  // A new leader writes a snapshot of its whole log before it has a quorum, so only a later transaction confirms one.
+  // A new leader writes a snapshot of its whole log before it has a quorum, so only a later transaction
+  // confirms one.
   const applied = snapshots.findLast(({ zxid }) => zxid < last)?.zxid ?? 0;
   let committed = Math.max(applied, makeZxid(epochOf(last), 0));
 
@@ -183,7 +193,8 @@ function lastCommitted(
   const opened = new Map<string, Zxid>();
   for (const { header, body } of transactions) {
     if (lastMs - header.timeMs > uncommittedMsMax) committed = Math.max(committed, header.zxid);
-    // A client waits for its session before it writes. A local session becomes global together with an ephemeral znode.
+    // A client waits for its session before it writes. A local session becomes global together with an
+    // ephemeral znode.
     const hasWaited =
       body.type === "setData" || body.type === "delete" || (body.type === "create" && !body.ephemeral);
     if (hasWaited) committed = Math.max(committed, opened.get(header.session) ?? 0);

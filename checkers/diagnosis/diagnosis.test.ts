@@ -22,7 +22,9 @@ const three = { 1: cannotJoin, 2: cannotJoin, 3: cannotJoin };
 
 type Row = readonly [what: string, findings: string, ...servers: readonly Given[]];
 
-/** For each rule: first the smallest input that breaks it, then a neighbour that passes, then its other edges. */
+/**
+ * For each rule: first the smallest input that breaks it, then a neighbour that passes, then its other edges.
+ */
 const rules: { readonly [kind in keyof typeof ensembleKinds]: readonly [Row, Row, ...Row[]] } = {
   "server-down": [
     ["its log ends with an error", "server-down s1", { log: { 1: dies } }],

@@ -169,7 +169,10 @@ function withFailedRestore(server: ExaminedServer, findings: readonly Finding[])
   return { ...server, start: { starts: "no", kind: "replay", file, failsAt: failed.zxid!, reason } };
 }
 
-/** The release that a server will run: the one that was asked for, its last one, that of another server, or a guess. */
+/**
+ * The release that a server will run: the one that was asked for, its last one, that of another server, or a
+ * guess.
+ */
 export function nextRelease(
   server: GivenServer,
   all: readonly GivenServer[],
@@ -221,8 +224,9 @@ function examineServer(
 }
 
 /**
- * For disks without logs. Since 3.5.3 a server writes snapshot.0 when it first starts, since 3.6 it logs digests, and its
- * snapshots contain the configuration. Disks with none of these are most likely from 3.4, which needs no snapshot.
+ * For disks without logs. Since 3.5.3 a server writes snapshot.0 when it first starts, since 3.6 it logs
+ * digests, and its snapshots contain the configuration. Disks with none of these are most likely from 3.4,
+ * which needs no snapshot.
  */
 function likelyRelease(all: readonly GivenServer[]): string {
   const disks = all.flatMap(({ disk }) => disk ?? []);
@@ -252,13 +256,11 @@ function overviewOf(server: ExaminedServer): ServerOverview {
     : start;
   const isUnchanged = start?.starts === "yes" && start.zxid === start.snapshot?.zxid;
   return {
-    ...{
-      name,
-      id,
-      release,
-      currentEpoch: disk?.currentEpoch?.epoch,
-      acceptedEpoch: disk?.acceptedEpoch?.epoch,
-    },
+    name,
+    id,
+    release,
+    currentEpoch: disk?.currentEpoch?.epoch,
+    acceptedEpoch: disk?.acceptedEpoch?.epoch,
     lastZxid: zxid === undefined ? undefined : hexZxid(zxid),
     znodes: (isUnchanged ? start.snapshot?.nodes : treeAtStart(server)?.size) ?? status?.nodes,
     lastRole: roleOf(server) ?? (state === "unknown" ? undefined : state),

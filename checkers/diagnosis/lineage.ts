@@ -10,7 +10,10 @@ export interface Lineage {
   readonly hasConflict: boolean;
   /** The paths whose last change, which may be a deletion, is not known to be in the other branch. */
   readonly unmatched: readonly string[];
-  /** Those of them whose last change, or a sibling's, the other branch has provably gone past without making it. */
+  /**
+   * Those of them whose last change, or a sibling's, the other branch has provably gone past without making
+   * it.
+   */
   readonly skipped: readonly string[];
   /** True if there is proof that the other branch can replace this one. */
   readonly isContained: boolean;
@@ -74,7 +77,10 @@ function persistentZnodes(tree: ZnodeTree): readonly (readonly [string, Readonly
   });
 }
 
-/** Two servers with the same transaction agree on all before it, and had the same leader for the rest of its epoch. */
+/**
+ * Two servers with the same transaction agree on all before it, and had the same leader for the rest of its
+ * epoch.
+ */
 function commonPast(own: Branch, other: Branch): Pick<Lineage, "common" | "hasConflict"> {
   const inBoth = [...own.times.keys()].filter((zxid) => other.times.has(zxid)).toSorted((a, b) => a - b);
   const conflict = inBoth.findIndex((zxid) => own.times.get(zxid) !== other.times.get(zxid));
@@ -100,7 +106,10 @@ function hasContentOf(node: Znode, other: Znode | undefined): boolean {
   return other?.data === node.data && (isSameZnode(node, other) || aclText(node) === aclText(other));
 }
 
-/** A change of an ACL leaves no zxid in the Stat. So another ACL is only a later one if the whole history is shared. */
+/**
+ * A change of an ACL leaves no zxid in the Stat. So another ACL is only a later one if the whole history is
+ * shared.
+ */
 function hasAclOf(node: Znode, other: Znode | undefined, isPrefix: boolean): boolean {
   if (other === undefined || !isSameZnode(node, other)) return true;
   return aclText(node) === aclText(other) || (isPrefix && other.aversion > node.aversion);

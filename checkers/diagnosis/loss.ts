@@ -6,7 +6,10 @@ import { namesOf } from "../names-of.ts";
 import { violationOn, verdictFromFindings } from "./members.ts";
 import type { ExaminedServer } from "./server.ts";
 
-/** A client or a server that had a later zxid than any server has now proves a loss. `voters` is their number, if it is known. */
+/**
+ * A client or a server that had a later zxid than any server has now proves a loss. `voters` is their number,
+ * if it is known.
+ */
 export function checkNothingForgotten(
   servers: readonly ExaminedServer[],
   voters: number | undefined,
@@ -53,7 +56,10 @@ export function checkNothingForgotten(
   };
 }
 
-/** The tree with which a server starts; undefined if that takes logs that were only skimmed, or a snapshot that is too large. */
+/**
+ * The tree with which a server starts; undefined if that takes logs that were only skimmed, or a snapshot
+ * that is too large.
+ */
 export function treeAtStart({ disk, start }: ExaminedServer): ZnodeTree | undefined {
   if (disk === undefined || start?.starts !== "yes") return undefined;
   const after = start.snapshot?.zxid ?? 0;

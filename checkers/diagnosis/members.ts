@@ -18,7 +18,9 @@ export function undecidedOn(servers: readonly string[], report: RuleReport): Fin
   return { ...report, severity: "undecided", blame: { all: servers }, events: [] };
 }
 
-/** A verdict that is violated by a problem, unknown with a doubt, and vacuous if nothing could be examined. */
+/**
+ * A verdict that is violated by a problem, unknown with a doubt, and vacuous if nothing could be examined.
+ */
 export function verdictFromFindings(
   name: string,
   meaning: string,
@@ -64,7 +66,10 @@ export function checkStarts(servers: readonly ExaminedServer[]): Verdict {
   );
 }
 
-/** For each server that does not start, or has ended with a known error: what to do, and what may have caused it. */
+/**
+ * For each server that does not start, or has ended with a known error: what to do, and what may have caused
+ * it.
+ */
 export function remediesFor(servers: readonly ExaminedServer[]): readonly string[] {
   return servers.flatMap(({ name, start, log, disk }) => {
     const { state, reason = "" } = log?.facts?.last ?? {};

@@ -34,7 +34,10 @@ export function findDivergences(replicas: Replicas): readonly DiskDivergence[] {
   return found.toSorted((a, b) => kinds.indexOf(a.kind) - kinds.indexOf(b.kind));
 }
 
-/** `successor` is the snapshot that has replaced this branch. It shows a loss even if the znode was overwritten since. */
+/**
+ * `successor` is the snapshot that has replaced this branch. It shows a loss even if the znode was
+ * overwritten since.
+ */
 function findDivergence(own: Branch, replicas: Replicas, successor?: Branch): readonly DiskDivergence[] {
   const isReplaced = successor !== undefined;
   const isLostBySnapshot =
@@ -148,7 +151,10 @@ export function checkOneHistory(
       };
 }
 
-/** Writes that the next leader lacks are no finding unless they were committed, but nobody should overlook them. */
+/**
+ * Writes that the next leader lacks are no finding unless they were committed, but nobody should overlook
+ * them.
+ */
 function describeTails(replicas: Replicas): string {
   const leader = replicas.all[0]!;
   const others = replicas.all.filter(({ branch }) => !replicas.contains(leader.branch, branch));

@@ -109,7 +109,9 @@ function validSnapshots({ snapshots }: ServerDisk): readonly Zxid[] {
   return snapshots.filter(({ invalid }) => invalid === undefined).map(({ zxid }) => zxid);
 }
 
-/** True if the logs continue from this zxid without a visible gap. A skipped epoch may have had transactions. */
+/**
+ * True if the logs continue from this zxid without a visible gap. A skipped epoch may have had transactions.
+ */
 function hasLogsAfter(disk: ServerDisk, zxid: Zxid | undefined): boolean {
   if (zxid === undefined) return false;
   let last = zxid;

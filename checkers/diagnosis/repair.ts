@@ -93,7 +93,10 @@ function isSource(
   return (!isSuspect || isSplit) && replicas.all.every((other) => replicas.contains(branch, other.branch));
 }
 
-/** A leader sends only what follows a server's last zxid, so that server must have the same history up to there. */
+/**
+ * A leader sends only what follows a server's last zxid, so that server must have the same history up to
+ * there.
+ */
 function canFollow(replica: DiskReplica, source: DiskReplica, replicas: Replicas): boolean {
   const { common, hasConflict } = replicas.lineage(replica.branch, source.branch);
   return byVote(source, replica) <= 0 && !hasConflict && (common > 0 || replica.branch.times.size === 0);
@@ -127,7 +130,10 @@ function isServing({ status }: DiskReplica): boolean {
   return status?.role !== undefined && status.role !== "none";
 }
 
-/** No disk can replace the others. The history that most servers share stays, and the znodes of the others are read from copies. */
+/**
+ * No disk can replace the others. The history that most servers share stays, and the znodes of the others are
+ * read from copies.
+ */
 function salvage(replicas: Replicas, damaged: readonly DiskReplica[]): readonly RepairStep[] {
   const support = (replica: DiskReplica): number =>
     damaged.includes(replica)

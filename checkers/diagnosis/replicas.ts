@@ -63,7 +63,9 @@ export class Replicas {
   }
 }
 
-/** Negative if `one` wins an election against `other` by its data (FastLeaderElection.totalOrderPredicate). */
+/**
+ * Negative if `one` wins an election against `other` by its data (FastLeaderElection.totalOrderPredicate).
+ */
 export function byVote(one: DiskReplica, other: DiskReplica): number {
   return other.epoch - one.epoch || other.branch.newest - one.branch.newest;
 }

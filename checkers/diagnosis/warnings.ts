@@ -37,7 +37,10 @@ function groupsOf({ name, log }: GivenServer): readonly (WarningGroup & { readon
   return (log?.warnings ?? []).map((group) => ({ ...group, server: name }));
 }
 
-/** The warning that best explains why a server does not serve. Sometimes only the other end of a connection logs it. */
+/**
+ * The warning that best explains why a server does not serve. Sometimes only the other end of a connection
+ * logs it.
+ */
 export function explanationFor(
   server: GivenServer,
   all: readonly GivenServer[],

@@ -9,7 +9,10 @@ import { makeSharedMemory, stopReason, word } from "./storage/shared-memory.ts";
 import { watch } from "./watch-search.ts";
 import type { Explored } from "./whole-graph.ts";
 
-/** The work (see `PlainRun.work`) of about ten seconds. Unlike a time, it gives the same result on a busy machine. */
+/**
+ * The work (see `PlainRun.work`) of about ten seconds. Unlike a time, it gives the same result on a busy
+ * machine.
+ */
 const workMax = 6_000_000;
 
 /** The share of `workMax` that is granted at once, because the first states may cost more than the others. */
@@ -19,8 +22,8 @@ const advanceShare = 0.01;
 const processorMaxMs = 60_000;
 
 /**
- * Repeats a complete search, and audits every state. The number of states is known by now, so the first few show whether that is
- * too much work. Then it gives up, and returns undefined. Throws what the audit throws.
+ * Repeats a complete search, and audits every state. The number of states is known by now, so the first few
+ * show whether that is too much work. Then it gives up, and returns undefined. Throws what the audit throws.
  */
 export async function auditAllIfCheap(
   firstSearch: Explored,

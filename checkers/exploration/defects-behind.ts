@@ -14,9 +14,10 @@ import type { ExplorationOptions } from "./options.ts";
 import { decodeValue } from "./states/value-codec.ts";
 
 /**
- * The known defects without which the steps of a counterexample do not break its property. Where several repairs change
- * the steps, only those count without which the property holds for all paths of that length. Empty if no known defect
- * explains the counterexample; undefined if its steps alone cannot tell, or the model knows no defects.
+ * The known defects without which the steps of a counterexample do not break its property. Where several
+ * repairs change the steps, only those count without which the property holds for all paths of that length.
+ * Empty if no known defect explains the counterexample; undefined if its steps alone cannot tell, or the
+ * model knows no defects.
  */
 export async function defectsBehind(
   definition: ModelDefinition,

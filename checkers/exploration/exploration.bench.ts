@@ -6,12 +6,12 @@ import { explore } from "./explore.ts";
 import type { ExplorationOptions } from "./options.ts";
 
 /**
- * Measures generated states per second and bytes per distinct state, on Zab with the published bounds. Each measurement
- * runs in a new process, as it does for users: nothing is learnt or compiled yet. The rows alternate, so that other
- * load on the machine affects all of them equally.
+ * Measures generated states per second and bytes per distinct state, on Zab with the published bounds. Each
+ * measurement runs in a new process, as it does for users: nothing is learnt or compiled yet. The rows
+ * alternate, so that other load on the machine affects all of them equally.
  *
- * EXPLORATION_LARGE=1 adds (3,2,2,0), which takes minutes. TLC_RATE is the number of states that TLC generates per
- * second on this machine with two workers at (3,2,1,0); about 30,000 where this was written.
+ * EXPLORATION_LARGE=1 adds (3,2,2,0), which takes minutes. TLC_RATE is the number of states that TLC
+ * generates per second on this machine with two workers at (3,2,1,0); about 30,000 where this was written.
  */
 interface Row {
   readonly name: string;

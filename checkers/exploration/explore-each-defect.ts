@@ -8,9 +8,9 @@ import { completeParameters } from "./input/parameters.ts";
 import type { ExplorationOptions } from "./options.ts";
 
 /**
- * Continues after a violation, with the known defect behind it repaired, and finds a shortest counterexample for each
- * defect. Ends when nothing is violated any more, or with a violation that no known defect explains. The counts are those
- * of the last exploration.
+ * Continues after a violation, with the known defect behind it repaired, and finds a shortest counterexample
+ * for each defect. Ends when nothing is violated any more, or with a violation that no known defect explains.
+ * The counts are those of the last exploration.
  */
 export async function exploreEachDefect(
   definition: ModelDefinition,

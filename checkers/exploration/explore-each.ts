@@ -8,9 +8,9 @@ import { propertiesOf } from "./input/select-properties.ts";
 import type { ExplorationOptions } from "./options.ts";
 
 /**
- * Continues after a violation, and finds a shortest counterexample of each property. After each violation the model is
- * explored again without that property: so each path is as short as if the property were the only one. The counts are
- * those of the last exploration.
+ * Continues after a violation, and finds a shortest counterexample of each property. After each violation the
+ * model is explored again without that property: so each path is as short as if the property were the only
+ * one. The counts are those of the last exploration.
  */
 export async function exploreEach(
   definition: ModelDefinition,
@@ -38,7 +38,8 @@ export async function exploreEach(
     if (counterexample !== null) counterexamples.push(counterexample);
     if (counterexample?.kind === "deadlock") deadlock = false;
 
-    // A property that needs the whole graph is checked only after a complete exploration, one after the other.
+    // A property that needs the whole graph is checked only after a complete exploration, one after the
+    // other.
     const others = verdicts.filter(
       (each) => !newlyViolated.includes(each) && (violated.length === 0 || each.name !== noProperty),
     );

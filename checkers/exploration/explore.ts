@@ -30,8 +30,8 @@ import { watch } from "./watch-search.ts";
 import { checkWholeGraph, type Explored } from "./whole-graph.ts";
 
 /**
- * Explores every state that a model can reach, breadth-first by default, and checks the model's properties. Throws
- * InputError if the parameters do not fit or the model cannot be evaluated.
+ * Explores every state that a model can reach, breadth-first by default, and checks the model's properties.
+ * Throws InputError if the parameters do not fit or the model cannot be evaluated.
  *
  * @example
  * import { explore } from "zabcheck/checkers";
@@ -71,7 +71,8 @@ async function exploreWithTableDepths(
     const unselected = propertiesOf(whole).filter((name) => options.properties?.includes(name) === false);
     return { ...result, notChecked: [...unselected.map(notSelected), ...result.notChecked] };
   } catch (error) {
-    // What looked like a table has gained or lost a key, so the search starts again. A checkpoint could not record that.
+    // What looked like a table has gained or lost a key, so the search starts again. A checkpoint could not
+    // record that.
     const lowerDepths = { ...depths, ...depthsAvoiding(error) };
     if (equal(lowerDepths, depths) || (options.checkpoint ?? options.resume) !== undefined) throw error;
     return await exploreWithTableDepths(
@@ -275,7 +276,9 @@ async function timed(run: () => Promise<void>, stopWatching: () => void): Promis
   return performance.now() - started;
 }
 
-/** Builds a definition's model. Throws InputError if the parameters do not fit or the model cannot be built. */
+/**
+ * Builds a definition's model. Throws InputError if the parameters do not fit or the model cannot be built.
+ */
 export function buildModel(
   definition: ModelDefinition,
   options: Pick<ExplorationOptions, "parameters" | "variant">,

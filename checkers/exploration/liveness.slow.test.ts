@@ -44,7 +44,10 @@ function definitionOf(model: Model<unknown>): Parameters<typeof exploreEach>[0] 
   return { kind: "model", name: model.name, summary: "", parameters: {}, build: () => model };
 }
 
-/** TLC reports no error. But from some states in which a request waits, every behaviour exceeds the bound on the clocks. */
+/**
+ * TLC reports no error. But from some states in which a request waits, every behaviour exceeds the bound on
+ * the clocks.
+ */
 const cutOff = "unknown";
 
 /** For each property, in the order of the model: whether TLC finds it to hold. */

@@ -9,13 +9,21 @@ export interface ExplorationOptions {
   /** For a definition. A model that is already built has its own. */
   readonly parameters?: Parameters;
   readonly variant?: string;
-  /** The URL of the module that exports the definition. Several workers need it, unless the model is built in. */
+  /**
+   * The URL of the module that exports the definition. Several workers need it, unless the model is built in.
+   */
   readonly module?: string;
-  /** Check only these properties. A path to a witness is sought if it is named here; by default witnesses are only noted. */
+  /**
+   * Check only these properties. A path to a witness is sought if it is named here; by default witnesses are
+   * only noted.
+   */
   readonly properties?: readonly string[];
   /** States that differ only by a permutation of symmetric identities count as one. */
   readonly symmetry?: boolean;
-  /** Ignore the model's ghost variables when states are compared. A property that reads one is then never `holds`. */
+  /**
+   * Ignore the model's ghost variables when states are compared. A property that reads one is then never
+   * `holds`.
+   */
   readonly view?: boolean;
   /** Report a state without successors as a violation. */
   readonly deadlock?: boolean;
@@ -25,17 +33,20 @@ export interface ExplorationOptions {
   readonly seed?: number;
   readonly walksMax?: number;
   /**
-   * Whether to check the model's `recoverable` properties, and its temporal ones. By default they are checked up to a million
-   * states, and are `unknown` beyond that. With `false` they get no verdict.
+   * Whether to check the model's `recoverable` properties, and its temporal ones. By default they are checked
+   * up to a million states, and are `unknown` beyond that. With `false` they get no verdict.
    */
   readonly recoverability?: boolean;
   readonly liveness?: boolean;
   /**
-   * Which states are executed again on plain objects. By default all, if that takes only seconds and the model is not built in;
-   * otherwise a sample.
+   * Which states are executed again on plain objects. By default all, if that takes only seconds and the
+   * model is not built in; otherwise a sample.
    */
   readonly audit?: "sample" | "all";
-  /** Called with every state, except those that agree with an earlier one in all that it reads. It needs one worker. */
+  /**
+   * Called with every state, except those that agree with an earlier one in all that it reads. It needs one
+   * worker.
+   */
   readonly observe?: (now: Now<unknown>) => void;
   /** The number of threads. By default 1, the calling thread. */
   readonly workers?: number;

@@ -2,7 +2,10 @@ import { execFileSync } from "node:child_process";
 import { explore } from "./explore.ts";
 import { portNames, untuned } from "./testing/published/untuned.ts";
 
-/* Models that nobody tuned, with one worker and with two. Each measurement is a whole process, as it is for users. */
+/*
+ * Models that nobody tuned, with one worker and with two. Each measurement is a whole process, as it is for
+ * users.
+ */
 
 function measure(port: string, workers: number): { readonly seconds: number; readonly said: string } {
   const began = performance.now();

@@ -6,8 +6,8 @@ import { stopReason, word, type SharedMemory } from "./storage/shared-memory.ts"
 const progressMs = 250;
 
 /**
- * Ends the search when its time is up or the user interrupts it, and reports progress. Returns a function that stops
- * watching.
+ * Ends the search when its time is up or the user interrupts it, and reports progress. Returns a function
+ * that stops watching.
  */
 export function watch(
   search: BreadthFirst | Sequential,

@@ -22,19 +22,27 @@ export interface Explored {
   readonly elapsedMs: number;
 }
 
-/** Up to this many states, properties of the whole graph are checked by default. It takes a second pass over all states. */
+/**
+ * Up to this many states, properties of the whole graph are checked by default. It takes a second pass over
+ * all states.
+ */
 const statesMax = 1_000_000;
 
 /** What checking a temporal property takes beside the graph, for each state. */
 const temporalBytesPerState = 64;
 
-/** An estimate of the states without symmetry assumes at most this many in each orbit, as with three servers. */
+/**
+ * An estimate of the states without symmetry assumes at most this many in each orbit, as with three servers.
+ */
 const assumedOrbitMax = 6;
 
 /** The option that switches a kind of property on or off. */
 type Switch = "recoverability" | "liveness";
 
-/** Checks what needs the graph of all states. Each `recoverable` and each temporal property gets one result, in their order. */
+/**
+ * Checks what needs the graph of all states. Each `recoverable` and each temporal property gets one result,
+ * in their order.
+ */
 export async function checkWholeGraph(
   explored: Explored,
   options: ExplorationOptions,
@@ -53,12 +61,15 @@ export async function checkWholeGraph(
   );
   const temporalResults = await checkTemporalProperties(explored, options, graph, throwIfStopped);
 
-  // Lets a pending signal reach its handler now. Later, without a handler, it would end the command before it has printed.
+  // Lets a pending signal reach its handler now. Later, without a handler, it would end the command before it
+  // has printed.
   if (isEnding()) await new Promise((resolve) => setImmediate(resolve));
   return { recoveries, temporalResults };
 }
 
-/** `exploredGraph` returns the graph of the first search, which serves unless that search has merged states. */
+/**
+ * `exploredGraph` returns the graph of the first search, which serves unless that search has merged states.
+ */
 async function checkTemporalProperties(
   explored: Explored,
   options: ExplorationOptions,
@@ -68,7 +79,8 @@ async function checkTemporalProperties(
   const { temporalProperties = [], fairness = [] } = explored.program.model;
   if (temporalProperties.length === 0) return [];
 
-  // Symmetry and views merge states that differ only in which client waits, and would hide one that waits forever.
+  // Symmetry and views merge states that differ only in which client waits, and would hide one that waits
+  // forever.
   const isMerged = explored.program.fingerprints.permutations.length > 1 || options.view === true;
   const unmerged =
     whyUnchecked("liveness", explored, options) ??

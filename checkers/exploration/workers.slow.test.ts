@@ -90,8 +90,9 @@ interface Box {
 }
 
 /**
- * A walk in a box. `last` is a ghost. Each parameter is the distance at which something happens, 0 for never: a property, a
- * step property or a witness asks for the last step, or an action leaves it as it was, or the walk ends.
+ * A walk in a box. `last` is a ghost. Each parameter is the distance at which something happens, 0 for never:
+ * a property, a step property or a witness asks for the last step, or an action leaves it as it was, or the
+ * walk ends.
  */
 function walkIn(library: typeof engine): ModelDefinition {
   const { action, invariant, stepProperty, witness } = library.vocabulary<Box>();
@@ -211,7 +212,8 @@ largeTest("counts the same with several workers if states differ only in ghosts"
 it.each([0, 3999])(
   "checks state %i while another worker reads a variable for the first time",
   async (bad) => {
-    // The first worker to reach the last level pauses before it reads x. Meanwhile the other one takes all other chunks.
+    // The first worker to reach the last level pauses before it reads x. Meanwhile the other one takes all
+    // other chunks.
     const { model, module } = await written(
       `let hasPaused = false;
     const holds = (now) => {

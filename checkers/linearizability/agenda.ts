@@ -20,7 +20,8 @@ export class DepthFirstAgenda implements Agenda {
 }
 
 /**
- * By level. Within a level, those that used the fewest unanswered operations come first, so that they dominate the others.
+ * By level. Within a level, those that used the fewest unanswered operations come first, so that they
+ * dominate the others.
  */
 export class BreadthFirstAgenda implements Agenda {
   readonly #levels: Map<number, number[][]> = new Map();

@@ -107,7 +107,10 @@ export class Configurations {
     return id;
   }
 
-  /** Compares with the latest configurations of the same level and state, and removes those that the new one dominates. */
+  /**
+   * Compares with the latest configurations of the same level and state, and removes those that the new one
+   * dominates.
+   */
   #isRedundant(slot: number, row: Int32Array, used: number): boolean {
     let before = -1;
     let other = this.#heads[slot] as number;
@@ -118,7 +121,8 @@ export class Configurations {
       if ((order & storedDominates) !== 0 && this.#used.isSubset(others, used)) return true;
       if ((order & newDominates) !== 0 && this.#used.isSubset(used, others)) {
         this.#dominated[other] = 1;
-        // Unlink the dominated configuration. The only one of a list stays, so that the hash slot stays occupied.
+        // Unlink the dominated configuration. The only one of a list stays, so that the hash slot stays
+        // occupied.
         if (before === -1) this.#heads[slot] = after === -1 ? other : after;
         else this.#next[before] = after;
         if (before === -1 && after === -1) return false;

@@ -19,12 +19,15 @@ export interface Explanation {
   /** The longest linearizations of what comes before, each ending in a different state. */
   readonly longest: readonly Linearization[];
   /**
-   * Operations that fail by themselves, in call order. They fail from every state of `from`, even if every other operation
-   * that changes the object, and was open then or called later, may have happened at any time or never. Removing any one of
-   * them removes the failure.
+   * Operations that fail by themselves, in call order. They fail from every state of `from`, even if every
+   * other operation that changes the object, and was open then or called later, may have happened at any time
+   * or never. Removing any one of them removes the failure.
    */
   readonly minimal: readonly TimedOperation[];
-  /** States, in words: the initial one, and those reachable by the operations that completed before `minimal` begins. */
+  /**
+   * States, in words: the initial one, and those reachable by the operations that completed before `minimal`
+   * begins.
+   */
   readonly from: readonly string[];
   /** False if minimising timed out. */
   readonly isMinimal: boolean;
@@ -44,8 +47,9 @@ const verifierStepsMax = 300_000;
 /**
  * Explains a violation that a check has found.
  *
- * Differs from a plain search for the smallest failing sub-history: that would leave out a write and present the read
- * of its value as impossible. Here an operation that is left out may still have happened, at any time.
+ * Differs from a plain search for the smallest failing sub-history: that would leave out a write and present
+ * the read of its value as impossible. Here an operation that is left out may still have happened, at any
+ * time.
  */
 export function explain<State>(check: ObjectCheck<State>, finding: ObjectFinding): Explanation {
   const oracle = new Oracle(check.specification, performance.now() + timeMs);
@@ -109,8 +113,8 @@ function confirmFrom<State>(
 }
 
 /**
- * The first completion, in order, up to which the operations can't be explained. The decision gives only a hint, because it
- * may have looked ahead, or allowed too much at first.
+ * The first completion, in order, up to which the operations can't be explained. The decision gives only a
+ * hint, because it may have looked ahead, or allowed too much at first.
  */
 function findEarliestFailure(
   operations: readonly TimedOperation[],

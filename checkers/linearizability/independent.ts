@@ -14,9 +14,10 @@ const withoutArgument: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Splits a history of Jepsen's independent keys (jepsen.independent). Each value is a tuple `[key value]`, even for
- * functions that take no argument: `read [key nil]` -> `[key value]`. Returns the operations of each key with plain values.
- * Keys are JSON, in order of first appearance. Returns undefined if the history does not have this form.
+ * Splits a history of Jepsen's independent keys (jepsen.independent). Each value is a tuple `[key value]`,
+ * even for functions that take no argument: `read [key nil]` -> `[key value]`. Returns the operations of each
+ * key with plain values. Keys are JSON, in order of first appearance. Returns undefined if the history does
+ * not have this form.
  */
 export function splitByIndependentKey(
   operations: readonly TimedOperation[],

@@ -8,11 +8,12 @@ import { linearizable } from "./linearizable.ts";
 import { drawFrom, simulatedHistory, type SimulatedType } from "./testing/random-histories.ts";
 
 /*
- * Prints how long verdicts take: min, median and spread of several rounds in one warm process, and the median processor
- * time, which other processes disturb less. Times are in ms and exclude reading.
+ * Prints how long verdicts take: min, median and spread of several rounds in one warm process, and the median
+ * processor time, which other processes disturb less. Times are in ms and exclude reading.
  *
- * ZABCHECK_HISTORIES names the folder of recorded histories. PORCUPINE may name a program that checks the same files for
- * comparison: `PORCUPINE register|kv FILE...` prints for each file one line "FILE VERDICT MILLISECONDS".
+ * ZABCHECK_HISTORIES names the folder of recorded histories. PORCUPINE may name a program that checks the
+ * same files for comparison: `PORCUPINE register|kv FILE...` prints for each file one line "FILE VERDICT
+ * MILLISECONDS".
  */
 
 const rounds = 7;

@@ -19,7 +19,10 @@ export interface LinearizabilityOptions {
   readonly allKeys?: boolean;
   /** "search" skips the specialised algorithms. */
   readonly algorithm?: "auto" | "search";
-  /** If all values are tuples `[key value]`, treat them as Jepsen's independent keys, each a separate object. `true` demands that a read or a cas shows it. */
+  /**
+   * If all values are tuples `[key value]`, treat them as Jepsen's independent keys, each a separate object.
+   * `true` demands that a read or a cas shows it.
+   */
   readonly independentKeys?: boolean | "always";
   /** How events are named in messages about bad input. */
   readonly locate?: Locate;
@@ -67,12 +70,13 @@ export interface LinearizabilityVerdict extends Verdict {
  *
  * const verdict = linearizable(events, tickets);
  * verdict.verdict; // "holds", "violated" or "unknown"
- * verdict.detail; // "2 operations, and not linearizable: no order explains them: take -> 1 (event 3) can't be explained"
- * ```
+ * verdict.detail; // "2 operations, and not linearizable: no order explains them: take -> 1 (event 3) can't
+ * be explained" ```
  *
- * `info` completions and missing ones may have happened at any later time or never, `fail` never happened; intervals
- * are closed, at equal times invocations come first. Throws InputError for an invalid history (see operationsOf)
- * and for calls that the specification refuses. `violation` and `explanation` are computed when first read.
+ * `info` completions and missing ones may have happened at any later time or never, `fail` never happened;
+ * intervals are closed, at equal times invocations come first. Throws InputError for an invalid history (see
+ * operationsOf) and for calls that the specification refuses. `violation` and `explanation` are computed when
+ * first read.
  *
  * @example
  * import { linearizable } from "zabcheck/checkers";
@@ -205,7 +209,10 @@ function refuseUnknownCalls<State>(
   }
 }
 
-/** An object's first time slice, in ms. It doubles in each round, so that a hard object does not block the others. */
+/**
+ * An object's first time slice, in ms. It doubles in each round, so that a hard object does not block the
+ * others.
+ */
 const firstTurnMs = 100;
 
 /** Checks the objects in rounds of growing time slices. An object that got no turn has no finding. */

@@ -9,7 +9,10 @@ import { randomHistory, randomTypes, draws } from "./testing/random-histories.ts
 import { isLinearizableSlowly } from "./testing/slow-twin.ts";
 import { specifications } from "./testing/twin-comparison.ts";
 
-/** The operations of `kept` as they are; every other one may have happened at any time after its call, or never. */
+/**
+ * The operations of `kept` as they are; every other one may have happened at any time after its call, or
+ * never.
+ */
 function onlyKept(
   operations: readonly TimedOperation[],
   kept: ReadonlySet<number>,

@@ -6,18 +6,26 @@ export interface Minimised {
   readonly kept: readonly number[];
   /** False if time ran out before the set was minimal. */
   readonly isMinimal: boolean;
-  /** They fail from each of these states: the initial one, and all that the object can be in before they begin. */
+  /**
+   * They fail from each of these states: the initial one, and all that the object can be in before they
+   * begin.
+   */
   readonly from: readonly unknown[];
-  /** Operations that had returned by then are left out, because they led to one of `from`. -1 if none is left out. */
+  /**
+   * Operations that had returned by then are left out, because they led to one of `from`. -1 if none is left
+   * out.
+   */
   readonly cut: number;
 }
 
 /**
- * Reduces failing operations to a subset that still fails (QuickXplain: Junker, AAAI 2004). The other operations are made
- * harmless: a read is dropped, and anything else may have happened at any time after its call, with any response, or never. So
- * a subset that still fails makes the whole history fail, and also fails by itself.
+ * Reduces failing operations to a subset that still fails (QuickXplain: Junker, AAAI 2004). The other
+ * operations are made harmless: a read is dropped, and anything else may have happened at any time after its
+ * call, with any response, or never. So a subset that still fails makes the whole history fail, and also
+ * fails by itself.
  *
- * `earliest` is always kept. `involved` are the operations most likely to contain the failure; it may be empty.
+ * `earliest` is always kept. `involved` are the operations most likely to contain the failure; it may be
+ * empty.
  */
 export function minimise<State>(
   operations: readonly TimedOperation[],
@@ -45,7 +53,9 @@ export function minimise<State>(
   return { kept: withEarliest(kept, earliest), isMinimal: !oracle.isOutOfTime, from, cut: -1 };
 }
 
-/** Also true of an operation answered after the completion in question, because its response is still known. */
+/**
+ * Also true of an operation answered after the completion in question, because its response is still known.
+ */
 function isAnswered(operations: readonly TimedOperation[], at: number): boolean {
   return operations[at]?.result !== undefined;
 }
@@ -57,8 +67,8 @@ function withEarliest(kept: readonly number[], earliest: number): number[] {
 const statesMax = 16;
 
 /**
- * Minimises among the last operations only. Operations that completed before some moment are replaced by the object's
- * possible states at that moment. Undefined if these states are unknown or too many.
+ * Minimises among the last operations only. Operations that completed before some moment are replaced by the
+ * object's possible states at that moment. Undefined if these states are unknown or too many.
  */
 function minimiseRecent<State>(
   operations: readonly TimedOperation[],
@@ -96,7 +106,10 @@ function minimiseRecent<State>(
   }
 }
 
-/** Finds the last few operations that suffice, in doubling steps. The cause of a violation is usually close to it. */
+/**
+ * Finds the last few operations that suffice, in doubling steps. The cause of a violation is usually close to
+ * it.
+ */
 function failingWindow(
   answered: readonly number[],
   involved: readonly number[],

@@ -84,7 +84,10 @@ export class ObjectCheck<State> {
     return last as ObjectFinding;
   }
 
-  /** The result of a specialised algorithm; undefined if none applies or the verifier rejects its linearization. */
+  /**
+   * The result of a specialised algorithm; undefined if none applies or the verifier rejects its
+   * linearization.
+   */
   #runSpecialised(): ObjectFinding | undefined {
     const decided = decideSpecialised(this.specification, this.operations);
     if (decided === undefined) return undefined;

@@ -3,10 +3,12 @@ import { bystanders, type Event } from "../../model/history/index.ts";
 import type { Json } from "../../model/json.ts";
 
 /**
- * An operation as the checkers of this folder see it: a call with the closed interval in which it took effect.
+ * An operation as the checkers of this folder see it: a call with the closed interval in which it took
+ * effect.
  *
- * `call` and `return` are ranks in the order of the history's events (equal times: invocations first), `return` is
- * Infinity for an operation that was never answered. Operations that certainly did not happen are not among them.
+ * `call` and `return` are ranks in the order of the history's events (equal times: invocations first),
+ * `return` is Infinity for an operation that was never answered. Operations that certainly did not happen are
+ * not among them.
  */
 export interface TimedOperation {
   readonly process: number | string;
@@ -26,10 +28,12 @@ export type Locate = (event: Event) => string;
 const byIndex: Locate = (event) => `event ${event.index}`;
 
 /**
- * Pairs invocations with completions. `ok` gives an answered operation, `info` or nothing an unanswered one, `fail` none.
+ * Pairs invocations with completions. `ok` gives an answered operation, `info` or nothing an unanswered one,
+ * `fail` none.
  *
- * Throws InputError for a completion without an invocation, a second open operation of one process, a completion whose
- * function differs from the invocation's, and times that are not finite numbers or that decrease.
+ * Throws InputError for a completion without an invocation, a second open operation of one process, a
+ * completion whose function differs from the invocation's, and times that are not finite numbers or that
+ * decrease.
  */
 export function operationsOf(events: readonly Event[], locate: Locate = byIndex): TimedOperation[] {
   const ordered = validateTimes(events, locate);
@@ -108,7 +112,10 @@ function validateTimes(events: readonly Event[], locate: Locate): readonly Event
   return events;
 }
 
-/** Ranks with invocations before completions at equal times; undefined when the given order already is that order. */
+/**
+ * Ranks with invocations before completions at equal times; undefined when the given order already is that
+ * order.
+ */
 function rankEvents(events: readonly Event[]): Int32Array | undefined {
   let inverted = false;
   for (let at = 1; at < events.length && !inverted; at++) {

@@ -9,8 +9,8 @@ const oneQuestionMs = 400;
 const bytesMax = 2 ** 28;
 
 /**
- * The operations that began before `end`. Those that had not returned by then keep their response, but need not have happened.
- * Indexes do not change.
+ * The operations that began before `end`. Those that had not returned by then keep their response, but need
+ * not have happened. Indexes do not change.
  */
 export function upTo(operations: readonly TimedOperation[], end: number): TimedOperation[] {
   const before: TimedOperation[] = [];
@@ -61,8 +61,8 @@ export class Oracle<State> {
   }
 
   /**
-   * The object's possible states after each number of completions, for operations that fail at their last completion.
-   * Undefined if time runs out.
+   * The object's possible states after each number of completions, for operations that fail at their last
+   * completion. Undefined if time runs out.
    */
   statesByLevel(operations: readonly TimedOperation[]): ReadonlyMap<number, ReadonlySet<State>> | undefined {
     const plain: SequentialSpecification<State> = Object.create(this.specification, {
@@ -74,7 +74,8 @@ export class Oracle<State> {
   }
 
   /**
-   * Linearizations of the operations before a completion that can't be explained, as indexes; none when the time ran out.
+   * Linearizations of the operations before a completion that can't be explained, as indexes; none when the
+   * time ran out.
    */
   longest(operations: readonly TimedOperation[], earliest: number): readonly (readonly number[])[] {
     const { search, indexes } = this.#search(operations, this.specification, true);

@@ -26,8 +26,9 @@ export interface WorkerTask {
 }
 
 /**
- * Like `linearizable`, for a specification of the model's table (`specificationNamed(name, initial)`): objects that are not
- * decided at once are given to worker threads. The first violation ends the run unless `allKeys` is set.
+ * Like `linearizable`, for a specification of the model's table (`specificationNamed(name, initial)`):
+ * objects that are not decided at once are given to worker threads. The first violation ends the run unless
+ * `allKeys` is set.
  */
 export async function linearizableInParallel<State>(
   events: readonly Event[],
@@ -95,7 +96,10 @@ async function decideInWorkers(
   }
 }
 
-/** Undefined if the worker was terminated. If a worker fails, for example out of memory, its object stays unknown. */
+/**
+ * Undefined if the worker was terminated. If a worker fails, for example out of memory, its object stays
+ * unknown.
+ */
 function responseOf(worker: Worker, task: WorkerTask): Promise<ObjectFinding | undefined> {
   return new Promise((resolve) => {
     worker.removeAllListeners();

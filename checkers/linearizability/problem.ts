@@ -14,9 +14,9 @@ export const effects = {
 /**
  * One object's operations, laid out for the search.
  *
- * A *level* is the number of completions passed; level L ends with the completion of `returning[L]`. Each answered
- * operation holds a *slot*, a bit of the configurations, while it is open. Unanswered operations have no slot: equal
- * ones are a class, and a configuration counts how many of each it has used.
+ * A *level* is the number of completions passed; level L ends with the completion of `returning[L]`. Each
+ * answered operation holds a *slot*, a bit of the configurations, while it is open. Unanswered operations
+ * have no slot: equal ones are a class, and a configuration counts how many of each it has used.
  */
 export interface Problem<State> {
   readonly operations: readonly TimedOperation[];

@@ -12,8 +12,8 @@ import { operationsOf } from "./operations.ts";
 import { familyOf } from "./testing/families.ts";
 
 /*
- * Most rules of the search only save work, so no verdict shows that one is broken. The exact number of configurations does,
- * like the number of states of a model. After a deliberate change, copy the new figures.
+ * Most rules of the search only save work, so no verdict shows that one is broken. The exact number of
+ * configurations does, like the number of states of a model. After a deliberate change, copy the new figures.
  */
 const table = [
   // family, histories, operations, processes

@@ -6,17 +6,19 @@ import { DepthFirstAgenda, BreadthFirstAgenda } from "./agenda.ts";
 const firstTurn = 2_000;
 
 /**
- * Searches for a linearization (Wing & Gong, JPDC 1993) among configurations that hold only the state and the open
- * operations. Uses Lowe's cache of visited configurations (Concurrency & Computation 29, 2017) and his just-in-time rule: an
- * operation is linearized only when the next completion needs it.
+ * Searches for a linearization (Wing & Gong, JPDC 1993) among configurations that hold only the state and the
+ * open operations. Uses Lowe's cache of visited configurations (Concurrency & Computation 29, 2017) and his
+ * just-in-time rule: an operation is linearized only when the next completion needs it.
  *
- * If the first turn decides nothing, the search treats classes of equal unanswered operations as inexhaustible, unless they
- * can keep producing new states. If that does not explain the history, nothing does. A linearization is valid if it uses no
- * class more often than it was called. Otherwise the search restarts and counts the overused classes, as in
- * counterexample-guided abstraction refinement (Clarke et al., CAV 2000).
+ * If the first turn decides nothing, the search treats classes of equal unanswered operations as
+ * inexhaustible, unless they can keep producing new states. If that does not explain the history, nothing
+ * does. A linearization is valid if it uses no class more often than it was called. Otherwise the search
+ * restarts and counts the overused classes, as in counterexample-guided abstraction refinement (Clarke et
+ * al., CAV 2000).
  *
- * Two strategies take turns, because each one explodes on some inputs. Depth first finds linearizations; breadth first by
- * completions refutes them. Both drop dominated configurations and linearize reads as soon as they fit.
+ * Two strategies take turns, because each one explodes on some inputs. Depth first finds linearizations;
+ * breadth first by completions refutes them. Both drop dominated configurations and linearize reads as soon
+ * as they fit.
  */
 export class Search {
   readonly #problem: Problem<unknown>;

@@ -10,8 +10,8 @@ const firstSeveral = -3;
 const denseCellsMax = 1 << 22;
 
 /**
- * A specification turned into integers: states and classes of equal calls are numbered, and the states that follow
- * are computed once for each pair and remembered.
+ * A specification turned into integers: states and classes of equal calls are numbered, and the states that
+ * follow are computed once for each pair and remembered.
  */
 export class StateTable<State> {
   readonly specification: SequentialSpecification<State>;

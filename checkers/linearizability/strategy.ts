@@ -32,7 +32,9 @@ export type SearchResult =
     }
   | {
       readonly outcome: "violated";
-      /** The completion that ends this level cannot be explained. An earlier one may be unexplainable, too. */
+      /**
+       * The completion that ends this level cannot be explained. An earlier one may be unexplainable, too.
+       */
       readonly level: number;
       /** The longest linearizations found up to there, one for each state. */
       readonly longest: readonly (readonly number[])[];
@@ -161,8 +163,8 @@ export class SearchStrategy<State> {
   }
 
   /**
-   * Among equal operations, the one that completes first goes first. Any linearization can be rearranged that way, unless
-   * that would skip an operation that must still happen in favour of one that need not.
+   * Among equal operations, the one that completes first goes first. Any linearization can be rearranged that
+   * way, unless that would skip an operation that must still happen in favour of one that need not.
    */
   #hasTriedEquivalent(operation: number): boolean {
     const call = this.#problem.classOf[operation] as number;
@@ -174,7 +176,10 @@ export class SearchStrategy<State> {
     return false;
   }
 
-  /** Linearizes an operation next: the answered one with this index, or one of the unanswered class ~operation. */
+  /**
+   * Linearizes an operation next: the answered one with this index, or one of the unanswered class
+   * ~operation.
+   */
   #move(configuration: number, operation: number, used: number): void {
     const { transitions, effectOf } = this.#problem;
     const call = this.#callOf(operation);
@@ -186,7 +191,8 @@ export class SearchStrategy<State> {
       return;
     }
     if (effectOf[call] === effects.overwrites) {
-      // Among operations that overwrite with the same state, try the one that completes first. It makes the others optional.
+      // Among operations that overwrite with the same state, try the one that completes first. It makes the
+      // others optional.
       if (this.#overwrittenTo[code] === this.#expansions) return;
       this.#overwrittenTo[code] = this.#expansions;
       const level = getLevel(this.#row);
@@ -268,7 +274,8 @@ export class SearchStrategy<State> {
   }
 
   /**
-   * An operation that is possible in every state can have happened just before it was overwritten, so it becomes optional.
+   * An operation that is possible in every state can have happened just before it was overwritten, so it
+   * becomes optional.
    */
   #makeOptional(operation: number, replay: PathReplay | undefined): void {
     const { effectOf, classOf } = this.#problem;
@@ -282,8 +289,8 @@ export class SearchStrategy<State> {
   }
 
   /**
-   * True if the next operation to complete is already discharged but could still be linearized. Then the search either
-   * passes its completion at once, or commits the configuration to linearizing it first.
+   * True if the next operation to complete is already discharged but could still be linearized. Then the
+   * search either passes its completion at once, or commits the configuration to linearizing it first.
    */
   #isNextCompletionOptional(row: Int32Array): boolean {
     const { returning, isReadOnly } = this.#problem;
@@ -359,7 +366,10 @@ export class SearchStrategy<State> {
     return this.#rebuildOrder(this.#goal);
   }
 
-  /** The classes of unanswered operations that the linearization found uses more often than they were called by then. */
+  /**
+   * The classes of unanswered operations that the linearization found uses more often than they were called
+   * by then.
+   */
   overused(): number[] {
     const uses = new Map<number, number>();
     const overused = new Set<number>();

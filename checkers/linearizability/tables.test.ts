@@ -73,7 +73,8 @@ test("a configuration is kept unless an earlier one is at least as good", () => 
       store.isDominated(id),
       kept.some((other) => other !== row && dominates(other, row)),
     );
-  // Each has 4 words in its row, 4 beside it, and at least 2 in the hash tables. Tables double when they grow.
+  // Each has 4 words in its row, 4 beside it, and at least 2 in the hash tables. Tables double when they
+  // grow.
   assert.ok(store.bytes > 40 * store.size && store.bytes < 100 * store.size);
 });
 

@@ -47,7 +47,10 @@ test.for<readonly [string, readonly string[], string, LinearizabilityOptions?, n
 });
 
 describe("objects that their first turn does not decide", () => {
-  /** A long key has enough operations for the search to look at the clock. A wrong one ends with a value that nobody wrote. */
+  /**
+   * A long key has enough operations for the search to look at the clock. A wrong one ends with a value that
+   * nobody wrote.
+   */
   function historyOf(keys: readonly string[]): readonly Event[] {
     const history = new HistoryBuilder();
     for (const [at, words] of keys.entries()) {

@@ -1,6 +1,6 @@
 /**
- * Multisets of unanswered operations that a configuration has used, interned to integers; 0 is the empty one. A
- * configuration that used a subset can do whatever one that used more can, so it dominates that one.
+ * Multisets of unanswered operations that a configuration has used, interned to integers; 0 is the empty one.
+ * A configuration that used a subset can do whatever one that used more can, so it dominates that one.
  */
 export class UsedSets {
   readonly #members: Int32Array[] = [new Int32Array(0)];

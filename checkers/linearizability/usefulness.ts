@@ -4,8 +4,8 @@ import { impossible } from "./state-table.ts";
 const { overwrites } = effects;
 
 /**
- * Finds the states that are worth reaching by an overwrite: those in which an open or unanswered operation that is not
- * itself an overwrite could follow. Any other state can be produced later, when it is needed.
+ * Finds the states that are worth reaching by an overwrite: those in which an open or unanswered operation
+ * that is not itself an overwrite could follow. Any other state can be produced later, when it is needed.
  */
 export class Usefulness<State> {
   readonly #problem: Problem<State>;
@@ -13,7 +13,10 @@ export class Usefulness<State> {
   /** By level, then by state. */
   readonly #useful: Map<number, Map<number, boolean>> = new Map();
   readonly #overwriting: (readonly number[])[] = [];
-  /** Unanswered overwriting classes whose resulting state is unknown, because no state seen so far allows them. */
+  /**
+   * Unanswered overwriting classes whose resulting state is unknown, because no state seen so far allows
+   * them.
+   */
   #unknown: number[];
   /** The others, in the order in which they became known, and the states to which they lead. */
   readonly #known: number[] = [];
@@ -47,7 +50,10 @@ export class Usefulness<State> {
     return changing;
   }
 
-  /** True if an operation that is unanswered, or open at the level, could follow in the state without overwriting it. */
+  /**
+   * True if an operation that is unanswered, or open at the level, could follow in the state without
+   * overwriting it.
+   */
   isUseful(state: number, level: number): boolean {
     let states = this.#useful.get(level);
     if (states === undefined) this.#useful.set(level, (states = new Map()));
@@ -65,9 +71,9 @@ export class Usefulness<State> {
   }
 
   /**
-   * The unanswered classes that overwrite, or may overwrite, with a useful state at a level, in ascending order. `state` is
-   * a state reached at that level. Starts from what the open operations need, because few of the hundreds of classes are
-   * useful.
+   * The unanswered classes that overwrite, or may overwrite, with a useful state at a level, in ascending
+   * order. `state` is a state reached at that level. Starts from what the open operations need, because few
+   * of the hundreds of classes are useful.
    */
   overwriting(level: number, state: number): readonly number[] {
     const known = this.#overwriting[level];

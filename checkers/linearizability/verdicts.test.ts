@@ -143,7 +143,9 @@ describe("limits", () => {
   const counter = specificationNamed("counter");
   const keyed = { independentKeys: true, allKeys: true };
 
-  /** For each key, a read that no subset of 10 concurrent additions explains. The search has to try them all. */
+  /**
+   * For each key, a read that no subset of 10 concurrent additions explains. The search has to try them all.
+   */
   function hard(...keys: readonly string[]) {
     const additions = (key: string) =>
       Array.from({ length: 10 }, (_, bit): CallsRow => ["add", [key, 2 ** bit]]);

@@ -1,9 +1,9 @@
 import type { Call, SequentialSpecification } from "../../model/index.ts";
 
 /**
- * The independent verifier: small enough to be read in one go, and free of the search's code. It works on the plain
- * definition (Herlihy & Wing, TOPLAS 12(3), 1990): operations are calls with closed intervals. All answered ones happened,
- * and the unanswered ones (`return` Infinity) may have.
+ * The independent verifier: small enough to be read in one go, and free of the search's code. It works on the
+ * plain definition (Herlihy & Wing, TOPLAS 12(3), 1990): operations are calls with closed intervals. All
+ * answered ones happened, and the unanswered ones (`return` Infinity) may have.
  */
 export interface VerifiedOperation extends Call {
   /** Ranks in the history. The call's rank is below the return's. */
@@ -36,8 +36,8 @@ export function refuteOrder<State>(
 }
 
 /**
- * Whether no order exists at all, found by trying every one: "impossible", "possible", or "undecided" after `stepsMax`
- * attempts. For the few operations that a violation has been reduced to.
+ * Whether no order exists at all, found by trying every one: "impossible", "possible", or "undecided" after
+ * `stepsMax` attempts. For the few operations that a violation has been reduced to.
  */
 export function confirmImpossible<State>(
   operations: readonly VerifiedOperation[],

@@ -5,7 +5,10 @@ import { linearizable } from "./linearizable.ts";
 import { type TimedOperation, operationsOf } from "./operations.ts";
 import { draws, randomHistory, randomTypes } from "./testing/random-histories.ts";
 
-/** The definition: some order keeps that of each process, and has each write after all that ended before the write began. */
+/**
+ * The definition: some order keeps that of each process, and has each write after all that ended before the
+ * write began.
+ */
 function hasOrder(left: readonly TimedOperation[], value: Json): boolean {
   if (left.every((operation) => operation.return === Infinity)) return true;
   return left.some((next) => {

@@ -7,8 +7,8 @@ import type { Verdict } from "../verdict.ts";
 export type Checker = (events: readonly Event[]) => Verdict;
 
 /**
- * The check of a guarantee: the checker that `zabcheck check --as` would use. Throws InputError for an unknown checker, and
- * for an initial value that does not fit.
+ * The check of a guarantee: the checker that `zabcheck check --as` would use. Throws InputError for an
+ * unknown checker, and for an initial value that does not fit.
  */
 export function findChecker(guarantee: HistoryGuarantee): Checker {
   const check = checkOf(guarantee);

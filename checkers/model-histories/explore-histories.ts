@@ -22,7 +22,9 @@ export type HistoryCoverage =
   | "walks"
   /** The histories seen before the exploration ended early. */
   | "some"
-  /** The histories seen after the exploration was resumed. A checkpoint does not keep what was found before. */
+  /**
+   * The histories seen after the exploration was resumed. A checkpoint does not keep what was found before.
+   */
   | "since a checkpoint";
 
 /** A history that breaks a guarantee, or shows a known anomaly, and the steps that lead to it. */
@@ -47,16 +49,17 @@ export interface HistoryExploration {
 /**
  * Explores a model that records its clients' operations, and runs the history checkers on what it records.
  *
- * WHAT IS COVERED. Without `view`, the history is part of a state's identity, so a state is visited once for each history
- * that leads to it. A complete breadth-first exploration then sees every history of every run within the model's bounds, and
- * every prefix of one. Checking all of them also checks the complete runs, because each guarantee is prefix-closed: once
- * broken, it stays broken. Then `holds` covers every history. With `view`, only one history is kept for each state, and
- * walks see only the histories that they walk. Violations found there are real; otherwise the verdict is `unknown`.
+ * WHAT IS COVERED. Without `view`, the history is part of a state's identity, so a state is visited once for
+ * each history that leads to it. A complete breadth-first exploration then sees every history of every run
+ * within the model's bounds, and every prefix of one. Checking all of them also checks the complete runs,
+ * because each guarantee is prefix-closed: once broken, it stays broken. Then `holds` covers every history.
+ * With `view`, only one history is kept for each state, and walks see only the histories that they walk.
+ * Violations found there are real; otherwise the verdict is `unknown`.
  *
- * A separate search then looks for each violated guarantee and each known anomaly that was seen. If it is breadth-first, it
- * finds a shortest path. For that search, a guarantee is an invariant of the variable that holds the
- * history. Throws InputError for a model that records no history, and for several workers, which cannot be told what to
- * check.
+ * A separate search then looks for each violated guarantee and each known anomaly that was seen. If it is
+ * breadth-first, it finds a shortest path. For that search, a guarantee is an invariant of the variable that
+ * holds the history. Throws InputError for a model that records no history, and for several workers, which
+ * cannot be told what to check.
  */
 export async function exploreHistories(
   model: Model<unknown>,
@@ -104,7 +107,10 @@ function coverageOf({ mode, view, ending }: ExplorationResult): HistoryCoverage 
   return ending === "complete" ? "every" : "some";
 }
 
-/** A path to a history that breaks the guarantee or shows its anomaly. A breadth-first search finds the shortest. */
+/**
+ * A path to a history that breaks the guarantee or shows its anomaly. A breadth-first search finds the
+ * shortest.
+ */
 async function findExample(
   model: Model<unknown>,
   tally: Tally,

@@ -73,8 +73,8 @@ export class Tally {
 }
 
 /**
- * Only a history that ends with a completion is worth checking. An operation that was only invoked need not have happened, so
- * it cannot cause a new violation.
+ * Only a history that ends with a completion is worth checking. An operation that was only invoked need not
+ * have happened, so it cannot cause a new violation.
  */
 function isWorthChecking(history: RecordedHistory): boolean {
   const last = history.at(-1);
@@ -96,7 +96,10 @@ export function historyObserver(
   };
 }
 
-/** A model with its guarantees among its invariants, so that code that knows nothing of histories can check them. */
+/**
+ * A model with its guarantees among its invariants, so that code that knows nothing of histories can check
+ * them.
+ */
 export function withGuarantees(model: Model<unknown>): Model<unknown> {
   const guarantees = (model.history?.guarantees ?? []).map((guarantee) => {
     const tally = new Tally(guarantee);

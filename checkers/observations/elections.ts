@@ -7,7 +7,9 @@ import { type Observation, counted, rowsMax } from "./observation.ts";
 
 const electionNames = /lead|elect|latch|controller|master|primary|(?<!b)lock|owner|active/i;
 
-/** Paths that look like elections or locks, except the one that was `checked`. Each row begins with the path. */
+/**
+ * Paths that look like elections or locks, except the one that was `checked`. Each row begins with the path.
+ */
 export function observeElections({ answered }: ZookeeperHistory, checked: string | undefined): Observation {
   const found = [...groupBy(answered.flatMap(candidaciesIn), ({ path }) => path)]
     .filter(
@@ -45,7 +47,10 @@ export function observeElections({ answered }: ZookeeperHistory, checked: string
   };
 }
 
-/** The ephemeral znodes that a request creates or shows. Ids and members are such znodes too, but nobody waits for them. */
+/**
+ * The ephemeral znodes that a request creates or shows. Ids and members are such znodes too, but nobody waits
+ * for them.
+ */
 function candidaciesIn(step: Step): readonly { path: string; session: string; suggestsElection: boolean }[] {
   const owner = step.readsTree ? (step.stat?.ephemeralOwner ?? noOwner) : noOwner;
   const isRefused = step.error === "NodeExists";

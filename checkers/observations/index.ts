@@ -5,7 +5,10 @@ import { observeHerds, observeLoad, observeSessions } from "./traffic.ts";
 
 export type { Observation } from "./observation.ts";
 
-/** Says what the clients in a history did, without knowing their application. These are guesses, never verdicts. O(n log n). */
+/**
+ * Says what the clients in a history did, without knowing their application. These are guesses, never
+ * verdicts. O(n log n).
+ */
 export function observe(history: ZookeeperHistory, checkedElection?: string): readonly Observation[] {
   return [
     observeElections(history, checkedElection),

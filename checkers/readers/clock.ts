@@ -3,7 +3,10 @@ import { integerOf } from "../../model/history/index.ts";
 /** A time as a file has it: a number, decimal digits beyond 2^53, or nothing. */
 export type WrittenTime = number | string | undefined;
 
-/** Clocks that count from 1970, recognised by the magnitude of a time in this century, with their unit in nanoseconds. */
+/**
+ * Clocks that count from 1970, recognised by the magnitude of a time in this century, with their unit in
+ * nanoseconds.
+ */
 const sinceEpoch = [
   { from: 1e12, unitNs: 1e6 },
   { from: 1e15, unitNs: 1e3 },
@@ -15,8 +18,9 @@ const untilFactor = 4;
 const gapMinNs = 10_000;
 
 /**
- * Times in nanoseconds. A clock that counts from 1970 (in milliseconds, microseconds or nanoseconds) is shifted to start at
- * the first event. Otherwise its nanoseconds would be beyond 2^53, where a number cannot tell neighbours apart.
+ * Times in nanoseconds. A clock that counts from 1970 (in milliseconds, microseconds or nanoseconds) is
+ * shifted to start at the first event. Otherwise its nanoseconds would be beyond 2^53, where a number cannot
+ * tell neighbours apart.
  */
 export function inNanoseconds(times: readonly WrittenTime[]): (number | undefined)[] {
   const first = times.find((time) => time !== undefined);
@@ -29,11 +33,14 @@ export function inNanoseconds(times: readonly WrittenTime[]): (number | undefine
   return times.map((time) => (time === undefined ? time : Math.round(since(time) * (unitNs ?? 1))));
 }
 
-/** The unit of a clock that counts from 1970; undefined for any other. `gap` is the mean time between two events. */
+/**
+ * The unit of a clock that counts from 1970; undefined for any other. `gap` is the mean time between two
+ * events.
+ */
 function unitOf(first: number, gap: number): number | undefined {
   const clock = sinceEpoch.find(({ from }) => first >= from && first < untilFactor * from);
-  // After 17 minutes, a clock that counts nanoseconds from a run's start shows the same numbers as one that counts
-  // milliseconds from 1970.
+  // After 17 minutes, a clock that counts nanoseconds from a run's start shows the same numbers as one that
+  // counts milliseconds from 1970.
   const isRunTime = clock?.unitNs === 1e6 && gap >= gapMinNs;
   return isRunTime ? undefined : clock?.unitNs;
 }

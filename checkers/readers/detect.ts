@@ -29,7 +29,10 @@ const binaries: readonly {
   },
 ];
 
-/** Detects a file's format from its beginning. Throws InputError for an empty or binary file, or an unknown format. */
+/**
+ * Detects a file's format from its beginning. Throws InputError for an empty or binary file, or an unknown
+ * format.
+ */
 export function detectFormat(beginning: Uint8Array, file: string): Format {
   const binary = binaries.find(({ bytes, at = 0 }) => bytes.every((byte, i) => beginning[at + i] === byte));
   if (binary !== undefined)

@@ -8,8 +8,8 @@ const historyNames = ["history.jsonl", "history.edn", "history.json", "history.t
 const lastRuns = [".", "latest", "current"];
 
 /**
- * The history files in a directory, the best first. The directory holds a zabcheck run, a test in Jepsen's store, or several
- * of these, in which case the latest is used. All files hold the same history.
+ * The history files in a directory, the best first. The directory holds a zabcheck run, a test in Jepsen's
+ * store, or several of these, in which case the latest is used. All files hold the same history.
  */
 export function historiesIn(directory: string): readonly string[] {
   for (const run of lastRuns) {

@@ -11,9 +11,9 @@ const digitsMax = 10_000;
 const exactDigits = 15;
 
 /**
- * A number as Clojure reads it: 42, -7N, 0x2A, 052, 2r101010, 4/2, 1.5, 1e3M. A value that a JavaScript number cannot hold
- * becomes text: integers beyond 2^53 in decimal digits, other ratios as "1/3", long decimals as they are written. Undefined
- * if the text is not a number.
+ * A number as Clojure reads it: 42, -7N, 0x2A, 052, 2r101010, 4/2, 1.5, 1e3M. A value that a JavaScript
+ * number cannot hold becomes text: integers beyond 2^53 in decimal digits, other ratios as "1/3", long
+ * decimals as they are written. Undefined if the text is not a number.
  */
 export function readNumber(token: string): number | string | undefined {
   const whole = integer.exec(token);

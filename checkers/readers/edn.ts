@@ -16,10 +16,11 @@ export class EdnError extends Error {
 const depthMax = 200;
 
 /**
- * Reads one EDN form (github.com/edn-format/edn), as Clojure's reader does, as JSON. Keywords become ":name" as values and
- * "name" as keys of maps; lists, vectors and sets become arrays (sets sorted by their text); numbers that JavaScript cannot
- * hold become text (see `readNumber`). Tags and metadata are left out. Forms that Clojure prints but cannot read back
- * (`#object[...]`, `#"regex"`, `#'var`) are accepted, too. Throws EdnError for anything else and for text after the form.
+ * Reads one EDN form (github.com/edn-format/edn), as Clojure's reader does, as JSON. Keywords become ":name"
+ * as values and "name" as keys of maps; lists, vectors and sets become arrays (sets sorted by their text);
+ * numbers that JavaScript cannot hold become text (see `readNumber`). Tags and metadata are left out. Forms
+ * that Clojure prints but cannot read back (`#object[...]`, `#"regex"`, `#'var`) are accepted, too. Throws
+ * EdnError for anything else and for text after the form.
  */
 export function parseEdn(text: string, texts: StringPool = new StringPool()): Json {
   const parser = new Parser(text, texts);
@@ -40,8 +41,8 @@ export function parseFirstEdn(
 }
 
 /**
- * Classifies a text that may be the beginning of a form: "nothing" but comments and discarded forms (`#_{...}`), a "part" of
- * a form whose other part must follow (`^{...}`), or a "whole" form, valid or not.
+ * Classifies a text that may be the beginning of a form: "nothing" but comments and discarded forms
+ * (`#_{...}`), a "part" of a form whose other part must follow (`^{...}`), or a "whole" form, valid or not.
  */
 export function extentOf(text: string): "nothing" | "part" | "whole" {
   const parser = new Parser(text, new StringPool());
@@ -91,7 +92,10 @@ class Parser {
     this.#texts = texts;
   }
 
-  /** Skips white space, commas, comments and discarded forms. Returns the code of the next character, or -1 at the end. */
+  /**
+   * Skips white space, commas, comments and discarded forms. Returns the code of the next character, or -1 at
+   * the end.
+   */
   skip(depth: number = 0): number {
     const text = this.#text;
     while (this.at < text.length) {

@@ -17,10 +17,10 @@ interface LocatedEvent {
 }
 
 /**
- * Reads the operations of a report of etcd's robustness tests (`client-N/operations.json`: one JSON object on each line, with
- * ClientId, Input, Call, Output, Return; times in ns). Several files make one history: write each, then `nextFile`.
- * Watch responses (`watch.json`) and server data are not read. Fields that are empty or zero are left out of requests
- * and responses, as most fields are.
+ * Reads the operations of a report of etcd's robustness tests (`client-N/operations.json`: one JSON object on
+ * each line, with ClientId, Input, Call, Output, Return; times in ns). Several files make one history: write
+ * each, then `nextFile`. Watch responses (`watch.json`) and server data are not read. Fields that are empty
+ * or zero are left out of requests and responses, as most fields are.
  */
 export class EtcdReportReader implements HistoryReader {
   #file: string;
@@ -133,8 +133,9 @@ function textOrNone(value: unknown): string {
 }
 
 /**
- * True if requests are missing. etcd starts at revision 1, so a response cannot show a higher revision than the requests so
- * far can produce. In a whole report, only the first response counts; after that, such a revision is a defect.
+ * True if requests are missing. etcd starts at revision 1, so a response cannot show a higher revision than
+ * the requests so far can produce. In a whole report, only the first response counts; after that, such a
+ * revision is a defect.
  */
 function lacksRequests(events: readonly Event[], isWhole: boolean): boolean {
   let begun = 0;

@@ -30,11 +30,11 @@ const bystander = "nemesis";
 const fileOfOneKey = /[/\\]independent[/\\][^/\\]+[/\\]history\.[^/\\]+$/;
 
 /**
- * Collects the events of a foreign history. Their order is that of the lines, as in Jepsen. If the clock goes backwards, an
- * event counts as slightly later than the previous one, with a warning.
+ * Collects the events of a foreign history. Their order is that of the lines, as in Jepsen. If the clock goes
+ * backwards, an event counts as slightly later than the previous one, with a warning.
  *
- * An excerpt begins in the middle, so it has completions whose invocations are missing. Each of these operations had begun
- * earlier, so an invocation is put before the first event.
+ * An excerpt begins in the middle, so it has completions whose invocations are missing. Each of these
+ * operations had begun earlier, so an invocation is put before the first event.
  */
 export class EventList {
   readonly #file: string;
@@ -139,8 +139,8 @@ export class EventList {
   }
 
   /**
-   * Inserts the missing invocations before all events, and returns their number. An `info` that completes nothing is
-   * skipped, because it may report anything.
+   * Inserts the missing invocations before all events, and returns their number. An `info` that completes
+   * nothing is skipped, because it may report anything.
    */
   #completeOperations(mayBeginLate: boolean, warnings: string[]): number {
     const open = new Set<number | string>();
@@ -189,8 +189,8 @@ export class EventList {
 }
 
 /**
- * Builds the missing invocation of a completion, modelled on another invocation's argument. A result, such as the value of a
- * read, is not an argument.
+ * Builds the missing invocation of a completion, modelled on another invocation's argument. A result, such as
+ * the value of a read, is not an argument.
  */
 function invocationOf(
   { process, f, value }: MutableEvent,

@@ -13,8 +13,8 @@ const prefixed = /^(?:#_|#?\^)/;
 const plain = /[^"\\;()[\]{}]*/y;
 
 /**
- * Splits text, line by line, into the maps of a history, which follow each other or are in one vector or list. The text is
- * EDN or JSON: the class knows just enough of both to find where a map ends.
+ * Splits text, line by line, into the maps of a history, which follow each other or are in one vector or
+ * list. The text is EDN or JSON: the class knows just enough of both to find where a map ends.
  */
 export class TopForms {
   #form: string = "";

@@ -13,9 +13,9 @@ import type { Format, ParsedHistory } from "./index.ts";
 import { readPieces } from "./testing/pieces.ts";
 
 /*
- * Files as they are found after a crash or a bad copy: cut off, with bytes changed, left out, or put in. A reader returns a
- * history or throws an InputError that names file and line. For a truncated file, it returns a prefix of the whole file's
- * history.
+ * Files as they are found after a crash or a bad copy: cut off, with bytes changed, left out, or put in. A
+ * reader returns a history or throws an InputError that names file and line. For a truncated file, it returns
+ * a prefix of the whole file's history.
  */
 const shape = { processes: 3, operations: 12, unanswered: 10, failed: 0 };
 

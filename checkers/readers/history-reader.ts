@@ -5,8 +5,9 @@ export const formats = ["zabcheck", "jepsen-edn", "jepsen-json", "jepsen-log", "
 export type Format = (typeof formats)[number];
 
 /**
- * Reads one history from chunks of bytes, which may end anywhere. It keeps the events but never more of the text than one
- * unfinished form. Both methods throw InputError, naming file, line and rule, if the input is not a history.
+ * Reads one history from chunks of bytes, which may end anywhere. It keeps the events but never more of the
+ * text than one unfinished form. Both methods throw InputError, naming file, line and rule, if the input is
+ * not a history.
  */
 export interface HistoryReader {
   write(chunk: Uint8Array): void;
@@ -26,12 +27,16 @@ export interface ParsedHistory {
   /** True if the file begins in the middle of a recording, so that the object's initial state is unknown. */
   readonly isExcerpt: boolean;
   /**
-   * The number of leading invocations that are not in the file and were built from their responses. Absent if none is missing.
+   * The number of leading invocations that are not in the file and were built from their responses. Absent if
+   * none is missing.
    */
   readonly begunBefore?: number;
   /** "file:line" of an event of this history. */
   locate(event: Pick<Event, "index">): string;
-  /** The line of an event, by its index. Absent if the file numbers its events itself, or has several on a line. */
+  /**
+   * The line of an event, by its index. Absent if the file numbers its events itself, or has several on a
+   * line.
+   */
   lineOf?(index: number): number;
 }
 

@@ -1,6 +1,7 @@
 /**
- * An operation as Jepsen prints it: process, type, function, value, and perhaps an error. In `history.txt` it has no prefix.
- * In a log, the prefix names a Jepsen logger: `jepsen.util` until March 2026, `jepsen.print` since then.
+ * An operation as Jepsen prints it: process, type, function, value, and perhaps an error. In `history.txt` it
+ * has no prefix. In a log, the prefix names a Jepsen logger: `jepsen.util` until March 2026, `jepsen.print`
+ * since then.
  */
 export const operation: RegExp =
   /(?:^[\s>]*|\bjepsen\.[\w.$-]+(?:\s+-|:)?\s+(?=[\d:]))(:?[\w.-]+)\s+:(invoke|ok|fail|info)\s+:?([^\s,{}]+)(?:\s+(.*))?$/;

@@ -10,9 +10,9 @@ import { Lines } from "./lines.ts";
 import { StringPool } from "./texts.ts";
 
 /**
- * Reads what Jepsen prints for people: `history.txt`, and the log, which also contains other lines. There is no clock: the
- * order of the lines is that of the events. A last line without a line feed counts as whole, with a warning, because nothing
- * in the format shows whether it is.
+ * Reads what Jepsen prints for people: `history.txt`, and the log, which also contains other lines. There is
+ * no clock: the order of the lines is that of the events. A last line without a line feed counts as whole,
+ * with a warning, because nothing in the format shows whether it is.
  */
 export class JepsenLogReader implements HistoryReader {
   readonly #file: string;
@@ -68,7 +68,10 @@ export class JepsenLogReader implements HistoryReader {
     });
   }
 
-  /** The first form is the value; what follows it is the error. Only some values matter: others may be any text. */
+  /**
+   * The first form is the value; what follows it is the error. Only some values matter: others may be any
+   * text.
+   */
   #parseValue(text: string, matters: boolean): { readonly value: Json; readonly error: string } {
     if (text.trim() === "") return { value: null, error: "" };
     try {

@@ -18,9 +18,9 @@ const notation = {
 } as const;
 
 /**
- * Reads histories with one map for each event, in EDN (Jepsen's `history.edn`, Knossos's) or JSON. The maps follow each
- * other or are in one list, tagged (`#jepsen.history.Op{...}`) or not. Porcupine's key-value logs are such files, too; their
- * `:key` and `:value` become {key, value}.
+ * Reads histories with one map for each event, in EDN (Jepsen's `history.edn`, Knossos's) or JSON. The maps
+ * follow each other or are in one list, tagged (`#jepsen.history.Op{...}`) or not. Porcupine's key-value logs
+ * are such files, too; their `:key` and `:value` become {key, value}.
  */
 export class JepsenMapsReader implements HistoryReader {
   readonly #file: string;
@@ -167,7 +167,10 @@ export class JepsenMapsReader implements HistoryReader {
   }
 }
 
-/** The fields of an event by their bare names: Clojure may print `#:jepsen{:type :ok}`, and others `":type"` in JSON. */
+/**
+ * The fields of an event by their bare names: Clojure may print `#:jepsen{:type :ok}`, and others `":type"`
+ * in JSON.
+ */
 function withoutNamespace(map: Fields): Fields {
   if (map["type"] !== undefined) return map;
   return Object.fromEntries(

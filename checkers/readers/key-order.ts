@@ -4,8 +4,8 @@ import type { Json } from "../../model/index.ts";
 const depthMax = 50;
 
 /**
- * Sorts the fields of each object in a value, because equal maps may be written in different orders. Returns the same object
- * if they are already sorted.
+ * Sorts the fields of each object in a value, because equal maps may be written in different orders. Returns
+ * the same object if they are already sorted.
  */
 export function inKeyOrder(value: Json, depth: number = 0): Json {
   if (typeof value !== "object" || value === null || depth > depthMax) return value;

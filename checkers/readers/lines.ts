@@ -5,8 +5,8 @@ import { textBytesMax } from "./history-reader.ts";
 const lineFeed = 10;
 
 /**
- * Splits chunks of bytes into lines of text. Throws InputError for bytes that are not valid UTF-8, for NUL bytes and for
- * endless lines.
+ * Splits chunks of bytes into lines of text. Throws InputError for bytes that are not valid UTF-8, for NUL
+ * bytes and for endless lines.
  */
 export class Lines {
   readonly #file: string;

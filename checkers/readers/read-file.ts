@@ -18,7 +18,10 @@ export interface FileHistory extends ParsedHistory {
   readonly file: string;
 }
 
-/** Loads the code for a format and returns a function that creates a reader. `file` names the source in messages. */
+/**
+ * Loads the code for a format and returns a function that creates a reader. `file` names the source in
+ * messages.
+ */
 export async function readerOf(format: Format): Promise<(file: string) => HistoryReader> {
   switch (format) {
     case "zabcheck": {
@@ -49,8 +52,8 @@ export async function readEdnValue(text: string): Promise<Json> {
 const wholeBeginning = /^\uFEFF?\{\s*"format"[^\n]*\n\{\s*"index"\s*:\s*0\b/;
 
 /**
- * Whether this is a file of this project's own JSON lines that begins with the first event: such a history can be checked
- * while its events stay in the file. Compressed files and excerpts have to be read whole.
+ * Whether this is a file of this project's own JSON lines that begins with the first event: such a history
+ * can be checked while its events stay in the file. Compressed files and excerpts have to be read whole.
  */
 export function isWholeHistory(path: string, format: Format | "auto"): boolean {
   if (format !== "auto" && format !== "zabcheck") return false;
@@ -69,8 +72,9 @@ export function textBytesOf(path: string): number {
 }
 
 /**
- * Reads a history, piece by piece, from a file that may be compressed by gzip, or from a directory: a run of zabcheck, a
- * test in Jepsen's store, or etcd's report. Throws InputError if the input can't be read or is not a history.
+ * Reads a history, piece by piece, from a file that may be compressed by gzip, or from a directory: a run of
+ * zabcheck, a test in Jepsen's store, or etcd's report. Throws InputError if the input can't be read or is
+ * not a history.
  *
  * @example
  * import { readHistory } from "zabcheck/checkers";
@@ -176,8 +180,8 @@ function isDirectory(path: string): boolean {
 }
 
 /**
- * Delivers a file's bytes, piece by piece; each piece overwrites the one before. Throws InputError if the file can't be
- * read.
+ * Delivers a file's bytes, piece by piece; each piece overwrites the one before. Throws InputError if the
+ * file can't be read.
  */
 export function* chunksOf(path: string): Generator<Uint8Array, void, undefined> {
   const descriptor = openFile(path);

@@ -1,12 +1,15 @@
 /** The number of texts that are cached at a time. */
 const knownMax = 1 << 16;
 const slots = 256;
-/** A substring of this length or more refers to the text that it was cut from, and V8 keeps that in memory, too. */
+/**
+ * A substring of this length or more refers to the text that it was cut from, and V8 keeps that in memory,
+ * too.
+ */
 const cutByReference = 13;
 
 /**
- * Shares equal texts, and copies them out of the text of their file. Without a copy, the values of a history would keep
- * the whole file in memory.
+ * Shares equal texts, and copies them out of the text of their file. Without a copy, the values of a history
+ * would keep the whole file in memory.
  */
 export class StringPool {
   readonly #known: Map<string, string> = new Map();

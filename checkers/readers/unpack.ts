@@ -27,8 +27,9 @@ export function unpackedBytesOf(path: string): number {
 }
 
 /**
- * Delivers the unpacked bytes of a gzip file, piece by piece. Throws InputError for a damaged file, and for one that unpacks
- * to far more than a history would, before it fills the memory. For a pipe, `packed` has its bytes.
+ * Delivers the unpacked bytes of a gzip file, piece by piece. Throws InputError for a damaged file, and for
+ * one that unpacks to far more than a history would, before it fills the memory. For a pipe, `packed` has its
+ * bytes.
  */
 export async function* unpackChunks(
   path: string,

@@ -5,8 +5,8 @@ import { EventList } from "./event-list.ts";
 import { tornWarnings, type ParsedHistory, type HistoryReader } from "./history-reader.ts";
 
 /**
- * Reads this project's own JSON lines. A torn last line, left by a writer that was cut off, is a warning. A file whose
- * first index is not 0 is an excerpt: it is read as a foreign history is.
+ * Reads this project's own JSON lines. A torn last line, left by a writer that was cut off, is a warning. A
+ * file whose first index is not 0 is an excerpt: it is read as a foreign history is.
  */
 export class ZabcheckReader implements HistoryReader {
   readonly #file: string;

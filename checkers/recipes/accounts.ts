@@ -11,9 +11,9 @@ export interface AccountOptions {
 }
 
 /**
- * Accounts whose sum never changes: `transfer {from, to, amount}`, `audit {accounts}` -> {balances}, `forge`, which has to
- * be refused; and the final reads of the accounts. Every audit shows all the money. Each final balance must match the
- * acknowledged transfers, give or take the unanswered ones. O(n).
+ * Accounts whose sum never changes: `transfer {from, to, amount}`, `audit {accounts}` -> {balances}, `forge`,
+ * which has to be refused; and the final reads of the accounts. Every audit shows all the money. Each final
+ * balance must match the acknowledged transfers, give or take the unanswered ones. O(n).
  */
 export function checkAccounts(events: readonly Event[], { prefix, initial }: AccountOptions): Verdict[] {
   const audits = new GuaranteeCheck(

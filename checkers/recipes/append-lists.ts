@@ -14,11 +14,11 @@ interface ListRead {
 }
 
 /**
- * Append-only lists in which each element is appended once: `append {list, element}`, `read {list}` -> {list, elements}, and
- * the final reads of the lists' znodes, whose elements are separated by spaces. Reads may be stale, so all reads of a list
- * must be prefixes of one order (as in Elle's list-append, Kingsbury & Alvaro, VLDB 2020, §4). In that order, an append that
- * began after another ended comes later. Every element comes from an append that was not refused, and the final reads
- * contain every acknowledged element. O(n log n).
+ * Append-only lists in which each element is appended once: `append {list, element}`, `read {list}` -> {list,
+ * elements}, and the final reads of the lists' znodes, whose elements are separated by spaces. Reads may be
+ * stale, so all reads of a list must be prefixes of one order (as in Elle's list-append, Kingsbury & Alvaro,
+ * VLDB 2020, §4). In that order, an append that began after another ended comes later. Every element comes
+ * from an append that was not refused, and the final reads contain every acknowledged element. O(n log n).
  */
 export function checkAppendLists(events: readonly Event[]): Verdict[] {
   const order = new GuaranteeCheck("list-order", "All clients see the appends to a list in the same order.");

@@ -13,18 +13,20 @@ import { placeOfEvent } from "../event-names.ts";
 const lateShown = 20;
 
 /**
- * Double barriers: `enter` and `leave` with `value` = the barrier's name or {barrier, size}. Nobody enters before `size`
- * participants have begun to enter (by default, all processes in the history). Nobody leaves before all who entered have
- * begun to leave. In both cases, max(call) <= min(return). O(n log n).
+ * Double barriers: `enter` and `leave` with `value` = the barrier's name or {barrier, size}. Nobody enters
+ * before `size` participants have begun to enter (by default, all processes in the history). Nobody leaves
+ * before all who entered have begun to leave. In both cases, max(call) <= min(return). O(n log n).
  *
  * An operation that returns `false` has begun, but did not get through.
  *
- * A barrier may be reused. The operations are then assigned to rounds. When an operation without a round returns, it forms a
- * round with the begun operations that return first, because any others could take their places later.
+ * A barrier may be reused. The operations are then assigned to rounds. When an operation without a round
+ * returns, it forms a round with the begun operations that return first, because any others could take their
+ * places later.
  *
- * Nobody waits for a participant to leave if its `enter` was not answered, or if its process `lost` its session (an event as
- * in `checkLocks`), because its znode may be gone. The same applies if its session (evidence of its `leave`) showed no
- * further sign of life: a client that loses its session loses its place, and cannot know that.
+ * Nobody waits for a participant to leave if its `enter` was not answered, or if its process `lost` its
+ * session (an event as in `checkLocks`), because its znode may be gone. The same applies if its session
+ * (evidence of its `leave`) showed no further sign of life: a client that loses its session loses its place,
+ * and cannot know that.
  */
 export function checkBarriers(events: readonly Event[]): Verdict[] {
   const guarantee = new GuaranteeCheck(
@@ -165,8 +167,8 @@ interface BarrierSize {
 }
 
 /**
- * The least size that a call specifies; otherwise the number of processes, which is certain only if the barrier was used
- * once.
+ * The least size that a call specifies; otherwise the number of processes, which is certain only if the
+ * barrier was used once.
  */
 function inferSize(operations: readonly Operation[]): BarrierSize {
   let named = Infinity;

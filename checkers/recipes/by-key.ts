@@ -5,8 +5,8 @@ import { operationsOf, splitByIndependentKey } from "../linearizability/index.ts
 import { byWeight, type Verdict, withDetail } from "../verdict.ts";
 
 /**
- * Checks each of Jepsen's independent keys separately, if all values have one. For each property, the worst verdict counts
- * and names its key.
+ * Checks each of Jepsen's independent keys separately, if all values have one. For each property, the worst
+ * verdict counts and names its key.
  */
 export function checkByKey(
   events: readonly Event[],
@@ -30,7 +30,9 @@ function weightOf({ verdict, vacuous }: Verdict): number {
   return byWeight.indexOf(verdict) + (vacuous === true ? 1 : 0);
 }
 
-/** The events of each key, with values as if there were no other key; undefined if the values have no keys. */
+/**
+ * The events of each key, with values as if there were no other key; undefined if the values have no keys.
+ */
 function historiesByKey(events: readonly Event[]): ReadonlyMap<string, readonly Event[]> | undefined {
   const isKeyed = events.some(({ type, value }) => type === "invoke" && Array.isArray(value));
   const byKey = isKeyed ? splitByIndependentKey(operationsOf(events)) : undefined;

@@ -16,8 +16,9 @@ import { linearizable, type LinearizabilityVerdict } from "../linearizability/in
 import type { Verdict } from "../verdict.ts";
 
 /*
- * Checks that treat the ensemble as a black box. They ignore zxids and search for an order of the operations that explains
- * every response. Plain reads are left out, because they may be stale. Final reads are included.
+ * Checks that treat the ensemble as a black box. They ignore zxids and search for an order of the operations
+ * that explains every response. Plain reads are left out, because they may be stale. Final reads are
+ * included.
  */
 
 /** The time limit of a search. Beyond it the verdict is `unknown`. */
@@ -27,8 +28,9 @@ const searchOptions = { timeMs: searchMs, allKeys: true };
 const registerFunctions: ReadonlySet<string> = new Set(["setData", "create", "delete"]);
 
 /**
- * Checks whether the writes to some znodes are linearizable, each znode on its own. Answers show versions and errors, and
- * final reads show the data. `isRegister` selects the znodes: persistent ones that no multi writes.
+ * Checks whether the writes to some znodes are linearizable, each znode on its own. Answers show versions and
+ * errors, and final reads show the data. `isRegister` selects the znodes: persistent ones that no multi
+ * writes.
  */
 export function checkWritesBySearch(
   history: readonly Event[],
@@ -44,8 +46,8 @@ export function checkWritesBySearch(
 }
 
 /**
- * The writes to some znodes as calls of versioned registers. A definite error becomes a response (`ok` with `{error}`),
- * because BadVersion says something about the znode. Requests that were never sent are left out.
+ * The writes to some znodes as calls of versioned registers. A definite error becomes a response (`ok` with
+ * `{error}`), because BadVersion says something about the znode. Requests that were never sent are left out.
  */
 function asVersionedRegisters(
   history: readonly Event[],
@@ -93,7 +95,10 @@ function byIndex(history: readonly Event[]): readonly Event[] {
   return placed;
 }
 
-/** Replaces the events that were made for a checker by the history's own: `history[i]` is the origin of event `i`. */
+/**
+ * Replaces the events that were made for a checker by the history's own: `history[i]` is the origin of event
+ * `i`.
+ */
 export function withOriginals(verdict: Verdict, history: readonly Event[]): Verdict {
   if (verdict.violation === undefined) return verdict;
   const { events, earliest } = verdict.violation;
@@ -155,7 +160,9 @@ function partitionByPath(register: SequentialSpecification<Json>): SequentialSpe
   };
 }
 
-/** Checks the children of a path as a set: create adds, delete removes, and the final lists show each element. */
+/**
+ * Checks the children of a path as a set: create adds, delete removes, and the final lists show each element.
+ */
 export function checkSetBySearch(history: readonly Event[], parent: string): Verdict {
   const origins = asSet(history, parent);
   // A final list becomes many calls, so the events need new numbers.

@@ -26,8 +26,9 @@ export function candidaciesBelow(
 }
 
 /**
- * Candidates whose number is not above all earlier numbers, each with the candidate that had the greatest. Considers only
- * candidates with a known zxid. Numbers restart when the parent is deleted; `endings` has those zxids in order.
+ * Candidates whose number is not above all earlier numbers, each with the candidate that had the greatest.
+ * Considers only candidates with a known zxid. Numbers restart when the parent is deleted; `endings` has
+ * those zxids in order.
  */
 export function findDecreasingNumbers(
   candidacies: readonly Candidacy[],

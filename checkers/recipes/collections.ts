@@ -16,9 +16,10 @@ import { placeOfEvent } from "../event-names.ts";
 const queueFunctions: ReadonlySet<string> = new Set(["enqueue", "dequeue", "drain"]);
 
 /**
- * A queue: `enqueue v`, `dequeue` -> v or null, `drain` -> everything that it dequeued until the queue was empty. No element
- * comes out more often than it went in. No acknowledged element is missing once the queue is found empty with no other
- * operation in progress. The linearizability checker verifies FIFO order. O(n log n) if the elements are distinct.
+ * A queue: `enqueue v`, `dequeue` -> v or null, `drain` -> everything that it dequeued until the queue was
+ * empty. No element comes out more often than it went in. No acknowledged element is missing once the queue
+ * is found empty with no other operation in progress. The linearizability checker verifies FIFO order. O(n
+ * log n) if the elements are distinct.
  */
 export function checkQueue(events: readonly Event[]): Verdict[] {
   const guarantee = new GuaranteeCheck("queue-elements", "Each element is dequeued once, and none is lost.");
@@ -83,7 +84,10 @@ function checkElement({ name, enqueues, dequeues }: Element, guarantee: Guarante
   }
 }
 
-/** At the last dequeue that found the queue empty, every element put in before it began must be out or being taken out. */
+/**
+ * At the last dequeue that found the queue empty, every element put in before it began must be out or being
+ * taken out.
+ */
 function checkLost(
   operations: readonly TimedOperation[],
   elements: ReadonlyMap<string, Element>,
@@ -114,9 +118,9 @@ export interface UniqueIdsOptions {
 }
 
 /**
- * A source of unique ids: `generate` -> id, or null for none. No id is issued twice. With `increasing`, an id requested
- * after another was issued is greater (ids are numbers, or text with a number at its end). Throws InputError for any other
- * id if the order is checked. O(n log n).
+ * A source of unique ids: `generate` -> id, or null for none. No id is issued twice. With `increasing`, an id
+ * requested after another was issued is greater (ids are numbers, or text with a number at its end). Throws
+ * InputError for any other id if the order is checked. O(n log n).
  */
 export function checkUniqueIds(events: readonly Event[], options: UniqueIdsOptions = {}): Verdict[] {
   const unique = new GuaranteeCheck("unique-ids", "No id is issued twice.");

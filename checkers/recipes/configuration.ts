@@ -11,9 +11,9 @@ interface ConfigurationRead {
 }
 
 /**
- * A configuration with one writer, which numbers its writes: `write n`; `read` and `catch-up` -> {version, number}, both -1
- * if there is no configuration. Every value read was written before, and later versions come from later writes. A `catch-up`
- * happens after all writes and must see every acknowledged one. O(n log n).
+ * A configuration with one writer, which numbers its writes: `write n`; `read` and `catch-up` -> {version,
+ * number}, both -1 if there is no configuration. Every value read was written before, and later versions come
+ * from later writes. A `catch-up` happens after all writes and must see every acknowledged one. O(n log n).
  */
 export function checkConfiguration(events: readonly Event[]): Verdict[] {
   const written = new Map<number, Event>();

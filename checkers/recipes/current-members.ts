@@ -6,9 +6,9 @@ import { withOldestResponse } from "./current-reads.ts";
 import { completionOf } from "./member.ts";
 
 /**
- * A group: `join m`, `leave m`, `members` -> list. Each join gets a new lease of `leaseMs`. A list is stale if it lacks a member
- * that had joined before it began, and that can neither have left nor lost its lease before it ended. O(n m) for m members at
- * a time.
+ * A group: `join m`, `leave m`, `members` -> list. Each join gets a new lease of `leaseMs`. A list is stale
+ * if it lacks a member that had joined before it began, and that can neither have left nor lost its lease
+ * before it ended. O(n m) for m members at a time.
  */
 export function checkCurrentMembers(events: readonly Event[], leaseMs: number): Verdict {
   const guarantee = new GuaranteeCheck(

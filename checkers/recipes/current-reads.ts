@@ -6,8 +6,9 @@ import { GuaranteeCheck } from "../guarantee-check.ts";
 import { nsPerMs } from "../time-units.ts";
 
 /**
- * A register: `write v` and `cas [old, v]`, each value once, and `read` -> v. A read is stale if another value had replaced
- * its own before it began. Linearizability forbids this; this check shows how old the responses are. O(n log n).
+ * A register: `write v` and `cas [old, v]`, each value once, and `read` -> v. A read is stale if another
+ * value had replaced its own before it began. Linearizability forbids this; this check shows how old the
+ * responses are. O(n log n).
  */
 export function checkCurrentReads(events: readonly Event[]): Verdict {
   const guarantee = new GuaranteeCheck(

@@ -11,11 +11,11 @@ interface MemberState {
 }
 
 /**
- * Checks the final members of a group. Once clients have settled, a consumer's `catch-up` -> list must show every member
- * that had joined and stayed. It must not show a member that had left or was `gone`, and did not come back. `gone` is an
- * info event: the member crashed or learned that its session had expired. Consumers catch up when the sessions of dead
- * members have expired, or when time is up. In that case, something that hindered the servers may have delayed the expiry.
- * O(n).
+ * Checks the final members of a group. Once clients have settled, a consumer's `catch-up` -> list must show
+ * every member that had joined and stayed. It must not show a member that had left or was `gone`, and did not
+ * come back. `gone` is an info event: the member crashed or learned that its session had expired. Consumers
+ * catch up when the sessions of dead members have expired, or when time is up. In that case, something that
+ * hindered the servers may have delayed the expiry. O(n).
  */
 export function checkFinalMembers(events: readonly Event[]): Verdict {
   const guarantee = new GuaranteeCheck(

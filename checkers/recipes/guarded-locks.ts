@@ -8,15 +8,17 @@ import type { Step } from "../zookeeper/history/steps.ts";
 import { certainHolds } from "./locks.ts";
 
 /*
- * Checks locks by what they guard. Each lock has a znode that readers read and that writers write while they hold the lock.
- * A writer writes its fencing token, the czxid of its own znode in the queue. Sessions make this check exact where real time
- * does not: an expired session's write is refused, so zombies leave no trace.
+ * Checks locks by what they guard. Each lock has a znode that readers read and that writers write while they
+ * hold the lock. A writer writes its fencing token, the czxid of its own znode in the queue. Sessions make
+ * this check exact where real time does not: an expired session's write is refused, so zombies leave no
+ * trace.
  */
 
 /**
- * Writers write in turn: in zxid order, the tokens in a guarded znode never decrease. A lower token means that a client's
- * session, and so its znode in the queue, still existed while a later client had the lock. The writes are unconditional:
- * nothing but the lock keeps them apart. `isGuard` says which paths are guarded znodes. O(n log n).
+ * Writers write in turn: in zxid order, the tokens in a guarded znode never decrease. A lower token means
+ * that a client's session, and so its znode in the queue, still existed while a later client had the lock.
+ * The writes are unconditional: nothing but the lock keeps them apart. `isGuard` says which paths are guarded
+ * znodes. O(n log n).
  */
 export function checkGuardWriters(events: readonly Event[], isGuard: (path: string) => boolean): Verdict {
   const guarantee = new GuaranteeCheck(
@@ -48,8 +50,8 @@ export function checkGuardWriters(events: readonly Event[], isGuard: (path: stri
 }
 
 /**
- * Nobody writes while others read: all reads of a guarded znode within one certain hold of a read lock show one version.
- * `guardOf` names a lock's guarded znode. O(n log n).
+ * Nobody writes while others read: all reads of a guarded znode within one certain hold of a read lock show
+ * one version. `guardOf` names a lock's guarded znode. O(n log n).
  */
 export function checkGuardReaders(
   events: readonly Event[],

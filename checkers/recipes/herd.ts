@@ -12,8 +12,9 @@ import type { Verdict } from "../verdict.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
 
 /**
- * No herd effect: deleting a znode wakes at most one client, by a watch on it or on its parent. `isRelevant` selects those znodes.
- * A numbered path is deleted only once. Any other event is traced to its deletion by its zxid, which servers send since 3.9. O(n).
+ * No herd effect: deleting a znode wakes at most one client, by a watch on it or on its parent. `isRelevant`
+ * selects those znodes. A numbered path is deleted only once. Any other event is traced to its deletion by
+ * its zxid, which servers send since 3.9. O(n).
  */
 export function checkHerd(events: readonly Event[], isRelevant: (path: string) => boolean): Verdict {
   const guarantee = new GuaranteeCheck(noHerd.name, noHerd.meaning);

@@ -32,17 +32,22 @@ export interface Overlap {
   readonly newer: Tenure;
   /** Undefined if both last until the end of the history. */
   readonly end: Event | undefined;
-  /** For tenures that traffic implies: their election, and the response which shows that the older session lived on. */
+  /**
+   * For tenures that traffic implies: their election, and the response which shows that the older session
+   * lived on.
+   */
   readonly evidence?: { readonly path: string; readonly shownBy: Event };
   readonly doubt?: BrokenGuarantee["doubt"];
 }
 
 /**
- * Checks that one client at a time leads, or holds a lock: in a model, a run or a program (model/recipes/claims.ts).
+ * Checks that one client at a time leads, or holds a lock: in a model, a run or a program
+ * (model/recipes/claims.ts).
  *
- * A client cannot know at once that its session has expired. So an overlap is tolerated if the history shows that one of the two
- * sessions had ended before, and its client steps down when it can know. Only a fencing token prevents harm in that time. A system
- * without sessions shows nothing of the kind, so durations decide there. O(n log n) if few tenures overlap.
+ * A client cannot know at once that its session has expired. So an overlap is tolerated if the history shows
+ * that one of the two sessions had ended before, and its client steps down when it can know. Only a fencing
+ * token prevents harm in that time. A system without sessions shows nothing of the kind, so durations decide
+ * there. O(n log n) if few tenures overlap.
  */
 export function checkHolders(events: readonly Event[], { name, meaning }: Guarantee): Verdict {
   const guarantee = new GuaranteeCheck(name, meaning);
@@ -51,7 +56,9 @@ export function checkHolders(events: readonly Event[], { name, meaning }: Guaran
   return checkOverlaps(guarantee, findOverlaps(tenures), events);
 }
 
-/** Like `checkHolders`, for a caller that finds the overlaps itself. `events` may show the ends of sessions. */
+/**
+ * Like `checkHolders`, for a caller that finds the overlaps itself. `events` may show the ends of sessions.
+ */
 export function checkOverlaps(
   guarantee: GuaranteeCheck,
   overlaps: Iterable<Overlap>,
@@ -189,8 +196,9 @@ class OverlapChecker {
   }
 
   /**
-   * The older holder's lease cannot have expired yet. It was in contact when it got the role. Unless it was frozen or cut off, it
-   * learned that within two thirds of its timeout, after which clients abandon a connection. So a quarter is left at least.
+   * The older holder's lease cannot have expired yet. It was in contact when it got the role. Unless it was
+   * frozen or cut off, it learned that within two thirds of its timeout, after which clients abandon a
+   * connection. So a quarter is left at least.
    */
   #checkEarlyTakeover(overlap: Overlap): BrokenGuarantee | undefined {
     const { older, newer } = overlap;

@@ -20,8 +20,8 @@ export interface LeadershipOptions {
 }
 
 /**
- * Checks an election by the recipe (model/recipes/leader-election/history-form.ts): one client leads at a time; at each zxid one
- * candidate is the lowest; the guarded znode's tokens strictly increase. O(n log n).
+ * Checks an election by the recipe (model/recipes/leader-election/history-form.ts): one client leads at a
+ * time; at each zxid one candidate is the lowest; the guarded znode's tokens strictly increase. O(n log n).
  */
 export function checkLeadership(events: readonly Event[], options: LeadershipOptions = {}): Verdict[] {
   const history = readEvents(events);

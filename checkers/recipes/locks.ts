@@ -50,16 +50,19 @@ interface LockOperation extends LockCall {
 }
 
 /**
- * Checks mutual exclusion by a sweep over the intervals of certain possession. Operations: `acquire` and `release`, also
- * with `-read` and `-write`. Their value names the lock or the owner (see `valuesNameIn`). An acquire that returns `false`
- * gets no lock. An owner may acquire a lock again, and then holds it until it has released it equally often.
+ * Checks mutual exclusion by a sweep over the intervals of certain possession. Operations: `acquire` and
+ * `release`, also with `-read` and `-write`. Their value names the lock or the owner (see `valuesNameIn`). An
+ * acquire that returns `false` gets no lock. An owner may acquire a lock again, and then holds it until it
+ * has released it equally often.
  *
- * A hold ends when the lock is `lost` (see `lossesOf`) or at an unanswered release. A release that failed or returned
- * `false` releases nothing. If a lock was taken with a session (evidence of the acquire), the hold ends no later than that
- * session's last sign of life. After that, the session may have expired without its client knowing. Such holds are counted.
+ * A hold ends when the lock is `lost` (see `lossesOf`) or at an unanswered release. A release that failed or
+ * returned `false` releases nothing. If a lock was taken with a session (evidence of the acquire), the hold
+ * ends no later than that session's last sign of life. After that, the session may have expired without its
+ * client knowing. Such holds are counted.
  *
- * Sound and complete for locks that anybody may acquire at any time. Holders can take turns if and only if their certain
- * intervals do not overlap, because each can be taken to acquire at the response and release at the request. O(n log n).
+ * Sound and complete for locks that anybody may acquire at any time. Holders can take turns if and only if
+ * their certain intervals do not overlap, because each can be taken to acquire at the response and release at
+ * the request. O(n log n).
  */
 export function checkLocks(
   events: readonly Event[],
@@ -248,7 +251,10 @@ class Holders {
   readonly #writers: Hold[] = [];
   readonly #readers: Hold[] = [];
 
-  /** It is enough to keep the two longest writers and the two longest readers, each pair from different owners. */
+  /**
+   * It is enough to keep the two longest writers and the two longest readers, each pair from different
+   * owners.
+   */
   add(hold: Hold): void {
     const holds = hold.shared ? this.#readers : this.#writers;
     const sameOwner = holds.findIndex(({ owner }) => owner === hold.owner);
@@ -264,7 +270,10 @@ class Holders {
   }
 }
 
-/** `doubted` are the holds that may have lasted longer. `doubt` is a reason that makes every finding uncertain. */
+/**
+ * `doubted` are the holds that may have lasted longer. `doubt` is a reason that makes every finding
+ * uncertain.
+ */
 function sweep(
   holds: readonly Hold[],
   doubted: readonly Hold[],

@@ -11,9 +11,9 @@ export interface Losses {
 const lossesProcess = "losses";
 
 /**
- * Losses by process and by session. A loss is an `info` event with f `lost`. It comes from the process itself if that has a
- * name, otherwise from the process "losses" with value {process}. It may also come from any process, with the session as
- * evidence. When a session expires, its process loses everything that it held.
+ * Losses by process and by session. A loss is an `info` event with f `lost`. It comes from the process itself
+ * if that has a name, otherwise from the process "losses" with value {process}. It may also come from any
+ * process, with the session as evidence. When a session expires, its process loses everything that it held.
  */
 export function lossesOf(events: readonly Event[]): ReadonlyMap<number | string, Losses> {
   const losses = new Map<number | string, Losses>();

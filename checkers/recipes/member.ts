@@ -61,8 +61,8 @@ export class Member {
   }
 
   /**
-   * Notes that a list answered at this index shows the member. If only one join had begun, that join has happened. Call it
-   * after all joins are added.
+   * Notes that a list answered at this index shows the member. If only one join had begun, that join has
+   * happened. Call it after all joins are added.
    */
   markListed(index: number): void {
     if (this.countJoinsBefore(index) === 1) this.#done[0] = Math.min(this.#done[0] as number, index);
@@ -78,8 +78,8 @@ export class Member {
   }
 
   /**
-   * Whether a join that had begun before `until` may come after a state in which the member was missing: a state that
-   * shows what was answered before `since`, and the session's own join.
+   * Whether a join that had begun before `until` may come after a state in which the member was missing: a
+   * state that shows what was answered before `since`, and the session's own join.
    */
   mayRejoin(since: number, until: number, ownJoin: Operation | undefined): boolean {
     const { doneBy } = this.#inOrder;
@@ -94,7 +94,9 @@ export class Member {
     return begun === 0 ? -1 : (this.#inOrder.doneBy[begun - 1] as number);
   }
 
-  /** Why none of the states shows the member, given the session's own last leave of it; undefined if one may. */
+  /**
+   * Why none of the states shows the member, given the session's own last leave of it; undefined if one may.
+   */
   findAbsence(shown: VisibleStates, ownLeave: Operation | undefined): Absence | undefined {
     const done = this.#doneBy(shown.until);
     for (const leave of [ownLeave, this.#inOrder.leaves.latestBefore(shown.since)]) {
@@ -152,9 +154,9 @@ class Leaves {
 }
 
 /**
- * Counts members that a list omits although they joined before it was requested and no removal had begun when it was
- * answered. Lists must be queried in the order of their responses. Uses a tree of partial sums (Fenwick, Software: Practice
- * and Experience 24(3), 1994): O(log n) for a list, and for each member in it.
+ * Counts members that a list omits although they joined before it was requested and no removal had begun when
+ * it was answered. Lists must be queried in the order of their responses. Uses a tree of partial sums
+ * (Fenwick, Software: Practice and Experience 24(3), 1994): O(log n) for a list, and for each member in it.
  */
 export class MissingMembers {
   readonly #joined: number[];

@@ -6,17 +6,19 @@ import { completionOf, Member, MissingMembers } from "./member.ts";
 import { placeOfEvent } from "../event-names.ts";
 
 /**
- * Group membership: `join m`, `leave m`, `members` -> list. Lists may be stale, and a member may disappear with its session
- * at any time, so missing members are only counted and reported. A list is a violation if it contains
+ * Group membership: `join m`, `leave m`, `members` -> list. Lists may be stale, and a member may disappear
+ * with its session at any time, so missing members are only counted and reported. A list is a violation if it
+ * contains
  *
  * - a member that had not begun to join;
- * - a member that had left in every state that the list may show. These states are no older than the list's other members,
- *   its session's writes and its session's earlier lists, nor than the list's own zxid if there is one;
+ * - a member that had left in every state that the list may show. These states are no older than the list's
+ *   other members, its session's writes and its session's earlier lists, nor than the list's own zxid if
+ *   there is one;
  * - a member that its session has seen leave, and that had not begun to join again.
  *
- * Sound. Also complete, except for violations that only the lists of several sessions together reveal; with zxids there are
- * none. The completions' evidence names the session; without it, each process counts as a session. O(n log n + l), where l
- * is the total length of all lists.
+ * Sound. Also complete, except for violations that only the lists of several sessions together reveal; with
+ * zxids there are none. The completions' evidence names the session; without it, each process counts as a
+ * session. O(n log n + l), where l is the total length of all lists.
  */
 export function checkMembership(events: readonly Event[]): Verdict[] {
   const check = new MembershipCheck(pairOperations(events));
@@ -25,7 +27,10 @@ export function checkMembership(events: readonly Event[]): Verdict[] {
 
 /** What a session has seen. */
 interface Session {
-  /** The greatest index of an invocation whose write it is known to have seen: it is never shown an older state. */
+  /**
+   * The greatest index of an invocation whose write it is known to have seen: it is never shown an older
+   * state.
+   */
   since: number;
   /** Lists so far. */
   lists: number;
@@ -161,7 +166,10 @@ function parseMembers({ value, index }: Event): ReadonlySet<string> {
   );
 }
 
-/** Notes that another list shows the member. Returns true if earlier lists omitted it and it cannot have rejoined since. */
+/**
+ * Notes that another list shows the member. Returns true if earlier lists omitted it and it cannot have
+ * rejoined since.
+ */
 function reappearsIllegally(
   { seen, lists, listedSince, listedAt, joins }: Session,
   name: string,

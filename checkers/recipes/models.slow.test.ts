@@ -56,7 +56,10 @@ const mistakes: readonly (readonly [ModelDefinition, string, number])[] = [
   [uniqueIdsModel, "read-then-write", 7],
 ];
 
-/** Correct recipes, within bounds that take a second or two. See harness/shipped-models.large.test.ts for the default bounds. */
+/**
+ * Correct recipes, within bounds that take a second or two. See harness/shipped-models.large.test.ts for the
+ * default bounds.
+ */
 const right: readonly (readonly [ModelDefinition, string | undefined, Parameters])[] = [
   [
     leaderElectionModel,

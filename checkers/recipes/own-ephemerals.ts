@@ -5,9 +5,10 @@ import type { Verdict } from "../verdict.ts";
 import { type BrokenGuarantee, GuaranteeCheck } from "../guarantee-check.ts";
 
 /**
- * Checks ephemeral znodes as their clients see them, without zxids. A session finds its own ephemeral znode on any server,
- * unless a client requested its deletion. When all sessions have ended, the final lists of the children of `parent` contain
- * none, unless something hindered the servers and so may have delayed the expiry. O(n).
+ * Checks ephemeral znodes as their clients see them, without zxids. A session finds its own ephemeral znode
+ * on any server, unless a client requested its deletion. When all sessions have ended, the final lists of the
+ * children of `parent` contain none, unless something hindered the servers and so may have delayed the
+ * expiry. O(n).
  */
 export function checkOwnEphemerals(events: readonly Event[], parent: string): Verdict[] {
   const survival = new GuaranteeCheck(

@@ -24,10 +24,11 @@ import { hindered, type OwedResponse, type OwnedZnode } from "../sentences/index
 import type { Verdict } from "../verdict.ts";
 
 /**
- * Checks that nobody waits forever, as far as a run can show. Operations begun before or after all faults were undone must
- * end before the clients stop waiting (model/recipes/client-operations.ts: SETTLING). An unanswered operation counts as
- * ended, because its client gave up. The result is unknown for an operation begun in the second half of that time, which may
- * have been cut off, or if the machine was too busy. An invocation can say in `waitsFor` what it waits for. O(n).
+ * Checks that nobody waits forever, as far as a run can show. Operations begun before or after all faults
+ * were undone must end before the clients stop waiting (model/recipes/client-operations.ts: SETTLING). An
+ * unanswered operation counts as ended, because its client gave up. The result is unknown for an operation
+ * begun in the second half of that time, which may have been cut off, or if the machine was too busy. An
+ * invocation can say in `waitsFor` what it waits for. O(n).
  */
 export function checkProgress(events: readonly Event[]): Verdict {
   return checkWaits(
@@ -39,7 +40,10 @@ export function checkProgress(events: readonly Event[]): Verdict {
 
 const nobodyWaits = "once all faults are undone, nobody waits forever";
 
-/** Like `checkProgress`, for an election or a lock. Any endless wait is starvation. It is also a deadlock if nobody has the role meanwhile. */
+/**
+ * Like `checkProgress`, for an election or a lock. Any endless wait is starvation. It is also a deadlock if
+ * nobody has the role meanwhile.
+ */
 export function checkTurns(events: readonly Event[], { somebody, everybody }: TurnGuarantees): Verdict[] {
   const tenures = tenuresIn(events);
   const isDeadlock: IsBreach = ({ f, value }, { index }) =>
@@ -96,7 +100,10 @@ function checkWaits(
   return guarantee.verdict(summary, "operations");
 }
 
-/** How often a client may fail to get its turn after all faults are undone. An old session or an old request may cause that. */
+/**
+ * How often a client may fail to get its turn after all faults are undone. An old session or an old request
+ * may cause that.
+ */
 const failuresMax = 2;
 
 type ClientOperation = Pick<Operation, "process" | "f" | "invocation"> & {

@@ -4,9 +4,10 @@ import type { Verdict } from "../verdict.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
 
 /**
- * Checks that a queue ends with exactly the elements that went in and did not come out. Uses the final reads of the children
- * of `path`, each named by its element and a number. No acknowledged element is lost, no dequeued element is back, and no
- * element appears that was never enqueued. An element named by a `dequeue` that ended `info` may or may not remain. O(n).
+ * Checks that a queue ends with exactly the elements that went in and did not come out. Uses the final reads
+ * of the children of `path`, each named by its element and a number. No acknowledged element is lost, no
+ * dequeued element is back, and no element appears that was never enqueued. An element named by a `dequeue`
+ * that ended `info` may or may not remain. O(n).
  */
 export function checkQueueRemains(events: readonly Event[], path: string): Verdict {
   const guarantee = new GuaranteeCheck(
@@ -80,9 +81,10 @@ function collectElements(operations: readonly Operation[]): Elements {
 }
 
 /**
- * The events of a queue, with unanswered operations resolved as far as the final lists allow. An operation took effect if
- * nothing else explains why its element is present or gone. Its time is unknown, so it ends at the end of the history. An
- * operation that had no effect is left out. The search for an order then need not guess.
+ * The events of a queue, with unanswered operations resolved as far as the final lists allow. An operation
+ * took effect if nothing else explains why its element is present or gone. Its time is unknown, so it ends at
+ * the end of the history. An operation that had no effect is left out. The search for an order then need not
+ * guess.
  *
  * Each event is paired with its original.
  */

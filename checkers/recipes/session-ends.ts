@@ -22,8 +22,9 @@ interface Ephemeral {
 const sequenceDigits = 10;
 
 /**
- * What a history shows about the ends of sessions. A session has ended if somebody ended it, if a server said so, or if one of its
- * ephemeral znodes is gone although nobody deleted it. The history must have the deletes of all clients.
+ * What a history shows about the ends of sessions. A session has ended if somebody ended it, if a server said
+ * so, or if one of its ephemeral znodes is gone although nobody deleted it. The history must have the deletes
+ * of all clients.
  */
 export class SessionEnds {
   readonly #events: readonly Event[];
@@ -100,7 +101,8 @@ export class SessionEnds {
       keepEarliest(this.#ended, session, index);
       if (!this.#notices.has(session)) this.#notices.set(session, event);
     }
-    // Old servers send no zxid with a watch event. So it counts only for a path that no other znode can have had.
+    // Old servers send no zxid with a watch event. So it counts only for a path that no other znode can have
+    // had.
     const watch = parseWatchEvent(event);
     if (watch?.type !== "NodeDeleted" || sequenceNumber(nodeName(watch.path)) === undefined) return;
     const znode = this.#everSeen.get(watch.path);

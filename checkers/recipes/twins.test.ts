@@ -18,8 +18,8 @@ import { checkLocks } from "./locks.ts";
 import { checkMembership } from "./membership.ts";
 
 /*
- * Compares the recipes' checkers with slow twins, which apply the definitions by brute force to small histories. Each
- * comparison counts both outcomes, so that none passes vacuously.
+ * Compares the recipes' checkers with slow twins, which apply the definitions by brute force to small
+ * histories. Each comparison counts both outcomes, so that none passes vacuously.
  */
 class Tally {
   holds = 0;
@@ -44,7 +44,10 @@ describe("locks", () => {
   /** Who holds which lock: "process lock r|w". */
   type Holders = readonly string[];
 
-  /** Locks that know their holders: acquire waits for others who exclude it, release gives back one of the caller's. */
+  /**
+   * Locks that know their holders: acquire waits for others who exclude it, release gives back one of the
+   * caller's.
+   */
   const owned: SequentialSpecification<Holders> = {
     name: "owned locks",
     initial: [],
@@ -69,8 +72,8 @@ describe("locks", () => {
     .map(([process, f, value, ends]): ScriptedCall => ({ process, f, value, ends, response: undefined }));
 
   /**
-   * The history as one of owned locks. Releases that failed, or of locks that the caller does not hold, are dropped. An
-   * unanswered release is treated as answered, because its lock counts as lost.
+   * The history as one of owned locks. Releases that failed, or of locks that the caller does not hold, are
+   * dropped. An unanswered release is treated as answered, because its lock counts as lost.
    */
   function asOwned(events: readonly Event[]): Event[] {
     const held: string[] = [];
@@ -119,7 +122,10 @@ describe("barriers", () => {
       return { process, f, value: { barrier: "b", size: 2 }, ends, response: undefined };
     });
 
-  /** True if the operations can be assigned to rounds. Each round that somebody passed needs two, both on time. */
+  /**
+   * True if the operations can be assigned to rounds. Each round that somebody passed needs two, both on
+   * time.
+   */
   function hasRounds(operations: readonly Operation[]): boolean {
     const deal = (at: number, rounds: readonly (readonly Operation[])[]): boolean => {
       const operation = operations[at];
@@ -167,7 +173,9 @@ describe("queues", () => {
         : { process, f, value: null, ends, response: value };
     });
 
-  /** A bag, in which nothing has an order and nothing is missed: any element may be taken out, at any time. */
+  /**
+   * A bag, in which nothing has an order and nothing is missed: any element may be taken out, at any time.
+   */
   const bag: SequentialSpecification<readonly Json[]> = {
     name: "bag",
     initial: [],
@@ -276,10 +284,10 @@ describe("membership", () => {
     });
 
   /**
-   * True if some order of the joins and leaves explains the lists. The order must fit real time, and may include any subset
-   * of the unanswered operations. Each list shows the state after a prefix of it. That prefix has no operation that began
-   * later, and has everything that the session had written or seen. Members may disappear at any time, but cannot come back
-   * by themselves.
+   * True if some order of the joins and leaves explains the lists. The order must fit real time, and may
+   * include any subset of the unanswered operations. Each list shows the state after a prefix of it. That
+   * prefix has no operation that began later, and has everything that the session had written or seen.
+   * Members may disappear at any time, but cannot come back by themselves.
    */
   function isExplainable(events: readonly Event[]): boolean {
     const operations = pairOperations(events).filter(({ completion }) => completion?.type !== "fail");

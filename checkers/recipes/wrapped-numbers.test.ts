@@ -6,8 +6,8 @@ import { checkUniqueIds } from "./collections.ts";
 import { checkLeadership } from "./leadership.ts";
 
 /*
- * After 2147483647 the number of a sequential node is -2147483648 (model/sequential/znodes/counters.ts): the order of
- * candidates, elements and ids continues across the wrap.
+ * After 2147483647 the number of a sequential node is -2147483648 (model/sequential/znodes/counters.ts): the
+ * order of candidates, elements and ids continues across the wrap.
  */
 
 test("candidates and elements stay in their order", () => {

@@ -40,8 +40,9 @@ const descriptions: Readonly<Record<Topic, { meaning: string; held: string; unit
 };
 
 /**
- * Compares transactions, answers and watch events with the znode model, in the order of the servers' logs (README.md). In an
- * ensemble of several releases, something is wrong only if none of them does it. O(n log n) for each release.
+ * Compares transactions, answers and watch events with the znode model, in the order of the servers' logs
+ * (README.md). In an ensemble of several releases, something is wrong only if none of them does it. O(n log
+ * n) for each release.
  */
 export function checkResponses({ events, disks, traits, foreign }: ResponsesInput): readonly Verdict[] {
   const log = committedLog(disks);

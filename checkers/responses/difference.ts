@@ -6,8 +6,8 @@ import type { ValueDifference } from "../sentences/index.ts";
 const sets: ReadonlySet<string> = new Set(["children", "ephemerals", "paths", "identities"]);
 
 /**
- * The first place at which two values differ: "stat.version 4; expected 3". Undefined if `found` has everything that
- * `expected` has.
+ * The first place at which two values differ: "stat.version 4; expected 3". Undefined if `found` has
+ * everything that `expected` has.
  */
 export function findDifference(
   expected: unknown,

@@ -42,7 +42,10 @@ export interface Exchange {
   readonly events: readonly Event[];
 }
 
-/** A server knows each client by its address. The history does not have it, so only ACLs for all addresses can be checked. */
+/**
+ * A server knows each client by its address. The history does not have it, so only ACLs for all addresses can
+ * be checked.
+ */
 const anonymous: readonly AuthId[] = [{ scheme: "ip", id: "127.0.0.1" }];
 export const superuser: readonly AuthId[] = [{ scheme: "super", id: "" }];
 
@@ -54,7 +57,10 @@ interface OpenConnection {
   readonly events: Event[];
 }
 
-/** The requests that were sent, in the order in which they ended. Other people's clients count as allowed to do everything. */
+/**
+ * The requests that were sent, in the order in which they ended. Other people's clients count as allowed to
+ * do everything.
+ */
 export function collectExchanges(
   events: readonly Event[],
   { isForeign }: { readonly isForeign: boolean } = { isForeign: false },
@@ -155,7 +161,10 @@ export function writesByHeader(
   return ({ session, cxid }) => writes.get(`${session} ${cxid}`);
 }
 
-/** Like `writesByHeader`, for clients whose session may be unknown, and that may count their xids again on each connection. */
+/**
+ * Like `writesByHeader`, for clients whose session may be unknown, and that may count their xids again on
+ * each connection.
+ */
 export function writesByZxid(
   exchanges: readonly Exchange[],
 ): (header: TransactionHeader) => Exchange | undefined {

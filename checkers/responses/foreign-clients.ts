@@ -10,9 +10,15 @@ import {
 
 /** What is known about a history that was taken from the traffic of other people's clients. */
 export interface ForeignClients {
-  /** The function that has replaced the data in the history; "unknown" if its key is lost. By default the data are there. */
+  /**
+   * The function that has replaced the data in the history; "unknown" if its key is lost. By default the data
+   * are there.
+   */
   readonly disguise?: ((data: string) => string) | "unknown" | undefined;
-  /** True if our own relays have recorded it. Then it shows in which order a session sent requests to different servers. */
+  /**
+   * True if our own relays have recorded it. Then it shows in which order a session sent requests to
+   * different servers.
+   */
   readonly isRelayed?: true;
 }
 
@@ -49,7 +55,10 @@ export function comparable<Value>(
   return normalize(value) as Value;
 }
 
-/** The paths that not everybody could read at some time. Whether a client gets their events depends on who it is. */
+/**
+ * The paths that not everybody could read at some time. Whether a client gets their events depends on who it
+ * is.
+ */
 export class RestrictedPaths {
   readonly #paths = new Set<string>();
 

@@ -22,8 +22,8 @@ export class Quotas {
   }
 
   /**
-   * Whether a hard limit refuses a write. The leader uses the counters of an earlier moment, so the response is certain only if
-   * they have always been on one side of the limit. Limits of bytes are not followed.
+   * Whether a hard limit refuses a write. The leader uses the counters of an earlier moment, so the response
+   * is certain only if they have always been on one side of the limit. Limits of bytes are not followed.
    */
   refuses({ op, path }: SubRequest): "always" | "maybe" | "never" {
     if (op !== "create" && op !== "setData") return "never";

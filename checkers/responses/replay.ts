@@ -77,7 +77,10 @@ class LogReplay implements LogReplayResult {
   #isExact: boolean;
   readonly #foreign: ForeignClients | undefined;
   readonly #restricted: RestrictedPaths | undefined;
-  /** The last transaction's request, and its response. That is unknown if the tree may have had the transaction's effect before. */
+  /**
+   * The last transaction's request, and its response. That is unknown if the tree may have had the
+   * transaction's effect before.
+   */
   #applied:
     | { readonly exchange: Exchange | undefined; readonly result: ZnodeResponse | undefined }
     | undefined;
@@ -190,7 +193,10 @@ class LogReplay implements LogReplayResult {
     if (connectionState.last === exchange) this.#server.disconnect(connectionState);
   }
 
-  /** The model imitates some defects of old releases, so that it can check what follows. They are findings all the same. */
+  /**
+   * The model imitates some defects of old releases, so that it can check what follows. They are findings all
+   * the same.
+   */
   #findImitatedDefect({ request, completion, connectionState }: Exchange): WrongResponse | undefined {
     const { eventsNeedRead, watchModesCoexist } = this.#traits.features;
     if (completion.type !== "ok") return undefined;

@@ -16,8 +16,8 @@ interface LateWrite {
 }
 
 /**
- * Checks that the writes of each session take effect in the order in which it sent them, and at most once. That includes
- * unanswered writes. O(n).
+ * Checks that the writes of each session take effect in the order in which it sent them, and at most once.
+ * That includes unanswered writes. O(n).
  */
 export function checkRequestOrder(
   { records }: CommittedLog,
@@ -65,8 +65,8 @@ export function checkRequestOrder(
 }
 
 /**
- * Leaves out the sessions whose writes a log cannot identify. Some clients, such as kazoo, count their xids again on each
- * connection. Apache's clients do not.
+ * Leaves out the sessions whose writes a log cannot identify. Some clients, such as kazoo, count their xids
+ * again on each connection. Apache's clients do not.
  */
 export function withGrowingXids(exchanges: readonly Exchange[]): readonly Exchange[] {
   const writes = exchanges.filter(({ request }) => isWrite(request));
@@ -80,7 +80,10 @@ export function withGrowingXids(exchanges: readonly Exchange[]): readonly Exchan
   );
 }
 
-/** `passesForLocal`: its session had ended, and the leader takes a session that it does not know for a local one. */
+/**
+ * `passesForLocal`: its session had ended, and the leader takes a session that it does not know for a local
+ * one.
+ */
 function classifyLateWrite(
   { exchange, zxid, after }: LateWrite,
   passesForLocal: boolean,
@@ -91,7 +94,10 @@ function classifyLateWrite(
   return hasReturned(exchange, zxid, events) ? "late-write-after-return" : "late-write";
 }
 
-/** True if the session contacted the server of its unanswered write again, before anybody had seen that write's zxid. */
+/**
+ * True if the session contacted the server of its unanswered write again, before anybody had seen that
+ * write's zxid.
+ */
 function hasReturned(
   { completion, connectionState }: Exchange,
   zxid: Zxid,

@@ -7,7 +7,10 @@ import { type SimulatedDefect, simulatedRun } from "../zookeeper/testing/simulat
 import { collectExchanges } from "./exchanges.ts";
 import { replay } from "./replay.ts";
 
-/** Why there are three checkers: in how many of three histories each one finds a defect. All include the checks of order. */
+/**
+ * Why there are three checkers: in how many of three histories each one finds a defect. All include the
+ * checks of order.
+ */
 const caught: { readonly [defect in SimulatedDefect | "none"]: object } = {
   none: { replay: 0, log: 0, facts: 0 },
   "lost-write": { replay: 1, log: 1, facts: 1 },

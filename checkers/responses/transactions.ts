@@ -39,7 +39,10 @@ export const sessionErrors: ReadonlySet<string | undefined> = new Set([
   "ThrottledOp",
 ]);
 
-/** Compares transactions with those that the model's leader prepares. Call it for each one, before the tree applies it. */
+/**
+ * Compares transactions with those that the model's leader prepares. Call it for each one, before the tree
+ * applies it.
+ */
 export class TransactionChecker {
   readonly #tree: ZnodeTree;
   readonly #traits: ServerTraits;
@@ -101,7 +104,8 @@ export class TransactionChecker {
       return { details: { error }, kind: "session-not-upgraded" };
     if (request.op === "reconfig" || request.op === "closeSession" || sessionErrors.has(error))
       return undefined;
-    // With local sessions, a leader cannot tell a closed session of a follower from a local one (`write-after-end`).
+    // With local sessions, a leader cannot tell a closed session of a follower from a local one
+    // (`write-after-end`).
     if (refusal === undefined && this.#closed.has(header.session) && !this.#traits.localSessions)
       return { kind: "success-after-session-end", details: { case: "logged-after-session-end" } };
 
@@ -173,7 +177,10 @@ function toFit(difference: ValueDifference | undefined): TransactionFit {
   return difference === undefined ? "right" : { kind: "wrong-transaction", details: { difference } };
 }
 
-/** A transaction with its outcome first, so that a difference in it is reported before those that follow from it. */
+/**
+ * A transaction with its outcome first, so that a difference in it is reported before those that follow from
+ * it.
+ */
 function withOutcomeFirst(body: TransactionBody): object {
   const refusal = refusalIn(body);
   return refusal === undefined

@@ -6,9 +6,10 @@ import type { LoggedChange } from "./changes.ts";
 const builtIn = -1;
 
 /**
- * Follows the ids and reference counts of ACLs through a replay, as ReferenceCountedACLCache and DataTree keep them since 3.8.5
- * and 3.9.4. A snapshot can give a znode an id that its table lacks. The replay fails if it looks that id up. If it has given
- * the id to another ACL by then, it releases a reference that it never counted, and other znodes lose their ACL.
+ * Follows the ids and reference counts of ACLs through a replay, as ReferenceCountedACLCache and DataTree
+ * keep them since 3.8.5 and 3.9.4. A snapshot can give a znode an id that its table lacks. The replay fails
+ * if it looks that id up. If it has given the id to another ACL by then, it releases a reference that it
+ * never counted, and other znodes lose their ACL.
  */
 export class AclReplay {
   /** The first change that looks up a missing ACL. */

@@ -19,7 +19,10 @@ export function changesOf({ header: { zxid }, body }: Transaction): readonly Log
   });
 }
 
-/** The znodes of a snapshot that a replay creates while they are still there, after it has deleted their parent. */
+/**
+ * The znodes of a snapshot that a replay creates while they are still there, after it has deleted their
+ * parent.
+ */
 export function orphansOf(
   changes: readonly LoggedChange[],
   isInSnapshot: (path: string) => boolean,

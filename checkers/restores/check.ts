@@ -12,8 +12,8 @@ import { type Verdict, violatedWith } from "../verdict.ts";
 import { planRestores } from "./plan.ts";
 
 /**
- * Compares what the servers' own classes have restored from each snapshot and its fuzzy range with what the znode model
- * restores from them (README.md). O(snapshots x znodes).
+ * Compares what the servers' own classes have restored from each snapshot and its fuzzy range with what the
+ * znode model restores from them (README.md). O(snapshots x znodes).
  */
 export function checkRestores(
   disks: readonly ServerDisk[],

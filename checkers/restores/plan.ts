@@ -5,7 +5,10 @@ import type { LoggedRecord } from "../transaction-logs/findings.ts";
 import { lastShown } from "../transaction-logs/fuzzy-range.ts";
 import { type ServerLog, indexServerLog } from "../transaction-logs/server-log.ts";
 
-/** A restore for each valid snapshot that holds a write, and whose fuzzy range is in its server's log. O(records). */
+/**
+ * A restore for each valid snapshot that holds a write, and whose fuzzy range is in its server's log.
+ * O(records).
+ */
 export function planRestores(disk: ServerDisk): readonly PlannedRestore[] {
   const server = indexServerLog(disk);
   return server.snapshots.flatMap((snapshot) => {
@@ -24,8 +27,8 @@ export function planRestores(disk: ServerDisk): readonly PlannedRestore[] {
 }
 
 /**
- * The records up to the first one that the snapshot does not show. More of them would overwrite what a replay gets wrong. They end
- * early at a gap or a repetition.
+ * The records up to the first one that the snapshot does not show. More of them would overwrite what a replay
+ * gets wrong. They end early at a gap or a repetition.
  */
 function fuzzyRecords(
   { entries, inOrder, zxids }: ServerLog,

@@ -1,7 +1,10 @@
 import { inWords, plural } from "../../model/plural.ts";
 import { type Sentences, fileName } from "./words.ts";
 
-/** `file` is set if only the holder's older files have the znodes. `znode` is absent if the trees are too large to compare, or only deletions were lost. */
+/**
+ * `file` is set if only the holder's older files have the znodes. `znode` is absent if the trees are too
+ * large to compare, or only deletions were lost.
+ */
 type HeldZnodes = {
   holder: string;
   file?: string | undefined;

@@ -35,7 +35,10 @@ const symptomEvents: ReadonlyMap<ServerEventKind, Symptom> = new Map([
   ["serves before it has caught up", { kind: "serves-too-early", severity: "warning" }],
 ]);
 
-/** Checks what servers have logged. It reports symptoms; `attribute` says which known defects have caused them. */
+/**
+ * Checks what servers have logged. It reports symptoms; `attribute` says which known defects have caused
+ * them.
+ */
 export function analyzeServerLogs(logs: readonly ReadServerLog[], context: ServerLogContext = {}): Verdict {
   const coverage = { examined: logs.length, skipped: context.unread ?? 0 };
   if (logs.length === 0)

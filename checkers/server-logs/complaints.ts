@@ -51,7 +51,10 @@ export const responseWithoutStat: RegExp =
   /^java\.lang\.NullPointerException\b.* at (Create2|SetData|SetACL)Response\.serialize\b/;
 const commitFailed: Classification = { kind: "commit-failed", severity: "undecided" };
 
-/** How long after a snapshot a server applies what the leader did while it was sending, and how much that can be. */
+/**
+ * How long after a snapshot a server applies what the leader did while it was sending, and how much that can
+ * be.
+ */
 const fuzzyMs = 5000;
 const fuzzyTransactionsMax = 1000;
 
@@ -72,11 +75,20 @@ export class Complaints {
   #digestInSnapshot: number | undefined;
   /** The name of the snapshot that the server has begun to write, and not finished. */
   #unfinishedSnapshot: string | undefined;
-  /** True if the server has reported a tree that differs from the leader's, and has received no snapshot since. */
+  /**
+   * True if the server has reported a tree that differs from the leader's, and has received no snapshot
+   * since.
+   */
   #hasDiverged = false;
-  /** How often the server has voted, which needs its database. A refusal to load that afterwards is another incident. */
+  /**
+   * How often the server has voted, which needs its database. A refusal to load that afterwards is another
+   * incident.
+   */
   #elections = 0;
-  /** Requests that failed with an exception that was checked. The server dumps each one's bytes in an entry of its own. */
+  /**
+   * Requests that failed with an exception that was checked. The server dumps each one's bytes in an entry of
+   * its own.
+   */
   #dumpsExpected = 0;
 
   constructor(explains: Explains, patterns: readonly LogPattern[]) {
@@ -128,23 +140,27 @@ export class Complaints {
   }
 
   /**
-   * A serving leader resends transactions that its snapshot already contains. Their digests describe the earlier tree. The
-   * snapshot is fuzzy, so it also contains some that the leader applied while it was sending. A tree that really differs still
-   * shows in the digests on the disks.
+   * A serving leader resends transactions that its snapshot already contains. Their digests describe the
+   * earlier tree. The snapshot is fuzzy, so it also contains some that the leader applied while it was
+   * sending. A tree that really differs still shows in the digests on the disks.
    *
-   * A snapshot on disk can contain a part of the transaction that follows its digest. The server then warns about that one zxid
-   * when it starts. If its tree really differs, it also warns about the next ones.
+   * A snapshot on disk can contain a part of the transaction that follows its digest. The server then warns
+   * about that one zxid when it starts. If its tree really differs, it also warns about the next ones.
    */
   #isFromFuzzySnapshot({ message, timeMs = Infinity }: LogEntry): boolean {
     const [, value, zxid = value] = digestMismatch.exec(message) ?? [];
     if (Number(zxid) === this.#digestInSnapshot) return true;
-    // A new leader's snapshot has a zxid of the old epoch, and can contain the first transactions of the new one.
+    // A new leader's snapshot has a zxid of the old epoch, and can contain the first transactions of the new
+    // one.
     if (zxid !== undefined && this.#isInSnap && counterOf(Number(zxid)) <= fuzzyTransactionsMax) return true;
     const isJustAfter = timeMs - (this.#snapshotMs ?? -Infinity) <= fuzzyMs;
     return zxid !== undefined && Number(zxid) <= this.#snapshotEnd + (isJustAfter ? fuzzyTransactionsMax : 0);
   }
 
-  /** A leader looks at its newest snapshot when a learner joins. It skips a compressed one that is still empty. */
+  /**
+   * A leader looks at its newest snapshot when a learner joins. It skips a compressed one that is still
+   * empty.
+   */
   #isAboutUnfinishedSnapshot(message: string): boolean {
     const [, name] = /^Read incorrect number of bytes from (\S+)$/.exec(message) ?? [];
     return name !== undefined && name === this.#unfinishedSnapshot;

@@ -3,8 +3,8 @@ import type { LogEntry } from "./log-entries.ts";
 import type { LoggedTrigger } from "./triggers.ts";
 
 /**
- * Finds the synchronizations from log files that span a snapshot which the sender had received. Its files are wrong in that range.
- * The sender is a leader or an observer master.
+ * Finds the synchronizations from log files that span a snapshot which the sender had received. Its files are
+ * wrong in that range. The sender is a leader or an observer master.
  */
 export class DiffsFromFiles {
   readonly all: LoggedTrigger[] = [];
@@ -26,7 +26,8 @@ export class DiffsFromFiles {
       /^Synchronizing with \w+ sid: (\d+) .* peerLastZxid=0x([0-9a-f]+)/.exec(message) ?? [];
     if (peer !== undefined) this.#lastZxids.set(peer, Number.parseInt(last, 16));
 
-    // The sender found a gap in its files, and sends a snapshot instead. The message does not name the learner.
+    // The sender found a gap in its files, and sends a snapshot instead. The message does not name the
+    // learner.
     if (message.startsWith("Detected gap between end of txnlog") && this.#isNewest) this.all.pop();
     if (/^Detected gap between|^Use txnlog/.test(message)) this.#isNewest = false;
 

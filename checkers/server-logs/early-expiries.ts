@@ -3,7 +3,10 @@ import type { LogEntry } from "./log-entries.ts";
 import type { ServerEvent } from "./server-events.ts";
 import type { LoggedTrigger } from "./triggers.ts";
 
-/** Finds a new leader that ended sessions before its start was complete. Releases before 3.6 do not log that moment. */
+/**
+ * Finds a new leader that ended sessions before its start was complete. Releases before 3.6 do not log that
+ * moment.
+ */
 export class EarlyExpiries {
   readonly all: LoggedTrigger[] = [];
   #starting: ServerEvent | undefined;

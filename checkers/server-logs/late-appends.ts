@@ -6,7 +6,10 @@ import type { LoggedTrigger } from "./triggers.ts";
 /** An observer votes with the smallest Java long. Only the first proposal of its DIFF shows its zxid. */
 const voteOfObserver = 2 ** 63;
 
-/** Finds a server whose log has grown beyond its vote, because the log thread of an earlier term was never stopped. */
+/**
+ * Finds a server whose log has grown beyond its vote, because the log thread of an earlier term was never
+ * stopped.
+ */
 export class LateAppends {
   readonly all: LoggedTrigger[] = [];
   #hasLogThread = false;

@@ -2,11 +2,17 @@ import type { LogEntry } from "./log-entries.ts";
 import type { ServerEvent } from "./server-events.ts";
 import type { LoggedTrigger } from "./triggers.ts";
 
-/** The thread applies its last write just before it ends, and the server notices the wrong digest with the next one. */
+/**
+ * The thread applies its last write just before it ends, and the server notices the wrong digest with the
+ * next one.
+ */
 const beforeEndMs = 100;
 const afterEndMs = 5000;
 
-/** Finds a CommitProcessor that still runs when its server replays the log at the end of a term, or is in a later term. */
+/**
+ * Finds a CommitProcessor that still runs when its server replays the log at the end of a term, or is in a
+ * later term.
+ */
 export class LateCommits {
   readonly all: LoggedTrigger[] = [];
   #running = 0;

@@ -5,7 +5,10 @@ import type { LoggedTrigger } from "./triggers.ts";
 /** The thread proposes its last write just before it ends. */
 const beforeEndMs = 100;
 
-/** Finds a PrepRequestProcessor that ends only when its server leads again. The trigger lasts until the end of that term. */
+/**
+ * Finds a PrepRequestProcessor that ends only when its server leads again. The trigger lasts until the end of
+ * that term.
+ */
 export class LateProposals {
   readonly all: LoggedTrigger[] = [];
   #running = 0;

@@ -5,7 +5,9 @@ export type LogLevel = (typeof levels)[number];
 
 /** The beginning of a log entry. */
 export interface EntryHead {
-  /** In ms since 1970; undefined if the layout has only the time of day. A time without a zone counts as UTC. */
+  /**
+   * In ms since 1970; undefined if the layout has only the time of day. A time without a zone counts as UTC.
+   */
   readonly timeMs: number | undefined;
   readonly level: LogLevel | undefined;
   /** Without time, thread and class. */

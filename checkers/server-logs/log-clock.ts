@@ -6,7 +6,10 @@ import { nsPerMs } from "../time-units.ts";
 /** Converts a time in a server's log to ns of the history's time; undefined if that is not possible. */
 export type LogClock = (server: ServerName, timeMs: number | undefined) => number | undefined;
 
-/** `zeroMs` is the history's time 0 on the clock of the logs. A server whose clock a fault has changed logs useless times. */
+/**
+ * `zeroMs` is the history's time 0 on the clock of the logs. A server whose clock a fault has changed logs
+ * useless times.
+ */
 export function logClock(events: readonly Event[], zeroMs: number): LogClock {
   const skewed = new Set(
     faultEvents(events).flatMap(({ fault }) => (fault?.kind === "clock" ? serversOf(fault) : [])),

@@ -22,8 +22,8 @@ export interface LogEntry {
   /** The line without time, thread and class. Output that bypasses the logger is unchanged. */
   readonly message: string;
   /**
-   * Exceptions below the line. A logger that prints a line and its exception separately lets lines of other threads come
-   * between, so an exception may belong to an earlier entry.
+   * Exceptions below the line. A logger that prints a line and its exception separately lets lines of other
+   * threads come between, so an exception may belong to an earlier entry.
    */
   readonly exceptions: readonly LoggedException[];
 }
@@ -42,7 +42,9 @@ const exceptionLine =
 /** With the module before the class, as Java prints it since Java 9. */
 const frameLine = /^\s+at (?:\S+\/)?([\w$.]+)\.([\w$]+)\.([\w$<>]+)\(/;
 
-/** Groups the lines of a server's log into entries. Emits them in their order, and the last ones at the end. */
+/**
+ * Groups the lines of a server's log into entries. Emits them in their order, and the last ones at the end.
+ */
 export class LogEntries {
   readonly #take: (entry: LogEntry) => void;
   /** True once a line began with a time. */
@@ -73,7 +75,10 @@ export class LogEntries {
     for (const { entry } of this.#drafts.splice(0)) this.#take(entry);
   }
 
-  /** A line without a time belongs to an exception, or has bypassed the logger. One of the latter can interrupt a stack trace. */
+  /**
+   * A line without a time belongs to an exception, or has bypassed the logger. One of the latter can
+   * interrupt a stack trace.
+   */
   #takeUntimedLine(line: string): void {
     if (this.#drafts.at(-1)?.continues(line) === true) return;
     const traced = this.#drafts.findLast(({ entry }) => entry.exceptions.length > 0);

@@ -1,4 +1,7 @@
-/** Things that happen only with certain settings and faults, and the messages that show them. They decide no verdict. */
+/**
+ * Things that happen only with certain settings and faults, and the messages that show them. They decide no
+ * verdict.
+ */
 export const milestones: ReadonlyMap<string, RegExp> = new Map([
   ["a purge", /^Removing file: /],
   ["an upgrade of a local session", /^Upgrading session 0x/],

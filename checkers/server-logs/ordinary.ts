@@ -1,6 +1,6 @@
 /**
- * Causes of logged errors that are not defects of the server. Connections break whenever a server starts, stops or is slow,
- * and a server that stops interrupts its threads; the other causes come from outside.
+ * Causes of logged errors that are not defects of the server. Connections break whenever a server starts,
+ * stops or is slow, and a server that stops interrupts its threads; the other causes come from outside.
  */
 export const causes = [
   "connections",
@@ -25,13 +25,15 @@ export const routineCauses: ReadonlySet<Cause> = new Set([
 
 interface Ordinary {
   readonly cause: Cause;
-  /** Tested on messages, and on exceptions as `textOfException` writes them. The first that matches counts. */
+  /**
+   * Tested on messages, and on exceptions as `textOfException` writes them. The first that matches counts.
+   */
   readonly pattern: RegExp;
 }
 
 /**
- * Collected from runs of 3.4.14, 3.6.4, 3.8.4, 3.8.6, 3.9.3 and 3.9.5, without faults and with each kind of fault. What
- * begins with a package is an exception.
+ * Collected from runs of 3.4.14, 3.6.4, 3.8.4, 3.8.6, 3.9.3 and 3.9.5, without faults and with each kind of
+ * fault. What begins with a package is an exception.
  */
 const table: readonly Ordinary[] = [
   {
@@ -62,7 +64,8 @@ const table: readonly Ordinary[] = [
       /\bMy id \d+ not in the peer list\b|\bchanges proposed in reconfig\b|\/zoo\.cfg\S* \(Permission denied\)|^setLastSeenQuorumVerifier called with stale config/,
   },
   {
-    // A standalone server accepts a client or a four-letter word before it has a database, and then fails to forget that connection.
+    // A standalone server accepts a client or a four-letter word before it has a database, and then fails to
+    // forget that connection.
     cause: "connections",
     pattern:
       /^java\.lang\.NullPointerException.* at ZooKeeperServer\.removeCnxn, NIOServerCnxn\.close, .*ServerCnxn\.(cleanupWriterSocket|doIO)/,
@@ -79,7 +82,8 @@ const table: readonly Ordinary[] = [
     pattern: /^java\.lang\.NullPointerException\b.* at ServerCnxnFactory\.registerConnection\b/,
   },
   {
-    // A server does not wait for its threads at the end of a term. Their last request or handshake finds the role gone.
+    // A server does not wait for its threads at the end of a term. Their last request or handshake finds the
+    // role gone.
     cause: "shutdown",
     pattern:
       /^java\.lang\.NullPointerException: .*ZooKeeperServer\.get(Leader|Learner|Follower|Observer)\(\)" is null/,
@@ -95,7 +99,8 @@ const table: readonly Ordinary[] = [
       /^Unsuccessful handshake with session 0x0$|^java\.lang\.NullPointerException: .*zkServer" is null at NettyServerCnxnFactory\$CertificateVerifier\./,
   },
   {
-    // With Netty, a server that has just stopped serving fails to count a new connection. It would have refused that one anyway.
+    // With Netty, a server that has just stopped serving fails to count a new connection. It would have
+    // refused that one anyway.
     cause: "shutdown",
     pattern:
       /^java\.lang\.NullPointerException: .*zkServer" is null at NettyServerCnxnFactory\$CnxnChannelHandler\.channelActive\b/,
@@ -107,18 +112,21 @@ const table: readonly Ordinary[] = [
       /^java\.io\.IOException: (ZooKeeperServer not running|ZK down|Connection |Failed connect to |Broken pipe|Unreasonable length|Len error)/,
   },
   {
-    // An observer master lacks transactions that its observer needs. The observer connects again, and gets a snapshot.
+    // An observer master lacks transactions that its observer needs. The observer connects again, and gets a
+    // snapshot.
     cause: "elections",
     pattern: /^LearnerHandler is too far behind \(/,
   },
   {
-    // An observer master's thread can outlive its term, and forward a session before the next connection to a leader exists.
+    // An observer master's thread can outlive its term, and forward a session before the next connection to a
+    // leader exists.
     cause: "shutdown",
     pattern:
       /^java\.lang\.NullPointerException: .*(leaderOs|sender)" is null at .*\bObserverMaster\.revalidateSession\b/,
   },
   {
-    // Or its REVALIDATE (type 6) lands in the handshake. The leader hangs up, and the follower connects again.
+    // Or its REVALIDATE (type 6) lands in the handshake. The leader hangs up, and the follower connects
+    // again.
     cause: "elections",
     pattern: /^(First packet )?6,-1,#[0-9a-f]+,v\{\}/,
   },

@@ -1,7 +1,10 @@
 import type { LogEntry } from "./log-entries.ts";
 import type { LoggedTrigger } from "./triggers.ts";
 
-/** Finds a server that wrote a snapshot over one with the same zxid, died, and started again with less than that snapshot had. */
+/**
+ * Finds a server that wrote a snapshot over one with the same zxid, died, and started again with less than
+ * that snapshot had.
+ */
 export class OverwrittenSnapshots {
   readonly all: LoggedTrigger[] = [];
   /** The zxid of the last snapshot that the server read or wrote. */

@@ -51,7 +51,10 @@ export interface ServerLogOptions {
   readonly patterns?: readonly LogPattern[];
 }
 
-/** Reads a server's log, line by line. Undefined if there is no such file, or no line in it begins with a time. */
+/**
+ * Reads a server's log, line by line. Undefined if there is no such file, or no line in it begins with a
+ * time.
+ */
 export async function readServerLog(
   path: string,
   options: ServerLogOptions,

@@ -4,7 +4,10 @@ import type { LoggedTrigger } from "./triggers.ts";
 /** How long the master may take to pass the session on to the leader. */
 const relayMsMax = 5000;
 
-/** Finds the sessions that an observer revalidates through its master. To the leader, they then belong to that master. */
+/**
+ * Finds the sessions that an observer revalidates through its master. To the leader, they then belong to that
+ * master.
+ */
 export class RelayedSessions {
   readonly all: LoggedTrigger[] = [];
   #master: number | undefined;

@@ -28,7 +28,9 @@ type Row = readonly [findings: string, ...entries: readonly string[]];
 const unknown = "unknown-error undecided";
 const mismatch = "digest-mismatch undecided";
 
-/** For each rule: first the smallest log that breaks it, then a neighbour that passes, then its other edges. */
+/**
+ * For each rule: first the smallest log that breaks it, then a neighbour that passes, then its other edges.
+ */
 const rules: { readonly [kind in LogFindingKind]: readonly [Row, Row, ...Row[]] } = {
   "unknown-error": [
     [unknown, "!It Failed"],

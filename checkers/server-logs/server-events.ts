@@ -25,11 +25,17 @@ export interface ZxidRange {
 
 export interface ServerEvent {
   readonly kind: ServerEventKind;
-  /** In ms: since 1970 for ZooKeeper, virtual time for the embedded ensemble. Undefined before the log's first timestamp. */
+  /**
+   * In ms: since 1970 for ZooKeeper, virtual time for the embedded ensemble. Undefined before the log's first
+   * timestamp.
+   */
   readonly timeMs: number | undefined;
   /** For a term, if the log shows it. */
   readonly epoch?: number;
-  /** For a synchronization: where its own history ended (0 if the log does not say), and where that of its leader did. */
+  /**
+   * For a synchronization: where its own history ended (0 if the log does not say), and where that of its
+   * leader did.
+   */
   readonly zxids?: ZxidRange;
 }
 
@@ -49,9 +55,9 @@ interface EventPattern {
 }
 
 /**
- * Messages of QuorumPeerMain, QuorumPeer, Leader and Learner in ZooKeeper 3.4 to 3.9. Synchronizations are read from the
- * learner's side, because the leader logs several kinds in one attempt. 3.4 logs the reason for a leader's end in an
- * exception.
+ * Messages of QuorumPeerMain, QuorumPeer, Leader and Learner in ZooKeeper 3.4 to 3.9. Synchronizations are
+ * read from the learner's side, because the leader logs several kinds in one attempt. 3.4 logs the reason for
+ * a leader's end in an exception.
  */
 const zookeeperPatterns: readonly EventPattern[] = [
   { kind: "starts", pattern: /^Starting (?:quorum peer|server)\b/ },
@@ -148,8 +154,8 @@ export class ZookeeperEvents {
   }
 
   /**
-   * TRUNC cuts the log, not snapshots: a snapshot that an aspiring leader took of uncommitted transactions is read again.
-   * The first entry after the TRUNC that names a snapshot shows which one is read.
+   * TRUNC cuts the log, not snapshots: a snapshot that an aspiring leader took of uncommitted transactions is
+   * read again. The first entry after the TRUNC that names a snapshot shows which one is read.
    */
   #compareSnapshot(message: string, timeMs: number | undefined): void {
     const [, target] = /^Truncating log to get in sync with the leader 0x([0-9a-f]+)/.exec(message) ?? [];
@@ -163,7 +169,10 @@ export class ZookeeperEvents {
     this.#truncatedTo = undefined;
   }
 
-  /** A server refuses clients that have seen newer data than it has. After a DIFF it has at least what that brought. */
+  /**
+   * A server refuses clients that have seen newer data than it has. After a DIFF it has at least what that
+   * brought.
+   */
   #compareRefusal(message: string, timeMs: number | undefined): void {
     const [, end] = /^Getting a diff from the leader 0x([0-9a-f]+)/.exec(message) ?? [];
     if (end !== undefined) this.#synchronizedTo = Number.parseInt(end, 16);

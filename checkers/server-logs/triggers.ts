@@ -4,7 +4,10 @@ import { type LogEntry, textOfException } from "./log-entries.ts";
 import { ordinaryCause } from "./ordinary.ts";
 import type { ServerEvent, ZxidRange } from "./server-events.ts";
 
-/** A moment at which a server's log shows the trigger of a known defect. Only a symptom can tell whether it did harm. */
+/**
+ * A moment at which a server's log shows the trigger of a known defect. Only a symptom can tell whether it
+ * did harm.
+ */
 export interface LoggedTrigger {
   readonly kind: TriggerKind;
   readonly timeMs: number | undefined;
@@ -22,7 +25,9 @@ const hasJoined = /^Learner received UPTODATE|^Peer state changed: \w+ - broadca
 /** A server writes the header of a log right after it has created the file. */
 const headerMsMax = 5000;
 
-/** Finds the triggers in a server's terms: crashes, disk errors, and synchronizations that did not end well. */
+/**
+ * Finds the triggers in a server's terms: crashes, disk errors, and synchronizations that did not end well.
+ */
 export class TermTriggers {
   #all: LoggedTrigger[] = [];
   #previous: ServerEvent["kind"] | undefined;
@@ -123,7 +128,8 @@ export class TermTriggers {
       exception.includes("FileTxnLog.") &&
       !exception.includes("SyncRequestProcessor.");
     const kinds: TriggerKind[] = [writesEpoch.test(exception) ? "disk-error-in-election" : "disk-error"];
-    // A LearnerHandler writes an epoch only in `Leader.getEpochToPropose`, which can be too far down in the stack to show.
+    // A LearnerHandler writes an epoch only in `Leader.getEpochToPropose`, which can be too far down in the
+    // stack to show.
     if (writesEpoch.test(exception) && line.includes("LearnerHandler")) kinds.push("disk-error-in-new-epoch");
     if (isOfSync) kinds.push("disk-error-in-sync");
     if (exception.includes("FileTxnLog.append") && (timeMs ?? Infinity) - this.#newLogMs <= headerMsMax)
@@ -152,7 +158,9 @@ export class TermTriggers {
   }
 }
 
-/** A leader continues to commit while it synchronizes a learner, and the learner's log does not say how far. */
+/**
+ * A leader continues to commit while it synchronizes a learner, and the learner's log does not say how far.
+ */
 function toEndOfEpoch({ after, to }: ZxidRange): ZxidRange {
   return { after, to: makeZxid(epochOf(to) + 1, 0) };
 }

@@ -3,7 +3,10 @@ import type { LogEntry } from "./log-entries.ts";
 import type { ServerEvent, ZxidRange } from "./server-events.ts";
 import type { LoggedTrigger } from "./triggers.ts";
 
-/** Finds each TRUNC after which a server's memory, log and snapshots disagree. The patterns come from logs of 3.9.6. */
+/**
+ * Finds each TRUNC after which a server's memory, log and snapshots disagree. The patterns come from logs of
+ * 3.9.6.
+ */
 export class Truncations {
   readonly all: LoggedTrigger[] = [];
   #timeMs: number | undefined;
@@ -73,7 +76,10 @@ export class Truncations {
     }
   }
 
-  /** A follower logs open proposals again only after UPTODATE. Those that were committed before NEWLEADER are in its snapshot. */
+  /**
+   * A follower logs open proposals again only after UPTODATE. Those that were committed before NEWLEADER are
+   * in its snapshot.
+   */
   #takeEndOfSync(message: string): void {
     if (this.#removed === undefined) return;
     const { after, to } = this.#removed;

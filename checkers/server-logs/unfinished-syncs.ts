@@ -8,8 +8,9 @@ const counterMax = 0xffff_ffff;
 const caughtUp = /^(Learner received UPTODATE|Reading configuration from)/;
 
 /**
- * Finds the elections that a follower entered between NEWLEADER and UPTODATE. It has logged transactions by then that it has not
- * applied. They come after the zxid of its vote, and are not newer than its epoch. The patterns come from logs of 3.8.7.
+ * Finds the elections that a follower entered between NEWLEADER and UPTODATE. It has logged transactions by
+ * then that it has not applied. They come after the zxid of its vote, and are not newer than its epoch. The
+ * patterns come from logs of 3.8.7.
  */
 export class UnfinishedSyncs {
   readonly all: LoggedTrigger[] = [];

@@ -32,7 +32,10 @@ const groupsMax = 200;
 /** The usual syncLimit. */
 const justBeforeMs = 10_000;
 
-/** Groups all warnings, errors and exceptions of a log, and relates them to the times at which the server served. */
+/**
+ * Groups all warnings, errors and exceptions of a log, and relates them to the times at which the server
+ * served.
+ */
 export class WarningGroups {
   readonly #patterns: readonly LogPattern[];
   readonly #groups = new Map<string, WarningGroup>();
@@ -104,7 +107,9 @@ export class WarningGroups {
     return group;
   }
 
-  /** A flood of templates must not keep out the error at the end, or push out the last reason for an alarm. */
+  /**
+   * A flood of templates must not keep out the error at the end, or push out the last reason for an alarm.
+   */
   #evictGroup(): void {
     const [least] = this.all.toSorted(
       (a, b) => Number(isAlarming(a)) - Number(isAlarming(b)) || a.count - b.count,

@@ -2,8 +2,8 @@ import { type LoggedException, textOfException } from "./log-entries.ts";
 import { ordinaryCause } from "./ordinary.ts";
 
 /**
- * From the worst explanation of an outage to the best. A rolling restart causes the first three: a `notice` explains nothing,
- * and the next two say that the other side was away. What no pattern knows is `unusual`.
+ * From the worst explanation of an outage to the best. A rolling restart causes the first three: a `notice`
+ * explains nothing, and the next two say that the other side was away. What no pattern knows is `unusual`.
  */
 export const warningKinds = ["notice", "disconnected", "unreachable", "timeout", "unusual"] as const;
 export type WarningKind = (typeof warningKinds)[number];
@@ -33,7 +33,10 @@ const unreachable =
   /\b(Connect|NoRouteToHost|UnknownHost|UnresolvedAddress)Exception\b|connect timed out|^Cannot open channel to/i;
 const disconnected =
   /\b(EOF|ClosedChannel|AsynchronousClose)Exception\b|Socket (is )?closed|Connection reset|Broken pipe|Failed connect to|Channel eof|outbound has (been )?closed|peer shut down/;
-/** A client that is ahead of one server tries another. If it is ahead of all, `nothing-forgotten` reports that. */
+/**
+ * A client that is ahead of one server tries another. If it is ahead of all, `nothing-forgotten` reports
+ * that.
+ */
 const ofClientOrTerm =
   /\b(EndOfStream|CancelledKey)Exception\b|ZooKeeperServer not running|ZK down|as it has seen zxid|changes proposed in reconfig/;
 
@@ -42,7 +45,10 @@ export function rootCause({ firstLine, causes }: LoggedException): string {
   return causes.at(-1) ?? firstLine;
 }
 
-/** An exception decides, if there is one. Unlike `ordinaryCause`, this assumes that nobody has injected a fault. */
+/**
+ * An exception decides, if there is one. Unlike `ordinaryCause`, this assumes that nobody has injected a
+ * fault.
+ */
 export function classifyWarning(message: string, exception: LoggedException | undefined): WarningKind {
   if (exception === undefined && notices.some((pattern) => pattern.test(message))) return "notice";
   const root = exception === undefined ? message : rootCause(exception);

@@ -2,7 +2,10 @@ import { expect } from "vitest";
 import { describeFinding } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
 
-/** The wording is free. But no part of a sentence may be missing, and a verdict that fails must tell one of its findings. */
+/**
+ * The wording is free. But no part of a sentence may be missing, and a verdict that fails must tell one of
+ * its findings.
+ */
 export function expectReadable(verdicts: readonly Verdict[]): void {
   for (const { verdict, detail, violation, findings = [] } of verdicts) {
     const summaries = findings.map(describeFinding);

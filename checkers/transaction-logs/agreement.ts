@@ -27,7 +27,10 @@ export function checkAgreement(ensemble: LoggedEnsemble): DiskFinding[] {
   return [...differing, ...ranges.findings(), ...findSkippedByAll(ensemble)];
 }
 
-/** True if the server kept `zxid`: it logged it in order, and no snapshot of another server replaced its log later. */
+/**
+ * True if the server kept `zxid`: it logged it in order, and no snapshot of another server replaced its log
+ * later.
+ */
 function isRetained(server: ServerLog, zxid: Zxid, ensemble: LoggedEnsemble): boolean {
   return zxid > (ensemble.replaced.get(server) ?? 0) && !server.late.has(zxid);
 }
@@ -72,12 +75,13 @@ function isQuorum(servers: readonly ServerLog[], { voters, quorum }: LoggedEnsem
 }
 
 /**
- * A server lacks no transaction that a majority logged, or that a leader sent before one that the server has. It keeps no
- * transaction that a later epoch skipped (Junqueira et al., DSN 2011, §IV: primary integrity, total order).
+ * A server lacks no transaction that a majority logged, or that a leader sent before one that the server has.
+ * It keeps no transaction that a later epoch skipped (Junqueira et al., DSN 2011, §IV: primary integrity,
+ * total order).
  *
- * A server that logged `zxid` and then a transaction of a later epoch keeps it for good. A server that logged later
- * transactions without it has lost it for good. A server whose log ends earlier is only behind: its next leader sends it the
- * transaction, or truncates its log.
+ * A server that logged `zxid` and then a transaction of a later epoch keeps it for good. A server that logged
+ * later transactions without it has lost it for good. A server whose log ends earlier is only behind: its
+ * next leader sends it the transaction, or truncates its log.
  */
 function checkMissingOrKept(
   { zxid, holders, entries }: ZxidHolders,

@@ -85,7 +85,10 @@ describe("checkTransactionLogs", () => {
   });
 });
 
-/** The transactions that a finding is about: those that somebody logged, or a part of an epoch that nobody did. */
+/**
+ * The transactions that a finding is about: those that somebody logged, or a part of an epoch that nobody
+ * did.
+ */
 function zxidsBetween(from: number, to: number, logged: readonly number[]): number[] {
   if (logged.includes(from)) return logged.filter((zxid) => from <= zxid && zxid <= to);
   return Array.from({ length: to - from + 1 }, (_, index) => from + index);

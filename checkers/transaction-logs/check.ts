@@ -13,21 +13,23 @@ export interface TransactionLogOptions {
   /** The clients' history of the same run, in znode form; adds the checks that join it with the logs. */
   readonly history?: Iterable<Event>;
   /**
-   * The names of the voting servers. By default, those in the newest configuration on the disks, or else every server that
-   * ever took part.
+   * The names of the voting servers. By default, those in the newest configuration on the disks, or else
+   * every server that ever took part.
    */
   readonly voters?: readonly string[];
-  /** The names of servers whose files were damaged on purpose. Their unreadable files cause only a warning. */
+  /**
+   * The names of servers whose files were damaged on purpose. Their unreadable files cause only a warning.
+   */
   readonly damaged?: readonly string[];
 }
 
 /**
- * Checks the disks of one ensemble. The logs must agree, each gap in a log must contain a snapshot, and logs and snapshots
- * must build the same znodes everywhere.
+ * Checks the disks of one ensemble. The logs must agree, each gap in a log must contain a snapshot, and logs
+ * and snapshots must build the same znodes everywhere.
  *
- * Zab's properties as visible on disk (Junqueira, Reed, Serafini, DSN 2011, §III: agreement, total order, local and global
- * primary order, primary integrity). A single server can show a violation, but cannot show that they hold. Time is
- * O(records x servers).
+ * Zab's properties as visible on disk (Junqueira, Reed, Serafini, DSN 2011, §III: agreement, total order,
+ * local and global primary order, primary integrity). A single server can show a violation, but cannot show
+ * that they hold. Time is O(records x servers).
  */
 export function checkTransactionLogs(
   disks: readonly ServerDisk[],

@@ -13,9 +13,10 @@ export interface CommittedLog {
 }
 
 /**
- * Merges disks that agree into one log, as far back as it has no gap. No single disk has it all: a server that got a snapshot
- * lacks transactions, and keeps some that were never committed. So this walks back from the newest transaction. `after` is the
- * transaction before the first, 0 if there is none, and undefined if it is unknown. O(records x servers).
+ * Merges disks that agree into one log, as far back as it has no gap. No single disk has it all: a server
+ * that got a snapshot lacks transactions, and keeps some that were never committed. So this walks back from
+ * the newest transaction. `after` is the transaction before the first, 0 if there is none, and undefined if
+ * it is unknown. O(records x servers).
  */
 export function unbrokenLog(disks: readonly ServerDisk[]): {
   readonly records: readonly LoggedTransaction[];
@@ -49,8 +50,8 @@ export function committedLog(disks: readonly ServerDisk[]): CommittedLog | undef
 }
 
 /**
- * The transaction before the first one of an epoch; 0 if there is none, and undefined if no disk shows it. After an epoch without
- * transactions, only its snapshot may be known, such as 1:0.
+ * The transaction before the first one of an epoch; 0 if there is none, and undefined if no disk shows it.
+ * After an epoch without transactions, only its snapshot may be known, such as 1:0.
  */
 function endOfPreviousEpoch(first: Zxid, servers: readonly ServerLog[]): Zxid | undefined {
   if (epochOf(first) <= 1) return 0;

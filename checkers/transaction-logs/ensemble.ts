@@ -17,7 +17,10 @@ export interface LoggedEnsemble {
   readonly replaced: ReadonlyMap<ServerLog, Zxid>;
 }
 
-/** `voterNames` are the servers with a vote; by default those of the newest configuration that is on the disks. */
+/**
+ * `voterNames` are the servers with a vote; by default those of the newest configuration that is on the
+ * disks.
+ */
 export function indexEnsemble(servers: readonly ServerLog[], voterNames?: readonly string[]): LoggedEnsemble {
   const { voters, quorum } = findVoters(servers, voterNames);
   const logged: Zxid[] = [];
@@ -75,8 +78,9 @@ function findVoters(
 }
 
 /**
- * True if the server ever led or followed a leader. A spare server that never joined has no epochs and no transactions. It
- * does not count, and that is sound even if it has a vote: every quorum so far consisted of other servers.
+ * True if the server ever led or followed a leader. A spare server that never joined has no epochs and no
+ * transactions. It does not count, and that is sound even if it has a vote: every quorum so far consisted of
+ * other servers.
  */
 function hasTakenPart(disk: ServerDisk): boolean {
   return (
@@ -115,7 +119,10 @@ export interface MemberConfiguration {
   readonly version: Zxid;
 }
 
-/** The lines `server.1=host:2888:3888:participant;2181`, `weight.1=1` and `version=100000007` of a configuration. */
+/**
+ * The lines `server.1=host:2888:3888:participant;2181`, `weight.1=1` and `version=100000007` of a
+ * configuration.
+ */
 export function parseConfiguration(text: string): MemberConfiguration {
   const voters = new Set<number>();
   for (const [, id, address] of text.matchAll(/^\s*server\.(\d+)\s*[=:]\s*([^;\n]*)/gm)) {

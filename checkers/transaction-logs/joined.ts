@@ -22,7 +22,10 @@ import type { RebuiltTree } from "./trees.ts";
 import { findMissingEffects } from "./written-effects.ts";
 import { names } from "../names-of.ts";
 
-/** The operations that are logged when they succeed. A lone check travels as a multi of one, which is logged as such. */
+/**
+ * The operations that are logged when they succeed. A lone check travels as a multi of one, which is logged
+ * as such.
+ */
 const writes: ReadonlySet<string> = new Set([
   "create",
   "delete",
@@ -49,9 +52,9 @@ type WriteViolation = RuleReport & {
 };
 
 /**
- * Joins a client history with the logs. An acknowledged write must be logged on a quorum, as the transaction in its response.
- * A failed write has no effect in any log. An unanswered write happened if and only if its (session, cxid) is found. Throws
- * InputError if the history breaks a rule of histories.
+ * Joins a client history with the logs. An acknowledged write must be logged on a quorum, as the transaction
+ * in its response. A failed write has no effect in any log. An unanswered write happened if and only if its
+ * (session, cxid) is found. Throws InputError if the history breaks a rule of histories.
  */
 export function analyzeHistory(
   history: Iterable<Event>,
@@ -128,7 +131,10 @@ const bodyTypes: { readonly [f: string]: readonly string[] } = {
   closeSession: ["closeSession"],
 };
 
-/** True if the record can be the operation's result: its kind, path and data match the request, or it is an error. */
+/**
+ * True if the record can be the operation's result: its kind, path and data match the request, or it is an
+ * error.
+ */
 function matchesRequest(operation: Operation, record: LoggedTransaction): boolean {
   const { body } = record.transaction;
   if (body.type === "error") return true;
@@ -300,7 +306,10 @@ function resolveUnanswered(joined: readonly JoinedWrite[], servers: readonly Ser
   };
 }
 
-/** The log begins after the ensemble's first transaction. Earlier ones are only in snapshots, without their requests. */
+/**
+ * The log begins after the ensemble's first transaction. Earlier ones are only in snapshots, without their
+ * requests.
+ */
 function startsLate(server: ServerLog): boolean {
   const first = server.zxids[0];
   return first === undefined || counterOf(first) !== 1;

@@ -3,8 +3,9 @@ import { describeFinding, type RuleReport } from "../sentences/index.ts";
 import { type Verdict, violatedWith } from "../verdict.ts";
 
 /**
- * Reports the holes that a run found in transaction logs when it repaired a server. That disk is gone by the end of the run. A
- * refusal to start needs no finding here, because the server's own log has it. Returns nothing if there was no hole.
+ * Reports the holes that a run found in transaction logs when it repaired a server. That disk is gone by the
+ * end of the run. A refusal to start needs no finding here, because the server's own log has it. Returns
+ * nothing if there was no hole.
  */
 export function checkRepairs(repairs: readonly Repair[]): readonly Verdict[] {
   const findings = repairs.flatMap((repair): readonly Finding[] => {

@@ -56,7 +56,9 @@ const refusal = txn(11, { type: "error", error: "BadVersion" });
 const failed = request(11, { type: "fail", error: "BadVersion" });
 const create = (path: string, mode = "persistent") => request(11, { f: "create", value: { path, mode } });
 
-/** For each rule: first the smallest input that breaks it, then a neighbour that passes, then its other edges. */
+/**
+ * For each rule: first the smallest input that breaks it, then a neighbour that passes, then its other edges.
+ */
 const rules: { readonly [kind in DiskFindingKind]: readonly [Row, Row, ...Row[]] } = {
   "unread-log": [
     ["a log that we cannot read", "unread-log s1 (undecided)", [ending("unread")]],

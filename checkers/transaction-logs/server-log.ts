@@ -15,15 +15,17 @@ export interface ServerLog {
   /** The values of `byZxid` by ascending zxid, and their zxids. */
   readonly inOrder: readonly LoggedRecord[];
   readonly zxids: readonly Zxid[];
-  /** The snapshots that a server would load, and those that nobody could read, in the order of their zxids. */
+  /**
+   * The snapshots that a server would load, and those that nobody could read, in the order of their zxids.
+   */
   readonly snapshots: readonly SnapshotFile[];
   /** The newest readable record; 0 if there is none. */
   readonly last: Zxid;
   /** The newest record of each epoch. */
   readonly lastOfEpoch: ReadonlyMap<number, Zxid>;
   /**
-   * A gap that ends at or before this zxid proves nothing, because a snapshot that covered it may have been deleted. 0 if
-   * everything that the server ever wrote may still be there.
+   * A gap that ends at or before this zxid proves nothing, because a snapshot that covered it may have been
+   * deleted. 0 if everything that the server ever wrote may still be there.
    */
   readonly purgedTo: Zxid;
   /** False if the snapshot folder was not given. A snapshot may then cover any gap. */
@@ -108,8 +110,9 @@ export type AbsenceFromLog =
   | "unknown";
 
 /**
- * A gap in a log is legal if it contains a snapshot at or after the missing transactions. The server then received another
- * server's tree. A later snapshot proves nothing, because it holds the server's own tree without them.
+ * A gap in a log is legal if it contains a snapshot at or after the missing transactions. The server then
+ * received another server's tree. A later snapshot proves nothing, because it holds the server's own tree
+ * without them.
  */
 export function classifyAbsence(server: ServerLog, zxid: Zxid): AbsenceFromLog {
   if (zxid >= server.last || server.byZxid.has(zxid)) return "legal";
@@ -122,7 +125,10 @@ export function classifyAbsence(server: ServerLog, zxid: Zxid): AbsenceFromLog {
   return server.hasDataFolder || isShort ? "lost" : "unknown";
 }
 
-/** A leader sends no snapshot to a follower that is at most this many transactions behind (ZKDatabase.commitLogCount). */
+/**
+ * A leader sends no snapshot to a follower that is at most this many transactions behind
+ * (ZKDatabase.commitLogCount).
+ */
 const sentByDiffMax = 500;
 
 /** True if `zxid` may be in a log file that could not be read. */
@@ -134,8 +140,9 @@ function mayBeUnread(server: ServerLog, zxid: Zxid): boolean {
 }
 
 /**
- * The newest record that a snapshot may have replaced. A snapshot with a later zxid than everything logged before it is
- * another server's tree (SNAP). The server continued from that tree, which need not contain what it had logged.
+ * The newest record that a snapshot may have replaced. A snapshot with a later zxid than everything logged
+ * before it is another server's tree (SNAP). The server continued from that tree, which need not contain what
+ * it had logged.
  */
 export function replacedTo(server: ServerLog): Zxid {
   const [oldest] = server.snapshots;

@@ -4,7 +4,9 @@ import { classifyAbsence, reachedZxid, type ServerLog } from "./server-log.ts";
 
 // Checks that need the disk of one server only.
 
-/** Torn tails are legal. Damage, and records past the end of a log, are lost to the server that wrote them. */
+/**
+ * Torn tails are legal. Damage, and records past the end of a log, are lost to the server that wrote them.
+ */
 export function checkReadability(server: ServerLog): DiskFinding[] {
   const { name, disk } = server;
   const kind = "ignored-file";
@@ -62,7 +64,10 @@ function checkRecordsBehindEnd(server: ServerLog, file: LogFile): DiskFinding[] 
   return [{ ...found, severity: "violation", zxid, to, offset: first.offset }];
 }
 
-/** acceptedEpoch >= currentEpoch >= the epoch of everything logged (Zab: FollowerInfo, NEWLEADER; QuorumPeer.loadDataBase). */
+/**
+ * acceptedEpoch >= currentEpoch >= the epoch of everything logged (Zab: FollowerInfo, NEWLEADER;
+ * QuorumPeer.loadDataBase).
+ */
 export function checkEpochFiles(server: ServerLog): DiskFinding[] {
   const findings: DiskFinding[] = [];
   const { name, disk } = server;
@@ -81,9 +86,10 @@ export function checkEpochFiles(server: ServerLog): DiskFinding[] {
 }
 
 /**
- * Zxids increase within a log. An immediately repeated record, as after a second attempt to join, is harmless. A server that
- * goes back and logs several records again loses nothing if it reaches the end. If it stops in the middle, it restarts with
- * older data. `replaced` is the point at which another server's tree replaced its log.
+ * Zxids increase within a log. An immediately repeated record, as after a second attempt to join, is
+ * harmless. A server that goes back and logs several records again loses nothing if it reaches the end. If it
+ * stops in the middle, it restarts with older data. `replaced` is the point at which another server's tree
+ * replaced its log.
  */
 export function checkZxidOrder(server: ServerLog, replaced: Zxid): DiskFinding[] {
   const findings: DiskFinding[] = [];
@@ -142,8 +148,9 @@ function reportRepeated(server: ServerLog, repeated: readonly LoggedRecord[]): D
 }
 
 /**
- * The transactions of a leader that a log skips, as the counters show: a leader numbers its proposals 1, 2, 3, ... and each
- * is logged. Returns the first zxid that neither the log nor a snapshot has, with the record after the gap.
+ * The transactions of a leader that a log skips, as the counters show: a leader numbers its proposals 1, 2,
+ * 3, ... and each is logged. Returns the first zxid that neither the log nor a snapshot has, with the record
+ * after the gap.
  */
 export function counterGaps(server: ServerLog): { readonly from: Zxid; readonly next: Zxid }[] {
   const gaps: { from: Zxid; next: Zxid }[] = [];

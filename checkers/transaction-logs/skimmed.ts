@@ -34,8 +34,8 @@ export function countOfRecords(disk: ServerDisk): number {
 }
 
 /**
- * Checks the logs that were only skimmed, and their seam with the others: damage, holes, and blocks of transactions whose
- * headers differ between servers. O(records / `runLengthMax`).
+ * Checks the logs that were only skimmed, and their seam with the others: damage, holes, and blocks of
+ * transactions whose headers differ between servers. O(records / `runLengthMax`).
  */
 export function checkSkimmedLogs(disks: readonly ServerDisk[]): readonly DiskFinding[] {
   const large = disks.filter(({ skimmed }) => skimmed !== undefined);

@@ -20,8 +20,8 @@ function isClientVisible({ field }: TreeDifference): boolean {
 const differencesMax = 100;
 
 /**
- * The reachable znodes, the ACLs and the sessions that differ, the most visible first. Each needs its own cause, so that a known defect
- * in one znode does not hide a new one in another.
+ * The reachable znodes, the ACLs and the sessions that differ, the most visible first. Each needs its own
+ * cause, so that a known defect in one znode does not hide a new one in another.
  */
 export function stateDifferences(found: NamedTree, expected: NamedTree): readonly TreeDifference[] {
   const on = [found.name, expected.name] as const;

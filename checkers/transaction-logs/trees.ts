@@ -32,12 +32,13 @@ export interface RebuiltTree {
 const nodesMax = 2 ** 20;
 
 /**
- * Applies a server's log to its initial tree. If a gap in the log contains a snapshot, the snapshot's tree takes over, as it
- * did on the server.
+ * Applies a server's log to its initial tree. If a gap in the log contains a snapshot, the snapshot's tree
+ * takes over, as it did on the server.
  *
- * Snapshots are fuzzy: they are written while transactions are applied, and may hold some effects of later ones. Applying
- * those again corrects that. So a snapshot's tree is trusted once a digest agrees. Every other snapshot must have the
- * log's tree at the end of its fuzzy range, even if a later one is right: a server could have started from it.
+ * Snapshots are fuzzy: they are written while transactions are applied, and may hold some effects of later
+ * ones. Applying those again corrects that. So a snapshot's tree is trusted once a digest agrees. Every other
+ * snapshot must have the log's tree at the end of its fuzzy range, even if a later one is right: a server
+ * could have started from it.
  */
 class Rebuilder {
   #tree: ZnodeTree | undefined;
@@ -183,7 +184,10 @@ function rebuild(server: ServerLog, marks: ReadonlySet<Zxid>): RebuiltTree {
   return rebuilder.result(server, digests);
 }
 
-/** Rebuilds the trees of all servers, and compares them with each other and with the digests in logs and snapshots. */
+/**
+ * Rebuilds the trees of all servers, and compares them with each other and with the digests in logs and
+ * snapshots.
+ */
 export function compareTrees({ servers }: LoggedEnsemble): {
   readonly trees: readonly RebuiltTree[];
   readonly findings: readonly DiskFinding[];
@@ -200,8 +204,9 @@ export function compareTrees({ servers }: LoggedEnsemble): {
 }
 
 /**
- * If a server's log does not explain a digest but another server's log does, the first log has missing or extra records. If
- * no log explains it, that is only a warning, because some releases compute digests incorrectly.
+ * If a server's log does not explain a digest but another server's log does, the first log has missing or
+ * extra records. If no log explains it, that is only a warning, because some releases compute digests
+ * incorrectly.
  */
 function unexplainedDigest({ server, mismatch }: RebuiltTree, trees: readonly RebuiltTree[]): DiskFinding[] {
   if (mismatch === undefined) return [];
@@ -254,8 +259,8 @@ function namedTree({ server, tree }: RebuiltTree): { name: string; tree: ZnodeTr
 }
 
 /**
- * All digests of the tree after one transaction are equal: those in the logs, which come from the leader, and those at the
- * end of snapshots, which come from the server's memory (3.6 and later).
+ * All digests of the tree after one transaction are equal: those in the logs, which come from the leader, and
+ * those at the end of snapshots, which come from the server's memory (3.6 and later).
  */
 function differingDigests(servers: readonly ServerLog[]): DiskFinding[] {
   const findings: DiskFinding[] = [];
@@ -302,8 +307,8 @@ function differingDigests(servers: readonly ServerLog[]): DiskFinding[] {
 type Holders = readonly ServerLog[];
 
 /**
- * Snapshots of the same zxid hold the same znodes, on every server. A missing node proves nothing: a node that is deleted
- * while the snapshot is written may be left out, though the deletion comes later.
+ * Snapshots of the same zxid hold the same znodes, on every server. A missing node proves nothing: a node
+ * that is deleted while the snapshot is written may be left out, though the deletion comes later.
  */
 function differingSnapshots(servers: readonly ServerLog[]): DiskFinding[] {
   const first = new Map<Zxid, { readonly server: ServerLog; readonly snapshot: SnapshotFile }>();

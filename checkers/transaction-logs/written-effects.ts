@@ -8,8 +8,9 @@ interface Effect {
 }
 
 /**
- * Finds effects of an acknowledged write that are missing from a tree that is past it: "/a was last written by 1:2".
- * `body` is the logged transaction, if a log still has it. Effects on ACLs leave no zxid and are not checked.
+ * Finds effects of an acknowledged write that are missing from a tree that is past it: "/a was last written
+ * by 1:2". `body` is the logged transaction, if a log still has it. Effects on ACLs leave no zxid and are not
+ * checked.
  */
 export function findMissingEffects(
   operation: Operation,

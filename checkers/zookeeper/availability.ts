@@ -15,9 +15,10 @@ export interface AvailabilityOptions {
 }
 
 /**
- * Checks that a server without a fault keeps answering writes while a majority has no fault. The history must have steady writes
- * through every server. After each change of the faults, the time counts from the server's first response, because a restart can
- * take any time on a busy machine; `recovery` checks that. O(n + faults²).
+ * Checks that a server without a fault keeps answering writes while a majority has no fault. The history must
+ * have steady writes through every server. After each change of the faults, the time counts from the server's
+ * first response, because a restart can take any time on a busy machine; `recovery` checks that. O(n +
+ * faults²).
  */
 export function checkAvailability(
   events: readonly Event[],

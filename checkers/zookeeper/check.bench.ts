@@ -7,9 +7,9 @@ import { readZookeeperFile } from "./history/read-file.ts";
 import { simulatedHistory, type SimulationOptions } from "./testing/simulated-history.ts";
 
 /*
- * Prints the time and memory that it takes to read a history from a file and to check it, for a given number of
- * operations. The first history has only reads and writes of registers. The second has creates, deletes, lists of
- * children, multis and sessions that end.
+ * Prints the time and memory that it takes to read a history from a file and to check it, for a given number
+ * of operations. The first history has only reads and writes of registers. The second has creates, deletes,
+ * lists of children, multis and sessions that end.
  */
 const operations = Number(process.argv[2] ?? 1_000_000);
 const runs = 3;

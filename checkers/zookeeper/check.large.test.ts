@@ -3,7 +3,10 @@ import { expect, test } from "vitest";
 import { checkZookeeper } from "./check.ts";
 import { simulatedHistory, stepChoices } from "./testing/simulated-history.ts";
 
-/** Far more lost responses and ended sessions than in a real run, so that the replay has to infer many unseen writes. */
+/**
+ * Far more lost responses and ended sessions than in a real run, so that the replay has to infer many unseen
+ * writes.
+ */
 test("never blames an ensemble that keeps its guarantees, in 20,000 histories", { timeout: 600_000 }, () => {
   const releases = fc.constantFrom(["3.9.5"], ["3.8.6"], ["3.8.6", "3.9.5", "3.9.5"]);
   fc.assert(

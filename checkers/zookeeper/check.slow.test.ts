@@ -136,7 +136,10 @@ describe("checkZookeeper", () => {
     expect(violatedIn(checkZookeeper(history.events))).toContain("acknowledged-writes");
   });
 
-  /** For each defect of an ensemble: the guarantee that it breaks, and in how many of 10 runs the check must find it. */
+  /**
+   * For each defect of an ensemble: the guarantee that it breaks, and in how many of 10 runs the check must
+   * find it.
+   */
   const defects: { readonly [defect in SimulatedDefect]: readonly [guarantee: string, times: number] } = {
     "lost-write": ["reads-from-snapshot", 8],
     "applied-twice": ["writes-linearizable", 6],

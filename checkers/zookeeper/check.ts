@@ -27,19 +27,22 @@ import { watchedChanges } from "./watches/watched-changes.ts";
 import { checkWatches } from "./watches/watches.ts";
 
 export interface ZookeeperOptions {
-  /** The staleness of a plain read, in ms, above which it is a violation. By default, staleness is only reported. */
+  /**
+   * The staleness of a plain read, in ms, above which it is a violation. By default, staleness is only
+   * reported.
+   */
   readonly staleMsMax?: number;
   /** How much earlier than its timeout a session may seem to expire, in ms; 1000 by default. */
   readonly expirySlackMs?: number;
 }
 
 /**
- * Checks what ZooKeeper guarantees its clients and gives a verdict for each guarantee. Takes O(n log n) time. See
- * model/sequential/znodes/history-form.ts for the form of the history.
+ * Checks what ZooKeeper guarantees its clients and gives a verdict for each guarantee. Takes O(n log n) time.
+ * See model/sequential/znodes/history-form.ts for the form of the history.
  *
- * The check relies on the zxids of replies: a history that fits its zxids keeps the guarantees. `checkWritesBySearch`
- * does not need zxids. Guarantees that need them are `unknown` for a history without them. Throws InputError if the
- * history does not have the expected form.
+ * The check relies on the zxids of replies: a history that fits its zxids keeps the guarantees.
+ * `checkWritesBySearch` does not need zxids. Guarantees that need them are `unknown` for a history without
+ * them. Throws InputError if the history does not have the expected form.
  *
  * @example
  * import { checkZookeeper, readHistory } from "zabcheck/checkers";

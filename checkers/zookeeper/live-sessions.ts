@@ -18,12 +18,14 @@ const writes: ReadonlySet<string> = new Set(["create", "setData", "delete", "mul
 type Answered = Operation & { readonly completion: Event };
 
 /**
- * Finds sessions that were expired although they were neither silent nor out of reach. `session-end` counts a timeout only from
- * a session's opening. This check counts it from a request, if the history shows that the leader must have heard of it:
+ * Finds sessions that were expired although they were neither silent nor out of reach. `session-end` counts a
+ * timeout only from a session's opening. This check counts it from a request, if the history shows that the
+ * leader must have heard of it:
  *
  * 1. A server answered the session, less than its timeout before the session was reported as expired.
- * 2. A quarter of the timeout later or more, a write went through that server and was committed in the same epoch. A leader asks
- *    each follower for its active sessions twice in a tick, and a timeout is at least two ticks.
+ * 2. A quarter of the timeout later or more, a write went through that server and was committed in the same
+ *    epoch. A leader asks each follower for its active sessions twice in a tick, and a timeout is at least
+ *    two ticks.
  * 3. After that write, the server still answered the session.
  * 4. No fault was in force, from one timeout before that first response on.
  *
@@ -86,7 +88,9 @@ function closedSessions(events: readonly Event[]): ReadonlySet<string | undefine
   return closed;
 }
 
-/** The first response, the write and the last response of the conditions above; undefined if there are none. */
+/**
+ * The first response, the write and the last response of the conditions above; undefined if there are none.
+ */
 function findProofOfActivity(
   session: string,
   recent: readonly Answered[],

@@ -3,11 +3,13 @@ import { GuaranteeCheck } from "../guarantee-check.ts";
 import type { Verdict } from "../verdict.ts";
 
 /**
- * Finds global sessions that a server in read-only mode has accepted. The leader does not hear of them, and expires them while
- * their clients are connected. A refusal leaves no trace in a history, so there is a verdict only if one was accepted.
+ * Finds global sessions that a server in read-only mode has accepted. The leader does not hear of them, and
+ * expires them while their clients are connected. A refusal leaves no trace in a history, so there is a
+ * verdict only if one was accepted.
  *
- * Even 3.9.6 accepts a session that it does not know (the defect `expired-session`). So a session counts only if the server must have known it: its client
- * had seen a zxid, and a server with a leader resumed it later, which shows that it had not ended.
+ * Even 3.9.6 accepts a session that it does not know (the defect `expired-session`). So a session counts only
+ * if the server must have known it: its client had seen a zxid, and a server with a leader resumed it later,
+ * which shows that it had not ended.
  */
 export function checkReadOnlyMode(events: readonly Event[]): readonly Verdict[] {
   const guarantee = new GuaranteeCheck(

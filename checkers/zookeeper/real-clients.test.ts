@@ -5,7 +5,9 @@ import { readHistory } from "../readers/index.ts";
 import { checkZookeeper } from "./check.ts";
 import { checkPartial } from "./partial/check.ts";
 
-/** Apache's client on stock servers. An event was removed from those whose name begins with "missed-watch". */
+/**
+ * Apache's client on stock servers. An event was removed from those whose name begins with "missed-watch".
+ */
 const folder = join(import.meta.dirname, "testing/real-clients");
 
 test.each(readdirSync(folder))("%s", async (name) => {

@@ -2,7 +2,10 @@ import { type Event, parseSessionEvent } from "../../model/index.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
 import type { Verdict } from "../verdict.ts";
 
-/** Finds handshakes with a wrong password that a server has accepted. There is a verdict only if a client has tried one. */
+/**
+ * Finds handshakes with a wrong password that a server has accepted. There is a verdict only if a client has
+ * tried one.
+ */
 export function checkSessionPasswords(events: readonly Event[]): readonly Verdict[] {
   const guarantee = new GuaranteeCheck(
     "session-passwords",

@@ -21,8 +21,8 @@ export function leakedSessions({ cons, wchc }: WatchLists): readonly string[] {
 }
 
 /**
- * Finds servers that keep the watches of closed connections. Such a server runs out of memory in the end. `skipped` names the
- * servers that gave no lists. The verdict is vacuous if none did.
+ * Finds servers that keep the watches of closed connections. Such a server runs out of memory in the end.
+ * `skipped` names the servers that gave no lists. The verdict is vacuous if none did.
  */
 export function checkWatchLeaks(lists: readonly WatchLists[], skipped: readonly ServerName[] = []): Verdict {
   const leaks = lists.flatMap((list) => {

@@ -3,7 +3,10 @@ import { parseSessionEvent } from "../../model/sequential/znodes/index.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
 import type { Verdict } from "../verdict.ts";
 
-/** Finds connections that our client ended because the server answered out of order, or sent what cannot be decoded. */
+/**
+ * Finds connections that our client ended because the server answered out of order, or sent what cannot be
+ * decoded.
+ */
 export function checkWireProtocol(events: readonly Event[]): Verdict {
   const guarantee = new GuaranteeCheck(
     "wire-protocol",

@@ -36,7 +36,10 @@ export class ByteStream {
     if (this.#waiting.length > waitingMax) this.flush();
   }
 
-  /** The other end has received everything before this number. What the capture lacks of that will not be sent again. */
+  /**
+   * The other end has received everything before this number. What the capture lacks of that will not be sent
+   * again.
+   */
   acknowledged(number: number): void {
     // A FIN takes one number.
     if (this.#next !== undefined && distance(this.#next, number) > 1) this.#skipTo(number);
@@ -48,7 +51,9 @@ export class ByteStream {
     if (last !== undefined) this.#skipTo((last.sequence + last.bytes.length) >>> 0);
   }
 
-  /** Also drops the segments that waited before that number. Their requests would seem later than they were. */
+  /**
+   * Also drops the segments that waited before that number. Their requests would seem later than they were.
+   */
   #skipTo(sequence: number): void {
     this.#next = sequence;
     this.#listener.gap();

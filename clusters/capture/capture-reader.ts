@@ -27,8 +27,8 @@ export interface CaptureOptions extends Pick<
 }
 
 /**
- * For each direction of a connection: the sequence numbers that each capture has. Two hosts capture the same packets if a client
- * on one talks to the server on the other.
+ * For each direction of a connection: the sequence numbers that each capture has. Two hosts capture the same
+ * packets if a client on one talks to the server on the other.
  */
 export type SeenBytes = Map<string, Map<string, { readonly from: number; to: number }>>;
 
@@ -40,8 +40,8 @@ const flowsMax = 20_000;
 const holdBack = { us: 2e6, eventsMax: 20_000 };
 
 /**
- * Reads a packet capture in the format pcap or pcapng as a stream, and decodes the connections of ZooKeeper's clients on any
- * port. Its bytes are hostile: whatever they are, it throws nothing.
+ * Reads a packet capture in the format pcap or pcapng as a stream, and decodes the connections of ZooKeeper's
+ * clients on any port. Its bytes are hostile: whatever they are, it throws nothing.
  */
 export class CaptureReader {
   #packets = new PacketReader((packet) => this.#handlePacket(packet));
@@ -159,7 +159,8 @@ export class CaptureReader {
   #findOrOpenFlow(segment: Segment): Flow {
     const { from, to, sequence, acknowledged } = segment;
     const key = from < to ? `${from} ${to}` : `${to} ${from}`;
-    const [old, opening] = [this.#flows.get(key), openingOf(segment)];
+    const old = this.#flows.get(key);
+    const opening = openingOf(segment);
     if (old !== undefined && (opening === undefined || opening === old.opening)) return old;
     if (old !== undefined) old.settle("the connection was closed", this.#options.account);
     else if (this.#flows.size >= flowsMax) this.#forgetFlows();
@@ -183,7 +184,10 @@ export class CaptureReader {
     return this.#options.servers?.some((server) => server === from || server === to) ?? true;
   }
 
-  /** Forgets closed connections first, then the quietest. One that continues is decoded like one from before the capture. */
+  /**
+   * Forgets closed connections first, then the quietest. One that continues is decoded like one from before
+   * the capture.
+   */
   #forgetFlows(): void {
     const flows = [...this.#flows].sort(
       ([, a], [, b]) => Number(b.isClosed) - Number(a.isClosed) || a.lastPacket - b.lastPacket,

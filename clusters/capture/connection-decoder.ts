@@ -98,8 +98,8 @@ const inFlightMax = 50_000;
 export const captureEnded = "the capture ended";
 
 /**
- * Turns the bytes of one client connection into events. After a gap, or after bytes that make no sense, the history has the end
- * of the connection. Each direction then continues at its next message.
+ * Turns the bytes of one client connection into events. After a gap, or after bytes that make no sense, the
+ * history has the end of the connection. Each direction then continues at its next message.
  */
 export class ConnectionDecoder {
   readonly #recording: Recording;
@@ -149,7 +149,8 @@ export class ConnectionDecoder {
 
   /** Requests in flight stay unanswered. */
   end(reason: string): void {
-    const [session, server] = [this.#session, this.#server];
+    const session = this.#session;
+    const server = this.#server;
     for (const each of this.#inFlight.splice(0))
       this.#complete(each, { outcome: "unknown", reason, xid: each.xid });
     if (this.#isOpen)
@@ -284,7 +285,10 @@ export class ConnectionDecoder {
     });
   }
 
-  /** An idle client sends only pings. Their zxids show that an event is overdue, or that an old epoch is still served. */
+  /**
+   * An idle client sends only pings. Their zxids show that an event is overdue, or that an old epoch is still
+   * served.
+   */
   #onPingReply(zxid: number): void {
     if (this.#inFlight.length > 0 || zxid <= 0) return;
     const process = this.#recording.takeProcess();

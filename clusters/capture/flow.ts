@@ -17,7 +17,9 @@ interface End {
 const headBytes = 8;
 /** The first two bytes of a TLS record with a handshake, or with application data. */
 const tlsRecordPrefixes = ["\x16\x03", "\x17\x03"];
-/** A capture that begins or ends may cut off this much: the reply to closeSession, or the length of a frame. */
+/**
+ * A capture that begins or ends may cut off this much: the reply to closeSession, or the length of a frame.
+ */
 const strayBytesMax = 20;
 
 /** One TCP connection. It is decoded in both directions until a reply shows which end is the server. */

@@ -5,7 +5,8 @@ import { FrameReader } from "../protocol/frames.ts";
  * A capture can begin in the middle of a message, and ZooKeeper's frames have no marker. So the next frame is
  * found by testing at each byte whether a plausible header begins there. The offsets in this file, in bytes:
  *
- *   ConnectRequest  0 length, 4 protocolVersion, 8 lastZxidSeen, 16 timeOut, 20 sessionId, 28 password's length
+ *   ConnectRequest  0 length, 4 protocolVersion, 8 lastZxidSeen, 16 timeOut, 20 sessionId, 28 password's
+ *                   length
  *   request         0 length, 4 xid, 8 type, 12 path's length, 16 path
  *   multi           0 length, 4 xid, 8 type, 12 first operation's type, 21 path's length, 25 path
  *   reply           0 length, 4 xid, 8 zxid, 16 error (0, or a code above -200)
@@ -32,7 +33,10 @@ export function beginsHandshake(head: Buffer): boolean {
 
 /** True if the bytes begin like a request. Those with little to recognise them by are left out. */
 export function beginsRequest(head: Buffer): boolean {
-  const [length, xid, type, first] = [intAt(head, 0), intAt(head, 4), intAt(head, 8), intAt(head, 12)];
+  const length = intAt(head, 0);
+  const xid = intAt(head, 4);
+  const type = intAt(head, 8);
+  const first = intAt(head, 12);
   if (type === opCode.ping) return length === 8 && xid === specialXid.ping;
   if (type === opCode.closeSession) return length === 8;
   if (type === opCode.auth) return xid === specialXid.auth;
@@ -43,14 +47,19 @@ export function beginsRequest(head: Buffer): boolean {
 
 /** True if the bytes begin like a watch event, or like the reply to a ping or to an open request. */
 export function beginsReply(head: Buffer, isOpen: (xid: number) => boolean): boolean {
-  const [length, xid, error] = [intAt(head, 0), intAt(head, 4), intAt(head, 16)];
+  const length = intAt(head, 0);
+  const xid = intAt(head, 4);
+  const error = intAt(head, 16);
   if (xid === specialXid.event) return error === 0 && intAt(head, 28) === length - 28 && head[32] === slash;
   if (xid === specialXid.ping) return error === 0 && length === 16;
   const hasZxid = intAt(head, 8) !== 0 || intAt(head, 12) !== 0;
   return length >= 16 && error <= 0 && error > -200 && (hasZxid || xid < 0) && isOpen(xid);
 }
 
-/** Splits one direction of a connection into frames. It may begin in the middle of one, and then looks for the next. */
+/**
+ * Splits one direction of a connection into frames. It may begin in the middle of one, and then looks for the
+ * next.
+ */
 export class MessageStream {
   readonly #begins: (head: Buffer, isFirst: boolean) => boolean;
   #frames: FrameReader | undefined;

@@ -113,7 +113,8 @@ export class PacketReader {
       this.#isLittleEndian = bytes.readUInt32LE(8) === magic.byteOrder;
       this.#interfaces = [];
     }
-    const [type, length] = [this.#u32(bytes, 0), this.#u32(bytes, 4)];
+    const type = this.#u32(bytes, 0);
+    const length = this.#u32(bytes, 4);
     if (
       length < blockBytesMin ||
       length > recordBytesMax ||

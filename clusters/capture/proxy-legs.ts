@@ -12,8 +12,9 @@ interface SeenWrite {
 }
 
 /**
- * Recognises the connection on the other side of a proxy, which has its own addresses and sequence numbers. The leg that is
- * answered first is nearer to the server, and counts. Reads prove nothing, because two clients may send the same ones.
+ * Recognises the connection on the other side of a proxy, which has its own addresses and sequence numbers.
+ * The leg that is answered first is nearer to the server, and counts. Reads prove nothing, because two
+ * clients may send the same ones.
  */
 export class ProxyLegs {
   readonly #handshakes = new RecentMap<string, number>();

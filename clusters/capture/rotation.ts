@@ -32,8 +32,8 @@ export async function spanOf(file: string, chunks: AsyncIterable<Uint8Array>): P
 }
 
 /**
- * Groups files into captures. A file continues the capture that ended before it and shares most ends of connections with it.
- * Files without any go last into the first capture, so that they add no clock.
+ * Groups files into captures. A file continues the capture that ended before it and shares most ends of
+ * connections with it. Files without any go last into the first capture, so that they add no clock.
  */
 export function joinRotated(spans: readonly CaptureSpan[]): readonly (readonly string[])[] {
   const captures: CaptureSpan[] = [];

@@ -19,7 +19,10 @@ export interface Segment {
   readonly checksum: "right" | "wrong" | "none";
 }
 
-/** By link type: where the IP packet begins. Ethernet, and the two cooked headers of `tcpdump -i any`, have a type field. */
+/**
+ * By link type: where the IP packet begins. Ethernet, and the two cooked headers of `tcpdump -i any`, have a
+ * type field.
+ */
 const linkLayers: ReadonlyMap<number, { readonly length: number; readonly typeAt?: number }> = new Map([
   [0, { length: 4 }], // NULL
   [1, { length: 14, typeAt: 12 }], // ETHERNET
@@ -46,7 +49,9 @@ export function isKnownLinkType(linkType: number): boolean {
   return linkLayers.has(linkType);
 }
 
-/** The TCP segment in a packet; undefined for other packets, for fragments, and if its headers are incomplete. */
+/**
+ * The TCP segment in a packet; undefined for other packets, for fragments, and if its headers are incomplete.
+ */
 export function parseSegment(packet: Packet): Segment | undefined {
   const ip = stripLinkLayer(packet);
   if (ip === undefined) return undefined;

@@ -39,7 +39,10 @@ export interface Refusal {
   readonly lastZxidSeen: Zxid;
 }
 
-/** What captures have besides their history: the fate of each byte at a server's port, and the refused clients. */
+/**
+ * What captures have besides their history: the fate of each byte at a server's port, and the refused
+ * clients.
+ */
 export class TrafficAccount {
   /** A port may turn out to be a server's after its first connections have ended. */
   readonly #byPort = new Map<string, ByteTally>();

@@ -38,7 +38,9 @@ export interface ConnectedOptions {
   readonly sasl?: string;
   /** The user's own command that applies a fault (fault-command.ts). */
   readonly faultCommand?: string;
-  /** How old the folder of a run without a liveness marker must be before it is removed. One hour by default. */
+  /**
+   * How old the folder of a run without a liveness marker must be before it is removed. One hour by default.
+   */
   readonly killedAfterMs?: number;
 }
 
@@ -54,8 +56,8 @@ const probeMs = 3000;
 const pollMs = 200;
 
 /**
- * An ensemble that somebody else runs. Each run writes only to its own folder, which `stop` removes. The next run removes
- * whatever a killed run left behind.
+ * An ensemble that somebody else runs. Each run writes only to its own folder, which `stop` removes. The next
+ * run removes whatever a killed run left behind.
  */
 export class ConnectedCluster implements Cluster {
   readonly kind = "connected";
@@ -184,7 +186,10 @@ export class ConnectedCluster implements Cluster {
   /** The servers' files are out of reach. */
   async collect(): Promise<void> {}
 
-  /** Removes what was written, even if a fault cannot be undone. In that case it throws OperationError "fault". */
+  /**
+   * Removes what was written, even if a fault cannot be undone. In that case it throws OperationError
+   * "fault".
+   */
   async stop(): Promise<void> {
     const keeper = this.#keeper;
     this.#keeper = undefined;
@@ -222,7 +227,10 @@ export class ConnectedCluster implements Cluster {
     return { connected: false, failure: "closed", reason: "the server rejected the user name or password" };
   }
 
-  /** For servers that do not tell their release. A server hangs up on a request that it does not know, or calls it unimplemented. */
+  /**
+   * For servers that do not tell their release. A server hangs up on a request that it does not know, or
+   * calls it unimplemented.
+   */
   async #tryDialects(): Promise<Dialect> {
     const probes = [
       ["3.6", { op: "getAllChildrenNumber", path: "/zookeeper" }],
@@ -251,7 +259,10 @@ export class ConnectedCluster implements Cluster {
   }
 }
 
-/** Removes what killed runs have left. A run without a liveness marker may only have lost its session for a moment. */
+/**
+ * Removes what killed runs have left. A run without a liveness marker may only have lost its session for a
+ * moment.
+ */
 async function sweep(client: ClusterClient, own: string, killedAfterMs: number): Promise<void> {
   const now = await createdAt(client, own);
   for (const name of await childrenOf(client, home)) {

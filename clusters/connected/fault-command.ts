@@ -7,8 +7,8 @@ import type { AppliedFault } from "../cluster.ts";
 const timeoutMs = 60_000;
 
 /**
- * Applies a fault with the user's command, which is called with `apply` and later with `undo`. The command exits with code 0
- * when it is done.
+ * Applies a fault with the user's command, which is called with `apply` and later with `undo`. The command
+ * exits with code 0 when it is done.
  */
 export class FaultCommand {
   readonly #command: string;

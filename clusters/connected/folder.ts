@@ -2,8 +2,8 @@ import type { SubRequest, SubResult, WatchEvent, ZnodeResponse, ClientRequest } 
 import type { ClusterClient, RequestOutcome } from "../cluster.ts";
 
 /**
- * A client confined to a folder of the ensemble, like ZooKeeper's own client with a chroot suffix. All its requests stay
- * inside that folder.
+ * A client confined to a folder of the ensemble, like ZooKeeper's own client with a chroot suffix. All its
+ * requests stay inside that folder.
  */
 export function inFolder(client: ClusterClient, folder: string): ClusterClient {
   return {

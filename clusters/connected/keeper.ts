@@ -5,7 +5,10 @@ const pauseMs = 500;
 
 type Dial = (server: ServerName, resume?: SessionCredentials) => Promise<ConnectResult>;
 
-/** A session that moves to another server when its own dies. It holds the ephemeral znode that shows that a run has not ended. */
+/**
+ * A session that moves to another server when its own dies. It holds the ephemeral znode that shows that a
+ * run has not ended.
+ */
 export class Keeper {
   readonly #servers: readonly ServerName[];
   readonly #dial: Dial;

@@ -3,7 +3,10 @@ import type { ZnodeResponse, ZnodeRequest } from "../../model/index.ts";
 import type { Cluster } from "../cluster.ts";
 import { superuser } from "./configuration.ts";
 
-/** Sends a request as the superuser, from a separate session, to a server other than `except`; undefined if none answers in time. */
+/**
+ * Sends a request as the superuser, from a separate session, to a server other than `except`; undefined if
+ * none answers in time.
+ */
 export async function askAnother(
   cluster: Pick<Cluster, "connect" | "roles">,
   request: ZnodeRequest,

@@ -83,8 +83,9 @@ export function extractTarball(path: string, folder: string, budget?: UnpackingB
 const fileBytesMax = 256 * 1024 * 1024;
 
 /**
- * Reads the requested regular files of an archive into memory, by path without a leading slash. The Engine names the
- * files of a folder /a/b as b/..., so `folder` completes the names. Throws RangeError for a file that is too large.
+ * Reads the requested regular files of an archive into memory, by path without a leading slash. The Engine
+ * names the files of a folder /a/b as b/..., so `folder` completes the names. Throws RangeError for a file
+ * that is too large.
  */
 export async function filesOf(
   archive: NodeJS.ReadableStream,

@@ -9,7 +9,9 @@ import { breakpointRules, bytemanBootFlag, bytemanFlag } from "./faults/index.ts
 import { settingsOfImage } from "./images/own-settings.ts";
 import type { DockerClusterOptions } from "./options.ts";
 
-/** Adds the settings of the user's image and the drawn ones, and prints those that the user may not expect. */
+/**
+ * Adds the settings of the user's image and the drawn ones, and prints those that the user may not expect.
+ */
 export async function withAllSettings(
   engine: Engine,
   options: DockerClusterOptions,
@@ -59,7 +61,10 @@ function keyStorePaths(settings: Settings): readonly (readonly [name: string, pa
 
 const isHere = (path: string): boolean => isAbsolute(path) && existsSync(path);
 
-/** Key stores and trust stores that this machine has go to the same place in the container. An image may have the others. */
+/**
+ * Key stores and trust stores that this machine has go to the same place in the container. An image may have
+ * the others.
+ */
 export function keyStoresOf(settings: Settings): Record<string, Buffer> {
   const paths = keyStorePaths(settings).map(([, path]) => path);
   return Object.fromEntries(paths.filter(isHere).map((path) => [path.slice(1), readFileSync(path)]));

@@ -10,9 +10,10 @@ const electionPort = 3888;
 export type Settings = Readonly<Record<string, string | number | boolean>>;
 
 /**
- * Settings for tests. A deposed leader is noticed within `syncLimit` ticks (2 s) and replaced within about 1.4 s. A leader remembers 5000 transactions instead of 500. So a
- * server that was away for a few seconds gets a DIFF, as it would with fewer writes, and not always a SNAP of a small tree.
- * In every release, names that zoo.cfg does not know become system properties with the prefix "zookeeper.".
+ * Settings for tests. A deposed leader is noticed within `syncLimit` ticks (2 s) and replaced within about
+ * 1.4 s. A leader remembers 5000 transactions instead of 500. So a server that was away for a few seconds
+ * gets a DIFF, as it would with fewer writes, and not always a SNAP of a small tree. In every release, names
+ * that zoo.cfg does not know become system properties with the prefix "zookeeper.".
  */
 const forTests: Settings = {
   tickTime: 200,
@@ -28,7 +29,9 @@ const forTests: Settings = {
   "fastleader.maxNotificationInterval": 1000,
 };
 
-/** Without these, zabcheck cannot reach, ask or collect the servers. Servers know each other only by address. */
+/**
+ * Without these, zabcheck cannot reach, ask or collect the servers. Servers know each other only by address.
+ */
 const required: Settings = {
   dataDir: "/data",
   dataLogDir: "/datalog",
@@ -51,8 +54,8 @@ export interface ResolvedSettings {
 }
 
 /**
- * Combines a user's own zoo.cfg, or else our settings for tests, with single settings. Throws InputError for a time that
- * ZooKeeper would refuse.
+ * Combines a user's own zoo.cfg, or else our settings for tests, with single settings. Throws InputError for
+ * a time that ZooKeeper would refuse.
  */
 export function ensembleSettings(
   own: Settings | undefined,
@@ -112,9 +115,9 @@ export function parseSettings(text: string, where: string): Settings {
 }
 
 /**
- * Servers that wait for a message that a fault holds must not give up on each other: 30 s. A follower tries five times to
- * reach its new leader. On a busy machine the leader may listen only after the usual half a second, and would then have no
- * followers until `initLimit`.
+ * Servers that wait for a message that a fault holds must not give up on each other: 30 s. A follower tries
+ * five times to reach its new leader. On a busy machine the leader may listen only after the usual half a
+ * second, and would then have no followers until `initLimit`.
  */
 const forHeldMessages: Settings = {
   initLimit: 150,
@@ -141,8 +144,8 @@ function textOf(settings: Settings): readonly string[] {
 }
 
 /**
- * The text of zoo.cfg. It is the same on every server except for `peerType`, which observers need. A single server is
- * not an ensemble and gets no `server.` lines.
+ * The text of zoo.cfg. It is the same on every server except for `peerType`, which observers need. A single
+ * server is not an ensemble and gets no `server.` lines.
  */
 export function configurationOf(
   peers: readonly Peer[],
@@ -167,8 +170,8 @@ export const superuser = "super:zabcheck";
 export const membersFile = "data/members";
 
 /**
- * The configuration files of an ensemble whose members can change, by path. The members are in a separate file, which
- * servers rewrite. It is on a volume, because it must outlive the container.
+ * The configuration files of an ensemble whose members can change, by path. The members are in a separate
+ * file, which servers rewrite. It is on a volume, because it must outlive the container.
  */
 export function dynamicConfigurationOf(
   peers: readonly Peer[],
@@ -189,8 +192,8 @@ export function dynamicConfigurationOf(
 }
 
 /**
- * Options for the server's JVM. Here, several JVMs share few cores and run for minutes. With the serial collector and
- * only the first compiler, a quorum starts sooner and the workload gets more processor time.
+ * Options for the server's JVM. Here, several JVMs share few cores and run for minutes. With the serial
+ * collector and only the first compiler, a quorum starts sooner and the workload gets more processor time.
  */
 const jvmFlags: readonly string[] = [
   "-Xmx256m",
@@ -199,7 +202,10 @@ const jvmFlags: readonly string[] = [
   "-Dznode.container.checkIntervalMs=1000",
 ];
 
-/** Our options for the JVM, then the given ones. Java refuses two collectors, and takes the last size of the heap. */
+/**
+ * Our options for the JVM, then the given ones. Java refuses two collectors, and takes the last size of the
+ * heap.
+ */
 export function jvmFlagsWith(given: readonly string[]): readonly string[] {
   const isCollector = (flag: string): boolean => /^-XX:\+Use\w+GC$/.test(flag);
   return [...jvmFlags.filter((flag) => !isCollector(flag) || !given.some(isCollector)), ...given];

@@ -3,7 +3,8 @@ import type { Readable } from "node:stream";
 import type { Container } from "dockerode";
 
 /**
- * Everything that a container wrote to its standard output and error since it was created, or the last `tail` lines.
+ * Everything that a container wrote to its standard output and error since it was created, or the last `tail`
+ * lines.
  */
 export async function logOf(container: Container, tail?: number): Promise<string> {
   const options = { stdout: true, stderr: true, follow: false } as const;
@@ -34,7 +35,10 @@ export async function saveLog({ id, modem }: Container, path: string): Promise<v
   }
 }
 
-/** The Engine sends both streams in pieces. Each piece begins with 8 bytes that give the stream and the length. */
+/**
+ * The Engine sends both streams in pieces. Each piece begins with 8 bytes that give the stream and the
+ * length.
+ */
 function withoutStreamHeaders(bytes: Buffer): { readonly output: Buffer; readonly rest: Buffer } {
   const pieces: Buffer[] = [];
   let at = 0;

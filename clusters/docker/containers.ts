@@ -25,7 +25,9 @@ export interface MemberPlan {
   readonly user?: string | undefined;
   /** 0 for no limit. */
   readonly memoryBytes: number;
-  /** The block device with the data's own file system. Without it, the data is on the Engine's file system. */
+  /**
+   * The block device with the data's own file system. Without it, the data is on the Engine's file system.
+   */
   readonly disk?: string | undefined;
   /** True if slow-links.pl runs in the side container. */
   readonly slowLinks: boolean;
@@ -42,7 +44,10 @@ export function volumeOf({ run, name }: MemberPlan, folder: Folder): string {
   return `zabcheck-${run}-${name}-${folder}`;
 }
 
-/** A volume is created before its container. Podman would ignore these options in a mount, and give it no disk. */
+/**
+ * A volume is created before its container. Podman would ignore these options in a mount, and give it no
+ * disk.
+ */
 export function volumeOptions(plan: MemberPlan, folder: Folder): VolumeCreateOptions {
   const { labels, disk } = plan;
   const device = folder === "data" && disk !== undefined ? { type: "ext4", device: disk } : {};
@@ -65,13 +70,18 @@ export function containerNames({ run, name, number }: MemberPlan): {
 
 const tun = { PathOnHost: "/dev/net/tun", PathInContainer: "/dev/net/tun", CgroupPermissions: "rwm" };
 
-/** The capabilities that the side container needs for its network. With slow links, it must also hold packets. */
+/**
+ * The capabilities that the side container needs for its network. With slow links, it must also hold packets.
+ */
 export function sideHost(slowLinks: boolean): HostConfig {
   // Docker grants NET_RAW by default, and Podman does not.
   return { CapAdd: ["NET_ADMIN", "NET_RAW"], ...(slowLinks ? { Devices: [tun] } : {}) };
 }
 
-/** For a container that only waits for commands. As process 1, `sleep` ignores SIGTERM, and Podman would wait for it. */
+/**
+ * For a container that only waits for commands. As process 1, `sleep` ignores SIGTERM, and Podman would wait
+ * for it.
+ */
 export const idle: ContainerCreateOptions = {
   Entrypoint: ["sleep"],
   Cmd: ["infinity"],

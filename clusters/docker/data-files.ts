@@ -4,8 +4,8 @@ import { fileURLToPath } from "node:url";
 import { OperationError } from "../../model/index.ts";
 
 /**
- * The path of a file or folder that is not TypeScript, from its path within the project. It works in the sources
- * and in the package. Throws OperationError if the installation lacks it.
+ * The path of a file or folder that is not TypeScript, from its path within the project. It works in the
+ * sources and in the package. Throws OperationError if the installation lacks it.
  */
 export function packagePath(name: string): string {
   for (

@@ -12,8 +12,9 @@ import { readClocks } from "../tunnel/clocks.ts";
 const script = `exec strace -f -ttt -T -y -x -z -s 8192 -e 'trace=${diskCalls}' -e signal=none -o /dev/stdout -p 1`;
 
 /**
- * Records what one server does to its disk, with strace in a container beside it. Each recorded line has the time (on the
- * same clock as the messages), the server, and the event. Nothing is known between `unwatched` and the next `watched`.
+ * Records what one server does to its disk, with strace in a container beside it. Each recorded line has the
+ * time (on the same clock as the messages), the server, and the event. Nothing is known between `unwatched`
+ * and the next `watched`.
  */
 export class DiskWatch {
   readonly #engine: Engine;
@@ -38,7 +39,9 @@ export class DiskWatch {
   /** Watches the server's current process until it exits. */
   async begin(): Promise<void> {
     await this.end();
-    const [reader, calls, notes] = [new DiskEventReader(), new PassThrough(), new PassThrough()];
+    const reader = new DiskEventReader();
+    const calls = new PassThrough();
+    const notes = new PassThrough();
     const note = (what: string): void => this.#write([{ timeMs: readClocks(this.#ahead).wallMs, what }]);
     createInterface(calls).on("line", (line) => this.#write(reader.read(line)));
     createInterface(notes).on("line", (line) => {

@@ -9,8 +9,8 @@ import { removeContainer, removeVolume } from "./removal.ts";
 import { Shell } from "./shell.ts";
 
 /**
- * What a container needs to create and mount file systems: the loop devices of the Engine's host. It does not use
- * `Privileged`, because an Engine that lacks a single capability refuses that.
+ * What a container needs to create and mount file systems: the loop devices of the Engine's host. It does not
+ * use `Privileged`, because an Engine that lacks a single capability refuses that.
  */
 export const diskHost: HostConfig = {
   NetworkMode: "none",
@@ -26,9 +26,9 @@ const diskSize = "4G";
 /**
  * Shell functions that make disks.
  *
- * `attach_disk FILE` creates a loop device for a file and prints its name last. `losetup --detach` on an open device
- * makes the kernel free it with its last user, so nothing needs to be undone after a kill. FILE.holder contains the
- * id of the process that keeps it open until then.
+ * `attach_disk FILE` creates a loop device for a file and prints its name last. `losetup --detach` on an open
+ * device makes the kernel free it with its last user, so nothing needs to be undone after a kill. FILE.holder
+ * contains the id of the process that keeps it open until then.
  *
  * `make_disk FILE` creates an ext4 file system in a new file, and then does the same.
  */
@@ -48,7 +48,10 @@ make_disk() {
   echo "$loop"
 }`;
 
-/** Mounts a device for a moment only. When the power of a disk is cut, the server's own mount must be the last one. */
+/**
+ * Mounts a device for a moment only. When the power of a disk is cut, the server's own mount must be the last
+ * one.
+ */
 function mounted(device: string, command: string): string {
   return `mount ${device} /mnt/disk && { ${command}; code=$?; umount /mnt/disk; [ $code = 0 ]; }`;
 }
@@ -60,21 +63,22 @@ const ballast = "/mnt/disk/.zabcheck-ballast";
 const copyMsMax = 60_000;
 
 /**
- * Disks for the servers, one for each, that can be full or lose power. They are file systems on loop devices. One
- * container keeps them, and is removed last. The Engine mounts them as volumes of the type ext4.
+ * Disks for the servers, one for each, that can be full or lose power. They are file systems on loop devices.
+ * One container keeps them, and is removed last. The Engine mounts them as volumes of the type ext4.
  *
- * The Engine and the keeper both reach a server's device through a symbolic link in the keeper's volume, because the device
- * changes with each power cut. A file system whose power was cut continues to exist while any process has it mounted, and
- * every new mount of its device returns that dead file system again. Any process on the host can have such a mount without
- * knowing it, because a new mount namespace copies all mounts. So the server gets a copy of its disk.
+ * The Engine and the keeper both reach a server's device through a symbolic link in the keeper's volume,
+ * because the device changes with each power cut. A file system whose power was cut continues to exist while
+ * any process has it mounted, and every new mount of its device returns that dead file system again. Any
+ * process on the host can have such a mount without knowing it, because a new mount namespace copies all
+ * mounts. So the server gets a copy of its disk.
  */
 export class Disks {
   readonly #engine: Engine;
   readonly #shell: Shell;
   readonly #name: string;
   /**
-   * The folder with the file systems and the links to their devices: the path in the keeper, and the path on the
-   * Engine's host.
+   * The folder with the file systems and the links to their devices: the path in the keeper, and the path on
+   * the Engine's host.
    */
   readonly #folder: string;
   readonly #engineFolder: string;
@@ -126,8 +130,8 @@ export class Disks {
 
   /** Takes every free block. The rest of a file's last block can still be written. */
   async fill(server: ServerName): Promise<void> {
-    // Leaves some blocks, because the file system needs a few for the file itself. The rest is written until the disk
-    // is full.
+    // Leaves some blocks, because the file system needs a few for the file itself. The rest is written until
+    // the disk is full.
     const fill = `free=$(( $(stat -f -c '(%a - 256) * %S' /mnt/disk) ))
       [ $free -le 0 ] || fallocate -l $free ${ballast}
       dd if=/dev/zero of=${ballast}-rest bs=4k count=4096 2>/dev/null
@@ -150,8 +154,9 @@ export class Disks {
   }
 
   /**
-   * Replaces a dead server's disk, after a power cut, with a copy on another device. Returns the name of an empty file at
-   * the top of the new disk, which no earlier disk had. Throws OperationError if the new disk does not work.
+   * Replaces a dead server's disk, after a power cut, with a copy on another device. Returns the name of an
+   * empty file at the top of the new disk, which no earlier disk had. Throws OperationError if the new disk
+   * does not work.
    */
   async replace(server: ServerName): Promise<string> {
     const disk = `${this.#folder}/${server}`;

@@ -73,9 +73,9 @@ const startTimeoutDefaultMs = 60_000;
 const pollMs = 50;
 
 /**
- * Creates an ensemble of real servers in containers, without starting it. First removes the leftovers of runs whose process
- * has died. Throws InputError for invalid options, OperationError "no-docker" or "unknown-image", and the errors of building
- * an image.
+ * Creates an ensemble of real servers in containers, without starting it. First removes the leftovers of runs
+ * whose process has died. Throws InputError for invalid options, OperationError "no-docker" or
+ * "unknown-image", and the errors of building an image.
  */
 export async function createDockerCluster(options: DockerClusterOptions): Promise<DockerCluster> {
   return DockerCluster.create(options);
@@ -281,7 +281,8 @@ export class DockerCluster implements Cluster {
       this.#progress(`servers started after ${seconds()} s`);
       const { system, startTimeoutMs = system?.startTimeoutMs } = this.#options;
       await this.#awaitQuorum(startTimeoutMs ?? startTimeoutDefaultMs, true);
-      // ZooKeeper does not sync its first snapshot (ZOOKEEPER-2310). The system would write it after half a minute.
+      // ZooKeeper does not sync its first snapshot (ZOOKEEPER-2310). The system would write it after half a
+      // minute.
       for (const server of this.servers) await this.#disks?.flush(server);
       this.#progress(`a quorum serves after ${seconds()} s`);
       for (const note of [...new Set(this.#releases.values())].flatMap(
@@ -316,8 +317,8 @@ export class DockerCluster implements Cluster {
   }
 
   /**
-   * Of two equal servers, the one with the higher number wins an election. Schedules rely on that, so their first leader must
-   * be the last voter, even on a busy machine.
+   * Of two equal servers, the one with the higher number wins an election. Schedules rely on that, so their
+   * first leader must be the last voter, even on a busy machine.
    */
   async #startFirst(member: DockerServer): Promise<void> {
     await member.startServer();

@@ -53,8 +53,9 @@ const tracedMsMax = 60_000;
 const tracedPollMs = 20;
 
 /**
- * One server. It has a side container, which owns the network namespace, and the server's container inside it. So the
- * address, the packet filter and the volumes survive when the server is killed, and the server's image needs no tools.
+ * One server. It has a side container, which owns the network namespace, and the server's container inside
+ * it. So the address, the packet filter and the volumes survive when the server is killed, and the server's
+ * image needs no tools.
  */
 export class DockerServer {
   readonly plan: MemberPlan;
@@ -116,8 +117,8 @@ export class DockerServer {
   }
 
   /**
-   * Creates both containers: the server's with these files (by path without a leading slash), and the side container
-   * with an archive of tools. Starts only the side container.
+   * Creates both containers: the server's with these files (by path without a leading slash), and the side
+   * container with an archive of tools. Starts only the side container.
    */
   async create(files: Readonly<Record<string, string | Buffer>>, tools: Buffer): Promise<void> {
     const { plan } = this;
@@ -150,7 +151,8 @@ export class DockerServer {
 
   /** Also stops any tracers. A system call that a trace is delaying is never made. */
   async killServer(): Promise<void> {
-    // A thread with such a call dies only when its trace ends. Without the pause, it could make the call before the signal comes.
+    // A thread with such a call dies only when its trace ends. Without the pause, it could make the call
+    // before the signal comes.
     if (this.#tracers.size > 0) await this.pauseServer();
     await Promise.all([
       this.#act("kill", (server) => server.kill({ signal: "SIGKILL" }).then(() => server.wait())),
@@ -173,7 +175,10 @@ export class DockerServer {
     await this.#act("unpause", (server) => server.unpause());
   }
 
-  /** Gives a dead server a different image, with the same data and configuration. It runs that image from its next start. */
+  /**
+   * Gives a dead server a different image, with the same data and configuration. It runs that image from its
+   * next start.
+   */
   async replaceServer(image: string): Promise<void> {
     const former = this.#existingServer();
     try {
@@ -278,8 +283,8 @@ export class DockerServer {
   }
 
   /**
-   * Runs trace-thread.sh with these arguments in the server's process-id namespace. Its container has the given name, and
-   * ends with the server. Resolves when the thread is traced, or when there is none yet.
+   * Runs trace-thread.sh with these arguments in the server's process-id namespace. Its container has the
+   * given name, and ends with the server. Resolves when the thread is traced, or when there is none yet.
    */
   async trace(name: string, words: readonly string[]): Promise<void> {
     this.#tracers.add(name);
@@ -323,8 +328,8 @@ export class DockerServer {
   async endTrace(only?: string): Promise<void> {
     const names = only === undefined ? [...this.#tracers] : [only];
     await all(names, async (name) => {
-      // The script ends its own child processes. If it were killed, the server would inherit them, and it does not
-      // reap.
+      // The script ends its own child processes. If it were killed, the server would inherit them, and it
+      // does not reap.
       await this.#engine
         .getContainer(name)
         .stop({ t: 2 })
@@ -336,7 +341,10 @@ export class DockerServer {
     if (only !== undefined) await this.#watchDisk();
   }
 
-  /** The server's files below an absolute folder, by path without a leading slash. Also works for a dead server. */
+  /**
+   * The server's files below an absolute folder, by path without a leading slash. Also works for a dead
+   * server.
+   */
   async readFiles(
     path: string,
     wanted: (name: string) => boolean,
@@ -351,8 +359,8 @@ export class DockerServer {
   }
 
   /**
-   * True if the server has a file at an absolute path, including mounts that it will only have later. Also works for
-   * a dead server.
+   * True if the server has a file at an absolute path, including mounts that it will only have later. Also
+   * works for a dead server.
    */
   async hasFile(path: string): Promise<boolean> {
     try {
@@ -377,8 +385,8 @@ export class DockerServer {
   }
 
   /**
-   * True if the member list in the server's own files includes the server. A server that was removed from its ensemble lists
-   * only the others, and therefore exits as soon as it starts.
+   * True if the member list in the server's own files includes the server. A server that was removed from its
+   * ensemble lists only the others, and therefore exits as soon as it starts.
    */
   async namesItself(): Promise<boolean> {
     if (!(membersFile in this.#files)) return true;
@@ -425,7 +433,10 @@ export class DockerServer {
     return lines.slice(-5).join(" | ").slice(-1000);
   }
 
-  /** Why the server does not start, in its own words: the root cause of its last exception, or else the end of its log. */
+  /**
+   * Why the server does not start, in its own words: the root cause of its last exception, or else the end of
+   * its log.
+   */
   async startFailure(): Promise<string> {
     const lines = (await this.log(20 * logTailLines).catch(() => "")).split("\n");
     // Every server fails to reach the others while they start.
@@ -472,8 +483,8 @@ export class DockerServer {
   }
 
   /**
-   * Gives `copy` the container through which a path of the server can be copied. Podman does not copy to and from the volumes
-   * of a dead container as Docker does, so a temporary container stands in.
+   * Gives `copy` the container through which a path of the server can be copied. Podman does not copy to and
+   * from the volumes of a dead container as Docker does, so a temporary container stands in.
    */
   async #withPath<T>(path: string, copy: (container: Container) => Promise<T>): Promise<T> {
     const { toolsImage, labels } = this.plan;
@@ -501,7 +512,10 @@ export class DockerServer {
   }
 }
 
-/** Keeps the processor busy until it has used a quarter of a second of processor time, or three seconds have passed. */
+/**
+ * Keeps the processor busy until it has used a quarter of a second of processor time, or three seconds have
+ * passed.
+ */
 const measureProcessor = `sub now { open(my $f, "<", "/proc/uptime"); (split / /, <$f>)[0] }
   my ($from, $used) = (now(), 0);
   while ($used < 0.25 && now() - $from < 3) { my $i; $i++ for 1..10000; my @t = times; $used = $t[0] + $t[1] }

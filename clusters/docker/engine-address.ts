@@ -24,8 +24,9 @@ const contextSchema = z.object({
 });
 
 /**
- * Finds the Engine as the `docker` command does: by DOCKER_HOST, DOCKER_CONTEXT, or the current context. Without these, it
- * takes the first socket of Docker or Podman that exists. Throws OperationError "no-docker" for a context that cannot be read.
+ * Finds the Engine as the `docker` command does: by DOCKER_HOST, DOCKER_CONTEXT, or the current context.
+ * Without these, it takes the first socket of Docker or Podman that exists. Throws OperationError "no-docker"
+ * for a context that cannot be read.
  */
 export function findEngine(environment: NodeJS.ProcessEnv = process.env): EngineAddress {
   const { DOCKER_HOST, DOCKER_CONTEXT, DOCKER_CONFIG, DOCKER_CERT_PATH, DOCKER_TLS_VERIFY, DOCKER_TLS } =
@@ -97,7 +98,10 @@ export function dockerodeOptions({ url, tls }: EngineAddress): DockerOptions & {
   };
 }
 
-/** Connects by the user's `ssh`, as the `docker` command does. dockerode's own client would accept any host key. */
+/**
+ * Connects by the user's `ssh`, as the `docker` command does. dockerode's own client would accept any host
+ * key.
+ */
 function sshAgent(url: string): Agent {
   // A child's fourth stream is one socket for both directions, which is what an HTTP client needs.
   const words = ["-c", 'exec ssh -T -- "$0" docker system dial-stdio <&3 >&3 3>&-', url];

@@ -14,7 +14,10 @@ interface EngineError extends Error {
 /** The time limit of one call. An Engine that hangs is an error. Streams use `streamingEngine`. */
 const callTimeoutMs = 60_000;
 
-/** Connects to the Engine that `findEngine` names, and checks that it answers. Throws OperationError "no-docker". */
+/**
+ * Connects to the Engine that `findEngine` names, and checks that it answers. Throws OperationError
+ * "no-docker".
+ */
 export async function connectEngine(): Promise<Engine> {
   try {
     const engine = await newEngine(callTimeoutMs);
@@ -90,7 +93,10 @@ export function reasonOf(error: unknown): string {
     .trim();
 }
 
-/** Converts the failure of a call into an OperationError that says what was tried. Keeps an existing OperationError. */
+/**
+ * Converts the failure of a call into an OperationError that says what was tried. Keeps an existing
+ * OperationError.
+ */
 export function engineFailure(what: string, error: unknown): OperationError {
   if (error instanceof OperationError) return error;
   const { code } = asEngineError(error);

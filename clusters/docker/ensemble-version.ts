@@ -1,6 +1,7 @@
 /**
- * Describes the releases of an ensemble. For each server, `lives` lists the releases that it has run, in order. Results are
- * "zookeeper 3.9.5", "zookeeper 3.8.6 and 3.9.5 (mixed)", or "zookeeper 3.8.6, upgraded to 3.9.5".
+ * Describes the releases of an ensemble. For each server, `lives` lists the releases that it has run, in
+ * order. Results are "zookeeper 3.9.5", "zookeeper 3.8.6 and 3.9.5 (mixed)", or "zookeeper 3.8.6, upgraded to
+ * 3.9.5".
  */
 export function ensembleVersion(lives: readonly (readonly string[])[]): string {
   const first = [...new Set(lives.map((releases) => releases[0] ?? "unknown"))];

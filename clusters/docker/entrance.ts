@@ -89,7 +89,10 @@ export class Entrance {
     return result;
   }
 
-  /** Our clients use the secure port if there is one. The certificates cannot name the containers, so they are not verified. */
+  /**
+   * Our clients use the secure port if there is one. The certificates cannot name the containers, so they are
+   * not verified.
+   */
   get #clientTls(): Partial<Pick<ConnectionOptions, "port" | "tls">> {
     const { configuration, settings } = this.#options;
     const port = Number(settings?.["secureClientPort"] ?? configuration?.["secureClientPort"]);

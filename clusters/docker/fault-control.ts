@@ -20,8 +20,8 @@ interface Active {
 }
 
 /**
- * The faults of one ensemble. Each fault and its undo steps are written to the journal before anything is done.
- * Faults are applied and undone one at a time, and each is undone once.
+ * The faults of one ensemble. Each fault and its undo steps are written to the journal before anything is
+ * done. Faults are applied and undone one at a time, and each is undone once.
  */
 export class FaultControl {
   readonly #journal: UndoJournal;

@@ -27,8 +27,8 @@ import {
 const docker = await dockerForTests();
 
 /**
- * Every fault has an effect that is visible without ZooKeeper's help, and the ensemble serves after it is undone.
- * Slower tests are in faults.large.test.ts.
+ * Every fault has an effect that is visible without ZooKeeper's help, and the ensemble serves after it is
+ * undone. Slower tests are in faults.large.test.ts.
  */
 describe.skipIf(docker.reason !== undefined)(docker.title("faults on real servers"), () => {
   let cluster: DockerCluster;
@@ -165,8 +165,8 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
   });
 
   /**
-   * Holds the thread that logs, and writes new data that the server then serves. If the thread was busy, for example with
-   * an expired session, holding it can stall the whole server. Then this tries again.
+   * Holds the thread that logs, and writes new data that the server then serves. If the thread was busy, for
+   * example with an expired session, holding it can stall the whole server. Then this tries again.
    */
   const writeWhileHeld = async (server: ServerName) => {
     for (let attempt = 0; attempt < 3; attempt++) {

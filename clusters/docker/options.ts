@@ -7,11 +7,13 @@ import type { ProgressListener } from "../host-tools/tool.ts";
 
 export interface DockerClusterOptions {
   /**
-   * A release, such as "3.9.5". It uses the official image if that was pulled, or one that was built here, or builds one
-   * now. A list is assigned to the servers in turn.
+   * A release, such as "3.9.5". It uses the official image if that was pulled, or one that was built here, or
+   * builds one now. A list is assigned to the servers in turn.
    */
   readonly release?: string | readonly string[] | undefined;
-  /** An image with the official image's contract, instead of a release: one for all servers, or one for each. */
+  /**
+   * An image with the official image's contract, instead of a release: one for all servers, or one for each.
+   */
   readonly image?: string | readonly string[] | undefined;
   /** A build of ZooKeeper, instead of a release: a binary tarball, its folder, or a folder of jars. */
   readonly distribution?: string | undefined;
@@ -30,7 +32,10 @@ export interface DockerClusterOptions {
   /** Single settings, on top of that. */
   readonly settings?: Settings | undefined;
   readonly jvmFlags?: readonly string[] | undefined;
-  /** Settings and options that apply only if neither `configuration` nor `image` has a zoo.cfg. The given ones come first. */
+  /**
+   * Settings and options that apply only if neither `configuration` nor `image` has a zoo.cfg. The given ones
+   * come first.
+   */
   readonly drawn?: { readonly settings: Settings; readonly jvmFlags: readonly string[] } | undefined;
   /** The text of Byteman rules that change what the servers do. */
   readonly bytemanRules?: string | undefined;

@@ -3,8 +3,8 @@ import { hostname } from "node:os";
 import { z } from "zod";
 
 /**
- * Identifies the process that owns a resource on a machine, so that it is not confused with a later process with the same
- * id.
+ * Identifies the process that owns a resource on a machine, so that it is not confused with a later process
+ * with the same id.
  */
 export interface Owner {
   readonly pid: number;
@@ -40,7 +40,8 @@ export function thisOwner(pid: number = process.pid): Owner {
 }
 
 /**
- * Whether that process is still running; "unknown" for processes on another machine, or in another container on this one.
+ * Whether that process is still running; "unknown" for processes on another machine, or in another container
+ * on this one.
  */
 export function livenessOf(owner: Owner, here: Owner = thisOwner()): Liveness {
   if (owner.host !== here.host) return "unknown";

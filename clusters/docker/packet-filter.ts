@@ -3,7 +3,9 @@ import type { Fault } from "../../model/fault.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import type { Shell } from "./shell.ts";
 
-/** The packet filter of one server, by address: what happens to packets that it receives and that it sends. */
+/**
+ * The packet filter of one server, by address: what happens to packets that it receives and that it sends.
+ */
 export interface PacketFilter {
   readonly dropFrom: readonly string[];
   /** TCP packets from these addresses are answered with a reset. */
@@ -56,9 +58,9 @@ function byAddress(one: { readonly address: string }, other: { readonly address:
 const marks = { held: "0x7a", sent: "0x7b" } as const;
 
 /**
- * The whole table in the format of iptables-restore, which applies it at once. Packets are dropped where they arrive,
- * because a drop at the sender would be an error in its system calls. The table of marks is only changed if links can be
- * slow, because a kernel may lack it.
+ * The whole table in the format of iptables-restore, which applies it at once. Packets are dropped where they
+ * arrive, because a drop at the sender would be an error in its system calls. The table of marks is only
+ * changed if links can be slow, because a kernel may lack it.
  */
 export function tableOf(filter: PacketFilter, withMarks: boolean = filter.slowTo.length > 0): string {
   const { dropFrom, resetFrom, loseFrom, slowTo } = filter;
@@ -108,8 +110,8 @@ export const filterPrograms: readonly string[] = [
 ];
 
 /**
- * Finds the program that works in this namespace; undefined if none does, because the program, a permission or kernel
- * support is missing.
+ * Finds the program that works in this namespace; undefined if none does, because the program, a permission
+ * or kernel support is missing.
  */
 export async function findPacketFilter(shell: Shell): Promise<string | undefined> {
   const attempt = tableOf({ ...openFilter, dropFrom: ["192.0.2.255"] });

@@ -37,8 +37,8 @@ export async function prepareProgramImage(image: string, progress: ProgressListe
 }
 
 /**
- * Starts a program in a container. A side container owns its network, and has the tunnel that leads back to this machine.
- * Throws OperationError, for example if there is no such image.
+ * Starts a program in a container. A side container owns its network, and has the tunnel that leads back to
+ * this machine. Throws OperationError, for example if there is no such image.
  */
 export async function startProgramContainer(program: ContainerProgram): Promise<ProgramContainer> {
   const { image, command, ports } = program;
@@ -89,7 +89,8 @@ async function attachAndStart(engine: Engine, container: Container): Promise<Pro
     stdout: true,
     stderr: true,
   });
-  const [stdout, stderr] = [new PassThrough(), new PassThrough()];
+  const stdout = new PassThrough();
+  const stderr = new PassThrough();
   engine.modem.demuxStream(stream, stdout, stderr);
   stream.on("close", () => {
     stdout.end();

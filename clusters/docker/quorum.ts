@@ -49,8 +49,9 @@ export async function statusOf(where: {
 }
 
 /**
- * Waits until a quorum serves, and so does every server that no fault affects. Returns the servers' statuses. Throws
- * OperationError "no-quorum" after the time limit, and "server-died" if a server exited although no fault killed it.
+ * Waits until a quorum serves, and so does every server that no fault affects. Returns the servers' statuses.
+ * Throws OperationError "no-quorum" after the time limit, and "server-died" if a server exited although no
+ * fault killed it.
  */
 export async function awaitQuorum(view: QuorumView, timeoutMs: number, starting: boolean): Promise<Statuses> {
   const deadline = performance.now() + timeoutMs;
@@ -65,8 +66,8 @@ export async function awaitQuorum(view: QuorumView, timeoutMs: number, starting:
 }
 
 /**
- * True if one leader has a majority and every server that no fault affects serves. A single server needs no leader,
- * and neither do Eureka's peers: they are "standalone".
+ * True if one leader has a majority and every server that no fault affects serves. A single server needs no
+ * leader, and neither do Eureka's peers: they are "standalone".
  */
 function isQuorum(
   statuses: Statuses,

@@ -14,7 +14,8 @@ import type { DockerClusterOptions } from "./options.ts";
 const docker = await dockerForTests();
 
 /**
- * Shorter than the contract, for releases that differ from the newest in their features, but not in how they are run.
+ * Shorter than the contract, for releases that differ from the newest in their features, but not in how they
+ * are run.
  */
 describe.skipIf(docker.reason !== undefined)(docker.title("older releases"), () => {
   test.for(sampled(["3.8.7", "3.6.4", "3.4.14"], (release) => release === "3.4.14"))(

@@ -20,8 +20,8 @@ const busyAttemptsMax = 25;
 const busyPauseMs = 200;
 
 /**
- * Succeeds if the object does not exist. Repeats the request if another process is removing it or if it is still in
- * use.
+ * Succeeds if the object does not exist. Repeats the request if another process is removing it or if it is
+ * still in use.
  */
 async function tolerant(what: string, action: () => Promise<unknown>): Promise<void> {
   for (let attempt = 1; ; attempt++) {

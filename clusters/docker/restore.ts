@@ -29,8 +29,9 @@ const startMsMax = 60_000;
 const restoreMsMax = 1000;
 
 /**
- * Restores copies of snapshots in one JVM (tools/restore.btm), and stores the results in `folder` (`restoreFiles`). The image
- * starts as it does for a server, so nothing has to know its class path. If that fails, the folder has only the JVM's output.
+ * Restores copies of snapshots in one JVM (tools/restore.btm), and stores the results in `folder`
+ * (`restoreFiles`). The image starts as it does for a server, so nothing has to know its class path. If that
+ * fails, the folder has only the JVM's output.
  */
 export async function restoreSnapshots(
   engine: Engine,

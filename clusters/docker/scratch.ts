@@ -17,8 +17,8 @@ import { OperationError } from "../../model/index.ts";
 import { livenessOf, type Liveness, type Owner, ownerSchema, thisOwner } from "./owner.ts";
 
 /**
- * Folders that are needed only while a process runs: a run's journal, or an incomplete image. Each names its owner, so that
- * the next process can remove those of a killed one.
+ * Folders that are needed only while a process runs: a run's journal, or an incomplete image. Each names its
+ * owner, so that the next process can remove those of a killed one.
  */
 
 /** A folder without an owner's name has just been created, or its creator was killed. */
@@ -90,8 +90,9 @@ function livenessOfNameless(folder: string): Liveness {
 const lockPollMs = 250;
 
 /**
- * Runs `work` while no other process of this user does anything under the same name. Takes over the lock of a dead
- * process. Calls `onWait` once if another process holds the lock. Throws OperationError "locked" after `waitMsMax`.
+ * Runs `work` while no other process of this user does anything under the same name. Takes over the lock of a
+ * dead process. Calls `onWait` once if another process holds the lock. Throws OperationError "locked" after
+ * `waitMsMax`.
  */
 export async function whileLocked<T>(
   name: string,
@@ -120,8 +121,8 @@ export async function whileLocked<T>(
 }
 
 /**
- * Moves a folder that contains its owner's name into place. This is atomic, because renaming onto a folder that is
- * not empty fails.
+ * Moves a folder that contains its owner's name into place. This is atomic, because renaming onto a folder
+ * that is not empty fails.
  */
 function takeLock(lock: string): boolean {
   const own = makeScratch("taking");

@@ -45,8 +45,8 @@ export class Shell {
   }
 
   /**
-   * Runs a command and returns its result. `input` is its standard input. Throws OperationError "shell" if the shell
-   * has ended or if the command takes longer than `timeoutMs`.
+   * Runs a command and returns its result. `input` is its standard input. Throws OperationError "shell" if
+   * the shell has ended or if the command takes longer than `timeoutMs`.
    */
   run(command: string, input = "", timeoutMs = 10_000): Promise<ShellResult> {
     const result = this.#last.then(() => this.#run(command, input, timeoutMs));
@@ -97,8 +97,8 @@ export class Shell {
 }
 
 /**
- * Starts a command as root in a container. `stream` is its input, and closes when it ends. Throws OperationError "docker" if
- * the container is not running.
+ * Starts a command as root in a container. `stream` is its input, and closes when it ends. Throws
+ * OperationError "docker" if the container is not running.
  */
 export async function attachTo(
   engine: Engine,

@@ -47,8 +47,8 @@ const pools = ["10.199.0.0/16", "172.30.0.0/16", "192.168.0.0/16", "198.18.0.0/1
 const networkBits = 26;
 
 /**
- * The subnets that are not in use. The list starts at an arbitrary position in the first pool that has a free subnet, so
- * that concurrent runs rarely choose the same one.
+ * The subnets that are not in use. The list starts at an arbitrary position in the first pool that has a free
+ * subnet, so that concurrent runs rarely choose the same one.
  */
 export function* freeSubnets(used: readonly Subnet[], start: number): Generator<Subnet> {
   const size = 2 ** (32 - networkBits);
@@ -62,8 +62,8 @@ export function* freeSubnets(used: readonly Subnet[], start: number): Generator<
 }
 
 /**
- * The ranges that this machine already routes, for example to a VPN or a company's network. The default route does
- * not count.
+ * The ranges that this machine already routes, for example to a VPN or a company's network. The default route
+ * does not count.
  */
 function routedSubnets(): readonly Subnet[] {
   const interfaces = Object.values(networkInterfaces())
@@ -81,7 +81,10 @@ function routedSubnets(): readonly Subnet[] {
   ) as Subnet[];
 }
 
-/** Reads /proc/net/route. Its numbers are in the machine's byte order, which is little-endian wherever Node runs. */
+/**
+ * Reads /proc/net/route. Its numbers are in the machine's byte order, which is little-endian wherever Node
+ * runs.
+ */
 export function parseRoutes(table: string): readonly Subnet[] {
   const swapped = (hex: string): number => Buffer.from(hex, "hex").readInt32LE(0);
   return table
@@ -105,8 +108,8 @@ export interface NetworkOptions {
 }
 
 /**
- * Creates a bridge network on a subnet that overlaps no route and no other network. Throws InputError for an invalid subnet,
- * and OperationError "subnet" if the requested one, or every one, is in use.
+ * Creates a bridge network on a subnet that overlaps no route and no other network. Throws InputError for an
+ * invalid subnet, and OperationError "subnet" if the requested one, or every one, is in use.
  */
 export async function createNetwork(
   engine: Engine,

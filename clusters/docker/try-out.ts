@@ -14,7 +14,10 @@ export interface Trial {
   readonly files?: Readonly<Record<string, string | Buffer>>;
   /** A folder of the container that is copied into a folder of this machine after a success. */
   readonly copy?: { readonly from: string; readonly into: string };
-  /** Something to try on the running container. If that works, the trial has succeeded without waiting for the script. */
+  /**
+   * Something to try on the running container. If that works, the trial has succeeded without waiting for the
+   * script.
+   */
   readonly meanwhile?: (container: Container) => Promise<unknown>;
   /** Reads from the container after its end, whatever its exit code. */
   readonly afterwards?: (container: Container) => Promise<void>;
@@ -32,8 +35,8 @@ const trialMsMax = 50_000;
 const outputCharsMax = 16 * 1024;
 
 /**
- * Runs a script in a temporary container, by default without a network. What works there also works in similar containers. Never
- * throws for errors of the script or the Engine, because they are the result.
+ * Runs a script in a temporary container, by default without a network. What works there also works in
+ * similar containers. Never throws for errors of the script or the Engine, because they are the result.
  */
 export async function tryOut(
   engine: Engine,

@@ -12,7 +12,9 @@ export interface TunnelContainer {
   remove(): Promise<void>;
 }
 
-/** Starts one with these options, which must name the tools image. See `Tunnel.open`. Throws OperationError. */
+/**
+ * Starts one with these options, which must name the tools image. See `Tunnel.open`. Throws OperationError.
+ */
 export async function startTunnelContainer(
   engine: Engine,
   options: ContainerCreateOptions,

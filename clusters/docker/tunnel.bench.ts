@@ -5,8 +5,9 @@ import { clientPort } from "./configuration.ts";
 import { createDockerCluster } from "./docker-cluster.ts";
 
 /*
- * The throughput of three real servers through the Engine, beside that of direct connections. Half of the requests are writes,
- * and the messages between the servers are watched, as in a run. The direct connections need a local Engine on Linux.
+ * The throughput of three real servers through the Engine, beside that of direct connections. Half of the
+ * requests are writes, and the messages between the servers are watched, as in a run. The direct connections
+ * need a local Engine on Linux.
  */
 
 const roundMs = 1000;

@@ -4,9 +4,9 @@ import { z } from "zod";
 import type { Fault } from "../../model/fault.ts";
 
 /**
- * Undo steps are written down before a fault is applied, so that the next process can undo the faults of a killed
- * one. The journal is a file of JSON lines in the run's scratch folder. Each line is on disk before its fault is
- * applied, so a torn last line belongs to a fault that was not applied.
+ * Undo steps are written down before a fault is applied, so that the next process can undo the faults of a
+ * killed one. The journal is a file of JSON lines in the run's scratch folder. Each line is on disk before
+ * its fault is applied, so a torn last line belongs to a fault that was not applied.
  */
 
 /** One undo step. It works in any state, and repeating it does no harm. */
@@ -61,8 +61,8 @@ export class UndoJournal {
 }
 
 /**
- * The undo steps that remain in a run's journal, those of the latest fault first. If the journal is missing or torn,
- * returns what can be read.
+ * The undo steps that remain in a run's journal, those of the latest fault first. If the journal is missing
+ * or torn, returns what can be read.
  */
 export function openSteps(folder: string): readonly UndoStep[] {
   const open = new Map<number, readonly UndoStep[]>();

@@ -11,7 +11,9 @@ export interface Swept {
   readonly networks: number;
   readonly volumes: number;
   readonly folders: number;
-  /** Runs that were left alone, because their process is running or because they belong to another machine. */
+  /**
+   * Runs that were left alone, because their process is running or because they belong to another machine.
+   */
   readonly kept: readonly string[];
 }
 
@@ -21,8 +23,8 @@ export interface SweepOptions {
 }
 
 /**
- * Removes the leftovers of runs whose process has died. It undoes their faults, then removes containers, networks, volumes
- * and scratch folders. Throws OperationError if the Engine refuses.
+ * Removes the leftovers of runs whose process has died. It undoes their faults, then removes containers,
+ * networks, volumes and scratch folders. Throws OperationError if the Engine refuses.
  */
 export async function sweep(engine: Engine, options: SweepOptions = {}): Promise<Swept> {
   const here = thisOwner();
@@ -66,8 +68,8 @@ export async function sweep(engine: Engine, options: SweepOptions = {}): Promise
 }
 
 /**
- * Takes one undo step of a dead run. It counts as done if the object no longer exists or is already in the wanted
- * state.
+ * Takes one undo step of a dead run. It counts as done if the object no longer exists or is already in the
+ * wanted state.
  */
 async function takeStep(engine: Engine, step: UndoStep): Promise<void> {
   try {

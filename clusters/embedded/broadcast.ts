@@ -24,17 +24,17 @@ export interface Learners {
 }
 
 /**
- * The maximum number of transactions that wait for the disk. Requests beyond it are lost, and their clients get no response.
+ * The maximum number of transactions that wait for the disk. Requests beyond it are lost, and their clients
+ * get no response.
  */
 const waitingMax = 100_000;
 
 /**
- * An established leader's broadcast (model/zab, DSN 2011 §IV phase 3): requests become transactions, which are logged,
- * proposed, acknowledged and committed.
+ * An established leader's broadcast (model/zab, DSN 2011 §IV phase 3): requests become transactions, which
+ * are logged, proposed, acknowledged and committed.
  *
- * Differs: the leader logs a transaction before it proposes it, whereas ZooKeeper does both at once. So the action
- * Propose is the moment at which the transaction is on
- * disk.
+ * Differs: the leader logs a transaction before it proposes it, whereas ZooKeeper does both at once. So the
+ * action Propose is the moment at which the transaction is on disk.
  */
 export class Broadcast {
   readonly #server: Replica;
@@ -128,7 +128,9 @@ export class Broadcast {
     this.#sessions.remove(header.session);
   }
 
-  /** A sync does not ask a quorum. It is answered when everything that was proposed before it is committed. */
+  /**
+   * A sync does not ask a quorum. It is answered when everything that was proposed before it is committed.
+   */
   answerSyncs(): void {
     const { zab, service, id } = this.#server;
     for (let first = this.#syncs[0]; first !== undefined; first = this.#syncs[0]) {

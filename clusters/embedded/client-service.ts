@@ -31,9 +31,9 @@ export interface ServingProcess {
 }
 
 /**
- * Serves the clients of one server, like ZooKeeper's connections, FollowerRequestProcessor and CommitProcessor. It answers
- * reads from the server's own tree, and sends writes, session requests and syncs to the leader. The requests of each
- * connection are answered in arrival order.
+ * Serves the clients of one server, like ZooKeeper's connections, FollowerRequestProcessor and
+ * CommitProcessor. It answers reads from the server's own tree, and sends writes, session requests and syncs
+ * to the leader. The requests of each connection are answered in arrival order.
  */
 export class ClientService implements Clients {
   readonly #server: ServingProcess;

@@ -37,9 +37,9 @@ export function connectEmbedded(
 }
 
 /**
- * A client's end of a connection. It behaves like the client in clusters/protocol: requests are answered in order.
- * The connection ends if a request takes too long, or if the server is silent for two thirds of the session's
- * timeout. Then the unanswered requests have an unknown outcome.
+ * A client's end of a connection. It behaves like the client in clusters/protocol: requests are answered in
+ * order. The connection ends if a request takes too long, or if the server is silent for two thirds of the
+ * session's timeout. Then the unanswered requests have an unknown outcome.
  */
 class EmbeddedClient implements ClusterClient {
   readonly server: ServerName;

@@ -9,9 +9,9 @@ import type { Logged } from "./zab-state.ts";
 const chunk = 10_000;
 
 /**
- * Writes a server's disk and notes. People can read `log.jsonl` (one transaction on each line, and whether it is
- * known to be committed), `state.json` and `server.log`. For tools that read ZooKeeper's disks, `version-2/` contains
- * the transaction log and the epochs in ZooKeeper's formats.
+ * Writes a server's disk and notes. People can read `log.jsonl` (one transaction on each line, and whether it
+ * is known to be committed), `state.json` and `server.log`. For tools that read ZooKeeper's disks,
+ * `version-2/` contains the transaction log and the epochs in ZooKeeper's formats.
  */
 export async function collectServer(server: EmbeddedServer, folder: string): Promise<void> {
   const { zab, counts, role, name, notes } = server;

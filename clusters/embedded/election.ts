@@ -24,8 +24,8 @@ const resendMaxMs = 1600;
  * One server's part in an election: ZooKeeper's FastLeaderElection (lookForLeader), driven by events.
  * The model of ZAB allows any result.
  *
- * Differs: notifications are datagrams, which are repeated until the election ends. ZooKeeper keeps the last one for
- * each peer in a queue of length one, and sends it when there is a connection.
+ * Differs: notifications are datagrams, which are repeated until the election ends. ZooKeeper keeps the last
+ * one for each peer in a queue of length one, and sends it when there is a connection.
  */
 export class FastLeaderElection {
   readonly #server: ElectingServer;

@@ -32,9 +32,10 @@ const startTimeoutMs = 60_000;
 const pollMs = 10;
 
 /**
- * An ensemble of simulated ZooKeeper servers in this process, under virtual time. It implements Zab as in DSN 2011, the
- * servers' own election, and the znode state machine of model/sequential. It uses one thread and no I/O. The same options
- * and the same calls produce the same history, byte for byte. See `VirtualClock` for what callers may await.
+ * An ensemble of simulated ZooKeeper servers in this process, under virtual time. It implements Zab as in DSN
+ * 2011, the servers' own election, and the znode state machine of model/sequential. It uses one thread and no
+ * I/O. The same options and the same calls produce the same history, byte for byte. See `VirtualClock` for
+ * what callers may await.
  */
 export class EmbeddedCluster implements Cluster {
   readonly kind = "embedded";
@@ -137,7 +138,10 @@ export class EmbeddedCluster implements Cluster {
     return await this.#faults.apply(fault);
   }
 
-  /** Ends a session as if its client had been silent for too long. Throws OperationError while no leader serves. */
+  /**
+   * Ends a session as if its client had been silent for too long. Throws OperationError while no leader
+   * serves.
+   */
   expireSession(session: string): void {
     const leader = this.ensemble.servers.find(({ role }) => role === "leader" || role === "standalone");
     if (leader?.leader === undefined) {
@@ -169,7 +173,10 @@ export class EmbeddedCluster implements Cluster {
     for (const server of this.ensemble.servers) server.crash();
   }
 
-  /** How often something happened in this run, across all servers: elections won, DIFF synchronizations, and so on. */
+  /**
+   * How often something happened in this run, across all servers: elections won, DIFF synchronizations, and
+   * so on.
+   */
   counts(): Readonly<Record<Counted, number>> {
     const total: Record<Counted, number> = { DIFF: 0, TRUNC: 0, SNAP: 0, election: 0 };
     for (const { counts } of this.ensemble.servers) {

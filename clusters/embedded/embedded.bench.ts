@@ -2,8 +2,8 @@ import type { ClusterClient } from "../cluster.ts";
 import { EmbeddedCluster } from "./embedded-cluster.ts";
 
 /**
- * Measures client operations per second of real time on one core, with 3 servers and 10 clients. The clients send one
- * request after the other, half of them setData and half getData, on 5 znodes. The goal is 50,000.
+ * Measures client operations per second of real time on one core, with 3 servers and 10 clients. The clients
+ * send one request after the other, half of them setData and half getData, on 5 znodes. The goal is 50,000.
  */
 async function run(
   seed: number,

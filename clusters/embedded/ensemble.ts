@@ -44,7 +44,8 @@ export class EmbeddedEnsemble implements ServerContext {
 
   dial(from: EmbeddedServer, to: ServerId, caller: Learner): void {
     const leader = this.servers[to] as EmbeddedServer;
-    const [toLeader, toLearner] = [this.route(from.id, to), this.route(to, from.id)];
+    const toLeader = this.route(from.id, to);
+    const toLearner = this.route(to, from.id);
     const connect = (): void => {
       // A handshake needs both directions, and a caller that is still waiting for it.
       if (toLeader.isClosed || toLearner.isClosed || !caller.dialling) return;

@@ -7,7 +7,10 @@ import type { EmbeddedEnsemble } from "./ensemble.ts";
 import type { LinkConditions } from "./network.ts";
 import type { ServerConditions, EmbeddedServer } from "./server.ts";
 
-/** The time for each event on a server with a whole processor, in ns. A throttled server takes longer in proportion. */
+/**
+ * The time for each event on a server with a whole processor, in ns. A throttled server takes longer in
+ * proportion.
+ */
 const eventNs = 50_000;
 /** How long a rolling restart waits for each server. */
 const servingMsMax = 15_000;
@@ -96,7 +99,10 @@ export class EmbeddedFaults {
     }
   }
 
-  /** Restarts the servers one at a time. Each restart begins when the previous server serves again or has timed out. */
+  /**
+   * Restarts the servers one at a time. Each restart begins when the previous server serves again or has
+   * timed out.
+   */
   async #roll(fault: Extract<Fault, { kind: "rolling-restart" }>): Promise<void> {
     const { clock } = this.#ensemble;
     for (const name of fault.servers) {
@@ -130,7 +136,8 @@ export class EmbeddedFaults {
       server.setConditions(serverConditions(server.name, inForce));
       const throttledNs = throttledEventNs(server.name, inForce);
       if (throttledNs !== server.host.eventNs) clock.throttle(server.host, throttledNs);
-      const [killed, unpowered] = [hits("kill"), hits("power-cut")];
+      const killed = hits("kill");
+      const unpowered = hits("power-cut");
       if (killed || unpowered) server.crash(unpowered ? "power" : "killed");
       if (hits("pause")) server.host.paused = true;
       else if (server.host.paused) clock.resume(server.host);
@@ -155,7 +162,8 @@ function faultsOn<K extends FaultKind>(
 function linkConditions(from: ServerName, to: ServerName, inForce: readonly Fault[]): LinkConditions {
   let way: LinkConditions["way"] = "open";
   let passing = 1;
-  let [min, max] = [0, 0];
+  let min = 0;
+  let max = 0;
   const held: MessageType[] = [];
   for (const fault of inForce) {
     if (!linksOf(fault).some(([sender, receiver]) => sender === from && receiver === to)) continue;

@@ -10,7 +10,10 @@ import { Random } from "../../model/random.ts";
 import type { EmbeddedServer } from "./server.ts";
 import { VirtualClock } from "./virtual-clock.ts";
 
-/** Tests that every fault has an effect. The tests of the contract check that everything works after it is undone. */
+/**
+ * Tests that every fault has an effect. The tests of the contract check that everything works after it is
+ * undone.
+ */
 describe("faults of the embedded ensemble", () => {
   it("loss: some datagrams are lost, and a connection's messages arrive late but in order", () => {
     const route = new Route(new VirtualClock(), new Random(1), [5, 200]);
@@ -64,8 +67,8 @@ describe("faults of the embedded ensemble", () => {
 
   it("reset: no connection is made while it lasts", async () => {
     const cluster = await started();
-    // The third server will be elected with the vote of the second. The first server also votes for it, because the
-    // second tells it to.
+    // The third server will be elected with the vote of the second. The first server also votes for it,
+    // because the second tells it to.
     const killed = await cluster.apply({ kind: "kill", servers: cluster.servers });
     const links: readonly Link[] = [
       ["s1", "s3"],

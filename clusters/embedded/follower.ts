@@ -9,11 +9,12 @@ const dialMs = 100;
 type NewLeader = Extract<ZabMessage, { type: "NEWLEADER" }>;
 
 /**
- * The follower's side of discovery, synchronization and broadcast (model/zab, DSN 2011 §IV). Each method named after an action
- * in the model does exactly that step.
+ * The follower's side of discovery, synchronization and broadcast (model/zab, DSN 2011 §IV). Each method
+ * named after an action in the model does exactly that step.
  *
- * Messages are processed strictly in order. While one is being written to disk, those after it wait. So the action
- * AcceptProposal is the moment at which the transaction is on disk, and the acknowledgement is sent then.
+ * Messages are processed strictly in order. While one is being written to disk, those after it wait. So the
+ * action AcceptProposal is the moment at which the transaction is on disk, and the acknowledgement is sent
+ * then.
  */
 export class Follower extends Learner {
   /** Transactions that are being written to disk. */

@@ -6,8 +6,9 @@ import type { Replica } from "./replica.ts";
 import { acknowledge, lastZxid, type Captured, type Logged, type ServerId } from "./zab-state.ts";
 
 /**
- * A server that leads or tries to: the leader's side of discovery, synchronization and broadcast (model/zab, DSN 2011 §IV).
- * The broadcast itself is in Broadcast. Each method named after an action in the model does exactly that step.
+ * A server that leads or tries to: the leader's side of discovery, synchronization and broadcast (model/zab,
+ * DSN 2011 §IV). The broadcast itself is in Broadcast. Each method named after an action in the model does
+ * exactly that step.
  */
 export class Leader {
   readonly #server: Replica;
@@ -47,7 +48,10 @@ export class Leader {
     return this.#joining.size > 0;
   }
 
-  /** An ensemble with one server has nobody to discover or synchronize. Differs: model/zab has no such ensemble. */
+  /**
+   * An ensemble with one server has nobody to discover or synchronize. Differs: model/zab has no such
+   * ensemble.
+   */
   leadAlone(): void {
     const { zab } = this.#server;
     zab.acceptedEpoch++;
@@ -98,7 +102,10 @@ export class Leader {
     return this.#links.get(learner) ?? this.#observers.get(learner);
   }
 
-  /** Sends pings twice per tick. Once per tick, checks for silent learners, expired sessions and a missing quorum. */
+  /**
+   * Sends pings twice per tick. Once per tick, checks for silent learners, expired sessions and a missing
+   * quorum.
+   */
   tick(): void {
     const { timing, service } = this.#server;
     for (const link of [...this.#links.values(), ...this.#observers.values()]) {
@@ -198,7 +205,8 @@ export class Leader {
   /**
    * When the histories of a quorum are known, everyone adopts the most recent one.
    *
-   * A learner that comes later waits until everything that was proposed is committed, and new requests wait in the meantime.
+   * A learner that comes later waits until everything that was proposed is committed, and new requests wait
+   * in the meantime.
    */
   #countPromise(link: LearnerLink, message: Extract<ZabMessage, { type: "ACKEPOCH" }>): void {
     const { zab, id } = this.#server;

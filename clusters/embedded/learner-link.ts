@@ -29,11 +29,12 @@ export type SeeMessage = (
 ) => void;
 
 /**
- * The connection between one learner and its leader. Each end closes by itself. The first one to close destroys the messages
- * in both directions (a reset). The other end notices it when the reset arrives, or after a period of silence.
+ * The connection between one learner and its leader. Each end closes by itself. The first one to close
+ * destroys the messages in both directions (a reset). The other end notices it when the reset arrives, or
+ * after a period of silence.
  *
- * Differs from TCP, where data that has arrived can still be read after the peer has closed: here, it never arrived.
- * An asynchronous network can behave like that.
+ * Differs from TCP, where data that has arrived can still be read after the peer has closed: here, it never
+ * arrived. An asynchronous network can behave like that.
  */
 export class LearnerLink {
   readonly leader: LinkEnd;
@@ -42,7 +43,9 @@ export class LearnerLink {
   readonly toLearner: Pipe<LinkMessage>;
   leaderOpen = true;
   learnerOpen = true;
-  /** The message that the learner is writing to disk. It has left the pipe, but has not been processed yet. */
+  /**
+   * The message that the learner is writing to disk. It has left the pipe, but has not been processed yet.
+   */
   processing: ZabMessage | undefined;
   /** Messages that have reached the learner after that one. */
   inbox: LinkMessage[] = [];

@@ -2,8 +2,9 @@ import { type ZnodeTree, type Zxid, epochOf } from "../../model/index.ts";
 import { lastZxid, type Captured, type Logged } from "./zab-state.ts";
 
 /**
- * What a learner receives to make its history equal to the leader's (ZooKeeper's LearnerHandler.syncFollower): the
- * missing transactions, possibly after an order to drop surplus ones, or the whole tree.
+ * What a learner receives to make its history equal to the leader's (ZooKeeper's
+ * LearnerHandler.syncFollower): the missing transactions, possibly after an order to drop surplus ones, or
+ * the whole tree.
  */
 export type Synchronization =
   | { readonly kind: "DIFF"; readonly transactions: readonly Logged[] }
@@ -32,15 +33,15 @@ export function planSynchronization(
   if (history.length - common > snapshotBeyond) return snap();
   const transactions = history.log.slice(common, history.length);
   if (commonZxid === peerLastZxid) return { kind: "DIFF", transactions };
-  // Within one epoch, a log has no gaps before its end. Across epochs it may have some, so the learner needs the
-  // whole tree ("Cannot send TRUNC to peer, different epoch").
+  // Within one epoch, a log has no gaps before its end. Across epochs it may have some, so the learner needs
+  // the whole tree ("Cannot send TRUNC to peer, different epoch").
   if (epochOf(commonZxid) === epochOf(peerLastZxid)) return { kind: "TRUNC", zxid: commonZxid, transactions };
   return snap();
 }
 
 /**
- * The learner's history after the synchronization. The log is replaced instead of cut, because others may have
- * captured it.
+ * The learner's history after the synchronization. The log is replaced instead of cut, because others may
+ * have captured it.
  */
 export function synchronized(history: Logged[], sync: Synchronization): Logged[] {
   switch (sync.kind) {

@@ -9,7 +9,9 @@ export interface LearnerProcess extends Replica {
   dial(leader: ServerId, caller: Learner): void;
 }
 
-/** A server that follows or observes a leader: its connection, and the requests of its clients to the leader. */
+/**
+ * A server that follows or observes a leader: its connection, and the requests of its clients to the leader.
+ */
 export abstract class Learner {
   readonly leaderId: ServerId;
   protected readonly server: LearnerProcess;
@@ -66,7 +68,9 @@ export abstract class Learner {
     this.server.lookForLeader(reason);
   }
 
-  /** The server has crashed. `written` returns how many transactions of the current write reached the disk. */
+  /**
+   * The server has crashed. `written` returns how many transactions of the current write reached the disk.
+   */
   crash(written: (pending: number) => number): void {
     this.#isOver = true;
     this.endWrite(written);

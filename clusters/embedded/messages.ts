@@ -5,8 +5,8 @@ import type { Synchronization } from "./learner-sync.ts";
 
 /**
  * The messages of model/zab. Differs: PROPOSE, ACK and COMMIT contain one or more transactions, each of which
- * corresponds to one message there. Histories are passed as references to logs. `sync` contains what a learner lacks,
- * as DIFF, TRUNC or SNAP.
+ * corresponds to one message there. Histories are passed as references to logs. `sync` contains what a
+ * learner lacks, as DIFF, TRUNC or SNAP.
  */
 export type ZabMessage =
   | { readonly type: "CEPOCH"; readonly epoch: number }
@@ -57,7 +57,8 @@ export type ServiceMessage =
 export type LinkMessage = ZabMessage | ServiceMessage;
 
 /**
- * The message names in ZooKeeper's wire protocol. A synchronization is a single message here, named after its last real one.
+ * The message names in ZooKeeper's wire protocol. A synchronization is a single message here, named after its
+ * last real one.
  */
 const wireTypes: { readonly [type in LinkMessage["type"]]?: MessageType } = {
   CEPOCH: "FOLLOWERINFO",

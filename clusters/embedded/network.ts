@@ -21,8 +21,9 @@ const retransmissionMs = 200;
 const retransmissionsMax = 10;
 
 /**
- * The network from one server to another. While it is cut, nothing passes, and connections keep their packets (TCP).
- * Lost packets are sent again, so a connection's messages arrive late but in order. Lost datagrams are not repeated.
+ * The network from one server to another. While it is cut, nothing passes, and connections keep their packets
+ * (TCP). Lost packets are sent again, so a connection's messages arrive late but in order. Lost datagrams are
+ * not repeated.
  */
 export class Route {
   readonly #clock: VirtualClock;

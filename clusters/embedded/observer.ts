@@ -7,8 +7,8 @@ import type { Logged, ServerId } from "./zab-state.ts";
 const dialMs = 200;
 
 /**
- * A server without a vote. It receives committed transactions and serves clients like a follower. It acknowledges
- * nothing, and the leader does not count it. Differs: model/zab has no observers.
+ * A server without a vote. It receives committed transactions and serves clients like a follower. It
+ * acknowledges nothing, and the leader does not count it. Differs: model/zab has no observers.
  */
 export class Observer extends Learner {
   #hasHistory = false;

@@ -3,13 +3,14 @@ import { InputError } from "../../model/index.ts";
 /**
  * Defects for the ensemble, to test that checkers find them.
  *
- * - `commit-without-quorum`: the leader commits and answers before a majority has logged; it proposes a little later.
- * - `ack-before-log`: a server acknowledges what it has not logged. A crash loses it, and so does the end of the
- *   leader's term, when the queue to the disk is dropped.
- * - `unsynced-log`: a server acknowledges what it has written but not synced (ZooKeeper's forceSync=no). It survives a
- *   kill, but not a power cut.
- * - `session-from-the-future`: a server that lags behind accepts a session that has already seen a newer zxid. It does
- *   not ask the leader, from which it may be cut off.
+ * - `commit-without-quorum`: the leader commits and answers before a majority has logged; it proposes a
+ *   little later.
+ * - `ack-before-log`: a server acknowledges what it has not logged. A crash loses it, and so does the end of
+ *   the leader's term, when the queue to the disk is dropped.
+ * - `unsynced-log`: a server acknowledges what it has written but not synced (ZooKeeper's forceSync=no). It
+ *   survives a kill, but not a power cut.
+ * - `session-from-the-future`: a server that lags behind accepts a session that has already seen a newer
+ *   zxid. It does not ask the leader, from which it may be cut off.
  * - `unadopted-history`: a follower acknowledges NEWLEADER but keeps its own history.
  * - `reused-epoch`: a new leader takes the highest epoch that it received, without adding one.
  */
@@ -26,8 +27,8 @@ export type ServerVariant = keyof typeof serverVariants;
 
 export interface EmbeddedOptions {
   /**
-   * The seed of all random choices: latencies, disk writes and elections. The same seed and the same calls give the
-   * same history.
+   * The seed of all random choices: latencies, disk writes and elections. The same seed and the same calls
+   * give the same history.
    */
   readonly seed: number | string;
   /** The number of voters; 3 by default. */
@@ -36,7 +37,10 @@ export interface EmbeddedOptions {
   readonly observers?: number;
   readonly variant?: ServerVariant;
   readonly timing?: Partial<Timing>;
-  /** A learner that lacks more transactions than this gets the whole tree (SNAP); 500 by default, as in ZooKeeper. */
+  /**
+   * A learner that lacks more transactions than this gets the whole tree (SNAP); 500 by default, as in
+   * ZooKeeper.
+   */
   readonly snapshotBeyond?: number;
   /** The server's clock at virtual time 0, in ms since 1970. */
   readonly epochMs?: number;

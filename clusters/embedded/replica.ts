@@ -9,7 +9,9 @@ import type { Logged, ServerId, ZabState } from "./zab-state.ts";
 /** The names of a server's counters. */
 export type Counted = "DIFF" | "TRUNC" | "SNAP" | "election";
 
-/** The parts of a process that a leader, follower or observer uses: the log, tree, disk, clock and clients. */
+/**
+ * The parts of a process that a leader, follower or observer uses: the log, tree, disk, clock and clients.
+ */
 export interface Replica {
   readonly id: ServerId;
   readonly name: ServerName;

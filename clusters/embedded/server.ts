@@ -52,14 +52,14 @@ export interface ServerConditions {
 const goodConditions: ServerConditions = { disk: "well", slowDiskMs: 0, clockOffsetMs: 0, clockRate: 1 };
 
 /**
- * How a process ends. `killed`: its system keeps what was written. `power`: everything that was not synced is lost.
- * `disk`: the disk fails.
+ * How a process ends. `killed`: its system keeps what was written. `power`: everything that was not synced is
+ * lost. `disk`: the disk fails.
  */
 export type Crash = "killed" | "power" | "disk";
 
 /**
- * One server: a process with a disk. The disk (`zab`'s epochs and history, and the newest snapshot) survives a crash.
- * Everything else is lost.
+ * One server: a process with a disk. The disk (`zab`'s epochs and history, and the newest snapshot) survives
+ * a crash. Everything else is lost.
  */
 export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, ServingProcess {
   readonly id: ServerId;
@@ -209,8 +209,9 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   }
 
   /**
-   * Calls `done` when everything that was written is on disk. If the disk fails, the server exits. Differs: ZooKeeper
-   * returns to the election in the same process, and continues its log after the hole (ZOOKEEPER-4882).
+   * Calls `done` when everything that was written is on disk. If the disk fails, the server exits. Differs:
+   * ZooKeeper returns to the election in the same process, and continues its log after the hole
+   * (ZOOKEEPER-4882).
    */
   fsync(done: () => void): void {
     const fire = (): void => {
@@ -284,8 +285,8 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   }
 
   /**
-   * Damages the log of a server that is not running. `torn`: the last transaction is lost. `flipped`: the server notices the
-   * damage when it starts, and exits. `repairLog` undoes it.
+   * Damages the log of a server that is not running. `torn`: the last transaction is lost. `flipped`: the
+   * server notices the damage when it starts, and exits. `repairLog` undoes it.
    */
   damageLog(damage: LogDamage): void {
     if (this.#up) throw new Error(`${this.name} is up`);

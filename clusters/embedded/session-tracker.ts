@@ -4,7 +4,9 @@ interface Tracked {
   expiresAt: number;
 }
 
-/** The leader's list of live sessions (SessionTrackerImpl). A new leader gives every session its full timeout. */
+/**
+ * The leader's list of live sessions (SessionTrackerImpl). A new leader gives every session its full timeout.
+ */
 export class SessionTracker {
   readonly #sessions: Map<string, Tracked> = new Map();
 

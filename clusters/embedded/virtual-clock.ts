@@ -16,16 +16,17 @@ const stallMsMax = 3 * sleepMsMax;
 /**
  * Virtual time: a deterministic simulation of discrete events, whose users are ordinary async functions.
  *
- * Time stands still while user code runs. User code waits by awaiting a promise of this clock: `sleep`, or any made by
- * `waiting`. While any code waits, the clock runs events one by one. After an event that settled a promise, all microtasks
- * run before the next event. So everything that user code does in response happens at that same virtual time, in a fixed
- * order.
+ * Time stands still while user code runs. User code waits by awaiting a promise of this clock: `sleep`, or
+ * any made by `waiting`. While any code waits, the clock runs events one by one. After an event that settled
+ * a promise, all microtasks run before the next event. So everything that user code does in response happens
+ * at that same virtual time, in a fixed order.
  *
- * A seed reproduces a run only if user code follows two rules. It must not await anything that real time decides (files,
- * sockets, timers) while others wait for the clock. And it must not draw from an unseeded source.
+ * A seed reproduces a run only if user code follows two rules. It must not await anything that real time
+ * decides (files, sockets, timers) while others wait for the clock. And it must not draw from an unseeded
+ * source.
  *
- * A microtask that schedules a process.nextTick drains the queue: Node runs nextTick callbacks only when the queue of
- * microtasks is empty. (Measured on Node 20: 1.0 us per event; setImmediate takes 2.7 us.)
+ * A microtask that schedules a process.nextTick drains the queue: Node runs nextTick callbacks only when the
+ * queue of microtasks is empty. (Measured on Node 20: 1.0 us per event; setImmediate takes 2.7 us.)
  */
 export class VirtualClock implements Clock {
   readonly #events = new EventQueue();
@@ -55,16 +56,18 @@ export class VirtualClock implements Clock {
     this.scheduleAt(this.now() + delay, host, task);
   }
 
-  /** Like `schedule`, at a time that has not passed. Times are whole nanoseconds, so fractions are rounded up. */
+  /**
+   * Like `schedule`, at a time that has not passed. Times are whole nanoseconds, so fractions are rounded up.
+   */
   scheduleAt(time: number, host: Host | undefined, task: Task): void {
     this.#events.push(Math.ceil(time), host, task);
     if (this.#real !== undefined) this.#wake();
   }
 
   /**
-   * Ends virtual time: from now on, time passes in real time, whether or not any code is waiting. This is for ensembles with
-   * clients in other programs. If the process stalls because the machine is busy, this clock stalls too. Otherwise the
-   * sessions of healthy clients would expire.
+   * Ends virtual time: from now on, time passes in real time, whether or not any code is waiting. This is for
+   * ensembles with clients in other programs. If the process stalls because the machine is busy, this clock
+   * stalls too. Otherwise the sessions of healthy clients would expire.
    */
   followRealTime(): void {
     const lookedMs = performance.now();
@@ -101,8 +104,8 @@ export class VirtualClock implements Clock {
   }
 
   /**
-   * Resumes a paused host. Events that came due during the pause run now, in order. A throttled host handles them at
-   * its own speed.
+   * Resumes a paused host. Events that came due during the pause run now, in order. A throttled host handles
+   * them at its own speed.
    */
   resume(host: Host): void {
     host.paused = false;

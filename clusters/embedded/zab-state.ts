@@ -17,7 +17,8 @@ export interface Origin {
 }
 
 /**
- * A history as it was at one moment. Logs are only appended to or replaced, so the log and its length are sufficient.
+ * A history as it was at one moment. Logs are only appended to or replaced, so the log and its length are
+ * sufficient.
  */
 export interface Captured {
   readonly log: readonly Logged[];
@@ -32,8 +33,9 @@ export function lastZxid({ log, length }: Captured): Zxid {
  * One server's part of the protocol. `acceptedEpoch`, `currentEpoch` and `history` are on
  * disk and survive a crash. `lastCommitted` starts from 0 again.
  *
- * Differs: the model keeps the acknowledgements with each proposal. Here, `ackIndex` has a number for each learner,
- * because acknowledgements come in order: a learner has acknowledged exactly the transactions up to one position.
+ * Differs: the model keeps the acknowledgements with each proposal. Here, `ackIndex` has a number for each
+ * learner, because acknowledgements come in order: a learner has acknowledged exactly the transactions up to
+ * one position.
  */
 export class ZabState {
   role: "LOOKING" | "FOLLOWING" | "LEADING" = "LOOKING";

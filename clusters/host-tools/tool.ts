@@ -8,8 +8,8 @@ import { OperationError } from "../../model/index.ts";
 export type ProgressListener = (line: string) => void;
 
 /**
- * True if there is a program with that name in the PATH, or in system folders that may be missing from an ordinary
- * user's PATH.
+ * True if there is a program with that name in the PATH, or in system folders that may be missing from an
+ * ordinary user's PATH.
  */
 export function hasTool(name: string): boolean {
   const folders = [...(process.env["PATH"] ?? "").split(delimiter), "/usr/sbin", "/sbin"];
@@ -31,8 +31,8 @@ export interface ToolResult {
 const outputCharsMax = 64 * 1024;
 
 /**
- * Runs a program to completion, without standard input. Returns the last 64 Ki characters of its output instead of showing
- * them.
+ * Runs a program to completion, without standard input. Returns the last 64 Ki characters of its output
+ * instead of showing them.
  */
 export function runTool(name: string, parameters: readonly string[]): Promise<ToolResult> {
   return new Promise((resolve, reject) => {

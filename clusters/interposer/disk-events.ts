@@ -13,11 +13,16 @@ export interface DiskEvent {
 const form =
   /^\d+ +(\d+\.\d+) (\w+)\((?:\d+<|(?:AT_FDCWD\S* )?")[\w/]*\/version-2\/([\w.]+)(?:>, "([^"]*)")?.* = (\d+)(?: <([\d.]+)>)?$/;
 
-/** If another thread ends during a call, strace ends the call's line with this, and continues on the next one. */
+/**
+ * If another thread ends during a call, strace ends the call's line with this, and continues on the next one.
+ */
 const unfinished = " <unfinished ...>";
 
 const fileHeaderBytes = 16;
-/** A record is a checksum (8 bytes), a length (4), a session (8), a cxid (4), a zxid (8), the rest, and one byte at its end. */
+/**
+ * A record is a checksum (8 bytes), a length (4), a session (8), a cxid (4), a zxid (8), the rest, and one
+ * byte at its end.
+ */
 const record = { length: 8, zxid: 24, head: 32, frame: 13 } as const;
 
 /** Turns the system calls of one process of a server into disk events. */
@@ -25,7 +30,8 @@ export class DiskEventReader {
   /** What was written to each temporary file of an epoch. */
   readonly #epochs = new Map<string, string>();
   /**
-   * For each log: the start of a record whose zxid has not arrived yet, and the bytes that remain of the previous record.
+   * For each log: the start of a record whose zxid has not arrived yet, and the bytes that remain of the
+   * previous record.
    */
   readonly #logs = new Map<string, { readonly begun: Buffer; readonly left: number }>();
   #interrupted = "";
@@ -68,7 +74,8 @@ export class DiskEventReader {
     const zxids: string[] = [];
     let at = left;
     while (at + record.head <= bytes.length) {
-      // A checksum has only 32 bits. So the trace began within a record, and nothing can be read until the next sync.
+      // A checksum has only 32 bits. So the trace began within a record, and nothing can be read until the
+      // next sync.
       if (bytes.readUInt32BE(at) !== 0) at = Infinity;
       else {
         zxids.push(bytes.readBigUInt64BE(at + record.zxid).toString(16));

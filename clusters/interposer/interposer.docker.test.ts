@@ -6,9 +6,10 @@ import { dockerForTests } from "../testing/docker.ts";
 const docker = await dockerForTests();
 
 /**
- * The kernel asks whether a server listens before it delivers a connection. A server that begins to listen between the two
- * must not receive a connection that bypasses the interposer. The window lasts microseconds and was hit once in a few
- * thousand connections, so this test checks where a connection goes when nothing is listening.
+ * The kernel asks whether a server listens before it delivers a connection. A server that begins to listen
+ * between the two must not receive a connection that bypasses the interposer. The window lasts microseconds
+ * and was hit once in a few thousand connections, so this test checks where a connection goes when nothing is
+ * listening.
  */
 test.skipIf(docker.reason !== undefined)(
   docker.title("a connection that comes just before a server listens cannot reach it past the interposer"),

@@ -28,8 +28,8 @@ const responseTimeoutMs = 10_000;
 /**
  * Shows every message between the servers of an ensemble, and holds, steps, drops or cuts individual ones.
  *
- * Servers run unmodified and share one configuration. In each server's network namespace, iptables redirects traffic for
- * ports 2888 and 3888 to a relay that decodes, records and forwards it (relay.ts).
+ * Servers run unmodified and share one configuration. In each server's network namespace, iptables redirects
+ * traffic for ports 2888 and 3888 to a relay that decodes, records and forwards it (relay.ts).
  */
 export class Interposer {
   readonly #taps = new Map<number, Tap>();

@@ -6,8 +6,9 @@ import { LineBuffer } from "./lines.ts";
 const chunkBytes = 4 << 20;
 
 /**
- * Reads the record of a run's messages, by default without pings and forwarded requests, which say nothing about the
- * protocol's state. A last line that was cut off by a kill is left out. Throws InputError for any other line that is not a message.
+ * Reads the record of a run's messages, by default without pings and forwarded requests, which say nothing
+ * about the protocol's state. A last line that was cut off by a kill is left out. Throws InputError for any
+ * other line that is not a message.
  */
 export function readMessageRecord(
   path: string,
@@ -17,7 +18,8 @@ export function readMessageRecord(
   const file = openSync(path, "r");
   try {
     const bytes = Buffer.allocUnsafe(chunkBytes);
-    const [decoder, lines] = [new StringDecoder("utf8"), new LineBuffer()];
+    const decoder = new StringDecoder("utf8");
+    const lines = new LineBuffer();
     for (let count = readSync(file, bytes); count > 0; count = readSync(file, bytes)) {
       for (const event of readMessages(lines.add(decoder.write(bytes.subarray(0, count))))) {
         if (!skipped.includes(event.type)) events.push(event);

@@ -1,10 +1,10 @@
 /**
  * For iptables-restore with --noflush, because the table also holds Docker's own DNS rules.
  *
- * `-m socket` matches only while the server listens, so that a closed port still refuses and ZooKeeper's own retries work.
- * Packets that do not match go to a port on which nothing ever listens. Otherwise a server that starts listening just after
- * the rule was evaluated would accept a connection that the interposer never sees. The interposer's connections come from
- * the server's own address, not from eth0, and pass.
+ * `-m socket` matches only while the server listens, so that a closed port still refuses and ZooKeeper's own
+ * retries work. Packets that do not match go to a port on which nothing ever listens. Otherwise a server that
+ * starts listening just after the rule was evaluated would accept a connection that the interposer never
+ * sees. The interposer's connections come from the server's own address, not from eth0, and pass.
  */
 export const redirection: string = [
   "*nat",

@@ -1,14 +1,18 @@
 /**
- * The program that runs beside each server: `node relay.mjs OPTIONS`. It must work with the Node of the tools image, which is 18.
+ * The program that runs beside each server: `node relay.mjs OPTIONS`. It must work with the Node of the tools
+ * image, which is 18.
  *
- * It reads a RelayCommand from each line of its input. It prints "ready", then a line for each event, and "rules ID" when a table
- * is in force. When its input ends, everything passes unrecorded, so that the ensemble outlives its observer.
+ * It reads a RelayCommand from each line of its input. It prints "ready", then a line for each event, and
+ * "rules ID" when a table is in force. When its input ends, everything passes unrecorded, so that the
+ * ensemble outlives its observer.
  */
 import { createInterface } from "node:readline";
 import { formatMessageLine } from "../../model/quorum/index.ts";
 import { Relay, type RelayCommand, type RelayOptions } from "./relay.ts";
 
-/** Lines are written in batches, because the Engine spends more on a write than the relay spends on a message. */
+/**
+ * Lines are written in batches, because the Engine spends more on a write than the relay spends on a message.
+ */
 const batchMs = 20;
 let batch = "";
 let isWatched = true;

@@ -19,12 +19,17 @@ export interface RelayOptions {
   readonly peers: { readonly [address: string]: number };
 }
 
-/** A command for a relay. A table of rules replaces the previous one. A step lets one held packet of port 2888 pass. */
+/**
+ * A command for a relay. A table of rules replaces the previous one. A step lets one held packet of port 2888
+ * pass.
+ */
 export type RelayCommand =
   | { readonly do: "set rules"; readonly id: number; readonly rules: readonly MessageRule[] }
   | { readonly do: "step"; readonly from: number; readonly to: number };
 
-/** Receives each event before its message is forwarded. `isUrgent` says that somebody may be waiting for it. */
+/**
+ * Receives each event before its message is forwarded. `isUrgent` says that somebody may be waiting for it.
+ */
 export type RelayListener = (event: MessageEvent, isUrgent: boolean) => void;
 
 type Port = MessageEvent["port"];
@@ -53,8 +58,8 @@ const waitingBytesMax = 4 * 2 ** 20;
 const nothing: Buffer = Buffer.alloc(0);
 
 /**
- * Stands between one server and the peers that connect to it, and shows and controls every message. A connection carries both
- * directions, so each message is seen once: where its connection was accepted.
+ * Stands between one server and the peers that connect to it, and shows and controls every message. A
+ * connection carries both directions, so each message is seen once: where its connection was accepted.
  */
 export class Relay {
   readonly #options: RelayOptions;
@@ -69,7 +74,10 @@ export class Relay {
     this.#listener = listener;
   }
 
-  /** Accepts the connections for a port of the protocol at `ownPort`, and forwards them to the server's `serverPort`. */
+  /**
+   * Accepts the connections for a port of the protocol at `ownPort`, and forwards them to the server's
+   * `serverPort`.
+   */
   listen(port: Port, ownPort: number, serverPort: number = port): Promise<Server> {
     const options = { allowHalfOpen: true, noDelay: true };
     const listening = createServer({ ...options, pauseOnConnect: true }, (peer) => {
@@ -136,7 +144,8 @@ export class Relay {
     this.#report(inbound, "open");
     for (const flow of [inbound, outbound]) {
       const received = (bytes: Buffer | undefined): void => {
-        // After the message arrives and before it is forwarded, so that times follow causal order across all servers.
+        // After the message arrives and before it is forwarded, so that times follow causal order across all
+        // servers.
         this.#readClock();
         if (bytes === undefined) flow.hasEnded = true;
         else flow.buffer = flow.buffer.length === 0 ? bytes : Buffer.concat([flow.buffer, bytes]);
@@ -158,7 +167,8 @@ export class Relay {
     if (passing.length > 0) target.write(passing.length === 1 ? passing[0]! : Buffer.concat(passing));
     if (isCut) this.#end(flow, "cut");
     else if (flow.hasEnded) {
-      // Data in transit arrives before the close. Held data is lost, as when a machine dies along with its network.
+      // Data in transit arrives before the close. Held data is lost, as when a machine dies along with its
+      // network.
       if (flow.isHeld || target.writableLength === 0) this.#end(flow, "close");
       else target.write(nothing, () => this.#end(flow, "close"));
     } else if (Math.max(target.writableLength, flow.isHeld ? flow.buffer.length : 0) >= waitingBytesMax)
@@ -194,7 +204,9 @@ export class Relay {
     return { length: flow.buffer.length };
   }
 
-  /** Applies the rules to the first message in the buffer, and reports it. A held message is reported once. */
+  /**
+   * Applies the rules to the first message in the buffer, and reports it. A held message is reported once.
+   */
   #decide(flow: Flow, { type, zxid, details }: QuorumMessage): MessageRule["action"] {
     let action = actionFor(this.#rules, flow, { type, zxid });
     if (action === "hold" && flow.steps > 0) {

@@ -4,8 +4,8 @@ import { InputError, messageTypes, type MessageType } from "../../model/index.ts
  * A rule for messages between servers. Absent parts match everything.
  *
  * `hold` keeps a message and all later ones of its stream until a later table lets it pass. `cut` resets the
- * connection instead of delivering the message. `drop` loses a single message. TCP never does that, so no finding may
- * depend on it.
+ * connection instead of delivering the message. `drop` loses a single message. TCP never does that, so no
+ * finding may depend on it.
  */
 export interface MessageRule {
   readonly action: "hold" | "drop" | "cut" | "pass";
@@ -27,7 +27,10 @@ export function checkRules(rules: readonly MessageRule[]): void {
     );
 }
 
-/** The action of the first rule that matches. Without a message, only a rule for every message of the direction matches. */
+/**
+ * The action of the first rule that matches. Without a message, only a rule for every message of the
+ * direction matches.
+ */
 export function actionFor(
   rules: readonly MessageRule[],
   direction: { readonly from: number; readonly to: number },

@@ -140,7 +140,9 @@ export const watcherKinds: ReadonlyMap<number, WatcherKind> = new Map(
 /** What the servers of a release understand: 3.4 lacks create2 and reconfig, 3.5 lacks addWatch. */
 export type Dialect = "3.4" | "3.5" | "3.6";
 
-/** The dialect of a release: "3.4.14" gives "3.4", "3.9.5" gives "3.6". Unknown releases count as the newest. */
+/**
+ * The dialect of a release: "3.4.14" gives "3.4", "3.9.5" gives "3.6". Unknown releases count as the newest.
+ */
 export function dialectOf(release: string): Dialect {
   if (includesChange(release, ["3.6.0"])) return "3.6";
   return includesChange(release, ["3.5.0"]) ? "3.5" : "3.4";

@@ -40,8 +40,8 @@ export interface ConnectionOptions extends ConnectOptions {
 const requestTimeoutDefaultMs = 10_000;
 const openRequestsMaxDefault = 10_000;
 /**
- * Sufficient for a request of jute.maxbuffer's size. Requests beyond it are `unsent`, so a caller that is faster than
- * the socket notices it.
+ * Sufficient for a request of jute.maxbuffer's size. Requests beyond it are `unsent`, so a caller that is
+ * faster than the socket notices it.
  */
 const unsentBytesMax = 16 * 1024 * 1024;
 
@@ -60,9 +60,9 @@ interface OpenRequest {
 /**
  * One session's connection to one server.
  *
- * Requests are answered in order. A reply out of order ends the connection, and so does everything else that violates
- * the protocol. A watch event is delivered before the replies that came after it, and after the callers of those that
- * came before it have run.
+ * Requests are answered in order. A reply out of order ends the connection, and so does everything else that
+ * violates the protocol. A watch event is delivered before the replies that came after it, and after the
+ * callers of those that came before it have run.
  */
 export class ServerConnection implements ClusterClient {
   readonly server: ServerName;
@@ -83,7 +83,10 @@ export class ServerConnection implements ClusterClient {
   #xid = 0;
   #closed: string | undefined;
   #closing = false;
-  /** True if the callers of some replies may not have run yet. A socket can deliver two chunks before any promise settles. */
+  /**
+   * True if the callers of some replies may not have run yet. A socket can deliver two chunks before any
+   * promise settles.
+   */
   #repliesPending = false;
   #deferred = false;
   #closeAfterFrames: string | undefined;
@@ -243,7 +246,8 @@ export class ServerConnection implements ClusterClient {
     if (header.xid === specialXid.ping) return;
     const queue = header.xid === specialXid.auth ? this.#openAuth : this.#open;
     const open = matching(queue, header);
-    // The request stays in the queue until its response has been read. If that fails, it still needs an outcome.
+    // The request stays in the queue until its response has been read. If that fails, it still needs an
+    // outcome.
     const response = readResponse(reader, open.request, open.type, header);
     queue.shift();
     if (header.zxid > this.#lastZxidSeen) this.#lastZxidSeen = header.zxid;
@@ -256,7 +260,9 @@ export class ServerConnection implements ClusterClient {
     if (open.request.op === "closeSession") this.#end("the session was closed");
   }
 
-  /** Lets the callers of earlier replies run before the event. Promises settle only when this turn has ended. */
+  /**
+   * Lets the callers of earlier replies run before the event. Promises settle only when this turn has ended.
+   */
   #deferEvent(event: WatchEvent): void {
     this.#deferred = true;
     this.#socket.pause();

@@ -34,7 +34,10 @@ export type FourLetterReply =
   | { readonly answered: true; readonly text: string }
   | { readonly answered: false; readonly reason: string };
 
-/** Sends a server one of its four-letter words, or lines of another text protocol. Never throws: it is normal here that a server does not answer. */
+/**
+ * Sends a server one of its four-letter words, or lines of another text protocol. Never throws: it is normal
+ * here that a server does not answer.
+ */
 export function askServer(
   word: FourLetterWord | `${string}\r\n` | Buffer,
   options: FourLetterOptions,
@@ -80,7 +83,10 @@ export interface ServerStatus {
   readonly release: string | undefined;
 }
 
-/** Reads the response to `srvr` or `stat`. If the response says that the server has no quorum, the role is "none". */
+/**
+ * Reads the response to `srvr` or `stat`. If the response says that the server has no quorum, the role is
+ * "none".
+ */
 export function parseServerStatus(text: string): ServerStatus {
   const line = (label: string): string | undefined => new RegExp(`^${label}: *(\\S+)`, "m").exec(text)?.[1];
   const mode = line("Mode");

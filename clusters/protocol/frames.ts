@@ -6,8 +6,8 @@ export const frameBytesMaxDefault: number = 4 * 1024 * 1024;
 /**
  * Splits a stream of bytes into frames. Each has an i32 length, followed by that many bytes.
  *
- * Each byte is copied at most once, however the stream is chunked. Only the current chunk and at most one incomplete frame
- * are kept. Add a chunk with `push`, then take frames until `next` returns undefined.
+ * Each byte is copied at most once, however the stream is chunked. Only the current chunk and at most one
+ * incomplete frame are kept. Add a chunk with `push`, then take frames until `next` returns undefined.
  */
 export class FrameReader {
   readonly #bytesMax: number;

@@ -16,8 +16,8 @@ const noPassword = "00".repeat(16);
 /**
  * Opens a session on one server, or moves one there (`resume`).
  *
- * Errors of a server or the network are a ConnectResult and are never thrown. Throws InputError for options that
- * cannot be sent.
+ * Errors of a server or the network are a ConnectResult and are never thrown. Throws InputError for options
+ * that cannot be sent.
  */
 export async function connectToServer(options: ConnectionOptions): Promise<ConnectResult> {
   const first = new JuteWriter();
@@ -36,7 +36,9 @@ export async function connectToServer(options: ConnectionOptions): Promise<Conne
   });
 }
 
-/** Lasts from the connection attempt to the server's response. Then a ServerConnection takes over the socket. */
+/**
+ * Lasts from the connection attempt to the server's response. Then a ServerConnection takes over the socket.
+ */
 class Handshake {
   readonly #options: ConnectionOptions;
   readonly #socket: Duplex;

@@ -9,8 +9,8 @@ const zxidHighMax = 0x1fffff;
 /**
  * Reads jute's binary encoding from a buffer: big-endian integers, and strings and vectors with their length.
  *
- * It trusts nothing: each length is compared with the remaining bytes before anything is allocated. Every method
- * throws ProtocolError, with the field, what was expected, and the position.
+ * It trusts nothing: each length is compared with the remaining bytes before anything is allocated. Every
+ * method throws ProtocolError, with the field, what was expected, and the position.
  */
 export class JuteReader {
   readonly bytes: Buffer;

@@ -5,8 +5,9 @@ import { opCode } from "./codes.ts";
 import { writeConnectRequest } from "./records.ts";
 
 /**
- * Opens a session, sends a `check` of "/" outside a multi, and hangs up. The protocol has that request, but Apache's client never
- * sends it. No release answers it properly, so only its effect on the servers counts. Never throws.
+ * Opens a session, sends a `check` of "/" outside a multi, and hangs up. The protocol has that request, but
+ * Apache's client never sends it. No release answers it properly, so only its effect on the servers counts.
+ * Never throws.
  */
 export async function sendLoneCheck(endpoint: Endpoint): Promise<void> {
   const bytes = new JuteWriter();

@@ -23,7 +23,10 @@ export interface ClientPacket {
   readonly setsWatch?: boolean;
 }
 
-/** Bytes to pass on. Handshakes, pings and whatever is not ZooKeeper's protocol in plain text have no `packet`. */
+/**
+ * Bytes to pass on. Handshakes, pings and whatever is not ZooKeeper's protocol in plain text have no
+ * `packet`.
+ */
 export interface Piece {
   readonly bytes: Buffer;
   readonly packet?: ClientPacket | undefined;
@@ -81,7 +84,10 @@ export class PacketSplitter {
   }
 }
 
-/** The session in the first bytes that a server sends on a connection; undefined if they are not a whole handshake that grants one. */
+/**
+ * The session in the first bytes that a server sends on a connection; undefined if they are not a whole
+ * handshake that grants one.
+ */
 export function grantedSession(bytes: Buffer): SessionCredentials | undefined {
   try {
     const frames = new FrameReader();

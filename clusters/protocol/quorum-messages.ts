@@ -79,7 +79,10 @@ function readSnapshotBytes(bytes: Buffer): StreamPart | undefined {
   return length > 0 ? { length, next: readSnapshotBytes } : undefined;
 }
 
-/** Port 3888: what the caller sends first. Since 3.5, a negative version precedes its number, and its address follows. */
+/**
+ * Port 3888: what the caller sends first. Since 3.5, a negative version precedes its number, and its address
+ * follows.
+ */
 export function readGreeting(bytes: Buffer): StreamPart | undefined {
   if (bytes.length < 8) return undefined;
   const reader = new JuteReader(bytes);
@@ -104,7 +107,9 @@ export function readNotification(bytes: Buffer): StreamPart | undefined {
   if (vote.remaining === 0) throw new ProtocolError("notification: expected a vote, found nothing");
   const part = { length: reader.offset, next: readNotification };
   if (vote.remaining < 36) return { ...part, message: { type: "NOTIFICATION", zxid: "0" } };
-  const [state, leader, zxid] = [vote.i32("state"), vote.bigint("leader"), vote.hex64("zxid").slice(2)];
+  const state = vote.i32("state");
+  const leader = vote.bigint("leader");
+  const zxid = vote.hex64("zxid").slice(2);
   const details = {
     state: states[state] ?? String(state),
     leader: String(leader),
@@ -114,7 +119,10 @@ export function readNotification(bytes: Buffer): StreamPart | undefined {
   return { ...part, message: { type: "NOTIFICATION", zxid, details } };
 }
 
-/** Passes over a field that begins with its length, and returns a reader for it; undefined if it has not all arrived. */
+/**
+ * Passes over a field that begins with its length, and returns a reader for it; undefined if it has not all
+ * arrived.
+ */
 function readField(reader: JuteReader, field: string, bytesMax: number): JuteReader | undefined {
   if (reader.remaining < 4) return undefined;
   const length = reader.i32(field);

@@ -166,7 +166,9 @@ export function writeStrings(writer: JuteWriter, strings: readonly string[]): vo
   writer.vector(strings, (to, text) => to.string(text));
 }
 
-/** A MultiHeader {type, done, err} comes before each part of a multi or a multiRead, and of their responses. */
+/**
+ * A MultiHeader {type, done, err} comes before each part of a multi or a multiRead, and of their responses.
+ */
 export function writeMultiHeader(writer: JuteWriter, type: number, error: number): void {
   writer.i32(type);
   writer.bool(false);

@@ -21,7 +21,8 @@ import {
 /**
  * Reads a reply after its header. `type` is the type under which the request was sent.
  *
- * A body after an error is skipped, as in ZooKeeper's client. Servers send one in rare cases. Throws ProtocolError.
+ * A body after an error is skipped, as in ZooKeeper's client. Servers send one in rare cases. Throws
+ * ProtocolError.
  */
 export function readResponse(
   reader: JuteReader,
@@ -122,8 +123,8 @@ function readSubResult(reader: JuteReader, type: number): SubResult {
 }
 
 /**
- * Writes a reply with its header, as a server does. `partTypes` are the types of a multi's parts. Throws if the response lacks
- * a field of this reply.
+ * Writes a reply with its header, as a server does. `partTypes` are the types of a multi's parts. Throws if
+ * the response lacks a field of this reply.
  */
 export function writeResponse(
   writer: JuteWriter,

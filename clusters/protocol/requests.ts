@@ -64,8 +64,8 @@ export function fixedXid(request: ClientRequest): number | undefined {
 }
 
 /**
- * The type under which a request is sent. A single check is sent as a multi of one. Differs: the API has a separate
- * type for it, but servers fail to serialize the response and never send it.
+ * The type under which a request is sent. A single check is sent as a multi of one. Differs: the API has a
+ * separate type for it, but servers fail to serialize the response and never send it.
  */
 export function requestType(request: ClientRequest, dialect: Dialect): number {
   switch (request.op) {

@@ -22,15 +22,17 @@ import type { ConnectionDecoder } from "../capture/index.ts";
 /** ZooKeeper's default for jute.maxbuffer. A server hangs up on a longer request. */
 const requestBytesMax = 0xfffff;
 
-/** A socket is not read while this many of its requests are outstanding (ZooKeeper's globalOutstandingLimit). */
+/**
+ * A socket is not read while this many of its requests are outstanding (ZooKeeper's globalOutstandingLimit).
+ */
 const openMax = 1000;
 
 /** A client that leaves this much data unread is disconnected. */
 const unreadBytesMax = 64 * 1024 * 1024;
 
 /**
- * A client in another program, connected to a simulated server. Its input is untrusted until decoded. A protocol violation
- * ends the connection and affects nothing else.
+ * A client in another program, connected to a simulated server. Its input is untrusted until decoded. A
+ * protocol violation ends the connection and affects nothing else.
  */
 export class ClientSocket {
   readonly #socket: Socket;

@@ -12,8 +12,8 @@ export interface WordContext {
 const version = `${latestFeatures.version}-zabcheck`;
 
 /**
- * ZooKeeper's responses to four-letter words, by word. Differs: latencies are not measured and shown as 0, and `mntr` has only
- * the values that mean something here.
+ * ZooKeeper's responses to four-letter words, by word. Differs: latencies are not measured and shown as 0,
+ * and `mntr` has only the values that mean something here.
  */
 const responses: { readonly [word: string]: (context: WordContext) => string } = {
   ruok: () => "imok",

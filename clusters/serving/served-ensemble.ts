@@ -35,8 +35,8 @@ export interface ServedClient {
 }
 
 /**
- * Only faults cause delays. Servers give up on each other after 800 ms. Sessions may be as short as 400 ms, so that tests
- * need not wait.
+ * Only faults cause delays. Servers give up on each other after 800 ms. Sessions may be as short as 400 ms,
+ * so that tests need not wait.
  */
 const timing: Partial<Timing> = {
   bootMs: 10,
@@ -47,8 +47,8 @@ const timing: Partial<Timing> = {
 };
 
 /**
- * An embedded ensemble in real time, whose servers also listen on the loopback interface and serve ZooKeeper's client
- * protocol there.
+ * An embedded ensemble in real time, whose servers also listen on the loopback interface and serve
+ * ZooKeeper's client protocol there.
  */
 export class ServedCluster extends EmbeddedCluster {
   readonly #port: number;
@@ -74,12 +74,16 @@ export class ServedCluster extends EmbeddedCluster {
     );
   }
 
-  /** In the history, somebody else closes the session. Otherwise the servers would be blamed for ending it too early. */
+  /**
+   * In the history, somebody else closes the session. Otherwise the servers would be blamed for ending it too
+   * early.
+   */
   override expireSession(session: string): void {
     super.expireSession(session);
     if (this.#recording === undefined) return;
     const { record } = this.#recording.options;
-    const [process, request] = [this.#recording.takeProcess(), { op: "closeSession" } as const];
+    const process = this.#recording.takeProcess();
+    const request = { op: "closeSession" } as const;
     record({ ...znodeInvocation(process, request), session });
     record(
       znodeCompletion(

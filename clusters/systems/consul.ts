@@ -36,7 +36,9 @@ export const consul: System = {
     };
     return {
       command: [
-        ...["consul", "agent", "-server"],
+        "consul",
+        "agent",
+        "-server",
         ...Object.entries(options).map(([option, value]) => `-${option}=${value}`),
         ...peers.map((peer) => `-retry-join=${peer.address}`),
       ],

@@ -19,7 +19,10 @@ const artifacts = [
   "org.springframework.cloud:spring-cloud-starter-netflix-eureka-server:4.3.0",
 ];
 
-/** By default, caches and self-preservation delay changes by minutes. Without them, only replication can be late. */
+/**
+ * By default, caches and self-preservation delay changes by minutes. Without them, only replication can be
+ * late.
+ */
 const properties = [
   "eureka.server.use-read-only-response-cache=false",
   "eureka.server.response-cache-auto-expiration-in-seconds=0",
@@ -58,8 +61,13 @@ export const eureka: System = {
     ];
     return {
       command: [
-        ...["java", "-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"],
-        ...["-cp", "/opt/system:/opt/system/lib/*", "registry.Main"],
+        "java",
+        "-Xmx256m",
+        "-XX:TieredStopAtLevel=1",
+        "-XX:+UseSerialGC",
+        "-cp",
+        "/opt/system:/opt/system/lib/*",
+        "registry.Main",
         ...[...own, ...properties].map((property) => `--${property}`),
       ],
     };

@@ -14,8 +14,8 @@ export { faultsOfSystems, type System } from "./system.ts";
 export const systems: readonly System[] = [etcd, redis, consul, eureka];
 
 /**
- * The command line that starts a client of a system, following the contract in docs/programs.md. Throws OperationError if it
- * cannot run here.
+ * The command line that starts a client of a system, following the contract in docs/programs.md. Throws
+ * OperationError if it cannot run here.
  */
 export function clientCommand({ name, clientPackages = [] }: System): string {
   const { resolve } = createRequire(import.meta.url);

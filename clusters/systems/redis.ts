@@ -7,7 +7,8 @@ const sentinelPort = 26379;
 const idOf = (peer: SystemPeer): string => Buffer.from(peer.address.padEnd(20)).toString("hex");
 
 function sentinelOf(position: number, peers: readonly SystemPeer[]): readonly string[] {
-  const [own, first] = [peers[position]!, peers[0]!];
+  const own = peers[position]!;
+  const first = peers[0]!;
   const others = peers.filter((peer) => peer !== own);
   return [
     `port ${sentinelPort}`,

@@ -35,8 +35,8 @@ export interface Installation {
 }
 
 /**
- * A system that keeps state on several servers and is an alternative to ZooKeeper. To add one, create a file in this folder,
- * put its client in `clients`, and list it in index.ts.
+ * A system that keeps state on several servers and is an alternative to ZooKeeper. To add one, create a file
+ * in this folder, put its client in `clients`, and list it in index.ts.
  */
 export interface System {
   readonly name: string;
@@ -52,10 +52,15 @@ export interface System {
   readonly clientPackages?: readonly string[];
   /** The workloads that make sense for it. */
   readonly workloads: readonly string[];
-  /** The settings that a run can choose with `--option`. Each name maps to its values, with the default first. */
+  /**
+   * The settings that a run can choose with `--option`. Each name maps to its values, with the default first.
+   */
   readonly settings: Readonly<Record<string, readonly [string, ...string[]]>>;
   /** The server at a position. */
   server(position: number, peers: readonly SystemPeer[]): ServerProcess;
-  /** The role that a server reports; "none" if it does not serve. Servers without a leader are all "standalone". */
+  /**
+   * The role that a server reports; "none" if it does not serve. Servers without a leader are all
+   * "standalone".
+   */
   role(endpoint: Endpoint): Promise<ServerRole>;
 }

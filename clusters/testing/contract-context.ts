@@ -5,7 +5,9 @@ import type { ServerName } from "../../model/server-names.ts";
 
 /** Time limits, in the cluster's own time (Cluster.clock) unless noted otherwise. */
 export interface ContractOptions {
-  /** Creates a cluster with at least three voters. It is started once, and faults are healed between tests. */
+  /**
+   * Creates a cluster with at least three voters. It is started once, and faults are healed between tests.
+   */
   readonly make: () => Cluster | Promise<Cluster>;
   /** The kinds of faults to test besides partitions, kills and pauses, which every cluster supports. */
   readonly faults: readonly FaultKind[];

@@ -47,8 +47,8 @@ export async function ask(client: ClusterClient, request: ZnodeRequest): Promise
 }
 
 /**
- * Writes through a new session, and creates the znode if necessary. Repeats the write until it is answered. Returns the
- * duration of the answered write in ms.
+ * Writes through a new session, and creates the znode if necessary. Repeats the write until it is answered.
+ * Returns the duration of the answered write in ms.
  */
 export async function write(cluster: DockerCluster, path: string, data: string): Promise<number> {
   for (let attempt = 0; attempt < 100; attempt++) {
@@ -146,8 +146,8 @@ function textOf(path: string): string {
 }
 
 /**
- * The time in ms for a TCP connection from one server to a port of another, or the error. Measured in the first
- * server's network.
+ * The time in ms for a TCP connection from one server to a port of another, or the error. Measured in the
+ * first server's network.
  */
 export async function dial(
   cluster: DockerCluster,

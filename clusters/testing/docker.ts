@@ -2,9 +2,9 @@ import { OperationError } from "../../model/index.ts";
 import { connectEngine } from "../docker/engine.ts";
 
 /**
- * Says whether tests that need Docker can run: `describe.skipIf(docker.reason !== undefined)(docker.title("..."),
- * ...)`. Throws if there is no Docker Engine and ZABCHECK_REQUIRE_DOCKER=1 is set, because a skipped test would then
- * hide a problem.
+ * Says whether tests that need Docker can run: `describe.skipIf(docker.reason !==
+ * undefined)(docker.title("..."), ...)`. Throws if there is no Docker Engine and ZABCHECK_REQUIRE_DOCKER=1 is
+ * set, because a skipped test would then hide a problem.
  */
 export interface DockerForTests {
   /** The reason why they cannot. */

@@ -130,8 +130,8 @@ export function drawFaults(
 }
 
 /**
- * Half of the faults are partitions, kills and pauses. Damaged logs are left out, because ZAB does not tolerate them
- * in every state.
+ * Half of the faults are partitions, kills and pauses. Damaged logs are left out, because ZAB does not
+ * tolerate them in every state.
  */
 export function drawFault(random: Random, servers: readonly ServerName[]): Fault {
   const kind = random.below(18);

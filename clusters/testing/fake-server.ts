@@ -45,7 +45,10 @@ export interface FakeServerOptions {
   readonly ignores?: "pings" | "connect";
 }
 
-/** A ZooKeeper server for tests of the wire protocol. It listens on the loopback and answers as the test wants. */
+/**
+ * A ZooKeeper server for tests of the wire protocol. It listens on the loopback and answers as the test
+ * wants.
+ */
 export class FakeServer {
   readonly options: FakeServerOptions;
   readonly connections: FakeConnection[] = [];

@@ -19,8 +19,8 @@ export interface OtherRunOptions {
 }
 
 /**
- * Starts a process that creates an ensemble and applies faults, and waits for it. The process runs the code that `npm
- * test` has built.
+ * Starts a process that creates an ensemble and applies faults, and waits for it. The process runs the code
+ * that `npm test` has built.
  */
 export async function startOtherRun(options: OtherRunOptions): Promise<OtherRun> {
   const built = new URL("../../dist/clusters/index.js", import.meta.url);

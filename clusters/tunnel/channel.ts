@@ -12,10 +12,11 @@ export const frameBytesMax: number = 64 * 1024;
 const creditBytes = 256 * 1024;
 
 /**
- * One TCP connection within a tunnel. Like a socket, it emits "connect", or an error if nothing listens at the other end.
+ * One TCP connection within a tunnel. Like a socket, it emits "connect", or an error if nothing listens at
+ * the other end.
  *
- * Each channel has its own flow control, as in SSH (RFC 4254, section 5.2). So a frozen server or client neither delays other
- * connections nor fills the memory.
+ * Each channel has its own flow control, as in SSH (RFC 4254, section 5.2). So a frozen server or client
+ * neither delays other connections nor fills the memory.
  */
 export class Channel extends Duplex {
   readonly #send: (type: FrameType, bytes?: Buffer) => void;

@@ -15,7 +15,10 @@ export function readClocks(ahead: ClockReading = { wallMs: 0, monotonicMs: 0 }):
 
 const samples = 8;
 
-/** How far the far end's clocks are ahead of ours. The fastest round trip decides (Cristian, Distributed Computing 3, 1989). */
+/**
+ * How far the far end's clocks are ahead of ours. The fastest round trip decides (Cristian, Distributed
+ * Computing 3, 1989).
+ */
 export async function measureClocks(channel: Duplex, signal: AbortSignal): Promise<ClockReading> {
   let best = { tripMs: Infinity, wallMs: 0, monotonicMs: 0 };
   for (let sample = 0; sample < samples; sample++) {

@@ -1,6 +1,7 @@
 /**
- * The far end of a tunnel: `node --eval PROGRAM ADDRESS PORT...` in a container, on the tools image's Node 18. Its standard input and
- * output carry the frames. Each PORT of ADDRESS leads back to the same port at the near end.
+ * The far end of a tunnel: `node --eval PROGRAM ADDRESS PORT...` in a container, on the tools image's Node
+ * 18. Its standard input and output carry the frames. Each PORT of ADDRESS leads back to the same port at the
+ * near end.
  */
 import { clockPort, readClocks } from "./clocks.ts";
 import { Multiplexer, deliver, loopback } from "./multiplexer.ts";

@@ -68,7 +68,10 @@ export class Multiplexer {
     return channel.once("close", () => this.#channels.delete(id));
   }
 
-  /** All frames of one turn of the event loop go in one write, because each write wakes several processes of the Engine. */
+  /**
+   * All frames of one turn of the event loop go in one write, because each write wakes several processes of
+   * the Engine.
+   */
   #send(id: number, type: FrameType, bytes: Buffer = Buffer.alloc(0)): void {
     if (this.#unsent.length === 0) setImmediate(() => this.#flush());
     const header = Buffer.allocUnsafe(headerBytes);

@@ -13,7 +13,10 @@ type Execute = (
   command: readonly string[],
 ) => Promise<{ readonly stream: Writable; readonly output: Readable }>;
 
-/** TCP connections to and from the network of a container, through nothing but the Engine's API (../docker/README.md). */
+/**
+ * TCP connections to and from the network of a container, through nothing but the Engine's API
+ * (../docker/README.md).
+ */
 export class Tunnel {
   /** How far the clocks of the Engine's host are ahead of ours. */
   readonly clocksAhead: ClockReading;
@@ -26,8 +29,8 @@ export class Tunnel {
   }
 
   /**
-   * Starts the far end. The container can then reach the `offered` ports of our loopback at its own `address`, and no others. Throws
-   * OperationError "tunnel" if the far end does not answer.
+   * Starts the far end. The container can then reach the `offered` ports of our loopback at its own
+   * `address`, and no others. Throws OperationError "tunnel" if the far end does not answer.
    */
   static async open(
     execute: Execute,

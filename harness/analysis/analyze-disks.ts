@@ -29,7 +29,10 @@ const disksCheck = {
   meaning: "The servers' transaction logs and snapshots agree, and hold every acknowledged write.",
 };
 
-/** Compares the transaction logs and snapshots of a run's servers with each other and with its history, like `diagnose`. */
+/**
+ * Compares the transaction logs and snapshots of a run's servers with each other and with its history, like
+ * `diagnose`.
+ */
 export function compareDisks({ folder, events, voters }: DiskInput): ComparedDisks | Missing {
   const directories = existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : [];
   if (directories.length === 0) return new Missing("The servers' disks could not be collected.");

@@ -85,8 +85,8 @@ const beyondModel: { readonly [kind in Fault["kind"]]?: string } = {
 const repairReason = "a server was repaired after a fault of its disk";
 
 /**
- * The first message of a server after its disk was emptied: it has accepted an epoch before, and now votes with nothing. The
- * history lacks a repair that no timed fault follows, such as one in the final healing.
+ * The first message of a server after its disk was emptied: it has accepted an epoch before, and now votes
+ * with nothing. The history lacks a repair that no timed fault follows, such as one in the final healing.
  */
 function endByWipedDisk(server: string, messages: readonly MessageEvent[]): readonly RecordEnd[] {
   const position = positionOf(server);
@@ -117,7 +117,8 @@ function endsByFaults(events: readonly Event[], zeroMs: number): readonly Record
     if (fault !== undefined && /^disk-|^power-cut$/.test(fault.kind))
       for (const server of serversOf(fault)) lastDiskFaults.set(server, id);
     if (action !== "finding") continue;
-    // A finding is recorded with whichever fault ends next. The repair began when the fault that caused it ended.
+    // A finding is recorded with whichever fault ends next. The repair began when the fault that caused it
+    // ended.
     const begins = [id, lastDiskFaults.get(repair?.server ?? "") ?? id].map(
       (each) => undoTimesMs.get(each) ?? timeMs,
     );

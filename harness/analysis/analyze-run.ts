@@ -65,9 +65,9 @@ export interface CheckingOptions {
 }
 
 /**
- * Checks a run from its directory alone: history, disks, messages and logs. A run calls this at its end, and `zabcheck check`
- * at any later time, so both give the same verdicts. A run that was killed can be violated, but cannot hold. Writes nothing.
- * Throws InputError if the directory does not hold a run.
+ * Checks a run from its directory alone: history, disks, messages and logs. A run calls this at its end, and
+ * `zabcheck check` at any later time, so both give the same verdicts. A run that was killed can be violated,
+ * but cannot hold. Writes nothing. Throws InputError if the directory does not hold a run.
  *
  * @example
  * import { analyzeRun } from "zabcheck/harness";
@@ -134,7 +134,10 @@ function electionOf({ spec }: RunManifest, given: CheckingOptions): ElectionOpti
 
 const notRunAgain = "the workload's own checks did not run again";
 
-/** Stores the verdicts in the run's manifest. A run that never reached its end counts as interrupted from now on. */
+/**
+ * Stores the verdicts in the run's manifest. A run that never reached its end counts as interrupted from now
+ * on.
+ */
 export function saveAnalysis(directory: RunDirectory, analysis: RunAnalysis): void {
   const { warnings: _, ...stored } = analysis;
   const { endedAt } = directory.manifest;

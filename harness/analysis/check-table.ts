@@ -50,8 +50,9 @@ function row<Needed extends Kind>(name: string, needs: readonly Needed[], evalua
 const busyMachineMs = 10_000;
 
 /**
- * Every check of a run besides its workload's own, with the evidence that it needs. There are three checkers of responses: by a
- * replay of the history, by the servers' log, and by the facts that any part of a history shows. The last one needs the least.
+ * Every check of a run besides its workload's own, with the evidence that it needs. There are three checkers
+ * of responses: by a replay of the history, by the servers' log, and by the facts that any part of a history
+ * shows. The last one needs the least.
  */
 const table: readonly Row[] = [
   row("OneLeader", ["election"], (events, { election }) => checkElection(readEvents(events), election)),
@@ -103,7 +104,10 @@ export function checksFor(evidence: AvailableEvidence): readonly Check[] {
   ];
 }
 
-/** The row's check, or its fallback if evidence is `Missing`. Empty if this kind of run never has the evidence. */
+/**
+ * The row's check, or its fallback if evidence is `Missing`. Empty if this kind of run never has the
+ * evidence.
+ */
 function asCheck({ name, needs, evaluate, otherwise }: Row, evidence: AvailableEvidence): readonly Check[] {
   if (hasAll(evidence, needs)) return [{ name, run: (events) => evaluate(events, evidence) }];
   const given = needs.map((kind) => evidence[kind]);
@@ -139,7 +143,10 @@ function leftToHistory(events: readonly Event[], { reason }: Missing): Verdict {
   };
 }
 
-/** An application that fails under faults has not shown a defect of the servers, but the rest of the run lacks it. */
+/**
+ * An application that fails under faults has not shown a defect of the servers, but the rest of the run lacks
+ * it.
+ */
 function checkApplication(events: readonly Event[]): Verdict {
   const named = {
     name: "application",

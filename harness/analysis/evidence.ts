@@ -89,7 +89,10 @@ export function evidenceInHistory(
     : { ...own, requests: true, opaqueWrites: true, commonLog };
 }
 
-/** What each kind of cluster lets a run collect. With `control`, the servers are ZooKeeper's own, and only we disturb them. */
+/**
+ * What each kind of cluster lets a run collect. With `control`, the servers are ZooKeeper's own, and only we
+ * disturb them.
+ */
 const evidenceByCluster: {
   readonly [kind in RunManifest["cluster"]["kind"]]: {
     readonly disks?: true;

@@ -26,7 +26,9 @@ export interface PlacedServerEvent {
   readonly timeNs: number;
 }
 
-/** An event this soon after a fault was undone still counts as its effect, unless the next fault has begun. */
+/**
+ * An event this soon after a fault was undone still counts as its effect, unless the next fault has begun.
+ */
 const aftermathNs = 2e9;
 
 /**
@@ -42,7 +44,10 @@ interface Window {
   readonly effects: Map<EffectName, number>;
 }
 
-/** For each fault of the schedule: the state of the ensemble when it began, and what happened while it was in force. */
+/**
+ * For each fault of the schedule: the state of the ensemble when it began, and what happened while it was in
+ * force.
+ */
 export function faultEvidence(
   events: readonly Event[],
   schedule: Schedule,
@@ -205,7 +210,10 @@ function pendingAtFaults(
   return pending;
 }
 
-/** One-shot watches that are set and were not triggered yet. They move with their session and end when it expires. */
+/**
+ * One-shot watches that are set and were not triggered yet. They move with their session and end when it
+ * expires.
+ */
 class PendingWatches {
   readonly #bySession = new Map<string, Set<string>>();
 

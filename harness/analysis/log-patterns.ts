@@ -29,7 +29,10 @@ export const logPatternsSchema: z.ZodType<readonly WrittenLogPattern[]> = z
   )
   .max(1000);
 
-/** Reads patterns for servers' logs: the list itself, as a value or as JSON, or a file with it. Throws InputError. */
+/**
+ * Reads patterns for servers' logs: the list itself, as a value or as JSON, or a file with it. Throws
+ * InputError.
+ */
 export function readLogPatterns(given: unknown): readonly WrittenLogPattern[] {
   const { value, where } = readList(given, "--log-patterns", hint);
   const parsed = logPatternsSchema.safeParse(value);

@@ -30,9 +30,9 @@ interface Column {
 }
 
 /**
- * The transaction logs of real servers in the form of a model's picture. A write that was acknowledged or read is lost on a
- * server that has logged later ones without it, unless a snapshot stands in for it. If none is lost, the picture shows and
- * marks the transaction of the worst violation in `verdicts`.
+ * The transaction logs of real servers in the form of a model's picture. A write that was acknowledged or
+ * read is lost on a server that has logged later ones without it, unless a snapshot stands in for it. If none
+ * is lost, the picture shows and marks the transaction of the worst violation in `verdicts`.
  */
 export function pictureOfLogs(
   disks: readonly ServerDisk[],
@@ -139,7 +139,8 @@ function splitIntoColumns(disks: readonly ServerDisk[], events: readonly Event[]
       return lost.has(from) && hasLost(server, from) ? "lost" : undefined;
     });
     if (states.every((state) => state === undefined)) continue;
-    const [last, to] = [columns.at(-1), boundaries[at + 1]! - 1];
+    const last = columns.at(-1);
+    const to = boundaries[at + 1]! - 1;
     if (last?.states.join() === states.join()) last.to = to;
     else columns.push({ from, to, states });
   }

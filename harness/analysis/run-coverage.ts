@@ -37,8 +37,8 @@ const lessStressHint = "Increase --time, lower --rate, choose fewer --faults, or
 const unluckyMax = 10;
 
 /**
- * Checks whether a run tested what it was asked to test. If nothing was answered, or if no fault had an effect, a
- * pass would say nothing about the servers.
+ * Checks whether a run tested what it was asked to test. If nothing was answered, or if no fault had an
+ * effect, a pass would say nothing about the servers.
  */
 export function checkRunCoverage(run: RunCoverageInput): Verdict {
   const operations = countOperations(run);
@@ -55,7 +55,8 @@ export function checkRunCoverage(run: RunCoverageInput): Verdict {
     ...missingOwnProperties(run),
   ];
 
-  const [invoked, answered] = [total(operations, "invoked"), total(operations, "answered")];
+  const invoked = total(operations, "invoked");
+  const answered = total(operations, "answered");
   const named = {
     name: "run-coverage",
     meaning: "The run exercised the requested workload and faults.",
@@ -75,7 +76,10 @@ export function checkRunCoverage(run: RunCoverageInput): Verdict {
   return { ...named, verdict: "holds", detail, counts };
 }
 
-/** The first single faults of a search are those that differ most. With a smaller share, whole kinds are missing. */
+/**
+ * The first single faults of a search are those that differ most. With a smaller share, whole kinds are
+ * missing.
+ */
 const singlesShareMin = 0.2;
 
 function missingTrials({ search }: RunCoverageInput): readonly string[] {
@@ -217,7 +221,10 @@ function missingSteps(
   return reasons;
 }
 
-/** Beside other faults, a plain `hold` only asks that no such message passes. That is also true if none is sent. */
+/**
+ * Beside other faults, a plain `hold` only asks that no such message passes. That is also true if none is
+ * sent.
+ */
 function isBarrier(step: ScheduleStep): boolean {
   return step.do === "hold" && step.instead === undefined;
 }

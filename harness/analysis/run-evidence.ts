@@ -21,8 +21,8 @@ export interface EvidenceInput {
 }
 
 /**
- * Collects what a run has exercised, from its history, its faults and its servers' logs. Logs that could not be read
- * are left out. Figures that need logs are null if none could be read.
+ * Collects what a run has exercised, from its history, its faults and its servers' logs. Logs that could not
+ * be read are left out. Figures that need logs are null if none could be read.
  */
 export function runEvidence(input: EvidenceInput): RunEvidence {
   const { events, schedule, verdicts, logs, failpoints } = input;
@@ -67,7 +67,8 @@ function countSessions(
   events: readonly Event[],
 ): Pick<RunEvidence, "disconnections" | "movedSessions" | "expiredSessions" | "hasPrograms"> {
   const lastServer = new Map<string, string>();
-  let [disconnections, movedSessions] = [0, 0];
+  let disconnections = 0;
+  let movedSessions = 0;
   const expired = new Set<string>();
   for (const event of events) {
     const session = parseSessionEvent(event);

@@ -11,8 +11,8 @@ import { failsDisk, serversOf } from "../../model/fault.ts";
 import { type Event, type Fault, type FaultKind, type ServerName, faultEvents } from "../../model/index.ts";
 
 /**
- * The errors that each kind of fault causes. They can appear later, because lost data shows when the server reads its
- * disk again.
+ * The errors that each kind of fault causes. They can appear later, because lost data shows when the server
+ * reads its disk again.
  */
 const leadsTo: { readonly [kind in FaultKind]?: readonly Cause[] } = {
   kill: ["damaged files"],
@@ -38,7 +38,10 @@ export interface ServerLogInput {
   readonly patterns?: readonly LogPattern[];
 }
 
-/** Reads the log of each server, and leaves out those that cannot be read. An error that a fault explains is ordinary. */
+/**
+ * Reads the log of each server, and leaves out those that cannot be read. An error that a fault explains is
+ * ordinary.
+ */
 export async function readServerLogs(input: ServerLogInput): Promise<readonly ReadServerLog[]> {
   const { events, kind, folder, zeroMs, patterns = [] } = input;
   const faults = faultEvents(events);

@@ -3,8 +3,9 @@ import { clientProcess, doneBy } from "../../model/recipes/index.ts";
 import type { Worker } from "./worker.ts";
 
 /**
- * Records what a worker's client does above znodes (model/recipes/client-operations.ts), one operation at a time. If
- * a workload begins an operation while another is open, or ends one that is not open, that is a bug in the workload.
+ * Records what a worker's client does above znodes (model/recipes/client-operations.ts), one operation at a
+ * time. If a workload begins an operation while another is open, or ends one that is not open, that is a bug
+ * in the workload.
  */
 export class ClientOperations {
   readonly process: string;

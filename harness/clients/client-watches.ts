@@ -1,6 +1,8 @@
 import type { ClientRequest, WatchEvent, ZnodeResponse, ZnodeRequest, Zxid } from "../../model/index.ts";
 
-/** The watches of a session, which its client sets again on each new connection: ZooKeeper's ZKWatchManager. */
+/**
+ * The watches of a session, which its client sets again on each new connection: ZooKeeper's ZKWatchManager.
+ */
 export class ClientWatches {
   readonly #paths = {
     data: new Set<string>(),

@@ -6,7 +6,10 @@ import type { ServerName } from "../../model/index.ts";
 import { writeAtomically } from "../../results/index.ts";
 import type { RunContext } from "./run-context.ts";
 
-/** What monitoring tools and operators ask. Most of these walk through sessions, watches or connections while they change. */
+/**
+ * What monitoring tools and operators ask. Most of these walk through sessions, watches or connections while
+ * they change.
+ */
 const words = [
   "mntr",
   "cons",
@@ -27,8 +30,9 @@ const words = [
 const restMs = 200;
 
 /**
- * Asks the servers four-letter words until the run stops, as the monitoring of a real ensemble does. Nothing checks the responses.
- * A command that throws shows in its server's log, and one that blocks the server shows in the history.
+ * Asks the servers four-letter words until the run stops, as the monitoring of a real ensemble does. Nothing
+ * checks the responses. A command that throws shows in its server's log, and one that blocks the server shows
+ * in the history.
  */
 export async function monitor(context: RunContext): Promise<void> {
   const random = context.random("monitor");
@@ -42,7 +46,9 @@ export async function monitor(context: RunContext): Promise<void> {
 /** A server closes a connection first, and then drops its watches. So a leak counts only if it stays. */
 const attemptsMax = 15;
 
-/** Saves what each server says about its connections and watches at the end of a run, in its own sub-folder. */
+/**
+ * Saves what each server says about its connections and watches at the end of a run, in its own sub-folder.
+ */
 export async function saveWatchLists({ cluster, traits, tally }: RunContext, folder: string): Promise<void> {
   // The optimized manager drops watches lazily, and `cons` lists only the connections of its own port.
   if (traits.optimizedWatches || cluster.build?.settings["secureClientPort"] !== undefined) return;

@@ -31,7 +31,9 @@ export class OutageMeter {
   #stoppedNs = Infinity;
   /** The beginning of the current outage. */
   #waitingSinceNs: number | undefined;
-  /** When a client reconnected while no write was open. The outage ended there, unless the next write fails. */
+  /**
+   * When a client reconnected while no write was open. The outage ended there, unless the next write fails.
+   */
   #reconnectedNs: number | undefined;
   /** When the first write after that reconnection began. */
   #retriedNs: number | undefined;
@@ -61,7 +63,10 @@ export class OutageMeter {
     return { ms: Math.round((untilNs - fromNs) / 1e6), fromMs: Math.round(fromNs / 1e6) };
   }
 
-  /** The longest outage after the end of the last fault, in ms. Undefined unless that fault ended before `nowNs`. */
+  /**
+   * The longest outage after the end of the last fault, in ms. Undefined unless that fault ended before
+   * `nowNs`.
+   */
   longestAfterFaultsMs(nowNs: number): number | undefined {
     if (!this.#hasWrites || this.#recovery === undefined || this.#recovery.healedNs >= nowNs)
       return undefined;

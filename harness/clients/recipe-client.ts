@@ -30,7 +30,10 @@ const requestsMax = 10_000;
 export interface RecipeClientOptions<State extends Value, Command extends string> {
   /** The recipe's decisions, from model/recipes. */
   readonly decisions: Decisions<State, Command>;
-  /** For an election or a lock: what the client claims in a state. The history then has its claims and sessions. */
+  /**
+   * For an election or a lock: what the client claims in a state. The history then has its claims and
+   * sessions.
+   */
   readonly claimIn?: (state: State) => Claim | undefined;
   /** Called for each decision when it is taken. */
   readonly onDecision?: (state: State, before: State, event: RecipeEvent<Command>) => void;
@@ -39,12 +42,13 @@ export interface RecipeClientOptions<State extends Value, Command extends string
 }
 
 /**
- * One client that runs a recipe's decisions against an ensemble. It sends their requests on its own session, and
- * reports the outcomes to them, in the order and with the meaning that the models assume
+ * One client that runs a recipe's decisions against an ensemble. It sends their requests on its own session,
+ * and reports the outcomes to them, in the order and with the meaning that the models assume
  * (model/recipes/decisions.ts).
  *
- * A request can only be in flight within `run`. At other times, the decisions learn at once about watch events, the
- * loss of the connection and the end of the session, even while somebody else uses the session or sleeps.
+ * A request can only be in flight within `run`. At other times, the decisions learn at once about watch
+ * events, the loss of the connection and the end of the session, even while somebody else uses the session or
+ * sleeps.
  *
  * @example
  * const client = new RecipeClient(worker, { decisions: lockDecisions("/lock") });
@@ -165,7 +169,8 @@ export class RecipeClient<State extends Value, Command extends string> {
     if (this.#options.claimIn === undefined) return;
     const { context, number } = this.#worker;
     const claim = this.#options.claimIn(this.#state);
-    const [session, claims] = [this.session.id, claim !== undefined];
+    const session = this.session.id;
+    const claims = claim !== undefined;
     if (session !== undefined && session !== this.#recorded.session)
       context.record(clientSessionDraft(number, "session", session));
     if (claims !== this.#recorded.claims) context.record(claimDraft(number, claim));
@@ -248,7 +253,9 @@ function subRequest(request: SubRecipeRequest): SubRequest {
 
 const errors: ReadonlySet<string> = new Set<RecipeError>(["NoNode", "NodeExists", "BadVersion", "NotEmpty"]);
 
-/** The response in the form that recipes use; undefined if there was none, or one that recipes do not expect. */
+/**
+ * The response in the form that recipes use; undefined if there was none, or one that recipes do not expect.
+ */
 function responseOf(performed: Performed): RecipeResponse | undefined {
   if (performed.type === "ok") return resultOf(performed.response.result);
   if (performed.type !== "fail" || !errors.has(performed.error)) return undefined;

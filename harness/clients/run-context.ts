@@ -26,7 +26,10 @@ export interface RunContextOptions {
 /** The parts of a run that the faults of a schedule use. */
 export type FaultContext = Pick<RunContext, "cluster" | "stopping" | "stop" | "sleep" | "now" | "record">;
 
-/** Shared by everything in a run: the ensemble, its clock, the history, the seed, and whether the run continues. */
+/**
+ * Shared by everything in a run: the ensemble, its clock, the history, the seed, and whether the run
+ * continues.
+ */
 export class RunContext {
   readonly cluster: Cluster;
   readonly recorder: HistoryRecorder;
@@ -34,7 +37,9 @@ export class RunContext {
   readonly options: RunContextOptions;
   /** What all servers can do. In a mixed ensemble, that is what the oldest can. */
   readonly traits: ServerTraits;
-  /** The history's time 0 on the cluster's clock and on the clocks that the servers' logs and messages use. */
+  /**
+   * The history's time 0 on the cluster's clock and on the clocks that the servers' logs and messages use.
+   */
   readonly startNs: number;
   readonly startedAt: ClockReading;
   #stopping = false;
@@ -116,7 +121,10 @@ export class RunContext {
     return this.cluster.clock.now() - this.startNs;
   }
 
-  /** Appends an event with the current time. After `close` it does nothing, so an operation in flight stays open. */
+  /**
+   * Appends an event with the current time. After `close` it does nothing, so an operation in flight stays
+   * open.
+   */
   record(event: Omit<Recorded, "time">): void {
     if (this.#isClosed) return;
     // Notes and failures of programs and faults quote commands. Checks need the other events as they are.
@@ -127,8 +135,8 @@ export class RunContext {
   }
 
   /**
-   * The number of the process that replaces one whose operation ended with `info`, as in Jepsen. The remainder is the
-   * worker's number.
+   * The number of the process that replaces one whose operation ended with `info`, as in Jepsen. The
+   * remainder is the worker's number.
    */
   successor(process: number): number {
     return process + this.options.workers + 1;

@@ -7,8 +7,8 @@ const pollMs = 2;
 const handshakeMs = 4000;
 
 /**
- * The work of a client that does only what a step of the schedule asks for. It never closes its session, because that
- * would be a transaction, too. With `readOnly`, the reader accepts a server without a leader.
+ * The work of a client that does only what a step of the schedule asks for. It never closes its session,
+ * because that would be a transaction, too. With `readOnly`, the reader accepts a server without a leader.
  */
 export async function performScripted(
   { number, context, session: open }: Worker,

@@ -1,8 +1,9 @@
 import type { ServerName } from "../../model/index.ts";
 
 /**
- * What a step of a schedule asks a client to do: a write of a znode of its own, a write of the previous writer's znode, or a
- * read of all these znodes. `connect` and `send` move the session of one client, and write and read with it.
+ * What a step of a schedule asks a client to do: a write of a znode of its own, a write of the previous
+ * writer's znode, or a read of all these znodes. `connect` and `send` move the session of one client, and
+ * write and read with it.
  */
 export interface ScriptedOperation {
   readonly do: "write" | "overwrite" | "read" | "connect" | "send";
@@ -13,8 +14,8 @@ export interface ScriptedOperation {
 const reader = 0;
 
 /**
- * What the steps of a schedule ask clients to do. Each client has a session when the first step begins. So the servers have
- * no transactions but those of the schedule.
+ * What the steps of a schedule ask clients to do. Each client has a session when the first step begins. So
+ * the servers have no transactions but those of the schedule.
  */
 export class ScriptedOperations {
   readonly clients: number;

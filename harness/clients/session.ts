@@ -20,8 +20,8 @@ import { departures } from "./departures.ts";
 import type { RunContext } from "./run-context.ts";
 
 /**
- * How an operation ended for its caller. `none` means that nothing was sent, because no connection was possible in
- * time.
+ * How an operation ended for its caller. `none` means that nothing was sent, because no connection was
+ * possible in time.
  */
 export type Performed =
   | { readonly type: "ok"; readonly response: Extract<ZnodeResponse, { error: null }> }
@@ -59,12 +59,15 @@ const overtimeNs = 900e9;
 /** The maximum number of connection attempts before one operation. There is a pause after each failed one. */
 const attemptsMax = 10_000;
 const retryMs: readonly [min: number, max: number] = [20, 120];
-/** A real server logs a stack trace for each client that it refuses. In a long outage, that would slow its recovery. */
+/**
+ * A real server logs a stack trace for each client that it refuses. In a long outage, that would slow its
+ * recovery.
+ */
 const backOff = { afterAttempts: 10, factor: 4 };
 
 /**
- * Errors that leave it unknown whether the operation took effect: the server gave up waiting, for example because a leader
- * was removed.
+ * Errors that leave it unknown whether the operation took effect: the server gave up waiting, for example
+ * because a leader was removed.
  */
 const uncertainErrors: ReadonlySet<string> = new Set([
   "ConnectionLoss",
@@ -79,9 +82,9 @@ interface Connection {
 }
 
 /**
- * A client's session across its connections. It records each operation before it is sent and after it is answered. After a
- * disconnection, the session moves to another server with its credentials. It authenticates and sets its watches again, like
- * ZooKeeper's own client.
+ * A client's session across its connections. It records each operation before it is sent and after it is
+ * answered. After a disconnection, the session moves to another server with its credentials. It authenticates
+ * and sets its watches again, like ZooKeeper's own client.
  */
 export class Session {
   readonly #context: RunContext;
@@ -118,19 +121,28 @@ export class Session {
     return this.#connection?.client.server;
   }
 
-  /** Connects if necessary, and sets the watches again. Returns false if that fails or if the session has expired. */
+  /**
+   * Connects if necessary, and sets the watches again. Returns false if that fails or if the session has
+   * expired.
+   */
   async connect(): Promise<boolean> {
     return (await this.#ensureConnected()) !== undefined;
   }
 
-  /** Performs one operation, connecting first if necessary. With `synced`, a sync comes first, as part of the operation. */
+  /**
+   * Performs one operation, connecting first if necessary. With `synced`, a sync comes first, as part of the
+   * operation.
+   */
   async perform(request: ClientRequest, options: InvocationOptions = {}): Promise<Performed> {
     const connection = await this.#ensureConnected();
     if (connection === undefined) return { type: "none" };
     return this.#performOn(connection, request, options);
   }
 
-  /** Sends the requests on one connection without waiting for responses in between. Returns their results, in order. */
+  /**
+   * Sends the requests on one connection without waiting for responses in between. Returns their results, in
+   * order.
+   */
   async pipeline(requests: readonly ClientRequest[]): Promise<readonly Performed[]> {
     const connection = await this.#ensureConnected();
     if (connection === undefined) return requests.map(() => ({ type: "none" }));
@@ -146,13 +158,16 @@ export class Session {
 
   /** Like `performConnected`, while earlier operations may be in flight. */
   async post(request: ClientRequest): Promise<Performed> {
-    const [connection, lane] = [this.#connection, this.#processes.length];
+    const connection = this.#connection;
+    const lane = this.#processes.length;
     if (connection === undefined) return { type: "none" };
     this.#renewProcess(lane);
     return this.#performOn(connection, request, {}, lane);
   }
 
-  /** Leaves its server, and sends one handshake to this one. Returns false if that is not accepted in time. */
+  /**
+   * Leaves its server, and sends one handshake to this one. Returns false if that is not accepted in time.
+   */
   async connectOnce(server: ServerName, timeoutMs: number): Promise<boolean> {
     this.#only = server;
     this.move();
@@ -200,8 +215,8 @@ export class Session {
   }
 
   /**
-   * As if the client's machine died: nobody closes the session, so it has to expire. The next operation opens a new
-   * one.
+   * As if the client's machine died: nobody closes the session, so it has to expire. The next operation opens
+   * a new one.
    */
   crash(): void {
     this.#disconnect(departures.crash);
@@ -229,7 +244,8 @@ export class Session {
     const shown = withoutPasswords(request);
     this.#context.record({ ...znodeInvocation(process, shown, options), ...where });
     let outcome = withUncertainAsUnknown(await send(client, request, options));
-    // Only the logs show whether a failed request has made the session global, and so its close a transaction.
+    // Only the logs show whether a failed request has made the session global, and so its close a
+    // transaction.
     if (request.op === "closeSession" && this.#isLocal && outcome.outcome === "answered")
       outcome = { outcome: "unknown", reason: departures.closed, xid: outcome.xid };
     const completion = znodeCompletion(process, shown, outcome, where, options);
@@ -444,7 +460,8 @@ export class Session {
 }
 
 /**
- * A synced read is a sync and a read on one connection. If the sync fails, the whole operation fails in the same way.
+ * A synced read is a sync and a read on one connection. If the sync fails, the whole operation fails in the
+ * same way.
  */
 async function send(
   client: ClusterClient,

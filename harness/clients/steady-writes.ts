@@ -3,13 +3,16 @@ import type { ServerName } from "../../model/index.ts";
 import type { RunContext } from "./run-context.ts";
 import { Session } from "./session.ts";
 
-/** How long a session rests after a write. A leader takes longer than that to notice that it has lost its quorum. */
+/**
+ * How long a session rests after a write. A leader takes longer than that to notice that it has lost its
+ * quorum.
+ */
 const restMs: readonly [min: number, max: number] = [20, 40];
 
 /**
- * One session on each server writes its own znode until the run stops, whatever the workload does. Some defects lose
- * only what is being written at one moment, for example when a follower dies. A workload with few writes may have
- * none at that moment. Lost writes are visible on the servers' disks.
+ * One session on each server writes its own znode until the run stops, whatever the workload does. Some
+ * defects lose only what is being written at one moment, for example when a follower dies. A workload with
+ * few writes may have none at that moment. Lost writes are visible on the servers' disks.
  */
 export async function writeSteadily(context: RunContext): Promise<void> {
   await Promise.all(context.cluster.servers.map((server, i) => writeAt(context, server, i)));

@@ -9,7 +9,10 @@ export interface Responses {
   answered: number;
 }
 
-/** What a run must know about its history while it records it. The memory for this does not grow with the history. */
+/**
+ * What a run must know about its history while it records it. The memory for this does not grow with the
+ * history.
+ */
 export class HistoryTally {
   /** By operation, for workers only. The setup and the final reads test nothing. */
   readonly operations: Map<string, Responses> = new Map();

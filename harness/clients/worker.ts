@@ -19,8 +19,8 @@ export interface Worker {
 const pauseMsMax = 500;
 
 /**
- * Creates the i-th worker. Its operations come at random intervals around the rate, independently of the other
- * workers'.
+ * Creates the i-th worker. Its operations come at random intervals around the rate, independently of the
+ * other workers'.
  */
 export function makeWorker(context: RunContext, number: number, variant?: string): Worker {
   const random = context.random(`worker/${number}`);
@@ -46,8 +46,8 @@ export function makeWorker(context: RunContext, number: number, variant?: string
     async pace() {
       if (context.stopping) return false;
       if (meanMs === 0) return true;
-      // Uniform between 0 and twice the mean. A worker that fell behind during an outage does not catch up in a
-      // burst.
+      // Uniform between 0 and twice the mean. A worker that fell behind during an outage does not catch up in
+      // a burst.
       dueNs = Math.max(dueNs, clock.now()) + 2e6 * meanMs * random.fraction();
       for (let leftMs = (dueNs - clock.now()) / 1e6; leftMs > 0.05; leftMs = (dueNs - clock.now()) / 1e6) {
         await context.sleep(Math.min(pauseMsMax, leftMs));

@@ -69,7 +69,10 @@ const time = { embedded: "30s", docker: "12s" };
 /** The seeded bug that the checks have to find in the embedded ensemble. */
 const variant = "commit-without-quorum";
 
-/** `zabcheck demo`: explores a model, breaks an ensemble, and checks every history. Throws the errors of its parts. */
+/**
+ * `zabcheck demo`: explores a model, breaks an ensemble, and checks every history. Throws the errors of its
+ * parts.
+ */
 async function demoCommand(flags: DemoFlags): Promise<void> {
   // Wrong options must not wait for the exploration.
   parseRunSpec("register", flags.servers);
@@ -172,7 +175,10 @@ async function exploreElection(progress: Progress): Promise<Part & { readonly tr
   };
 }
 
-/** The ensemble must give the model's history, and the checker must find the model's violation in it, and no other. */
+/**
+ * The ensemble must give the model's history, and the checker must find the model's violation in it, and no
+ * other.
+ */
 async function replayCounterexample(
   name: string,
   trace: Trace,

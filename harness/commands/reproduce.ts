@@ -25,7 +25,9 @@ interface ReproduceFlags extends BuildFlags {
   readonly record?: string | true;
 }
 
-/** `zabcheck reproduce`: shows a known defect on unmodified software, beside a version or setting without it. */
+/**
+ * `zabcheck reproduce`: shows a known defect on unmodified software, beside a version or setting without it.
+ */
 export function defineReproduce(command: Command): void {
   const build = addRunFlags(command, ["distribution", "image", "fixed"]);
   command
@@ -97,8 +99,13 @@ async function compareReleases(chosen: NamedReproduction, flags: ReproduceFlags)
   const { directory, manifest, results } = await withInterruption(
     (signal) =>
       reproduce(chosen, {
-        ...{ results: flags.results, progress, signal, runs: flags.runs, only: flags.release?.split(",") },
-        ...{ isControl: flags.control, trackRecord },
+        results: flags.results,
+        progress,
+        signal,
+        runs: flags.runs,
+        only: flags.release?.split(","),
+        isControl: flags.control,
+        trackRecord,
         onResult(sentence, symptom) {
           if (isJson) return;
           for (const line of [...wrap("", sentence), ...symptom.flatMap((each) => wrap("  ", each, 3))])
@@ -128,7 +135,11 @@ function described(chosen: NamedReproduction): object {
   const { name, defect, reproduction } = chosen;
   const { affected, unaffected } = reproduction;
   return {
-    ...{ name, defect: defect.id, summary: defect.summary, affected, unaffected },
+    name,
+    defect: defect.id,
+    summary: defect.summary,
+    affected,
+    unaffected,
     ...variantOf(reproduction, false),
     trackRecord: talliesOf(chosen),
   };

@@ -64,9 +64,9 @@ const dockerRepeats = 3;
 type Ending = "nothing smaller fails" | "the time is up" | "ended early" | "it did not fail again";
 
 /**
- * `zabcheck shrink RUN`: looks for a smaller run that violates the same property or shows the same known defect, and
- * keeps the smallest. The exit code is 1 or 3 if a run failed, and 2 if the original run did not fail again. Throws
- * InputError for a run that does not exist, did not fail, or cannot be repeated.
+ * `zabcheck shrink RUN`: looks for a smaller run that violates the same property or shows the same known
+ * defect, and keeps the smallest. The exit code is 1 or 3 if a run failed, and 2 if the original run did not
+ * fail again. Throws InputError for a run that does not exist, did not fail, or cannot be repeated.
  */
 async function shrinkCommand(name: string, flags: ShrinkFlags, supplied: RunOptions): Promise<void> {
   const directory = findRun(name, flags.results);

@@ -27,7 +27,8 @@ export async function excerptOf(
   symptom: readonly string[],
 ): Promise<RunExcerpt> {
   const { messagesZeroMs = 0, stoppedNs = Infinity, cluster } = manifest;
-  const [record, folder] = [join(directory, runFiles.messages), join(directory, runFiles.servers)];
+  const record = join(directory, runFiles.messages);
+  const folder = join(directory, runFiles.servers);
   const messages = (existsSync(record) ? readMessageRecord(record, ["PING"]) : [])
     .map((message) => ({ ...message, timeMs: message.timeMs - messagesZeroMs }))
     .toSorted((one, other) => one.timeMs - other.timeMs);
@@ -79,7 +80,9 @@ function assignLetters(
   ]);
 }
 
-/** Merges steps and messages. Messages that follow each other on one link share an entry. Exported for tests. */
+/**
+ * Merges steps and messages. Messages that follow each other on one link share an entry. Exported for tests.
+ */
 export function timelineOf(
   steps: readonly ExcerptEntry[],
   messages: readonly MessageEvent[],

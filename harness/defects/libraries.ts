@@ -14,11 +14,14 @@ import { OperationError } from "../../model/index.ts";
 import { quoted } from "../terminal/command-line.ts";
 
 /*
- * Command lines for the programs in examples/programs, each with one version of its library. They throw OperationError if the library
- * cannot be installed.
+ * Command lines for the programs in examples/programs, each with one version of its library. They throw
+ * OperationError if the library cannot be installed.
  */
 
-/** For each library that a reproduction compares. For kazoo, the choice is not a version but the program's argument. */
+/**
+ * For each library that a reproduction compares. For kazoo, the choice is not a version but the program's
+ * argument.
+ */
 export const libraryPrograms: {
   readonly [library in "curator" | "kazoo" | "etcd3"]: (
     choice: string,

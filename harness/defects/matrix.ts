@@ -70,11 +70,14 @@ function matrix(rows: readonly DefectRow[], impact: string, evidence: string): r
   ]);
 }
 
-/** "all", "up to 3.8.4", "from 3.9.3", "3.9.3", or nothing. A defect comes and goes at most once in a line. */
+/**
+ * "all", "up to 3.8.4", "from 3.9.3", "3.9.3", or nothing. A defect comes and goes at most once in a line.
+ */
 function affectedIn(line: string, defect: ServerDefect): string {
   const all = releases.filter((release) => releaseLine(release) === line);
   const affected = all.filter((release) => hasDefect(release, defect));
-  const [first, last] = [affected[0], affected.at(-1)];
+  const first = affected[0];
+  const last = affected.at(-1);
   if (first === undefined) return "";
   if (affected.length === all.length) return "all";
   if (last === all.at(-1)) return `from ${first}`;

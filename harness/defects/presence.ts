@@ -24,8 +24,9 @@ export interface MeasuredPresence {
 }
 
 /**
- * A defect is present if one run has its symptom. It is absent if `cleanMin` runs took every step and passed every check, and no run
- * broke anything. The check `run-coverage` holds only if each awaited message came and each breakpoint was reached.
+ * A defect is present if one run has its symptom. It is absent if `cleanMin` runs took every step and passed
+ * every check, and no run broke anything. The check `run-coverage` holds only if each awaited message came
+ * and each breakpoint was reached.
  */
 export function presenceIn(
   chosen: ServerReproduction,
@@ -82,7 +83,10 @@ function violationsIn(runs: readonly AnalyzedRun[]): readonly Verdict[] {
   return [...new Map(violated.map((each) => [each.name, each])).values()];
 }
 
-/** `attribute` needs a build's version number, and its wording of a trigger. Here the steps are the trigger, so a symptom is enough. */
+/**
+ * `attribute` needs a build's version number, and its wording of a trigger. Here the steps are the trigger,
+ * so a symptom is enough.
+ */
 function blamedOn(defect: ServerDefect, { directory, verdicts }: AnalyzedRun): AnalyzedRun {
   const kinds = symptomsOf(defect);
   const blamed = (finding: Finding): Finding =>

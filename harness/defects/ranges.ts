@@ -7,7 +7,10 @@ function talliesOfDefect(defect: ServerDefect): readonly RunTally[] {
   return reproductions.filter((each) => each.defect === defect).flatMap((each) => talliesOf(each));
 }
 
-/** True if runs on this release agree with the record: one has shown the defect, or else one got to its end and none showed anything. */
+/**
+ * True if runs on this release agree with the record: one has shown the defect, or else one got to its end
+ * and none showed anything.
+ */
 export function isMeasuredOn(
   release: string,
   defect: ServerDefect,
@@ -20,7 +23,10 @@ export function isMeasuredOn(
     : !isShown && own.some(({ runs, unfinished }) => unfinished < runs);
 }
 
-/** "3.9.3 (inferred) to 3.9.6 (measured)". An end is measured if that release is, and also the one beyond it in its line. */
+/**
+ * "3.9.3 (inferred) to 3.9.6 (measured)". An end is measured if that release is, and also the one beyond it
+ * in its line.
+ */
 export function describeRanges(
   defect: ServerDefect,
   tallies: readonly RunTally[] = talliesOfDefect(defect),

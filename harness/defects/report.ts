@@ -69,7 +69,13 @@ export function reportOf({ defect, reproduction }: NamedReproduction, seen: Repr
       : (seen.steps ?? []);
   const facts = [...defectFacts(defect, reproduction.impact, finding), ...setupFacts(reproduction, steps)];
   return {
-    ...{ id: defect.id, headline, summary: defect.summary, facts, command, measured, steps },
+    id: defect.id,
+    headline,
+    summary: defect.summary,
+    facts,
+    command,
+    measured,
+    steps,
     ...(finding === undefined ? {} : { finding }),
     ...(excerpt === undefined ? {} : { excerpt }),
   };

@@ -27,7 +27,10 @@ export interface BuildResult extends MeasuredPresence {
 /** Some schedules miss their defect in one run of ten. */
 const cleanRunsMin = 3;
 
-/** Takes a reproduction's steps on a user's build, and stores the result with its own page. Throws the errors of a run. */
+/**
+ * Takes a reproduction's steps on a user's build, and stores the result with its own page. Throws the errors
+ * of a run.
+ */
 export async function reproduceOnBuild(
   chosen: ServerReproduction,
   build: OwnBuild,
@@ -87,7 +90,9 @@ function hasEnoughRuns(chosen: ServerReproduction, runs: readonly AnalyzedRun[],
   );
 }
 
-/** With `causedBy`, a nightly run counts a present defect as known. Without it, the defect is a regression. */
+/**
+ * With `causedBy`, a nightly run counts a present defect as known. Without it, the defect is a regression.
+ */
 function presenceVerdict(
   { id }: ServerDefect,
   { presence, reason }: MeasuredPresence,

@@ -42,7 +42,10 @@ interface Side {
 /** The results of a reproduction's runs with one release or setting. */
 export interface ReproductionResult extends Side {
   readonly runs: number;
-  /** Runs with the defect's own symptom. Where the defect should be absent, also those that broke any guarantee. */
+  /**
+   * Runs with the defect's own symptom. Where the defect should be absent, also those that broke any
+   * guarantee.
+   */
   readonly shown: number;
   /** Why steps were not taken, for each run in which that happened. Such a run proves nothing. */
   readonly unfinished: readonly string[];
@@ -71,8 +74,8 @@ const shareMin = 0.9;
 const attemptsMax = 3;
 
 /**
- * Performs the same run with a defect and without it, and stores the comparison with its own page. Throws InputError for a
- * setting that the reproduction does not have, and the errors of a run.
+ * Performs the same run with a defect and without it, and stores the comparison with its own page. Throws
+ * InputError for a setting that the reproduction does not have, and the errors of a run.
  */
 export async function reproduce(
   chosen: NamedReproduction,
@@ -103,7 +106,9 @@ export async function reproduce(
     ...(options.isControl === true ? ["--control"] : []),
   ].join(" ");
   const report = reportOf(chosen, {
-    ...{ command, steps: steps.steps, headline: headlineOfResults(chosen, results) },
+    command,
+    steps: steps.steps,
+    headline: headlineOfResults(chosen, results),
     measured: verdicts.map(({ detail }) => detail),
     excerpt: results.findLast(({ excerpt }) => excerpt !== undefined)?.excerpt,
   });

@@ -94,7 +94,10 @@ export function nameOfBuild({
   return image ?? (distribution === undefined ? undefined : basename(distribution));
 }
 
-/** The options of a run in which three stock servers take steps while clients write. The steps end it before its time. */
+/**
+ * The options of a run in which three stock servers take steps while clients write. The steps end it before
+ * its time.
+ */
 const runWithSteps = { cluster: "docker", time: "3m", sessionTimeout: "10s" } as const;
 
 /** A reproduction's steps and options, with or without those that are decisive. */
@@ -136,7 +139,10 @@ export function describeDecisive({ steps, decisiveOptions = {} }: Reproduction):
     : [value].flat().map(String).join(" ");
 }
 
-/** The run of a reproduction with one release or setting. Throws OperationError if a library cannot be installed. */
+/**
+ * The run of a reproduction with one release or setting. Throws OperationError if a library cannot be
+ * installed.
+ */
 export async function specOfReproduction(
   { compares, run = {} }: Variant,
   choice: string,
@@ -148,8 +154,8 @@ export async function specOfReproduction(
 
   let defaults: JsonObject;
   if (compares === undefined) {
-    // At a low rate, servers are synchronized by DIFF. With 20 keys, clients read a write before it is lost, and
-    // rarely overwrite it before the end.
+    // At a low rate, servers are synchronized by DIFF. With 20 keys, clients read a write before it is lost,
+    // and rarely overwrite it before the end.
     const keys = workload === "register" ? { keys: 20 } : {};
     defaults = { ...runWithSteps, release: choice, rate: 30, options: { ...keys, ...fieldsOf(options) } };
   } else if (compares === "option") {

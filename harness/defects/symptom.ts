@@ -18,7 +18,10 @@ export interface AnalyzedRun {
   readonly verdicts: readonly Verdict[];
 }
 
-/** The sentences in which a run shows the symptom of the defect with this id; undefined if any sign is missing. */
+/**
+ * The sentences in which a run shows the symptom of the defect with this id; undefined if any sign is
+ * missing.
+ */
 export function symptomIn(
   run: AnalyzedRun,
   id: string,

@@ -55,7 +55,10 @@ test("the tables fit in 100 columns, and no suspicion stands beside a measured r
   }
 });
 
-/** A run has not had this impact unless it violated one of these checks. Milder impacts break no guarantee that a check could name. */
+/**
+ * A run has not had this impact unless it violated one of these checks. Milder impacts break no guarantee
+ * that a check could name.
+ */
 const checksOf: { readonly [impact in Impact]?: readonly string[] } = {
   "lost writes": ["acknowledged-on-disk", "acknowledged-writes"],
   "dirty reads": ["acknowledged-writes"],

@@ -33,7 +33,10 @@ export interface DefectRow extends Pick<
   readonly suspectedFrom?: "its fix" | "a single run" | "the model" | "its issue";
 }
 
-/** The row of a defect. Among measurements of the same loss, it prefers one on this release, and then the newest release. */
+/**
+ * The row of a defect. Among measurements of the same loss, it prefers one on this release, and then the
+ * newest release.
+ */
 export function rowOf(defect: ServerDefect, release?: string): DefectRow {
   const { id, summary, impact, needs, fixedIn, isByDesign, harmless } = defect;
   const facts = {
@@ -121,7 +124,8 @@ export interface Upgrade {
 
 /** For a downgrade, too: `fixed` is what only the first release has. */
 export function compareDefects(from: string, to: string): Upgrade {
-  const [before, after] = [defectsOf(from), defectsOf(to)];
+  const before = defectsOf(from);
+  const after = defectsOf(to);
   const isIn = (rows: readonly DefectRow[], { issue }: DefectRow): boolean =>
     rows.some((row) => row.issue === issue);
   return {

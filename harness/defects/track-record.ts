@@ -9,8 +9,9 @@ import { firstIssue, readJsonFile } from "../input/json-file.ts";
 import { type NamedReproduction, describeDecisive, variantOf } from "./reproductions.ts";
 
 /*
- * What `zabcheck reproduce --record` has measured. Each reproduction has its own file, so measurements of different defects never
- * conflict. Series are only ever added, and all series of the current recipe count: nobody can keep the lucky ones.
+ * What `zabcheck reproduce --record` has measured. Each reproduction has its own file, so measurements of
+ * different defects never conflict. Series are only ever added, and all series of the current recipe count:
+ * nobody can keep the lucky ones.
  */
 
 const folder = "harness/defects/track-record";
@@ -24,12 +25,17 @@ export interface Series {
   readonly on: string;
   /** True for runs without the decisive steps. */
   readonly isControl?: true;
-  /** Identifies the steps, the options and the symptom. A change of any of them makes earlier series history. */
+  /**
+   * Identifies the steps, the options and the symptom. A change of any of them makes earlier series history.
+   */
   readonly recipe: string;
   /** The recipe at the time of the measurement, if its symptom was still described by our sentences. */
   readonly formerRecipe?: string;
   readonly runs: number;
-  /** Runs with the defect's own symptom. Where the defect should be absent, also those that broke any guarantee. */
+  /**
+   * Runs with the defect's own symptom. Where the defect should be absent, also those that broke any
+   * guarantee.
+   */
   readonly shown: number;
   /** Runs that showed nothing and did not get to their end. They prove nothing. */
   readonly unfinished?: number;
@@ -53,10 +59,17 @@ const trackRecordSchema: z.ZodType<TrackRecord> = z.strictObject({
   series: z.array(
     z
       .strictObject({
-        ...{ date: z.iso.date(), commit: z.string().regex(/^[0-9a-f]{7,40}\+?$/), on: z.string() },
-        ...{ isControl: z.literal(true).exactOptional(), recipe: z.string(), runs: count, shown: count },
-        ...{ unfinished: count.exactOptional(), broke: z.array(z.string()).exactOptional() },
-        ...{ seconds: count.exactOptional(), load: z.number().exactOptional() },
+        date: z.iso.date(),
+        commit: z.string().regex(/^[0-9a-f]{7,40}\+?$/),
+        on: z.string(),
+        isControl: z.literal(true).exactOptional(),
+        recipe: z.string(),
+        runs: count,
+        shown: count,
+        unfinished: count.exactOptional(),
+        broke: z.array(z.string()).exactOptional(),
+        seconds: count.exactOptional(),
+        load: z.number().exactOptional(),
         formerRecipe: z.string().exactOptional(),
         isCopied: z.literal(true).exactOptional(),
       })
@@ -101,8 +114,13 @@ export function talliesOf(
     const key = `${on} ${isControl}`;
     const sum = tallies.get(key) ?? { runs: 0, shown: 0, unfinished: 0 };
     tallies.set(key, {
-      ...{ date, commit, on, isControl },
-      ...{ runs: sum.runs + runs, shown: sum.shown + shown, unfinished: sum.unfinished + unfinished },
+      date,
+      commit,
+      on,
+      isControl,
+      runs: sum.runs + runs,
+      shown: sum.shown + shown,
+      unfinished: sum.unfinished + unfinished,
     });
   }
   return [...tallies.values()];
@@ -121,7 +139,9 @@ export interface TrackRecorder {
   add(name: string, series: Omit<Series, "date" | "commit">, excerpt: RunExcerpt | undefined): void;
 }
 
-/** Throws InputError if that folder is not a Git checkout of zabcheck. By default, it is the one that runs. */
+/**
+ * Throws InputError if that folder is not a Git checkout of zabcheck. By default, it is the one that runs.
+ */
 export async function openTrackRecord(
   checkout: string = join(packagePath("package.json"), ".."),
 ): Promise<TrackRecorder> {

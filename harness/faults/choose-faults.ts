@@ -29,7 +29,10 @@ const groups: ReadonlyMap<string, readonly Family[]> = new Map<string, readonly 
   ["none", []],
 ]);
 
-/** Reads "kill,pause", or a word for a group, such as "all". Throws InputError for an unknown name, and for a group within a list. */
+/**
+ * Reads "kill,pause", or a word for a group, such as "all". Throws InputError for an unknown name, and for a
+ * group within a list.
+ */
 export function chooseFaults(list: string): ChosenFaults {
   const names = new Set(list.split(",").map((name) => name.trim()));
   const ofClients = clientFaults.filter((name) => list === "all" || names.delete(name));
@@ -57,8 +60,8 @@ export interface FamilySupport {
 }
 
 /**
- * Determines which families an ensemble supports. A family that makes no sense for its number of servers is not
- * supported.
+ * Determines which families an ensemble supports. A family that makes no sense for its number of servers is
+ * not supported.
  */
 export async function tryFamilies(
   cluster: Cluster,

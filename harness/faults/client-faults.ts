@@ -66,7 +66,10 @@ export function drawClientFaults(
   ];
 }
 
-/** A client mostly waits for something that it holds or will hold, so its next request would rarely be a create. */
+/**
+ * A client mostly waits for something that it holds or will hold, so its next request would rarely be a
+ * create.
+ */
 const lostRequests = ["create", "create", "read", "other"] as const;
 
 /** Draws consecutive faults for one client, or for all clients if there is no target. */

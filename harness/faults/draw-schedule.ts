@@ -11,8 +11,8 @@ export interface ScheduleBounds {
   /** The duration of a fault. */
   readonly holdMs: readonly [min: number, max: number];
   /**
-   * The time between the end of a fault and the start of the next, in which the ensemble can recover. One fault in
-   * six overlaps with the next instead.
+   * The time between the end of a fault and the start of the next, in which the ensemble can recover. One
+   * fault in six overlaps with the next instead.
    */
   readonly gapMs: readonly [min: number, max: number];
   /** Give every family a turn. If time is short, the faults and gaps of the first round are shortened. */
@@ -20,9 +20,9 @@ export interface ScheduleBounds {
 }
 
 /**
- * Generates schedules within bounds, for fast-check. The families take turns: each comes once in every round, in
- * random order. A family that may come only once is in the first round. A schedule begins with a quiet time, and the
- * last fault ends before the duration does.
+ * Generates schedules within bounds, for fast-check. The families take turns: each comes once in every round,
+ * in random order. A family that may come only once is in the first round. A schedule begins with a quiet
+ * time, and the last fault ends before the duration does.
  */
 export function schedules(
   chosen: readonly Family[],
@@ -104,7 +104,8 @@ function fitFirstRound(
       gapMs: gapMs < gapMin ? gapMs : between(gapMin, gapMs, share),
       holdMs: between(holdMin, holdMs, share),
     }));
-  const [longest, shortest] = [endOf(tightened(1)), endOf(tightened(0))];
+  const longest = endOf(tightened(1));
+  const shortest = endOf(tightened(0));
   if (longest <= durationMs || shortest > durationMs) return timing;
   const first = tightened((durationMs - shortest) / (longest - shortest));
   return [...first, ...timing.slice(count)];
@@ -123,7 +124,8 @@ function exactly<T>(length: number, arbitrary: Arbitrary<T>): Arbitrary<T[]> {
 
 /** The schedule of a seed. It is the same for the same families, bounds and version of fast-check. */
 export function drawSchedule(seed: number, chosen: readonly Family[], bounds: ScheduleBounds): Schedule {
-  // fast-check takes a signed 32-bit seed. `noBias` matters: a bias towards small values would make all faults short.
+  // fast-check takes a signed 32-bit seed. `noBias` matters: a bias towards small values would make all
+  // faults short.
   const [faults = []] = fc.sample(fc.noBias(schedules(chosen, bounds)), { seed: seed | 0, numRuns: 1 });
   return { faults, steps: [] };
 }

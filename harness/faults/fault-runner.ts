@@ -28,8 +28,8 @@ import { type Trigger, watchTrigger } from "./triggers.ts";
 const sliceMs = 200;
 
 /**
- * How long to wait while the cluster refuses a fault. This is longer than other faults last, plus the time that servers need
- * to serve again on a busy machine.
+ * How long to wait while the cluster refuses a fault. This is longer than other faults last, plus the time
+ * that servers need to serve again on a busy machine.
  */
 const refusedMsMax = 20_000;
 
@@ -39,7 +39,9 @@ const workMs = 3000;
 /** On a busy machine, servers take this many times as long to start and to join. */
 const busyFactor = 3;
 
-/** How many times to wait for a leader when a plan targets it. The total is the same as for a refused fault. */
+/**
+ * How many times to wait for a leader when a plan targets it. The total is the same as for a refused fault.
+ */
 const leaderAttempts = refusedMsMax / sliceMs;
 
 /** What the history says about a fault. */
@@ -67,8 +69,8 @@ interface Resolved {
 }
 
 /**
- * Applies and undoes the faults of a schedule. Two may overlap. Every fault is written to the history before and
- * after each step.
+ * Applies and undoes the faults of a schedule. Two may overlap. Every fault is written to the history before
+ * and after each step.
  */
 export class FaultRunner {
   /** Exists if the servers have failpoints. */
@@ -126,7 +128,10 @@ export class FaultRunner {
     return this.#schedule.steps[this.#firstMissedStep];
   }
 
-  /** Records which of the steps that are still in force have never fired. Call it before the cluster is healed. */
+  /**
+   * Records which of the steps that are still in force have never fired. Call it before the cluster is
+   * healed.
+   */
   async concludeSteps(): Promise<void> {
     for (const id of this.#triggers.keys()) await this.#conclude(id);
   }
@@ -251,7 +256,10 @@ export class FaultRunner {
     return () => this.#undo(entry, id, handle);
   };
 
-  /** On a busy machine, targeted faults fall behind their schedule. Without a gap, clients would hardly get a response. */
+  /**
+   * On a busy machine, targeted faults fall behind their schedule. Without a gap, clients would hardly get a
+   * response.
+   */
   async #letClientsWork(): Promise<void> {
     const { cluster } = this.#context;
     for (let attempt = 0; attempt < leaderAttempts && !this.#context.stopping; attempt++) {
@@ -324,7 +332,10 @@ export class FaultRunner {
     this.#record({ family: entry.family, id, action: "undone" });
   }
 
-  /** Applies a fault, with events before and after it; undefined if it could not be applied. `own` is one that needs no cluster. */
+  /**
+   * Applies a fault, with events before and after it; undefined if it could not be applied. `own` is one that
+   * needs no cluster.
+   */
   async #applyAndRecord(
     entry: Entry,
     id: number,
@@ -341,8 +352,8 @@ export class FaultRunner {
   }
 
   /**
-   * Applies a fault. If the cluster refuses it in its current state, for example because of another fault, it waits a
-   * little.
+   * Applies a fault. If the cluster refuses it in its current state, for example because of another fault, it
+   * waits a little.
    */
   async #applyWithRetry(fault: Fault): Promise<AppliedFault> {
     const { cluster } = this.#context;

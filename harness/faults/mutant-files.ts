@@ -3,7 +3,10 @@ import { basename, resolve } from "node:path";
 import { packagePath } from "../../clusters/index.ts";
 import { InputError } from "../../model/index.ts";
 
-/** The files of rules that a list names: files, folders, or the beginnings of built-in names. Throws InputError. */
+/**
+ * The files of rules that a list names: files, folders, or the beginnings of built-in names. Throws
+ * InputError.
+ */
 export function findMutants(list: string | undefined): readonly string[] {
   const rulesIn = (folder: string): readonly string[] =>
     readdirSync(folder)

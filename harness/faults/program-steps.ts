@@ -17,7 +17,10 @@ export interface PacketFault {
   readonly nth: number;
 }
 
-/** Takes a step. If it is a fault, `struck` is called if and when it takes effect, which may be during a later step. */
+/**
+ * Takes a step. If it is a fault, `struck` is called if and when it takes effect, which may be during a later
+ * step.
+ */
 export type TakeProgramStep = (step: ProgramStep, struck: () => void) => Promise<void>;
 
 const copy = String.raw`c(?<client>\d)`;

@@ -57,7 +57,10 @@ export class RequestedFaults {
     return this.#stopping;
   }
 
-  /** Takes these steps. Throws InputError for text that is not a step, and OperationError for a step that failed. */
+  /**
+   * Takes these steps. Throws InputError for text that is not a step, and OperationError for a step that
+   * failed.
+   */
   take(texts: readonly string[]): Promise<void> {
     const steps = texts.map(parseStep);
     const impossible = steps.find(

@@ -45,7 +45,10 @@ export function formatSchedule({ faults, steps }: Schedule): WrittenSchedule {
   return [...faults, ...steps.map(formatStep)];
 }
 
-/** The faults, and the steps that apply one, with their numbers in a history. Steps that wait or undo are left out. */
+/**
+ * The faults, and the steps that apply one, with their numbers in a history. Steps that wait or undo are left
+ * out.
+ */
 export function faultsIn({
   faults,
   steps,
@@ -65,7 +68,10 @@ export function needsMessages({ faults, steps }: Schedule): boolean {
   return steps.length > 0 || faults.some(({ family }) => targetedFamily(family) !== undefined);
 }
 
-/** The clients that the steps `write at` and `read at` need: one for each write, one for all reads, and one that moves. 0 without such steps. */
+/**
+ * The clients that the steps `write at` and `read at` need: one for each write, one for all reads, and one
+ * that moves. 0 without such steps.
+ */
 export function scriptedClientsIn({ steps }: Schedule): number {
   const writes = steps.filter((step) => step.do === "write" || step.do === "overwrite").length;
   const writers = writes + Number(steps.some((step) => step.do === "connect" || step.do === "send"));
@@ -95,7 +101,10 @@ const scheduleSchema = z
 export const scheduleForm: string =
   "a schedule is a list of {startMs, holdMs, family, plan}, as --print-schedule shows, and of steps such as 'kill leader'";
 
-/** Reads a written schedule. Throws InputError that names `where` and the position, for anything that cannot be performed. */
+/**
+ * Reads a written schedule. Throws InputError that names `where` and the position, for anything that cannot
+ * be performed.
+ */
 export function parseSchedule(written: unknown, where: string): Schedule {
   const parsed = scheduleSchema.safeParse(written);
   if (!parsed.success) throw new InputError(`${where}: schedule: ${firstIssue(parsed.error)}`, scheduleForm);

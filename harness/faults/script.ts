@@ -28,7 +28,10 @@ const stepTimeoutMs = 60_000;
 /** How often a script polls the messages that it has seen, and the roles that it has to ask for. */
 const pollMs = { messages: 1, roles: 20 };
 
-/** Interposers batch the messages that nobody is waiting for, so a write may be in flight that has not been reported yet. */
+/**
+ * Interposers batch the messages that nobody is waiting for, so a write may be in flight that has not been
+ * reported yet.
+ */
 const quietMs = 100;
 
 /** The parts of a run that a script uses. */
@@ -73,7 +76,9 @@ export class Script {
     this.#context = context;
   }
 
-  /** Takes steps in order, numbered from `firstId`. Returns where it stopped; undefined if it reached the end. */
+  /**
+   * Takes steps in order, numbered from `firstId`. Returns where it stopped; undefined if it reached the end.
+   */
   async run(steps: readonly ScheduleStep[], firstId: number = 0): Promise<ScriptStop | undefined> {
     let id = firstId;
     const awaited = steps.filter((step) => step.do === "await message");

@@ -18,7 +18,10 @@ import { nearest } from "../terminal/names.ts";
 import { formatProgramStep, parseProgramStep } from "./program-steps.ts";
 import type { AwaitedRole, FaultStep, MessageSelection, ScheduleStep, StepFault } from "./step.ts";
 
-/** What may follow the server in the step of a fault: a time, a percentage within bounds, or one of some words. */
+/**
+ * What may follow the server in the step of a fault: a time, a percentage within bounds, or one of some
+ * words.
+ */
 const argumentsOfFaults: {
   readonly [kind in StepFault]?: {
     readonly word?: "by" | "to";
@@ -154,7 +157,10 @@ const triggers: ReadonlyMap<string, MessageType> = new Map([
   ["Deliver", "COMMIT"],
 ]);
 
-/** Reads a step in the notation of docs/schedules.md. Throws InputError with the forms that begin like this text. */
+/**
+ * Reads a step in the notation of docs/schedules.md. Throws InputError with the forms that begin like this
+ * text.
+ */
 export function parseStep(text: string): ScheduleStep {
   const ofProgram = parseProgramStep(text.trim());
   if (ofProgram !== undefined) return ofProgram;

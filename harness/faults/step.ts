@@ -11,11 +11,11 @@ import { between, linksBetween } from "./links.ts";
 import { type ProgramStep, isProgramFault } from "./program-steps.ts";
 
 /**
- * One step of a script, which takes its steps in sequence and can wait for the servers to act. step-text.ts reads and writes
- * the notation of docs/schedules.md.
+ * One step of a script, which takes its steps in sequence and can wait for the servers to act. step-text.ts
+ * reads and writes the notation of docs/schedules.md.
  *
- * Servers are `s2`, `leader` (the leader at that moment), `all`, or letters that are assigned when the script begins:
- * `L` is the leader, and `A`, `B`, ... are the others in their order.
+ * Servers are `s2`, `leader` (the leader at that moment), `all`, or letters that are assigned when the script
+ * begins: `L` is the leader, and `A`, `B`, ... are the others in their order.
  */
 export type ScheduleStep =
   | FaultStep

@@ -14,8 +14,8 @@ const streamName = "aimed";
 const targetedPace: Pace = { holdMs: [0, 500], gapMs: [1000, 4000] };
 
 /**
- * Streams of kills that wait neither for the targeted faults nor for each other. With three servers, defects need several
- * overlapping kills: a long one, and short ones during it.
+ * Streams of kills that wait neither for the targeted faults nor for each other. With three servers, defects
+ * need several overlapping kills: a long one, and short ones during it.
  */
 const backgroundStreams: readonly (Pace & { readonly families: readonly Family[] })[] = [
   { families: [kill], holdMs: [100, 800], gapMs: [2000, 10_000] },
@@ -25,7 +25,9 @@ const backgroundStreams: readonly (Pace & { readonly families: readonly Family[]
 /** The share of runs that have each of these streams. In the others, nothing disturbs the targeted faults. */
 const backgroundShare = 0.3;
 
-/** The schedule of `--faults targeted` for a seed: one to three streams of faults, each drawn independently. */
+/**
+ * The schedule of `--faults targeted` for a seed: one to three streams of faults, each drawn independently.
+ */
 export function drawTargetedSchedule(
   seed: number,
   chosen: readonly Family[],
@@ -44,7 +46,10 @@ export function drawTargetedSchedule(
 
 /** The other settings that are drawn for a run with targeted faults, unless the user sets them. */
 export interface TargetedPace {
-  /** Operations per second. The rate is low enough that a server that was briefly away is synchronized by DIFF. */
+  /**
+   * Operations per second. The rate is low enough that a server that was briefly away is synchronized by
+   * DIFF.
+   */
   readonly rate: number;
   /** For workloads with `hasManyKeys`. */
   readonly keys: number;

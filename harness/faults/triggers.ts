@@ -7,7 +7,10 @@ import { isSelected } from "./step.ts";
 /** What a fault waits for before it does anything: a thread, a message, or a write to the log. */
 export interface Trigger {
   readonly fault: Fault;
-  /** Stops watching. Resolves to the reason why the fault has not fired; undefined if it has. Call it before the undo. */
+  /**
+   * Stops watching. Resolves to the reason why the fault has not fired; undefined if it has. Call it before
+   * the undo.
+   */
   conclude(): Promise<string | undefined>;
 }
 

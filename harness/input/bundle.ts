@@ -11,9 +11,9 @@ const extensions: readonly string[] = [".js", ".mjs", ".cjs", ".ts", ".mts", ".c
 
 /**
  * Bundles a user's module, and everything it imports, into one `data:` URL that workers can also import. The
- * file can be anywhere, be JavaScript or TypeScript, and be written for `import` or for `require`, whatever the nearest
- * package.json says. In the bundle, `zabcheck/model` resolves to the running zabcheck, which would not recognise values from
- * another copy.
+ * file can be anywhere, be JavaScript or TypeScript, and be written for `import` or for `require`, whatever
+ * the nearest package.json says. In the bundle, `zabcheck/model` resolves to the running zabcheck, which
+ * would not recognise values from another copy.
  *
  * Throws InputError with file and line if the file cannot be read or translated.
  */
@@ -41,7 +41,8 @@ export async function bundleModule(
       sourcemap: "inline",
       sourcemapPathTransform: (path, map) => resolve(dirname(map), path),
     });
-    // The remaining uses belong to the bundler, which needs the URL to find built-in modules. A data: URL would not work.
+    // The remaining uses belong to the bundler, which needs the URL to find built-in modules. A data: URL
+    // would not work.
     const code = output[0].code.replaceAll("import.meta.url", JSON.stringify(pathToFileURL(file).href));
     const files = output[0].moduleIds.filter((id) => existsSync(id));
     return {
@@ -82,8 +83,9 @@ function entryUrl(entry: string): string {
 }
 
 /**
- * Lets each module see the location of its own file instead of the bundle's. The names are replaced while the file is
- * loaded. A later replacement would need its own source map, without which no position in the model could be found.
+ * Lets each module see the location of its own file instead of the bundle's. The names are replaced while the
+ * file is loaded. A later replacement would need its own source map, without which no position in the model
+ * could be found.
  */
 const ownPlace: Plugin = {
   name: "place",

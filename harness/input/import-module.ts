@@ -11,7 +11,10 @@ export interface ImportedModule {
   readonly sourceText: string;
 }
 
-/** Runs a user's JavaScript or TypeScript file that should export `what`: "a model". Throws InputError with file and line. */
+/**
+ * Runs a user's JavaScript or TypeScript file that should export `what`: "a model". Throws InputError with
+ * file and line.
+ */
 export async function importModule(file: string, what: string): Promise<ImportedModule> {
   if (!existsSync(file))
     throw new InputError(`${shownPath(file)}: no such file`, `give a module that exports ${what}`);

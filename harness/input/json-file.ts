@@ -6,8 +6,8 @@ import { InputError, messageOf } from "../../model/index.ts";
 import { hintOfNames } from "../terminal/names.ts";
 
 /**
- * Reads a JSON file that a user named. Throws InputError with file, line and column if it cannot be read or is not
- * valid JSON. `hint` says what was expected.
+ * Reads a JSON file that a user named. Throws InputError with file, line and column if it cannot be read or
+ * is not valid JSON. `hint` says what was expected.
  */
 export function readJsonFile(path: string, hint: string): unknown {
   return parseJson(readTextFile(path, hint), path, hint);
@@ -33,8 +33,8 @@ function parseJson(text: string, where: string, hint: string): unknown {
 }
 
 /**
- * The position at which a text stops being valid JSON, as "line:column", and the reason. JSON.parse does not always
- * report the position.
+ * The position at which a text stops being valid JSON, as "line:column", and the reason. JSON.parse does not
+ * always report the position.
  */
 function complaintAbout(text: string): { readonly place: string; readonly reason: string } {
   const errors: ParseError[] = [];
@@ -74,7 +74,10 @@ function pathOf(path: readonly PropertyKey[]): string {
     .join("");
 }
 
-/** The list that an option gives: as a value, as JSON, or as the name of a file. `where` names the file, or else the option. */
+/**
+ * The list that an option gives: as a value, as JSON, or as the name of a file. `where` names the file, or
+ * else the option.
+ */
 export function readList(
   given: unknown,
   option: string,

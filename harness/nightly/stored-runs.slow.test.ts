@@ -17,7 +17,10 @@ import { collapseKnownDefects } from "../terminal/known-defects.ts";
 import { loadWorkload } from "../workloads/index.ts";
 import fc from "fast-check";
 
-/* Runs that `zabcheck reproduce` has recorded on stock servers, with the defect that explains all their findings. */
+/*
+ * Runs that `zabcheck reproduce` has recorded on stock servers, with the defect that explains all their
+ * findings.
+ */
 const explained = {
   "torn-record": "torn-record",
   "sync-disk-error": "sync-disk-error",
@@ -70,7 +73,10 @@ function withoutSentences<Value>(value: Value): Value {
   return JSON.parse(text) as Value;
 }
 
-/** The steps of `analyzeRun`, with `change` applied to what each of them hands to the next. Returns all that gets decided. */
+/**
+ * The steps of `analyzeRun`, with `change` applied to what each of them hands to the next. Returns all that
+ * gets decided.
+ */
 async function decisions(name: string, directory: string, change: typeof withoutSentences): Promise<object> {
   const [manifest, events] = change([readRunManifest(directory), await eventsIn(directory)] as const);
   const run = {
@@ -88,7 +94,8 @@ async function decisions(name: string, directory: string, change: typeof without
   // The verdict on the recovery comes from the manifest.
   const fresh = checked.filter((verdict) => verdict.name !== "recovery");
   expect(fresh.flatMap(({ findings = [] }) => findings).filter((each) => "summary" in each)).toEqual([]);
-  // Findings get their sentences when they are stored, and nightly runs and reproductions read them in that form.
+  // Findings get their sentences when they are stored, and nightly runs and reproductions read them in that
+  // form.
   const verdicts = change(attribute(change(checked), causes).map(storedVerdict));
   // In one recording, the steps of torn-record-disk-full happened to show ZOOKEEPER-4882.
   const [shown, steps] = name === "4882-disk-full" ? ["4882", "torn-record-disk-full"] : [name, name];

@@ -20,7 +20,10 @@ export const applicationProcess = "application";
 /** A command line, and the image in which it runs if it is not a process of this machine. */
 export type ApplicationCommand = Pick<LaunchOptions, "command" | "image">;
 
-/** An unmodified application as the only client of a run. It reaches each server through a relay, which records its traffic. */
+/**
+ * An unmodified application as the only client of a run. It reaches each server through a relay, which
+ * records its traffic.
+ */
 export class Application {
   readonly #program: ApplicationCommand;
   readonly #context: RunContext;

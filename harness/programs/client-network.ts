@@ -24,12 +24,14 @@ interface Link {
   state: "new" | "in session" | "without session";
 }
 
-/** What happens to a packet. TCP loses one only together with its connection. A delay lasts until `resume`. */
+/**
+ * What happens to a packet. TCP loses one only together with its connection. A delay lasts until `resume`.
+ */
 export type PacketAction = "pass" | "lose" | "delay";
 
 /**
- * The network of one client. The client connects to one loopback port per server, and its bytes are forwarded to that
- * server. This cuts off one client, without privileges, and leaves the others connected.
+ * The network of one client. The client connects to one loopback port per server, and its bytes are forwarded
+ * to that server. This cuts off one client, without privileges, and leaves the others connected.
  */
 export class ClientNetwork {
   readonly #listeners: Server[] = [];
@@ -94,7 +96,9 @@ export class ClientNetwork {
     for (const link of this.#links) for (const side of sides) link[side].pause();
   }
 
-  /** Lets bytes pass again, including those that were held, and notifies each end if the other one has closed. */
+  /**
+   * Lets bytes pass again, including those that were held, and notifies each end if the other one has closed.
+   */
   mend(): void {
     this.#isCut = false;
     for (const link of this.#links) {
@@ -127,7 +131,8 @@ export class ClientNetwork {
 
   #forward(client: Socket, { host, port }: Endpoint, decoder: ConnectionDecoder | undefined): void {
     if (this.#isRefusing) return void client.destroy();
-    const [server, splitter] = [connect({ host, port }), decoder && new PacketSplitter()];
+    const server = connect({ host, port });
+    const splitter = decoder && new PacketSplitter();
     const link: Link = { client, server, decoder, splitter, held: { client: [], server: [] }, state: "new" };
     this.#links.add(link);
     for (const side of sides) {

@@ -28,7 +28,10 @@ export interface ProgramClientOptions {
 const startMs = 60_000;
 /** How often to check whether the run is over. */
 const pollMs = 20;
-/** How long a client may have stale data after changes have stopped, in session timeouts, and how often to ask. */
+/**
+ * How long a client may have stale data after changes have stopped, in session timeouts, and how often to
+ * ask.
+ */
 const catchUpTimeouts = 5;
 const catchUpPauseMs = 100;
 
@@ -37,7 +40,10 @@ export interface Done {
   readonly value: Json;
 }
 
-/** One client of a run, played by a copy of the program under test. After its program has died, another one takes its place. */
+/**
+ * One client of a run, played by a copy of the program under test. After its program has died, another one
+ * takes its place.
+ */
 export class ProgramClient {
   readonly #worker: Worker;
   readonly #options: ProgramClientOptions;
@@ -46,7 +52,9 @@ export class ProgramClient {
   #program: ProgramProcess | undefined;
   /** The response that the current operation waits for. */
   #response: Promise<ProgramResponse | undefined> | undefined;
-  /** Undefined if the value in the response means nothing. Then the history repeats the value of the request. */
+  /**
+   * Undefined if the value in the response means nothing. Then the history repeats the value of the request.
+   */
   #shape: ResponseShape | undefined;
   readonly #claim = new ProgramClaim((isHeld, token) =>
     this.recordEvent(isHeld ? "believes" : "believes-no-more", token === undefined ? null : { token }),
@@ -140,8 +148,9 @@ export class ProgramClient {
   }
 
   /**
-   * Performs an operation and returns the program's response. Returns undefined if the operation failed, its outcome is
-   * unknown, or the run ends first. In the last case `finish` waits for it later, and no other operation begins until then.
+   * Performs an operation and returns the program's response. Returns undefined if the operation failed, its
+   * outcome is unknown, or the run ends first. In the last case `finish` waits for it later, and no other
+   * operation begins until then.
    */
   perform(op: string, value: Json = null, shape?: ResponseShape): Promise<Done | undefined> {
     return this.#perform(op, value, shape, (program) =>
@@ -202,8 +211,8 @@ export class ProgramClient {
   }
 
   /**
-   * Asks repeatedly until the response is right, for as long as it may take to hear that a session has expired. The history
-   * shows one operation `catch-up` with the last response.
+   * Asks repeatedly until the response is right, for as long as it may take to hear that a session has
+   * expired. The history shows one operation `catch-up` with the last response.
    */
   async catchUp(op: string, shape: ResponseShape, isRight: (value: Json) => boolean): Promise<void> {
     const { context } = this.#worker;
@@ -246,7 +255,10 @@ export class ProgramClient {
     return this.perform(op);
   }
 
-  /** Ends the program, as a supervisor does with one that is stuck waiting. The next operation starts another copy. */
+  /**
+   * Ends the program, as a supervisor does with one that is stuck waiting. The next operation starts another
+   * copy.
+   */
   async restart(): Promise<void> {
     const program = this.#program;
     this.#onProgramExit();
@@ -402,7 +414,8 @@ export class ProgramClient {
   }
 
   /**
-   * The session behind an operation is not visible, and a new session may have older data. So each operation gets its own.
+   * The session behind an operation is not visible, and a new session may have older data. So each operation
+   * gets its own.
    */
   #nextSession(): string {
     return `${this.#operations.process}.${this.#completedOperations++}`;

@@ -81,7 +81,8 @@ function launchLocalProcess(command: string, environment: Readonly<Record<string
 }
 
 /**
- * A watchdog that kills a process group when this process dies for any reason, which closes the watchdog's standard input.
+ * A watchdog that kills a process group when this process dies for any reason, which closes the watchdog's
+ * standard input.
  */
 export function startWatchdog(group: number): ChildProcess {
   const script = `read _; kill -9 -${group}`;

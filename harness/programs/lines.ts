@@ -68,7 +68,9 @@ export function isProgramNotification(
   return "event" in line;
 }
 
-/** The value in a response, in the form that the checks expect. Throws OperationError if it has another shape. */
+/**
+ * The value in a response, in the form that the checks expect. Throws OperationError if it has another shape.
+ */
 export function parseResponseValue(
   command: string,
   op: string,

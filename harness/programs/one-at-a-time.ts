@@ -8,10 +8,16 @@ const holdMs = 200;
  */
 const longHoldShare = 0.4;
 const longHoldTimeouts = 6;
-/** The share of candidates that do not wait for their turn. Some give up only when others are waiting behind them. */
+/**
+ * The share of candidates that do not wait for their turn. Some give up only when others are waiting behind
+ * them.
+ */
 const impatientShare = 0.7;
 
-/** The pace alternates, in session timeouts. Some defects need a long hold, and others a fault in the middle of a request. */
+/**
+ * The pace alternates, in session timeouts. Some defects need a long hold, and others a fault in the middle
+ * of a request.
+ */
 const phases = { slow: 7, period: 11 };
 
 /** Acquires an exclusive resource, holds it for a while, and releases it. */

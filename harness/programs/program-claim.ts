@@ -4,8 +4,9 @@ type RecordClaim = (isHeld: boolean, token?: number) => void;
 /**
  * Whether one client's program claims to lead, or to hold a lock.
  *
- * Many libraries report no loss of the lead when their user leaves, so such a claim ends with the request. A program that has
- * always reported it is taken at its word. That shows a leader that deletes its znode before it steps down.
+ * Many libraries report no loss of the lead when their user leaves, so such a claim ends with the request. A
+ * program that has always reported it is taken at its word. That shows a leader that deletes its znode before
+ * it steps down.
  */
 export class ProgramClaim {
   readonly #record: RecordClaim;

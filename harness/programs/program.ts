@@ -19,7 +19,10 @@ const linesPerSecondMax = 10_000;
 const shutdownGraceMs = 3_000;
 /** How much of a wrong line a message shows. */
 const shownMax = 120;
-/** How much one copy may write to standard error. A program that logs in an endless loop must not fill the disk. */
+/**
+ * How much one copy may write to standard error. A program that logs in an endless loop must not fill the
+ * disk.
+ */
 const transcriptMebibytesMax = 64;
 
 export interface ProgramProcessOptions extends LaunchOptions {
@@ -75,8 +78,8 @@ export class ProgramProcess {
   }
 
   /**
-   * Resolves to undefined if the program ends before it answers, or if `isOver` becomes true. `onResponse` gets the response before
-   * any later line of the program takes effect.
+   * Resolves to undefined if the program ends before it answers, or if `isOver` becomes true. `onResponse`
+   * gets the response before any later line of the program takes effect.
    */
   async request(
     op: string,

@@ -13,7 +13,10 @@ export interface ProgramTask {
   readonly turns?: Turns;
   /** Does something once. Returns early if the run ends. */
   turn(client: ProgramClient, worker: Worker): Promise<void>;
-  /** Called after all faults are undone. Finishes what the client has begun, and shows that it can still do its work. */
+  /**
+   * Called after all faults are undone. Finishes what the client has begun, and shows that it can still do
+   * its work.
+   */
   settle(client: ProgramClient, worker: Worker): Promise<void>;
 }
 

@@ -21,7 +21,10 @@ import { drawSettings } from "./drawn-settings.ts";
 import { drawActions } from "./failpoints.ts";
 import { type RunSpec, canUpgrade, clusterKindOf } from "./spec.ts";
 
-/** Creates an ensemble without starting it. Throws InputError, and OperationError if there is no Docker Engine or no image. */
+/**
+ * Creates an ensemble without starting it. Throws InputError, and OperationError if there is no Docker Engine
+ * or no image.
+ */
 export async function makeCluster(
   spec: RunSpec,
   onProgress: (line: string) => void,
@@ -100,7 +103,10 @@ async function createConnectedCluster(
   });
 }
 
-/** Adds an upgrade to the default release if one is possible without building an image. Nobody has asked for it by name. */
+/**
+ * Adds an upgrade to the default release if one is possible without building an image. Nobody has asked for
+ * it by name.
+ */
 export async function withReadyUpgrade(spec: RunSpec): Promise<RunSpec> {
   if (spec.upgradeTo !== undefined || !canUpgrade(spec.release)) return spec;
   return (await hasImageOfRelease(await connectEngine(), defaultRelease))

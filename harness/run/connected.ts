@@ -68,7 +68,9 @@ export function readCredentials(path: string): Pick<ConnectedOptions, "digest" |
   };
 }
 
-/** Asks before anything is written to an ensemble on other machines. Throws InputError unless the user agrees. */
+/**
+ * Asks before anything is written to an ensemble on other machines. Throws InputError unless the user agrees.
+ */
 export async function askBefore(endpoints: readonly Endpoint[]): Promise<void> {
   const remote = endpoints.find(({ host }) => !isLoopback(host));
   if (remote === undefined) return;

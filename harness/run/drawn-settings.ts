@@ -59,7 +59,8 @@ const varied: readonly VariedSetting[] = [
       "leader.closeSocketAsync": true,
     }),
   },
-  // These limits delay requests and count connections. They are too high to refuse one of a run's few clients.
+  // These limits delay requests and count connections. They are too high to refuse one of a run's few
+  // clients.
   {
     share: 0.25,
     draw: () => ({

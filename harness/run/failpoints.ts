@@ -21,7 +21,10 @@ import type { RunSpec } from "./spec.ts";
 
 /** The share of the locks and hand-overs that a search with restarts has. */
 const threadSitesShare = { withDelays: 0.6, without: 0.15 };
-/** A search has hundreds of busy failpoints, and each stop costs a round trip. A schedule has fewer, and must not miss them. */
+/**
+ * A search has hundreds of busy failpoints, and each stop costs a round trip. A schedule has fewer, and must
+ * not miss them.
+ */
 const periodMs = { inputOutput: 2000, threads: 10_000, schedule: 1000 };
 
 /** The failpoints that a run's servers need; undefined if they need none. */
@@ -47,8 +50,8 @@ export function failpointsOf(
 }
 
 /**
- * A run takes only one of these (swarm testing; Groce et al., ISSTA 2012). Each provokes open defects of every release, which
- * would hide what the others find. Delays alone let the clients do the most work.
+ * A run takes only one of these (swarm testing; Groce et al., ISSTA 2012). Each provokes open defects of
+ * every release, which would hide what the others find. Delays alone let the clients do the most work.
  */
 const mixes: readonly (readonly StrikeAction[])[] = [
   ["delay"],
@@ -62,7 +65,10 @@ export function drawActions(seed: number, servers: number = 3): readonly StrikeA
   return servers < 3 ? ["delay", "kill"] : new Random(seed).fork("failpoint actions").pick(mixes);
 }
 
-/** Searches until the run ends. The run's manifest gets the strikes as its schedule, and how many points they have covered. */
+/**
+ * Searches until the run ends. The run's manifest gets the strikes as its schedule, and how many points they
+ * have covered.
+ */
 export async function searchFailpoints(
   actions: readonly StrikeAction[],
   context: FaultContext,

@@ -17,9 +17,9 @@ beforeAll(() => {
 afterAll(() => rmSync(results, { recursive: true, force: true }));
 
 /**
- * One server is left behind, a follower restarts while something is being written, and then the leader dies. The
- * follower leads. On 3.9.3, it synchronizes the server that was left behind without the interrupted writes
- * (ZOOKEEPER-4925). All of this happens twice.
+ * One server is left behind, a follower restarts while something is being written, and then the leader dies.
+ * The follower leads. On 3.9.3, it synchronizes the server that was left behind without the interrupted
+ * writes (ZOOKEEPER-4925). All of this happens twice.
  */
 const schedule = [0, 17_000].flatMap((atMs) => [
   { startMs: atMs + 3000, holdMs: 7500, family: "kill", plan: { target: "one", first: atMs === 0 ? 1 : 2 } },
@@ -27,7 +27,9 @@ const schedule = [0, 17_000].flatMap((atMs) => [
   { startMs: atMs + 10_300, holdMs: 4500, family: "kill", plan: { target: "leader", first: 0 } },
 ]);
 
-/** Runs this release with the schedule. Returns its exit code, and the defects that it names for violations. */
+/**
+ * Runs this release with the schedule. Returns its exit code, and the defects that it names for violations.
+ */
 async function under(
   release: string,
   workload: string,

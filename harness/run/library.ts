@@ -34,8 +34,9 @@ export interface RunReport {
 }
 
 /**
- * Runs a workload against an ensemble under faults, checks it and stores it, as `zabcheck run` does. It prints nothing. A
- * violation is a verdict, not an error. Throws InputError for wrong options, and OperationError if the ensemble cannot run.
+ * Runs a workload against an ensemble under faults, checks it and stores it, as `zabcheck run` does. It
+ * prints nothing. A violation is a verdict, not an error. Throws InputError for wrong options, and
+ * OperationError if the ensemble cannot run.
  *
  * @example
  * import { run } from "zabcheck/harness";

@@ -9,7 +9,10 @@ import { chosenHeapBytes, heapShareMax } from "../terminal/larger-heap.ts";
 import { hasPrograms } from "./parse-spec.ts";
 import type { RunSpec } from "./spec.ts";
 
-/* A run's events go to disk, but its check needs them all in the heap. docs/runs.md has the measurements behind these figures. */
+/*
+ * A run's events go to disk, but its check needs them all in the heap. docs/runs.md has the measurements
+ * behind these figures.
+ */
 
 const mebibyte = 2 ** 20;
 
@@ -18,8 +21,8 @@ const baseBytes = 48 * mebibyte;
 /** What one operation adds to the history and to the servers' messages. */
 const fileBytesPerOperation = 900;
 /**
- * An operation of a recipe, such as a lock, is several requests. Clients then often wait for each other and miss their rate, so
- * this factor refuses no run. It only makes sure that a suggestion fits.
+ * An operation of a recipe, such as a lock, is several requests. Clients then often wait for each other and
+ * miss their rate, so this factor refuses no run. It only makes sure that a suggestion fits.
  */
 const recipeFactor = 4;
 const plainWorkloads = ["register", "compare-and-set", "set"];
@@ -67,7 +70,10 @@ export function requireMemory(spec: RunSpec, schedule: Schedule | undefined): vo
   );
 }
 
-/** True if a run must end now, so that its check still fits. Its operations may be larger or faster than was expected. */
+/**
+ * True if a run must end now, so that its check still fits. Its operations may be larger or faster than was
+ * expected.
+ */
 export function isMemoryFull(directory: RunDirectory): boolean {
   const size = (file: "history" | "messages"): number =>
     statSync(directory.file(file), { throwIfNoEntry: false })?.size ?? 0;

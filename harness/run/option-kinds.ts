@@ -7,8 +7,8 @@ import { parsedText } from "../input/json-file.ts";
 import { formatDuration, oneOf, parseZnodePath, parseDurationMs } from "../terminal/command-line.ts";
 
 /**
- * One option of a run. `Value` is what the run uses, such as 60000. `Written` is what plans, manifests and programs give,
- * such as "60s".
+ * One option of a run. `Value` is what the run uses, such as 60000. `Written` is what plans, manifests and
+ * programs give, such as "60s".
  */
 export interface RunOption<Value, Written = NonNullable<Value>> {
   /** The heading in `--help`. */
@@ -25,11 +25,17 @@ export interface RunOption<Value, Written = NonNullable<Value>> {
   readonly default?: Written | DerivedDefault<Written>;
   readonly schema: z.ZodType<NonNullable<Value>>;
   write(value: NonNullable<Value>): Written & Json;
-  /** The written form of an argument on the command line; by default, the text. `before` is from earlier arguments. */
+  /**
+   * The written form of an argument on the command line; by default, the text. `before` is from earlier
+   * arguments.
+   */
   fromText?(text: string, before: Written | undefined): unknown;
 }
 
-/** A default that depends on the given options, and on the defaults of the options that the table lists earlier. */
+/**
+ * A default that depends on the given options, and on the defaults of the options that the table lists
+ * earlier.
+ */
 export interface DerivedDefault<Written> {
   /** For `--help`. */
   readonly described: string;
@@ -105,8 +111,8 @@ export const assignments: Kind<Assignments<string>, Assignments<string | number 
 };
 
 /**
- * A list, or a file with it. It is written as the list, because the file may change before the run is repeated, and a worker
- * on another host does not have it.
+ * A list, or a file with it. It is written as the list, because the file may change before the run is
+ * repeated, and a worker on another host does not have it.
  */
 export function listOrFile<Value extends object, List extends readonly Json[]>(
   read: (given: unknown) => Value,

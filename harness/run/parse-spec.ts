@@ -27,8 +27,9 @@ const clusterWords: { readonly [kind in Cluster["kind"]]: string } = {
 };
 
 /**
- * Checks the options of a run, and adds the defaults. Throws InputError for an option that is unknown, has a wrong value, or
- * does not fit the others. `spell` gives an option's name as the user wrote it; by default, as a flag.
+ * Checks the options of a run, and adds the defaults. Throws InputError for an option that is unknown, has a
+ * wrong value, or does not fit the others. `spell` gives an option's name as the user wrote it; by default,
+ * as a flag.
  */
 export function parseRunSpec(
   workload: string,
@@ -165,7 +166,8 @@ export function wordsOfRun(spec: RunSpec): readonly string[] {
 export function flagsOfRun(spec: RunSpec, only?: readonly RunOptionName[]): readonly string[] {
   const written = formatRunSpec(spec);
   return runOptions.flatMap(([name, { default: defaultValue, placeholder }]) => {
-    const [flag, value] = [flagOfOption(name), written[name]];
+    const flag = flagOfOption(name);
+    const value = written[name];
     if (only?.includes(name) === false) return [];
     // Switches and observers are left out while they have their default.
     if (value === undefined || (value === defaultValue && placeholder === undefined)) return [];

@@ -4,7 +4,8 @@ import { noProgress } from "../terminal/progress.ts";
 import { parseRunSpec } from "./parse-spec.ts";
 import { prepareRun } from "./prepare.ts";
 
-// Users keep seeds in plans and in tickets. A change of fast-check or of a family must not give them other faults unnoticed.
+// Users keep seeds in plans and in tickets. A change of fast-check or of a family must not give them other
+// faults unnoticed.
 test.each([
   ["all", 1],
   ["partition,kill,pause", 7],

@@ -52,8 +52,8 @@ export interface Overrides {
 }
 
 /**
- * How long faults last, and how long the ensemble has to recover before the next. Virtual time is cheap and can be
- * full of faults. Real servers take seconds to recover, and a run without operations proves nothing.
+ * How long faults last, and how long the ensemble has to recover before the next. Virtual time is cheap and
+ * can be full of faults. Real servers take seconds to recover, and a run without operations proves nothing.
  */
 const pace = {
   embedded: { holdMs: [1_500, 6_000], gapMs: [1_000, 5_000] },
@@ -66,10 +66,16 @@ const pace = {
 /** The share of runs with all faults that upgrade their servers. The others test their release to the end. */
 const upgradeShare = 0.25;
 
-/** Longer than a schedule with steps takes: the end of a session would be a transaction that the schedule does not have. */
+/**
+ * Longer than a schedule with steps takes: the end of a session would be a transaction that the schedule does
+ * not have.
+ */
 const scriptedSessionMs = 60_000;
 
-/** Creates the cluster and the schedule of a run. Throws InputError and OperationError before anything is written. */
+/**
+ * Creates the cluster and the schedule of a run. Throws InputError and OperationError before anything is
+ * written.
+ */
 export async function prepareRun(
   requested: RunSpec,
   progress: Progress,
@@ -192,7 +198,10 @@ function requireScenarios(spec: RunSpec, { programs }: Workload): void {
     throw new InputError("systematic faults need at least two clients", "leave --clients out");
 }
 
-/** The clients of a run: the workload's own, or copies of a program. Throws InputError if they do not fit the spec. */
+/**
+ * The clients of a run: the workload's own, or copies of a program. Throws InputError if they do not fit the
+ * spec.
+ */
 export function prepareClients(
   spec: RunSpec,
   workload: Workload,
@@ -332,7 +341,10 @@ async function prepareFaults(
   return usable;
 }
 
-/** The same for the actions at failpoints. Some of them are families too, but the family `delay` slows links, not threads. */
+/**
+ * The same for the actions at failpoints. Some of them are families too, but the family `delay` slows links,
+ * not threads.
+ */
 async function prepareActions(
   cluster: Cluster,
   actions: readonly StrikeAction[],

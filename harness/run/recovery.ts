@@ -23,15 +23,17 @@ const settleMs = 30_000;
 /** The same after a scenario, whose last step has already waited for them. */
 const settleDirectedMs = 10_000;
 /**
- * Additional time in session timeouts, because clients that wait for a dead client or for a lost response wait that
- * long.
+ * Additional time in session timeouts, because clients that wait for a dead client or for a lost response
+ * wait that long.
  */
 const settleTimeouts = 3;
 
 /** How often the final reads through one server are tried. */
 const readsMax = 50;
 
-/** Undoes the remaining faults, waits for a quorum, lets the workers finish, and reads through every server. */
+/**
+ * Undoes the remaining faults, waits for a quorum, lets the workers finish, and reads through every server.
+ */
 export async function recover(
   request: PreparedRun,
   context: RunContext,
@@ -129,7 +131,10 @@ async function readThrough(
   return isAnswered;
 }
 
-/** One finding for each server that is down or does not serve. If all claim to serve, they do not agree on one leader. */
+/**
+ * One finding for each server that is down or does not serve. If all claim to serve, they do not agree on one
+ * leader.
+ */
 async function notRecovered(
   cluster: Cluster,
   error: OperationError,
@@ -155,7 +160,10 @@ async function notRecovered(
   return blames.map((blame) => finding(blame, hasDied, error.message));
 }
 
-/** After a server has died, the others still get their time to recover. Without a quorum, none of them is to blame. */
+/**
+ * After a server has died, the others still get their time to recover. Without a quorum, none of them is to
+ * blame.
+ */
 async function awaitSurvivors(
   cluster: Cluster,
 ): Promise<{ readonly exited: readonly ServerName[]; readonly stuck: readonly ServerName[] }> {

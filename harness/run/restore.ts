@@ -9,14 +9,18 @@ import type { Progress } from "../terminal/progress.ts";
 /** Servers write the snapshots of 0:0 and 1:0 before their first transaction. */
 const laterSnapshot = /^snapshot\.(?!(0|100000000)\b)/;
 
-/** Lets the build restore the collected snapshots. If it cannot, the check `restores` is `unknown`, and the others still run. */
+/**
+ * Lets the build restore the collected snapshots. If it cannot, the check `restores` is `unknown`, and the
+ * others still run.
+ */
 export async function restoreCollected(
   cluster: Cluster,
   directory: RunDirectory,
   progress: Progress,
 ): Promise<void> {
   if (cluster.restore === undefined) return;
-  const [servers, folder] = [directory.file("servers"), directory.file("restores")];
+  const servers = directory.file("servers");
+  const folder = directory.file("restores");
   try {
     if (![...filesBelow(servers)].some((path) => laterSnapshot.test(basename(path)))) return;
     const plans = readServerDisks(readdirSync(servers).map((name) => join(servers, name))).flatMap(

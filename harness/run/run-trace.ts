@@ -5,7 +5,10 @@ import { prepareRun } from "./prepare.ts";
 import { type RunEnvironment, type RunResult, performRun } from "./run.ts";
 import type { RunOptions } from "./spec.ts";
 
-/** Performs a trace of a recipe on these servers, as a stored run. Throws the errors of `traceWorkload` and of a run. */
+/**
+ * Performs a trace of a recipe on these servers, as a stored run. Throws the errors of `traceWorkload` and of
+ * a run.
+ */
 export async function runTrace(
   trace: Trace,
   servers: RunOptions,

@@ -80,7 +80,10 @@ export async function runWorkload(
   }
 }
 
-/** In virtual time, every workload writes often enough. A user's own ensemble gets only the requested load, and a schedule may ask for silence. */
+/**
+ * In virtual time, every workload writes often enough. A user's own ensemble gets only the requested load,
+ * and a schedule may ask for silence.
+ */
 function needsSteadyWrites({ cluster, clients, workload }: PreparedRun, { options }: RunContext): boolean {
   return (
     cluster.kind === "docker" && (options.scripted ?? clients.direct ?? workload.isScripted) === undefined
@@ -96,8 +99,8 @@ const overtimeShare = 0.6;
 const slowStartMs = 30_000;
 
 /**
- * If overlapping faults have kept the ensemble down for most of a run, clients get time to test what came back. They also get
- * time if a busy machine has let a short run end before the servers were warm.
+ * If overlapping faults have kept the ensemble down for most of a run, clients get time to test what came
+ * back. They also get time if a busy machine has let a short run end before the servers were warm.
  */
 async function workOvertime(context: RunContext, durationMs: number): Promise<void> {
   const { cluster, tally } = context;

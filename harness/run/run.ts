@@ -46,12 +46,19 @@ export interface RunEnvironment {
   /** The parent folder of all runs. */
   readonly results: string;
   readonly progress: Progress;
-  /** Ends the run early. It still heals the ensemble, makes the final reads, and collects, checks and keeps its results. */
+  /**
+   * Ends the run early. It still heals the ensemble, makes the final reads, and collects, checks and keeps
+   * its results.
+   */
   readonly signal: AbortSignal;
   readonly origin?: RunManifest["origin"];
-  /** The end of the counterexample that the run's steps follow. The page shows it beside the servers' logs. */
+  /**
+   * The end of the counterexample that the run's steps follow. The page shows it beside the servers' logs.
+   */
   readonly model?: ModelPicture | undefined;
-  /** The trace that the workload performs. It is stored, so that the run can be checked and repeated later. */
+  /**
+   * The trace that the workload performs. It is stored, so that the run can be checked and repeated later.
+   */
   readonly trace?: object;
   /** The search that has chosen this run. It links the run if it keeps it. */
   readonly search?: RunManifest["search"];
@@ -60,8 +67,9 @@ export interface RunEnvironment {
 }
 
 /**
- * Runs a workload against an ensemble under faults, and checks it. Throws OperationError if the cluster could not start (then
- * nothing is left behind), or if the results could not be written. The cluster is always stopped.
+ * Runs a workload against an ensemble under faults, and checks it. Throws OperationError if the cluster could
+ * not start (then nothing is left behind), or if the results could not be written. The cluster is always
+ * stopped.
  */
 export async function performRun(
   request: PreparedRun,
@@ -109,7 +117,8 @@ export async function performRun(
 const commandCharactersMax = 400;
 
 function repeatingCommand(spec: RunSpec, { path, manifest: { origin } }: RunDirectory): string | null {
-  // What a search for failpoints strikes depends on earlier runs and on timing, so its seed does not repeat it.
+  // What a search for failpoints strikes depends on earlier runs and on timing, so its seed does not repeat
+  // it.
   if (origin?.kind === "trace" || spec.faults === "failpoints") return `zabcheck replay ${quoted(path)}`;
   if (!workloadNames.includes(spec.workload) && !isModule(spec.workload) && spec.app === undefined)
     return null;
@@ -165,8 +174,8 @@ async function startCluster(
 }
 
 /**
- * Runs the workload and the faults, then heals the ensemble and makes the final reads. Stores whether it recovered.
- * Whatever fails, the history is complete on disk afterwards.
+ * Runs the workload and the faults, then heals the ensemble and makes the final reads. Stores whether it
+ * recovered. Whatever fails, the history is complete on disk afterwards.
  */
 async function recordHistory(
   request: PreparedRun,

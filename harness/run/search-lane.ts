@@ -45,7 +45,10 @@ class TrialRecorder extends HistoryRecorder {
   }
 }
 
-/** Copies of a program that play one trial after the other, below a znode of their own. Several lanes share an ensemble. */
+/**
+ * Copies of a program that play one trial after the other, below a znode of their own. Several lanes share an
+ * ensemble.
+ */
 export class Lane {
   /** Has its history, and what its copies wrote. */
   readonly folder: string;

@@ -22,7 +22,10 @@ type FaultSearch = NonNullable<RunManifest["search"]>;
 const lanesMax = Math.min(12, 4 * availableParallelism());
 /** No lane is added with less free memory, or after this share of the time. */
 const growth = { freeBytesMin: 2 ** 30, share: 0.7 };
-/** If timers are this late, no lane is added, and lanes end. An overloaded machine lets sessions expire, and every trial look stuck. */
+/**
+ * If timers are this late, no lane is added, and lanes end. An overloaded machine lets sessions expire, and
+ * every trial look stuck.
+ */
 const lagMs = { full: 40, overloaded: 150 };
 const pollMs = 50;
 /** Up to this much of the time for confirmations is not taken from the search. */
@@ -42,13 +45,17 @@ const warmUp: FaultTrial = {
 /** How many chances a race within the program gets. */
 const raceRounds = 12;
 
-/** The schedules that may show a lane's failure again, the shortest first. It may need used copies, or luck. */
+/**
+ * The schedules that may show a lane's failure again, the shortest first. It may need used copies, or luck.
+ */
 function repetitionsOf({ steps, from }: FaultTrial, { recent }: Lane): readonly (readonly ProgramStep[])[] {
   const rounds = Array.from({ length: from === Infinity ? 2 : raceRounds }, () => steps);
   return [steps, ...[[steps], recent, rounds].map((trials) => [takeTurns, ...trials.flat()])];
 }
 
-/** `performRun`, or with `--faults systematic` a search for a failing run. Throws what `performRun` throws. */
+/**
+ * `performRun`, or with `--faults systematic` a search for a failing run. Throws what `performRun` throws.
+ */
 export async function runOrSearch(run: PreparedRun, environment: RunEnvironment): Promise<RunResult> {
   if (run.spec.faults !== "systematic") return performRun(run, environment);
   try {
@@ -127,7 +134,10 @@ class Search {
     return this.#isAborted || this.#elapsed >= 1 || (this.#queue.isEmpty && this.#activeTrials === 0);
   }
 
-  /** Lanes start one after the other, so a slow program or a busy machine gets fewer. Trials that have begun are finished. */
+  /**
+   * Lanes start one after the other, so a slow program or a busy machine gets fewer. Trials that have begun
+   * are finished.
+   */
   async #runLanes(): Promise<void> {
     while (!this.#isOver || this.#activeLanes > 0) {
       const hasRoom =

@@ -46,8 +46,9 @@ const started = ["embedded", "docker", "system"] as const;
 const connected = ["connected"] as const;
 
 /**
- * Every option of a run, with its default. The flags of `zabcheck run`, the keys of a plan, the options of the library's `run`,
- * the manifest and the command that repeats a run all derive from this table. To add an option, add its row.
+ * Every option of a run, with its default. The flags of `zabcheck run`, the keys of a plan, the options of
+ * the library's `run`, the manifest and the command that repeats a run all derive from this table. To add an
+ * option, add its row.
  *
  * It is a class only because that lets each row declare its own type.
  */
@@ -115,7 +116,8 @@ export class RunOptionTable {
     group: "Clients",
     help: "operations per second of all clients together; 0 for as many as possible",
     isHarmless: true,
-    // In virtual time, each operation costs real time. Real servers should be kept busy, unless others use them too.
+    // In virtual time, each operation costs real time. Real servers should be kept busy, unless others use
+    // them too.
     default: {
       described: "1000 embedded, 2000 in Docker, 100 with --connect; less with --faults targeted",
       derive: ({ faults, seed }, kind) =>
@@ -368,14 +370,19 @@ export class RunOptionTable {
 
 export type RunOptionName = keyof RunOptionTable;
 
-/** A run with every option decided. Times are in ms. `workload` is a built-in workload's name, or the path of a module. */
+/**
+ * A run with every option decided. Times are in ms. `workload` is a built-in workload's name, or the path of
+ * a module.
+ */
 export type RunSpec = { readonly workload: string } & {
   readonly [name in RunOptionName]: RunOptionTable[name] extends RunOption<infer Value, infer _>
     ? Value
     : never;
 };
 
-/** The options of a run as people write them, in a plan or in a program: `{ faults: "kill", time: "30s" }`. */
+/**
+ * The options of a run as people write them, in a plan or in a program: `{ faults: "kill", time: "30s" }`.
+ */
 export type RunOptions = {
   readonly [name in RunOptionName]?:
     | (RunOptionTable[name] extends RunOption<infer _, infer Written> ? Written : never)
@@ -392,7 +399,9 @@ export function clusterKindOf({
   return system === undefined ? (cluster ?? "embedded") : "system";
 }
 
-/** True if a server runs a release before the default one. The release in an image is only known when it runs. */
+/**
+ * True if a server runs a release before the default one. The release in an image is only known when it runs.
+ */
 export function canUpgrade(release: unknown): boolean {
   return (
     typeof release === "string" &&

@@ -11,10 +11,15 @@ import type { RunReport } from "./library.ts";
 import { parseRunSpec } from "./parse-spec.ts";
 import type { RunOptions } from "./spec.ts";
 
-/** The options of `zabcheck run` that apply to an ensemble for a test. `variant` seeds a bug into its servers. */
+/**
+ * The options of `zabcheck run` that apply to an ensemble for a test. `variant` seeds a bug into its servers.
+ */
 export type EnsembleOptions = Pick<RunOptions, "servers" | "observers" | "seed" | "variant">;
 
-/** A simulated ZooKeeper ensemble in this process. It serves any client on the loopback interface, and writes no files. */
+/**
+ * A simulated ZooKeeper ensemble in this process. It serves any client on the loopback interface, and writes
+ * no files.
+ */
 export interface TestEnsemble extends AsyncDisposable {
   /** What a client connects to: "127.0.0.1:40001,127.0.0.1:40002,127.0.0.1:40003". */
   readonly connect: string;
@@ -22,15 +27,19 @@ export interface TestEnsemble extends AsyncDisposable {
   /** What all clients have asked and were answered so far, with their sessions and watch events. */
   readonly history: readonly Event[];
   /**
-   * Takes steps in the notation of docs/schedules.md: `fault("kill leader", "wait 2s", "heal")`, `fault("expire all")`. Rejects
-   * with InputError for a text that is not a step, and with OperationError for a step that cannot be taken.
+   * Takes steps in the notation of docs/schedules.md: `fault("kill leader", "wait 2s", "heal")`,
+   * `fault("expire all")`. Rejects with InputError for a text that is not a step, and with OperationError for
+   * a step that cannot be taken.
    */
   fault(...steps: readonly string[]): Promise<void>;
   /** Undoes all faults, and waits until every server serves again. */
   heal(): Promise<void>;
   /** The role of each server, the connected clients, and the faults in force. */
   state(): Promise<ServedState>;
-  /** Checks the history so far by ZooKeeper's guarantees, and by these checks. The verdict is `unknown` if nothing was answered. */
+  /**
+   * Checks the history so far by ZooKeeper's guarantees, and by these checks. The verdict is `unknown` if
+   * nothing was answered.
+   */
   check(...checks: readonly Check[]): Promise<Pick<RunReport, "verdict" | "checks">>;
   /** Closes every port. `await using` calls it. Idempotent. */
   stop(): Promise<void>;
@@ -56,7 +65,11 @@ export async function startEnsemble(options: EnsembleOptions = {}): Promise<Test
     throw new InputError(`unknown variant '${variant}'`, hintOfNames(variant, Object.keys(serverVariants)));
   const history: Event[] = [];
   const cluster: ServedCluster = new ServedCluster({
-    ...{ seed, servers, observers, port: 0, ...(variant === undefined ? {} : { variant }) },
+    seed,
+    servers,
+    observers,
+    port: 0,
+    ...(variant === undefined ? {} : { variant }),
     record: (event) => history.push({ index: history.length, time: cluster.clock.now(), ...event }),
   });
   const faults = new RequestedFaults(cluster, new SeenMessages(cluster));

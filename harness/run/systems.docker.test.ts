@@ -14,7 +14,10 @@ catchPrinted();
 const results = mkdtempSync(join(tmpdir(), "zabcheck-systems-"));
 afterAll(() => rmSync(results, { recursive: true, force: true }));
 
-/** The first workload of each system shows most. Eureka takes a minute to start, so reproduce.large.test.ts runs it. */
+/**
+ * The first workload of each system shows most. Eureka takes a minute to start, so reproduce.large.test.ts
+ * runs it.
+ */
 const cases = systems
   .filter(({ name }) => name !== "eureka")
   .map(({ name, workloads }) => [name, workloads[0]!] as const);

@@ -3,12 +3,18 @@ import { OperationError } from "../../model/index.ts";
 import type { RunContext } from "../clients/run-context.ts";
 import type { ProgramClient } from "../programs/client.ts";
 
-/* Whoever knows a session's password can take it over, on any kind of ensemble. The relay has seen the password. */
+/*
+ * Whoever knows a session's password can take it over, on any kind of ensemble. The relay has seen the
+ * password.
+ */
 
 const attemptsMax = 50;
 const pauseMs = 200;
 
-/** Ends the session of a copy, which learns that when it connects again. Throws OperationError if no server serves. */
+/**
+ * Ends the session of a copy, which learns that when it connects again. Throws OperationError if no server
+ * serves.
+ */
 export async function expireSession(client: ProgramClient, context: RunContext): Promise<void> {
   const { network } = client;
   const wasDisconnected = network.isRefusing;
@@ -21,7 +27,9 @@ export async function expireSession(client: ProgramClient, context: RunContext):
   if (!wasDisconnected) network.resume();
 }
 
-/** Keeps the session of a disconnected copy alive for this time. Throws OperationError if no server serves. */
+/**
+ * Keeps the session of a disconnected copy alive for this time. Throws OperationError if no server serves.
+ */
 export async function keepSession(client: ProgramClient, context: RunContext, forMs: number): Promise<void> {
   const untilNs = context.now() + forMs * 1e6;
   await withSession(client, context, async (connection) => {

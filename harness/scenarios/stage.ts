@@ -10,7 +10,10 @@ import { expireSession, keepSession } from "./sessions.ts";
 const pollMs = 5;
 /** How long a copy may take to start again. */
 const startMs = 60_000;
-/** Times in session timeouts. `overlap` exceeds the time that the checker gives a holder to notice the end of its session. */
+/**
+ * Times in session timeouts. `overlap` exceeds the time that the checker gives a holder to notice the end of
+ * its session.
+ */
 const timeouts = { rest: 0.5, reconnect: 3, turn: 3, overlap: 2.5, passing: 2, outage: 2 };
 
 /** A fault that waits for the nth matching packet. */
@@ -20,7 +23,10 @@ interface ArmedFault {
   seen: number;
 }
 
-/** Takes the steps of scenarios with copies of a program. After each step it waits until the copies have reacted. */
+/**
+ * Takes the steps of scenarios with copies of a program. After each step it waits until the copies have
+ * reacted.
+ */
 export class Stage {
   /** Called for each packet at which a fault could strike. */
   onPacket: ((client: number, packet: string) => void) | undefined;
@@ -77,7 +83,10 @@ export class Stage {
     await this.#runUntil(() => this.#overlaps, durationMs);
   }
 
-  /** Ends all faults, and lets each copy leave when it has had its turn. Gives up if nobody gets one in this time. */
+  /**
+   * Ends all faults, and lets each copy leave when it has had its turn. Gives up if nobody gets one in this
+   * time.
+   */
   async drain(timeoutMs: number): Promise<void> {
     this.#armedFaults = [];
     for (const player of this.#players) player.resume();
@@ -157,7 +166,9 @@ export class Stage {
     this.#hasPersistentOverlap ||= !(await this.#runUntil(() => !this.#overlaps, this.#timeoutMs("overlap")));
   }
 
-  /** Keeps the copies working until the condition is true. Returns false if this time or the run ends first. */
+  /**
+   * Keeps the copies working until the condition is true. Returns false if this time or the run ends first.
+   */
   async #runUntil(isMet: () => boolean, forMs: number): Promise<boolean> {
     const untilNs = this.#context.now() + forMs * 1e6;
     while (!this.#context.stopping) {

@@ -2,9 +2,10 @@ import { type PacketFault, type ProgramStep, copiesIn, parseProgramStep } from "
 import type { Turns } from "../programs/task.ts";
 
 /*
- * Which faults to try where. As in CHESS (Musuvathi and Qadeer, PLDI 2007), all executions with fewer disturbances come first.
- * As in LDFI (Alvaro et al., SIGMOD 2015), the places for one more fault come from an execution that succeeded, so a second
- * fault can strike the recovery from the first. Differs: there is no lineage, so every packet is a place.
+ * Which faults to try where. As in CHESS (Musuvathi and Qadeer, PLDI 2007), all executions with fewer
+ * disturbances come first. As in LDFI (Alvaro et al., SIGMOD 2015), the places for one more fault come from
+ * an execution that succeeded, so a second fault can strike the recovery from the first. Differs: there is no
+ * lineage, so every packet is a place.
  */
 
 /** A scenario with some faults among its steps. */
@@ -29,7 +30,8 @@ export const takeTurns: ProgramStep = { do: "program", act: "all take turns" };
 
 /** The scenarios for at most this many copies, without faults. */
 export function scenariosFor({ take }: Turns, copies: number): readonly FaultTrial[] {
-  const [two, three] = ["c0 joins, c1 joins", "c0 joins, c1 joins, c2 joins"];
+  const two = "c0 joins, c1 joins";
+  const three = "c0 joins, c1 joins, c2 joins";
   // Nobody can be asked to stop waiting for a lock.
   const middleGoes = take === "lead" ? "c1 leaves" : "expire c1";
   // A scenario without `from` takes seconds, and gets no further faults.
@@ -109,14 +111,20 @@ function losesWrite(fault: ProgramStep): boolean {
   return fault.act === "lose" && /^(?:create|delete|setData|multi)/.test(fault.packet);
 }
 
-/* A trial's rank is the number of earlier trials with its key, adjusted by these two. The lowest rank is tried first. */
+/*
+ * A trial's rank is the number of earlier trials with its key, adjusted by these two. The lowest rank is
+ * tried first.
+ */
 const rankPerDistance = 0.25;
 const lostWriteBonus = 0.5;
 
 /** While single faults wait, only one in this many trials is a slow scenario. */
 const slowScenarioPeriod = 3;
 
-/** The trials that remain. Those with fewer faults come first, and among them those that are least like earlier ones. */
+/**
+ * The trials that remain. Those with fewer faults come first, and among them those that are least like
+ * earlier ones.
+ */
 export class TrialQueue {
   /** How many trials with no, one and two faults were ever added. */
   readonly totals: number[] = [0, 0, 0];

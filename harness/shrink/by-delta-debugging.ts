@@ -2,12 +2,12 @@ import { copiesIn } from "../faults/program-steps.ts";
 import { effective, type Candidate, type Fails } from "./candidate.ts";
 
 /**
- * Finds a subset of `items` that still fails and from which no single item can be removed. `items` themselves must fail.
- * This is ddmin of Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (IEEE TSE 28(2), 2002), figure
- * 5.
+ * Finds a subset of `items` that still fails and from which no single item can be removed. `items` themselves
+ * must fail. This is ddmin of Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input"
+ * (IEEE TSE 28(2), 2002), figure 5.
  *
- * Differs: nothing is tried twice (`fails` remembers the results), and the empty subset is tried first, because many
- * failures need no item. `isOver` ends the search early.
+ * Differs: nothing is tried twice (`fails` remembers the results), and the empty subset is tried first,
+ * because many failures need no item. `isOver` ends the search early.
  */
 export async function ddmin<T>(
   items: readonly T[],
@@ -57,8 +57,8 @@ function split<T>(items: readonly T[], count: number): readonly (readonly T[])[]
 }
 
 /**
- * Finds the smallest number from `min` to `max` for which `fails` is true, by binary search. `max` must fail. If
- * `fails` is not monotonic, the result fails but may not be the smallest.
+ * Finds the smallest number from `min` to `max` for which `fails` is true, by binary search. `max` must fail.
+ * If `fails` is not monotonic, the result fails but may not be the smallest.
  */
 export async function smallestFailing(
   min: number,
@@ -66,7 +66,8 @@ export async function smallestFailing(
   fails: (value: number) => Promise<boolean>,
   isOver: () => boolean = () => false,
 ): Promise<number> {
-  let [low, failing] = [min, max];
+  let low = min;
+  let failing = max;
   while (low < failing && !isOver()) {
     const middle = Math.floor((low + failing) / 2);
     if (await fails(middle)) failing = middle;
@@ -75,13 +76,15 @@ export async function smallestFailing(
   return failing;
 }
 
-/** Durations are shortened in steps of this many ms. Smaller steps are less than the variation of real time. */
+/**
+ * Durations are shortened in steps of this many ms. Smaller steps are less than the variation of real time.
+ */
 const stepMs = 500;
 
 /**
- * Looks for a smaller candidate that fails. Trials are expensive, so it first finds the necessary faults by delta
- * debugging. Then it uses binary search for the start of each fault, the duration of the run and of each fault, and
- * the number of clients.
+ * Looks for a smaller candidate that fails. Trials are expensive, so it first finds the necessary faults by
+ * delta debugging. Then it uses binary search for the start of each fault, the duration of the run and of
+ * each fault, and the number of clients.
  */
 export async function shrinkByDeltaDebugging(
   failing: Candidate,
@@ -120,7 +123,9 @@ export async function shrinkByDeltaDebugging(
   return smallest;
 }
 
-/** Starts the fault at this position and all later ones earlier, and ends the run earlier by the same time. */
+/**
+ * Starts the fault at this position and all later ones earlier, and ends the run earlier by the same time.
+ */
 function sooner(
   { durationMs, clients, faults, steps }: Candidate,
   position: number,

@@ -11,7 +11,8 @@ export interface Candidate extends Schedule {
 export type Fails = (candidate: Candidate) => Promise<boolean>;
 
 /**
- * Removes what cannot happen, such as faults that would begin after the end. Two equivalent candidates become equal.
+ * Removes what cannot happen, such as faults that would begin after the end. Two equivalent candidates become
+ * equal.
  */
 export function effective({ durationMs, clients, faults, steps }: Candidate): Candidate {
   const began = faults.filter(({ startMs }) => startMs < durationMs);

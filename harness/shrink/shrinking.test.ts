@@ -77,8 +77,8 @@ const large: Candidate = {
 };
 
 /**
- * Fails if it has faults 3 and 11, the second lasts 900 ms, there are three clients, and the run continues for a
- * second after each fault has begun.
+ * Fails if it has faults 3 and 11, the second lasts 900 ms, there are three clients, and the run continues
+ * for a second after each fault has begun.
  */
 function needs({ durationMs, clients, faults }: Candidate): boolean {
   const of = (first: number): TimedFault | undefined => faults.find(({ plan }) => plan["first"] === first);

@@ -17,7 +17,8 @@ export interface TrialOptions {
   /** The verdict that must fail again. */
   readonly property: string;
   /**
-   * How often a candidate runs before it counts as passing. On real servers, the same schedule does not always fail.
+   * How often a candidate runs before it counts as passing. On real servers, the same schedule does not
+   * always fail.
    */
   readonly repeats: number;
   readonly results: string;
@@ -33,8 +34,8 @@ export interface Found {
 }
 
 /**
- * Runs candidates. Each has a folder that is deleted afterwards, except for the last one that failed, which moves to
- * the store.
+ * Runs candidates. Each has a folder that is deleted afterwards, except for the last one that failed, which
+ * moves to the store.
  */
 export class Trials {
   readonly #options: TrialOptions;
@@ -126,8 +127,9 @@ function failsIn({ verdicts, status }: RunManifest, property: string): boolean {
 }
 
 /**
- * The names of violated properties, then those of known defects, including defects that only explain a failure. Any of them
- * can be the target for shrinking. On real servers, a defect can break a different property each time.
+ * The names of violated properties, then those of known defects, including defects that only explain a
+ * failure. Any of them can be the target for shrinking. On real servers, a defect can break a different
+ * property each time.
  */
 export function failures(verdicts: readonly Verdict[]): readonly string[] {
   const failed = (["violated", "known-defect"] as const).flatMap((outcome) =>
@@ -140,8 +142,8 @@ export function failures(verdicts: readonly Verdict[]): readonly string[] {
 const scratchName = /^\.shrinking-(\d+)-/;
 
 /**
- * A temporary folder on the same file system as the results, so that runs can be moved. Deletes those of killed
- * processes.
+ * A temporary folder on the same file system as the results, so that runs can be moved. Deletes those of
+ * killed processes.
  */
 function makeScratch(results: string): string {
   try {

@@ -9,8 +9,8 @@ import { verdictMarks } from "./verdicts.ts";
 const reasonsMax = 3;
 
 /**
- * Verdicts in a few lines: what holds, what was not tested or not decided, and last the gravest violation. `evidence` gives
- * further lines for that one. Every property is named or counted.
+ * Verdicts in a few lines: what holds, what was not tested or not decided, and last the gravest violation.
+ * `evidence` gives further lines for that one. Every property is named or counted.
  */
 export function briefVerdictLines(
   verdicts: readonly Verdict[],
@@ -19,7 +19,8 @@ export function briefVerdictLines(
   const { untested } = groupByCause(verdicts);
   const having = (outcome: Outcome): readonly Verdict[] =>
     verdicts.filter((each) => each.verdict === outcome && !untested.includes(each));
-  const [violated, defects] = [having("violated"), having("known-defect")];
+  const violated = having("violated");
+  const defects = having("known-defect");
   const isFailure = violated.length + defects.length > 0;
   const worst = gravest(violated);
   const failed = [worst ?? [], violated, defects, having("unknown")].flat();

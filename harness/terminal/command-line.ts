@@ -28,8 +28,9 @@ const synonyms: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Makes a command throw InputError for wrong usage instead of printing it and ending the process. `words` is what a
- * user types for the command: "explore zab". `--help` still ends with a CommanderError with exit code 0.
+ * Makes a command throw InputError for wrong usage instead of printing it and ending the process. `words` is
+ * what a user types for the command: "explore zab". `--help` still ends with a CommanderError with exit code
+ * 0.
  */
 export function throwsWrongUsage(command: Command, words: string = command.name()): Command {
   const see = `see: ${words === "zabcheck" ? words : `zabcheck ${words}`} --help`;
@@ -89,8 +90,8 @@ export function resultsOption(description = "folder with the results"): Option {
 }
 
 /**
- * Parsers of option values, for commander's `.option(flags, text, parser)`. Their errors become wrong usage (exit
- * code 64).
+ * Parsers of option values, for commander's `.option(flags, text, parser)`. Their errors become wrong usage
+ * (exit code 64).
  */
 
 const durationUnitsMs: { readonly [unit: string]: number } = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };

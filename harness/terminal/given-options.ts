@@ -2,8 +2,8 @@ import { Command } from "commander";
 import { InputError } from "../../model/errors.ts";
 
 /**
- * The options that the user has typed, without defaults. Wherever a command decides what it will do, it refuses those
- * that it would then ignore.
+ * The options that the user has typed, without defaults. Wherever a command decides what it will do, it
+ * refuses those that it would then ignore.
  */
 export class GivenOptions {
   readonly #flags: readonly string[];
@@ -48,7 +48,10 @@ export class GivenOptions {
     if (flag !== undefined) throw new InputError(`${flag} does not apply to ${situation}`, hint);
   }
 
-  /** Like `refuse`, for all flags but these. So an option that is added later is refused until somebody supports it. */
+  /**
+   * Like `refuse`, for all flags but these. So an option that is added later is refused until somebody
+   * supports it.
+   */
   allowOnly(flags: readonly string[], situation: string, hint?: string): void {
     this.refuse(
       this.#flags.filter((each) => !flags.includes(each)),

@@ -9,15 +9,15 @@ export function codeOfSignal(signal: NodeJS.Signals): number {
 }
 
 /**
- * This environment variable is set for a child whose standard input is a pipe from its supervisor. The child exits when the
- * pipe closes.
+ * This environment variable is set for a child whose standard input is a pipe from its supervisor. The child
+ * exits when the pipe closes.
  */
 export const supervisedVariable = "ZABCHECK_SUPERVISED";
 
 /**
- * Runs a long operation that a user can interrupt. The first signal, or the death of the supervisor, aborts it, so that it
- * heals the ensemble and keeps its results. The second signal ends the process at once, and the next sweep removes its
- * containers. `last`: the work that remains after the first signal.
+ * Runs a long operation that a user can interrupt. The first signal, or the death of the supervisor, aborts
+ * it, so that it heals the ensemble and keeps its results. The second signal ends the process at once, and
+ * the next sweep removes its containers. `last`: the work that remains after the first signal.
  */
 export async function withInterruption<T>(
   operation: (interruption: AbortSignal) => Promise<T>,

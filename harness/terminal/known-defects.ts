@@ -3,7 +3,9 @@ import { describeFinding } from "../../checkers/sentences/index.ts";
 import { type Outcome, type Verdict, worst } from "../../checkers/verdict.ts";
 import type { RunManifest } from "../../results/index.ts";
 
-/** Whether known defects of the servers count as failures for the exit code. Reports name them in both cases. */
+/**
+ * Whether known defects of the servers count as failures for the exit code. Reports name them in both cases.
+ */
 export type KnownDefects = "fail" | "report";
 
 /** `--known-defects fail|report`. */
@@ -48,7 +50,9 @@ export function collapseKnownDefects(verdicts: readonly Verdict[]): readonly Ver
   );
 }
 
-/** The outcome that decides the exit code of a run. It is `violated` only if a violation has no known cause. */
+/**
+ * The outcome that decides the exit code of a run. It is `violated` only if a violation has no known cause.
+ */
 export function exitOutcome(
   { outcome, verdicts }: Pick<RunManifest, "outcome" | "verdicts">,
   how?: KnownDefects,

@@ -13,8 +13,8 @@ const smallestHeapBytes = 2 ** 24;
 /** The largest share of the machine's memory for this process. */
 export const heapShareMax = 0.75;
 /**
- * The size of the young generation's halves, in MiB. Nearly everything that is read survives, and larger halves move it less
- * often.
+ * The size of the young generation's halves, in MiB. Nearly everything that is read survives, and larger
+ * halves move it less often.
  */
 const semiSpaceMiB = 32;
 /** How V8 ends a process whose heap is full, and how Linux does if no memory is left. */
@@ -28,9 +28,9 @@ export function chosenHeapBytes(): number | undefined {
 }
 
 /**
- * Runs this same command again with a larger heap if the files are too large for Node's default. Resolves to its exit
- * code, or to undefined if this process's heap is sufficient. Throws OperationError if the larger heap was not
- * sufficient either.
+ * Runs this same command again with a larger heap if the files are too large for Node's default. Resolves to
+ * its exit code, or to undefined if this process's heap is sufficient. Throws OperationError if the larger
+ * heap was not sufficient either.
  */
 export async function withLargerHeap(files: readonly string[]): Promise<number | undefined> {
   const neededBytes = heapPerByte * Math.max(0, ...files.map(textBytesOf));

@@ -8,7 +8,9 @@ export function hintOfNames(name: string, names: readonly string[]): string {
 /** Shorter words are part of too many names. */
 const partLengthMin = 3;
 
-/** The name that the user most likely meant: one with a typo, then one that was shortened, then a similar one. */
+/**
+ * The name that the user most likely meant: one with a typo, then one that was shortened, then a similar one.
+ */
 export function nearest(name: string, names: readonly string[]): string | undefined {
   const typed = name.toLowerCase();
   const ranked = names

@@ -1,6 +1,8 @@
 import { OperationError } from "../../model/errors.ts";
 
-/** The error of a server that could not listen, for the user. `option`: the option that selects another port. */
+/**
+ * The error of a server that could not listen, for the user. `option`: the option that selects another port.
+ */
 export function unusablePort(port: number, option: string, error: unknown): OperationError {
   const { code, message } = error as NodeJS.ErrnoException;
   const reason = code === "EADDRINUSE" ? "is in use" : code === "EACCES" ? "is not allowed" : message;

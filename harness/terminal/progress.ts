@@ -5,7 +5,10 @@ import { duration } from "../../results/text/index.ts";
 export interface Progress {
   /** A new stage begins: "starting 3 servers". */
   stage(text: string): void;
-  /** The progress of the stage, from 0 to 1, or null if it is not known, with a few words. Can be called at any rate. */
+  /**
+   * The progress of the stage, from 0 to 1, or null if it is not known, with a few words. Can be called at
+   * any rate.
+   */
   update(fraction: number | null, text: string): void;
   /** A line that stays. */
   note(text: string): void;

@@ -4,8 +4,9 @@ import { complain, printNote } from "./command-line.ts";
 import { exitCodes } from "./exit-codes.ts";
 
 /**
- * Runs a command and resolves to its exit code: 0 all hold, 1 violated, 2 unknown, 3 a known defect of the servers, 64 wrong
- * usage or unreadable input, 70 an internal error, or the cluster could not start. An error becomes one readable line.
+ * Runs a command and resolves to its exit code: 0 all hold, 1 violated, 2 unknown, 3 a known defect of the
+ * servers, 64 wrong usage or unreadable input, 70 an internal error, or the cluster could not start. An error
+ * becomes one readable line.
  */
 export async function exitCodeOfCommand(command: () => Promise<void>): Promise<number> {
   process.exitCode = 0;

@@ -45,9 +45,9 @@ export function printSummary(
 export const columnsMax = 100;
 
 /**
- * Breaks a text into lines that fit the screen. The first begins with `head`, and the others are indented as far. Text
- * beyond `linesMax` is replaced by "…". A word that is longer than a line, such as a path, stays whole. Control characters
- * are data, and must not reach the terminal.
+ * Breaks a text into lines that fit the screen. The first begins with `head`, and the others are indented as
+ * far. Text beyond `linesMax` is replaced by "…". A word that is longer than a line, such as a path, stays
+ * whole. Control characters are data, and must not reach the terminal.
  */
 export function wrap(head: string, text: string, linesMax: number = Infinity): readonly string[] {
   const room = columnsMax - head.length;

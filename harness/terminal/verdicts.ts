@@ -5,8 +5,8 @@ import type { KnownIssue } from "../../model/index.ts";
 import { formatEvent } from "../../results/text/index.ts";
 
 /**
- * The lines for several verdicts. Consequences of another violation are named with it. A known issue is described once.
- * Properties that nothing exercised are named in one line at the end.
+ * The lines for several verdicts. Consequences of another violation are named with it. A known issue is
+ * described once. Properties that nothing exercised are named in one line at the end.
  */
 export function allVerdictLines(verdicts: readonly Verdict[]): readonly string[] {
   const { groups, untested } = groupByCause(verdicts);

@@ -1,6 +1,8 @@
 import { readFileSync } from "node:fs";
 
-/** zabcheck's version, from the package.json above this file: two levels up in the sources, three in `dist`. */
+/**
+ * zabcheck's version, from the package.json above this file: two levels up in the sources, three in `dist`.
+ */
 export function version(): string {
   for (const path of ["../../package.json", "../../../package.json"]) {
     try {

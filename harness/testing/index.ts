@@ -38,9 +38,9 @@ export interface Installed {
 }
 
 /**
- * The package, built from the current sources and installed into an empty project. The first test that calls this
- * builds it, and all others use it until a source changes. It does not touch `dist`. Dependencies are links to this
- * repository's packages. A package that is not declared cannot be imported.
+ * The package, built from the current sources and installed into an empty project. The first test that calls
+ * this builds it, and all others use it until a source changes. It does not touch `dist`. Dependencies are
+ * links to this repository's packages. A package that is not declared cannot be imported.
  */
 export async function installed(): Promise<Installed> {
   const sources = ["package.json", "tsconfig.json", "tsconfig.build.json", ...moduleNames, ...assets()];

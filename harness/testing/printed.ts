@@ -25,7 +25,10 @@ export function catchPrinted(): void {
   });
 }
 
-/** Asserts that `zabcheck check RUN` gives the verdicts and the exit code that the run gave. Needs `catchPrinted`. */
+/**
+ * Asserts that `zabcheck check RUN` gives the verdicts and the exit code that the run gave. Needs
+ * `catchPrinted`.
+ */
 export async function expectSameWhenChecked(directory: string): Promise<void> {
   const { outcome, verdicts } = readRunManifest(directory);
   forgetPrinted();

@@ -14,12 +14,18 @@ import { OffScript, SteppedSession } from "./stepped-session.ts";
 /** How long the servers get to send something more, when the model says that nothing is left to happen. */
 const restMs = 1000;
 
-/** The clients keep their numbers, from c1. The worker c0 creates the first znodes, and plays the guarded resource. */
+/**
+ * The clients keep their numbers, from c1. The worker c0 creates the first znodes, and plays the guarded
+ * resource.
+ */
 export function workersOf({ recipe }: TraceScript): number {
   return recipe.players.all.members.length + 1;
 }
 
-/** The history of a script in the model. Throws if the sequential model of znodes disagrees with the recipes' service. */
+/**
+ * The history of a script in the model. Throws if the sequential model of znodes disagrees with the recipes'
+ * service.
+ */
 export async function modelHistory(script: TraceScript): Promise<readonly Event[]> {
   const stage = new ModelStage();
   const obstacle = await performScript(script, stage);
@@ -28,8 +34,8 @@ export async function modelHistory(script: TraceScript): Promise<readonly Event[
 }
 
 /**
- * Makes a script's moves, one at a time. If the servers do not follow, it stops, and records and returns the reason. The
- * sessions stay open, as in the last state of the model.
+ * Makes a script's moves, one at a time. If the servers do not follow, it stops, and records and returns the
+ * reason. The sessions stay open, as in the last state of the model.
  */
 export async function performScript(script: TraceScript, stage: TraceStage): Promise<string | undefined> {
   const runner = new ScriptRunner(script, stage);
@@ -102,7 +108,8 @@ class ScriptRunner implements PlayerContext {
       case "end-session":
         return player.endSession(move.session);
       case "write-resource": {
-        // The resource is outside of ZooKeeper, so the model says which writes it accepts. A token need not be a czxid.
+        // The resource is outside of ZooKeeper, so the model says which writes it accepts. A token need not
+        // be a czxid.
         const version = this.#tokens.length;
         this.#tokens.push(this.czxids.get(move.token) ?? move.token);
         return this.#setupSession.perform({

@@ -25,7 +25,9 @@ export interface PlayerContext {
   newSession(client: number): SteppedSession;
 }
 
-/** One client of a script. The recipe's own code decides what it sends and claims, from the servers' replies. */
+/**
+ * One client of a script. The recipe's own code decides what it sends and claims, from the servers' replies.
+ */
 export class TracePlayer {
   readonly #context: PlayerContext;
   readonly #number: number;
@@ -121,8 +123,10 @@ export class TracePlayer {
     ({ state: this.#state, request: this.#request } = this.#decisions.decide(before, event));
     const { role, stage } = this.#context;
     if (role === undefined) return;
-    const [waited, waits] = [role.waiting(before), role.waiting(this.#state)];
-    const [claimed, claim] = [role.claim(before), role.claim(this.#state)];
+    const waited = role.waiting(before);
+    const waits = role.waiting(this.#state);
+    const claimed = role.claim(before);
+    const claim = role.claim(this.#state);
     const process = clientProcess(this.#number);
     if (!isDeepStrictEqual(claimed, claim)) stage.record(claimDraft(this.#number, claim));
     if (waits && !waited) stage.record({ process, type: "invoke", ...waits });

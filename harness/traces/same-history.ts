@@ -6,11 +6,12 @@ import { guardPath } from "../../model/recipes/index.ts";
 export const sameHistory = "same-history";
 
 /**
- * Compares a real history with the model's, up to ids and times. A run's final reads may follow it. A difference is `unknown`,
- * because the servers, the model or the machine may have caused it.
+ * Compares a real history with the model's, up to ids and times. A run's final reads may follow it. A
+ * difference is `unknown`, because the servers, the model or the machine may have caused it.
  */
 export function compareWithModel(model: readonly Event[], real: readonly Event[]): Verdict {
-  const [expected, found] = [normalForm(model), normalForm(real)];
+  const expected = normalForm(model);
+  const found = normalForm(real);
   const at = expected.findIndex((line, index) => line !== found[index]);
   const examined = at === -1 ? expected.length : at;
   const named = {
@@ -29,10 +30,19 @@ export function compareWithModel(model: readonly Event[], real: readonly Event[]
   return { ...named, verdict: "unknown", detail, evidence };
 }
 
-/** Times, servers, positions in a log that has other transactions too, and the length of data that may contain ids. */
+/**
+ * Times, servers, positions in a log that has other transactions too, and the length of data that may contain
+ * ids.
+ */
 const ignored: ReadonlySet<string> = new Set([
-  ...["ctime", "mtime", "timeoutMs", "server"],
-  ...["lastZxidSeen", "relativeZxid", "watchZxid", "dataLength"],
+  "ctime",
+  "mtime",
+  "timeoutMs",
+  "server",
+  "lastZxidSeen",
+  "relativeZxid",
+  "watchZxid",
+  "dataLength",
 ]);
 const ids: ReadonlySet<string> = new Set(["session", "ephemeralOwner", "czxid", "mzxid", "pzxid", "token"]);
 
@@ -62,7 +72,10 @@ function normalForm(events: readonly Event[]): readonly string[] {
   return lines;
 }
 
-/** The end of a session deletes its znodes in no defined order. The watch checkers cover the order of other events. */
+/**
+ * The end of a session deletes its znodes in no defined order. The watch checkers cover the order of other
+ * events.
+ */
 function sortAdjacentWatchEvents(lines: string[], events: readonly Event[]): void {
   let start = 0;
   while (start < lines.length) {

@@ -21,8 +21,8 @@ export interface TraceStage {
 }
 
 /**
- * The sequential model of znodes as a stage. It supplies what the recipes' small tree lacks, and a history needs: zxids, Stats
- * and session ids. Each event takes one millisecond.
+ * The sequential model of znodes as a stage. It supplies what the recipes' small tree lacks, and a history
+ * needs: zxids, Stats and session ids. Each event takes one millisecond.
  */
 export class ModelStage implements TraceStage {
   readonly servers: readonly ServerName[] = ["s1"];

@@ -33,8 +33,8 @@ const firedBy: { readonly [type: string]: readonly Watch["kind"][] } = {
 };
 
 /**
- * A session that does nothing by itself. Unlike `Session`, it lets its caller decide when a reply or a watch event is
- * delivered or lost, and when it connects again. It records the same events.
+ * A session that does nothing by itself. Unlike `Session`, it lets its caller decide when a reply or a watch
+ * event is delivered or lost, and when it connects again. It records the same events.
  */
 export class SteppedSession {
   readonly #stage: TraceStage;
@@ -95,7 +95,9 @@ export class SteppedSession {
     }
   }
 
-  /** Puts a request into the network, unless one is there or there is no connection. No server gets it yet. */
+  /**
+   * Puts a request into the network, unless one is there or there is no connection. No server gets it yet.
+   */
   send(request: ZnodeRequest, synced: boolean): void {
     if (this.#pending !== undefined || this.#connection === undefined) return;
     this.#pending = { request, synced };
@@ -128,7 +130,10 @@ export class SteppedSession {
     return this.takeReply();
   }
 
-  /** Waits until the server has applied every commit, and its watch events have arrived. This sync is not recorded. */
+  /**
+   * Waits until the server has applied every commit, and its watch events have arrived. This sync is not
+   * recorded.
+   */
   async catchUp(): Promise<void> {
     if (this.#connection === undefined) return;
     responseIn(await this.#connection.request({ op: "sync", path: "/" }));

@@ -34,8 +34,8 @@ export function scriptOfPath(model: Model<unknown>, path: Counterexample): Trace
 }
 
 /**
- * A workload that performs a trace once, with the number of its workers. Throws InputError unless the trace is a path of a
- * built-in recipe's model.
+ * A workload that performs a trace once, with the number of its workers. Throws InputError unless the trace
+ * is a path of a built-in recipe's model.
  */
 export async function traceWorkload(trace: Trace): Promise<Workload & { readonly workers: number }> {
   const { script, isBroken } = validated(trace);
@@ -107,7 +107,10 @@ async function sameVerdict(
   };
 }
 
-/** Without claims, a history has only requests. If they are the model's, then so are the states of the clients. */
+/**
+ * Without claims, a history has only requests. If they are the model's, then so are the states of the
+ * clients.
+ */
 function modelVerdict(counterexample: Counterexample): Verdict {
   const detail = `The clients got the same replies and events as in the model, where ${describeKind(counterexample)}`;
   return { name: counterexample.property, ...violatedWith(detail) };

@@ -46,7 +46,8 @@ export const quotas: { readonly [path: string]: string } = {
   [places.full]: "count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=1",
 };
 
-const [alice, bob] = [digestIdentity("alice:a"), digestIdentity("bob:b")];
+const alice = digestIdentity("alice:a");
+const bob = digestIdentity("bob:b");
 const anyone = { scheme: "world", id: "anyone" };
 const { read, write, create, delete: remove, admin } = permission;
 const all = read | write | create | remove | admin;
@@ -226,7 +227,8 @@ export class ApiRequests {
   }
 
   #drawQueueRequest(): ClientRequest {
-    const [items, random] = [this.#items, this.#random];
+    const items = this.#items;
+    const random = this.#random;
     const op = random.weighted({ list: 1, getACL: items.length > 0 ? 1 : 0, passing: 3, change: 5 });
     if (op === "list") return { op: "getChildren", path: places.queue, watch: true };
     if (op === "getACL") return { op, path: random.pick(items) };
@@ -251,7 +253,10 @@ export class ApiRequests {
     );
   }
 
-  /** Containers and TTL znodes have unique names, because the leader deletes by name what it has chosen earlier. */
+  /**
+   * Containers and TTL znodes have unique names, because the leader deletes by name what it has chosen
+   * earlier.
+   */
   #drawLeaseRequest(): ClientRequest {
     const random = this.#random;
     if (this.#leases.length === 0 || random.chance(0.2)) {

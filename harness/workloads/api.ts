@@ -16,9 +16,14 @@ export interface ApiOptions {
   readonly pipeline: number;
   /** The size of a large value in bytes. */
   readonly size: number;
-  /** If 1, the first client ends by sending real servers a `check` outside a multi, which they must survive. */
+  /**
+   * If 1, the first client ends by sending real servers a `check` outside a multi, which they must survive.
+   */
   readonly loneCheck: number;
-  /** If 1, local sessions close often, and create ephemeral znodes behind their close. Stock servers keep those (`upgrade-after-close`). */
+  /**
+   * If 1, local sessions close often, and create ephemeral znodes behind their close. Stock servers keep
+   * those (`upgrade-after-close`).
+   */
   readonly lateUpgrade: number;
 }
 
@@ -34,8 +39,8 @@ const slowResponseMs = 600;
 const lastTtlMs = 200;
 
 /**
- * Pipelined requests from the whole API, on few paths, so that they collide. The workload expects nothing. The znode model
- * checks every response by the servers' logs (checkers/responses).
+ * Pipelined requests from the whole API, on few paths, so that they collide. The workload expects nothing.
+ * The znode model checks every response by the servers' logs (checkers/responses).
  */
 export const api: Workload<ApiOptions> = {
   name: "api",
@@ -135,7 +140,10 @@ async function sendBurst(
   if (manner === "closes") await session.close();
 }
 
-/** A client that gives up early leaves writes behind, which may still reach the leader after its session has moved. */
+/**
+ * A client that gives up early leaves writes behind, which may still reach the leader after its session has
+ * moved.
+ */
 async function leaveIfSlow(
   { context }: Worker,
   session: Session,
@@ -149,7 +157,10 @@ async function leaveIfSlow(
   if (isSlow && server !== undefined && session.connectedTo === server) session.move();
 }
 
-/** Waits until the leader has deleted an emptied container, an expired TTL znode, and the ephemeral znodes of all sessions. */
+/**
+ * Waits until the leader has deleted an emptied container, an expired TTL znode, and the ephemeral znodes of
+ * all sessions.
+ */
 async function awaitCollection(worker: Worker, session: Session): Promise<void> {
   const { context } = worker;
   const operations = new ClientOperations(worker);
@@ -183,12 +194,11 @@ async function createExpiringZnodes(
   session: Session,
 ): Promise<readonly string[]> {
   const { features, extendedTypes } = context.traits;
-  // The leader's timer for this follows the wall clock. After a jump back, it rests until the clock has caught up.
+  // The leader's timer for this follows the wall clock. After a jump back, it rests until the clock has
+  // caught up.
   if (!features.extendedOperations || context.tally.hasClockFaults) return [];
-  const [container, ttl] = [
-    `${places.leases}/last-${number}-container`,
-    `${places.leases}/last-${number}-ttl`,
-  ];
+  const container = `${places.leases}/last-${number}-container`;
+  const ttl = `${places.leases}/last-${number}-ttl`;
   const child = `${container}/child`;
   const [, emptied] = await session.pipeline([
     { op: "create", path: container, data: "", mode: "container" },

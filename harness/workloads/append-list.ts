@@ -24,8 +24,8 @@ const attemptsMax = 20;
 const appendedLists: Check = { name: "append-list", run: (history) => checkAppendLists(history) };
 
 /**
- * Append-only lists. A client reads a list and writes it with one more element, by a setData on the version that it
- * has read. The variant `unversioned` writes regardless of the version.
+ * Append-only lists. A client reads a list and writes it with one more element, by a setData on the version
+ * that it has read. The variant `unversioned` writes regardless of the version.
  */
 export const appendList: Workload<AppendListOptions> = {
   name: "append-list",

@@ -23,7 +23,10 @@ export function turns(guarantees: TurnGuarantees): Check {
   return { name: guarantees.everybody.name, run: (history) => checkTurns(history, guarantees) };
 }
 
-/** Some order of the writes explains their responses, for each znode that `isRegister` accepts. It needs no zxids. */
+/**
+ * Some order of the writes explains their responses, for each znode that `isRegister` accepts. It needs no
+ * zxids.
+ */
 export function writesLinearizable(isRegister: (path: string) => boolean): Check {
   return {
     name: "writes-by-search",
@@ -56,7 +59,9 @@ function validated(check: Check): Check {
   return { ...check, name: check.name, run: (history) => runCheck(check, history) };
 }
 
-/** The verdicts of one check. Throws whatever the check throws, and InputError if it gives no valid verdict. */
+/**
+ * The verdicts of one check. Throws whatever the check throws, and InputError if it gives no valid verdict.
+ */
 export async function runCheck(check: Check, history: readonly Event[]): Promise<readonly Verdict[]> {
   const verdicts = [await check.run(history)].flat();
   const isVerdict = (value: unknown): boolean =>

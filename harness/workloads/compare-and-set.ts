@@ -55,9 +55,9 @@ const task: ProgramTask = {
 };
 
 /**
- * Compare-and-set on znodes. A client replaces the last value that it knows, by a setData on its version. Every value is
- * written only once, so that equal versions mean equal values. A refusal therefore means that the znode had a different
- * value.
+ * Compare-and-set on znodes. A client replaces the last value that it knows, by a setData on its version.
+ * Every value is written only once, so that equal versions mean equal values. A refusal therefore means that
+ * the znode had a different value.
  */
 export const compareAndSet: Workload<CompareAndSetOptions> = {
   name: "compare-and-set",

@@ -35,7 +35,10 @@ const configurationSeen: Check = {
 
 const pollMs = 50;
 
-/** The value that was written, in the form that `checkConfiguration` expects. Programs need not show the znode's version. */
+/**
+ * The value that was written, in the form that `checkConfiguration` expects. Programs need not show the
+ * znode's version.
+ */
 const written: ResponseShape = {
   expected: 'the number that was written last, such as {"value": 7}, or null if there is none',
   accepts: (value) => value === null || typeof value === "number",
@@ -65,8 +68,8 @@ const task: ProgramTask = {
 };
 
 /**
- * A configuration in a znode. The first client updates it, and all others follow it with a watch. At the end, when
- * nobody writes, every reader must have the last version.
+ * A configuration in a znode. The first client updates it, and all others follow it with a watch. At the end,
+ * when nobody writes, every reader must have the last version.
  */
 export const configuration: Workload<ConfigurationOptions> = {
   name: "configuration",

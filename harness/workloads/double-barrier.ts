@@ -108,9 +108,9 @@ const task: ProgramTask = {
 };
 
 /**
- * Double barriers, one after the other: all clients of a group enter, work and leave. A client that loses its session
- * after others have begun, or that crashes while it works, continues with the next barrier. The others do not wait
- * for it.
+ * Double barriers, one after the other: all clients of a group enter, work and leave. A client that loses its
+ * session after others have begun, or that crashes while it works, continues with the next barrier. The
+ * others do not wait for it.
  */
 export const doubleBarrier: Workload<DoubleBarrierOptions> = {
   name: "double-barrier",
@@ -157,7 +157,9 @@ interface Group {
   /** The prefix of its barriers' paths. */
   readonly name: string;
   readonly size: number;
-  /** The current barrier of each worker. It does not change between the end of the work and the final phase. */
+  /**
+   * The current barrier of each worker. It does not change between the end of the work and the final phase.
+   */
   readonly rounds: Map<number, number>;
 }
 
@@ -210,7 +212,9 @@ class Participant {
     this.#nextRound(client);
   }
 
-  /** Continues until everyone in its group has passed the last barrier that anyone has reached, and one more. */
+  /**
+   * Continues until everyone in its group has passed the last barrier that anyone has reached, and one more.
+   */
   async settle(): Promise<void> {
     const last = Math.max(...this.#group.rounds.values()) + 1;
     while (this.#round <= last && !this.#worker.context.stopping) await this.passBarrier(0);

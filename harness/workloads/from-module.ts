@@ -33,8 +33,9 @@ const workloadSchema = fields({
 const example = "export const mine: Workload = { name, work, checks }; see docs/library.md";
 
 /**
- * The workload that a user's module exports: `./my-workload.ts`, or `./my-workloads.ts#name` for one of several. Throws
- * InputError if there is none. An error in its code later becomes an InputError with file and line, too.
+ * The workload that a user's module exports: `./my-workload.ts`, or `./my-workloads.ts#name` for one of
+ * several. Throws InputError if there is none. An error in its code later becomes an InputError with file and
+ * line, too.
  */
 export async function importWorkload(name: string): Promise<Workload> {
   const [file = "", wanted] = name.split("#");
@@ -55,7 +56,10 @@ export async function importWorkload(name: string): Promise<Workload> {
   throw new InputError(`${path}: exports several workloads`, `choose one: ${names.join(", ")}`);
 }
 
-/** Throws InputError for a field that is missing, unknown or of the wrong type. A misspelt `checks` would check nothing. */
+/**
+ * Throws InputError for a field that is missing, unknown or of the wrong type. A misspelt `checks` would
+ * check nothing.
+ */
 export function validWorkload(value: unknown, where: string): Workload {
   const parsed = workloadSchema.safeParse(value);
   if (parsed.success) return value as Workload;

@@ -27,7 +27,10 @@ export function allWorkloads(): Promise<readonly Workload[]> {
   return Promise.all(Object.values(builtIn).map((load) => load()));
 }
 
-/** The built-in workload with this name, or the one that a module exports: `./my-workload.ts`. Throws InputError. */
+/**
+ * The built-in workload with this name, or the one that a module exports: `./my-workload.ts`. Throws
+ * InputError.
+ */
 export async function loadWorkload(name: string): Promise<Workload> {
   if (workloadNames.includes(name)) return builtIn[name]!();
   if (name === "app") return (await import("./application.ts")).application;

@@ -45,10 +45,10 @@ const leadership: Check = {
 const wakesOne: Check = { name: noHerd.name, run: (history) => checkHerd(history, () => true) };
 
 /**
- * The leader election recipe, in which each candidate watches the one before it. Clients join, lead, resign and
- * crash. The recipe's pure functions, which the model also explores, decide what to do on each event
- * (model/recipes/leader-election). As in the model, a new leader first writes its fencing token to the resource that
- * it guards. It appends the token to a znode, by a versioned write.
+ * The leader election recipe, in which each candidate watches the one before it. Clients join, lead, resign
+ * and crash. The recipe's pure functions, which the model also explores, decide what to do on each event
+ * (model/recipes/leader-election). As in the model, a new leader first writes its fencing token to the
+ * resource that it guards. It appends the token to a znode, by a versioned write.
  */
 export const leaderElection: Workload<LeaderElectionOptions> = {
   name: "leader-election",

@@ -84,8 +84,8 @@ const wakesOne: Check = {
 };
 
 /**
- * The lock recipe: acquire, write the guarded znode, release or crash. Holders write their fencing token without a
- * condition, so only the lock keeps them apart.
+ * The lock recipe: acquire, write the guarded znode, release or crash. Holders write their fencing token
+ * without a condition, so only the lock keeps them apart.
  */
 export const lock: Workload<LockOptions> = {
   name: "lock",
@@ -243,7 +243,9 @@ class Locker {
 
   /** Records whether the client believes that it holds the lock. */
   #recordTransition(state: LockState, before: LockState, event: RecipeEvent): void {
-    const [name, operations, session] = [this.#name, this.#operations, this.#client.session.id];
+    const name = this.#name;
+    const operations = this.#operations;
+    const session = this.#client.session.id;
     if (before.phase === "holding" && state.phase !== "holding") {
       if (event.type === "command") operations.invoke(`release-${before.mode}`, name);
       else operations.tell("lost", name);

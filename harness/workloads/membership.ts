@@ -74,7 +74,10 @@ function matchesGroup(listed: Json, group: ReadonlyMap<ProgramClient, ProgramMem
   return members.toSorted().join() === (listed as readonly string[]).toSorted().join();
 }
 
-/** Members come and go, and ask for the member list. A member that cannot be sure that it has left is terminated. */
+/**
+ * Members come and go, and ask for the member list. A member that cannot be sure that it has left is
+ * terminated.
+ */
 const task: ProgramTask = {
   async turn(client, { random, context }) {
     const group = groupOf(context);
@@ -129,8 +132,8 @@ function membersGone(events: readonly Event[]): readonly Event[] {
 }
 
 /**
- * Group membership: members come and go, and consumers follow the list. At the end, members no longer change until
- * every consumer has a correct list. For that, all ended sessions must have expired.
+ * Group membership: members come and go, and consumers follow the list. At the end, members no longer change
+ * until every consumer has a correct list. For that, all ended sessions must have expired.
  */
 export const membership: Workload<MembershipOptions> = {
   name: "membership",

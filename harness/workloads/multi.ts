@@ -39,9 +39,10 @@ const accounts: Check = {
 };
 
 /**
- * Accounts, each in a znode. A transfer is one multi, which writes two of them on the versions that were read and
- * checks a third. ZooKeeper cannot read several znodes at once. So an audit reads all accounts, and then checks with
- * a multi that none has changed since. A forgery adds money to an account in a multi whose check fails.
+ * Accounts, each in a znode. A transfer is one multi, which writes two of them on the versions that were read
+ * and checks a third. ZooKeeper cannot read several znodes at once. So an audit reads all accounts, and then
+ * checks with a multi that none has changed since. A forgery adds money to an account in a multi whose check
+ * fails.
  */
 export const multi: Workload<MultiOptions> = {
   name: "multi",

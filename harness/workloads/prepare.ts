@@ -27,7 +27,9 @@ export interface PreparedWorkload {
   end?(): Promise<void>;
 }
 
-/** Gives a workload the texts of `-o name=value`. Throws InputError for an unknown option or an invalid value. */
+/**
+ * Gives a workload the texts of `-o name=value`. Throws InputError for an unknown option or an invalid value.
+ */
 export function prepareWorkload<Options extends object>(
   workload: Workload<Options>,
   given: Readonly<Record<string, string>>,

@@ -27,7 +27,10 @@ import { type Workload, root, type Check } from "./workload.ts";
 const queuePaths = { queue: `${root}/queue`, done: `${root}/queue-done` };
 
 export interface QueueOptions {
-  /** When an element is deleted: before it is processed, after that, or in one multi that also records the result. */
+  /**
+   * When an element is deleted: before it is processed, after that, or in one multi that also records the
+   * result.
+   */
   readonly delivery: Delivery;
   /** The weights of adding and of taking an element. */
   readonly put: number;
@@ -52,7 +55,10 @@ const queueRemains: Check = {
   run: (history) => checkQueueRemains(history, queuePaths.queue),
 };
 
-/** The most elements that a client removes in its final phase, so that the run ends even if the queue is broken. */
+/**
+ * The most elements that a client removes in its final phase, so that the run ends even if the queue is
+ * broken.
+ */
 const remainsMax = 10_000;
 
 const element: ResponseShape = {
@@ -77,8 +83,8 @@ const task: ProgramTask = {
 };
 
 /**
- * The queue recipe. Every client adds and takes elements. If a client finds nothing, or if another one was faster,
- * the attempt has no effect, because lists of children may be stale.
+ * The queue recipe. Every client adds and takes elements. If a client finds nothing, or if another one was
+ * faster, the attempt has no effect, because lists of children may be stale.
  */
 export const queue: Workload<QueueOptions> = {
   name: "queue",
@@ -188,7 +194,8 @@ class Consumer {
         return;
       }
       case "processing":
-        // At-least-once delivery: the element was processed, but its znode may still exist for another client.
+        // At-least-once delivery: the element was processed, but its znode may still exist for another
+        // client.
         if (state.phase === "idle" && operations.open !== undefined) operations.fail("the session expired");
         return;
       default:

@@ -99,8 +99,8 @@ async function at(
 }
 
 /**
- * The same decisions, with a check that they get only events that the models allow: a request is followed by its
- * outcome, and by nothing else.
+ * The same decisions, with a check that they get only events that the models allow: a request is followed by
+ * its outcome, and by nothing else.
  */
 function watched<State extends Value, Command extends string>(
   decisions: Decisions<State, Command>,

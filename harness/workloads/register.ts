@@ -37,7 +37,9 @@ export const writtenValue: ResponseShape = {
   accepts: (given) => given !== undefined,
 };
 
-/** All clients read and write one register. Each value is written once, so that a read identifies its write. */
+/**
+ * All clients read and write one register. Each value is written once, so that a read identifies its write.
+ */
 export const registerTask: ProgramTask = {
   async turn(client, { random, context }) {
     await context.sleep(random.between(0, restMs));
@@ -63,9 +65,9 @@ export function checkRegister(events: readonly Event[]): readonly Verdict[] {
 
 /**
  * Several registers, each in a znode that every worker reads and writes: setData with and without an expected
- * version, getData, sync followed by getData, and reads that set a watch. Sessions sometimes move to another server
- * by themselves, like those of clients that balance load. Every value is written only once, so that a read identifies
- * its write.
+ * version, getData, sync followed by getData, and reads that set a watch. Sessions sometimes move to another
+ * server by themselves, like those of clients that balance load. Every value is written only once, so that a
+ * read identifies its write.
  */
 export const register: Workload<RegisterOptions> = {
   name: "register",

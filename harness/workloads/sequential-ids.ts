@@ -22,8 +22,8 @@ const idsCounter = `${root}/ids-counter`;
 
 export interface SequentialIdsOptions {
   /**
-   * The source of the ids: the numbers of sequential znodes, or the versions of a counter. With "both", some clients
-   * use each.
+   * The source of the ids: the numbers of sequential znodes, or the versions of a counter. With "both", some
+   * clients use each.
    */
   readonly source: "both" | IdSource;
 }
@@ -47,8 +47,8 @@ const uniqueIds: Check = {
 };
 
 /**
- * Ids from the numbers of sequential znodes, and from the versions of a znode. An id without a response belongs to
- * nobody.
+ * Ids from the numbers of sequential znodes, and from the versions of a znode. An id without a response
+ * belongs to nobody.
  */
 export const sequentialIdsWorkload: Workload<SequentialIdsOptions> = {
   name: "sequential-ids",

@@ -29,8 +29,8 @@ const ownEphemerals: Check = {
 };
 
 /**
- * The session lifecycle. They create ephemeral znodes and watch those of others, move between servers, expire, and are
- * closed. Their znodes must exist as long as they do, and be gone at the end.
+ * The session lifecycle. They create ephemeral znodes and watch those of others, move between servers,
+ * expire, and are closed. Their znodes must exist as long as they do, and be gone at the end.
  */
 export const sessions: Workload<SessionsOptions> = {
   name: "sessions",

@@ -23,8 +23,8 @@ const setLinearizable: Check = {
 };
 
 /**
- * A set, whose elements are the children of a znode. A client that adds or removes an element learns whether it was
- * there.
+ * A set, whose elements are the children of a znode. A client that adds or removes an element learns whether
+ * it was there.
  */
 export const set: Workload<SetOptions> = {
   name: "set",

@@ -4,7 +4,10 @@ import { type PreparedWorkload, prepareWorkload } from "./prepare.ts";
 
 const pollMs = 100;
 
-/** A workload whose only client is an application that this command starts. Throws InputError if it is given options. */
+/**
+ * A workload whose only client is an application that this command starts. Throws InputError if it is given
+ * options.
+ */
 export function withApplication(
   program: ApplicationCommand,
   options: Readonly<Record<string, string>>,

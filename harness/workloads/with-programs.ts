@@ -30,7 +30,10 @@ const pollMs = 50;
 const listedMax = 50;
 
 export interface ProgramClients {
-  /** The command line that starts the program: "python my_election.py". By default, it is our client of the system. */
+  /**
+   * The command line that starts the program: "python my_election.py". By default, it is our client of the
+   * system.
+   */
   readonly command?: string | undefined;
   readonly image?: string | undefined;
   /** What the program is a client of; by default, ZooKeeper. */
@@ -42,8 +45,8 @@ export interface ProgramClients {
 }
 
 /**
- * A workload whose clients are copies of a third-party program (docs/programs.md). Throws InputError if no program can take
- * part in it.
+ * A workload whose clients are copies of a third-party program (docs/programs.md). Throws InputError if no
+ * program can take part in it.
  */
 export function withPrograms({ name, programs }: Workload, given: ProgramClients): PreparedWorkload {
   if (programs === undefined)

@@ -24,17 +24,17 @@ export interface Check {
 type Verdicts = Verdict | readonly Verdict[];
 
 /**
- * The final phase of a worker, after its work, when all faults are undone and before the final reads. It finishes
- * what it has begun, shows once more that it can make progress, and closes its session. `context.stopping` becomes true
- * when time is up.
+ * The final phase of a worker, after its work, when all faults are undone and before the final reads. It
+ * finishes what it has begun, shows once more that it can make progress, and closes its session.
+ * `context.stopping` becomes true when time is up.
  */
 export type Settle = () => Promise<void>;
 
 /**
  * What clients do with an ensemble, and how the history is checked. A workload runs on every kind of cluster.
  *
- * The embedded ensemble runs in virtual time. A run repeats exactly only if the workload awaits nothing but its sessions,
- * `worker.pace` and `worker.context.sleep`, and draws only from `worker.random`.
+ * The embedded ensemble runs in virtual time. A run repeats exactly only if the workload awaits nothing but
+ * its sessions, `worker.pace` and `worker.context.sleep`, and draws only from `worker.random`.
  */
 export interface Workload<Options extends object = object> {
   /** Letters, digits and hyphens. It names the folder of its runs. */
@@ -43,13 +43,19 @@ export interface Workload<Options extends object = object> {
   readonly summary?: string;
   /** The options that `-o name=value` sets, with their defaults: `{ keys: option.count(5, 1, 1000) }`. */
   readonly options?: { readonly [name in keyof Options]: z.ZodType<Options[name]> };
-  /** Bugs that `--variant` can seed into the clients, so that the checks are seen to fail. See `worker.variant`. */
+  /**
+   * Bugs that `--variant` can seed into the clients, so that the checks are seen to fail. See
+   * `worker.variant`.
+   */
   readonly variants?: readonly string[];
   /** Creates what the workers need, before the first fault. */
   setup?(session: Session, options: Options): Promise<void>;
   /** The work of one worker, until `pace` says stop. Returns its final phase, if any. */
   work(worker: Worker, options: Options): Promise<Settle | void>;
-  /** Makes the final reads through a session on one server. Called for each server after all faults are undone. */
+  /**
+   * Makes the final reads through a session on one server. Called for each server after all faults are
+   * undone.
+   */
   read?(session: Session, server: ServerName, options: Options): Promise<void>;
   /** The operations that it records with `ClientOperations`. `zabcheck check` warns about any others. */
   readonly functions?: readonly string[];
@@ -64,8 +70,8 @@ export interface Workload<Options extends object = object> {
     readonly progress?: Check;
   };
   /**
-   * True if only the servers' transaction logs can tell what its unanswered writes did. Then the znode model checks its
-   * responses by these logs, and it cannot run with `--connect`.
+   * True if only the servers' transaction logs can tell what its unanswered writes did. Then the znode model
+   * checks its responses by these logs, and it cannot run with `--connect`.
    */
   readonly needsLogs?: true;
   /** True if its history is the traffic of an application. It may then lack writes. */

@@ -46,7 +46,10 @@ export function hasDefect(release: string, defect: ServerDefect): boolean {
   return (defect.since === undefined || includesChange(release, defect.since)) && !isFixedIn(release, defect);
 }
 
-/** The likeliest cause first. A defect that few releases have says more about one of those than a defect that all have. */
+/**
+ * The likeliest cause first. A defect that few releases have says more about one of those than a defect that
+ * all have.
+ */
 export function likeliestFirst(candidates: readonly ServerDefect[]): readonly ServerDefect[] {
   const spread = (defect: ServerDefect): number =>
     releases.filter((release) => hasDefect(release, defect)).length;
@@ -57,7 +60,10 @@ export function asIssue({ id, summary, fixedIn }: ServerDefect): KnownIssue {
   return { issue: id, summary, fixedIn };
 }
 
-/** The known reason why a server refuses to start, according to the end of its log; undefined if there is none. */
+/**
+ * The known reason why a server refuses to start, according to the end of its log; undefined if there is
+ * none.
+ */
 export function knownRefusal(log: string): LogSignature | undefined {
   return serverDefects
     .flatMap(({ logPatterns = [] }) => logPatterns)

@@ -6,7 +6,10 @@ import type { DefectMechanism } from "./triggers.ts";
 export type Defect = ServerDefect | OtherDefect;
 
 interface DefectRecord {
-  /** Its name in its issue tracker, such as "ZOOKEEPER-4925". A defect that no issue describes has our own name: "kept-ack". */
+  /**
+   * Its name in its issue tracker, such as "ZOOKEEPER-4925". A defect that no issue describes has our own
+   * name: "kept-ack".
+   */
   readonly id: string;
   /** What goes wrong, in one sentence. */
   readonly summary: string;
@@ -14,13 +17,19 @@ interface DefectRecord {
   readonly reproductions?: readonly Reproduction[];
 }
 
-/** A defect of ZooKeeper's servers. The facts come from the sources of the releases, and from stock servers where possible. */
+/**
+ * A defect of ZooKeeper's servers. The facts come from the sources of the releases, and from stock servers
+ * where possible.
+ */
 export interface ServerDefect extends DefectRecord {
   /** The worst that it is known to cause. */
   readonly impact: Impact;
   /** What triggers it, in a few words. */
   readonly needs: string;
-  /** Releases on whose unmodified servers somebody saw it. Only the track record makes it more than an unconfirmed defect. */
+  /**
+   * Releases on whose unmodified servers somebody saw it. Only the track record makes it more than an
+   * unconfirmed defect.
+   */
   readonly seenOn?: readonly string[];
   /** For an unconfirmed defect: what was tried to show it on unmodified servers, and what happened. */
   readonly tried?: string;
@@ -36,7 +45,9 @@ export interface ServerDefect extends DefectRecord {
   readonly proposalTried?: string;
   /** Issues that describe it under another name than its id, and how we know, in sentences. */
   readonly reportedAs?: string;
-  /** Why it does no harm, as a clause. Such a record explains what runs see, and is not counted as a defect. */
+  /**
+   * Why it does no harm, as a clause. Such a record explains what runs see, and is not counted as a defect.
+   */
   readonly harmless?: string;
   /** True for documented behaviour, which no release will change. */
   readonly isByDesign?: true;
@@ -69,7 +80,9 @@ export const impacts = [
 
 export type Impact = (typeof impacts)[number];
 
-/** A line of a server's log. Taken from the sources of 3.4.14 to 3.9.5, and from servers that had the defect. */
+/**
+ * A line of a server's log. Taken from the sources of 3.4.14 to 3.9.5, and from servers that had the defect.
+ */
 export interface LogSignature {
   readonly kind: LogFindingKind;
   /** Tested on messages, and on each exception in one line with the methods that it came from. */
@@ -80,7 +93,10 @@ export interface LogSignature {
   readonly preventsStart?: true;
 }
 
-/** An exploration of the model `zookeeper`. All other defects are repaired in it, as the shallowest one hides the rest. */
+/**
+ * An exploration of the model `zookeeper`. All other defects are repaired in it, as the shallowest one hides
+ * the rest.
+ */
 export interface DefectExploration {
   readonly release: string;
   /** The first release with the fix; absent while there is none. */
@@ -90,7 +106,9 @@ export interface DefectExploration {
   /** The number of states in the shortest counterexample. */
   readonly states: number;
   readonly bounds?: { readonly [parameter: string]: number | boolean };
-  /** Other defects that stay unfixed. Without them this one cannot happen, or something else shows it earlier. */
+  /**
+   * Other defects that stay unfixed. Without them this one cannot happen, or something else shows it earlier.
+   */
   readonly beside?: readonly string[];
   /** What takes more than a few seconds: exploring the repaired release, or both releases. */
   readonly large?: "repaired" | "both";
@@ -100,7 +118,10 @@ export interface DefectExploration {
 export interface Reproduction {
   /** Needed for all but the first: with "loss", the command is `zabcheck reproduce 4394-loss`. */
   readonly name?: string;
-  /** What differs between the runs: ZooKeeper's release (by default), a workload's option, or a client library. */
+  /**
+   * What differs between the runs: ZooKeeper's release (by default), a workload's option, or a client
+   * library.
+   */
   readonly compares?: "option" | "curator" | "kazoo" | "etcd3";
   /** Releases or settings with the defect, and without it. By default, the first of each list runs. */
   readonly affected: readonly [string, ...string[]];
@@ -119,13 +140,17 @@ export interface Reproduction {
   readonly decisiveOptions?: JsonObject;
   /** As in docs/schedules.md; or translated from the counterexample of the defect's first exploration. */
   readonly steps?: readonly (string | DecisiveSteps)[] | "from the model";
-  /** The step that a release with the fix does not take, because its servers do something else at that point. */
+  /**
+   * The step that a release with the fix does not take, because its servers do something else at that point.
+   */
   readonly fixedStopsAt?: string;
 }
 
 /** Steps without which the defect does not happen. The control run leaves them out, and must show nothing. */
 export interface DecisiveSteps {
-  /** The first one of a schedule names the control run. Those that only wait for its effect belong here, too. */
+  /**
+   * The first one of a schedule names the control run. Those that only wait for its effect belong here, too.
+   */
   readonly decisive: readonly [string, ...string[]];
   /** What the control run does instead. */
   readonly otherwise?: readonly string[];
@@ -140,7 +165,10 @@ export type Sign =
   | FindingSign
   /** These counts of one verdict add up to this much. */
   | { readonly counts: readonly string[]; readonly atLeast: number }
-  /** A server has logged a line that matches. Only for a defect that violates no check, because builds differ in their wording. */
+  /**
+   * A server has logged a line that matches. Only for a defect that violates no check, because builds differ
+   * in their wording.
+   */
   | { readonly logs: RegExp };
 
 /** A violation of one of these kinds, with each of the other fields that is given. */

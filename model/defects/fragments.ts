@@ -12,7 +12,10 @@ export const onlyOneLacksWrites: readonly string[] = [
   "kill L",
 ];
 
-/** L and B have an acknowledged write that A lacks. A and B are cut off, so whichever of them returns first elects L. */
+/**
+ * L and B have an acknowledged write that A lacks. A and B are cut off, so whichever of them returns first
+ * elects L.
+ */
 export const leaderIsAhead: readonly string[] = [
   "wait until quiet",
   "reset A",
@@ -39,8 +42,8 @@ export const leaderIsLeftAlone: readonly string[] = [
 ];
 
 /**
- * After `leaderIsLeftAlone`: B tells L to truncate, and commits the second write before it queues NEWLEADER. L will apply that
- * write without logging it. B's thread still waits.
+ * After `leaderIsLeftAlone`: B tells L to truncate, and commits the second write before it queues NEWLEADER.
+ * L will apply that write without logging it. B's thread still waits.
  */
 export const commitAfterTruncation: readonly string[] = [
   "break at LearnerHandler.run after syncFollower on B",

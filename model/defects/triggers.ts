@@ -1,13 +1,16 @@
 import type { FindingKind } from "../findings/index.ts";
 
 /**
- * What must happen to a server before a defect can strike. The more specific one comes first: if two triggers fit a finding, the
- * earlier one in this list names the defect.
+ * What must happen to a server before a defect can strike. The more specific one comes first: if two triggers
+ * fit a finding, the earlier one in this list names the defect.
  */
 export const triggerKinds = [
   /** The server's replay over a fuzzy snapshot deleted and created the parent of a znode in that snapshot. */
   "parent-recreated-in-replay",
-  /** The server's replay changed a znode whose ACL in the snapshot was a later one, which the snapshot's table lacked. */
+  /**
+   * The server's replay changed a znode whose ACL in the snapshot was a later one, which the snapshot's table
+   * lacked.
+   */
   "acl-replaced-in-replay",
   /** The same, for findings about nothing but an ACL: that change can release the ACL of another znode. */
   "acl-released-in-replay",
@@ -29,7 +32,10 @@ export const triggerKinds = [
   "snapshot-overwritten",
   /** After a power cut, it started without the snapshot that had completed a synchronization by TRUNC. */
   "snapshot-lost",
-  /** The server lost its leader in a synchronization by TRUNC, and voted with transactions that were only in its memory. */
+  /**
+   * The server lost its leader in a synchronization by TRUNC, and voted with transactions that were only in
+   * its memory.
+   */
   "trunc-interrupted",
   /** The server truncated open proposals of its leader, and its term ended before it could log them again. */
   "open-proposals-truncated",
@@ -37,9 +43,14 @@ export const triggerKinds = [
   "trunc-to-epoch-start",
   /** The server was told to truncate a part of what it had only received as a snapshot. */
   "trunc-into-snap",
-  /** After TRUNC, it read a snapshot that it was writing when a term ended, and that has truncated transactions. */
+  /**
+   * After TRUNC, it read a snapshot that it was writing when a term ended, and that has truncated
+   * transactions.
+   */
   "snapshot-outlives-term",
-  /** The server's CommitProcessor still ran when it replayed its log at the end of a term, or in a later term. */
+  /**
+   * The server's CommitProcessor still ran when it replayed its log at the end of a term, or in a later term.
+   */
   "commit-outlives-term",
   /** The PrepRequestProcessor of its last term ended while it led again. */
   "proposal-outlives-term",
@@ -53,11 +64,17 @@ export const triggerKinds = [
   "disk-error-in-sync",
   /** The server could not write an epoch file. */
   "disk-error-in-election",
-  /** The server synchronized a learner from its log files, across a range that it had only received as a snapshot. */
+  /**
+   * The server synchronized a learner from its log files, across a range that it had only received as a
+   * snapshot.
+   */
   "diff-across-snapshot",
   /** The server lost its leader between NEWLEADER and UPTODATE, and voted without what it had logged. */
   "vote-without-logged",
-  /** The server voted while the log thread of its last term still ran, and its log already had the next transaction. */
+  /**
+   * The server voted while the log thread of its last term still ran, and its log already had the next
+   * transaction.
+   */
   "append-after-term",
   /** The server could not write a log or a snapshot. */
   "disk-error",
@@ -73,7 +90,10 @@ export const triggerKinds = [
   "sync-interrupted",
   /** The server's term ended, and it entered an election without a restart. */
   "term-ended",
-  /** The server applied the leader's refusal of a request from one of its connections, whose session had moved. */
+  /**
+   * The server applied the leader's refusal of a request from one of its connections, whose session had
+   * moved.
+   */
   "session-moved",
   /** As an observer, it revalidated a session through a follower, which thereby owns that session again. */
   "session-relayed",
@@ -85,7 +105,10 @@ export const triggerKinds = [
   "optimized-watch-manager",
 ] as const;
 
-/** A finding can be a trigger too, if it shows the faulty code at work: a stack trace, or the very request that it gets wrong. */
+/**
+ * A finding can be a trigger too, if it shows the faulty code at work: a stack trace, or the very request
+ * that it gets wrong.
+ */
 export type TriggerKind = (typeof triggerKinds)[number] | FindingKind;
 
 /** One way in which a defect shows. It explains a symptom only after the trigger, on the same server. */

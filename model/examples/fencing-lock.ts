@@ -17,9 +17,9 @@ import {
 } from "../specification/index.ts";
 
 /**
- * A lock with a lease and a fencing token. The storage refuses any token lower than one it has seen, so a client that
- * held the lock too long does no harm. Kleppmann, "How to do distributed locking", 2016; the specification is
- * DistributedLockWithFencing of Stool233/tla-plus-learn, state for state.
+ * A lock with a lease and a fencing token. The storage refuses any token lower than one it has seen, so a
+ * client that held the lock too long does no harm. Kleppmann, "How to do distributed locking", 2016; the
+ * specification is DistributedLockWithFencing of Stool233/tla-plus-learn, state for state.
  */
 type ClientState =
   | "init"

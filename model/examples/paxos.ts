@@ -21,8 +21,8 @@ import {
 
 /**
  * Paxos: acceptors choose one value forever, over numbered ballots, in two phases.
- * Lamport, "The Part-Time Parliament", TOCS 1998; the specification is Paxos of tlaplus/Examples, state for state.
- * Messages stay forever, so a lost message is one that is never received.
+ * Lamport, "The Part-Time Parliament", TOCS 1998; the specification is Paxos of tlaplus/Examples, state for
+ * state. Messages stay forever, so a lost message is one that is never received.
  */
 type Request =
   | { readonly type: "1a"; readonly bal: number }
@@ -96,8 +96,8 @@ function build(
   );
 
   /**
-   * Proposes v in ballot b if a quorum Q has joined it, and either no member of Q has voted or v is what the member
-   * `voter` voted for in the highest ballot. TLC yields a successor for each such Q and voter.
+   * Proposes v in ballot b if a quorum Q has joined it, and either no member of Q has voted or v is what the
+   * member `voter` voted for in the highest ballot. TLC yields a successor for each such Q and voter.
    */
   const choices = Ballot.flatMap((b) =>
     Value.members.flatMap((v) =>

@@ -40,8 +40,8 @@ import {
 
 /**
  * Raft: a log replicated by elected leaders, one per term.
- * Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", USENIX ATC 2014; the specification is
- * Raft of Vanlightly/raft-tlaplus (standard-raft), state for state, without its view.
+ * Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", USENIX ATC 2014; the
+ * specification is Raft of Vanlightly/raft-tlaplus (standard-raft), state for state, without its view.
  */
 interface Raft {
   /** By destination. A delivered message stays in the state, with the count 0. */
@@ -369,7 +369,8 @@ function invariants(Server: IdentitySet<Server>, Value: IdentitySet<Client>): In
           const common = Math.min(now.commitIndex[one], now.commitIndex[other]);
           if (common === 0) return vacuous;
           return [...Array(common).keys()].every((index) => {
-            const [a, b] = [at(now.log[one], index + 1), at(now.log[other], index + 1)];
+            const a = at(now.log[one], index + 1);
+            const b = at(now.log[other], index + 1);
             return a.term === b.term && a.value === b.value;
           });
         }),

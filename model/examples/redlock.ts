@@ -22,9 +22,10 @@ import {
 } from "../specification/index.ts";
 
 /**
- * Redlock: a lock is a majority of leases on independent instances, and its holder's clock says whether it is valid.
- * Sanfilippo's algorithm with Kleppmann's objection ("How to do distributed locking", 2016); the specification is from
- * danwt/specl (showcase), state for state. A client whose clock does not advance is paused.
+ * Redlock: a lock is a majority of leases on independent instances, and its holder's clock says whether it is
+ * valid. Sanfilippo's algorithm with Kleppmann's objection ("How to do distributed locking", 2016); the
+ * specification is from danwt/specl (showcase), state for state. A client whose clock does not advance is
+ * paused.
  */
 interface Redlock {
   globalTime: number;

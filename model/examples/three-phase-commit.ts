@@ -19,9 +19,10 @@ import { commitFinding } from "./two-phase-commit.ts";
 
 /**
  * Three-phase commit: the third phase keeps processes from blocking, but a partition can split the decision.
- * Skeen, "Nonblocking Commit Protocols", SIGMOD 1981; the specification is 3pc of FedericoPonzi/tla-plus-specs, state for
- * state. Its PlusCal labels are actions, and we name the branches of a label after a dot. Managers read each other's
- * states instead of messages. A manager that is cut off shows the state "NetworkPartitions".
+ * Skeen, "Nonblocking Commit Protocols", SIGMOD 1981; the specification is 3pc of
+ * FedericoPonzi/tla-plus-specs, state for state. Its PlusCal labels are actions, and we name the branches of
+ * a label after a dot. Managers read each other's states instead of messages. A manager that is cut off shows
+ * the state "NetworkPartitions".
  */
 type TransactionManagerState =
   | "Initial"
@@ -162,7 +163,9 @@ function resourceManagers(RM: IdentitySet<Server>, partitions: boolean): Action<
         return disabled;
       next.rmPc[rm] = "RM_PRE";
     }),
-    /** A resource manager that has received PreCommit commits, even without news from the transaction manager. */
+    /**
+     * A resource manager that has received PreCommit commits, even without news from the transaction manager.
+     */
     action("RM.Commit", each(RM), (now, next, rm) => {
       if (!atRM(now, rm) || now.rmStates[rm] !== "PreCommitted") return disabled;
       if (now.tmState !== "DoCommit" && now.tmState !== "NetworkPartitions") return disabled;

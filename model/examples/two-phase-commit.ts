@@ -22,7 +22,8 @@ import {
 /**
  * Two-phase commit: a transaction manager (TM) asks resource managers (RMs), and all commit or all abort.
  * Gray, "Notes on Data Base Operating Systems", 1978; the specification is TwoPhase of tlaplus/Examples
- * (transaction_commit), state for state. Messages stay forever, so a lost message is one that is never received.
+ * (transaction_commit), state for state. Messages stay forever, so a lost message is one that is never
+ * received.
  */
 type Message = { readonly type: "Prepared"; readonly rm: Server } | { readonly type: "Commit" | "Abort" };
 

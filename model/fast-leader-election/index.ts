@@ -54,7 +54,8 @@ function build(parameters: Parameters, variant: string | undefined): Model<Fle> 
         { name: "VotesImprove", meaning: "Within a round, a server changes its vote only for a better one." },
         each(all),
         (before, after, i) => {
-          const [old, vote] = [before.currentVote[i], after.currentVote[i]];
+          const old = before.currentVote[i];
+          const vote = after.currentVote[i];
           const sameRound = after.state[i] === "LOOKING" && before.logicalClock[i] === after.logicalClock[i];
           return old === vote || !sameRound ? vacuous : !countingOf(all, undefined).beats(old, vote);
         },

@@ -146,7 +146,10 @@ function handleLooking(
   if (isQuorum(voteSet(i, votes, vote, n.mround))) next.waitNotmsg[i] = true;
 }
 
-/** `receivedFollowingNotification` and `receivedLeadingNotification`: a notification from a server that has a leader. */
+/**
+ * `receivedFollowingNotification` and `receivedLeadingNotification`: a notification from a server that has a
+ * leader.
+ */
 function handleFollowingOrLeading(
   { isQuorum, voteSet }: Counting,
   now: State,

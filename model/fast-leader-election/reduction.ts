@@ -4,9 +4,10 @@ import { fle, noVotes, type Fle } from "./state.ts";
 /**
  * The actions of an election with far fewer states, so that three servers can be explored.
  *
- * Differs from FastLeaderElection.tla: a server handles a notification or a timeout in the step in which it arrives, and
- * forgets what it will never read. Since nothing waits at a server, the same bound `messages` leaves room for fewer
- * notifications. `reduction.large.test.ts` compares the results in small bounds; there is no proof.
+ * Differs from FastLeaderElection.tla: a server handles a notification or a timeout in the step in which it
+ * arrives, and forgets what it will never read. Since nothing waits at a server, the same bound `messages`
+ * leaves room for fewer notifications. `reduction.large.test.ts` compares the results in small bounds; there
+ * is no proof.
  */
 export function reduced(
   servers: IdentitySet<Server>,
@@ -14,8 +15,9 @@ export function reduced(
 ): readonly Action<Fle>[] {
   const handle = actions.find(({ name }) => name === "HandleNotmsg")!;
   const wait = actions.find(({ name }) => name === "WaitNewNotmsg")!;
-  // The specification lets votes arrive between a timeout and its handling. As these are one step here, votes that are under
-  // way must not prevent it. Otherwise two servers could never repeat their votes at the same time.
+  // The specification lets votes arrive between a timeout and its handling. As these are one step here, votes
+  // that are under way must not prevent it. Otherwise two servers could never repeat their votes at the same
+  // time.
   const timeout = fle.action("NotmsgTimeout", each(servers), (now, next, i) => {
     if (now.state[i] !== "LOOKING") return disabled;
     next.recvQueue[i] = [{ mtype: "NONE" }];
@@ -37,7 +39,10 @@ export function reduced(
     }));
 }
 
-/** No decision depends on a vote's `version`, or on what a server has collected in an election that it has ended. */
+/**
+ * No decision depends on a vote's `version`, or on what a server has collected in an election that it has
+ * ended.
+ */
 function forget(servers: IdentitySet<Server>, next: Fle, i: Server): void {
   const isLooking = next.state[i] === "LOOKING";
   for (const votes of [next.receiveVotes[i], next.outOfElection[i]]) {

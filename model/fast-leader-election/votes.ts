@@ -3,7 +3,9 @@ import type { FleNotification, FleVote, FleVotes, FleZxid } from "./state.ts";
 
 /** How votes are compared and counted. */
 export interface Counting {
-  /** `totalOrderPredicate`: whether a vote beats another one: by epoch, then by zxid, then by the server's id. */
+  /**
+   * `totalOrderPredicate`: whether a vote beats another one: by epoch, then by zxid, then by the server's id.
+   */
   readonly beats: (vote: FleVote, other: FleVote) => boolean;
   readonly isQuorum: (voters: FiniteSet<Server>) => boolean;
   /** The voters that support a vote of this round: `source`, and those whose received vote is the same. */

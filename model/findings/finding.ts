@@ -27,7 +27,10 @@ export const severities = [
 
 export type Severity = (typeof severities)[number];
 
-/** The servers at fault: each of `all`, or at least one of `oneOf`. An empty `oneOf` means that the check cannot tell. */
+/**
+ * The servers at fault: each of `all`, or at least one of `oneOf`. An empty `oneOf` means that the check
+ * cannot tell.
+ */
 export type Blame = { readonly all: readonly ServerName[] } | { readonly oneOf: readonly ServerName[] };
 
 /** One thing that a check has found. `describeFinding` makes a sentence from its `kind` and `details`. */

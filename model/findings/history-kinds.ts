@@ -3,8 +3,8 @@ import { type RecipeKind, recipeKinds } from "./recipe-kinds.ts";
 /**
  * The possible cause of a finding.
  *
- * - "data": correct code on wrong data can cause it, such as a server that has lost a transaction, or has kept one
- *   that was never committed.
+ * - "data": correct code on wrong data can cause it, such as a server that has lost a transaction, or has
+ *   kept one that was never committed.
  * - "conduct": wrong data cannot explain it, so the code that ran must be at fault.
  */
 export type Nature = "data" | "conduct";

@@ -62,7 +62,10 @@ const messageKinds = {
   "sync-omits-transactions": "data",
   /** A leader gives or leaves a learner transactions that its own history lacks. */
   "sync-keeps-transactions": "data",
-  /** A follower lacks a transaction that it had to truncate, although its leader counted on its acknowledgement. */
+  /**
+   * A follower lacks a transaction that it had to truncate, although its leader counted on its
+   * acknowledgement.
+   */
   "counted-ack-truncated": "conduct",
   /** A follower lacks a transaction that it had to truncate, although its leader had committed it. */
   "commit-truncated": "conduct",

@@ -3,8 +3,8 @@ import type { Event, EventType, Evidence } from "./events.ts";
 import { HistoryRules } from "./operations.ts";
 
 /**
- * Builds a history event by event. It numbers and timestamps the events, by default one nanosecond apart. Throws
- * InputError for an event that breaks a rule of histories.
+ * Builds a history event by event. It numbers and timestamps the events, by default one nanosecond apart.
+ * Throws InputError for an event that breaks a rule of histories.
  *
  * @example
  * import { HistoryBuilder } from "zabcheck/model";

@@ -27,12 +27,17 @@ export interface DecoderOptions {
   readonly isLenient?: boolean;
 }
 
-/** Receives the lines of a history, in order. Both functions throw InputError for an event that breaks a rule. */
+/**
+ * Receives the lines of a history, in order. Both functions throw InputError for an event that breaks a rule.
+ */
 export interface LineSink {
   take(event: Event): void;
   /** True if the sink reads `HistoryLines.lineAt`. Lines are then decoded one by one, which is slower. */
   readonly needsOffsets?: boolean;
-  /** Reads the event whose line begins at `from` from its bytes. Returns the end of the line, or -1 to have it decoded. */
+  /**
+   * Reads the event whose line begins at `from` from its bytes. Returns the end of the line, or -1 to have it
+   * decoded.
+   */
   recognise?(bytes: Uint8Array, from: number): number;
 }
 
@@ -40,11 +45,11 @@ const nothing = new Uint8Array(0);
 const lineFeed = 10;
 
 /**
- * Cuts chunks of bytes into the lines of a history. Chunks may have any size and end anywhere; at most one unfinished
- * line is kept. Call `end` after the last chunk.
+ * Cuts chunks of bytes into the lines of a history. Chunks may have any size and end anywhere; at most one
+ * unfinished line is kept. Call `end` after the last chunk.
  *
- * Throws InputError, which names file, line and what was expected, for a line that is not an event. A torn last line is
- * not an error: `end` returns it.
+ * Throws InputError, which names file, line and what was expected, for a line that is not an event. A torn
+ * last line is not an error: `end` returns it.
  */
 export class HistoryLines {
   /** Known after the header; undefined if the history has all writes. */
@@ -240,8 +245,9 @@ export class HistoryLines {
 }
 
 /**
- * Reads a history from chunks of bytes (HistoryLines). Both methods return the events that have become complete. Throws
- * InputError as HistoryLines does, and for events that break a rule of histories (HistoryRules).
+ * Reads a history from chunks of bytes (HistoryLines). Both methods return the events that have become
+ * complete. Throws InputError as HistoryLines does, and for events that break a rule of histories
+ * (HistoryRules).
  */
 export class HistoryDecoder {
   readonly #lines: HistoryLines;

@@ -2,8 +2,8 @@ import type { Json } from "../json.ts";
 import type { Event } from "./events.ts";
 
 /*
- * Histories as text: JSON lines. The first line is the header, every other line an event; a line ends with a line
- * feed. A writer appends whole lines, so only the last line can be torn, when the writer was cut off.
+ * Histories as text: JSON lines. The first line is the header, every other line an event; a line ends with a
+ * line feed. A writer appends whole lines, so only the last line can be torn, when the writer was cut off.
  */
 export const historyFormat = "zabcheck-history";
 export const historyVersion = 1;
@@ -11,7 +11,9 @@ export const historyVersion = 1;
 /** The longest line that is read, in bytes. */
 export const historyLineBytesMax: number = 32 * 1024 * 1024;
 
-/** What a history says about itself if other clients may have written, too: `"partial": true` in its header. */
+/**
+ * What a history says about itself if other clients may have written, too: `"partial": true` in its header.
+ */
 export interface Partiality {
   /** False if each server's events have their own clock: `"clocks": "per-server"`. */
   readonly hasOneClock: boolean;

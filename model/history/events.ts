@@ -10,7 +10,10 @@ import type { Zxid } from "../zxid.ts";
 
 export type EventType = "invoke" | "ok" | "fail" | "info";
 
-/** The state of a znode as ZooKeeper reports it; times in ms since 1970, `ephemeralOwner` in hex ("0x0" for none). */
+/**
+ * The state of a znode as ZooKeeper reports it; times in ms since 1970, `ephemeralOwner` in hex ("0x0" for
+ * none).
+ */
 export interface Stat {
   readonly czxid: Zxid;
   readonly mzxid: Zxid;
@@ -60,8 +63,8 @@ export interface Evidence {
 }
 
 /**
- * Processes whose events are not client operations: faults (Jepsen's "nemesis"), watches, sessions that begin and end,
- * and the course of a run.
+ * Processes whose events are not client operations: faults (Jepsen's "nemesis"), watches, sessions that begin
+ * and end, and the course of a run.
  */
 export const bystanders: ReadonlySet<number | string> = new Set([
   "faults",
@@ -71,7 +74,9 @@ export const bystanders: ReadonlySet<number | string> = new Set([
   "run",
 ]);
 
-/** One line of a history. Faults are events of the process "faults", watch events of the process "watches". */
+/**
+ * One line of a history. Faults are events of the process "faults", watch events of the process "watches".
+ */
 export interface Event extends Evidence {
   /** Position in the history, from 0. */
   readonly index: number;
@@ -92,7 +97,10 @@ export interface Operation {
   readonly completion: Event | undefined;
 }
 
-/** True if a server answered. An error can be a response: a `fail` with a zxid comes from the server. Without one, nothing was sent. */
+/**
+ * True if a server answered. An error can be a response: a `fail` with a zxid comes from the server. Without
+ * one, nothing was sent.
+ */
 export function isResponse({ type, zxid }: Event): boolean {
   return type === "ok" || (type === "fail" && zxid !== undefined);
 }

@@ -9,9 +9,10 @@ export const faultsProcess = "faults";
 const actions = ["apply", "applied", "undo", "undone", "skipped", "failed", "unfired", "finding"] as const;
 
 /**
- * What a history says about a fault: "apply", then "applied"; later "undo", then "undone". Instead of being applied, a fault
- * may be "skipped", which means that nothing was done, or have "failed". A "finding" says that a server needed a repair
- * when the fault was undone. "unfired" says that an applied step, such as a breakpoint, has waited in vain for its trigger.
+ * What a history says about a fault: "apply", then "applied"; later "undo", then "undone". Instead of being
+ * applied, a fault may be "skipped", which means that nothing was done, or have "failed". A "finding" says
+ * that a server needed a repair when the fault was undone. "unfired" says that an applied step, such as a
+ * breakpoint, has waited in vain for its trigger.
  */
 export interface FaultEvent {
   /** The family of the fault, or "step". It is the event's `f`. */
@@ -21,7 +22,10 @@ export interface FaultEvent {
   readonly action: (typeof actions)[number];
   /** What the schedule asked for. */
   readonly plan?: JsonObject;
-  /** With "apply": what that means at this moment, and who leads. For a step, the leader is the server that L stands for. */
+  /**
+   * With "apply": what that means at this moment, and who leads. For a step, the leader is the server that L
+   * stands for.
+   */
   readonly fault?: Fault;
   readonly leader?: ServerName | null;
   /** With "finding". */

@@ -1,6 +1,7 @@
 /**
- * Integers that a JavaScript number cannot hold, which is most of those beyond 2^53. A history keeps them as decimal
- * text, so each equals only itself. An integer stays a number if that number prints with the same digits.
+ * Integers that a JavaScript number cannot hold, which is most of those beyond 2^53. A history keeps them as
+ * decimal text, so each equals only itself. An integer stays a number if that number prints with the same
+ * digits.
  */
 
 const longInteger = /^-?[1-9]\d{15,}$/;
@@ -23,13 +24,14 @@ export function integerOf(value: number | string): bigint | undefined {
 }
 
 /**
- * Negative, zero or positive if the first number is less than, equal to or greater than the second. Long integers count
- * as numbers.
+ * Negative, zero or positive if the first number is less than, equal to or greater than the second. Long
+ * integers count as numbers.
  */
 export function compareNumbers(a: number | string, b: number | string): number {
   const difference = Number(a) - Number(b);
   if (difference !== 0 || (typeof a === "number" && typeof b === "number")) return difference;
-  const [left, right] = [integerOf(a) ?? 0n, integerOf(b) ?? 0n];
+  const left = integerOf(a) ?? 0n;
+  const right = integerOf(b) ?? 0n;
   return left < right ? -1 : left > right ? 1 : 0;
 }
 
@@ -39,14 +41,22 @@ export function sumOf(a: number | string, b: number | string): number | string {
     const sum = (a as number) + (b as number);
     if (Number.isSafeInteger(sum)) return sum;
   }
-  const [left, right] = [integerOf(a), integerOf(b)];
+  const left = integerOf(a);
+  const right = integerOf(b);
   return left === undefined || right === undefined ? Number(a) + Number(b) : exactInteger(left + right);
 }
 
-/** Numbers that `JSON.parse` may change: integers of 16 digits or more, and powers of ten that may be infinite. */
+/**
+ * Numbers that `JSON.parse` may change: integers of 16 digits or more, and powers of ten that may be
+ * infinite.
+ */
 const mayChange = /\d{16}|[eE]\+?\d{3}/;
 const number = /-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?/y;
-const [quote, backslash, minus, digit0, digit9] = [34, 92, 45, 48, 57];
+const quote = 34;
+const backslash = 92;
+const minus = 45;
+const digit0 = 48;
+const digit9 = 57;
 
 /** Like `JSON.parse`, but long integers keep their value, as text. Throws SyntaxError for invalid JSON. */
 export function parseExactJson(text: string): unknown {

@@ -23,8 +23,8 @@ interface Slot<Item> {
  * The rules of a history, checked event by event: indexes rise, times never decrease, each completion has an
  * invocation, and a process has one open operation at a time.
  *
- * Processes with a name ("faults", "watches") may report something by an `info` that nobody invoked. After an `info`
- * completion the process may continue, but its operation may still take effect at any time.
+ * Processes with a name ("faults", "watches") may report something by an `info` that nobody invoked. After an
+ * `info` completion the process may continue, but its operation may still take effect at any time.
  */
 export class HistoryRules<Item = Event, Head extends EventHead = Event> {
   readonly #slots = new Map<number | string, Slot<Item>>();
@@ -33,7 +33,10 @@ export class HistoryRules<Item = Event, Head extends EventHead = Event> {
   #index = -1;
   #time = -Infinity;
 
-  /** `open` makes the item of an invocation, which `check` returns for its completion; by default the invocation. */
+  /**
+   * `open` makes the item of an invocation, which `check` returns for its completion; by default the
+   * invocation.
+   */
   constructor(
     locate: (event: Head) => string = byIndex,
     open: (invocation: Head) => Item = (event) => event as unknown as Item,
@@ -42,7 +45,9 @@ export class HistoryRules<Item = Event, Head extends EventHead = Event> {
     this.#open = open;
   }
 
-  /** Returns the item of the invocation that the event completes, if any. Throws InputError for a broken rule. */
+  /**
+   * Returns the item of the invocation that the event completes, if any. Throws InputError for a broken rule.
+   */
   check(event: Head): Item | undefined {
     if (event.index <= this.#index) {
       throw this.#broken(event, `index ${event.index} follows index ${this.#index}; expected a greater one`);
@@ -95,7 +100,8 @@ export class HistoryRules<Item = Event, Head extends EventHead = Event> {
 
 /**
  * The operations of a history in the order of their invocations, each with its completion. Other events
- * (watch events, sessions that begin and end) are left out. Throws InputError for a history that breaks a rule.
+ * (watch events, sessions that begin and end) are left out. Throws InputError for a history that breaks a
+ * rule.
  */
 export function pairOperations(events: Iterable<Event>, locate: LocateEvent = byIndex): Operation[] {
   const operations: {

@@ -1,12 +1,14 @@
 /**
- * The first process number for the final reads through each server. No worker or successor of a worker has it. Higher
- * numbers also belong to the run itself.
+ * The first process number for the final reads through each server. No worker or successor of a worker has
+ * it. Higher numbers also belong to the run itself.
  */
 export function firstFinalProcess(clients: number): number {
   return (clients + 1) * 1_000_000;
 }
 
-/** The worker of a run that a process belongs to; undefined for those of the harness, such as the final reads. */
+/**
+ * The worker of a run that a process belongs to; undefined for those of the harness, such as the final reads.
+ */
 export function workerOf(process: number, clients: number): number | undefined {
   const worker = process % (clients + 1);
   return worker < clients && process < firstFinalProcess(clients) ? worker : undefined;
@@ -18,8 +20,8 @@ export function nameOfClient(worker: number | string): string {
 }
 
 /**
- * A process as sentences and pictures name it. The processes "client-0" and "program-0" of a history are both "c0". A numbered
- * process, which sends requests until one stays unanswered, is "process 7".
+ * A process as sentences and pictures name it. The processes "client-0" and "program-0" of a history are both
+ * "c0". A numbered process, which sends requests until one stays unanswered, is "process 7".
  */
 export function nameOfProcess(process: number | string): string {
   return typeof process === "number"

@@ -1,6 +1,9 @@
 import { InputError } from "../errors.ts";
 
-/** The packets of port 2888 by their number in ZooKeeper's `Leader`, and the two kinds of message of port 3888. */
+/**
+ * The packets of port 2888 by their number in ZooKeeper's `Leader`, and the two kinds of message of port
+ * 3888.
+ */
 export const messageTypes = [
   "REQUEST",
   "PROPOSAL",
@@ -35,8 +38,8 @@ export type MessageAction = (typeof messageActions)[number];
 /**
  * Something that happened between two servers.
  *
- * A held message is reported twice: when it is held and when it passes. Messages behind it are reported only when they
- * pass.
+ * A held message is reported twice: when it is held and when it passes. Messages behind it are reported only
+ * when they pass.
  */
 export interface MessageEvent {
   /** Milliseconds on the host's monotonic clock, which all servers of one host share. */
@@ -53,7 +56,10 @@ export interface MessageEvent {
   readonly type?: MessageType;
   /** Hexadecimal, without 0x. */
   readonly zxid?: string;
-  /** What else is known: `session`, `cxid`, `op` and `checksum` of a transaction; `epoch`; a notification's `state`, `leader`, `round`. */
+  /**
+   * What else is known: `session`, `cxid`, `op` and `checksum` of a transaction; `epoch`; a notification's
+   * `state`, `leader`, `round`.
+   */
   readonly details?: Readonly<Record<string, string>> | undefined;
 }
 

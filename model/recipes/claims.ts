@@ -4,11 +4,13 @@ import type { EventDraft } from "../sequential/index.ts";
 import { clientOfProgram, type ProgramEvent, programProcess } from "./program-events.ts";
 
 /*
- * THE HISTORY OF AN ELECTION OR A LOCK is the same for a model, for our own clients and for somebody else's program. It has
+ * THE HISTORY OF AN ELECTION OR A LOCK is the same for a model, for our own clients and for somebody else's
+ * program. It has
  *
  * - every client's requests, watch events and connections (model/sequential/znodes/history-form.ts);
- * - events of the process "program-N" (program-events.ts): `session` says which session client N uses from here on,
- *   `believes` that it claims to lead or to hold the lock, and `believes-no-more` that it has withdrawn that claim;
+ * - events of the process "program-N" (program-events.ts): `session` says which session client N uses from
+ *   here on, `believes` that it claims to lead or to hold the lock, and `believes-no-more` that it has
+ *   withdrawn that claim;
  * - operations of the process "client-N" (client-operations.ts), which last while it waits for its turn.
  */
 
@@ -35,7 +37,10 @@ export function claimDraft(client: number, claim: Claim | undefined): EventDraft
   return { process: programProcess(client), type: "info", f, value: claim ?? null };
 }
 
-/** Client `client` uses this session from here on; or whoever ended the session says so, although the client may not know. */
+/**
+ * Client `client` uses this session from here on; or whoever ended the session says so, although the client
+ * may not know.
+ */
 export function clientSessionDraft(
   client: number,
   f: "session" | "session-ended",

@@ -2,25 +2,27 @@ import type { Event, Evidence } from "../history/events.ts";
 import type { Json } from "../json.ts";
 
 /*
- * How a history records operations built on znodes: what a client does with a lock, a queue or a group. They appear next
- * to the requests that implement them.
+ * How a history records operations built on znodes: what a client does with a lock, a queue or a group. They
+ * appear next to the requests that implement them.
  *
- * A SEPARATE PROCESS. Such an operation spans several requests, and a process has only one operation open at a time. So
- * the operation belongs to the process "client-N" of worker N, while the requests belong to numbered processes. An
- * operation that ends with `info` does not end this process, because the process names a client, not a session.
+ * A SEPARATE PROCESS. Such an operation spans several requests, and a process has only one operation open at
+ * a time. So the operation belongs to the process "client-N" of worker N, while the requests belong to
+ * numbered processes. An operation that ends with `info` does not end this process, because the process names
+ * a client, not a session.
  *
- *   invoke  the client begins: f and value as the checkers of checkers/recipes name them ("acquire-write", "dequeue")
+ *   invoke  the client begins: f and value as the checkers of checkers/recipes name them ("acquire-write",
+ *           "dequeue")
  *   ok      it knows that it was done; evidence `session` is the session that did it
  *   fail    it knows that nothing was done, and nothing will be
  *   info    it cannot know: the reply was lost, the session has expired in between, its machine died
  *
- * An info without an invocation reports what happened to the client: `lost` means it is no longer sure that it holds a
- * lock.
+ * An info without an invocation reports what happened to the client: `lost` means it is no longer sure that
+ * it holds a lock.
  *
- * SETTLING. When all faults are undone and the ensemble is serving, clients finish what they have begun and then show
- * once more that they can make progress. The process "run" marks the start and end of this phase with `settling` and
- * `settled`. A client that has not finished by then is stuck, unless `settled` reports a `hindrance`: a reason why the
- * servers cannot be blamed.
+ * SETTLING. When all faults are undone and the ensemble is serving, clients finish what they have begun and
+ * then show once more that they can make progress. The process "run" marks the start and end of this phase
+ * with `settling` and `settled`. A client that has not finished by then is stuck, unless `settled` reports a
+ * `hindrance`: a reason why the servers cannot be blamed.
  */
 
 /** The process for a worker's operations built on znodes. */
@@ -40,7 +42,10 @@ export function isSettling({ process, f }: Event, name: "settling" | "settled"):
   return process === runProcess && f === name;
 }
 
-/** What hindered the servers while clients settled, according to the event `settled`; undefined if nothing did. */
+/**
+ * What hindered the servers while clients settled, according to the event `settled`; undefined if nothing
+ * did.
+ */
 export function hindranceOf(events: readonly Event[]): string | undefined {
   const { value } = events.findLast((event) => isSettling(event, "settled")) ?? {};
   const { hindrance } = (value ?? {}) as { readonly hindrance?: Json };

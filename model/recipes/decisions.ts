@@ -3,8 +3,8 @@ import type { Value } from "../specification/index.ts";
 import type { RecipeResponse, RecipeRequest, RecipeWatchEvent } from "./service/requests.ts";
 
 /*
- * THE COMMON FORM OF A RECIPE'S DECISIONS: how one client reacts to each event, as a pure function of what it knows. The
- * models explore it on top of the service (service/), and a workload runs it against an ensemble
+ * THE COMMON FORM OF A RECIPE'S DECISIONS: how one client reacts to each event, as a pure function of what it
+ * knows. The models explore it on top of the service (service/), and a workload runs it against an ensemble
  * (harness/run/recipe-client.ts). So the code that runs is the code that was proved.
  *
  * - A client has at most one request in flight. Meanwhile watch events wait; only the response, the loss of
@@ -12,7 +12,8 @@ import type { RecipeResponse, RecipeRequest, RecipeWatchEvent } from "./service/
  * - A decision without a request leaves the client idle until its user gives a command or an event arrives.
  * - The state determines the allowed commands (`commands`). It is also what the user sees: that the client
  *   holds the lock, or leads with a given token. A state is immutable and has a `phase`.
- * - A recipe knows the paths that it works on; clients are told apart by tags (a GUID in a run), never by time or chance.
+ * - A recipe knows the paths that it works on; clients are told apart by tags (a GUID in a run), never by
+ *   time or chance.
  */
 
 /** What a client learns. */

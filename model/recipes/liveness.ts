@@ -1,8 +1,9 @@
 import { vocabulary, type Action, type Client, type Fairness } from "../specification/index.ts";
 
 /**
- * Steps that no client or server puts off forever: servers answer and notify, clients reconnect, and a client gives back
- * what it holds. `returns` lists the commands that give something back. No client has to begin anything.
+ * Steps that no client or server puts off forever: servers answer and notify, clients reconnect, and a client
+ * gives back what it holds. `returns` lists the commands that give something back. No client has to begin
+ * anything.
  */
 export function fairness<State>(
   actions: readonly Action<State>[],

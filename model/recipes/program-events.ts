@@ -2,8 +2,8 @@ import type { Event } from "../history/events.ts";
 import type { Json } from "../json.ts";
 
 /*
- * What a program under test reports, and what happens to it: events of the process "program-N". The requests that it
- * received are under "client-N" (client-operations.ts).
+ * What a program under test reports, and what happens to it: events of the process "program-N". The requests
+ * that it received are under "client-N" (client-operations.ts).
  *
  *   program           it has started; value: {command, sessionMs, system}
  *   believes          it says that it leads, or holds the lock; value: a Claim (claims.ts), or null
@@ -59,8 +59,8 @@ export function clientOfProgram(process: Event["process"]): string | undefined {
 }
 
 /**
- * The same history with a separate process for each instance of a client's program: "client-0", "client-0'", ... A killed
- * instance has `lost` what it held.
+ * The same history with a separate process for each instance of a client's program: "client-0", "client-0'",
+ * ... A killed instance has `lost` what it held.
  */
 export function byCopy(events: readonly Event[]): readonly Event[] {
   const current = new Map<Event["process"], string>();

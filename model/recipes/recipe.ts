@@ -91,10 +91,15 @@ export function serviceOf({ unreduced }: Parameters): ServiceKind {
   return unreduced === true ? plainService : { initial: initialService, actions: serviceActions };
 }
 
-/** A recipe's variants: how each is declared, and what it changes in the model. The first is the recipe itself. */
+/**
+ * A recipe's variants: how each is declared, and what it changes in the model. The first is the recipe
+ * itself.
+ */
 export type Variants<Change> = { readonly [name: string]: VariantDeclaration & { readonly change: Change } };
 
-/** The change that a variant makes; the default variant is "recipe". Throws RangeError for an unknown variant. */
+/**
+ * The change that a variant makes; the default variant is "recipe". Throws RangeError for an unknown variant.
+ */
 export function changeOf<Change>(variants: Variants<Change>, variant: string | undefined): Change {
   const found = variants[variant ?? "recipe"];
   if (found === undefined) throw new RangeError(`there is no variant ${variant}`);
@@ -123,8 +128,8 @@ export function selectProperties<State>(
 }
 
 /**
- * Extends the service's actions to update model variables that belong to no client, such as the list of processed
- * elements or the resource that a leader guards.
+ * Extends the service's actions to update model variables that belong to no client, such as the list of
+ * processed elements or the resource that a leader guards.
  */
 export function withSideEffects<S extends Value, State extends ServiceState<S>>(
   actions: readonly Action<ServiceState<S>>[],
@@ -154,8 +159,8 @@ export function isUnaware(now: Now<ServiceState>, client: Client): boolean {
 }
 
 /**
- * Whether nothing is pending for the client, so that it will learn nothing more. Transactions that its server has yet to
- * apply count only if they fire one of the client's watches.
+ * Whether nothing is pending for the client, so that it will learn nothing more. Transactions that its server
+ * has yet to apply count only if they fire one of the client's watches.
  */
 export function isQuiet(now: Now<ServiceState>, client: Client): boolean {
   return (

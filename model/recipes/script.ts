@@ -15,7 +15,10 @@ import {
 /** What is needed to perform a model's paths on an ensemble: its `Model.recipe`. */
 export interface Recipe<S extends Value = Value, State extends ServiceState = ServiceState> {
   readonly players: Players<S>;
-  /** Present for elections and locks. Their histories have claims, and are checked by the workload of the model's name. */
+  /**
+   * Present for elections and locks. Their histories have claims, and are checked by the workload of the
+   * model's name.
+   */
   readonly role?: {
     /** The parent of the clients' znodes in the model, and in the workload. */
     readonly paths: readonly [model: string, workload: string];
@@ -46,7 +49,10 @@ export interface TraceScript {
   /** The znodes of the initial state. */
   readonly paths: readonly string[];
   readonly moves: readonly TraceMove[];
-  /** True if nothing is left to happen at the end, unless a user begins something. Whoever waits then, waits forever. */
+  /**
+   * True if nothing is left to happen at the end, unless a user begins something. Whoever waits then, waits
+   * forever.
+   */
   readonly endsAtRest: boolean;
 }
 
@@ -61,7 +67,9 @@ export function scriptOf(
   const states = path as readonly State[];
   const moves: TraceMove[] = [];
   for (const [at, step] of steps.entries()) {
-    const [before, after, client] = [states[at]!, states[at + 1]!, step.parameters[0] as Client];
+    const before = states[at]!;
+    const after = states[at + 1]!;
+    const client = step.parameters[0] as Client;
     moves.push(...movesOf(before, after, step, moves));
     const hasExpired = step.action === "Expire" || before.session[client] === "expired";
     if (hasExpired && after.session[client] === "alive")
@@ -120,12 +128,13 @@ function isCommit(move: TraceMove): boolean {
 }
 
 /**
- * Serves each stale read just before the first commit that it does not see; its reply is then late instead. The client's
- * earlier moves go with it. None of them depends on that commit, because a client never sees older data than before. So every
- * client learns the same things in the same order, and ends in the same state.
+ * Serves each stale read just before the first commit that it does not see; its reply is then late instead.
+ * The client's earlier moves go with it. None of them depends on that commit, because a client never sees
+ * older data than before. So every client learns the same things in the same order, and ends in the same
+ * state.
  *
- * A read may miss the end of the client's own former session. Then the client has given that session up before the servers
- * end it, as Curator does after a long disconnection.
+ * A read may miss the end of the client's own former session. Then the client has given that session up
+ * before the servers end it, as Curator does after a long disconnection.
  */
 function withoutLag(moves: readonly TraceMove[]): readonly TraceMove[] {
   const ordered = new Set<TraceMove>();
@@ -140,7 +149,9 @@ function withoutLag(moves: readonly TraceMove[]): readonly TraceMove[] {
   return [...ordered];
 }
 
-/** Each read that sees exactly this many commits, after its client's earlier moves that others cannot observe. */
+/**
+ * Each read that sees exactly this many commits, after its client's earlier moves that others cannot observe.
+ */
 function movesUpToReads(moves: readonly TraceMove[], commits: number): readonly TraceMove[] {
   return moves.flatMap((read, index) => {
     if (read.do !== "serve" || read.sees !== commits) return [];

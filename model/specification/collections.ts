@@ -14,7 +14,10 @@ export function isCollection<T extends object>(value: T): value is Extract<T, Co
   return prototype === Map.prototype || prototype === Set.prototype;
 }
 
-/** A Set's elements, or a Map's keys followed by its values. Throws ModelError if a state cannot keep the collection. */
+/**
+ * A Set's elements, or a Map's keys followed by its values. Throws ModelError if a state cannot keep the
+ * collection.
+ */
 export function contentsOf<T>(collection: Collection<T>): readonly T[] {
   const keys = [...collection.keys()];
   if (keys.some((key) => typeof key === "object" && key !== null))

@@ -4,8 +4,8 @@ import { ModelError } from "./model-error.ts";
 import { fieldOrderOf, hashOf, partsOf, type Value } from "./value.ts";
 
 /**
- * Makes a value and everything in it immutable. A model that changes one in place then throws an error and damages
- * nothing. Throws ModelError as `canonical` does.
+ * Makes a value and everything in it immutable. A model that changes one in place then throws an error and
+ * damages nothing. Throws ModelError as `canonical` does.
  */
 export function freeze<T extends Value>(value: T): T {
   if (typeof value !== "object" || value === null || isFrozen(value)) return value;

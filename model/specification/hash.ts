@@ -1,4 +1,7 @@
-/** A 64-bit hash as two 32-bit halves. It depends only on contents, so it is the same in every worker and every run. */
+/**
+ * A 64-bit hash as two 32-bit halves. It depends only on contents, so it is the same in every worker and
+ * every run.
+ */
 export interface Hash {
   readonly lo: number;
   readonly hi: number;
@@ -8,8 +11,9 @@ export interface Hash {
 export const last = { hi: 0 };
 
 /**
- * Scrambles 64 bits. Different inputs give different results, because each of the three rounds can be undone. A round is
- * the finalizer of MurmurHash3 (Appleby 2011). Returns the low half, and stores the high half in `last`.
+ * Scrambles 64 bits. Different inputs give different results, because each of the three rounds can be undone.
+ * A round is the finalizer of MurmurHash3 (Appleby 2011). Returns the low half, and stores the high half in
+ * `last`.
  */
 export function mix(lo: number, hi: number): number {
   const first = finalize(lo ^ Math.imul(hi, 0x9e3779b1) ^ 0x2c1b3c6d);
@@ -25,7 +29,10 @@ export function finalize(bits: number): number {
   return h ^ (h >>> 16);
 }
 
-/** The high halves with which hashes begin, so that values of different types differ. A safe integer's is at most 2^21. */
+/**
+ * The high halves with which hashes begin, so that values of different types differ. A safe integer's is at
+ * most 2^21.
+ */
 export const hashSeeds = {
   constant: 0x10000000,
   text: 0x20000000,

@@ -1,12 +1,13 @@
 /**
  * Identities: the opaque names of servers and clients.
  *
- * For the compiler an identity is one of a few unique symbols. So identities can index tables and be tested for equality,
- * but `a < b` and `a + b` do not compile, and a model cannot depend on the order of its servers by accident.
+ * For the compiler an identity is one of a few unique symbols. So identities can index tables and be tested
+ * for equality, but `a < b` and `a + b` do not compile, and a model cannot depend on the order of its servers
+ * by accident.
  *
- * At run time an identity is a text: "<s1>". So a table of identities is an ordinary object: `Object.values`, `for ... in`,
- * `{ ...table }` and `JSON.stringify` see its entries. And a text that is built from an identity, such as a path, still
- * says which one it mentions.
+ * At run time an identity is a text: "<s1>". So a table of identities is an ordinary object: `Object.values`,
+ * `for ... in`, `{ ...table }` and `JSON.stringify` see its entries. And a text that is built from an
+ * identity, such as a path, still says which one it mentions.
  */
 
 declare const aServer: unique symbol;
@@ -74,8 +75,8 @@ export function nameOf(identity: Identity): string {
 }
 
 /**
- * An identity within a text, as in a path or a GUID: "<s1>". Symmetry renames the identities that texts mention, too.
- * Such texts may be compared for equality, never by order.
+ * An identity within a text, as in a path or a GUID: "<s1>". Symmetry renames the identities that texts
+ * mention, too. Such texts may be compared for equality, never by order.
  */
 export function mention(identity: Identity): string {
   return identity as unknown as string;
@@ -90,8 +91,8 @@ export function renamed(text: string, permutation: ReadonlyMap<Identity, Identit
 }
 
 /**
- * The position of an identity in its set, for protocols that order their servers. Throws TypeError if the set is
- * symmetric.
+ * The position of an identity in its set, for protocols that order their servers. Throws TypeError if the set
+ * is symmetric.
  */
 export function rank<I extends Identity>(set: IdentitySet<I>, identity: I): number {
   if (set.symmetric)

@@ -8,8 +8,8 @@ import { isTaken } from "./returned.ts";
 import { canonical, type Value } from "./value.ts";
 
 /**
- * The meaning of a model, computed in the plainest way: one state and its successors. Engines are compared with it.
- * Replays and other code that needs single steps use it directly.
+ * The meaning of a model, computed in the plainest way: one state and its successors. Engines are compared
+ * with it. Replays and other code that needs single steps use it directly.
  */
 export interface Successor<State> {
   readonly action: string;
@@ -17,7 +17,10 @@ export interface Successor<State> {
   readonly state: State;
 }
 
-/** Every successor, in the order of the actions and of their parameters. Throws ModelError where the model does. */
+/**
+ * Every successor, in the order of the actions and of their parameters. Throws ModelError where the model
+ * does.
+ */
 export function successors<State>(model: Model<State>, state: State): Successor<State>[] {
   const copy = copier(state as Value);
   return model.actions.flatMap((action) => {
@@ -59,7 +62,10 @@ export function draft<State>(state: State): State {
   return copier(state as Value)() as State;
 }
 
-/** Makes drafts of one value. It looks for the tables only once, because that costs far more than copying them. */
+/**
+ * Makes drafts of one value. It looks for the tables only once, because that costs far more than copying
+ * them.
+ */
 function copier(value: Value): () => Value {
   if (typeof value !== "object" || value === null) return () => value;
   const entries = Object.entries(value as { readonly [name: string]: Value });

@@ -1,7 +1,10 @@
 import type { Measure, Witness } from "./model.ts";
 import { ModelError } from "./model-error.ts";
 
-/** Witnesses that together give a measure's maximum: "clients woken: 1 or more", "clients woken: 2 or more", ... */
+/**
+ * Witnesses that together give a measure's maximum: "clients woken: 1 or more", "clients woken: 2 or more",
+ * ...
+ */
 export function measuring<State>({ name, most, of }: Measure<State>): Witness<State>[] {
   return Array.from({ length: most }, (_, i) => ({
     name: witnessName(name, i + 1),

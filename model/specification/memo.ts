@@ -8,7 +8,10 @@ class Existing {
   }
 }
 
-/** Keeps the hashes and the canonical text of a frozen value in private fields, where no model can see or copy them. */
+/**
+ * Keeps the hashes and the canonical text of a frozen value in private fields, where no model can see or copy
+ * them.
+ */
 export class WithMemo extends Existing {
   readonly #lo: number;
   readonly #hi: number;

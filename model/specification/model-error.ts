@@ -1,6 +1,6 @@
 /**
- * A model that cannot be evaluated: it threw an error, or it made a value that cannot be hashed. This is the user's
- * fault: exit code 64.
+ * A model that cannot be evaluated: it threw an error, or it made a value that cannot be hashed. This is the
+ * user's fault: exit code 64.
  */
 export class ModelError extends Error {
   override readonly name: string = "ModelError";

@@ -24,11 +24,11 @@ export type Now<T> = T extends
       : { readonly [K in keyof T]: Now<T[K]> };
 
 /**
- * A guarded effect. It reads `now` and writes `next`, which starts as a copy of `now`. It must have no other effects,
- * and it must depend only on `now`, its parameters and the model's constants.
+ * A guarded effect. It reads `now` and writes `next`, which starts as a copy of `now`. It must have no other
+ * effects, and it must depend only on `now`, its parameters and the model's constants.
  *
- * A variable that is a table of identities is split into one entry for each identity, or pair of identities. Entries
- * are read and written as a whole: a value in an entry is replaced, never changed in place.
+ * A variable that is a table of identities is split into one entry for each identity, or pair of identities.
+ * Entries are read and written as a whole: a value in an entry is replaced, never changed in place.
  */
 export type Effect<State, P extends readonly Value[]> = (
   now: Now<State>,
@@ -37,8 +37,9 @@ export type Effect<State, P extends readonly Value[]> = (
 ) => void | typeof disabled;
 
 /**
- * Parameter lists: a fixed list, a function of the state, or several such functions, whose lists are all tried. Several
- * functions are faster if each reads only a part of the state, such as the messages of one server.
+ * Parameter lists: a fixed list, a function of the state, or several such functions, whose lists are all
+ * tried. Several functions are faster if each reads only a part of the state, such as the messages of one
+ * server.
  */
 export type ParameterLists<State, P extends readonly Value[]> =
   | readonly P[]
@@ -88,8 +89,8 @@ export interface StepProperty<State> extends Property {
   /** As for an invariant. */
   readonly parameters: readonly (readonly Value[])[];
   /**
-   * Receives the states before and after the step and the parameters. If it declares one more argument, that is the
-   * action of the step.
+   * Receives the states before and after the step and the parameters. If it declares one more argument, that
+   * is the action of the step.
    */
   readonly holds: (
     before: Now<State>,
@@ -99,16 +100,16 @@ export interface StepProperty<State> extends Property {
 }
 
 /**
- * A condition that at least one state should satisfy. It shows that the properties do not hold only because nothing
- * happens.
+ * A condition that at least one state should satisfy. It shows that the properties do not hold only because
+ * nothing happens.
  */
 export interface Witness<State> extends Property {
   readonly seen: (now: Now<State>) => boolean;
 }
 
 /**
- * From every reachable state that satisfies `from`, a state that satisfies `to` can be reached. Without `from`, from
- * every reachable state.
+ * From every reachable state that satisfies `from`, a state that satisfies `to` can be reached. Without
+ * `from`, from every reachable state.
  */
 export interface Recoverable<State> extends Property {
   readonly from?: (now: Now<State>) => boolean;
@@ -116,8 +117,8 @@ export interface Recoverable<State> extends Property {
 }
 
 /**
- * A property of whole behaviours: infinite sequences of states. It must hold for each behaviour that the model's
- * `fairness` allows.
+ * A property of whole behaviours: infinite sequences of states. It must hold for each behaviour that the
+ * model's `fairness` allows.
  */
 export interface TemporalProperty<State> extends Property {
   /** In TLA+: `<>P`, `[]<>P`, `<>[]P` and `P ~> Q`. */
@@ -131,23 +132,25 @@ export interface TemporalProperty<State> extends Property {
 }
 
 /**
- * Steps that cannot be put off forever: TLA+'s `WF_vars` and `SF_vars`. Weak: if such a step stays possible, one is taken.
- * Strong: if such a step becomes possible again and again, one is taken. Steps that change nothing do not count.
+ * Steps that cannot be put off forever: TLA+'s `WF_vars` and `SF_vars`. Weak: if such a step stays possible,
+ * one is taken. Strong: if such a step becomes possible again and again, one is taken. Steps that change
+ * nothing do not count.
  */
 export interface Fairness {
   readonly kind: "weak" | "strong";
   /** The names of the actions. A step of any of them will do. */
   readonly actions: readonly string[];
   /**
-   * Splits the condition by the parameters: there is one for each value that this function returns. Steps for which it
-   * returns `undefined` belong to none.
+   * Splits the condition by the parameters: there is one for each value that this function returns. Steps for
+   * which it returns `undefined` belong to none.
    */
   readonly each?: (...parameters: readonly Value[]) => Value | undefined;
 }
 
 /**
- * A number that each state has, and whose maximum is of interest: how many clients the removal of a znode would wake.
- * Engines know nothing of measures. A measure is turned into witnesses, one for each value that it can reach.
+ * A number that each state has, and whose maximum is of interest: how many clients the removal of a znode
+ * would wake. Engines know nothing of measures. A measure is turned into witnesses, one for each value that
+ * it can reach.
  */
 export interface Measure<State> {
   readonly name: string;
@@ -168,7 +171,10 @@ export interface Presentation<State> {
   readonly step?: (before: Now<State>, after: Now<State>, taken: Taken) => string | undefined;
   /** One sentence that says what a step does and why it matters, for people who do not know the system. */
   readonly explanation?: (before: Now<State>, after: Now<State>, taken: Taken) => string | undefined;
-  /** A state as a picture. `earlier` has the states before it on the path. By default, the variables are drawn. */
+  /**
+   * A state as a picture. `earlier` has the states before it on the path. By default, the variables are
+   * drawn.
+   */
   readonly picture?: (now: Now<State>, earlier: readonly Now<State>[]) => Picture;
   /** What happened, in one sentence. Undefined if the property's name must do. */
   readonly finding?: (breach: Breach<Now<State>>) => BreachDescription | undefined;
@@ -176,7 +182,9 @@ export interface Presentation<State> {
   readonly sources?: { readonly [action: string]: readonly Source[] };
 }
 
-/** Something between two lanes of a diagram. `receive` and `lose` take the oldest message that is under way. */
+/**
+ * Something between two lanes of a diagram. `receive` and `lose` take the oldest message that is under way.
+ */
 export type Traffic = { readonly from: string; readonly to: string } & (
   | { readonly kind: "send"; readonly text: string }
   | { readonly kind: "receive" | "lose" | "cut" }
@@ -203,7 +211,10 @@ export interface Model<State> {
   /** As given. They are shown, and checkpoints compare them. */
   readonly parameters: Parameters;
   readonly variant?: string;
-  /** Builds the same model without its variant, so that a path can show where the two differ. `buildModel` adds it. */
+  /**
+   * Builds the same model without its variant, so that a path can show where the two differ. `buildModel`
+   * adds it.
+   */
   readonly original?: () => Model<unknown>;
   /** Every set of identities that occurs in states. */
   readonly identities: readonly IdentitySet<Identity>[];
@@ -224,12 +235,15 @@ export interface Model<State> {
   /** Which history the model records, and what the history must satisfy. */
   readonly history?: HistoryDeclaration<State>;
   readonly pathHistory?: PathHistory<State>;
-  /** Only for the built-in recipes: the `Recipe` (model/recipes/script.ts) that lets an ensemble perform their paths. */
+  /**
+   * Only for the built-in recipes: the `Recipe` (model/recipes/script.ts) that lets an ensemble perform their
+   * paths.
+   */
   readonly recipe?: object;
   /**
-   * Variables that say something about the path to a state, such as the last action. No action, parameter list or
-   * constraint may read one. An action may write it, or change it with `update`. Properties may read it. A view ignores
-   * ghosts when it compares states.
+   * Variables that say something about the path to a state, such as the last action. No action, parameter
+   * list or constraint may read one. An action may write it, or change it with `update`. Properties may read
+   * it. A view ignores ghosts when it compares states.
    */
   readonly ghosts?: readonly (keyof State & string)[];
   readonly presentation?: Presentation<State>;
@@ -275,7 +289,10 @@ export interface RepairableIssue extends KnownIssue {
   readonly repaired: Parameters;
 }
 
-/** A published model: what `zabcheck explore NAME` finds. A module with a model of your own exports one of these. */
+/**
+ * A published model: what `zabcheck explore NAME` finds. A module with a model of your own exports one of
+ * these.
+ */
 export interface ModelDefinition {
   readonly kind: "model";
   readonly name: string;
@@ -290,7 +307,10 @@ export interface ModelDefinition {
     readonly recoverability?: boolean;
     readonly liveness?: boolean;
   };
-  /** The known defects that the model has with these parameters. A violation names those without which it does not happen. */
+  /**
+   * The known defects that the model has with these parameters. A violation names those without which it does
+   * not happen.
+   */
   readonly defects?: (parameters: Parameters) => readonly RepairableIssue[];
   // The state's type is hidden here: explorations treat states as opaque.
   build(parameters: Parameters, variant?: string): Model<unknown>;
@@ -300,8 +320,8 @@ export interface ModelDefinition {
 export const updating: unique symbol = Symbol.for("zabcheck.updating");
 
 /**
- * Changes an entry: `draft[key] = change(draft[key], ...more)`. This is the only way for an action to read a ghost. The
- * action must not use what `change` sees for anything else.
+ * Changes an entry: `draft[key] = change(draft[key], ...more)`. This is the only way for an action to read a
+ * ghost. The action must not use what `change` sees for anything else.
  *
  * @example
  * update(next, "history", invoke, client, "getData");

@@ -2,7 +2,10 @@ import { isCollection, mapCollection } from "./collections.ts";
 import { renamed, type Identity } from "./identity.ts";
 import { FiniteSet, type Value } from "./value.ts";
 
-/** The value with each identity replaced, also within texts. Identities that the permutation does not name stay. */
+/**
+ * The value with each identity replaced, also within texts. Identities that the permutation does not name
+ * stay.
+ */
 export function permute<T extends Value>(value: T, permutation: ReadonlyMap<Identity, Identity>): T {
   return permuted(value, permutation) as T;
 }

@@ -5,20 +5,22 @@ import { ModelError } from "./model-error.ts";
 import { canonical, FiniteSet, type Value } from "./value.ts";
 
 /*
- * HISTORIES OF MODELS. A model can record what its clients call, and what they are answered, in a variable of its own. The
- * history checkers then check it like the history of a real run (checkers/model-histories).
+ * HISTORIES OF MODELS. A model can record what its clients call, and what they are answered, in a variable of
+ * its own. The history checkers then check it like the history of a real run (checkers/model-histories).
  *
  *   update(next, "history", invoke, client, "getData", { path });
  *   update(next, "history", complete, client, "ok", { path, data }, { zxid, server, session: client });
  *
- * The variable is a ghost (`Model.ghosts`): no action may read it. By default it is part of a state's identity. So a state
- * is found once for each history that leads to it, and every history that is possible within the bounds is checked. A view
- * leaves the variable out. Then there are fewer states, and each keeps one history: that of the path that found it first.
+ * The variable is a ghost (`Model.ghosts`): no action may read it. By default it is part of a state's
+ * identity. So a state is found once for each history that leads to it, and every history that is possible
+ * within the bounds is checked. A view leaves the variable out. Then there are fewer states, and each keeps
+ * one history: that of the path that found it first.
  */
 
 /**
- * An event as a model records it. Processes, servers and sessions are identities. A process or session from outside of
- * the model is a number. An event has no index and no time: its place in the history stands for both.
+ * An event as a model records it. Processes, servers and sessions are identities. A process or session from
+ * outside of the model is a number. An event has no index and no time: its place in the history stands for
+ * both.
  */
 export type RecordedEvent = {
   readonly process: Identity | number;
@@ -32,9 +34,9 @@ export type RecordedEvent = {
 };
 
 /**
- * A history keeps only the order that real time determines: which operation ended before which other one began (Herlihy
- * & Wing, TOPLAS 12(3), 1990, §2.2). Consecutive invocations have no order among each other, and neither have
- * consecutive completions. So each such group is a set.
+ * A history keeps only the order that real time determines: which operation ended before which other one
+ * began (Herlihy & Wing, TOPLAS 12(3), 1990, §2.2). Consecutive invocations have no order among each other,
+ * and neither have consecutive completions. So each such group is a set.
  */
 export type RecordedHistory = readonly FiniteSet<RecordedEvent>[];
 
@@ -74,7 +76,9 @@ export function invoke(
   return append(history, { process, type: "invoke", f, value, ...evidence });
 }
 
-/** The history after the client's operation has ended. Throws ModelError if the client has no open operation. */
+/**
+ * The history after the client's operation has ended. Throws ModelError if the client has no open operation.
+ */
 export function complete(
   history: RecordedHistory,
   process: Identity | number,
@@ -105,7 +109,8 @@ function lastOf(history: RecordedHistory, process: Identity | number): RecordedE
 }
 
 /**
- * The recorded history in the common form: "c2" becomes process 2 with session "0x2", and an event's time is its index.
+ * The recorded history in the common form: "c2" becomes process 2 with session "0x2", and an event's time is
+ * its index.
  */
 export function eventsOf(history: RecordedHistory): readonly Event[] {
   const inOrder = history.flatMap((together) =>
@@ -144,8 +149,8 @@ function jsonOf(value: Value): Json {
 }
 
 /**
- * The Stat of a znode as answers contain it, from the zxids of its creation and of its last write. All other fields are
- * 0.
+ * The Stat of a znode as answers contain it, from the zxids of its creation and of its last write. All other
+ * fields are 0.
  */
 export function plainStat(czxid: number, mzxid: number, version: number, dataLength: number): Stat {
   const none = { ctime: 0, mtime: 0, cversion: 0, aversion: 0, numChildren: 0 };

@@ -19,8 +19,9 @@ interface Refinement<State> {
 }
 
 /**
- * A step property that holds if a model implements a more abstract one: the model begins where the abstract one does, and
- * each step is a step of the abstract model or changes nothing there. TLA+'s `Spec => Abstract!Spec`, without fairness.
+ * A step property that holds if a model implements a more abstract one: the model begins where the abstract
+ * one does, and each step is a step of the abstract model or changes nothing there. TLA+'s
+ * `Spec => Abstract!Spec`, without fairness.
  *
  * If `identities` of the detailed model are symmetric, those of the abstract one must be, too.
  */
@@ -50,7 +51,8 @@ export function refinement<State>(
   );
   const remembered = new Map<string, FiniteSet<Value>>();
   const abstractSuccessors = (state: object): FiniteSet<Value> => {
-    // The abstract model may depend on the order of fields. The audit can see that only if the order counts here.
+    // The abstract model may depend on the order of fields. The audit can see that only if the order counts
+    // here.
     const key = `${canonical(valuesOf(state))} ${fieldOrderOf(state as Value)}`;
     const known = remembered.get(key);
     if (known !== undefined) return known;
@@ -65,7 +67,8 @@ export function refinement<State>(
     typeof name === "string" ? { name, meaning: `Every step is a step of ${abstract.name}.` } : name;
   return vocabulary<State>().stepProperty(named, (before, after): PropertyResult => {
     if (!refinesInitialStates) return false;
-    const [from, to] = [abstractState(before), abstractState(after)];
+    const from = abstractState(before);
+    const to = abstractState(after);
     return equal(valuesOf(from), valuesOf(to)) ? vacuous : abstractSuccessors(from).has(valuesOf(to));
   });
 }

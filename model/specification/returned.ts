@@ -2,8 +2,9 @@ import { ModelError } from "./model-error.ts";
 import type { Value } from "./value.ts";
 
 /*
- * What the functions of a model may return. Modules in JavaScript were not checked by a compiler. A value that only looks
- * like a result, such as `false` for an action that is not enabled, would lead to wrong verdicts.
+ * What the functions of a model may return. Modules in JavaScript were not checked by a compiler. A value
+ * that only looks like a result, such as `false` for an action that is not enabled, would lead to wrong
+ * verdicts.
  */
 
 /** Returned by an action that is not enabled in this state with these parameters. */
@@ -15,7 +16,9 @@ export const vacuous: unique symbol = Symbol.for("zabcheck.vacuous");
 /** The result of a property on one state or step. */
 export type PropertyResult = boolean | typeof vacuous;
 
-/** Whether an action was taken. Throws ModelError if its effect returned anything but `disabled` or nothing. */
+/**
+ * Whether an action was taken. Throws ModelError if its effect returned anything but `disabled` or nothing.
+ */
 export function isTaken(returned: unknown): boolean {
   if (returned === undefined) return true;
   if (returned === disabled) return false;

@@ -1,7 +1,8 @@
 import { ModelError } from "./model-error.ts";
 
 /**
- * The element at a position, counted from 1 as in TLA+. Throws ModelError if the position is out of range, as TLC does.
+ * The element at a position, counted from 1 as in TLA+. Throws ModelError if the position is out of range, as
+ * TLC does.
  */
 export function at<T>(sequence: readonly T[], position: number): T {
   if (!Number.isInteger(position) || position < 1 || position > sequence.length) {

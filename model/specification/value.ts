@@ -23,9 +23,9 @@ export type Value =
 type Fields = { readonly [name: string]: Value };
 
 /**
- * A text that two values share exactly when they are the same in a state. The order of a record's fields does not matter. Unlike
- * in `equal`, the order of a Map or a Set does, and so does the sign of 0. Throws ModelError for anything that is not a value:
- * functions, symbols, class instances.
+ * A text that two values share exactly when they are the same in a state. The order of a record's fields does
+ * not matter. Unlike in `equal`, the order of a Map or a Set does, and so does the sign of 0. Throws
+ * ModelError for anything that is not a value: functions, symbols, class instances.
  */
 export function canonical(value: Value): string {
   switch (typeof value) {
@@ -95,14 +95,16 @@ function canonicalRecord(record: Fields): string {
 }
 
 /**
- * A hash that values with the same canonical text share. New values mostly consist of frozen ones, whose hashes are known. Throws ModelError as
- * `canonical` does.
+ * A hash that values with the same canonical text share. New values mostly consist of frozen ones, whose
+ * hashes are known. Throws ModelError as `canonical` does.
  */
 export function hashOf(value: Value): Hash {
   return { lo: lowHalf(value), hi: last.hi };
 }
 
-/** False once this thread has hashed a Map, a Set or -0. Such a value can be `equal` to one with another hash. */
+/**
+ * False once this thread has hashed a Map, a Set or -0. Such a value can be `equal` to one with another hash.
+ */
 let equalValuesHashAlike = true;
 
 /** The low half of a value's hash. The high half is left in `last`. */
@@ -198,7 +200,10 @@ function refuse(value: Value): never {
   throw new Error(`${canonical(value)} has no hash`);
 }
 
-/** True if two values have the same contents: TLA+'s `=`. Lists, records and sets must not be compared with `===`. */
+/**
+ * True if two values have the same contents: TLA+'s `=`. Lists, records and sets must not be compared with
+ * `===`.
+ */
 export function equal(one: Value, other: Value): boolean {
   return compare(one, other) === 0;
 }
@@ -235,8 +240,9 @@ function rankOf(value: Value): number {
 }
 
 /**
- * A total order of values: negative if `one` comes first, 0 if they are equal. Numbers ascend. Texts, lists and sets are in
- * lexicographic order. Throws ModelError if the result depends on something that is not a value.
+ * A total order of values: negative if `one` comes first, 0 if they are equal. Numbers ascend. Texts, lists
+ * and sets are in lexicographic order. Throws ModelError if the result depends on something that is not a
+ * value.
  */
 function compare(one: Value, other: Value): number {
   if (one === other) return 0;
@@ -293,7 +299,9 @@ function elementsOf<T extends Value>(this: FiniteSet<T>): readonly T[] {
 
 const none: readonly never[] = [];
 
-/** The position of an element in a sorted list. If it is not there: -1 minus the position where it belongs. */
+/**
+ * The position of an element in a sorted list. If it is not there: -1 minus the position where it belongs.
+ */
 function search(sorted: readonly Value[], element: Value): number {
   let from = 0;
   let to = sorted.length;
@@ -326,16 +334,22 @@ function ascending<T extends Value>(all: T[]): readonly T[] {
 /** In a set up to this size, comparing all hashes is cheaper than a binary search. */
 const scannedMax = 128;
 
-/** An immutable set of values. Sets with the same elements are equal. Elements are iterated in ascending order. */
+/**
+ * An immutable set of values. Sets with the same elements are equal. Elements are iterated in ascending
+ * order.
+ */
 export class FiniteSet<T extends Value> implements Iterable<T> {
   #elements: readonly T[] = none;
-  /** The same array, for `isDeepStrictEqual` and its relatives. They see no private fields, and would find all sets equal. */
+  /**
+   * The same array, for `isDeepStrictEqual` and its relatives. They see no private fields, and would find all
+   * sets equal.
+   */
   protected "#contents": readonly T[] = none;
   /** Half of each element's hash, once `has` has needed them. */
   #hashes: readonly number[] | undefined;
   /**
-   * The elements, for `JSON.stringify`. It is a property of each set so that `structuredClone`, which would silently lose
-   * the elements, refuses to copy a set.
+   * The elements, for `JSON.stringify`. It is a property of each set so that `structuredClone`, which would
+   * silently lose the elements, refuses to copy a set.
    */
   readonly toJSON: () => readonly T[] = elementsOf;
 

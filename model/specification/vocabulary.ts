@@ -17,8 +17,8 @@ import type { PropertyResult } from "./returned.ts";
 import type { Value } from "./value.ts";
 
 /**
- * `P`, but TypeScript does not infer `P` from here. So only an action's parameter lists determine the types of its
- * parameters.
+ * `P`, but TypeScript does not infer `P` from here. So only an action's parameter lists determine the types
+ * of its parameters.
  */
 type Given<P extends readonly Value[]> = [P] extends [infer Q extends readonly Value[]] ? Q : never;
 
@@ -91,8 +91,9 @@ export interface Vocabulary<State> {
     to: (now: Now<State>, ...parameters: Given<P>) => boolean,
   ): TemporalProperty<State>;
   /**
-   * If a step of these actions stays possible, one is taken: `WF_vars(A \/ B)`. With `each`, this is so for each value
-   * that it returns: `\A p \in Process: WF_vars(A(p) \/ B(p))` is `weakFairness([A, B], (p) => p)`.
+   * If a step of these actions stays possible, one is taken: `WF_vars(A \/ B)`. With `each`, this is so for
+   * each value that it returns: `\A p \in Process: WF_vars(A(p) \/ B(p))` is
+   * `weakFairness([A, B], (p) => p)`.
    */
   weakFairness: Fair<State>;
   /** If a step of these actions becomes possible again and again, one is taken: `SF_vars(A \/ B)`. */

@@ -1,6 +1,8 @@
 import { test } from "vitest";
 
-/* The gate runs a sample of each long series. `npm run test:large` runs the same files again, at full size. */
+/*
+ * The gate runs a sample of each long series. `npm run test:large` runs the same files again, at full size.
+ */
 
 const isFullSize = process.env["ZABCHECK_TEST_SIZE"] === "full";
 

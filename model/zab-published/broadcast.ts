@@ -70,7 +70,8 @@ export function broadcasting(constants: Constants): Action<Zab>[] {
 
   /**
    * The leader counts an acknowledgement, and tries to commit the transaction.
-   * Two pairs of reasons not to commit overlap; TLC yields the successor once for each reason, here the `disjunct`.
+   * Two pairs of reasons not to commit overlap; TLC yields the successor once for each reason, here the
+   * `disjunct`.
    */
   const acknowledgements = eachPair.flatMap(([i, j]) => [1, 2].map((disjunct) => [i, j, disjunct] as const));
   const LeaderProcessACK = zab.action("LeaderProcessACK", acknowledgements, (now, next, i, j, disjunct) => {

@@ -13,7 +13,9 @@ export interface Constants {
   readonly servers: IdentitySet<Server>;
   /** `\E i \in Server` */
   readonly eachServer: readonly (readonly [Server])[];
-  /** `\E i, j \in Server`, without i = j: no server connects to itself, so that no action is enabled there. */
+  /**
+   * `\E i, j \in Server`, without i = j: no server connects to itself, so that no action is enabled there.
+   */
   readonly eachPair: readonly (readonly [Server, Server])[];
   /** `IsQuorum(s)` */
   readonly isQuorum: (set: FiniteSet<Server>) => boolean;

@@ -41,7 +41,10 @@ export function discovery(constants: Constants): Action<Zab>[] {
     { actor: (_, j) => j },
   );
 
-  /** With CEPOCH from a quorum, the leader chooses its epoch e' and broadcasts NEWEPOCH; latecomers get it too. */
+  /**
+   * With CEPOCH from a quorum, the leader chooses its epoch e' and broadcasts NEWEPOCH; latecomers get it
+   * too.
+   */
   const LeaderProcessCEPOCH = zab.action("LeaderProcessCEPOCH", eachPair, (now, next, i, j) => {
     if (now.role[i] !== "LEADING") return disabled;
     const msg = pending(now, j, i, "CEPOCH");

@@ -4,7 +4,10 @@ import { zab, type Zab } from "./state.ts";
 import { zxidZero } from "./zxid.ts";
 import type { Constants } from "./constants.ts";
 
-/** What happens to servers. There is a Restart but no crash: a crashed server is one that does nothing after its restart. */
+/**
+ * What happens to servers. There is a Restart but no crash: a crashed server is one that does nothing after
+ * its restart.
+ */
 export function faults(constants: Constants): Action<Zab>[] {
   const { eachServer, eachPair, servers, maxTimeoutFailures, maxRestarts, separateBudgets } = constants;
 
@@ -23,7 +26,10 @@ export function faults(constants: Constants): Action<Zab>[] {
     { fault: true },
   );
 
-  /** The disk (epochs, history) survives, what the server knew to be committed does not. It counts as a timeout, too. */
+  /**
+   * The disk (epochs, history) survives, what the server knew to be committed does not. It counts as a
+   * timeout, too.
+   */
   const Restart = zab.action(
     "Restart",
     eachServer,

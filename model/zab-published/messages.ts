@@ -1,6 +1,9 @@
 import type { History, ZabZxid } from "./zxid.ts";
 
-/** What servers send each other, by phase. The paper's names: CEPOCH is FOLLOWERINFO and NEWEPOCH is LEADERINFO on the wire. */
+/**
+ * What servers send each other, by phase. The paper's names: CEPOCH is FOLLOWERINFO and NEWEPOCH is
+ * LEADERINFO on the wire.
+ */
 export type Message =
   // discovery
   | { readonly mtype: "CEPOCH"; readonly mepoch: number }

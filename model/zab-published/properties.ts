@@ -14,8 +14,8 @@ import type { Constants } from "./constants.ts";
 
 /**
  * The ten invariants of Zab.tla. A property whose premise no state satisfies is vacuous there.
- * Differs: LocalPrimaryOrder is published as "there are txn1, txn2 such that", which txn1 = txn2 always satisfies, so
- * that it checks nothing. Here it says "for all".
+ * Differs: LocalPrimaryOrder is published as "there are txn1, txn2 such that", which txn1 = txn2 always
+ * satisfies, so that it checks nothing. Here it says "for all".
  */
 export function invariants({ servers }: Constants): Invariant<Zab>[] {
   const every = each(servers);
@@ -103,7 +103,10 @@ export function invariants({ servers }: Constants): Invariant<Zab>[] {
     },
   );
 
-  /** Differs: also checked for a server that has delivered only one transaction; the published text asks for two. */
+  /**
+   * Differs: also checked for a server that has delivered only one transaction; the published text asks for
+   * two.
+   */
   const LocalPrimaryOrder = zab.invariant(
     {
       name: "LocalPrimaryOrder",

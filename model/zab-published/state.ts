@@ -17,7 +17,9 @@ import { zxidZero, type History, type ZabZxid } from "./zxid.ts";
 export type Role = "LOOKING" | "FOLLOWING" | "LEADING";
 export type Phase = "ELECTION" | "DISCOVERY" | "SYNCHRONIZATION" | "BROADCAST";
 
-/** What a leader knows of one learner; it stays in its set, no longer connected, when the connection is lost. */
+/**
+ * What a leader knows of one learner; it stays in its set, no longer connected, when the connection is lost.
+ */
 export type Entry = { readonly sid: Server; readonly connected: boolean };
 export type CepochEntry = Entry & { readonly epoch: number };
 export type AckeEntry = Entry & { readonly peerLastEpoch: number; readonly peerHistory: History };

@@ -28,7 +28,10 @@ export function synchronization(constants: Constants): Action<Zab>[] {
     next.pc = ["FollowerProcessNEWLEADER", i, j];
   });
 
-  /** With ACKLD from a quorum, the leader commits its initial history, broadcasts COMMITLD, and is established. */
+  /**
+   * With ACKLD from a quorum, the leader commits its initial history, broadcasts COMMITLD, and is
+   * established.
+   */
   const LeaderProcessACKLD = zab.action("LeaderProcessACKLD", eachPair, (now, next, i, j) => {
     if (now.role[i] !== "LEADING") return disabled;
     const msg = pending(now, j, i, "ACKLD");

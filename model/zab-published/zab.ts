@@ -11,8 +11,8 @@ import { synchronization } from "./synchronization.ts";
 
 /**
  * A port of the specification Zab.tla by Huang, Ouyang and others, state for state
- * (https://github.com/apache/zookeeper/tree/master/zookeeper-specifications/protocol-spec). It is the engine's oracle: TLC must count
- * the same states. To learn ZAB, read model/zab.
+ * (https://github.com/apache/zookeeper/tree/master/zookeeper-specifications/protocol-spec). It is the
+ * engine's oracle: TLC must count the same states. To learn ZAB, read model/zab.
  */
 export const publishedZab: ModelDefinition = {
   kind: "model",

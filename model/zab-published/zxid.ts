@@ -37,8 +37,8 @@ export function lastZxidOfHistory(history: History): ZabZxid {
 }
 
 /**
- * `ZxidToIndex`: the position from 1 of the transaction with this zxid; 0 for the zxid zero, -1 if there are several
- * such transactions, the length plus one if there is none.
+ * `ZxidToIndex`: the position from 1 of the transaction with this zxid; 0 for the zxid zero, -1 if there are
+ * several such transactions, the length plus one if there is none.
  */
 export function zxidToIndex(history: History, zxid: ZabZxid): number {
   if (zxidEqual(zxid, zxidZero)) return 0;
@@ -73,7 +73,9 @@ export function lastAckIndex(history: History, follower: Server): number {
   return index === -1 ? -1 : index + 1;
 }
 
-/** The first `length` transactions. Throws ModelError when there are fewer: an index out of range, as for TLC. */
+/**
+ * The first `length` transactions. Throws ModelError when there are fewer: an index out of range, as for TLC.
+ */
 export function prefix(history: History, length: number): History {
   if (length > 0) at(history, length);
   return history.slice(0, length);

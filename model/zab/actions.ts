@@ -35,7 +35,10 @@ export function actionsOf(setting: Setting): readonly Action<Zab>[] {
   });
 }
 
-/** Takes a step, and those that are merged with it. `onStep` is called after each. False if the step is not possible. */
+/**
+ * Takes a step, and those that are merged with it. `onStep` is called after each. False if the step is not
+ * possible.
+ */
 export function perform(setting: Setting, zab: Zab, taken: Taken, onStep?: (step: Taken) => void): boolean {
   const { steps, rules, merged } = setting;
   const take: Take = (name, ...parameters) => {

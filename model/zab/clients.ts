@@ -1,7 +1,8 @@
 /*
- * The clients share one znode. Each write comes from a client of its own, which is connected to the leader. It gets its response
- * when the leader delivers the write, or loses its connection when the leader stops. A server answers reads from what it has
- * delivered, without asking anybody (Hunt et al., USENIX ATC 2010, section 4.4).
+ * The clients share one znode. Each write comes from a client of its own, which is connected to the leader.
+ * It gets its response when the leader delivers the write, or loses its connection when the leader stops. A
+ * server answers reads from what it has delivered, without asking anybody (Hunt et al., USENIX ATC 2010,
+ * section 4.4).
  */
 import {
   complete,
@@ -24,7 +25,10 @@ import { isSameZxid, lastZxid, type Log } from "./protocol/log.ts";
 import type { Rules } from "./protocol/rules.ts";
 import { deliveredBy, type Zab } from "./protocol/state.ts";
 
-/** The ensemble, and one more client, which reads at any server. The history is in the state, so a search finds every history. */
+/**
+ * The ensemble, and one more client, which reads at any server. The history is in the state, so a search
+ * finds every history.
+ */
 export interface WithReader extends Zab {
   reads: number;
   /** The newest zxid that the reader has seen. */
@@ -54,7 +58,10 @@ export const localRead: ReadRule = (zab, _, server) => {
   return zxidOf(delivered) < zab.seen ? undefined : delivered;
 };
 
-/** The protocol's actions, which now record the writes, and the actions of the reader. A read is answered at once. */
+/**
+ * The protocol's actions, which now record the writes, and the actions of the reader. A read is answered at
+ * once.
+ */
 export function withReader(
   actions: readonly Action<Zab>[],
   rules: Rules,
@@ -83,7 +90,10 @@ export function withReader(
   return [...recording, reading("Read", "getData"), reading("SyncAndRead", "sync+getData")];
 }
 
-/** A sync waits until the server has delivered all that its leader has proposed. It asks no quorum (ZOOKEEPER-1675). */
+/**
+ * A sync waits until the server has delivered all that its leader has proposed. It asks no quorum
+ * (ZOOKEEPER-1675).
+ */
 export function isInSync(zab: Zab, server: Server): boolean {
   const leader = zab.leader[server]!;
   const term = zab.term[leader];
@@ -92,19 +102,21 @@ export function isInSync(zab: Zab, server: Server): boolean {
 }
 
 /**
- * The history of a path without a reader. Whenever a server shows something new, a new client reads it there. `states` begins with
- * the initial state.
+ * The history of a path without a reader. Whenever a server shows something new, a new client reads it there.
+ * `states` begins with the initial state.
  */
 export function observedHistory(states: readonly Zab[], steps: readonly Taken[]): RecordedHistory {
   let history = setupHistory();
   let process = readerProcess;
   for (const [at, taken] of steps.entries()) {
-    const [before, after] = [states[at]!, states[at + 1]!];
+    const before = states[at]!;
+    const after = states[at + 1]!;
     history = recordWrites(history, after, taken);
     for (const server of serversOf(after)) {
       if (after.delivered[server] === null || after.delivered[server] === before.delivered[server]) continue;
       const visible = deliveredBy(after, server);
-      // Until its first write, a real leader answers with the start of its epoch. That dates a read after all earlier epochs.
+      // Until its first write, a real leader answers with the start of its epoch. That dates a read after all
+      // earlier epochs.
       const start = after.leader[server] === server ? makeZxid(after.currentEpoch[server], 0) : 0;
       history = recordRead(history, process++, "getData", server, visible, Math.max(start, zxidOf(visible)));
     }
@@ -121,7 +133,9 @@ export function setupHistory(): RecordedHistory {
   }, []);
 }
 
-/** Records the write that a step has begun, and those that it has ended. `zab` is the state after the step. */
+/**
+ * Records the write that a step has begun, and those that it has ended. `zab` is the state after the step.
+ */
 function recordWrites(before: RecordedHistory, zab: Zab, { action, parameters }: Taken): RecordedHistory {
   let history = before;
   if (action === "Propose") {

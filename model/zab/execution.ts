@@ -5,7 +5,10 @@ import { initialState, type Zab } from "./protocol/state.ts";
 import type { Protocol, StepName, StepParameters } from "./protocol/steps.ts";
 import { protocolOf, variants } from "./variants.ts";
 
-/** One run of the model without bounds, to compare an implementation with. Only the model's steps can change its state. */
+/**
+ * One run of the model without bounds, to compare an implementation with. Only the model's steps can change
+ * its state.
+ */
 export class ZabExecution {
   readonly servers: readonly Server[];
   readonly #protocol: Protocol;
@@ -37,13 +40,19 @@ export class ZabExecution {
     return true;
   }
 
-  /** The name of an invariant that is false for this server now. It takes time in proportion to the length of the logs. */
+  /**
+   * The name of an invariant that is false for this server now. It takes time in proportion to the length of
+   * the logs.
+   */
   brokenInvariant(server: Server): string | undefined {
     return guarantees.find(({ holds }) => holds(this.#state, server) === false)?.name;
   }
 }
 
-/** A prefix of an array that other logs share, like a slice in Go. Appending copies the array only where two logs diverge. */
+/**
+ * A prefix of an array that other logs share, like a slice in Go. Appending copies the array only where two
+ * logs diverge.
+ */
 export class SharedLog implements Log {
   readonly length: number;
   readonly #shared: Transaction[];

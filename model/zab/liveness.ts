@@ -9,7 +9,10 @@ const { leadsTo, weakFairness, witness } = vocabulary<Zab>();
 
 type Liveness = Pick<Model<Zab>, "fairness" | "temporalProperties" | "recoverable">;
 
-/** What must happen in the end. Servers may pick bad leaders forever, so a quorum need not form; it must only stay possible. */
+/**
+ * What must happen in the end. Servers may pick bad leaders forever, so a quorum need not form; it must only
+ * stay possible.
+ */
 export function liveness({ servers, quorum }: Rules, actions: readonly Action<Zab>[]): Liveness {
   const eachServer = servers.map((server) => [server] as const);
   return {

@@ -88,7 +88,8 @@ function trafficOf(setting: Setting, start: Zab, taken: Taken): readonly Traffic
     for (const from of serversOf(zab)) {
       for (const to of serversOf(zab).filter((each) => each !== from)) {
         const ends = { from: nameOf(from), to: nameOf(to) };
-        const [old, now] = [underWay(before, from, to), underWay(zab, from, to)];
+        const old = underWay(before, from, to);
+        const now = underWay(zab, from, to);
         const kind = closing.includes(action as StepName) ? "lose" : "receive";
         for (let gone = now.length; gone < old.length; gone++) traffic.push({ ...ends, kind });
         for (const sent of now.slice(old.length))

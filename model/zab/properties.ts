@@ -10,8 +10,8 @@ export interface Guarantee {
 }
 
 /**
- * The six safety properties of DSN 2011, section III, and the fact on which their proofs rest. Each server is compared with
- * `everDelivered`, and thereby with all others, even with those that have crashed since.
+ * The six safety properties of DSN 2011, section III, and the fact on which their proofs rest. Each server is
+ * compared with `everDelivered`, and thereby with all others, even with those that have crashed since.
  */
 export const guarantees: readonly Guarantee[] = [
   {

@@ -1,9 +1,9 @@
 /*
- * Most states of ZAB differ only in which messages are still under way. So a search interleaves only the steps in which a server
- * connects, proposes, fails, steps down, or writes to its disk as a follower. The other steps follow at once (Lipton,
- * "Reduction", CACM 18(12), 1975). Each merged step is a sequence of real steps, so every counterexample is real.
- * reduction.slow.test.ts compares the disks, deliveries and histories that both ways reach, in small bounds.
- * `--no-merge` explores every step by itself.
+ * Most states of ZAB differ only in which messages are still under way. So a search interleaves only the
+ * steps in which a server connects, proposes, fails, steps down, or writes to its disk as a follower. The
+ * other steps follow at once (Lipton, "Reduction", CACM 18(12), 1975). Each merged step is a sequence of real
+ * steps, so every counterexample is real. reduction.slow.test.ts compares the disks, deliveries and histories
+ * that both ways reach, in small bounds. `--no-merge` explores every step by itself.
  */
 import type { Server } from "../specification/index.ts";
 import type { Zab } from "./protocol/state.ts";
@@ -21,7 +21,10 @@ export interface Merged {
   readonly ofFollower: readonly (typeof ofFollower)[number][];
 }
 
-/** A client that reads can tell when a follower delivers and when it stops serving, so those steps then stay apart. */
+/**
+ * A client that reads can tell when a follower delivers and when it stops serving, so those steps then stay
+ * apart.
+ */
 export function mergedSteps(merge: boolean, reads: number): Merged {
   return { ofLeader: merge ? ofLeader : [], ofFollower: merge && reads === 0 ? ofFollower : [] };
 }

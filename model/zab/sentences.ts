@@ -1,4 +1,7 @@
-/* Each sentence comes from the difference between two states. So it stays true if a variant does something else than ZAB. */
+/*
+ * Each sentence comes from the difference between two states. So it stays true if a variant does something
+ * else than ZAB.
+ */
 import { inWords } from "../plural.ts";
 import {
   nameOf,
@@ -76,14 +79,16 @@ function describeActor(before: Zab, after: Zab, { action, parameters }: Taken): 
 }
 
 function responseToEpoch(before: Zab, after: Zab, follower: Server): string {
-  const [old, epoch] = [before.acceptedEpoch[follower], after.acceptedEpoch[follower]];
+  const old = before.acceptedEpoch[follower];
+  const epoch = after.acceptedEpoch[follower];
   if (after.leader[follower] === null) return `refuses, because it has accepted epoch ${old}`;
   if (epoch < old) return `goes back from epoch ${old} to epoch ${epoch}`;
   return `accepts epoch ${epoch}${epoch === old ? " again" : ""}; its log is ${showLog(after.log[follower])}`;
 }
 
 function diskChanges(before: Zab, after: Zab, server: Server): readonly string[] {
-  const [old, log] = [before.log[server], after.log[server]];
+  const old = before.log[server];
+  const log = after.log[server];
   const dropped = [...old].filter((each) => !contains(log, each));
   const logged = [...log].filter((each) => !contains(old, each));
   const changes: string[] = [];
@@ -100,7 +105,8 @@ function diskChanges(before: Zab, after: Zab, server: Server): readonly string[]
 }
 
 function describeTermChange(before: Zab, after: Zab, leader: Server): string | undefined {
-  const [old, term] = [before.term[leader], after.term[leader]];
+  const old = before.term[leader];
+  const term = after.term[leader];
   const name = nameOf(leader);
   if (old?.awaits === "ACK" && term?.awaits === "ACK") {
     if (term.committed.length > old.committed.length)
@@ -150,10 +156,8 @@ export function describeHarm({ property, parameters, now: zab }: Breach<Zab>): B
     }
     case "TotalOrder":
     case "Agreement": {
-      const [own, earlier] = [
-        afterFork(delivered, zab.everDelivered),
-        afterFork(zab.everDelivered, delivered),
-      ];
+      const own = afterFork(delivered, zab.everDelivered);
+      const earlier = afterFork(zab.everDelivered, delivered);
       return harm(`delivers ${show(own)} where ${show(earlier)} had been delivered: two orders`, [
         ...own,
         ...earlier,

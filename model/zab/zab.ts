@@ -29,8 +29,8 @@ import { protocolOf, variants, type Variant } from "./variants.ts";
 const { invariant } = vocabulary<Zab>();
 
 /**
- * ZAB, ZooKeeper's atomic broadcast: Junqueira, Reed and Serafini, "Zab: High-performance broadcast for primary-backup systems",
- * DSN 2011. README.md says where to begin reading.
+ * ZAB, ZooKeeper's atomic broadcast: Junqueira, Reed and Serafini, "Zab: High-performance broadcast for
+ * primary-backup systems", DSN 2011. README.md says where to begin reading.
  */
 export const zabModel: ModelDefinition = {
   kind: "model",
@@ -64,7 +64,8 @@ export const zabModel: ModelDefinition = {
   exploration: { symmetry: true },
   build(parameters, name) {
     const variant = name === undefined ? undefined : variants[name];
-    // A variant is checked for its harm alone. Otherwise the search could stop at a broken rule, before anybody is harmed.
+    // A variant is checked for its harm alone. Otherwise the search could stop at a broken rule, before
+    // anybody is harmed.
     return withProperties(
       build(parameters, variant),
       (property) => property === (variant?.breaks ?? property),
@@ -101,7 +102,8 @@ function build(parameters: Parameters, variant: Variant | undefined): Model<unkn
       pathHistory: { as: workload, of: observedHistory },
     });
   }
-  // A reader changes nothing for the servers, so their liveness needs no second check among its many histories.
+  // A reader changes nothing for the servers, so their liveness needs no second check among its many
+  // histories.
   return opaque<WithReader>({
     ...common,
     initial: [{ ...initialState(servers), reads: 0, seen: 0, history: setupHistory() }],

@@ -20,13 +20,15 @@ export interface Code {
   readonly fixed: (id: string) => boolean;
   /** True for the 3.4 line, parts of which were rewritten for 3.5. */
   readonly is34: boolean;
-  /** True for 3.9.0 to 3.9.3, where a snapshot and a shutdown take the same lock. ZOOKEEPER-4858 removed that. */
+  /**
+   * True for 3.9.0 to 3.9.3, where a snapshot and a shutdown take the same lock. ZOOKEEPER-4858 removed that.
+   */
   readonly locksSnapshots: boolean;
 }
 
 /**
- * A release's code, with some fixes added and others removed. Throws InputError if an added fix is already there, or a
- * removed fix is not.
+ * A release's code, with some fixes added and others removed. Throws InputError if an added fix is already
+ * there, or a removed fix is not.
  */
 export function codeOf(
   release: string,

@@ -32,7 +32,10 @@ export interface Bounds {
   readonly slowLeaderDisk: boolean;
   /** How many snapshots servers take while they serve. */
   readonly snapshots: number;
-  /** A leader with more transactions in its log files does not synchronize followers from them: `snapshotSizeFactor`. */
+  /**
+   * A leader with more transactions in its log files does not synchronize followers from them:
+   * `snapshotSizeFactor`.
+   */
   readonly logSync: number;
   /** Whether a crash can lose what was written and not synced to the disk. */
   readonly powerCuts: boolean;
@@ -63,7 +66,10 @@ export interface Constants {
   readonly isQuorum: (count: number) => boolean;
   readonly bounds: Bounds;
   readonly code: Code;
-  /** The same constants for the code that servers are upgraded to, one at a time; absent if there is no upgrade. */
+  /**
+   * The same constants for the code that servers are upgraded to, one at a time; absent if there is no
+   * upgrade.
+   */
   readonly upgraded?: Constants;
 }
 

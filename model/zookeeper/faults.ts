@@ -19,7 +19,10 @@ export function faults(constants: Constants): Action<ZooKeeper>[] {
     { fault: true },
   );
 
-  /** Server i loses its connections, or is too late with a response, and looks for a leader in the same process. */
+  /**
+   * Server i loses its connections, or is too late with a response, and looks for a leader in the same
+   * process.
+   */
   const Depart = zookeeper.action(
     "Depart",
     eachServer,
@@ -65,8 +68,8 @@ export function faults(constants: Constants): Action<ZooKeeper>[] {
   );
 
   /**
-   * Server i cannot write a transaction. Its log thread ends (`ZooKeeperCriticalThread.handleException`), and the server
-   * looks for a leader in the same process. `leaves`: what is then in the file.
+   * Server i cannot write a transaction. Its log thread ends (`ZooKeeperCriticalThread.handleException`), and
+   * the server looks for a leader in the same process. `leaves`: what is then in the file.
    */
   const DiskError = zookeeper.action(
     "DiskError",

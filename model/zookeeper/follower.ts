@@ -34,7 +34,10 @@ export function broadcast(constants: Constants): Action<ZooKeeper>[] {
     takePacket(next, j, i);
   });
 
-  /** `SyncRequestProcessor.run`: the log thread writes one transaction, and SendAckRequestProcessor acknowledges it. */
+  /**
+   * `SyncRequestProcessor.run`: the log thread writes one transaction, and SendAckRequestProcessor
+   * acknowledges it.
+   */
   const SyncRequestProcessor = zookeeper.action("SyncRequestProcessor", eachServer, (now, next, i) => {
     const peer = now.peer[i];
     if (peer.state !== "FOLLOWING") return disabled;
@@ -71,7 +74,9 @@ export function broadcast(constants: Constants): Action<ZooKeeper>[] {
     );
   });
 
-  /** The same thread, after its server was shut down: it applies its unfinished work after newer transactions. */
+  /**
+   * The same thread, after its server was shut down: it applies its unfinished work after newer transactions.
+   */
   const OrphanedCommitProcessor = zookeeper.action("OrphanedCommitProcessor", eachServer, (now, next, i) => {
     const zxid = now.orphanedCommit[i];
     if (zxid === null) return disabled;
@@ -99,7 +104,10 @@ export function logRequest(peer: Following, zxid: Zxid): Following {
   };
 }
 
-/** `FollowerZooKeeperServer.commit`. It does not wait for the log thread. Throws JavaException where the process exits. */
+/**
+ * `FollowerZooKeeperServer.commit`. It does not wait for the log thread. Throws JavaException where the
+ * process exits.
+ */
 export function commit(
   constants: Constants,
   database: Database,

@@ -29,9 +29,10 @@ export function leading(constants: Constants): Action<ZooKeeper>[] {
   });
 
   /**
-   * The same in the middle of `Leader.startZkServer`: after `ZooKeeperServer.startup`, and before `setlastProcessedZxid`,
-   * which then mistakes this zxid for the start of the epoch. Only the leader's own threads get that far, for example with an
-   * expired session. A follower's requests wait behind its ACK, for which `processAck` needs the lock that this method holds.
+   * The same in the middle of `Leader.startZkServer`: after `ZooKeeperServer.startup`, and before
+   * `setlastProcessedZxid`, which then mistakes this zxid for the start of the epoch. Only the leader's own
+   * threads get that far, for example with an expired session. A follower's requests wait behind its ACK, for
+   * which `processAck` needs the lock that this method holds.
    */
   const ProposeInStartZkServer = zookeeper.action("ProposeInStartZkServer", eachServer, (now, next, i) => {
     if (!bounds.slowStart || ownConstants(constants, now.isUpgraded, i).code.fixed("start-zxid"))
@@ -62,7 +63,8 @@ export function leading(constants: Constants): Action<ZooKeeper>[] {
     const packet = nextPacket(now, j, i);
     if (packet?.type !== "ACK") return disabled;
     if (leader.phase === "SYNCHRONIZATION" && !isStartOfEpoch(packet.zxid)) {
-      // waitForNewLeaderAck refuses it, so the follower is never counted, and the leader never gets its quorum.
+      // waitForNewLeaderAck refuses it, so the follower is never counted, and the leader never gets its
+      // quorum.
       leave(constants, now, next, i, { exception: new JavaException(refusedAck) });
       return;
     }
@@ -71,7 +73,9 @@ export function leading(constants: Constants): Action<ZooKeeper>[] {
     else if (!isStartOfEpoch(packet.zxid)) processAck(constants, now, next, i, j, leader, packet.zxid);
   });
 
-  /** `CommitProcessor.run` and `ToBeAppliedRequestProcessor`, where leader i applies later than it commits. */
+  /**
+   * `CommitProcessor.run` and `ToBeAppliedRequestProcessor`, where leader i applies later than it commits.
+   */
   const LeaderCommitProcessor = zookeeper.action("LeaderCommitProcessor", eachServer, (now, next, i) => {
     const leader = now.peer[i];
     if (leader.state !== "LEADING") return disabled;

@@ -14,9 +14,9 @@ interface Sync {
 
 /**
  * `LearnerHandler.syncFollower`: the packets that bring a learner from its last zxid to the leader's applied
- * transactions. It reads its log files only within `bounds.logSync`. Differs: real servers read them if the files after
- * the one with the learner's last transaction are small compared with the last snapshot, and always if there are no such
- * files.
+ * transactions. It reads its log files only within `bounds.logSync`. Differs: real servers read them if the
+ * files after the one with the learner's last transaction are small compared with the last snapshot, and
+ * always if there are no such files.
  */
 export function syncFollower(
   { code, bounds }: Pick<Constants, "code"> & { readonly bounds: { readonly logSync: number } },
@@ -30,7 +30,8 @@ export function syncFollower(
     currentZxid: lastProcessedZxid,
   };
   if (lastProcessedZxid === peerLastZxid) return diff(peerLastZxid, peerLastZxid);
-  // Since the fix of ZOOKEEPER-2832 an empty committedLog counts as one that ends with the leader's last transaction.
+  // Since the fix of ZOOKEEPER-2832 an empty committedLog counts as one that ends with the leader's last
+  // transaction.
   if (code.is34 && !(committedLog.length === 0 && code.fixed("ZOOKEEPER-2832")))
     return syncFollower34(committedLog, peerLastZxid) ?? snap;
 
@@ -48,7 +49,10 @@ export function syncFollower(
   return queueCommittedProposals([...edits, ...committedLog], peerLastZxid, maxCommittedLog) ?? snap;
 }
 
-/** `Leader.startForwarding`: the packets for what the leader has not applied. An observer gets only what is committed. */
+/**
+ * `Leader.startForwarding`: the packets for what the leader has not applied. An observer gets only what is
+ * committed.
+ */
 export function startForwarding(leader: Leading, lastSeenZxid: Zxid, isObserver: boolean): readonly Packet[] {
   const committed = leader.toBeApplied.flatMap((zxid): Packet[] => [
     { type: "PROPOSAL", zxid },
@@ -59,8 +63,9 @@ export function startForwarding(leader: Leading, lastSeenZxid: Zxid, isObserver:
 }
 
 /**
- * True if a repaired leader lets this learner wait, because TRUNC would remove a write that a quorum needs. Differs: a real leader
- * must wait for every proposal that the learner has, because it can still read an ACK from the learner's old connection.
+ * True if a repaired leader lets this learner wait, because TRUNC would remove a write that a quorum needs.
+ * Differs: a real leader must wait for every proposal that the learner has, because it can still read an ACK
+ * from the learner's old connection.
  */
 export function delaysSync(
   { code }: Constants,
@@ -76,8 +81,8 @@ export function delaysSync(
 }
 
 /**
- * The packet with which `syncFollower` begins, for the zxids of real servers. `committedLog` has at most seven of them, because the
- * model's zxids have one digit for their counter.
+ * The packet with which `syncFollower` begins, for the zxids of real servers. `committedLog` has at most
+ * seven of them, because the model's zxids have one digit for their counter.
  */
 export function firstSyncPacket(
   release: string,
@@ -102,8 +107,8 @@ export function firstSyncPacket(
 }
 
 /**
- * `ZKDatabase.getProposalsFromTxnLog`, up to the start of committedLog. It is empty if the log begins too late, or is too
- * long.
+ * `ZKDatabase.getProposalsFromTxnLog`, up to the start of committedLog. It is empty if the log begins too
+ * late, or is too long.
  */
 function getProposalsFromTxnLog(
   log: Transactions,

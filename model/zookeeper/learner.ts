@@ -80,7 +80,10 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
     send(next, i, j, acks);
   });
 
-  /** The log thread writes and acknowledges what NEWLEADER gave it, before the learner acknowledges NEWLEADER itself. */
+  /**
+   * The log thread writes and acknowledges what NEWLEADER gave it, before the learner acknowledges NEWLEADER
+   * itself.
+   */
   const AckProposalBeforeNewLeader = zookeeper.action(
     "AckProposalBeforeNewLeader",
     eachPair,
@@ -110,7 +113,10 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
     },
   );
 
-  /** Follower i crashes between two of the files that it writes at NEWLEADER, after the first `writes` of them. */
+  /**
+   * Follower i crashes between two of the files that it writes at NEWLEADER, after the first `writes` of
+   * them.
+   */
   const CrashInNewLeader = zookeeper.action(
     "CrashInNewLeader",
     eachPair.flatMap(([i, j]) => writeCounts.map((writes) => [i, j, writes] as const)),
@@ -130,8 +136,8 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
   );
 
   /**
-   * Follower i cannot write its log at NEWLEADER, and looks for a leader in the same process. It has already applied the
-   * transactions, and they stay in the log's buffer.
+   * Follower i cannot write its log at NEWLEADER, and looks for a leader in the same process. It has already
+   * applied the transactions, and they stay in the log's buffer.
    */
   const DiskErrorInNewLeader = zookeeper.action(
     "DiskErrorInNewLeader",
@@ -143,7 +149,8 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
       if (peer.state !== "FOLLOWING" || peer.leader !== j || peer.phase !== "SYNCHRONIZATION")
         return disabled;
       if (nextPacket(now, j, i)?.type !== "NEWLEADER") return disabled;
-      const [disk, database] = [now.disk[i], now.database[i]];
+      const disk = now.disk[i];
+      const database = now.database[i];
       const result = attempt(() => newLeader(own, { isObserver: now.isObserver[i], disk, database, peer }));
       if (result instanceof JavaException) return disabled;
       const buffer = result.disk.log.slice(disk.log.length);
@@ -231,7 +238,10 @@ function apply(constants: Constants, database: Database, zxid: Zxid): Database {
   return constants.code.fixed("ZOOKEEPER-4925") ? addCommittedProposal(constants, applied, zxid) : applied;
 }
 
-/** `case Leader.NEWLEADER`: the follower saves what it has received, and the new epoch, and acknowledges the leader. */
+/**
+ * `case Leader.NEWLEADER`: the follower saves what it has received, and the new epoch, and acknowledges the
+ * leader.
+ */
 function newLeader(constants: Constants, { isObserver, disk, database, peer }: Learner): Result {
   const { code, bounds } = constants;
   const written: Disk[] = [];
@@ -251,8 +261,8 @@ function newLeader(constants: Constants, { isObserver, disk, database, peer }: L
 
   // Before the fix of ZOOKEEPER-4643, the epoch is written before the history.
   if (!code.fixed("ZOOKEEPER-4643")) setCurrentEpoch();
-  // Before the fix of ZOOKEEPER-3911 everything waits for UPTODATE. Before the fix of 4394, this includes what is not
-  // committed.
+  // Before the fix of ZOOKEEPER-3911 everything waits for UPTODATE. Before the fix of 4394, this includes
+  // what is not committed.
   const isCommitted = (zxid: Zxid): boolean => peer.packetsCommitted.includes(zxid);
   const waitsForUpToDate = !code.fixed("ZOOKEEPER-3911") || (isObserver && !code.fixed("observer-sync"));
   const history = waitsForUpToDate
@@ -282,7 +292,10 @@ function newLeader(constants: Constants, { isObserver, disk, database, peer }: L
   };
 }
 
-/** `case Leader.UPTODATE` and what follows the loop: the follower starts to serve, and logs and commits what is left. */
+/**
+ * `case Leader.UPTODATE` and what follows the loop: the follower starts to serve, and logs and commits what
+ * is left.
+ */
 function upToDate(constants: Constants, learner: Learner): Result {
   const { packetsNotLogged, packetsCommitted, pendingTxns, queuedRequests } = learner.peer;
   const serving: Following = {

@@ -15,10 +15,13 @@ import type { Read } from "./state.ts";
 import { words } from "./words.ts";
 import { describeZxid, epochOf, type Transactions } from "./zxid.ts";
 
-/** Each server with its role and its epochs, the data in its memory, and the log and the snapshot on its disk. */
+/**
+ * Each server with its role and its epochs, the data in its memory, and the log and the snapshot on its disk.
+ */
 export function picture(now: Read, earlier: readonly Read[]): Picture {
   return serversOf(now).map((i): PicturePart => {
-    const [disk, peer] = [now.disk[i], now.peer[i]];
+    const disk = now.disk[i];
+    const peer = now.peer[i];
     const { dataTree, committedLog } = now.database[i];
     const queued = [
       ...(peer.state === "FOLLOWING" ? peer.packetsNotLogged : []),
@@ -77,15 +80,17 @@ function roleOf(now: Read, i: Server): Pick<PicturePart, "role" | "tone"> {
   }
 }
 
-/** The applied transactions that fall into holes of a server's `committedLog`. A DIFF would leave them out. */
+/**
+ * The applied transactions that fall into holes of a server's `committedLog`. A DIFF would leave them out.
+ */
 function missingFromCommittedLog({ database }: Read, i: Server): Transactions {
   const { dataTree, committedLog } = database[i];
   return dataTree.filter((zxid) => zxid > (committedLog[0] ?? Infinity) && !committedLog.includes(zxid));
 }
 
 /**
- * The writes that clients have seen and that a serving server must have: all for a leader, and for a follower those
- * before its last zxid.
+ * The writes that clients have seen and that a serving server must have: all for a leader, and for a follower
+ * those before its last zxid.
  */
 function requiredWrites(now: Read, i: Server): Transactions {
   const peer = now.peer[i];

@@ -43,7 +43,8 @@ export function invariants({ eachServer, eachPair, bounds, code }: Constants): I
     eachPair,
     (now, i, j) => {
       if (!serves(now, i) || !serves(now, j)) return vacuous;
-      const [one, other] = [now.database[i], now.database[j]];
+      const one = now.database[i];
+      const other = now.database[j];
       if (one.dataTree.length > other.dataTree.length) return vacuous;
       return other.dataTree.every((zxid, index) =>
         index < one.dataTree.length ? zxid === one.dataTree[index] : zxid > one.lastProcessedZxid,
@@ -90,7 +91,8 @@ export function invariants({ eachServer, eachPair, bounds, code }: Constants): I
     },
     eachPair,
     (now, i, j) => {
-      const [leader, follower] = [now.peer[i], now.peer[j]];
+      const leader = now.peer[i];
+      const follower = now.peer[j];
       if (!bounds.movingClients || code.fixed("leader-zxid") || !leads(now, i) || !serves(now, j))
         return vacuous;
       if (leader.state !== "LEADING" || follower.state !== "FOLLOWING" || follower.leader !== i)

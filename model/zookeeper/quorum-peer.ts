@@ -28,8 +28,9 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
   const { eachPair, bounds } = constants;
 
   /**
-   * `FastLeaderElection.lookForLeader` and `Leader.lead`: server i leads a new epoch, and j follows it. The third server
-   * may be looking, too, and late. Differs: of two equal servers either may win, not only the one with the higher id.
+   * `FastLeaderElection.lookForLeader` and `Leader.lead`: server i leads a new epoch, and j follows it. The
+   * third server may be looking, too, and late. Differs: of two equal servers either may win, not only the
+   * one with the higher id.
    */
   const Elect = zookeeper.action("Elect", eachPair, (now, next, i, j) => {
     const epoch = epochToPropose(constants, now, i, j);
@@ -38,8 +39,8 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
   });
 
   /**
-   * The same, but server i cannot write the epoch that it accepts. The writing thread ends, and another thread treats the
-   * epoch as accepted, because `waitingForNewEpoch` is already false.
+   * The same, but server i cannot write the epoch that it accepts. The writing thread ends, and another
+   * thread treats the epoch as accepted, because `waitingForNewEpoch` is already false.
    */
   const DiskErrorInGetEpochToPropose = zookeeper.action(
     "DiskErrorInGetEpochToPropose",
@@ -71,8 +72,8 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
   );
 
   /**
-   * Server i is elected by j, and killed when it has accepted the new epoch (`Leader.getEpochToPropose`). Server j may have
-   * accepted it, too.
+   * Server i is elected by j, and killed when it has accepted the new epoch (`Leader.getEpochToPropose`).
+   * Server j may have accepted it, too.
    */
   const CrashInDiscovery = zookeeper.action(
     "CrashInDiscovery",
@@ -107,7 +108,10 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
     { actor: (_, j) => j },
   );
 
-  /** `LearnerHandler.run`: leader i queues NEWLEADER for follower j, after what it has proposed and committed since. */
+  /**
+   * `LearnerHandler.run`: leader i queues NEWLEADER for follower j, after what it has proposed and committed
+   * since.
+   */
   const QueueNewLeader = zookeeper.action("QueueNewLeader", eachPair, (now, next, i, j) => {
     const leading = now.peer[i];
     if (leading.state !== "LEADING" || !leading.withoutNewLeader.has(j)) return disabled;
@@ -191,7 +195,10 @@ function follow(constants: Constants, now: Read, next: Draft, i: Server, j: Serv
   ]);
 }
 
-/** `ZooKeeperServer.loadData` takes a snapshot of what a new leader has, committed or not. 3.4 does not (ZOOKEEPER-1558). */
+/**
+ * `ZooKeeperServer.loadData` takes a snapshot of what a new leader has, committed or not. 3.4 does not
+ * (ZOOKEEPER-1558).
+ */
 function loadData(own: Constants, now: Read, i: Server): Disk {
   const disk = withSnapshotThread(own, now, i);
   return own.code.is34 ? disk : takeSnapshot(own, disk, now.database[i]);
@@ -207,7 +214,8 @@ export function votersIn(now: Read, servers: FiniteSet<Server>): FiniteSet<Serve
 
 /** `FastLeaderElection.totalOrderPredicate` without the servers' ids. */
 function isMoreRecent(now: Read, one: Server, other: Server): boolean {
-  const [epoch, otherEpoch] = [now.disk[one].currentEpoch, now.disk[other].currentEpoch];
+  const epoch = now.disk[one].currentEpoch;
+  const otherEpoch = now.disk[other].currentEpoch;
   if (epoch !== otherEpoch) return epoch > otherEpoch;
   return now.database[one].lastProcessedZxid > now.database[other].lastProcessedZxid;
 }

@@ -13,18 +13,21 @@ import {
 } from "./state.ts";
 
 /**
- * One client whose session moves between the servers, and the way of its writes to the leader. The client numbers its
- * connections and its writes from 1. It may leave a server at any time, as after a timeout.
+ * One client whose session moves between the servers, and the way of its writes to the leader. The client
+ * numbers its connections and its writes from 1. It may leave a server at any time, as after a timeout.
  *
- * Differs: a server accepts the client even if it has seen a newer zxid. A request of a closed connection stays in its queue,
- * as it does once it has passed the RequestThrottler. A refused request gets no zxid.
+ * Differs: a server accepts the client even if it has seen a newer zxid. A request of a closed connection
+ * stays in its queue, as it does once it has passed the RequestThrottler. A refused request gets no zxid.
  */
 export function sessions(constants: Constants): Action<ZooKeeper>[] {
   const { eachPair, eachServer, bounds } = constants;
   const tellsConnectionsApart = (now: Read, i: Server): boolean =>
     ownConstants(constants, now.isUpgraded, i).code.fixed("session-returns");
 
-  /** `ZooKeeperServer.processConnectRequest`: the client connects to server i. A follower has to ask its leader. */
+  /**
+   * `ZooKeeperServer.processConnectRequest`: the client connects to server i. A follower has to ask its
+   * leader.
+   */
   const ProcessConnectRequest = zookeeper.action("ProcessConnectRequest", eachServer, (now, next, i) => {
     const peer = serving(now, i);
     if (peer === undefined || now.client.connection >= bounds.connections) return disabled;
@@ -40,9 +43,13 @@ export function sessions(constants: Constants): Action<ZooKeeper>[] {
     send(next, i, peer.leader, [{ type: "REVALIDATE", zxid: 0, connection }]);
   });
 
-  /** `Leader.revalidateSession`: leader i hands the session to its follower j, past the requests that wait in the leader. */
+  /**
+   * `Leader.revalidateSession`: leader i hands the session to its follower j, past the requests that wait in
+   * the leader.
+   */
   const RevalidateSession = zookeeper.action("RevalidateSession", eachPair, (now, next, i, j) => {
-    const [leader, packet] = [now.peer[i], nextPacket(now, j, i)];
+    const leader = now.peer[i];
+    const packet = nextPacket(now, j, i);
     if (leader.state !== "LEADING" || packet?.type !== "REVALIDATE") return disabled;
     takePacket(next, j, i);
     next.peer[i] = { ...leader, owner: { server: j, connection: packet.connection } };
@@ -51,7 +58,8 @@ export function sessions(constants: Constants): Action<ZooKeeper>[] {
 
   /** `Learner.revalidate`: follower i accepts the connection that waits. It knows only the session's id. */
   const Revalidate = zookeeper.action("Revalidate", eachPair, (now, next, i, j) => {
-    const [peer, packet] = [now.peer[i], nextPacket(now, j, i)];
+    const peer = now.peer[i];
+    const packet = nextPacket(now, j, i);
     if (peer.state !== "FOLLOWING" || packet?.type !== "REVALIDATE") return disabled;
     takePacket(next, j, i);
     if (tellsConnectionsApart(now, i) && packet.connection !== peer.session.connection) return;
@@ -90,7 +98,8 @@ export function sessions(constants: Constants): Action<ZooKeeper>[] {
 
   /** `LearnerHandler.run`: leader i queues a write that its follower j has forwarded. */
   const SubmitLearnerRequest = zookeeper.action("SubmitLearnerRequest", eachPair, (now, next, i, j) => {
-    const [leader, packet] = [now.peer[i], nextPacket(now, j, i)];
+    const leader = now.peer[i];
+    const packet = nextPacket(now, j, i);
     if (leader.state !== "LEADING" || packet?.type !== "REQUEST") return disabled;
     takePacket(next, j, i);
     const requests: Session["requests"] = [
@@ -100,14 +109,18 @@ export function sessions(constants: Constants): Action<ZooKeeper>[] {
     next.peer[i] = { ...leader, session: { ...leader.session, requests } };
   });
 
-  /** `PrepRequestProcessor.run`: leader i proposes a write, unless `checkSession` finds that the session has moved. */
+  /**
+   * `PrepRequestProcessor.run`: leader i proposes a write, unless `checkSession` finds that the session has
+   * moved.
+   */
   const PrepRequestProcessor = zookeeper.action("PrepRequestProcessor", eachServer, (now, next, i) => {
     const peer = now.peer[i];
     if (peer.state !== "LEADING") return disabled;
     const [request, ...requests] = peer.session.requests;
     if (request === undefined) return disabled;
     const leader = { ...peer, session: { ...peer.session, requests } };
-    // Every connection is revalidated before it sends, and none outlives its leader. So the session has an owner.
+    // Every connection is revalidated before it sends, and none outlives its leader. So the session has an
+    // owner.
     const isOwner =
       peer.owner?.server === request.server &&
       (!tellsConnectionsApart(now, i) || peer.owner.connection === request.connection);

@@ -4,8 +4,9 @@ import { zookeeper, type Disk, type Read, type ZooKeeper } from "./state.ts";
 import { takeSnapshot } from "./zk-database.ts";
 
 /**
- * The thread that `SyncRequestProcessor.run` starts to take a snapshot. It reads the DataTree while the server changes it,
- * so the file can hold more than its name says. If the process ends first, it leaves a file that nobody loads.
+ * The thread that `SyncRequestProcessor.run` starts to take a snapshot. It reads the DataTree while the
+ * server changes it, so the file can hold more than its name says. If the process ends first, it leaves a
+ * file that nobody loads.
  */
 export function snapshots(constants: Constants): Action<ZooKeeper>[] {
   const { eachServer, bounds } = constants;

@@ -89,7 +89,10 @@ export const noSession: Session = { connection: 0, isValid: false, requests: [] 
 export interface Following {
   readonly state: "FOLLOWING";
   readonly leader: Server;
-  /** SYNCHRONIZATION until NEWLEADER, ACKNOWLEDGED until UPTODATE, then BROADCAST. Clients are served in BROADCAST only. */
+  /**
+   * SYNCHRONIZATION until NEWLEADER, ACKNOWLEDGED until UPTODATE, then BROADCAST. Clients are served in
+   * BROADCAST only.
+   */
   readonly phase: "SYNCHRONIZATION" | "ACKNOWLEDGED" | "BROADCAST";
   /** `QuorumPeer.SyncMode`; UNKNOWN until the first packet. */
   readonly syncMode: "UNKNOWN" | "DIFF" | "SNAP" | "TRUNC";
@@ -102,7 +105,10 @@ export interface Following {
   readonly pendingTxns: Transactions;
   /** What the CommitProcessor has to apply. */
   readonly committedRequests: Transactions;
-  /** The last transaction that was committed before NEWLEADER, where a slow CommitProcessor makes it matter; or 0. */
+  /**
+   * The last transaction that was committed before NEWLEADER, where a slow CommitProcessor makes it matter;
+   * or 0.
+   */
   readonly synchronizedZxid: Zxid;
   readonly session: Session;
 }
@@ -130,7 +136,9 @@ export interface Leading {
   /** Its followers are gone, and it has not noticed yet. */
   readonly isDeposed: boolean;
   readonly session: Session;
-  /** `SessionImpl.owner`: the connection that was revalidated last. Without the fix, only its server counts. */
+  /**
+   * `SessionImpl.owner`: the connection that was revalidated last. Without the fix, only its server counts.
+   */
   readonly owner: Owner | null;
 }
 

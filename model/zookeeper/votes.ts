@@ -16,9 +16,9 @@ import type { Draft, Read, ZooKeeper } from "./state.ts";
 import { counterOf, epochOf, type Zxid } from "./zxid.ts";
 
 /**
- * The model `fast-leader-election` in place of the one step in which a leader is elected. Servers exchange votes until each
- * believes in a leader, and only then connect to it. Differs: a server that starts again remembers its round, and continues
- * an election that it was in.
+ * The model `fast-leader-election` in place of the one step in which a leader is elected. Servers exchange
+ * votes until each believes in a leader, and only then connect to it. Differs: a server that starts again
+ * remembers its round, and continues an election that it was in.
  */
 interface WithVotes extends ZooKeeper, Fle {
   /** True from the beginning of a server's election until it has connected to others. */

@@ -18,7 +18,10 @@ export function fastForwardDataBase(constants: Constants, disk: Disk, database: 
   return fastForwardFromEdits(constants, disk, database);
 }
 
-/** `FileTxnSnapLog.fastForwardFromEdits`. `FileTxnIterator` skips only the entries before the first new transaction. */
+/**
+ * `FileTxnSnapLog.fastForwardFromEdits`. `FileTxnIterator` skips only the entries before the first new
+ * transaction.
+ */
 function fastForwardFromEdits(constants: Constants, { log }: Disk, database: Database): Database {
   const first = log.findIndex((zxid) => zxid > database.lastProcessedZxid);
   const edits = first < 0 ? [] : log.slice(first);
@@ -59,8 +62,8 @@ export function append(disk: Disk, { openLog }: Database, zxid: Zxid): Disk {
 }
 
 /**
- * `FileTxnLog.truncate` and `ZKDatabase.truncateLog`. Throws JavaException if the log ends before that zxid, because the
- * later transactions came in a snapshot.
+ * `FileTxnLog.truncate` and `ZKDatabase.truncateLog`. Throws JavaException if the log ends before that zxid,
+ * because the later transactions came in a snapshot.
  */
 export function truncateLog({ code }: Constants, disk: Disk, zxid: Zxid): Disk {
   const { snapshot, log } = disk;
@@ -80,8 +83,8 @@ export function truncateLog({ code }: Constants, disk: Disk, zxid: Zxid): Disk {
 }
 
 /**
- * `FileTxnSnapLog.save`. A snapshot with an older name than another is never loaded. One with the same name replaces it.
- * `isSynced`: whether it is on the disk for certain when the method returns.
+ * `FileTxnSnapLog.save`. A snapshot with an older name than another is never loaded. One with the same name
+ * replaces it. `isSynced`: whether it is on the disk for certain when the method returns.
  */
 export function takeSnapshot(
   { code, bounds }: Constants,
@@ -107,15 +110,17 @@ function isInLog({ zxid, transactions }: Snapshot, log: Transactions): boolean {
   return logged.length === transactions.length && logged.every((each, index) => each === transactions[index]);
 }
 
-/** What is left when the newest snapshot is not complete. `FileSnap.deserialize` then takes the one before it. */
+/**
+ * What is left when the newest snapshot is not complete. `FileSnap.deserialize` then takes the one before it.
+ */
 export function withoutNewestSnapshot(disk: Disk): Disk {
   const snapshot = disk.olderSnapshot ?? emptySnapshot;
   return { ...disk, snapshot, olderSnapshot: null, isSnapshotSynced: true };
 }
 
 /**
- * The disk while `FileSnap.serialize` writes a snapshot; undefined if that one has a name of its own, so that nothing is
- * lost if it is not completed. Without fsync the file is written in place.
+ * The disk while `FileSnap.serialize` writes a snapshot; undefined if that one has a name of its own, so that
+ * nothing is lost if it is not completed. Without fsync the file is written in place.
  */
 export function duringSnapshot({ code }: Constants, disk: Disk, database: Database): Disk | undefined {
   if (database.lastProcessedZxid !== disk.snapshot.zxid || code.fixed("snapshot-in-place")) return undefined;

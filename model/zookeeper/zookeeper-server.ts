@@ -12,8 +12,8 @@ interface Process {
 }
 
 /**
- * `ZooKeeperServer.shutdown`, as `Leader.shutdown` and `Learner.shutdown` call it. The database is kept for the next
- * term. Throws JavaException.
+ * `ZooKeeperServer.shutdown`, as `Leader.shutdown` and `Learner.shutdown` call it. The database is kept for
+ * the next term. Throws JavaException.
  */
 export function shutdown(constants: Constants, process: Process, peer: Peer): Process {
   if (peer.state === "LEADING" && peer.phase === "BROADCAST")
@@ -40,7 +40,8 @@ function shutdownRunning(constants: Constants, before: Process, peer: Following)
   const process = { ...before, orphanedCommit };
   if (code.fixed("ZOOKEEPER-4712")) return fastForward(constants, flushRequests(process, queuedRequests));
   const ready = fastForward(constants, process);
-  // The fix of ZOOKEEPER-3642 calls a method that LearnerZooKeeperServer does not override, so nobody stops the thread.
+  // The fix of ZOOKEEPER-3642 calls a method that LearnerZooKeeperServer does not override, so nobody stops
+  // the thread.
   return code.fixed("ZOOKEEPER-3642")
     ? orphanRequests(ready, queuedRequests)
     : flushRequests(ready, queuedRequests);

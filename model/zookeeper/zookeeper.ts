@@ -28,11 +28,11 @@ import { words } from "./words.ts";
 const ids = modelledDefects.map(({ id }) => shortId(id));
 
 /**
- * ZooKeeper's servers as their Java code implements them, by release. Files and functions are named after the classes and
- * methods that they mirror.
+ * ZooKeeper's servers as their Java code implements them, by release. Files and functions are named after the
+ * classes and methods that they mirror.
  *
- * Not part of the model: the end of sessions, watches, observers that follow a follower, reconfiguration, and the end of an epoch's 32
- * bits.
+ * Not part of the model: the end of sessions, watches, observers that follow a follower, reconfiguration, and
+ * the end of an epoch's 32 bits.
  */
 export const zookeeperModel: ModelDefinition = {
   kind: "model",

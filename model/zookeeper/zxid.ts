@@ -1,4 +1,7 @@
-/** A zxid as one number, whose last digit is the counter: 21 is the first transaction of epoch 2, and 20 its start. */
+/**
+ * A zxid as one number, whose last digit is the counter: 21 is the first transaction of epoch 2, and 20 its
+ * start.
+ */
 export type Zxid = number;
 
 /** Transactions, by their zxids, in the order in which they were applied or written. */

@@ -1,8 +1,9 @@
 import type { ReadHistory } from "./operation-table.ts";
 
 /*
- * A history's columns as a file, so that the page need not read a large history line by line. The first line is JSON: the
- * history, with a `Place` for each array. The bytes of the arrays follow, each at a multiple of eight.
+ * A history's columns as a file, so that the page need not read a large history line by line. The first line
+ * is JSON: the history, with a `Place` for each array. The bytes of the arrays follow, each at a multiple of
+ * eight.
  */
 
 /** The name of the file, which is next to the history. */
@@ -39,8 +40,8 @@ export function encodeColumns(history: ReadHistory): Uint8Array<ArrayBuffer> {
 }
 
 /**
- * Reads the file without copying its arrays. Returns undefined if it is cut off, has another version, or was made from a
- * history of another size.
+ * Reads the file without copying its arrays. Returns undefined if it is cut off, has another version, or was
+ * made from a history of another size.
  */
 export function decodeColumns(file: ArrayBuffer, historyBytes: number): ReadHistory | undefined {
   const lineBytes = new Uint8Array(file).indexOf(10) + 1;

@@ -2,8 +2,8 @@ import type { EventType } from "../../model/history/index.ts";
 import { Names } from "./names.ts";
 
 /**
- * The process of watch events, as in `model/sequential/znodes/history-form.ts`. Not imported, to avoid loading its
- * models.
+ * The process of watch events, as in `model/sequential/znodes/history-form.ts`. Not imported, to avoid
+ * loading its models.
  */
 export const watchesProcess = "watches";
 
@@ -68,9 +68,9 @@ const letterZ = ascii("z");
 const digitsMax = 15;
 
 /**
- * Reads what a timeline needs from the lines of client operations, without decoding them. It reads the head of a line
- * forwards and its end backwards, and so skips the long value between them. It accepts only lines as zabcheck writes
- * them, and leaves all others to JSON.parse.
+ * Reads what a timeline needs from the lines of client operations, without decoding them. It reads the head
+ * of a line forwards and its end backwards, and so skips the long value between them. It accepts only lines
+ * as zabcheck writes them, and leaves all others to JSON.parse.
  */
 export class EventScanner {
   index = 0;

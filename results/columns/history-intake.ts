@@ -46,8 +46,9 @@ const firstRows = 1 << 14;
 const clockOfRunMaxNs = 60e9;
 
 /**
- * Turns a history's bytes into columns. Frequent lines are recognised by their bytes (EventScanner), and JSON.parse reads
- * the others. `recognises: false` leaves all to JSON.parse, which is the slow twin for tests.
+ * Turns a history's bytes into columns. Frequent lines are recognised by their bytes (EventScanner), and
+ * JSON.parse reads the others. `recognises: false` leaves all to JSON.parse, which is the slow twin for
+ * tests.
  */
 export class HistoryIntake {
   readonly #vocabulary: SharedTexts = newVocabulary();
@@ -236,7 +237,9 @@ export class HistoryIntake {
   }
 }
 
-/** What an operation is about: its znode or, in other kinds of history, the key or the first item of a pair. */
+/**
+ * What an operation is about: its znode or, in other kinds of history, the key or the first item of a pair.
+ */
 function keyOf(value: Json): string {
   if (Array.isArray(value)) return value.length === 2 && typeof value[0] !== "object" ? String(value[0]) : "";
   if (typeof value !== "object" || value === null) return "";

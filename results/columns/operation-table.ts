@@ -6,8 +6,8 @@ export const kinds = ["read", "write", "other", "fail", "info"] as const;
 export type Kind = (typeof kinds)[number];
 
 /**
- * The operations of a history as columns, in the order of their invocations. Texts stay in the file and are read when they
- * are shown. Times are in ns since `originNs`.
+ * The operations of a history as columns, in the order of their invocations. Texts stay in the file and are
+ * read when they are shown. Times are in ns since `originNs`.
  */
 export interface OperationTable {
   readonly count: number;
@@ -46,9 +46,14 @@ export interface OperationTable {
 /** A history as the page gets it from its worker. */
 export interface ReadHistory {
   readonly operations: OperationTable;
-  /** The events that are not operations, excluding watch events: faults, sessions and the progress of the run. */
+  /**
+   * The events that are not operations, excluding watch events: faults, sessions and the progress of the run.
+   */
   readonly others: readonly Event[];
-  /** The time of the history that counts as 0: the run's start, or the first event if the clock began long before. */
+  /**
+   * The time of the history that counts as 0: the run's start, or the first event if the clock began long
+   * before.
+   */
   readonly originNs: number;
   /** From there to the last event, in ns. */
   readonly spanNs: number;

@@ -1,6 +1,9 @@
 import { z } from "zod";
 
-/** The evidence of one run about a defect. Servers have the letters of its schedule. Zxids read "epoch:counter". */
+/**
+ * The evidence of one run about a defect. Servers have the letters of its schedule. Zxids read
+ * "epoch:counter".
+ */
 export interface RunExcerpt {
   /** The release, or the setting. */
   readonly on: string;

@@ -34,7 +34,10 @@ function explanation({ narrative, places, fix, likelihood }: DefectFinding): rea
       const { title, url } = placeOf(place);
       return `[${title}](${url}): ${place.says}`;
     }),
-    ...["## What a fix must do", fix, "## How likely it is in production", likelihood],
+    "## What a fix must do",
+    fix,
+    "## How likely it is in production",
+    likelihood,
   ];
 }
 

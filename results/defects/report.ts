@@ -1,7 +1,10 @@
 import { z } from "zod";
 import { type RunExcerpt, runExcerptSchema } from "./excerpt.ts";
 
-/** What a person has written to explain a defect to ZooKeeper's developers. Servers have the letters of its first reproduction. */
+/**
+ * What a person has written to explain a defect to ZooKeeper's developers. Servers have the letters of its
+ * first reproduction.
+ */
 export interface DefectFinding {
   /** The defect's id. */
   readonly id: string;
@@ -18,7 +21,10 @@ export interface DefectFinding {
   readonly related?: string;
 }
 
-/** A line of ZooKeeper's sources. Reports link to it and never quote it: this project contains only what we wrote. */
+/**
+ * A line of ZooKeeper's sources. Reports link to it and never quote it: this project contains only what we
+ * wrote.
+ */
 export interface SourcePlace {
   /** Below `org/apache/zookeeper`, without ".java". */
   readonly file: string;
@@ -50,11 +56,20 @@ export interface DefectReport {
 const texts = z.array(z.string());
 
 export const defectReportSchema: z.ZodType<DefectReport> = z.object({
-  ...{ id: z.string(), headline: z.string(), summary: z.string(), command: z.string() },
-  ...{ facts: z.array(z.tuple([z.string(), z.string()])), measured: texts, steps: texts },
+  id: z.string(),
+  headline: z.string(),
+  summary: z.string(),
+  command: z.string(),
+  facts: z.array(z.tuple([z.string(), z.string()])),
+  measured: texts,
+  steps: texts,
   finding: z
     .object({
-      ...{ id: z.string(), title: z.string(), narrative: texts, fix: z.string(), likelihood: z.string() },
+      id: z.string(),
+      title: z.string(),
+      narrative: texts,
+      fix: z.string(),
+      likelihood: z.string(),
       places: z.array(
         z.object({
           file: z.string(),

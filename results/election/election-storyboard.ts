@@ -19,13 +19,13 @@ import { narrationOf } from "./sentences.ts";
 import type { Storyboard, StoryboardFrame } from "./storyboard.ts";
 
 /*
- * The history of an election has thousands of events, but only a few explain why two clients were both leader.
- * This file selects those events, and turns them into a storyboard: the frames and arrows that also show the
- * counterexample of a model.
+ * The history of an election has thousands of events, but only a few explain why two clients were both
+ * leader. This file selects those events, and turns them into a storyboard: the frames and arrows that also
+ * show the counterexample of a model.
  *
- * The events that the finding names are the anchors. For the client of each anchor, the storyboard begins where
- * that client last joined. For example: c1 creates n-1 and leads, c2 creates n-2, c3 creates n-3, c2 leaves,
- * c3 receives NodeDeleted and leads, too. The omitted events still update the znodes in each frame.
+ * The events that the finding names are the anchors. For the client of each anchor, the storyboard begins
+ * where that client last joined. For example: c1 creates n-1 and leads, c2 creates n-2, c3 creates n-3, c2
+ * leaves, c3 receives NodeDeleted and leads, too. The omitted events still update the znodes in each frame.
  */
 
 /** The kinds of findings whose `path` is the znode of the election. */
@@ -39,7 +39,9 @@ const otherKinds: readonly FindingKind[] = [
   "overlapping-writers",
 ];
 
-/** With more clients than this, a client outside the finding appears only where it removes a relevant znode. */
+/**
+ * With more clients than this, a client outside the finding appears only where it removes a relevant znode.
+ */
 const lanesMax = 3;
 /** A long storyboard keeps this many events at its start (the cause) and at its end (the symptom). */
 const keptAtEachEnd = 24;
@@ -50,8 +52,8 @@ export function isAboutElection({ kind, severity, events }: Finding): boolean {
 }
 
 /**
- * The few events of an election or a lock (model/recipes/claims.ts) that lead to a finding, as the steps of a counterexample.
- * It begins where the clients in the finding joined.
+ * The few events of an election or a lock (model/recipes/claims.ts) that lead to a finding, as the steps of a
+ * counterexample. It begins where the clients in the finding joined.
  */
 export function electionStoryboard(given: readonly Event[], finding: Finding): Storyboard {
   const history = withoutTakeovers(withNamedSessions(given, finding));
@@ -89,7 +91,10 @@ function withoutTakeovers(events: readonly Event[]): readonly Event[] {
   });
 }
 
-/** The events up to the finding, without requests about other znodes, and without requests that only ensure that a parent exists. */
+/**
+ * The events up to the finding, without requests about other znodes, and without requests that only ensure
+ * that a parent exists.
+ */
 function withinElection(
   history: readonly Event[],
   { kind, path: root, events: named }: Finding,
@@ -115,7 +120,10 @@ function withinElection(
 /** A pause of this length is worth a remark: it points to a timeout or to a delay. */
 const pauseNs = 5e8;
 
-/** Others may hear of a deletion before its reply arrives. So that reply moves up to its request, unless it was delayed. */
+/**
+ * Others may hear of a deletion before its reply arrives. So that reply moves up to its request, unless it
+ * was delayed.
+ */
 function inCausalOrder(events: readonly Event[]): readonly Event[] {
   const invocations = invocationsOf(events);
   const sortKey = (event: Event): number => {

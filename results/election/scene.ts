@@ -122,7 +122,8 @@ export class ElectionScene {
     const { path, children, stat } = fieldsOf(value);
     if (typeof path !== "string") return;
     if (f === "create" && type === "ok" && !this.#ended.has(session)) this.#add(path, event);
-    // A late reply, or one of a server that lags, shows an earlier state. Only a sequential znode never comes back.
+    // A late reply, or one of a server that lags, shows an earlier state. Only a sequential znode never comes
+    // back.
     const isLate = zxid < this.#zxid;
     const isGone = f === "NodeDeleted" || error === "NoNode" || (f === "delete" && type === "ok");
     if (isGone && (!isLate || sequenceNumber(path) !== undefined)) this.znodes.delete(path);

@@ -29,8 +29,8 @@ const intervalMsMax = 30_000;
 const intervalShare = 1 / 200;
 
 /**
- * Logs an exploration's progress for readers that follow it. It creates the exploration's directory with the first line,
- * so a short exploration leaves only its result.
+ * Logs an exploration's progress for readers that follow it. It creates the exploration's directory with the
+ * first line, so a short exploration leaves only its result.
  */
 export class ExplorationLog {
   readonly #root: string;

@@ -15,7 +15,10 @@ export interface KeptExploration {
   readonly words?: readonly (string | null)[];
   /** What each property says about each state of the counterexample, and why each step was possible. */
   readonly details?: PathDetails;
-  /** Counterexamples of further properties, if the exploration continued after the first one; or one walk of a simulation. */
+  /**
+   * Counterexamples of further properties, if the exploration continued after the first one; or one walk of a
+   * simulation.
+   */
   readonly others?: readonly DescribedPath[];
   /** What the model is, in the words of its definition. */
   readonly about?: {

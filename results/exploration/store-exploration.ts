@@ -19,8 +19,8 @@ export interface ExplorationHost {
 }
 
 /**
- * Stores an exploration like a run, below `<root>/explore-<model>/`, or in its existing directory. Returns the
- * directory. `renderRun` writes its report. Throws OperationError if it cannot be written.
+ * Stores an exploration like a run, below `<root>/explore-<model>/`, or in its existing directory. Returns
+ * the directory. `renderRun` writes its report. Throws OperationError if it cannot be written.
  */
 export function storeExploration(
   root: string,
@@ -54,8 +54,8 @@ export function isExploration(directory: string): boolean {
 }
 
 /**
- * The file with the counterexample of an exploration; undefined if the directory contains something else. Throws
- * InputError if the exploration found none.
+ * The file with the counterexample of an exploration; undefined if the directory contains something else.
+ * Throws InputError if the exploration found none.
  */
 export function explorationTrace(directory: string): string | undefined {
   if (!isExploration(directory)) return undefined;

@@ -16,8 +16,8 @@ interface Failure {
 const byWeight = ["violated", "unknown", "known-defect"] as const;
 
 /**
- * The failures of a nightly run, grouped by property and place, the worst and newest first. If a nightly run ended before its
- * plan did, jobs that did not run or were ended with it are not failures.
+ * The failures of a nightly run, grouped by property and place, the worst and newest first. If a nightly run
+ * ended before its plan did, jobs that did not run or were ended with it are not failures.
  */
 export function failuresOf(
   jobs: readonly PlannedJob[],
@@ -42,8 +42,12 @@ export function failuresOf(
 
 function failuresOfJob(job: PlannedJob, result: JobResult, isCutShort: boolean): readonly Failure[] {
   const properties = result.failed.map(({ name, verdict, summary, meaning }) => ({
-    ...{ property: name, verdict, summary, meaning },
-    ...{ job, result },
+    property: name,
+    verdict,
+    summary,
+    meaning,
+    job,
+    result,
   }));
   if (result.status === "done") return properties;
   // A violation always counts. What the job left undecided counts as left undecided by the nightly run.
@@ -107,7 +111,10 @@ function groupOf(
   };
 }
 
-/** Failures of the previous nightly run that this nightly run looked for, with all planned jobs, and did not find. */
+/**
+ * Failures of the previous nightly run that this nightly run looked for, with all planned jobs, and did not
+ * find.
+ */
 export function goneSince(
   before: NightlySummary | undefined,
   failures: readonly FailureGroup[],
@@ -124,8 +131,8 @@ export function goneSince(
 }
 
 /**
- * The nightly run to compare with, chosen from the earlier nightly runs, which are in order. An interrupted nightly run has not looked for
- * most failures, so old failures would seem new next to it.
+ * The nightly run to compare with, chosen from the earlier nightly runs, which are in order. An interrupted
+ * nightly run has not looked for most failures, so old failures would seem new next to it.
  */
 export function nightlyRunBefore(earlier: readonly NightlySummary[]): NightlySummary | undefined {
   const isBrokenOff = ({ ending }: NightlySummary): boolean =>
@@ -146,14 +153,15 @@ export interface FailureCause {
 }
 
 /**
- * One entry for each cause, the worst first. A property joins another one with the same outcome that failed in all of its
- * jobs. A known defect is its own cause, and a new failure never joins an old one.
+ * One entry for each cause, the worst first. A property joins another one with the same outcome that failed
+ * in all of its jobs. A known defect is its own cause, and a new failure never joins an old one.
  */
 export function causesOf(failures: readonly FailureGroup[]): readonly FailureCause[] {
   const keys = failures.map(({ verdict, property }) => keyOf(verdict, property));
   const properties = [...new Set(keys)].map((key) => {
     const groups = failures.filter((_, index) => keys[index] === key);
-    const [jobs, isNew] = [groups.flatMap((group) => group.jobs), groups.some((group) => group.isNew)];
+    const jobs = groups.flatMap((group) => group.jobs);
+    const isNew = groups.some((group) => group.isNew);
     return { groups, jobs, isNew, where: placesOf(groups), others: [] as string[] };
   });
   const rank = ({ groups, isNew }: FailureCause): number =>

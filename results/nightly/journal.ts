@@ -27,7 +27,10 @@ export interface JobResult extends Omit<JobSummary, "topic" | "id" | "starts"> {
   readonly evidence: RunEvidence | null;
 }
 
-/** One line of a nightly run's journal. Each is on disk before the step that it announces. `Owner` identifies a process. */
+/**
+ * One line of a nightly run's journal. Each is on disk before the step that it announces. `Owner` identifies
+ * a process.
+ */
 export type JournalLine<Owner = Json> =
   /** A process begins to work on the nightly run, for the first time or to resume it. */
   | { readonly event: "session"; readonly at: string; readonly owner: Owner }

@@ -5,8 +5,8 @@ import { outcomeSchema } from "../schemas/verdict.ts";
 import type { SynchronizationCounts } from "../store/index.ts";
 
 /**
- * The results of a nightly run: the content of `summary.json`, from which all other forms are made. A nightly run is one
- * execution of a plan. Its jobs are the plan's runs, explorations and reproductions.
+ * The results of a nightly run: the content of `summary.json`, from which all other forms are made. A nightly
+ * run is one execution of a plan. Its jobs are the plan's runs, explorations and reproductions.
  */
 export interface NightlySummary {
   readonly format: "zabcheck-nightly-summary";
@@ -117,7 +117,10 @@ export interface FailureGroup {
   readonly summary: string;
   /** What a violated property guarantees. */
   readonly meaning?: string;
-  /** The start of the first nightly run in the current streak of this failure; for a new failure, the start of this nightly run. */
+  /**
+   * The start of the first nightly run in the current streak of this failure; for a new failure, the start of
+   * this nightly run.
+   */
   readonly since: string;
   readonly isNew: boolean;
   readonly jobs: readonly FailedJob[];

@@ -2,9 +2,9 @@ import { fileURLToPath } from "node:url";
 import { defineConfig, type Plugin, type UserConfig } from "vite";
 
 /**
- * Browser stand-ins for the Node modules that `model/` and `checkers/` use. `node/buffer.ts` and `node/zlib.ts` do the
- * same as their namesakes. Every other Node module just throws when called: code that needs it is not meant for the
- * browser.
+ * Browser stand-ins for the Node modules that `model/` and `checkers/` use. `node/buffer.ts` and
+ * `node/zlib.ts` do the same as their namesakes. Every other Node module just throws when called: code that
+ * needs it is not meant for the browser.
  */
 const standIns: Plugin = {
   name: "stand-ins for Node's modules",
@@ -16,7 +16,8 @@ const standIns: Plugin = {
       ? fileURLToPath(new URL(`./node/${name}.ts`, import.meta.url))
       : { id: `\0${id}`, moduleSideEffects: false };
   },
-  // Modules that ask for their own location get a dummy one. In a worker, Vite would give them an invalid one.
+  // Modules that ask for their own location get a dummy one. In a worker, Vite would give them an invalid
+  // one.
   transform: (code) =>
     code.includes("import.meta.url") ? code.replaceAll("import.meta.url", '"file:///zabcheck/"') : null,
   async load(id) {

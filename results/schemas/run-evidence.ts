@@ -1,8 +1,8 @@
 import { z } from "zod";
 
 /**
- * How learners were synchronized with their leaders: they got what they lacked, dropped what the leader lacked, or got
- * everything.
+ * How learners were synchronized with their leaders: they got what they lacked, dropped what the leader
+ * lacked, or got everything.
  */
 export type SynchronizationCounts = { readonly [kind in "DIFF" | "TRUNC" | "SNAP"]: number };
 
@@ -12,7 +12,10 @@ export interface WriteOutage {
   readonly fromMs: number;
 }
 
-/** Of the combinations of call stack, role and action that were seen, how many were struck: in one run, and in all on its build. */
+/**
+ * Of the combinations of call stack, role and action that were seen, how many were struck: in one run, and in
+ * all on its build.
+ */
 export type FailpointCoverage = {
   readonly [scope in "run" | "build"]: { readonly struck: number; readonly seen: number };
 };
@@ -29,8 +32,8 @@ export interface RunEvidence {
   readonly deposedLeaders: number | null;
   readonly synchronizations: SynchronizationCounts | null;
   /**
-   * True if the clients were programs. Their connections and sessions are invisible, so the next three figures are
-   * meaningless.
+   * True if the clients were programs. Their connections and sessions are invisible, so the next three
+   * figures are meaningless.
    */
   readonly hasPrograms?: true;
   /** Connections that clients lost without closing them. */
@@ -53,7 +56,9 @@ export interface RunEvidence {
   readonly faults: readonly FaultEvidence[];
 }
 
-/** `skipped`: the fault had no target. `unfired`: its trigger never came. `not reached`: the run had ended. */
+/**
+ * `skipped`: the fault had no target. `unfired`: its trigger never came. `not reached`: the run had ended.
+ */
 export type FaultOutcome = "applied" | "failed" | "skipped" | "unfired" | "not reached";
 
 /** What happened while a fault was in force, and shortly after it. The fault need not be the cause. */

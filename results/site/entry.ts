@@ -27,7 +27,9 @@ export function stampOfEntry(directory: string): string | undefined {
     .join();
 }
 
-/** Describes what a directory holds. It never throws: anything that cannot be read is described as unreadable. */
+/**
+ * Describes what a directory holds. It never throws: anything that cannot be read is described as unreadable.
+ */
 export function describeEntry(directory: string, id: string, isAlive: IsAlive): Entry {
   const [kind, head, describe] = existsSync(join(directory, nightlyFiles.nightlyRun))
     ? (["nightly", nightlyFiles.nightlyRun, describeNightlyRun] as const)
@@ -91,7 +93,9 @@ function setupOf(manifest: Manifest): string {
   ].join(", ");
 }
 
-/** A reproduction that works is a success for zabcheck, but must not look like good news about the servers. */
+/**
+ * A reproduction that works is a success for zabcheck, but must not look like good news about the servers.
+ */
 function showsDefect({ kind, outcome, verdicts }: Manifest): boolean {
   return (
     kind === "reproduction" &&

@@ -17,7 +17,10 @@ import {
 } from "../nightly/index.ts";
 import type { Entry } from "../page/common/data.ts";
 
-/** Whether the process that a manifest or a journal names is still running; undefined if this machine cannot tell. */
+/**
+ * Whether the process that a manifest or a journal names is still running; undefined if this machine cannot
+ * tell.
+ */
 export type IsAlive = (writer: Json) => boolean | undefined;
 
 /** Describes a nightly run. Throws an error with a readable message if it cannot be read. */

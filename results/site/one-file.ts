@@ -12,8 +12,8 @@ const leftOut = /^report\.html$|^servers\/.+\/version-2\//;
 const thoroughBytesMax = 50_000_000;
 
 /**
- * The page with the data of one entry inside, as one self-contained file. `text` is for readers without scripts. Throws
- * InputError if there is no such entry.
+ * The page with the data of one entry inside, as one self-contained file. `text` is for readers without
+ * scripts. Throws InputError if there is no such entry.
  */
 export function inlineEntry(
   reader: StoreReader,

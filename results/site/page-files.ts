@@ -30,12 +30,15 @@ function builtFolder(): string {
 }
 
 /**
- * What the page may do when it comes from a web server: load its own files and nothing else. Styles of elements are
- * allowed because charts set them.
+ * What the page may do when it comes from a web server: load its own files and nothing else. Styles of
+ * elements are allowed because charts set them.
  */
 export const servedPolicy: string = policy("'self'", "'self' 'unsafe-inline'", "'self' blob:");
 
-/** The document for a web server. It loads `app.js` and `app.css`. `isLive` says that the server reports changes. */
+/**
+ * The document for a web server. It loads `app.js` and `app.css`. `isLive` says that the server reports
+ * changes.
+ */
 export function servedDocument(isLive: boolean): string {
   return documentOf(
     isLive ? "served" : "files",
@@ -52,7 +55,10 @@ export interface DocumentTexts {
   readonly text: string;
 }
 
-/** One self-contained file: the page and the data of a few entries. It makes no requests, and its policy forbids them. */
+/**
+ * One self-contained file: the page and the data of a few entries. It makes no requests, and its policy
+ * forbids them.
+ */
 export function inlinedDocument({ script, style }: PageFiles, data: Inlined, texts: DocumentTexts): string {
   // In JavaScript, "<\/" and "</" are the same; in HTML, only the second one can end the element.
   const text = script.replaceAll("</script", "<\\/script").replaceAll("<!--", "<\\!--");

@@ -1,6 +1,6 @@
 /**
- * Measures how long the page takes to open a history of a million operations, and how many frames per second it draws
- * while the timeline moves. Run: npm run build && npm run bench page
+ * Measures how long the page takes to open a history of a million operations, and how many frames per second
+ * it draws while the timeline moves. Run: npm run build && npm run bench page
  */
 import { execFileSync } from "node:child_process";
 import { existsSync, createWriteStream, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";

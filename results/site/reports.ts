@@ -20,12 +20,14 @@ import { inlineEntry } from "./one-file.ts";
 import { inlinedDocument, readPageFiles } from "./page-files.ts";
 import { StoreReader } from "./store-reader.ts";
 
-/** The page reads a smaller history in a tenth of a second. For a larger one, it gets the columns ready-made. */
+/**
+ * The page reads a smaller history in a tenth of a second. For a larger one, it gets the columns ready-made.
+ */
 const largeHistoryBytes = 16_000_000;
 
 /**
- * Writes the report.html of a run or an exploration, which is the page with its data inside, and returns its path. Also
- * works for killed runs. Throws InputError if the directory contains none.
+ * Writes the report.html of a run or an exploration, which is the page with its data inside, and returns its
+ * path. Also works for killed runs. Throws InputError if the directory contains none.
  */
 export async function renderRun(directory: string): Promise<string> {
   const manifest = readManifest(directory);

@@ -17,9 +17,9 @@ export interface PageServer {
 const comparisonMs = 700;
 
 /**
- * Serves the page and the store on the loopback interface. It serves only requests that name it as their host, so
- * another site cannot read results through a name that resolves here. Port 0 picks a free port. Throws the error from
- * `listen` if the port is taken.
+ * Serves the page and the store on the loopback interface. It serves only requests that name it as their
+ * host, so another site cannot read results through a name that resolves here. Port 0 picks a free port.
+ * Throws the error from `listen` if the port is taken.
  */
 export async function servePage(
   reader: StoreReader,
@@ -122,8 +122,8 @@ function send(response: ServerResponse, type: string, text: string): void {
 }
 
 /**
- * Sends a file of the store, or its end from a position (`range: bytes=100-`). Files may contain anything, so the browser
- * shows them as text; a report may run its scripts, but without access to this server.
+ * Sends a file of the store, or its end from a position (`range: bytes=100-`). Files may contain anything, so
+ * the browser shows them as text; a report may run its scripts, but without access to this server.
  */
 function sendFile(path: string, request: IncomingMessage, response: ServerResponse): void {
   const descriptor = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW);

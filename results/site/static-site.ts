@@ -6,8 +6,8 @@ import { readPageFiles, servedDocument, type PageFiles } from "./page-files.ts";
 import type { StoreReader } from "./store-reader.ts";
 
 /**
- * Writes the page and the whole store as files for any web server. The folder must be new, empty, or written earlier by
- * this function. Throws InputError if it is not, and OperationError if it cannot be written.
+ * Writes the page and the whole store as files for any web server. The folder must be new, empty, or written
+ * earlier by this function. Throws InputError if it is not, and OperationError if it cannot be written.
  */
 export function writeSite(reader: StoreReader, folder: string, page: PageFiles = readPageFiles()): void {
   const target = resolve(folder);

@@ -7,7 +7,10 @@ import type { IsAlive } from "./nightly-entry.ts";
 /** The greatest number of files in a listing. */
 const filesMax = 20_000;
 
-/** Reads a results folder for the page. Ids and paths come from outside: nothing outside the folder is ever read. */
+/**
+ * Reads a results folder for the page. Ids and paths come from outside: nothing outside the folder is ever
+ * read.
+ */
 export class StoreReader {
   readonly root: string;
   /** The version that the page names. */
@@ -55,7 +58,10 @@ export class StoreReader {
     return { entry, files, inner: newestFirst(inner) };
   }
 
-  /** The real path of a regular file in the store; undefined if there is none, or if it leads out of the store. */
+  /**
+   * The real path of a regular file in the store; undefined if there is none, or if it leads out of the
+   * store.
+   */
   file(path: string): string | undefined {
     const real = this.#within(path);
     return real !== undefined && statSync(real).isFile() ? real : undefined;

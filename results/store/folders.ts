@@ -43,7 +43,9 @@ export function unwritable(folder: string, error: unknown): OperationError {
   );
 }
 
-/** Runs a step that opens or writes a file. If it fails, throws OperationError with the reason and this hint. */
+/**
+ * Runs a step that opens or writes a file. If it fails, throws OperationError with the reason and this hint.
+ */
 export function whileWriting<T>(path: string, hint: string, step: () => T): T {
   try {
     return step();

@@ -4,12 +4,15 @@ import type { DefectReport } from "../defects/report.ts";
 import type { FailpointCoverage, RunEvidence } from "../schemas/run-evidence.ts";
 import type { MachineLimit } from "../schemas/machine-limits.ts";
 
-/** What a directory of results holds and how it ended: `manifest.json`. It is written first, and replaced at each step. */
+/**
+ * What a directory of results holds and how it ended: `manifest.json`. It is written first, and replaced at
+ * each step.
+ */
 export type Manifest = RunManifest | ExplorationManifest | ReproductionManifest;
 
 /**
- * How far a run got. "running" and "checking" remain if the run was killed. "interrupted" means that its user ended
- * it early. "failed" means that the cluster failed.
+ * How far a run got. "running" and "checking" remain if the run was killed. "interrupted" means that its user
+ * ended it early. "failed" means that the cluster failed.
  */
 export type RunStatus = "running" | "checking" | "complete" | "interrupted" | "failed";
 
@@ -21,7 +24,9 @@ export interface ManifestBase {
   readonly zabcheck: string;
   /** The name of the parent folder: "register", "explore-zab". */
   readonly scenario: string;
-  /** The command that repeats it; null if there is none, as for a workload that a program has passed to `run`. */
+  /**
+   * The command that repeats it; null if there is none, as for a workload that a program has passed to `run`.
+   */
   readonly command: string | null;
   readonly host: {
     readonly platform: string;
@@ -42,7 +47,10 @@ export interface ManifestBase {
   readonly verdicts: readonly Verdict[];
 }
 
-/** A workload on an ensemble. Together with the other files of its directory, it holds all that checking it needs. */
+/**
+ * A workload on an ensemble. Together with the other files of its directory, it holds all that checking it
+ * needs.
+ */
 export interface RunManifest extends ManifestBase {
   readonly kind: "run";
   readonly seed: number;
@@ -57,7 +65,10 @@ export interface RunManifest extends ManifestBase {
     readonly servers: readonly string[];
     readonly voters: readonly string[];
   };
-  /** The images and the settings of real servers. `name` is the image or the distribution, if the user named one. */
+  /**
+   * The images and the settings of real servers. `name` is the image or the distribution, if the user named
+   * one.
+   */
   readonly build?: {
     readonly name: string | null;
     readonly imageIds: readonly string[];
@@ -66,7 +77,10 @@ export interface RunManifest extends ManifestBase {
   };
   /** As `--schedule` reads it. */
   readonly schedule: readonly Json[];
-  /** The families of faults that must take effect for the run to count. With "any", one fault of any family must. */
+  /**
+   * The families of faults that must take effect for the run to count. With "any", one fault of any family
+   * must.
+   */
   readonly requestedFaults: readonly string[] | "any";
   /** What was left out, because the machine cannot do it. Absent if there is nothing. */
   readonly machineLimits?: readonly MachineLimit[];

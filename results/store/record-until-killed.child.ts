@@ -1,6 +1,6 @@
 /**
- * The child process of a test. It records events as fast as it can until it is killed, and prints the number of
- * appended events.
+ * The child process of a test. It records events as fast as it can until it is killed, and prints the number
+ * of appended events.
  */
 import { writeSync } from "node:fs";
 import { HistoryRecorder } from "./recorder.ts";

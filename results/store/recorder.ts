@@ -11,9 +11,10 @@ const batchEventsMax = 256;
 /**
  * Appends a history to its file, event by event, and keeps none of them.
  *
- * With `through`, every event has been passed to the kernel with write(2) when `append` returns. So it survives a
- * kill of this process, but not a crash of the machine. Use this before requests to other processes are sent. Without
- * it, events are written in batches. That is sufficient for an ensemble that lives and dies with this process.
+ * With `through`, every event has been passed to the kernel with write(2) when `append` returns. So it
+ * survives a kill of this process, but not a crash of the machine. Use this before requests to other
+ * processes are sent. Without it, events are written in batches. That is sufficient for an ensemble that
+ * lives and dies with this process.
  */
 export class HistoryRecorder {
   readonly path: string;

@@ -29,7 +29,8 @@ export const runFiles = {
 } as const;
 
 /**
- * A run's directory while it is written. Every change is on disk when a method returns. All methods are synchronous.
+ * A run's directory while it is written. Every change is on disk when a method returns. All methods are
+ * synchronous.
  */
 export class RunDirectory<Kind extends Manifest = RunManifest> {
   #path: string;
@@ -46,8 +47,8 @@ export class RunDirectory<Kind extends Manifest = RunManifest> {
   }
 
   /**
-   * Creates `<root>/<scenario>/<time>-<seed>/` and writes the manifest. Throws OperationError if the folder cannot be
-   * created or written.
+   * Creates `<root>/<scenario>/<time>-<seed>/` and writes the manifest. Throws OperationError if the folder
+   * cannot be created or written.
    */
   static create<Kind extends Manifest>(root: string, manifest: Kind): RunDirectory<Kind> {
     const folder = join(resolve(root), fileName(manifest.scenario));
@@ -84,8 +85,8 @@ export class RunDirectory<Kind extends Manifest = RunManifest> {
   }
 
   /**
-   * Points `<root>/latest` and `<root>/<scenario>/latest` to this run. If a link cannot be created, the run is kept
-   * anyway.
+   * Points `<root>/latest` and `<root>/<scenario>/latest` to this run. If a link cannot be created, the run
+   * is kept anyway.
    */
   link(): void {
     const scenario = dirname(this.path);
@@ -93,7 +94,9 @@ export class RunDirectory<Kind extends Manifest = RunManifest> {
     pointTo(join(dirname(scenario), "latest"), join(basename(scenario), basename(this.path)));
   }
 
-  /** Moves the run into another results folder on the same file system. Throws OperationError if that fails. */
+  /**
+   * Moves the run into another results folder on the same file system. Throws OperationError if that fails.
+   */
   moveTo(root: string): void {
     const folder = join(resolve(root), fileName(this.#manifest.scenario));
     try {
@@ -197,8 +200,8 @@ export function readRunManifest(directory: string): RunManifest {
 }
 
 /**
- * Finds a run's directory by "latest", by its path, or by its name in the results folder. Throws InputError if there
- * is none.
+ * Finds a run's directory by "latest", by its path, or by its name in the results folder. Throws InputError
+ * if there is none.
  */
 export function findRun(name: string, root: string): string {
   const found = candidates(name, root).find(holdsRun);

@@ -35,8 +35,8 @@ export function cut(text: string, charactersMax: number): string {
 }
 
 /**
- * An event on one line, for terminals and tickets. An event of a file without indexes is named by its `line`. `isBrief`
- * shows only what was asked, or what was answered.
+ * An event on one line, for terminals and tickets. An event of a file without indexes is named by its `line`.
+ * `isBrief` shows only what was asked, or what was answered.
  */
 export function formatEvent(event: Event & { readonly line?: number }, isBrief: boolean = false): string {
   const { index, line, time, process, type, f, value, server, zxid, error } = event;

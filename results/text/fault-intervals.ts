@@ -12,8 +12,8 @@ export interface FaultInterval {
 }
 
 /**
- * For each fault, the interval from just before it was applied until it was undone, or until `endNs` (by default, the
- * time of the last event).
+ * For each fault, the interval from just before it was applied until it was undone, or until `endNs` (by
+ * default, the time of the last event).
  */
 export function faultIntervals(
   events: readonly Event[],
@@ -56,7 +56,10 @@ export function faultLabel({
   return `${family}${words}${servers}${leader}`.replace(/^([\w-]+): /, "$1 ");
 }
 
-/** The server that each letter of a run's steps stands for: L, and A, B, ... for the others. Empty if they have no letters. */
+/**
+ * The server that each letter of a run's steps stands for: L, and A, B, ... for the others. Empty if they
+ * have no letters.
+ */
 export function lettersIn(events: readonly Event[], servers: readonly string[]): ReadonlyMap<string, string> {
   const leader = faultEvents(events).find(
     (event) => event.plan?.["step"] !== undefined && typeof event.leader === "string",

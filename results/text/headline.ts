@@ -36,7 +36,9 @@ export function headlineOf(verdicts: readonly Verdict[]): string {
   }
 }
 
-/** One sentence that says what an exploration found. If it shows a witness, its only verdict is about that. */
+/**
+ * One sentence that says what an exploration found. If it shows a witness, its only verdict is about that.
+ */
 export function explorationHeadline(verdicts: readonly Verdict[], showsWitness: boolean = false): string {
   const worst = gravest(verdicts);
   if (showsWitness && worst !== undefined)

@@ -1,4 +1,7 @@
-/** HTML that is safe to put into a page. Only `markup` and `trusted` create it, so that no text is left unescaped. */
+/**
+ * HTML that is safe to put into a page. Only `markup` and `trusted` create it, so that no text is left
+ * unescaped.
+ */
 export class Html {
   readonly text: string;
 
@@ -17,8 +20,8 @@ export function markup(strings: TemplateStringsArray, ...values: readonly Part[]
 }
 
 /**
- * For text that zabcheck itself has made: style sheets, scripts and charts. Never for anything from a history or a
- * server.
+ * For text that zabcheck itself has made: style sheets, scripts and charts. Never for anything from a history
+ * or a server.
  */
 export function trusted(text: string): Html {
   return new Html(text);

@@ -12,7 +12,10 @@ export function duration(ms: number): string {
     : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
 }
 
-/** "10 clients sent 2,686 operations to 3 servers in 30 s." The time is the one that the workload took, not its limit. */
+/**
+ * "10 clients sent 2,686 operations to 3 servers in 30 s." The time is the one that the workload took, not
+ * its limit.
+ */
 export function workSentence({
   clients,
   operations,

@@ -90,7 +90,10 @@ export async function evidenceOf(scene: Scene): Promise<CauseEvidence> {
   return { events, logs: await Promise.all(read), zeroMs, relayed, disks, fixed };
 }
 
-/** A violation on "s1", on "s1 and s2", on "s1 or s2", or on "" if the check cannot tell. `zxids` is "1:7" or "1:7-1:9". */
+/**
+ * A violation on "s1", on "s1 and s2", on "s1 or s2", or on "" if the check cannot tell. `zxids` is "1:7" or
+ * "1:7-1:9".
+ */
 export function found(
   kind: FindingKind,
   on: string,

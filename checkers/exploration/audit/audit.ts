@@ -12,7 +12,10 @@ export type AuditBlame =
   | { readonly kind: "throws"; readonly error: unknown }
   /** The function changes a value in place; the error has the line. */
   | { readonly kind: "changes"; readonly error: Error }
-  /** The function gives several answers for the same objects (`chance`), or compares values with `===` (`identity`). */
+  /**
+   * The function gives several answers for the same objects (`chance`), or compares values with `===`
+   * (`identity`).
+   */
   | { readonly kind: "chance" | "identity" }
   /** The function distinguishes the state after a step from an equal one. */
   | { readonly kind: "successor" }
@@ -61,9 +64,9 @@ const errorAnswer = "an error";
 /**
  * Executes a model's functions on plain objects, and compares the results with the engine's.
  *
- * The engine treats states as one if they differ only in which equal values are one object, in the order of fields, or by a
- * symmetry. So each state is copied in three or four ways that differ in all of these. Only if an answer differs, the audit varies one
- * thing at a time to find the cause.
+ * The engine treats states as one if they differ only in which equal values are one object, in the order of
+ * fields, or by a symmetry. So each state is copied in three or four ways that differ in all of these. Only
+ * if an answer differs, the audit varies one thing at a time to find the cause.
  */
 export class Audit {
   /** The sum of `PlainRun.work`. */
@@ -92,14 +95,18 @@ export class Audit {
       .map(({ members }) => members);
   }
 
-  /** The differences in a state. Those of the kind `order` may be harmless, so the audit continues after them, but not after others. */
+  /**
+   * The differences in a state. Those of the kind `order` may be harmless, so the audit continues after them,
+   * but not after others.
+   */
   *check(state: unknown, questions: readonly AuditQuestion[]): Generator<AuditFinding> {
     const rotation = this.#trial(false, "alternating", (members) => [...members.slice(1), members[0]!]);
     // A reversal exposes a choice by order, and a rotation exposes a special member.
     const check = yield* this.#compare(state, questions, [
       this.#trial(true, "reversed", (members) => members.toReversed()),
       rotation,
-      // A table that is renamed and reordered alike keeps each member's position. So one copy is only renamed.
+      // A table that is renamed and reordered alike keeps each member's position. So one copy is only
+      // renamed.
       ...(rotation.permutation === undefined ? [] : [{ ...rotation, reorders: () => false }]),
       this.#numberedTrial(this.#random.below(trialNumbers)),
     ]);
@@ -124,7 +131,10 @@ export class Audit {
       );
   }
 
-  /** Asks the questions in each trial. After a finding about field order, the trial is repeated without that order. */
+  /**
+   * Asks the questions in each trial. After a finding about field order, the trial is repeated without that
+   * order.
+   */
   *#compare(
     state: unknown,
     questions: readonly AuditQuestion[],
@@ -162,7 +172,10 @@ export class Audit {
     return check;
   }
 
-  /** Call it when the search has ended. An action may assign a constant long after the state in which it matters was audited. */
+  /**
+   * Call it when the search has ended. An action may assign a constant long after the state in which it
+   * matters was audited.
+   */
   *finish(): Generator<AuditFinding> {
     for (const check of this.#kept.splice(0)) yield* this.#checkConstants(check);
   }
@@ -206,7 +219,10 @@ export class Audit {
     return { isShared, order, reorders, renames, permutation: new Map(pairs) };
   }
 
-  /** Finds the function, and the line, that changes a value in place. The engine cannot see that if the model catches the error. */
+  /**
+   * Finds the function, and the line, that changes a value in place. The engine cannot see that if the model
+   * catches the error.
+   */
   #findMutation(state: unknown, questions: readonly AuditQuestion[]): AuditFinding {
     for (const question of questions) {
       let error: Error | undefined;
@@ -217,7 +233,9 @@ export class Audit {
     return { question: questions[0]!, cause: { kind: "changes", error: new Error() } };
   }
 
-  /** Varies one thing at a time until the answer changes. Returns undefined if the difference does not matter. */
+  /**
+   * Varies one thing at a time until the answer changes. Returns undefined if the difference does not matter.
+   */
   #findCause(state: unknown, question: AuditQuestion, trial: Trial): AuditBlame | undefined {
     const ask = (variation?: Variation): string => tryAnswer(question, this.#run(state, variation));
     const originalRun = this.#run(state);
@@ -250,7 +268,8 @@ export class Audit {
     const renamed = ask({ isShared: false, renames });
     if (renamed === plain)
       return ask(trial) === plain ? { kind: "chance" } : this.#findOrderCause(state, question, trial, plain);
-    // A condition stops at its first false case. In another order it may reach a case that makes no sense in such a state.
+    // A condition stops at its first false case. In another order it may reach a case that makes no sense in
+    // such a state.
     return plain === "false" && renamed === errorAnswer ? undefined : { kind: "symmetry", permutation };
   }
 

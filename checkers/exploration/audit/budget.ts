@@ -11,8 +11,9 @@
 export type Account = "first" | "near" | "new" | "caught" | "wide" | "state";
 
 /**
- * Each account has some work for free (see `PlainRun.work`), so small models are audited in the same way on any machine. After that
- * it has a share of the elapsed time. Firsts are always audited, and other accounts pay for them.
+ * Each account has some work for free (see `PlainRun.work`), so small models are audited in the same way on
+ * any machine. After that it has a share of the elapsed time. Firsts are always audited, and other accounts
+ * pay for them.
  */
 const allowances = {
   near: { work: 30_000, share: 0.02, shareOfFirsts: 0.5 },
@@ -25,7 +26,10 @@ const allowances = {
 /** An account's free work ends after this time, because a model's functions may be very slow. */
 const freeMaxMs = 5000;
 
-/** If a whole state takes at most `workEach`, this much more is free. It is enough to audit a model of some thousand states completely. */
+/**
+ * If a whole state takes at most `workEach`, this much more is free. It is enough to audit a model of some
+ * thousand states completely.
+ */
 const cheapStates = { workEach: 150, work: 135_000 } as const;
 
 /** Keeps the audit to about a tenth of the time. */

@@ -5,8 +5,9 @@ import { ValueTexts, type Fields } from "./plain-values.ts";
 const constantsMax = 1000;
 
 /**
- * The long-lived objects that a model's actions put into states, such as `const none = []`. The engine may keep an equal object
- * instead. Then `now.sent === none` is false in the engine and in every copy, but true in plain JavaScript.
+ * The long-lived objects that a model's actions put into states, such as `const none = []`. The engine may
+ * keep an equal object instead. Then `now.sent === none` is false in the engine and in every copy, but true
+ * in plain JavaScript.
  */
 export class Constants {
   readonly #byText: Map<string, Value> = new Map();
@@ -15,7 +16,9 @@ export class Constants {
     return this.#byText.size;
   }
 
-  /** `declared`: the initial states and the fixed parameters, whose objects the model may compare with, too. */
+  /**
+   * `declared`: the initial states and the fixed parameters, whose objects the model may compare with, too.
+   */
   constructor(declared: readonly Value[]) {
     const texts = new ValueTexts();
     try {
@@ -26,7 +29,9 @@ export class Constants {
     this.learn(texts.known, texts.known);
   }
 
-  /** Takes the objects in the results of two runs on separate copies. Those that occur in both are constants. */
+  /**
+   * Takes the objects in the results of two runs on separate copies. Those that occur in both are constants.
+   */
   learn(firstRun: ReadonlyMap<object, unknown>, secondRun: ReadonlyMap<object, unknown>): void {
     const texts = new ValueTexts();
     for (const object of firstRun.keys()) {

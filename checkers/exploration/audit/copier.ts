@@ -14,17 +14,26 @@ import { arranged, unchanged, type Fields, type Rename } from "./plain-values.ts
 export interface Variation {
   /** True if equal lists, records and sets become one object. Otherwise no two parts are one object. */
   readonly isShared: boolean;
-  /** Which records get their fields in another order: all, every second one of a kind, or all in the order with this number. */
+  /**
+   * Which records get their fields in another order: all, every second one of a kind, or all in the order
+   * with this number.
+   */
   readonly order?: "reversed" | "alternating" | number;
   /** The kinds of record to which `order` applies. A kind is the JSON of the sorted keys. */
   readonly reorders?: (kind: string) => boolean;
   /** A renaming of identities, and its inverse. */
   readonly renames?: readonly [there: Rename, back: Rename];
-  /** Called when the model changes a copy in place. Only for finding the line, because it makes the copies proxies. */
+  /**
+   * Called when the model changes a copy in place. Only for finding the line, because it makes the copies
+   * proxies.
+   */
   readonly onChange?: () => void;
 }
 
-/** Beyond this many objects, parts that were one object stay one. Copying them apart can take exponential time. */
+/**
+ * Beyond this many objects, parts that were one object stay one. Copying them apart can take exponential
+ * time.
+ */
 const unsharedMax = 5000;
 
 /** Makes unfrozen copies of values as a variation says, and notices if they are changed afterwards. */
@@ -32,7 +41,9 @@ export class Copier {
   readonly #variation: Variation;
   /** Each list and record that was made, with its keys and parts at that time. */
   readonly #originalParts: Map<object, readonly Value[]> = new Map();
-  /** The shared copies, by a key that lists their parts. The key names an object by its number in `#numbers`. */
+  /**
+   * The shared copies, by a key that lists their parts. The key names an object by its number in `#numbers`.
+   */
   readonly #shared: Map<string, Value> = new Map();
   readonly #numbers: Map<Value, number> = new Map();
   /** The last copy of each object. */

@@ -28,8 +28,9 @@ export class PlainRun {
   #calls = 0;
 
   /**
-   * Without a variation, the functions get the state's own, frozen values. `namesParameters` is false under symmetry: a parameter
-   * may stand for an identity in a way that no renaming can follow, such as its position.
+   * Without a variation, the functions get the state's own, frozen values. `namesParameters` is false under
+   * symmetry: a parameter may stand for an identity in a way that no renaming can follow, such as its
+   * position.
    */
   constructor(state: Fields, tables: Tables, namesParameters: boolean, variation?: Variation) {
     this.#tables = tables;
@@ -40,7 +41,10 @@ export class PlainRun {
     this.now = this.#copier?.state(state) ?? state;
   }
 
-  /** A measure of the work so far that does not depend on the clock: calls of actions, and objects that were copied or written. */
+  /**
+   * A measure of the work so far that does not depend on the clock: calls of actions, and objects that were
+   * copied or written.
+   */
   get work(): number {
     return this.#calls + this.#texts.known.size + (this.#copier?.size ?? 0);
   }
@@ -61,8 +65,9 @@ export class PlainRun {
   }
 
   /**
-   * Runs a function of the model. `structuredClone` keeps shared parts shared. If a model clones a matrix and changes one row, it does
-   * not mean the equal rows that only this run has made one object. So here the clone shares nothing.
+   * Runs a function of the model. `structuredClone` keeps shared parts shared. If a model clones a matrix and
+   * changes one row, it does not mean the equal rows that only this run has made one object. So here the
+   * clone shares nothing.
    */
   call<T>(run: () => T): T {
     if (!this.isShared) return run();
@@ -91,7 +96,10 @@ export class PlainRun {
     return steps;
   }
 
-  /** Steps as a text that does not depend on their order or on the variation: one line each, with what the step changes. */
+  /**
+   * Steps as a text that does not depend on their order or on the variation: one line each, with what the
+   * step changes.
+   */
   describe({ name }: Action<unknown>, steps: readonly PlainStep[]): string {
     const lines = steps.map(({ parameters, after }) => {
       const call = this.#namesParameters ? `${name}(${this.#texts.of(parameters).slice(1, -1)})` : name;

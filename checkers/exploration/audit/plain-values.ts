@@ -1,7 +1,10 @@
 import { createHash } from "node:crypto";
 import { FiniteSet, isCollection, ModelError, type Value } from "../../../model/specification/index.ts";
 
-/* The audit handles values with its own code, so that it shares no mistake with the engine's hashes, ids and layouts. */
+/*
+ * The audit handles values with its own code, so that it shares no mistake with the engine's hashes, ids and
+ * layouts.
+ */
 
 export type Fields = Record<string, Value>;
 
@@ -18,7 +21,9 @@ export function renaming(pairs: Iterable<readonly [unknown, unknown]>): Rename {
     (text.includes("<") ? text.replaceAll(/<[^<>]+>/g, (each) => images.get(each) ?? each) : text);
 }
 
-/** The items in the order with this number. The numbers below `items.length!` give all orders (Lehmer's code). */
+/**
+ * The items in the order with this number. The numbers below `items.length!` give all orders (Lehmer's code).
+ */
 export function arranged<T>(items: readonly T[], number: number): T[] {
   const rest = [...items];
   let digits = number;
@@ -29,7 +34,10 @@ export function arranged<T>(items: readonly T[], number: number): T[] {
   });
 }
 
-/** A longer text is replaced by its digest. Otherwise a value whose parts are shared could have a text of exponential length. */
+/**
+ * A longer text is replaced by its digest. Otherwise a value whose parts are shared could have a text of
+ * exponential length.
+ */
 const textMax = 4000;
 
 /** Writes values as texts that two values share exactly when they are equal after a renaming. */
@@ -75,7 +83,10 @@ export class ValueTexts {
 /** Where a state has tables: for each key that holds one, where that has tables. */
 export type Tables = ReadonlyMap<string, Tables>;
 
-/** The tables of a state: variables, and entries of tables, whose keys are all identities. `depthOf` limits their nesting. */
+/**
+ * The tables of a state: variables, and entries of tables, whose keys are all identities. `depthOf` limits
+ * their nesting.
+ */
 export function tablesOf(state: Fields, depthOf: (key: string) => number): Tables {
   const isTable = (value: Value): boolean => {
     const keys = typeof value === "object" && value !== null ? Object.keys(value) : [];
@@ -85,7 +96,10 @@ export function tablesOf(state: Fields, depthOf: (key: string) => number): Table
   return new Map(inner.map(([key, table]) => [key, tablesOf(table as Fields, () => depthOf(key) - 1)]));
 }
 
-/** Makes what `next` is in plain JavaScript: a copy of a state that has its own tables, and shares all other values. */
+/**
+ * Makes what `next` is in plain JavaScript: a copy of a state that has its own tables, and shares all other
+ * values.
+ */
 export function drafting(state: Fields, tables: Tables): () => Fields {
   const inner = [...tables].map(([key, its]) => ({ key, draft: drafting(state[key] as Fields, its) }));
   // V8 copies an object much faster if it was made in one piece.

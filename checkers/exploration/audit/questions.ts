@@ -19,7 +19,9 @@ export interface AuditQuestion {
   readonly answer: (run: PlainRun) => string;
   /** The engine's answer, if it has one. It may use the run only to describe steps. */
   readonly claim?: (run: PlainRun) => string;
-  /** For a function that reads the states after steps: its answer on the engine's objects for these states. */
+  /**
+   * For a function that reads the states after steps: its answer on the engine's objects for these states.
+   */
   readonly onEngineStates?: (run: PlainRun) => string;
 }
 

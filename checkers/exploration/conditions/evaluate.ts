@@ -8,9 +8,10 @@ export type Scope = ReadonlyMap<string, unknown>;
 const nodesMax = 300_000;
 
 /**
- * Evaluates an expression of JavaScript by walking through its syntax tree. It reaches only what `scope` contains, the own
- * fields of records, and the methods named here, so an expression from anybody can do no harm. Browsers whose policy
- * forbids `eval` allow it. Throws an Error if the expression uses anything else or takes too long.
+ * Evaluates an expression of JavaScript by walking through its syntax tree. It reaches only what `scope`
+ * contains, the own fields of records, and the methods named here, so an expression from anybody can do no
+ * harm. Browsers whose policy forbids `eval` allow it. Throws an Error if the expression uses anything else
+ * or takes too long.
  */
 export function evaluate(node: SyntaxNode, scope: Scope): unknown {
   return new Evaluation().of(node, scope);

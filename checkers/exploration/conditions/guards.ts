@@ -12,8 +12,8 @@ import {
 } from "./syntax.ts";
 
 /**
- * The conditions under which an action is taken with these parameters, as its text says them: `now.role[s1] === "LEADING"`.
- * Empty if it has none at its beginning, or if its text cannot be read.
+ * The conditions under which an action is taken with these parameters, as its text says them:
+ * `now.role[s1] === "LEADING"`. Empty if it has none at its beginning, or if its text cannot be read.
  */
 export function guardsOf(action: Action<unknown>, parameters: readonly Value[]): readonly string[] {
   const text = functionText(action.wrapped ?? action.effect);
@@ -53,7 +53,8 @@ const negatedOperators: { readonly [operator: string]: string } = {
 
 /** What must be true for a condition to be false. Each part is a condition by itself. */
 function negate(node: SyntaxNode, text: FunctionText, names: Names): readonly string[] {
-  const [left, right] = [childOf(node, "left"), childOf(node, "right")];
+  const left = childOf(node, "left");
+  const right = childOf(node, "right");
   const operator = String(node["operator"]);
   if (node.type === "ParenthesizedExpression") return negate(childOf(node, "expression"), text, names);
   if (node.type === "LogicalExpression" && operator === "||")

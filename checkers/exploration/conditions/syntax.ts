@@ -28,7 +28,9 @@ export function parseExpression(source: string): SyntaxNode {
   return node as unknown as SyntaxNode;
 }
 
-/** Reads a function's own text. Undefined if it has none that can be read, as for functions of the browser. */
+/**
+ * Reads a function's own text. Undefined if it has none that can be read, as for functions of the browser.
+ */
 export function functionText(author: (...given: never[]) => unknown): FunctionText | undefined {
   // In parentheses it is an expression.
   const source = `(${author.toString()})`;
@@ -52,7 +54,9 @@ export function functionText(author: (...given: never[]) => unknown): FunctionTe
   };
 }
 
-/** A piece of source in one line. A bundler may have changed its quotes, and how it calls imported functions. */
+/**
+ * A piece of source in one line. A bundler may have changed its quotes, and how it calls imported functions.
+ */
 export function oneLine(source: string): string {
   return source
     .replaceAll(/\s+/g, " ")
@@ -79,7 +83,10 @@ export function childrenOf(node: SyntaxNode): readonly SyntaxNode[] {
   return Object.values(node).flat().filter(isNode);
 }
 
-/** The variables and fields that an expression reads, such as `now.history[s1].length`. Inner functions are skipped. */
+/**
+ * The variables and fields that an expression reads, such as `now.history[s1].length`. Inner functions are
+ * skipped.
+ */
 export function findOperands(node: SyntaxNode): readonly SyntaxNode[] {
   if (/Function|Literal/.test(node.type)) return [];
   if (node.type === "Identifier" || node.type === "MemberExpression") return [node];

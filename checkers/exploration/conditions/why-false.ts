@@ -15,8 +15,9 @@ export interface FalsePart {
 const valueLengthMax = 300;
 
 /**
- * Finds the false part of a property that returned false for these arguments, of which the first `stateCount` are states.
- * It interprets the function's source text. Returns undefined if a branch depends on a helper of the model.
+ * Finds the false part of a property that returned false for these arguments, of which the first `stateCount`
+ * are states. It interprets the function's source text. Returns undefined if a branch depends on a helper of
+ * the model.
  */
 export function whyFalse(
   holds: (...args: never[]) => unknown,

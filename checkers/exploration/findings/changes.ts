@@ -5,8 +5,8 @@ import { decodeValue, type EncodedValue } from "../states/value-codec.ts";
 import type { CounterexampleStep, EntryChange } from "./counterexample.ts";
 
 /**
- * One line for each part of the state that a step changes: "log[s1]  append  [zxid |-> 3]". Parts are named as in
- * JavaScript, so that `--watch` takes them.
+ * One line for each part of the state that a step changes: "log[s1] append [zxid |-> 3]". Parts are named as
+ * in JavaScript, so that `--watch` takes them.
  */
 export function changeLines(
   changes: CounterexampleStep["changes"],
@@ -33,7 +33,8 @@ function differences(entry: string, before: Encoded, after: Encoded): readonly D
   if (Array.isArray(before) && Array.isArray(after))
     return sequenceDifferences(entry, before, after) ?? whole;
   if (!isRecord(before) || !isRecord(after)) return whole;
-  const [old, now] = [before["#set"], after["#set"]];
+  const old = before["#set"];
+  const now = after["#set"];
   if (Array.isArray(old) && Array.isArray(now)) return setDifferences(entry, old, now) ?? whole;
 
   const names = Object.keys({ ...before, ...after });
@@ -68,7 +69,8 @@ function setDifferences(
 ): readonly Difference[] | undefined {
   const without = (these: readonly unknown[], others: readonly unknown[]): readonly unknown[] =>
     these.filter((one) => !others.some((other) => isEqual(one, other)));
-  const [added, removed] = [without(after, before), without(before, after)];
+  const added = without(after, before);
+  const removed = without(before, after);
   // Only the order of a Set has changed.
   if (added.length + removed.length === 0) return undefined;
   if (before.length > 0 && added.length === after.length) return undefined;

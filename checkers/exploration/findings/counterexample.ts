@@ -41,13 +41,14 @@ export interface Counterexample {
   readonly initial: EncodedValue;
   readonly steps: readonly CounterexampleStep[];
   /**
-   * For what cannot be reached any more: the steps after `length` states show what blocks, and this says where they end.
-   * `stuck`: nothing can happen any more. `repeats`: only the same states come again and again. `cut`: there are too many
-   * states to say.
+   * For what cannot be reached any more: the steps after `length` states show what blocks, and this says
+   * where they end. `stuck`: nothing can happen any more. `repeats`: only the same states come again and
+   * again. `cut`: there are too many states to say.
    */
   readonly trap?: "stuck" | "repeats" | "cut";
   /**
-   * For a temporal property: the steps after the first `at` ones repeat forever. If there are none, nothing happens any more.
+   * For a temporal property: the steps after the first `at` ones repeat forever. If there are none, nothing
+   * happens any more.
    */
   readonly loop?: {
     readonly at: number;
@@ -59,8 +60,8 @@ export interface Counterexample {
     readonly enabledSometimes: readonly string[];
   };
   /**
-   * Known defects of the modelled system without which this does not happen: "ZOOKEEPER-4925". Empty if none explains it;
-   * absent where that was not asked.
+   * Known defects of the modelled system without which this does not happen: "ZOOKEEPER-4925". Empty if none
+   * explains it; absent where that was not asked.
    */
   readonly issues?: readonly string[];
 }

@@ -29,7 +29,9 @@ export interface Departure {
   readonly sentence: string;
 }
 
-/** Takes each step of a path again, without the variant. Undefined if there is no variant, or no step differs. */
+/**
+ * Takes each step of a path again, without the variant. Undefined if there is no variant, or no step differs.
+ */
 export function departureOf(model: Model<unknown>, path: Counterexample): Departure | undefined {
   if (model.original === undefined) return undefined;
   const { states, taken } = decodePath(path);

@@ -5,7 +5,9 @@ import { buildCounterexample, type Counterexample, type PathStep } from "./count
 import { detailsOf, type PathDetails } from "./path-details.ts";
 import { spaceTimeOf, type SpaceTime } from "./space-time.ts";
 
-/** A path with all that is needed to show it: a counterexample, a witness, a random walk, or one made by hand. */
+/**
+ * A path with all that is needed to show it: a counterexample, a witness, a random walk, or one made by hand.
+ */
 export interface DescribedPath {
   readonly path: Counterexample;
   readonly spaceTime: SpaceTime;
@@ -14,7 +16,10 @@ export interface DescribedPath {
   readonly details: PathDetails;
 }
 
-/** Temporal properties about recorded histories are checked only if `model` has them as properties (see `withGuarantees`). */
+/**
+ * Temporal properties about recorded histories are checked only if `model` has them as properties (see
+ * `withGuarantees`).
+ */
 export function describePath(model: Model<unknown>, path: Counterexample): DescribedPath {
   return {
     path,
@@ -29,7 +34,9 @@ export function pathOf(model: Model<unknown>, initial: unknown, steps: readonly 
   return buildCounterexample(layoutOf(model), "a path made by hand", "walk", initial, steps);
 }
 
-/** The steps of a path in the words of the model's users. Null where a step's name and parameters are enough. */
+/**
+ * The steps of a path in the words of the model's users. Null where a step's name and parameters are enough.
+ */
 export function wordsOf(
   { presentation }: Model<unknown>,
   { initial, steps }: Counterexample,

@@ -17,8 +17,8 @@ export interface Dot {
 }
 
 /**
- * A graph of a model's states, breadth-first up to `statesMax`. A node shows what the step that found it changed; an
- * edge is an action. A counterexample's path is red.
+ * A graph of a model's states, breadth-first up to `statesMax`. A node shows what the step that found it
+ * changed; an edge is an action. A counterexample's path is red.
  */
 export function dotOf(model: Model<unknown>, counterexample: Counterexample | null, statesMax: number): Dot {
   const layout = layoutOf(model);

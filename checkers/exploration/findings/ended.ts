@@ -38,7 +38,10 @@ export interface GraphResults {
 
 /** The result for a temporal property. */
 export interface TemporalResult extends TemporalOutcome {
-  /** The number of states on which it was checked, if they were explored once more, without symmetry or a view. */
+  /**
+   * The number of states on which it was checked, if they were explored once more, without symmetry or a
+   * view.
+   */
   readonly statesUnmerged: number | undefined;
 }
 

@@ -23,10 +23,10 @@ interface Reached {
 export const statesMax = 100_000;
 
 /**
- * Finds, among all shortest paths to a violation, one on which the actor changes least often: people read it most
- * easily. It explores the levels again without symmetry. For each state it keeps the best path for each actor that can
- * have taken the last step (Dijkstra's principle). Undefined if there are too many states, or if there is no such path,
- * as can happen with an unsound symmetry.
+ * Finds, among all shortest paths to a violation, one on which the actor changes least often: people read it
+ * most easily. It explores the levels again without symmetry. For each state it keeps the best path for each
+ * actor that can have taken the last step (Dijkstra's principle). Undefined if there are too many states, or
+ * if there is no such path, as can happen with an unsound symmetry.
  */
 export function fewestSwitches(model: Model<unknown>, goal: Goal, length: number): Path | undefined {
   const search = new Levels(new Stepper(model), goal);

@@ -11,9 +11,9 @@ import { decodeValue, encodeValue } from "../states/value-codec.ts";
 import type { Counterexample } from "./counterexample.ts";
 
 /**
- * What happened on a path, in one sentence without a full stop: "s1 and s4 both lead epoch 1". If the model has no
- * sentence, it names the property, and is generic. For a walk, it is about the first property that the last step breaks; undefined if
- * there is none.
+ * What happened on a path, in one sentence without a full stop: "s1 and s4 both lead epoch 1". If the model
+ * has no sentence, it names the property, and is generic. For a walk, it is about the first property that the
+ * last step breaks; undefined if there is none.
  */
 export function findingOf(
   model: Model<unknown>,
@@ -49,8 +49,8 @@ export function findingOf(
 }
 
 /**
- * What a property says on a path; `vacuous` if it throws. The search stops at the first false property, so the others may make
- * no sense in that state. The counterexample must not be lost.
+ * What a property says on a path; `vacuous` if it throws. The search stops at the first false property, so
+ * the others may make no sense in that state. The counterexample must not be lost.
  */
 export function unlessFailing<T>(evaluate: () => T): T | typeof vacuous {
   try {
@@ -60,7 +60,10 @@ export function unlessFailing<T>(evaluate: () => T): T | typeof vacuous {
   }
 }
 
-/** The properties that are false in the last state or for the last step, each with its first false parameter list. */
+/**
+ * The properties that are false in the last state or for the last step, each with its first false parameter
+ * list.
+ */
 function brokenAtEnd(
   { invariants = [], stepProperties = [] }: Model<unknown>,
   { steps }: Counterexample,

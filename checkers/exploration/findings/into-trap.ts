@@ -19,8 +19,8 @@ export interface IntoTrap {
 }
 
 /**
- * Continues a path from a state that cannot reach a goal, by the fewest steps, to a state in which nothing new can
- * happen. That state shows the reader what blocks.
+ * Continues a path from a state that cannot reach a goal, by the fewest steps, to a state in which nothing
+ * new can happen. That state shows the reader what blocks.
  */
 export function intoTrap(model: Model<unknown>, trapped: unknown): IntoTrap {
   const visited: Visited[] = [{ state: trapped, step: undefined, before: -1, next: [] }];
@@ -52,8 +52,8 @@ function pathTo(visited: readonly Visited[], last: number): readonly PathStep[] 
 }
 
 /**
- * The first state that comes again whatever happens. It lies in a strongly connected component that nothing leaves, and the
- * first component that Tarjan's algorithm completes is one (SIAM J. Comput. 1(2), 1972).
+ * The first state that comes again whatever happens. It lies in a strongly connected component that nothing
+ * leaves, and the first component that Tarjan's algorithm completes is one (SIAM J. Comput. 1(2), 1972).
  */
 function findRecurrentState(visited: readonly Visited[]): number {
   const order = new Map<number, number>([[0, 0]]);

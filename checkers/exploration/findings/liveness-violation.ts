@@ -15,8 +15,8 @@ import type { Counterexample, PathStep } from "./counterexample.ts";
 export type Loop = NonNullable<Counterexample["loop"]>;
 
 /**
- * Says which steps a behaviour could have taken in its loop and never takes. A reader sees from this who starves, and which
- * fairness would help.
+ * Says which steps a behaviour could have taken in its loop and never takes. A reader sees from this who
+ * starves, and which fairness would help.
  */
 export function loopOf(
   model: Model<unknown>,
@@ -54,8 +54,8 @@ function nonStutteringSteps(model: Model<unknown>, state: unknown): readonly Suc
 }
 
 /**
- * Whether a behaviour breaks a temporal property: its last state is the one after `at` steps, its loop is fair, and what was
- * guaranteed does not come. `states` begins with an initial state.
+ * Whether a behaviour breaks a temporal property: its last state is the one after `at` steps, its loop is
+ * fair, and what was guaranteed does not come. `states` begins with an initial state.
  */
 export function isBrokenBy(
   model: Model<unknown>,

@@ -38,7 +38,10 @@ export function pathLines(...path: Parameters<typeof pathRows>): readonly string
   return pathRows(...path).map((row) => rowHead(row) + row.text);
 }
 
-/** The steps of a path, with what is watched in each state. `words`: the steps in the words of the model's users. */
+/**
+ * The steps of a path, with what is watched in each state. `words`: the steps in the words of the model's
+ * users.
+ */
 export function pathRows(
   { initial, length, steps, trap, loop, property }: Counterexample,
   words: readonly (string | null)[],

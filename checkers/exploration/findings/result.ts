@@ -33,7 +33,10 @@ export interface ExplorationResult {
   readonly view: readonly string[];
   readonly workers: number;
   readonly ending: Ending;
-  /** The number of initial states and of all successors, including duplicates and those that violate the constraint. */
+  /**
+   * The number of initial states and of all successors, including duplicates and those that violate the
+   * constraint.
+   */
   readonly generated: number;
   readonly distinct: number;
   /** The number of levels. Initial states are level 1. */

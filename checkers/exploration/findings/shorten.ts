@@ -35,12 +35,12 @@ const anyStep = -1;
 const deadlock: Goal = { kind: "deadlock", property: deadlockName };
 
 /**
- * Shortens a path to a violation, such as a random walk. It removes steps as long as a property still breaks. Then it searches
- * breadth-first near the path. If there are too many states for that, it tries walks that branch off the path. Each shorter path starts
- * this again, until nothing helps or `signal` is aborted.
+ * Shortens a path to a violation, such as a random walk. It removes steps as long as a property still breaks.
+ * Then it searches breadth-first near the path. If there are too many states for that, it tries walks that
+ * branch off the path. Each shorter path starts this again, until nothing helps or `signal` is aborted.
  *
- * The result need not be the shortest. It may break another property, because one defect often breaks several, and some of them
- * sooner.
+ * The result need not be the shortest. It may break another property, because one defect often breaks
+ * several, and some of them sooner.
  */
 export async function shortenPath(
   model: Model<unknown>,
@@ -129,7 +129,10 @@ class Shortening {
     return found;
   }
 
-  /** Looks for another way to the defect. Each walk that finds one becomes the path that later walks branch off. */
+  /**
+   * Looks for another way to the defect. Each walk that finds one becomes the path that later walks branch
+   * off.
+   */
   async #tryBranchingWalks(): Promise<Found | undefined> {
     const [random, { actions }] = [this.#random, this.#stepper.program.model];
     let current = this.best.instances;
@@ -149,7 +152,9 @@ class Shortening {
     return undefined;
   }
 
-  /** Takes those of the steps that are enabled in their turn, up to a violation; undefined if there is none. */
+  /**
+   * Takes those of the steps that are enabled in their turn, up to a violation; undefined if there is none.
+   */
   #replay(instances: readonly number[], weights: readonly number[] = []): Found | undefined {
     const stepper = this.#stepper;
     const taken: number[] = [];

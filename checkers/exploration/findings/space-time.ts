@@ -3,8 +3,8 @@ import { decodeValue, type EncodedValue } from "../states/value-codec.ts";
 import type { EntryChange, Counterexample, CounterexampleStep } from "./counterexample.ts";
 
 /**
- * A message, from the step that sent it to the step that received it. Steps are numbered from 1; 0 is the initial
- * state.
+ * A message, from the step that sent it to the step that received it. Steps are numbered from 1; 0 is the
+ * initial state.
  */
 export interface MessageArrow {
   readonly from: string;
@@ -21,7 +21,9 @@ export interface MessageArrow {
 export interface SpaceTime {
   readonly lanes: readonly string[];
   readonly arrows: readonly MessageArrow[];
-  /** Steps that break the connection between two lanes. Explorations that an older zabcheck stored lack them. */
+  /**
+   * Steps that break the connection between two lanes. Explorations that an older zabcheck stored lack them.
+   */
   readonly cuts?: readonly Cut[];
 }
 
@@ -37,8 +39,8 @@ interface InFlight {
 }
 
 /**
- * Finds the lanes and the messages of a counterexample. What is appended to a channel is sent; what is removed from its
- * head is received.
+ * Finds the lanes and the messages of a counterexample. What is appended to a channel is sent; what is
+ * removed from its head is received.
  */
 export function spaceTimeOf(model: Model<unknown>, counterexample: Counterexample): SpaceTime {
   const channel = model.presentation?.channel;
@@ -106,7 +108,8 @@ function trafficOf(
 }
 
 /**
- * The number of messages that were removed from the head of a channel: the smallest number that explains the change.
+ * The number of messages that were removed from the head of a channel: the smallest number that explains the
+ * change.
  */
 function removedCount({ before, after }: EntryChange): number {
   const olds = (before as EncodedValue[]).map((message) => JSON.stringify(message));

@@ -17,8 +17,8 @@ export interface EnabledStep {
 }
 
 /**
- * Takes single steps, without symmetry or a view, for searches that improve a counterexample. It audits nothing, because the
- * counterexample is replayed in the end.
+ * Takes single steps, without symmetry or a view, for searches that improve a counterexample. It audits
+ * nothing, because the counterexample is replayed in the end.
  */
 export class Stepper {
   readonly program: Program;
@@ -75,7 +75,9 @@ export class Stepper {
     return predicates.breaks(property, this.program.idsOf(after, 0));
   }
 
-  /** The first property that a step, or the state after it, breaks. The state before must have been checked. */
+  /**
+   * The first property that a step, or the state after it, breaks. The state before must have been checked.
+   */
   broken(row: Row, { record }: EnabledStep, after: Row): Goal | undefined {
     const { program } = this;
     program.catchUp();

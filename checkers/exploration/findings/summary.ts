@@ -99,8 +99,8 @@ function witnessCoverage(ended: Ended): WitnessCoverage[] {
 }
 
 /**
- * Picks the violation to report: a deadlock first, because its path is one step shorter, then the first one in the
- * order of the model's properties.
+ * Picks the violation to report: a deadlock first, because its path is one step shorter, then the first one
+ * in the order of the model's properties.
  */
 export function chosenViolation(
   program: Program,
@@ -138,7 +138,9 @@ function foundPath(
   return { initial, instances: [...instances, program.transitions.instances[instance]!] };
 }
 
-/** The counterexample of the violation, or else of the first `recoverable` or temporal property that fails. */
+/**
+ * The counterexample of the violation, or else of the first `recoverable` or temporal property that fails.
+ */
 function counterexampleOf({ program, violation, recoveries, temporalResults }: Ended): Counterexample | null {
   const { layout, model } = program;
   if (violation !== undefined) {
@@ -176,7 +178,9 @@ function replayPath(model: Model<unknown>, path: Path): { initial: unknown; step
   return { initial, steps: replayInstances(initial, path.instances) };
 }
 
-/** Throws ModelError if the replayed path does not break the property. Such a counterexample would be false. */
+/**
+ * Throws ModelError if the replayed path does not break the property. Such a counterexample would be false.
+ */
 function confirmBroken(
   model: Model<unknown>,
   { kind, property }: ViolatingPath,
@@ -185,7 +189,8 @@ function confirmBroken(
 ): void {
   const [before, after] = [path.at(-2)?.state ?? initial, path.at(-1)?.state ?? initial] as Now<unknown>[];
   const isNamed = ({ name }: { readonly name: string }): boolean => name === property;
-  const [invariant, step] = [model.invariants?.find(isNamed), model.stepProperties?.find(isNamed)];
+  const invariant = model.invariants?.find(isNamed);
+  const step = model.stepProperties?.find(isNamed);
   const isBroken = attempt(property, (invariant ?? step)?.holds, () => {
     if (kind === "deadlock") return successors(model, after).length === 0;
     if (invariant !== undefined) return evaluateInvariant(invariant, after!) === false;

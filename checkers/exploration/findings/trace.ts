@@ -53,8 +53,8 @@ export interface ReplayedStep {
 export interface TraceReplay {
   readonly steps: readonly ReplayedStep[];
   /**
-   * `broken`: the property is violated again. `holds`: all steps are the same, but the property is not violated.
-   * `changed`: the model has changed, and the path is not possible.
+   * `broken`: the property is violated again. `holds`: all steps are the same, but the property is not
+   * violated. `changed`: the model has changed, and the path is not possible.
    */
   readonly outcome: "broken" | "holds" | "changed";
   /** True if the model's code has changed since the trace was written. */
@@ -64,8 +64,8 @@ export interface TraceReplay {
 }
 
 /**
- * Repeats a trace step by step. If a step is not enabled, or leads to another state, the model has changed. Throws
- * InputError if the trace belongs to another model.
+ * Repeats a trace step by step. If a step is not enabled, or leads to another state, the model has changed.
+ * Throws InputError if the trace belongs to another model.
  */
 export function replay(definition: ModelDefinition, trace: Trace): TraceReplay {
   const model = definition.build(trace.parameters, trace.variant ?? undefined);
@@ -112,7 +112,10 @@ export function replay(definition: ModelDefinition, trace: Trace): TraceReplay {
   return { steps, outcome, differs, detail };
 }
 
-/** Checks the property after all steps were repeated. `before` and `after` are the states around the last step. */
+/**
+ * Checks the property after all steps were repeated. `before` and `after` are the states around the last
+ * step.
+ */
 function checkOutcome(
   model: Model<unknown>,
   counterexample: Counterexample,
@@ -175,7 +178,8 @@ function isBroken(
       return witness?.seen(after as never) === true;
     }
     default:
-      // For deadlocks and `recoverable` properties only the steps are compared. More would need an exploration.
+      // For deadlocks and `recoverable` properties only the steps are compared. More would need an
+      // exploration.
       return true;
   }
 }

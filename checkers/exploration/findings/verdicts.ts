@@ -10,9 +10,9 @@ import type { Ended, TemporalResult, Unchecked } from "./ended.ts";
 import { describeBounds, type Ending, type ExplorationResult } from "./result.ts";
 
 /*
- * Turns the raw results of an exploration into verdicts. A counterexample gives `violated`. `holds` needs a complete
- * search that explored something, and a property that has read no ghost hidden by a view. Everything else is
- * `unknown`, with the reason and the option that would help.
+ * Turns the raw results of an exploration into verdicts. A counterexample gives `violated`. `holds` needs a
+ * complete search that explored something, and a property that has read no ghost hidden by a view. Everything
+ * else is `unknown`, with the reason and the option that would help.
  */
 
 /** The result of an exploration, before its properties are checked. */
@@ -136,7 +136,10 @@ class VerdictRules {
     );
   }
 
-  /** For a search that has left states out. `wasEvaluated`: the property was checked in the states that the search reached. */
+  /**
+   * For a search that has left states out. `wasEvaluated`: the property was checked in the states that the
+   * search reached.
+   */
   forIncomplete(wasEvaluated: boolean): Outcome {
     const { ending, walks } = this.#counted;
     // The state that broke another property may break this one, too.
@@ -212,7 +215,9 @@ class VerdictRules {
     return { verdict: "holds", vacuous: true, detail: `not tested: ${why} in all ${where}` };
   }
 
-  /** A view keeps only the first value that a ghost has in each state, so it says nothing about the others. */
+  /**
+   * A view keeps only the first value that a ghost has in each state, so it says nothing about the others.
+   */
   #unknownIfHidden(reads: readonly number[]): Outcome | undefined {
     const { components } = this.#ended.program.layout;
     const ghost = reads.map((component) => components[component]!.variable).find(({ isHidden }) => isHidden);

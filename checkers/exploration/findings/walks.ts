@@ -13,8 +13,8 @@ import { buildCounterexample, type Counterexample, type PathStep } from "./count
 const drawnEach = 20;
 
 /**
- * Different random walks through a model, as a starting point for tests of an implementation. It draws many, and
- * greedily keeps those that cover the most new pairs of consecutive actions.
+ * Different random walks through a model, as a starting point for tests of an implementation. It draws many,
+ * and greedily keeps those that cover the most new pairs of consecutive actions.
  */
 export function walksOf(
   model: Model<unknown>,

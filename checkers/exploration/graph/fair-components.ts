@@ -22,13 +22,14 @@ export interface Conditions {
 }
 
 /**
- * Finds the sets of states within `region` in which a behaviour can stay forever without breaking a fairness condition.
- * In each set, every state can be reached from every other one, and a behaviour that goes everywhere again and again is
- * fair. A set of one state can mean that nothing happens any more. `needed`: a set must contain one of these states.
+ * Finds the sets of states within `region` in which a behaviour can stay forever without breaking a fairness
+ * condition. In each set, every state can be reached from every other one, and a behaviour that goes
+ * everywhere again and again is fair. A set of one state can mean that nothing happens any more. `needed`: a
+ * set must contain one of these states.
  *
- * The strongly connected components come from Tarjan's algorithm (SIAM J. Comput. 1(2), 1972). If a component never takes a
- * step that strong fairness asks for, the states that enable the step are removed, and the rest is divided again
- * (Emerson & Lei, Modalities for model checking, Sci. Comput. Program. 8(3), 1987).
+ * The strongly connected components come from Tarjan's algorithm (SIAM J. Comput. 1(2), 1972). If a component
+ * never takes a step that strong fairness asks for, the states that enable the step are removed, and the rest
+ * is divided again (Emerson & Lei, Modalities for model checking, Sci. Comput. Program. 8(3), 1987).
  */
 export function fairComponents(
   graph: StepGraph,
@@ -59,7 +60,10 @@ export function fairComponents(
   return fair;
 }
 
-/** Tarjan's algorithm without recursion. Its arrays are allocated once, and serve for many regions of one graph. */
+/**
+ * Tarjan's algorithm without recursion. Its arrays are allocated once, and serve for many regions of one
+ * graph.
+ */
 class ComponentFinder {
   readonly #graph: StepGraph;
   readonly #arrays: {
@@ -151,8 +155,8 @@ class ComponentFinder {
 }
 
 /**
- * The conditions that are broken by a behaviour that visits each of these states again and again, and takes all steps
- * between them whose targets are `inside`.
+ * The conditions that are broken by a behaviour that visits each of these states again and again, and takes
+ * all steps between them whose targets are `inside`.
  */
 function findUnmetConditions(
   { first, targets, instances }: StepGraph,
@@ -174,7 +178,8 @@ function findUnmetConditions(
     }
   }
 
-  // Strong fairness demands a step that is enabled in any state, and weak fairness one that is enabled in all.
+  // Strong fairness demands a step that is enabled in any state, and weak fairness one that is enabled in
+  // all.
   return [...strong.keys()].filter(
     (each) => !taken[each] && enabledIn[each]! >= (strong[each] === true ? 1 : component.length),
   );

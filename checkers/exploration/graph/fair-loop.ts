@@ -2,10 +2,10 @@ import { enables, type Conditions, type StepGraph } from "./fair-components.ts";
 import { outside } from "./state-graph.ts";
 
 /*
- * Builds the loop of a liveness counterexample. A loop through a whole fair component would be fair, but far too long to
- * read. So the search begins with the empty loop, finds a fairness condition that it breaks, and adds a detour to the
- * nearest step or state that satisfies the condition. It repeats that until the loop is fair. The result is short, but
- * not always the shortest.
+ * Builds the loop of a liveness counterexample. A loop through a whole fair component would be fair, but far
+ * too long to read. So the search begins with the empty loop, finds a fairness condition that it breaks, and
+ * adds a detour to the nearest step or state that satisfies the condition. It repeats that until the loop is
+ * fair. The result is short, but not always the shortest.
  */
 
 /** A loop, as the numbers of its steps. Without steps, its state lasts forever. */
@@ -20,8 +20,9 @@ const startsMax = 12;
 const statesToSearch = 200_000;
 
 /**
- * Finds a short path to a loop that can repeat forever, and the loop. `components`: the states of such loops (see
- * `fairComponents`). `distance`: of each state from the beginning. `needed`: the loop must contain one of these states.
+ * Finds a short path to a loop that can repeat forever, and the loop. `components`: the states of such loops
+ * (see `fairComponents`). `distance`: of each state from the beginning. `needed`: the loop must contain one
+ * of these states.
  */
 export function shortestFairLoop(
   graph: StepGraph,
@@ -68,7 +69,9 @@ class LoopBuilder {
   /** The states of the component at hand are marked with its number. */
   readonly #componentOf: Int32Array;
   #currentComponent = 0;
-  /** For each state that the present search has met: the number of the search, and the step that led there. */
+  /**
+   * For each state that the present search has met: the number of the search, and the step that led there.
+   */
   readonly #reachedIn: Int32Array;
   readonly #reachedBy: Int32Array;
   readonly #reachedFrom: Int32Array;
@@ -113,7 +116,9 @@ class LoopBuilder {
     return this.#conditions.ofInstance[this.#graph.instances[step]!]!.includes(condition);
   }
 
-  /** Goes from a state to the nearest place that satisfies a condition, on to that of the next one, and back. */
+  /**
+   * Goes from a state to the nearest place that satisfies a condition, on to that of the next one, and back.
+   */
   #tour(start: number, wanted: readonly number[]): readonly number[] {
     const steps: number[] = [];
     let at = start;

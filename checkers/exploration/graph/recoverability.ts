@@ -12,15 +12,15 @@ export interface Recovery {
   /** The components that its conditions have read. */
   readonly reads: readonly number[];
   /**
-   * The first of these states, breadth-first, from which the goal is not reachable, and the number of states that are
-   * reachable from there.
+   * The first of these states, breadth-first, from which the goal is not reachable, and the number of states
+   * that are reachable from there.
    */
   readonly trap: { readonly path: Path; readonly states: number } | undefined;
 }
 
 /**
- * Checks a `recoverable` property: from every reachable state that satisfies `from`, can a state that satisfies `to` be
- * reached? A backward search finds all states that can reach the goal.
+ * Checks a `recoverable` property: from every reachable state that satisfies `from`, can a state that
+ * satisfies `to` be reached? A backward search finds all states that can reach the goal.
  */
 export function checkRecoverable(graph: StateGraph, { name, from, to }: Recoverable<unknown>): Recovery {
   const isGoal = graph.predicate(name, to);

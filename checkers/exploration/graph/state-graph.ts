@@ -24,8 +24,9 @@ const statesPerStopCheck = 2 ** 10;
 export const outside = -1;
 
 /**
- * All states of a completed exploration and all steps between them, made in a second pass. States are numbered from 0 in the
- * order of their distance from an initial state. Steps that lead back to the same state are left out.
+ * All states of a completed exploration and all steps between them, made in a second pass. States are
+ * numbered from 0 in the order of their distance from an initial state. Steps that lead back to the same
+ * state are left out.
  */
 export class StateGraph {
   readonly program: Program;
@@ -86,8 +87,9 @@ export class StateGraph {
   }
 
   /**
-   * Walks through all states. Under symmetry, other states can represent their orbits than in the exploration, and
-   * they can contain new values. If the packing gets too narrow, the present state is expanded again.
+   * Walks through all states. Under symmetry, other states can represent their orbits than in the
+   * exploration, and they can contain new values. If the packing gets too narrow, the present state is
+   * expanded again.
    */
   #walkAll(visited: Visited, stateBySlot: Int32Array): void {
     const { model } = this.program;
@@ -199,7 +201,8 @@ export class StateGraph {
     parameters: readonly Value[] = [],
   ): (state: number) => boolean {
     const { recorder, auditor, layout } = this.program;
-    const [outcomes, firsts] = [new Outcomes(this.#trie), new Firsts(layout.components.length, author)];
+    const outcomes = new Outcomes(this.#trie);
+    const firsts = new Firsts(layout.components.length, author);
     const test = (now: Now<unknown>): boolean => truthOf(author(now, ...parameters));
     const condition: Condition = { name, author, parameters: [[]], test };
     const read = this.readBy.get(name) ?? new Set<number>();

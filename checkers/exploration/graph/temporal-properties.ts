@@ -12,9 +12,10 @@ import { shortestFairLoop } from "./fair-loop.ts";
 import { outside, type StateGraph } from "./state-graph.ts";
 
 /*
- * Every temporal operator is checked in one form. Some states *trigger* the property: the initial states for `<>P`, those
- * with P for `P ~> Q`, and all states for `[]<>P`. The property is then *pending* until a state *fulfils* it. It is
- * broken if a fair loop lies among the pending states. The counterexample is a *lasso*: a path, followed by that loop.
+ * Every temporal operator is checked in one form. Some states *trigger* the property: the initial states for
+ * `<>P`, those with P for `P ~> Q`, and all states for `[]<>P`. The property is then *pending* until a state
+ * *fulfils* it. It is broken if a fair loop lies among the pending states. The counterexample is a *lasso*: a
+ * path, followed by that loop.
  *
  * `<>[]P` is pending everywhere, and is broken by a fair loop with at least one state in which P is false.
  */
@@ -26,12 +27,18 @@ export interface TemporalOutcome {
   readonly triggered: number;
   /** The number of states in which it is pending and from which a step leads out of the model's bounds. */
   readonly leaving: number;
-  /** The number of those states from which every behaviour that fairness allows leaves the bounds. They were not checked at all. */
+  /**
+   * The number of those states from which every behaviour that fairness allows leaves the bounds. They were
+   * not checked at all.
+   */
   readonly cutOff: number;
   readonly broken: Lasso | undefined;
 }
 
-/** A behaviour that breaks a temporal property for these parameters: after `loopAt` steps, the other steps repeat forever. */
+/**
+ * A behaviour that breaks a temporal property for these parameters: after `loopAt` steps, the other steps
+ * repeat forever.
+ */
 export interface Lasso {
   readonly path: Path;
   readonly loopAt: number;
@@ -39,10 +46,10 @@ export interface Lasso {
 }
 
 /**
- * Checks a temporal property: looks for a behaviour that the model's fairness allows and that breaks the temporal property. Such a
- * behaviour ends in a loop, because there are finitely many states. The graph must have been made without symmetry and
- * without a view. As in TLC, only behaviours are checked that stay within the model's constraint. Whether a step is possible
- * does not depend on the constraint.
+ * Checks a temporal property: looks for a behaviour that the model's fairness allows and that breaks the
+ * temporal property. Such a behaviour ends in a loop, because there are finitely many states. The graph must
+ * have been made without symmetry and without a view. As in TLC, only behaviours are checked that stay within
+ * the model's constraint. Whether a step is possible does not depend on the constraint.
  */
 export function checkTemporalProperty(
   graph: StateGraph,
@@ -94,8 +101,9 @@ function checkForParameters(
 }
 
 /**
- * Counts the states from which no fair loop can be reached within the bounds. It is enough to look at states with a step out of the
- * bounds: if the temporal property is pending in such a state and can be neither fulfilled nor broken, the state leads to one of them.
+ * Counts the states from which no fair loop can be reached within the bounds. It is enough to look at states
+ * with a step out of the bounds: if the temporal property is pending in such a state and can be neither
+ * fulfilled nor broken, the state leads to one of them.
  */
 function countCutOff(graph: StateGraph, conditions: Conditions, leaving: readonly number[]): number {
   if (leaving.length === 0) return 0;
@@ -111,15 +119,24 @@ function isInitial({ parents }: StateGraph): (state: number) => boolean {
   return (state) => parents[2 * state]! < 0;
 }
 
-/** The states in which a temporal property is pending, found by a breadth-first search from the triggering states. */
+/**
+ * The states in which a temporal property is pending, found by a breadth-first search from the triggering
+ * states.
+ */
 class PendingRegion {
   readonly region: Uint8Array;
-  /** The length of the shortest path on which the temporal property stays pending, in steps from an initial state. */
+  /**
+   * The length of the shortest path on which the temporal property stays pending, in steps from an initial
+   * state.
+   */
   readonly distance: Int32Array;
   /** The states from which a step leads out of the bounds. */
   readonly leaving: number[] = [];
   readonly #graph: StateGraph;
-  /** The step by which a state was reached; -1 if the temporal property was triggered there. And the state before it. */
+  /**
+   * The step by which a state was reached; -1 if the temporal property was triggered there. And the state
+   * before it.
+   */
   readonly #reachedBy: Int32Array;
   readonly #reachedFrom: Int32Array;
 
@@ -151,7 +168,8 @@ class PendingRegion {
     let nextTriggered = 0;
     for (let at = 0; at < queue.length || nextTriggered < triggered.length;) {
       const start = triggered[nextTriggered];
-      // States are visited in the order of their distance, whether the temporal property is triggered there or earlier.
+      // States are visited in the order of their distance, whether the temporal property is triggered there
+      // or earlier.
       if (start !== undefined && (at === queue.length || depth[start]! <= this.distance[queue[at]!]!)) {
         nextTriggered++;
         reach(start, depth[start]!, -1, -1);

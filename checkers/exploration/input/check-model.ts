@@ -23,7 +23,10 @@ import {
   type Witness,
 } from "../../../model/specification/index.ts";
 
-/* Modules in JavaScript were not checked by a compiler. A misspelt field would be ignored, and with it perhaps a property. */
+/*
+ * Modules in JavaScript were not checked by a compiler. A misspelt field would be ignored, and with it
+ * perhaps a property.
+ */
 
 /** The name of the verdict about deadlocks. No property may have it. */
 export const deadlockName = "Deadlock";

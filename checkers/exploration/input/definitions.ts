@@ -1,8 +1,8 @@
 import type { ModelDefinition } from "../../../model/index.ts";
 
 /**
- * The model definitions that a module exports, without duplicates. A module that was written for `require` can export one,
- * or an object with several.
+ * The model definitions that a module exports, without duplicates. A module that was written for `require`
+ * can export one, or an object with several.
  */
 export function definitionsOf(module: unknown): readonly ModelDefinition[] {
   if (typeof module !== "object" || module === null) return [];

@@ -6,8 +6,8 @@ import type {
 } from "../../../model/specification/index.ts";
 
 /**
- * Completes and checks a model's parameters. Parameters that are not given have the variant's default, or else the
- * model's. Throws InputError if one is unknown or out of range.
+ * Completes and checks a model's parameters. Parameters that are not given have the variant's default, or
+ * else the model's. Throws InputError if one is unknown or out of range.
  */
 export function completeParameters(
   definition: ModelDefinition,

@@ -7,8 +7,8 @@ import {
 } from "../../../model/specification/index.ts";
 
 /**
- * The model with only the properties that are named; all if no names are given. A witness that is named becomes the
- * invariant that no state shows it. Its counterexample is a path to such a state.
+ * The model with only the properties that are named; all if no names are given. A witness that is named
+ * becomes the invariant that no state shows it. Its counterexample is a path to such a state.
  */
 export function selectProperties(
   model: Model<unknown>,

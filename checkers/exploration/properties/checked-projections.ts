@@ -3,17 +3,19 @@ import { field } from "../steps/effect-record.ts";
 import type { Packing, Row } from "../states/packing.ts";
 
 /**
- * Finds new states that need not be checked, because they agree with an earlier state in everything that predicates have
- * ever read. It remembers hashes of these parts of rows. If a hash is forgotten, a state is checked once more.
+ * Finds new states that need not be checked, because they agree with an earlier state in everything that
+ * predicates have ever read. It remembers hashes of these parts of rows. If a hash is forgotten, a state is
+ * checked once more.
  *
- * Workers must not share the hashes. A hash is added before its state is checked. If a predicate then reads something new,
- * only the worker that checks the state notices in time, and goes back to the states that it has skipped.
+ * Workers must not share the hashes. A hash is added before its state is checked. If a predicate then reads
+ * something new, only the worker that checks the state notices in time, and goes back to the states that it
+ * has skipped.
  */
 export class Projections {
   readonly #seen: HashCache = new HashCache();
   /**
-   * The start value of hashes. It differs for other components and other packings, so that their hashes are not
-   * found.
+   * The start value of hashes. It differs for other components and other packings, so that their hashes are
+   * not found.
    */
   #seed = 0;
   /** The words of rows that are hashed, and a mask for each. */
@@ -43,8 +45,9 @@ export class Projections {
   }
 
   /**
-   * Adds new rows, as `appendSuccessors` made them from `fresh`, unless their effect has the list number `emptyList`.
-   * Writes the positions in `fresh` of those that must be checked, and returns how many there are.
+   * Adds new rows, as `appendSuccessors` made them from `fresh`, unless their effect has the list number
+   * `emptyList`. Writes the positions in `fresh` of those that must be checked, and returns how many there
+   * are.
    */
   addAll(
     rows: Row,
@@ -59,7 +62,8 @@ export class Projections {
     unseen: Int32Array,
   ): number {
     this.#reserve(end - begin);
-    const [lo, hi] = [this.#lo, this.#hi];
+    const lo = this.#lo;
+    const hi = this.#hi;
     const selected = hashProjections(
       rows,
       to,
@@ -89,9 +93,9 @@ export class Projections {
 }
 
 /**
- * Hashes the masked `words` of the new rows `begin` to `end` of `fresh`, which start at `to`. Skips rows whose effect
- * has the list number `emptyList`. Writes the hashes into `los` and `his` and the positions in `fresh` into `selected`.
- * Returns how many there are.
+ * Hashes the masked `words` of the new rows `begin` to `end` of `fresh`, which start at `to`. Skips rows
+ * whose effect has the list number `emptyList`. Writes the hashes into `los` and `his` and the positions in
+ * `fresh` into `selected`. Returns how many there are.
  */
 function hashProjections(
   rows: Int32Array,

@@ -1,8 +1,8 @@
 import type { Effects } from "../steps/effects.ts";
 
 /**
- * A list for each effect, valid until something new is learnt about properties. An effect's record holds the number of
- * its list. The number of the empty list is `emptyList`.
+ * A list for each effect, valid until something new is learnt about properties. An effect's record holds the
+ * number of its list. The number of the empty list is `emptyList`.
  */
 export class EffectLists<T> {
   /** The number of the empty list, which loops over many effects can skip. */

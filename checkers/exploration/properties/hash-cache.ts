@@ -3,8 +3,8 @@ const slotsMax = 2 ** 22;
 const growth = 4;
 
 /**
- * A set of 64-bit hashes that may forget some: a new hash can replace an old one, and all are lost when it grows. Use it
- * for work that may be done twice, but must not be left undone.
+ * A set of 64-bit hashes that may forget some: a new hash can replace an old one, and all are lost when it
+ * grows. Use it for work that may be done twice, but must not be left undone.
  */
 export class HashCache {
   /** Keeps V8 from removing reads whose only purpose is to fetch slots into the processor's cache. */
@@ -18,8 +18,8 @@ export class HashCache {
   }
 
   /**
-   * Adds `count` hashes. Their low halves must not be 0. `positions` holds a number for each hash; the numbers of new
-   * hashes are moved to its beginning. Returns how many are new.
+   * Adds `count` hashes. Their low halves must not be 0. `positions` holds a number for each hash; the
+   * numbers of new hashes are moved to its beginning. Returns how many are new.
    */
   add(lo: Int32Array, hi: Int32Array, count: number, positions: Int32Array): number {
     const slots = this.#slots.length >>> 1;
@@ -45,9 +45,9 @@ function touchCached(slots: Int32Array, slotMask: number, lo: Int32Array, count:
 }
 
 /**
- * Adds hashes to `slots`, which holds pairs. `slotMask` is the number of slots minus one; the number is a power of two.
- * If all slots of a home are taken, a hash replaces another one. Moves the `positions` of new hashes to the beginning
- * and returns how many are new.
+ * Adds hashes to `slots`, which holds pairs. `slotMask` is the number of slots minus one; the number is a
+ * power of two. If all slots of a home are taken, a hash replaces another one. Moves the `positions` of new
+ * hashes to the beginning and returns how many are new.
  */
 function addCached(
   slots: Int32Array,

@@ -10,7 +10,10 @@ const store = new ValueStore(makeValueLog(), 1, false, { added() {}, reordered()
 const recorder = new Recorder(layoutOf({ initial: [{ a: 0, b: 0 }] } as never), store, () => {});
 const readsBoth = (): boolean => recorder.readId(0) + recorder.readId(1) >= 0;
 
-/** Asks a condition about the ids from 0 to `count`, each `times` in a row. Returns how often it was evaluated. */
+/**
+ * Asks a condition about the ids from 0 to `count`, each `times` in a row. Returns how often it was
+ * evaluated.
+ */
 function ask(outcomes: Outcomes, count: number, times: number): number {
   let evaluations = 0;
   for (let i = 0; i < count * times; i++) {

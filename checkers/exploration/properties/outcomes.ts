@@ -18,8 +18,9 @@ const directShare = 1 / 3;
 const firstChoice = 2000;
 
 /**
- * The results of one condition, remembered for the values that it read. A type invariant reads the whole state, so its
- * results would fill the memory and never be used. Such a condition is *direct*: it is evaluated each time.
+ * The results of one condition, remembered for the values that it read. A type invariant reads the whole
+ * state, so its results would fill the memory and never be used. Such a condition is *direct*: it is
+ * evaluated each time.
  */
 export class Outcomes {
   /** The condition's root in the trie; 0 until a result is remembered. */
@@ -51,7 +52,10 @@ export class Outcomes {
     this.#lookups++;
   }
 
-  /** Evaluates the condition in a state (see `Recorder.evaluate`), and returns the leaf. Throws as `Trie.insert` does. */
+  /**
+   * Evaluates the condition in a state (see `Recorder.evaluate`), and returns the leaf. Throws as
+   * `Trie.insert` does.
+   */
   learn(
     recorder: Recorder,
     ids: Ids,

@@ -26,11 +26,16 @@ export interface Predicate {
   readonly evaluate: (now: Now<unknown>) => PropertyResult;
   /** The function that the model's author wrote. */
   readonly author: unknown;
-  /** The flag to set when the condition is true: for an invariant "exercised", for a witness "seen"; or `noFlag`. */
+  /**
+   * The flag to set when the condition is true: for an invariant "exercised", for a witness "seen"; or
+   * `noFlag`.
+   */
   readonly trueFlag: number;
   /** The flag to set when the condition is false; or `noFlag`. */
   readonly falseFlag: number;
-  /** The property for all its parameter lists, as it is audited; undefined for the engine's own predicates. */
+  /**
+   * The property for all its parameter lists, as it is audited; undefined for the engine's own predicates.
+   */
   readonly condition?: Condition;
 }
 
@@ -45,9 +50,9 @@ export type AuditCondition = (
 ) => void;
 
 /**
- * Checks states. The result of a predicate is remembered for the ids of the components that it reads. If a step writes
- * nothing that a predicate has ever read, the predicate is skipped, because its result has not changed. States that
- * agree in everything that predicates read are checked once (see `projections`).
+ * Checks states. The result of a predicate is remembered for the ids of the components that it reads. If a
+ * step writes nothing that a predicate has ever read, the predicate is skipped, because its result has not
+ * changed. States that agree in everything that predicates read are checked once (see `projections`).
  */
 export class Predicates {
   readonly all: readonly Predicate[];
@@ -114,8 +119,9 @@ export class Predicates {
   }
 
   /**
-   * What the search has claimed about a state that it expands, whether it checked the state or skipped it: no invariant is false, the
-   * constraint is true, and the flags know of every invariant that it exercises and every witness that it shows.
+   * What the search has claimed about a state that it expands, whether it checked the state or skipped it: no
+   * invariant is false, the constraint is true, and the flags know of every invariant that it exercises and
+   * every witness that it shows.
    */
   claims(ids: Ids): (readonly [Condition, PropertyResult])[] {
     return [...this.#firsts.keys()].flatMap((condition): (readonly [Condition, PropertyResult])[] => {
@@ -129,8 +135,8 @@ export class Predicates {
   }
 
   /**
-   * The first invariant that a state violates; undefined if there is none. Also looks for witnesses. Invariants after
-   * the first violated one are not evaluated, as in TLC: what they read may make no sense.
+   * The first invariant that a state violates; undefined if there is none. Also looks for witnesses.
+   * Invariants after the first violated one are not evaluated, as in TLC: what they read may make no sense.
    */
   check(ids: Ids): Predicate | undefined {
     let broken: Predicate | undefined;
@@ -153,7 +159,9 @@ export class Predicates {
     );
   }
 
-  /** Adopts what other workers have learnt, and a new packing. Call it before checking other workers' states. */
+  /**
+   * Adopts what other workers have learnt, and a new packing. Call it before checking other workers' states.
+   */
   catchUp(packing: Packing = this.#packing): void {
     const { version } = this.#knowledge;
     if (version === this.#version && packing === this.#packing) return;
@@ -230,7 +238,9 @@ export class Predicates {
   }
 }
 
-/** The model's invariants and witnesses as predicates. Each property has one flag; flags are numbered from 0. */
+/**
+ * The model's invariants and witnesses as predicates. Each property has one flag; flags are numbered from 0.
+ */
 export function statePredicates({ invariants = [], witnesses = [] }: Model<unknown>): Predicate[] {
   return [
     ...invariants.flatMap(({ name, parameters, holds }, flag) =>

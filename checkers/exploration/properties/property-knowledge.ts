@@ -5,11 +5,11 @@ const mark = { none: 0, set: 1, counted: 2 } as const;
 const headerBytes = 8;
 
 /**
- * What all workers have found out about a model's properties: which components each predicate has read, and flags, such
- * as which properties were exercised.
+ * What all workers have found out about a model's properties: which components each predicate has read, and
+ * flags, such as which properties were exercised.
  *
- * Workers must share what properties read, because a state that one worker has checked can be expanded by another. A
- * worker that takes a chunk sees everything that was learnt before the chunk was handed over.
+ * Workers must share what properties read, because a state that one worker has checked can be expanded by
+ * another. A worker that takes a chunk sees everything that was learnt before the chunk was handed over.
  */
 export class Knowledge {
   readonly buffer: SharedArrayBuffer;
@@ -50,7 +50,9 @@ export class Knowledge {
     this.#note(this.#flags, flag);
   }
 
-  /** Sets a mark. Afterwards the version counts it, even if another worker is setting the same mark just now. */
+  /**
+   * Sets a mark. Afterwards the version counts it, even if another worker is setting the same mark just now.
+   */
   #note(marks: Uint8Array, at: number): void {
     if (marks[at] === mark.counted) return;
     Atomics.store(marks, at, mark.set);

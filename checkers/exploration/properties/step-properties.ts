@@ -31,7 +31,10 @@ interface Part {
   readonly author: unknown;
   /** True if the property takes the action as an argument. */
   readonly namesAction: boolean;
-  /** Its predicate, which checks steps that change nothing that the property reads. It also holds what the property has read. */
+  /**
+   * Its predicate, which checks steps that change nothing that the property reads. It also holds what the
+   * property has read.
+   */
   readonly predicate: number;
   /** True if that predicate cannot tell, so that all steps must be checked. */
   readonly needsAllSteps: boolean;
@@ -45,8 +48,8 @@ interface Part {
 }
 
 /**
- * A lookup in a part's trie that the effect alone does not decide, so each of its steps must finish it. `reference`
- * is the node at which to continue, the leaf "false", or 0 if the trie lacks the effect's path.
+ * A lookup in a part's trie that the effect alone does not decide, so each of its steps must finish it.
+ * `reference` is the node at which to continue, the leaf "false", or 0 if the trie lacks the effect's path.
  */
 interface PendingLookup {
   readonly part: number;
@@ -54,12 +57,13 @@ interface PendingLookup {
 }
 
 /**
- * Checks steps. Results are remembered for what a property reads of the states before and after. Most are decided once
- * for each effect, by what the effect read and wrote. The others need a lookup in the state before.
+ * Checks steps. Results are remembered for what a property reads of the states before and after. Most are
+ * decided once for each effect, by what the effect read and wrote. The others need a lookup in the state
+ * before.
  *
- * If a step writes nothing that a property has ever read, the states before and after look the same to the property.
- * Such steps are not checked one by one. Instead, each new state is checked as if it followed itself. Only if that could
- * violate or exercise the property, all steps are checked.
+ * If a step writes nothing that a property has ever read, the states before and after look the same to the
+ * property. Such steps are not checked one by one. Instead, each new state is checked as if it followed
+ * itself. Only if that could violate or exercise the property, all steps are checked.
  */
 export class StepProperties {
   readonly parts: readonly Part[];
@@ -153,7 +157,10 @@ export class StepProperties {
     );
   }
 
-  /** Follows each affected part's trie as far as the effect's own reads and writes lead, and returns what is undecided. */
+  /**
+   * Follows each affected part's trie as far as the effect's own reads and writes lead, and returns what is
+   * undecided.
+   */
   #findPendingLookups(record: number, row: Row, rowOffset: number): PendingLookup[] {
     this.catchUp();
     const effect = this.#effects.records[record + field.effect]!;
@@ -221,7 +228,8 @@ export class StepProperties {
     this.#loadStep(record, row, rowOffset);
     const known = part.outcomes.find(this.#step);
     if (known !== 0) return known;
-    const [recorder, components] = [this.#recorder, this.#components];
+    const recorder = this.#recorder;
+    const components = this.#components;
     const leaf = attempt(part.name, part.author, () =>
       part.outcomes.learn(recorder, this.#step, true, (before) =>
         part.evaluate(before, recorder.trackState(components), this.#taken),
@@ -288,7 +296,9 @@ function partsOf(
   });
 }
 
-/** The properties as predicates on states, for steps that change nothing. They are checked for every action. */
+/**
+ * The properties as predicates on states, for steps that change nothing. They are checked for every action.
+ */
 export function stutteringPredicates(
   model: Model<unknown>,
   parts: readonly Part[],
@@ -308,8 +318,8 @@ export function stutteringPredicates(
 }
 
 /**
- * Checks a property on a step that changes nothing, for each of these actions. False means that all real steps must be
- * checked. An error also gives false, because the model may never take such a step.
+ * Checks a property on a step that changes nothing, for each of these actions. False means that all real
+ * steps must be checked. An error also gives false, because the model may never take such a step.
  */
 function stutteringOf(
   { evaluate, namesAction }: Part,

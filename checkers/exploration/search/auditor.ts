@@ -25,7 +25,10 @@ import type { Rows, Steps } from "../steps/step-finder.ts";
 import type { Transitions } from "../steps/transitions.ts";
 import { Revisits } from "./revisits.ts";
 
-/** Which states are audited as a whole: a sample, all of them, or none, if the result is confirmed in another way. */
+/**
+ * Which states are audited as a whole: a sample, all of them, or none, if the result is confirmed in another
+ * way.
+ */
 export type AuditScope = "sample" | "all" | "none";
 
 /** The parts of a `Program` whose claims are audited. */
@@ -44,7 +47,10 @@ export interface Audited {
 export const comparesByIdentity =
   "compares lists, records or sets with ===, includes or indexOf: compare their contents with equal(a, b) from zabcheck/model";
 
-/** The number of flags in `Knowledge`: for each pair of fields, whether its order varies and whether it matters. */
+/**
+ * The number of flags in `Knowledge`: for each pair of fields, whether its order varies and whether it
+ * matters.
+ */
 export const orderFlags: number = 2 * pairNumbers;
 const orderFlag = { varies: 0, matters: pairNumbers } as const;
 
@@ -52,8 +58,8 @@ const orderFlag = { varies: 0, matters: pairNumbers } as const;
 const rowsPerWork = 200;
 
 /**
- * Chooses what to audit, collects what the engine claims about it, and turns a difference into an error: ModelError if the model is
- * to blame, and OperationError otherwise.
+ * Chooses what to audit, collects what the engine claims about it, and turns a difference into an error:
+ * ModelError if the model is to blame, and OperationError otherwise.
  */
 export class Auditor {
   /** The position of the row that is being audited. */
@@ -83,8 +89,8 @@ export class Auditor {
   }
 
   /**
-   * Audits rows that the search has expanded, and returns how many it has audited as a whole. `steps` must find all their steps.
-   * Only states that are expanded for the first time are audited as a whole.
+   * Audits rows that the search has expanded, and returns how many it has audited as a whole. `steps` must
+   * find all their steps. Only states that are expanded for the first time are audited as a whole.
    */
   expanded(rows: Rows, steps: () => Steps, areNew: boolean): number {
     const count = areNew ? this.#auditWholeStates(rows, steps) : 0;
@@ -98,7 +104,8 @@ export class Auditor {
     const { model, transitions } = this.#program;
     const done = new Set<number>();
     for (const { row, action: index, urgency, reads } of transitions.suspects.drain()) {
-      const [action, key] = [model.actions[index]!, row * model.actions.length + index];
+      const action = model.actions[index]!;
+      const key = row * model.actions.length + index;
       if (urgency === "first")
         this.#revisits?.add(action, reads, this.#idsOf(rows.rows, rows.first + row * rows.stride));
       if (!done.has(key) && this.#spend(urgency, () => this.#auditRow(rows, row, steps, [action], false)))
@@ -124,7 +131,10 @@ export class Auditor {
       this.#spend(urgency === "none" ? "new" : urgency, () => this.#checkCondition(condition, ids));
   }
 
-  /** Audits earlier calls in those of these rows that `Revisits` finds. Without steps it audits only conditions. */
+  /**
+   * Audits earlier calls in those of these rows that `Revisits` finds. Without steps it audits only
+   * conditions.
+   */
   revisit(rows: Rows, steps?: () => Steps): void {
     const visit = (target: Action<unknown> | Condition, row: number): void => {
       this.row = row;
@@ -147,8 +157,9 @@ export class Auditor {
   }
 
   /**
-   * Throws ModelError if the order of two fields both varies and matters. Either alone is harmless. The two can be found at
-   * different times, by different workers, and in different variables, because records are copied.
+   * Throws ModelError if the order of two fields both varies and matters. Either alone is harmless. The two
+   * can be found at different times, by different workers, and in different variables, because records are
+   * copied.
    */
   #checkOrders(numbers: Iterable<number>): void {
     const isSet = (flag: number): boolean => this.#program.knowledge.flag(this.#firstFlag + flag);
@@ -195,7 +206,9 @@ export class Auditor {
     this.#ask(this.#program.stateOf(ids), [aboutCondition(condition)]);
   }
 
-  /** Audits the steps of some actions from one row, and its fingerprint. With `isWhole`, also all conditions. */
+  /**
+   * Audits the steps of some actions from one row, and its fingerprint. With `isWhole`, also all conditions.
+   */
   #auditRow(
     { rows, first, stride }: Rows,
     row: number,

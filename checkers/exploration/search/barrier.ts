@@ -1,8 +1,8 @@
 import { word } from "../storage/shared-memory.ts";
 
 /**
- * Waits until all workers have arrived. The last one runs `serial` while the others wait. With one worker there is no
- * waiting.
+ * Waits until all workers have arrived. The last one runs `serial` while the others wait. With one worker
+ * there is no waiting.
  */
 export function awaitBarrier(control: Int32Array, workers: number, serial: () => void): void {
   const generation = Atomics.load(control, word.generation);

@@ -150,7 +150,8 @@ export class BreadthFirst {
   #synchronize(): void {
     this.#publishCounts();
     this.#publishCoverage();
-    // Duplicates are removed before the table is written to disk. For that, all chunks must have been handed over.
+    // Duplicates are removed before the table is written to disk. For that, all chunks must have been handed
+    // over.
     if (Atomics.load(this.control, word.pause) === pauseReason.writeOut) this.#expansion.finish();
     awaitBarrier(this.control, this.#options.workers, () => {
       const { control } = this;
@@ -211,7 +212,9 @@ export class BreadthFirst {
     else this.#options.betweenLevels?.(this.frontier);
   }
 
-  /** Grows the table, or writes it to disk, until this many states fit. Returns false if neither is possible. */
+  /**
+   * Grows the table, or writes it to disk, until this many states fit. Returns false if neither is possible.
+   */
   #makeRoom(states: number): boolean {
     this.#publishCounts();
     // Every other worker may be adding a batch, too.
@@ -219,7 +222,8 @@ export class BreadthFirst {
     const atOnce = states + (workers - 1) * batchMax;
     while (!this.visited.hasRoom(atOnce)) {
       if (Atomics.load(this.control, word.stop) === stopReason.memory) return false;
-      // On disk there is room for the table, but not for the parents. So they get the other half of the memory.
+      // On disk there is room for the table, but not for the parents. So they get the other half of the
+      // memory.
       const mayGrow = spill === null || this.visited.bytesGrown <= this.#options.memoryBytesMax / 2;
       const canGrow = mayGrow && this.#hasMemory(this.visited.bytesGrown - this.visited.bytes);
       const canWrite =

@@ -4,14 +4,16 @@ import { field } from "../steps/effect-record.ts";
 const instanceAt: number = field.instance;
 
 /**
- * The number of the row that begins `distance` ints after the first one. `perInt` is 1 / stride: this is faster than a
- * division.
+ * The number of the row that begins `distance` ints after the first one. `perInt` is 1 / stride: this is
+ * faster than a division.
  */
 function rowOf(distance: number, perInt: number): number {
   return ((distance + 0.5) * perInt) | 0;
 }
 
-/** Stores the parents of the new states `begin` to `end` of `fresh`, and counts the states for each instance. */
+/**
+ * Stores the parents of the new states `begin` to `end` of `fresh`, and counts the states for each instance.
+ */
 export function noteParents(
   effects: Int32Array,
   offsets: Int32Array,
@@ -51,8 +53,8 @@ export function countInstances(
 }
 
 /**
- * Writes the positions of effects whose list number, a field of their record, differs from `emptyList`. Returns how many
- * there are.
+ * Writes the positions of effects whose list number, a field of their record, differs from `emptyList`.
+ * Returns how many there are.
  */
 export function selectWithLists(
   records: Int32Array,

@@ -16,7 +16,10 @@ export const batchMax = 512;
 /** Stands for a state or an instance that a violation does not have. */
 const none = -1;
 
-/** A violation at a step or at an initial state. For an initial state, `parent` is -1 and `instance` is its number. */
+/**
+ * A violation at a step or at an initial state. For an initial state, `parent` is -1 and `instance` is its
+ * number.
+ */
 export interface ViolatingStep {
   readonly kind: "invariant" | "step" | "deadlock";
   readonly property: string;
@@ -30,8 +33,8 @@ export interface ViolatingStep {
 /** What an expansion needs from the search. */
 export interface SearchHooks {
   /**
-   * Makes room for this many new states, and waits for other workers if necessary. Returns false if there is no
-   * memory.
+   * Makes room for this many new states, and waits for other workers if necessary. Returns false if there is
+   * no memory.
    */
   makeRoom(states: number): boolean;
   found(finding: ViolatingStep): void;
@@ -45,9 +48,9 @@ interface Source extends Rows {
 /**
  * Expands chunks of the current level into chunks of the next. Each worker has one.
  *
- * For a chunk, it finds all steps and the fingerprints of their successors, checks the step properties, and audits a
- * sample. Then it inserts the fingerprints into the table in batches. Only the successors that prove new are built as
- * rows, and checked against the invariants.
+ * For a chunk, it finds all steps and the fingerprints of their successors, checks the step properties, and
+ * audits a sample. Then it inserts the fingerprints into the table in batches. Only the successors that prove
+ * new are built as rows, and checked against the invariants.
  */
 export class Expansion {
   /** The number of successors and of new states for each instance. */
@@ -74,7 +77,9 @@ export class Expansion {
   #prints: Int32Array = new Int32Array(0);
   #lo: Int32Array = new Int32Array(0);
   #hi: Int32Array = new Int32Array(0);
-  /** Positions in a batch: of new states, of those that satisfy the constraint, and of those to be checked. */
+  /**
+   * Positions in a batch: of new states, of those that satisfy the constraint, and of those to be checked.
+   */
   readonly #fresh: Int32Array = new Int32Array(batchMax);
   readonly #within: Int32Array = new Int32Array(batchMax);
   readonly #selected: Int32Array = new Int32Array(batchMax);
@@ -225,7 +230,9 @@ export class Expansion {
   #addAll(source: Source, steps: Steps, begin: number, end: number): boolean {
     const { predicates } = this.#program;
     const { slots, scale } = this.#visited;
-    const [lo, hi, fresh] = [this.#lo, this.#hi, this.#fresh];
+    const lo = this.#lo;
+    const hi = this.#hi;
+    const fresh = this.#fresh;
     this.touched ^= touchHomes(slots, slotInts, scale, lo, begin, end);
     const within = predicates.hasConstraint ? this.#withinConstraint(source, steps, begin, end) : end - begin;
     const found = insertFingerprints(slots, scale, lo, hi, begin, begin + within, fresh, this.#isShared);
@@ -328,8 +335,8 @@ export class Expansion {
     const { records } = transitions.effects;
     let version: number;
     do {
-      // If a predicate reads something new, it may distinguish states that looked the same before. Then all are checked
-      // again.
+      // If a predicate reads something new, it may distinguish states that looked the same before. Then all
+      // are checked again.
       version = knowledge.version;
       predicates.catchUp();
       const count = predicates.projections.addAll(
@@ -364,11 +371,12 @@ export class Expansion {
   }
 
   /**
-   * Moves the fingerprints of successors that satisfy the constraint to the beginning of the batch, and returns how many
-   * there are. It leaves out visited ones.
+   * Moves the fingerprints of successors that satisfy the constraint to the beginning of the batch, and
+   * returns how many there are. It leaves out visited ones.
    */
   #withinConstraint(source: Source, steps: Steps, begin: number, end: number): number {
-    const [lo, hi] = [this.#lo, this.#hi];
+    const lo = this.#lo;
+    const hi = this.#hi;
     let count = 0;
     for (let i = begin; i < end; i++) {
       if (this.#visited.slot(lo[i]!, hi[i]!) >= 0 || !this.#satisfiesConstraint(source, steps, i)) continue;
@@ -379,7 +387,10 @@ export class Expansion {
     return count;
   }
 
-  /** True if a successor satisfies the constraint. One that does not is checked, but neither stored nor expanded. */
+  /**
+   * True if a successor satisfies the constraint. One that does not is checked, but neither stored nor
+   * expanded.
+   */
   #satisfiesConstraint(
     { rows, first, firstNumber, stride }: Source,
     { effects, offsets }: Steps,
@@ -404,7 +415,8 @@ export class Expansion {
 
   #widenCounts(): void {
     const length = 2 * this.#program.transitions.instances.length;
-    const [generated, fresh] = [this.generated, this.fresh];
+    const generated = this.generated;
+    const fresh = this.fresh;
     this.generated = new Float64Array(length);
     this.fresh = new Float64Array(length);
     this.generated.set(generated);

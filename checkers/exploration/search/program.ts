@@ -37,8 +37,8 @@ export interface ProgramOptions {
   /** The permutations under which states count as one, without the identity permutation. */
   readonly permutations: readonly Permutation[];
   /**
-   * Use one word for each component, so that rows never have to be converted. For searches that keep rows for a long
-   * time.
+   * Use one word for each component, so that rows never have to be converted. For searches that keep rows for
+   * a long time.
    */
   readonly unpacked?: boolean;
   /** True if other workers or checkpoints need the values that are met. */
@@ -145,7 +145,10 @@ export class Program {
     return this.packing.words + this.fingerprints.width;
   }
 
-  /** The stride of each packing that any worker has made. It adopts none of them, so it is safe in the middle of a chunk. */
+  /**
+   * The stride of each packing that any worker has made. It adopts none of them, so it is safe in the middle
+   * of a chunk.
+   */
   allStrides(): readonly number[] {
     this.store.catchUp();
     return [...this.packings, ...this.#announced].map(({ words }) => words + this.fingerprints.width);
@@ -168,8 +171,8 @@ export class Program {
   }
 
   /**
-   * What all workers have met: for each instance the place of its action in the model, and the number of pairs of values
-   * that could have the same hash.
+   * What all workers have met: for each instance the place of its action in the model, and the number of
+   * pairs of values that could have the same hash.
    */
   census(): { readonly actionsOfInstances: readonly number[]; readonly valuePairs: number } {
     const counts = [...this.store.counts];
@@ -205,7 +208,8 @@ export class Program {
   }
 
   /**
-   * The row of an initial state, with its fingerprints. Throws ModelError if the state contains something that is not a value.
+   * The row of an initial state, with its fingerprints. Throws ModelError if the state contains something
+   * that is not a value.
    */
   rowOf(state: unknown): Row {
     const ids = attempt("an initial state", undefined, () => this.recorder.idsOf(state));

@@ -10,15 +10,17 @@ interface Call<Target> {
   readonly target: Target;
   readonly reads: readonly number[];
   readonly ids: readonly number[];
-  /** The other entries of the tables that it has read, and the combinations of their ids that were audited. */
+  /**
+   * The other entries of the tables that it has read, and the combinations of their ids that were audited.
+   */
   readonly others: readonly number[];
   readonly seen: Set<string>;
 }
 
 /**
- * Finds states in which a call may show that a function distinguishes symmetric identities. `now.isStale[s1]` looks harmless in a
- * state in which all servers agree. Later states in which only the other servers differ do not run the function again, because its
- * result is remembered. So they are looked for here.
+ * Finds states in which a call may show that a function distinguishes symmetric identities. `now.isStale[s1]`
+ * looks harmless in a state in which all servers agree. Later states in which only the other servers differ
+ * do not run the function again, because its result is remembered. So they are looked for here.
  */
 export class Revisits<Target> {
   readonly #layout: Layout;
@@ -41,8 +43,9 @@ export class Revisits<Target> {
   }
 
   /**
-   * Looks through some rows for each call, the latest first, because late code is the most likely to be rare. `attempt` may refuse to
-   * run a search, which ends them all. A search calls `visit` with each row that it finds.
+   * Looks through some rows for each call, the latest first, because late code is the most likely to be rare.
+   * `attempt` may refuse to run a search, which ends them all. A search calls `visit` with each row that it
+   * finds.
    */
   search(
     { rows, first, stride, count }: Rows,

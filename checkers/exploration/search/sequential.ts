@@ -84,7 +84,10 @@ export abstract class Sequential {
     return this.locateError(node, () => predicates.constraint(ids)) ? node : undefined;
   }
 
-  /** The enabled effects of a node. Reports a deadlock if there are none. The array is valid until the next call. */
+  /**
+   * The enabled effects of a node. Reports a deadlock if there are none. The array is valid until the next
+   * call.
+   */
   protected enabled(node: PathNode): Int32Array {
     const { effects, count } = this.locateError(node, () => this.#finder.find(oneRow(node.row)));
     if (count === 0 && this.options.deadlock) this.#reportViolation("deadlock", "Deadlock", node);

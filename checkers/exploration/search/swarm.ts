@@ -11,9 +11,10 @@ const faultFactor = 1 / 4;
 const omissionProbability = 1 / 4;
 
 /**
- * Draws the weight of each action for one walk, and leaves out some kinds of fault (Groce et al., Swarm Testing, ISSTA 2012). With
- * equal weights, every walk uses up its faults early, and no thread stays behind for long. Differs: the paper only leaves out
- * features. Here the weights also let one kind of step starve, as a slow disk does.
+ * Draws the weight of each action for one walk, and leaves out some kinds of fault (Groce et al., Swarm
+ * Testing, ISSTA 2012). With equal weights, every walk uses up its faults early, and no thread stays behind
+ * for long. Differs: the paper only leaves out features. Here the weights also let one kind of step starve,
+ * as a slow disk does.
  */
 export function drawWeights(actions: readonly Action<unknown>[], random: Random): number[] {
   return actions.map(({ fault }) => {
@@ -23,9 +24,9 @@ export function drawWeights(actions: readonly Action<unknown>[], random: Random)
 }
 
 /**
- * Draws an enabled step with a probability that is proportional to the weight of its action. Returns the record of its effect;
- * undefined if no enabled step has a weight. Most states of a walk are new, and running all actions there would take most of the
- * time. So it tries instances in random order.
+ * Draws an enabled step with a probability that is proportional to the weight of its action. Returns the
+ * record of its effect; undefined if no enabled step has a weight. Most states of a walk are new, and running
+ * all actions there would take most of the time. So it tries instances in random order.
  */
 export function drawStep(
   transitions: Transitions,

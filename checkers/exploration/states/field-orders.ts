@@ -9,7 +9,10 @@ import {
 /** Two fields of a record. */
 export type FieldPair = readonly [string, string];
 
-/** Pairs of fields are numbered below this, so that workers can share flags about them. Different pairs may have one number. */
+/**
+ * Pairs of fields are numbered below this, so that workers can share flags about them. Different pairs may
+ * have one number.
+ */
 export const pairNumbers = 4096;
 
 export function numberOfPair(pair: FieldPair): number {

@@ -11,17 +11,20 @@ const firstRoom = 2;
 const identical: Permutation = new Map();
 
 /**
- * Computes fingerprints of states. A fingerprint is the exclusive or of the hashes of all components' values, each
- * hashed together with its place (Zobrist 1970). So a step changes it only by what the step writes.
+ * Computes fingerprints of states. A fingerprint is the exclusive or of the hashes of all components' values,
+ * each hashed together with its place (Zobrist 1970). So a step changes it only by what the step writes.
  *
- * With symmetry, a state has one fingerprint for each permutation: that of the permuted state. The smallest of them
- * identifies the orbit. All of them change incrementally.
+ * With symmetry, a state has one fingerprint for each permutation: that of the permuted state. The smallest
+ * of them identifies the orbit. All of them change incrementally.
  */
 export class Fingerprints {
   readonly permutations: readonly Permutation[];
   /** The number of ints in a state's fingerprints: two for each permutation. */
   readonly width: number;
-  /** The halves [lo, hi] for each component, id and permutation: `hashes[hashAt[component] + id * width + 2 * p]`. */
+  /**
+   * The halves [lo, hi] for each component, id and permutation:
+   * `hashes[hashAt[component] + id * width + 2 * p]`.
+   */
   hashes: Int32Array;
   readonly hashAt: Int32Array;
   /** For each component: the number of ids that fit. */
@@ -55,7 +58,10 @@ export class Fingerprints {
     );
   }
 
-  /** Adds the hashes of a variable's new value, whose own hash is given. A value that a view hides hashes to 0. */
+  /**
+   * Adds the hashes of a variable's new value, whose own hash is given. A value that a view hides hashes to
+   * 0.
+   */
   add(variable: number, id: number, own: Hash, value: () => Value): void {
     const isHidden = this.#layout.variables[variable]?.isHidden !== false;
     const components = this.#componentsOf[variable] ?? [];
@@ -105,11 +111,11 @@ export class Fingerprints {
 }
 
 /**
- * The smallest fingerprint of a row, which identifies its orbit. `prints` is where the row's fingerprints begin. A half
- * that is 0 becomes 1.
+ * The smallest fingerprint of a row, which identifies its orbit. `prints` is where the row's fingerprints
+ * begin. A half that is 0 becomes 1.
  *
- * The high half decides which one is smallest. The low half determines the place in the table and must stay evenly
- * distributed.
+ * The high half decides which one is smallest. The low half determines the place in the table and must stay
+ * evenly distributed.
  */
 export function leastFingerprint(row: Row, prints: number, width: number): Hash {
   let lo = row[prints]!;

@@ -1,7 +1,7 @@
 /**
- * Memory that workers share and that grows in place. Address space is reserved once, and pages are committed as needed.
- * Typed arrays on it have a fixed length, because V8 optimises those as well as ordinary arrays; it does not optimise
- * arrays that grow with their buffer.
+ * Memory that workers share and that grows in place. Address space is reserved once, and pages are committed
+ * as needed. Typed arrays on it have a fixed length, because V8 optimises those as well as ordinary arrays;
+ * it does not optimise arrays that grow with their buffer.
  */
 
 interface GrowableBuffer extends SharedArrayBuffer {
@@ -27,8 +27,8 @@ export function growable(bytes: number, bytesMax: number): SharedArrayBuffer {
 }
 
 /**
- * Makes a buffer at least `bytes` long. Returns false if that is impossible. Several threads may call it at the same
- * time.
+ * Makes a buffer at least `bytes` long. Returns false if that is impossible. Several threads may call it at
+ * the same time.
  */
 export function growTo(buffer: SharedArrayBuffer, bytes: number): boolean {
   const resizable = buffer as GrowableBuffer;
@@ -48,7 +48,9 @@ export function growTo(buffer: SharedArrayBuffer, bytes: number): boolean {
 }
 
 /** The states of a lock's word (Drepper, "Futexes Are Tricky", 2011). */
-const [free, held, awaited] = [0, 1, 2];
+const free = 0;
+const held = 1;
+const awaited = 2;
 /** Most sections are so short that trying again is cheaper than sleeping. */
 const spinsMax = 200;
 
@@ -65,8 +67,8 @@ export function unlock(words: Int32Array, index: number): void {
 }
 
 /**
- * Returns the array if it is long enough, or else a copy that is about four times as long. Unwritten pages take no memory,
- * so growing in large steps wastes nothing and saves copying.
+ * Returns the array if it is long enough, or else a copy that is about four times as long. Unwritten pages
+ * take no memory, so growing in large steps wastes nothing and saves copying.
  */
 export function withRoom(array: Int32Array, length: number): Int32Array {
   if (length <= array.length) return array;

@@ -42,8 +42,8 @@ export interface Variable {
 }
 
 /**
- * One entry of one variable, such as `msgs[s1][s2]`. Components are read and written as a whole. A state is a row of
- * the ids of their values.
+ * One entry of one variable, such as `msgs[s1][s2]`. Components are read and written as a whole. A state is a
+ * row of the ids of their values.
  */
 export interface Component {
   readonly index: number;
@@ -60,7 +60,10 @@ export interface Layout {
   readonly components: readonly Component[];
 }
 
-/** For each variable whose keys have changed in some state: how many levels of it are tables. Below them it is one entry. */
+/**
+ * For each variable whose keys have changed in some state: how many levels of it are tables. Below them it is
+ * one entry.
+ */
 export type TableDepths = { readonly [variable: string]: number };
 
 /** The key under which a model that is being explored has its `TableDepths`. */
@@ -70,7 +73,10 @@ export function tableDepthsOf(model: Model<unknown>): TableDepths {
   return (model as { readonly [tableDepths]?: TableDepths })[tableDepths] ?? {};
 }
 
-/** The depths with which an error would not have happened; undefined if no change of a table's keys has caused it. */
+/**
+ * The depths with which an error would not have happened; undefined if no change of a table's keys has caused
+ * it.
+ */
 export function depthsAvoiding(error: unknown): TableDepths | undefined {
   if (!(error instanceof ModelError)) return undefined;
   return (
@@ -80,8 +86,8 @@ export function depthsAvoiding(error: unknown): TableDepths | undefined {
 }
 
 /**
- * The layout of a model's states, taken from the first initial state. A `view` hides the ghosts. Throws ModelError if there
- * is no initial state.
+ * The layout of a model's states, taken from the first initial state. A `view` hides the ghosts. Throws
+ * ModelError if there is no initial state.
  */
 export function layoutOf(model: Model<unknown>, view: boolean = false): Layout {
   const first = model.initial[0];
@@ -134,8 +140,8 @@ export function componentName(variable: string, path: readonly Identity[]): stri
 }
 
 /**
- * Calls `visit` with each entry of a state or a table. Throws ModelError if the value's tables differ from those of the
- * first initial state.
+ * Calls `visit` with each entry of a state or a table. Throws ModelError if the value's tables differ from
+ * those of the first initial state.
  */
 export function forEachEntry(
   shape: Shape,
@@ -175,7 +181,9 @@ export function forEachTable(shape: Shape, value: Value, visit: (table: Value, n
     if (inner.kind !== "entry") forEachTable(inner, (value as Record<string, Value>)[key]!, visit);
 }
 
-/** The pairs of keys that a table, or a table inside it, has in another order than the first initial state. */
+/**
+ * The pairs of keys that a table, or a table inside it, has in another order than the first initial state.
+ */
 export function swappedEntries(shape: Shape, value: Value): FieldPair[] {
   if (shape.kind === "entry") return [];
   const table = value as Record<string, Value>;

@@ -13,20 +13,24 @@ export const fieldBitsMax = 30;
 const firstBits = 2;
 
 /**
- * Thrown if a value's id does not fit into its field. The rows are then packed with wider fields, and the work starts
- * again.
+ * Thrown if a value's id does not fit into its field. The rows are then packed with wider fields, and the
+ * work starts again.
  */
 export class PackingOutgrown extends Error {}
 
 /**
- * The places of components in a row. Each has a field that is as wide as its variable's values need. Small fields of
- * one identity share a word, so that one look at the word answers most of what guards ask about that server.
+ * The places of components in a row. Each has a field that is as wide as its variable's values need. Small
+ * fields of one identity share a word, so that one look at the word answers most of what guards ask about
+ * that server.
  *
- * A packing never changes. If a variable gets more values than its fields can hold, a wider packing follows. Rows of
- * earlier packings are converted when they are read.
+ * A packing never changes. If a variable gets more values than its fields can hold, a wider packing follows.
+ * Rows of earlier packings are converted when they are read.
  */
 export class Packing {
-  /** For each component: its word, how far the field is shifted in that word, and the field's mask before the shift. */
+  /**
+   * For each component: its word, how far the field is shifted in that word, and the field's mask before the
+   * shift.
+   */
   readonly word: Int32Array;
   readonly shift: Int32Array;
   readonly mask: Int32Array;
@@ -107,9 +111,9 @@ export function widestPacking(layout: Layout): Packing {
 }
 
 /**
- * The number of bits for each variable after one of them got too narrow. There is room for several times the present
- * values, because a new packing loses everything that was learnt with the old one. Variables that still have few values
- * keep their size: they may never grow.
+ * The number of bits for each variable after one of them got too narrow. There is room for several times the
+ * present values, because a new packing loses everything that was learnt with the old one. Variables that
+ * still have few values keep their size: they may never grow.
  */
 export function widened(bits: readonly number[], valueCounts: readonly number[]): number[] {
   return bits.map((width, variable) => {

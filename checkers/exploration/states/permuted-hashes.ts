@@ -16,8 +16,8 @@ export type Permutation = ReadonlyMap<Identity, Identity>;
 const rememberedMax = 2 ** 18;
 
 /**
- * Computes the hash of a value under each permutation. A model has many sets of messages, but few messages. So it
- * remembers the hashes of a set's elements. A set inside a list or a record is permuted as a whole.
+ * Computes the hash of a value under each permutation. A model has many sets of messages, but few messages.
+ * So it remembers the hashes of a set's elements. A set inside a list or a record is permuted as a whole.
  */
 export class PermutedHashes {
   readonly #permutations: readonly Permutation[];

@@ -5,8 +5,8 @@ import type { Permutation } from "./permuted-hashes.ts";
 const permutationsMax = 5040;
 
 /**
- * The permutations under which a model's states count as one, without the identity permutation: every combination of an
- * order of each symmetric set. Throws ModelError if there are too many.
+ * The permutations under which a model's states count as one, without the identity permutation: every
+ * combination of an order of each symmetric set. Throws ModelError if there are too many.
  */
 export function symmetriesOf({ identities }: Model<unknown>): readonly Permutation[] {
   const sets = identities.filter(({ symmetric }) => symmetric).map(({ members }) => members);
@@ -32,7 +32,9 @@ function factorial(n: number): number {
   return n < 2 ? 1 : n * factorial(n - 1);
 }
 
-/** All orders of some members. Each member is inserted at each place of every order of the members before it. */
+/**
+ * All orders of some members. Each member is inserted at each place of every order of the members before it.
+ */
 function ordersOf(members: readonly Identity[]): (readonly Identity[])[] {
   return members.reduce<(readonly Identity[])[]>(
     (orders, member) =>

@@ -14,7 +14,8 @@ import {
  * - integer: the integer itself
  * - part: the id of a value that has an entry of its own
  * - atom (any other value without parts): the length of its literal, whose 16-bit units follow
- * - list, set, record, Set, Map: the number of parts, whose bodies follow. A record and a Map have their keys first.
+ * - list, set, record, Set, Map: the number of parts, whose bodies follow. A record and a Map have their keys
+ *   first.
  */
 const forms = { integer: 0, part: 1, atom: 2, list: 3, set: 4, record: 5, nativeSet: 6, map: 7 } as const;
 const formBits = 3;
@@ -34,7 +35,10 @@ function formOf(value: object): number {
   return value instanceof Map ? forms.map : forms.record;
 }
 
-/** Appends a value to a body, and returns the body. `idOf` returns the id of a part; -1 if it must be written out. */
+/**
+ * Appends a value to a body, and returns the body. `idOf` returns the id of a part; -1 if it must be written
+ * out.
+ */
 export function writeBody(value: Value, idOf: (part: Value) => number, body: number[] = []): number[] {
   if (fitsIntoHead(value)) body.push(head(forms.integer, value));
   else if (typeof value === "object" && value !== null) {
@@ -57,7 +61,8 @@ export function writeBody(value: Value, idOf: (part: Value) => number, body: num
 /** Builds the value whose body begins at the cursor, and moves the cursor past it. */
 export function readBody(ints: Int32Array, cursor: { at: number }, partOf: (id: number) => Value): Value {
   const first = ints[cursor.at++]!;
-  const [form, number] = [first & (2 ** formBits - 1), first >> formBits];
+  const form = first & (2 ** formBits - 1);
+  const number = first >> formBits;
   if (form === forms.integer) return number;
   if (form === forms.part) return partOf(number);
   if (form === forms.atom) {

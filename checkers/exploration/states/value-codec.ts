@@ -9,8 +9,9 @@ import {
 } from "../../../model/specification/index.ts";
 
 /**
- * A value as JSON: identities `{"#id": "s1"}`, sets `{"#set": [...]}`, tables of identities `{"#map": [[key, value], ...]}`.
- * JavaScript's own Set and Map also have a `"#class"`. What JSON would lose is written as `{"#literal": "1n"}`.
+ * A value as JSON: identities `{"#id": "s1"}`, sets `{"#set": [...]}`, tables of identities
+ * `{"#map": [[key, value], ...]}`. JavaScript's own Set and Map also have a `"#class"`. What JSON would lose
+ * is written as `{"#literal": "1n"}`.
  */
 export type EncodedValue =
   | null

@@ -14,8 +14,8 @@ const growthBytesMax = 2 ** 26;
 const fullShare = 0.85;
 
 /**
- * Makes the log of all values, in the order in which they were first met. Workers share it, and it determines the ids
- * of values.
+ * Makes the log of all values, in the order in which they were first met. Workers share it, and it determines
+ * the ids of values.
  */
 export function makeValueLog(): SharedArrayBuffer {
   const log = growable(2 ** 16, bytesMax);
@@ -75,8 +75,9 @@ export class ValueLog {
   }
 
   /**
-   * Appends an entry, and returns the place of its body. Another worker may just have written the same value. So it reads all
-   * entries first, and returns -1 if `isKnown` is then true. Throws ModelError if the log is full.
+   * Appends an entry, and returns the place of its body. Another worker may just have written the same value.
+   * So it reads all entries first, and returns -1 if `isKnown` is then true. Throws ModelError if the log is
+   * full.
    */
   append(kind: number, { lo, hi }: Hash, body: readonly number[], isKnown: () => boolean): number {
     lock(this.ints, header.lock);

@@ -24,7 +24,10 @@ export function attempt<T>(name: string, author: unknown, run: () => T, paramete
   }
 }
 
-/** Turns what a function of the model threw into a ModelError that names the function, its parameters, and its place. */
+/**
+ * Turns what a function of the model threw into a ModelError that names the function, its parameters, and its
+ * place.
+ */
 export function failureOf(
   error: unknown,
   name: string,
@@ -38,9 +41,10 @@ export function failureOf(
 }
 
 /**
- * Turns an error for which a model is to blame into an InputError: "lock.js:14: Release(c1): ...", with the state below. Returns
- * any other error unchanged. It also knows errors from outside of `attempt`: by the user's bundled module in their stack, or
- * because zabcheck itself throws only instances of Error, with a stack.
+ * Turns an error for which a model is to blame into an InputError: "lock.js:14: Release(c1): ...", with the
+ * state below. Returns any other error unchanged. It also knows errors from outside of `attempt`: by the
+ * user's bundled module in their stack, or because zabcheck itself throws only instances of Error, with a
+ * stack.
  */
 export function blameModel(model: string, error: unknown): unknown {
   if (error instanceof InputError || error instanceof OperationError) return error;

@@ -14,8 +14,9 @@ export function decodeLeaf(leaf: number): number {
 }
 
 /**
- * The current state, and the leaves that it leads to in some tries. States that are expanded one after the other are mostly siblings
- * and differ in few components. So a trie is followed again only if a component on its last path has changed.
+ * The current state, and the leaves that it leads to in some tries. States that are expanded one after the
+ * other are mostly siblings and differ in few components. So a trie is followed again only if a component on
+ * its last path has changed.
  */
 export class Cursor {
   readonly ids: Ids;
@@ -23,7 +24,10 @@ export class Cursor {
   readonly #roots: Int32Array;
   readonly #leaves: Int32Array;
   readonly #packing: Packing;
-  /** Bit sets of tries, 32 in each word: the stale ones, the enabled ones, and for each component those that have read it. */
+  /**
+   * Bit sets of tries, 32 in each word: the stale ones, the enabled ones, and for each component those that
+   * have read it.
+   */
   readonly #stale: Int32Array;
   readonly #enabled: Int32Array;
   readonly #readers: Int32Array;
@@ -56,8 +60,8 @@ export class Cursor {
   }
 
   /**
-   * Calls `visit` with the effect of each enabled instance. If a trie lacks the current state's path, `learn` must add it and return the
-   * trie's root.
+   * Calls `visit` with the effect of each enabled instance. If a trie lacks the current state's path, `learn`
+   * must add it and return the trie's root.
    */
   forEachEnabled(store: Trie, learn: (trie: number) => number, visit: (n: number) => void): void {
     const enabled = this.#enabled;

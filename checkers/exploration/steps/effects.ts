@@ -12,7 +12,10 @@ export interface Evaluated {
   readonly writtenIds: readonly number[];
 }
 
-/** An effect's accesses begin with these fields. A pair (component, id) follows for each read, then for each write. */
+/**
+ * An effect's accesses begin with these fields. A pair (component, id) follows for each read, then for each
+ * write.
+ */
 const header = { instance: 0, readCount: 1, writeCount: 2 } as const;
 const headerInts = 3;
 
@@ -23,8 +26,9 @@ const firstRecordAt = 2;
 const allBits = -1;
 
 /**
- * All effects that were evaluated. Each is stored twice: as the components and ids that it read and wrote, which never
- * change, and as a record with which it is replayed on packed rows. The records are rewritten when the packing changes.
+ * All effects that were evaluated. Each is stored twice: as the components and ids that it read and wrote,
+ * which never change, and as a record with which it is replayed on packed rows. The records are rewritten
+ * when the packing changes.
  */
 export class Effects {
   /** See `field`. */
@@ -64,8 +68,8 @@ export class Effects {
   }
 
   /**
-   * Adds an effect and returns its number. Throws PackingOutgrown if an id does not fit into its field; nothing is
-   * added then.
+   * Adds an effect and returns its number. Throws PackingOutgrown if an id does not fit into its field;
+   * nothing is added then.
    */
   add(instance: number, { reads, ids: readIds, written: writes, writtenIds: writeIds }: Evaluated): number {
     for (let i = 0; i < writes.length; i++) {
@@ -162,7 +166,10 @@ export class Effects {
     for (let effect = 0; effect < this.count; effect++) this.#recordAt[effect] = this.#appendRecord(effect);
   }
 
-  /** Appends an effect's record. It allocates nothing, because some models have an effect for almost every step. */
+  /**
+   * Appends an effect's record. It allocates nothing, because some models have an effect for almost every
+   * step.
+   */
   #appendRecord(effect: number): number {
     const { width } = this.#fingerprints;
     const packing = this.#packing;
@@ -176,7 +183,8 @@ export class Effects {
     const records = (this.records = withRoom(this.records, firstWrite + writeInts * (end - writes)));
     for (let i = at; i < firstWrite; i++) records[i] = 0;
 
-    // One entry [word, bits that stay, new bits] for each written word. Components that share a word share the entry.
+    // One entry [word, bits that stay, new bits] for each written word. Components that share a word share
+    // the entry.
     let to = firstWrite;
     for (let w = writes; w < end; w += 2) {
       const component = accesses[w]!;

@@ -15,7 +15,10 @@ function isPowerOfFour(count: number): boolean {
   return (count & (count - 1)) === 0 && (count & 0x55555555) !== 0;
 }
 
-/** Finds the calls in which one action or property does something for the first time. Rare code shows itself in this way. */
+/**
+ * Finds the calls in which one action or property does something for the first time. Rare code shows itself
+ * in this way.
+ */
 export class Firsts {
   /** For each position: the bits of `access`. */
   readonly #touched: Uint8Array;
@@ -26,14 +29,20 @@ export class Firsts {
 
   readonly #catches: boolean;
 
-  /** `positions`: the number of ids that a call can read. `author`: the function that the model's author wrote. */
+  /**
+   * `positions`: the number of ids that a call can read. `author`: the function that the model's author
+   * wrote.
+   */
   constructor(positions: number, author: unknown) {
     // A function that catches errors may hide that it changes a value in place. Only the audit can see that.
     this.#catches = /\b(?:catch|finally)\b/.test(String(author));
     this.#touched = new Uint8Array(positions);
   }
 
-  /** Notes a call and its result, a number from 0 to 3. The 1st, 4th, 16th, ... occurrence of a result count as firsts, too. */
+  /**
+   * Notes a call and its result, a number from 0 to 3. The 1st, 4th, 16th, ... occurrence of a result count
+   * as firsts, too.
+   */
   note(
     { reads, written }: { readonly reads: readonly number[]; readonly written: readonly number[] },
     result: number,

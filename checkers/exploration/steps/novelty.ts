@@ -1,11 +1,15 @@
 /** One combination of values in this many is counted, chosen by its hash. */
 const sampling = 32;
-/** Beyond this many samples, further combinations count as new each time. Remembering them all would cost too much. */
+/**
+ * Beyond this many samples, further combinations count as new each time. Remembering them all would cost too
+ * much.
+ */
 const samplesMax = 2 ** 18;
 
 /**
- * Estimates how often the functions of one action or condition read a combination of values for the first time (distinct
- * sampling: Gibbons, VLDB 2001). The estimate only decides how they are run, so it cannot change a result.
+ * Estimates how often the functions of one action or condition read a combination of values for the first
+ * time (distinct sampling: Gibbons, VLDB 2001). The estimate only decides how they are run, so it cannot
+ * change a result.
  */
 export class Novelty {
   readonly #samples: Set<number> = new Set();
@@ -73,7 +77,9 @@ export class ActionNovelty {
     const listsPerSource = this.#computedLists / Math.max(1, this.#sourceCalls);
     const callsPerState = this.#fixed + this.#sources * (1 + listsPerSource);
     const calls = Math.max(1, states * callsPerState);
-    const [steps, newSteps, newOthers] = [this.#steps, this.#ofSteps.take(), this.#ofOtherCalls.take()];
+    const steps = this.#steps;
+    const newSteps = this.#ofSteps.take();
+    const newOthers = this.#ofOtherCalls.take();
     this.#steps = 0;
     if (newSteps + newOthers >= directShare * calls) return true;
     // Disabled calls often read the same values, so steps are counted separately.

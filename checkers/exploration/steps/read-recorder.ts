@@ -11,11 +11,15 @@ import type { ValueStore } from "../states/value-store.ts";
 import { Tracked, type Tracker } from "./tracked-state.ts";
 
 /** Values of `#readableGhost` besides the number of a variable. */
-const [noGhost, allGhosts] = [-1, -2];
+const noGhost = -1;
+const allGhosts = -2;
 
 /** Runs a model's functions on states and records which components they read and write. */
 export class Recorder implements Tracker {
-  /** The positions in the given ids that the last call read, in order and without duplicates; and the ids there. */
+  /**
+   * The positions in the given ids that the last call read, in order and without duplicates; and the ids
+   * there.
+   */
   readonly reads: number[] = [];
   readonly ids: number[] = [];
   /** The components that the last action wrote, and the ids of their new values. */
@@ -49,8 +53,8 @@ export class Recorder implements Tracker {
   }
 
   /**
-   * Evaluates a function of the state. Afterwards `reads` and `ids` say what its result depended on. Properties may read ghosts,
-   * but the constraint and the functions of parameter lists may not.
+   * Evaluates a function of the state. Afterwards `reads` and `ids` say what its result depended on.
+   * Properties may read ghosts, but the constraint and the functions of parameter lists may not.
    */
   evaluate<T>(state: Ids, seesGhosts: boolean, run: (now: Now<unknown>) => T): T {
     this.#state = state;
@@ -72,7 +76,10 @@ export class Recorder implements Tracker {
     }
   }
 
-  /** Evaluates an effect, and returns what it returns. Afterwards `written` and `writtenIds` say what it changed. */
+  /**
+   * Evaluates an effect, and returns what it returns. Afterwards `written` and `writtenIds` say what it
+   * changed.
+   */
   take(state: Ids, action: Action<unknown>, parameters: readonly Value[]): unknown {
     return this.evaluate(state, false, (now) => {
       const next = new Tracked(this.#layout.shape, this, 0, true);
@@ -97,7 +104,10 @@ export class Recorder implements Tracker {
     this.#tables.push(table);
   }
 
-  /** A clone keeps shared parts shared, so a write to one would change the other. A stored state does not know what was shared. */
+  /**
+   * A clone keeps shared parts shared, so a write to one would change the other. A stored state does not know
+   * what was shared.
+   */
   #checkSharing(): void {
     if (!this.isClonable || this.#shared === undefined) return;
     this.refuse(
@@ -171,12 +181,18 @@ export class Recorder implements Tracker {
   }
 }
 
-/** Empties a list. Setting its length to 0 would also take away its memory, and the next entry would need new memory. */
+/**
+ * Empties a list. Setting its length to 0 would also take away its memory, and the next entry would need new
+ * memory.
+ */
 function empty(list: unknown[]): void {
   while (list.length > 0) list.pop();
 }
 
-/** True for a matrix such as `Array(3).fill([0, 0])`. A stored row does not count: the store has made equal rows one object. */
+/**
+ * True for a matrix such as `Array(3).fill([0, 0])`. A stored row does not count: the store has made equal
+ * rows one object.
+ */
 function hasRowTwice(value: Value): boolean {
   if (!Array.isArray(value) || isFrozen(value)) return false;
   const rows = (value as readonly Value[]).filter((row) => Array.isArray(row) && !isFrozen(row));

@@ -1,10 +1,11 @@
 import { field, shapeBits, shapeMask, writeInts } from "./effect-record.ts";
 
 /*
- * An exploration spends most of its time in loops like those below. Each is a function of typed arrays and numbers alone:
- * V8 compiles array parameters that are never assigned to best (up to four times faster than fields or captured
- * variables). Each does one thing to a whole batch, so that the cache misses of neighbours overlap. Constants are copied into each module of loops,
- * because V8 folds a module's own constants into the code and loads imported ones at each use.
+ * An exploration spends most of its time in loops like those below. Each is a function of typed arrays and
+ * numbers alone: V8 compiles array parameters that are never assigned to best (up to four times faster than
+ * fields or captured variables). Each does one thing to a whole batch, so that the cache misses of neighbours
+ * overlap. Constants are copied into each module of loops, because V8 folds a module's own constants into the
+ * code and loads imported ones at each use.
  */
 const shapeAt: number = field.shape;
 const changeAt: number = field.change;
@@ -16,8 +17,8 @@ const intsPerWrite: number = writeInts;
  * Computes the fingerprints of `count` successors without making the successors. All fingerprints go into
  * `prints`, `width` ints for each successor; the smallest of each orbit goes into `lo` and `hi`.
  *
- * The high half decides which one is smallest. The low half determines the place in the table and must stay evenly
- * distributed.
+ * The high half decides which one is smallest. The low half determines the place in the table and must stay
+ * evenly distributed.
  */
 export function fingerprintSuccessors(
   rows: Int32Array,

@@ -43,11 +43,13 @@ const implicitLookups: readonly string[] = ["then", "toJSON"];
 const noIdentity = /^(?:null|undefined|none|nil|nobody|false|-1|)$/i;
 
 /**
- * A state or one of its tables, for one call of a model's function. `object` behaves like a plain object, and reports which entries
- * are read. Each call gets new objects, so a cache that is keyed by `now` or by a table cannot hide a read.
+ * A state or one of its tables, for one call of a model's function. `object` behaves like a plain object, and
+ * reports which entries are read. Each call gets new objects, so a cache that is keyed by `now` or by a table
+ * cannot hide a read.
  *
- * A draft (`next` and its tables) keeps what is assigned to it by reference, as any object does. So tables can be swapped, saved, or
- * filled after they were assigned. `reportWrites` looks at the result only when the action has returned.
+ * A draft (`next` and its tables) keeps what is assigned to it by reference, as any object does. So tables
+ * can be swapped, saved, or filled after they were assigned. `reportWrites` looks at the result only when the
+ * action has returned.
  */
 export class Tracked {
   readonly object: Record<string, Value>;
@@ -56,7 +58,10 @@ export class Tracked {
   readonly #call: number;
   readonly #offset: number;
   readonly #isDraft: boolean;
-  /** By position: the tables that were handed out, and the values that were assigned. Other positions are holes. */
+  /**
+   * By position: the tables that were handed out, and the values that were assigned. Other positions are
+   * holes.
+   */
   #slots: Value[] | undefined;
 
   constructor(shape: TableShape, tracker: Tracker, offset: number, isDraft: boolean) {
@@ -222,7 +227,10 @@ function accessorsOf(object: Record<string, Value>, key: string): PropertyDescri
   return { get: () => object[key], set, enumerable: true, configurable: true };
 }
 
-/** An ordinary object in front of a proxy, because `structuredClone` refuses proxies. A name that it lacks is `undefined`. */
+/**
+ * An ordinary object in front of a proxy, because `structuredClone` refuses proxies. A name that it lacks is
+ * `undefined`.
+ */
 function withAccessors(proxy: Record<string, Value>, { entries }: TableShape): Record<string, Value> {
   const object: Record<string, Value> = {};
   for (const key of entries.keys()) Object.defineProperty(object, key, accessorsOf(proxy, key));
@@ -235,7 +243,10 @@ function trackedOf(value: Value): Tracked | undefined {
   return (value as { readonly [self]?: Tracked } | null)?.[self];
 }
 
-/** Replaces the tracked objects in a value by plain records with their contents. Returns the value itself if it has none. */
+/**
+ * Replaces the tracked objects in a value by plain records with their contents. Returns the value itself if
+ * it has none.
+ */
 export function untracked(value: Value): Value {
   if (!hasTracked(value)) return value;
   if (Array.isArray(value) || value instanceof FiniteSet) return (value as readonly Value[]).map(untracked);

@@ -63,16 +63,21 @@ interface Plan {
 /** The results of a call that `Firsts` tells apart. */
 const callResult = { disabled: 0, taken: 1, noLists: 2, someLists: 3 } as const;
 
-/** The direct actions are chosen after this many states, and again whenever the number of states has doubled. */
+/**
+ * The direct actions are chosen after this many states, and again whenever the number of states has doubled.
+ */
 const firstChoice = 2000;
 
-/** The first step of each of this many instances deserves an audit. Parameters that come from the state can make millions. */
+/**
+ * The first step of each of this many instances deserves an audit. Parameters that come from the state can
+ * make millions.
+ */
 const auditedInstances = 256;
 
 /**
- * What the actions of a model do. For each instance, the author's function is run once for each combination of values
- * that it reads. After that its effect is replayed on ids. If the combinations rarely repeat, remembering them only costs
- * time and memory. Such an action is *direct*: it runs in every state.
+ * What the actions of a model do. For each instance, the author's function is run once for each combination
+ * of values that it reads. After that its effect is replayed on ids. If the combinations rarely repeat,
+ * remembering them only costs time and memory. Such an action is *direct*: it runs in every state.
  */
 export class Transitions {
   readonly instances: Instance[] = [];
@@ -84,12 +89,15 @@ export class Transitions {
   readonly #recorder: Recorder;
   readonly #trie: Trie = new Trie();
   /**
-   * The root of each instance in the trie: a node or a leaf; 0 before its first run. A leaf is `disabledLeaf` or `encodeLeaf(n)`, where n is the
-   * number of an effect. For a function of parameter lists, n is the number of a list of instances.
+   * The root of each instance in the trie: a node or a leaf; 0 before its first run. A leaf is `disabledLeaf`
+   * or `encodeLeaf(n)`, where n is the number of an effect. For a function of parameter lists, n is the
+   * number of a list of instances.
    */
   readonly #roots: number[] = [];
   readonly #sources: readonly ParameterSource[];
-  /** The last result of each such function. Several actions often share one: `\E m \in msgs : A(m) \/ B(m)`. */
+  /**
+   * The last result of each such function. Several actions often share one: `\E m \in msgs : A(m) \/ B(m)`.
+   */
   readonly #lastListed: Map<ParameterSource["lists"], Listed> = new Map();
   /** The lists of instances that these functions returned. */
   readonly #lists: (readonly number[])[] = [];
@@ -166,7 +174,10 @@ export class Transitions {
     return Math.max(firstChoice, 2 * this.#chosenAt);
   }
 
-  /** Chooses the direct actions again, from what they have read since the last call. `expanded` counts all states so far. */
+  /**
+   * Chooses the direct actions again, from what they have read since the last call. `expanded` counts all
+   * states so far.
+   */
   reconsider(expanded: number): void {
     this.setDirect(this.#novelty.map((novelty) => novelty.choosesDirect(expanded - this.#chosenAt)));
     this.#chosenAt = expanded;
@@ -183,8 +194,8 @@ export class Transitions {
   }
 
   /**
-   * Calls `enabled` with the number of each effect that is enabled in a row, either of the direct actions or of the others.
-   * Throws ModelError and PackingOutgrown.
+   * Calls `enabled` with the number of each effect that is enabled in a row, either of the direct actions or
+   * of the others. Throws ModelError and PackingOutgrown.
    */
   forEachEnabled(row: Row, at: number, isDirect: boolean, enabled: (effect: number) => void): void {
     const { remembered, direct, cursor } = (this.#plan ??= this.#makePlan());
@@ -197,8 +208,8 @@ export class Transitions {
   }
 
   /**
-   * For searches that try single instances: makes a row the current state, and returns the instances of each action there, enabled or
-   * not. No action may be direct.
+   * For searches that try single instances: makes a row the current state, and returns the instances of each
+   * action there, enabled or not. No action may be direct.
    */
   candidatesIn(row: Row): readonly (readonly number[])[] {
     const { remembered, cursor, fixedByAction } = (this.#plan ??= this.#makePlan());
@@ -228,7 +239,8 @@ export class Transitions {
   };
 
   #makePlan(): Plan {
-    const [remembered, direct] = [this.#candidatesOf(false), this.#candidatesOf(true)];
+    const remembered = this.#candidatesOf(false);
+    const direct = this.#candidatesOf(true);
     return {
       remembered,
       direct,

@@ -2,7 +2,9 @@ import { assert } from "../../../model/errors.ts";
 import { int32Max, withRoom } from "../states/growable-memory.ts";
 import type { Ids } from "../states/packing.ts";
 
-/** Thrown if a function read something different, or had a different result, after reading the same values. */
+/**
+ * Thrown if a function read something different, or had a different result, after reading the same values.
+ */
 export class TrieConflict extends Error {}
 
 /** The positions of the fields within a node. They are separate constants, which V8 folds into the code. */
@@ -12,10 +14,11 @@ const childCountField = 3;
 const nodeInts = 4;
 
 /**
- * Decision tries over the ids of components; many tries share one store. A node asks for one component. It has a child
- * for each id that was met there, in a small hash table whose hash is the id itself.
+ * Decision tries over the ids of components; many tries share one store. A node asks for one component. It
+ * has a child for each id that was met there, in a small hash table whose hash is the id itself.
  *
- * References: 0 means "not met yet", n > 0 is node n, and a negative number is a leaf, whose meaning the owner defines.
+ * References: 0 means "not met yet", n > 0 is node n, and a negative number is a leaf, whose meaning the
+ * owner defines.
  */
 export class Trie {
   /** For each node: [component, start of its children in `slots`, mask, children]. Node 0 is not used. */
@@ -47,9 +50,9 @@ export class Trie {
   }
 
   /**
-   * Adds a path: the components that were read, in order, their ids, and the leaf. Returns the root, which is new if
-   * `root` is 0. Throws TrieConflict if the path contradicts an earlier one. Then the function depends on something
-   * that it does not read.
+   * Adds a path: the components that were read, in order, their ids, and the leaf. Returns the root, which is
+   * new if `root` is 0. Throws TrieConflict if the path contradicts an earlier one. Then the function depends
+   * on something that it does not read.
    */
   insert(root: number, components: readonly number[], ids: readonly number[], leaf: number): number {
     if (components.length === 0) {
@@ -142,7 +145,10 @@ export function childOf(nodes: Int32Array, slots: Int32Array, node: number, id: 
   }
 }
 
-/** The distance to the next slot for an id (double hashing). Ids come in long runs, which linear probing would have to cross. */
+/**
+ * The distance to the next slot for an id (double hashing). Ids come in long runs, which linear probing would
+ * have to cross.
+ */
 function probeDistance(id: number): number {
   return (Math.imul(id, 0x9e3779b1) >>> 8) | 1;
 }

@@ -47,8 +47,8 @@ const clockPeriodMs = 2 ** 30;
 const pauseFactor = 10;
 
 /**
- * Writes a checkpoint to a folder while no worker runs. A rename makes it valid all at once. Throws OperationError if
- * it cannot be written; the previous checkpoint then stays valid.
+ * Writes a checkpoint to a folder while no worker runs. A rename makes it valid all at once. Throws
+ * OperationError if it cannot be written; the previous checkpoint then stays valid.
  */
 function writeCheckpoint(
   directory: string,
@@ -172,8 +172,9 @@ export interface Overflow {
 }
 
 /**
- * Fills the shared memory from a checkpoint before any worker runs. Returns the seconds spent before the checkpoint.
- * Throws InputError if there is no checkpoint, if it belongs to another model or version, or if it is damaged.
+ * Fills the shared memory from a checkpoint before any worker runs. Returns the seconds spent before the
+ * checkpoint. Throws InputError if there is no checkpoint, if it belongs to another model or version, or if
+ * it is damaged.
  */
 export function readCheckpoint(
   directory: string,
@@ -319,8 +320,8 @@ function readWhole(path: string, buffer: SharedArrayBuffer, bytes: number): void
 }
 
 /**
- * Writes checkpoints, but spends at most a tenth of the time on them. Each worker has one of these; they share the time
- * of the last checkpoint.
+ * Writes checkpoints, but spends at most a tenth of the time on them. Each worker has one of these; they
+ * share the time of the last checkpoint.
  */
 export class Checkpoints {
   readonly #directory: string;

@@ -20,10 +20,11 @@ export interface SpillState {
 }
 
 /**
- * Removes states from the next level that were visited before (delayed duplicate detection: Stern & Dill 1998). The
- * table in memory contains only the states since it was last written to disk. So a state that looks new can be an old
- * one. The table is nearly sorted, so it can be merged with the sorted runs on disk to find old states. They are
- * removed from the next level and from all counts. Call it while all workers wait and have handed over their chunks.
+ * Removes states from the next level that were visited before (delayed duplicate detection: Stern & Dill
+ * 1998). The table in memory contains only the states since it was last written to disk. So a state that
+ * looks new can be an old one. The table is nearly sorted, so it can be merged with the sorted runs on disk
+ * to find old states. They are removed from the next level and from all counts. Call it while all workers
+ * wait and have handed over their chunks.
  */
 export function removeDuplicates(state: SpillState): void {
   if (state.control[word.runs]! > 0) {
@@ -33,7 +34,10 @@ export function removeDuplicates(state: SpillState): void {
   state.frontier.markSettled();
 }
 
-/** Removes duplicates, writes the table to disk as a run, and empties it. Throws OperationError if the disk is full. */
+/**
+ * Removes duplicates, writes the table to disk as a run, and empties it. Throws OperationError if the disk is
+ * full.
+ */
 export function writeOut(state: SpillState): void {
   const { control, visited, folder } = state;
   const duplicates = control[word.runs]! > 0 ? findDuplicateSlots(state) : undefined;

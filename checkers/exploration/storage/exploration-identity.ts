@@ -11,8 +11,8 @@ import { encodeValue } from "../states/value-codec.ts";
 import { attempt } from "../steps/attempt.ts";
 
 /**
- * Changed with every change of the engine that affects workers or checkpoints. A worker or a checkpoint from another
- * version is then recognised.
+ * Changed with every change of the engine that affects workers or checkpoints. A worker or a checkpoint from
+ * another version is then recognised.
  */
 export const engineVersion = "14";
 
@@ -100,7 +100,10 @@ const internalFields: { readonly [field: string]: string } = {
   sourceHash: "the text of the model's files",
 };
 
-/** Throws InputError if the checkpoint in a directory, whose identity is `stored`, belongs to another exploration. */
+/**
+ * Throws InputError if the checkpoint in a directory, whose identity is `stored`, belongs to another
+ * exploration.
+ */
 export function checkIdentity(
   directory: string,
   stored: ExplorationIdentity,

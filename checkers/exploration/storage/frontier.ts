@@ -7,8 +7,8 @@ import { GrowingInts, word, type SharedMemory } from "./shared-memory.ts";
 export const chunkField = { rows: 0, firstNumber: 1, packing: 2, count: 3 } as const;
 
 /**
- * A worker takes one chunk at a time. A chunk has at least this many ints, and room for at least this many of the
- * widest rows.
+ * A worker takes one chunk at a time. A chunk has at least this many ints, and room for at least this many of
+ * the widest rows.
  */
 const chunkIntsMin = 2 ** 13;
 const widestRowsMin = 32;
@@ -47,13 +47,13 @@ export interface FrontierOptions {
 }
 
 /**
- * The states of the current and the next level, as rows in chunks. A worker takes one chunk at a time, fills one of its
- * own, and hands it over when it is full. Chunks that were expanded are reused. Each level has a list of its chunks. An
- * entry is the number of a chunk, or -1 minus its slot in the level's file on disk.
+ * The states of the current and the next level, as rows in chunks. A worker takes one chunk at a time, fills
+ * one of its own, and hands it over when it is full. Chunks that were expanded are reused. Each level has a
+ * list of its chunks. An entry is the number of a chunk, or -1 minus its slot in the level's file on disk.
  *
  * A worker first takes the chunks that it filled itself. Then it takes the last ones of
- * others (as in work stealing: Blumofe & Leiserson, J. ACM 46(5), 1999). So each worker stays among similar states and has less
- * to learn that others have learnt, too.
+ * others (as in work stealing: Blumofe & Leiserson, J. ACM 46(5), 1999). So each worker stays among similar
+ * states and has less to learn that others have learnt, too.
  */
 export class Frontier {
   readonly chunkInts: number;
@@ -62,7 +62,10 @@ export class Frontier {
   readonly #rows: GrowingInts;
   readonly #chunks: GrowingInts;
   readonly #lists: readonly [GrowingInts, GrowingInts];
-  /** For each entry of a list: the number, plus one, of the worker that filled the chunk; 0 if unknown; or `taken`. */
+  /**
+   * For each entry of a list: the number, plus one, of the worker that filled the chunk; 0 if unknown; or
+   * `taken`.
+   */
   readonly #owners: readonly [GrowingInts, GrowingInts];
   readonly #ownerId: number;
   readonly #workers: number;
@@ -116,8 +119,8 @@ export class Frontier {
   }
 
   /**
-   * Returns a free chunk for rows of this packing and reserves numbers for `rows` states. Undefined if there is no
-   * memory.
+   * Returns a free chunk for rows of this packing and reserves numbers for `rows` states. Undefined if there
+   * is no memory.
    */
   allocate(packing: number, rows: number): number | undefined {
     const control = this.#control;
@@ -145,8 +148,8 @@ export class Frontier {
   }
 
   /**
-   * If chunks can go to disk, a few chunks in memory are always allowed, because chunks that are handed over do not
-   * stay.
+   * If chunks can go to disk, a few chunks in memory are always allowed, because chunks that are handed over
+   * do not stay.
    */
   #mayAllocate(): boolean {
     return this.#hasMemory() || (this.#files !== undefined && this.bytes <= this.#bytesMax);
@@ -331,9 +334,9 @@ export class Frontier {
   }
 
   /**
-   * Removes rows from those chunks of the next level that may contain duplicates, while all workers wait. `keep` gets
-   * a row, its number, and its new number if it stays. `strides` is the length of rows in each packing. Returns the
-   * number of removed rows.
+   * Removes rows from those chunks of the next level that may contain duplicates, while all workers wait.
+   * `keep` gets a row, its number, and its new number if it stays. `strides` is the length of rows in each
+   * packing. Returns the number of removed rows.
    */
   filterUnsettled(
     strides: readonly number[],

@@ -35,8 +35,8 @@ export const word = {
   checkpointAt: 18,
   checkpointMs: 19,
   /**
-   * The number of fingerprints in the table. After the table was written to disk, it is smaller than that of distinct
-   * states.
+   * The number of fingerprints in the table. After the table was written to disk, it is smaller than that of
+   * distinct states.
    */
   inTable: 20,
   /** The number of sorted runs of fingerprints on disk. */
@@ -104,8 +104,8 @@ export function makeSharedMemory(values: SharedArrayBuffer, knowledge: SharedArr
 }
 
 /**
- * Makes a buffer at least `bytes` long, and somewhat longer if possible. Returns false if there is no memory or address
- * space.
+ * Makes a buffer at least `bytes` long, and somewhat longer if possible. Returns false if there is no memory
+ * or address space.
  */
 function ensureBytes(buffer: SharedArrayBuffer, bytes: number): boolean {
   if (buffer.byteLength >= bytes) return true;

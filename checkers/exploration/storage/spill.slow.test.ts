@@ -10,7 +10,10 @@ const built = (path: string): string =>
   JSON.stringify(new URL(`../../../dist/${path}`, import.meta.url).href);
 const size = 60;
 
-/** A walk on a torus, which often returns to states on disk. In workers, the table of visited states cannot grow. */
+/**
+ * A walk on a torus, which often returns to states on disk. In workers, the table of visited states cannot
+ * grow.
+ */
 const torus = `import { isMainThread } from "node:worker_threads";
 import { vocabulary } from ${built("model/index.js")};
 import { Visited } from ${built("checkers/exploration/storage/visited.js")};

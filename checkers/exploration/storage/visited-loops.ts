@@ -1,6 +1,9 @@
 /* Loops over the table of fingerprints; steps/step-loops.ts says why they are written like this. */
 
-/** Reads the homes of fingerprints in a table, so that they are in the processor's cache when they are looked up. */
+/**
+ * Reads the homes of fingerprints in a table, so that they are in the processor's cache when they are looked
+ * up.
+ */
 export function touchHomes(
   slots: Int32Array,
   entryInts: number,
@@ -15,8 +18,8 @@ export function touchHomes(
 }
 
 /**
- * Adds fingerprints `begin` to `end` to the table of `Visited`. Writes the positions of the new ones into `fresh` and
- * returns how many there are. `isShared` is true if other workers may be adding fingerprints.
+ * Adds fingerprints `begin` to `end` to the table of `Visited`. Writes the positions of the new ones into
+ * `fresh` and returns how many there are. `isShared` is true if other workers may be adding fingerprints.
  */
 export function insertFingerprints(
   slots: Int32Array,
@@ -58,9 +61,9 @@ export function insertFingerprints(
 }
 
 /**
- * Moves the entries of a table that has grown from `before` slots to their new homes, in place and from the end. A few
- * entries had been pushed so far behind their home that their new home is still occupied. They are returned, as [lo,
- * hi] each, to be added later.
+ * Moves the entries of a table that has grown from `before` slots to their new homes, in place and from the
+ * end. A few entries had been pushed so far behind their home that their new home is still occupied. They are
+ * returned, as [lo, hi] each, to be added later.
  */
 export function rehash(slots: Int32Array, before: number, scale: number): number[] {
   const early: number[] = [];

@@ -13,12 +13,12 @@ const loadMax = 0.8;
 const growth = 1.5;
 
 /**
- * The set of fingerprints of all visited states: a hash table with linear probing, in memory that all workers share. A
- * worker claims a slot by writing the first half with compare-and-exchange, then writes the second half. Neither half
- * is ever 0.
+ * The set of fingerprints of all visited states: a hash table with linear probing, in memory that all workers
+ * share. A worker claims a slot by writing the first half with compare-and-exchange, then writes the second
+ * half. Neither half is ever 0.
  *
- * The home of a fingerprint is its first half, scaled to the capacity. So the table is nearly sorted. When it grows,
- * every entry moves up, which can be done in place from the end.
+ * The home of a fingerprint is its first half, scaled to the capacity. So the table is nearly sorted. When it
+ * grows, every entry moves up, which can be done in place from the end.
  */
 export class Visited {
   readonly #control: Int32Array;
@@ -111,7 +111,8 @@ export class Visited {
     const { slots } = this;
     const end = 2 * this.slotsMax;
     const cluster: number[] = [];
-    // Each group of neighbouring entries can be sorted alone, because homes increase from one group to the next.
+    // Each group of neighbouring entries can be sorted alone, because homes increase from one group to the
+    // next.
     for (let at = 0; at < end;) {
       if (slots[at] === 0) {
         at += 2;
@@ -130,7 +131,9 @@ export class Visited {
     this.#control[word.inTable] = 0;
   }
 
-  /** Grows in place. No other worker may use the table at the same time. Returns false if there is no memory. */
+  /**
+   * Grows in place. No other worker may use the table at the same time. Returns false if there is no memory.
+   */
   grow(): boolean {
     const before = this.capacity;
     const capacity = this.#nextCapacity;

@@ -8,8 +8,9 @@ import {
 } from "../../../model/index.ts";
 
 /*
- * What a model means in plain JavaScript. Unlike the slow twin, this shares no code with the engine or with `interpret.ts`,
- * so it cannot share their faults. Nothing is frozen or watched, and symmetry and views are ignored.
+ * What a model means in plain JavaScript. Unlike the slow twin, this shares no code with the engine or with
+ * `interpret.ts`, so it cannot share their faults. Nothing is frozen or watched, and symmetry and views are
+ * ignored.
  */
 
 type State = Record<string, object | string | number | boolean | null>;
@@ -30,8 +31,8 @@ export interface PlainSearchResult {
 export interface PlainOptions {
   readonly deadlock: boolean;
   /**
-   * True if the model may compare objects with `===` or change `now` in place. Then states also differ by which of their
-   * values are one object, and each step gets a copy of the state.
+   * True if the model may compare objects with `===` or change `now` in place. Then states also differ by
+   * which of their values are one object, and each step gets a copy of the state.
    */
   readonly aliasing: boolean;
   readonly statesMax: number;
@@ -126,7 +127,10 @@ function isTable(value: unknown): value is State {
   return keys.length > 0 && keys.every((key) => key.startsWith("<"));
 }
 
-/** A deep copy with the same order of fields and the same aliasing. Finite sets are immutable, so they are shared. */
+/**
+ * A deep copy with the same order of fields and the same aliasing. Finite sets are immutable, so they are
+ * shared.
+ */
 function clone<T>(value: T, copies = new Map<unknown, unknown>()): T {
   if (typeof value !== "object" || value === null || value instanceof FiniteSet) return value;
   if (copies.has(value)) return copies.get(value) as T;
@@ -138,7 +142,10 @@ function clone<T>(value: T, copies = new Map<unknown, unknown>()): T {
   return copy as T;
 }
 
-/** A value as a text. With `met`, an object that occurs again is written as a reference to its first occurrence. */
+/**
+ * A value as a text. With `met`, an object that occurs again is written as a reference to its first
+ * occurrence.
+ */
 function spell(value: unknown, fieldsOf: (record: object) => string[], met?: object[]): string {
   if (typeof value === "string") return JSON.stringify(value);
   if (typeof value === "bigint") return `${value}n`;

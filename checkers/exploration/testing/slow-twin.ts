@@ -23,8 +23,8 @@ export interface NaiveResult {
   /** The properties that some state exercised, and the witnesses that were seen. */
   readonly exercised: ReadonlySet<string>;
   /**
-   * All properties that have a shortest counterexample, and the path to the first one; undefined if all hold. The
-   * level of the first violation is explored completely.
+   * All properties that have a shortest counterexample, and the path to the first one; undefined if all hold.
+   * The level of the first violation is explored completely.
    */
   readonly violation: NaiveViolation | undefined;
 }
@@ -44,8 +44,9 @@ export interface NaiveOptions {
 }
 
 /**
- * Explores a model breadth-first in the plainest way: a set of whole states, no fingerprints, and every permutation
- * tried for symmetry. The engine is compared with it. It is suitable for tens of thousands of states.
+ * Explores a model breadth-first in the plainest way: a set of whole states, no fingerprints, and every
+ * permutation tried for symmetry. The engine is compared with it. It is suitable for tens of thousands of
+ * states.
  */
 export function exploreNaively(model: Model<unknown>, options: NaiveOptions = {}): NaiveResult {
   return new Naive(model, options).run();

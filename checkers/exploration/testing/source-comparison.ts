@@ -11,8 +11,9 @@ const statesMax = 2000;
 type Outcome = "violated" | "holds" | "unknown" | "refused";
 
 /**
- * Explores this many random models with the engine and with the plain search. Throws, with the model's source, if they
- * differ or if a clean model is refused. Also throws if the models are too much alike to show anything.
+ * Explores this many random models with the engine and with the plain search. Throws, with the model's
+ * source, if they differ or if a clean model is refused. Also throws if the models are too much alike to show
+ * anything.
  */
 export async function compareSourceModels(count: number): Promise<void> {
   const tally = { clean: 0, violated: 0, holds: 0, unknown: 0, refused: 0 };

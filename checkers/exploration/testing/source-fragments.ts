@@ -1,5 +1,6 @@
 /*
- * The pieces of JavaScript from which `source-models.ts` builds models. `s` and `t` are servers. A piece may have holes:
+ * The pieces of JavaScript from which `source-models.ts` builds models. `s` and `t` are servers. A piece may
+ * have holes:
  *
  *   $A, $B    the tables `a` and `b`, in either order
  *   $STATE    `now`, or also `next` where there is one
@@ -68,7 +69,10 @@ export const helpers: Readonly<Record<string, string>> = {
 }`,
 };
 
-/** Pieces that belong together. Most faults need two or three of them in one model, which a uniform draw rarely gives. */
+/**
+ * Pieces that belong together. Most faults need two or three of them in one model, which a uniform draw
+ * rarely gives.
+ */
 export interface Theme {
   readonly statements: readonly string[];
   /** Expressions whose values are small natural numbers. */

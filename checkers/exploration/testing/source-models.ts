@@ -81,7 +81,10 @@ const parameterLists = [
   "S.members.map((s) => (now) => ($TEST ? [[s, s]] : []))",
 ];
 
-/** `$ALL` is every variable but the ghosts and the clock, so nearly any wrong state can change a verdict that hashes it. */
+/**
+ * `$ALL` is every variable but the ghosts and the clock, so nearly any wrong state can change a verdict that
+ * hashes it.
+ */
 const evaluations = [
   "$ONE !== $LIMIT",
   "$ONE + $OTHER <= $LIMIT",
@@ -140,8 +143,9 @@ function mentions(text: string, name: string): boolean {
 }
 
 /**
- * With a clock, the first action may take one step at the start, without its odd statements. All other code waits for the
- * last tick. So it runs in none of the first states, and the clock multiplies only a few of them.
+ * With a clock, the first action may take one step at the start, without its odd statements. All other code
+ * waits for the last tick. So it runs in none of the first states, and the clock multiplies only a few of
+ * them.
  */
 function actionText({ lists, guard, statements, ending }: ActionPlan, index: number, ticks: number): string {
   const wait = `if (now.clock < ${ticks}) return disabled;`;

@@ -22,8 +22,8 @@ export type SpecialisedDecision =
     };
 
 /**
- * An algorithm for one data type. It returns undefined if its conditions do not hold (two equal values, or an unanswered
- * operation that it can't account for). The search then has to decide.
+ * An algorithm for one data type. It returns undefined if its conditions do not hold (two equal values, or an
+ * unanswered operation that it can't account for). The search then has to decide.
  */
 export interface SpecialisedAlgorithm extends Algorithm {
   decide(operations: readonly TimedOperation[], initial: Json): SpecialisedDecision | undefined;

@@ -26,9 +26,10 @@ import { distinctSet } from "./set.ts";
 import { unwrittenValue } from "./unwritten.ts";
 
 /*
- * Each algorithm alone. Behind `linearizable`, the search takes over if an algorithm gives up or returns a wrong order, so no
- * verdict would show that it is broken. The exact figures do: how many of 200 histories it accepts and refutes, and how many
- * operations its refutations name. After a deliberate change, copy the new figures.
+ * Each algorithm alone. Behind `linearizable`, the search takes over if an algorithm gives up or returns a
+ * wrong order, so no verdict would show that it is broken. The exact figures do: how many of 200 histories it
+ * accepts and refutes, and how many operations its refutations name. After a deliberate change, copy the new
+ * figures.
  */
 const table = [
   [distinctRegister, "distinct writes", 8, { holds: 184, violated: 16, named: 46 }],

@@ -1,6 +1,6 @@
 /**
- * Counts, for each cut between two events, the intervals that cover it: a segment tree with range addition and the
- * leftmost cut with the count 0.
+ * Counts, for each cut between two events, the intervals that cover it: a segment tree with range addition
+ * and the leftmost cut with the count 0.
  */
 export class Cuts {
   readonly #size: number;

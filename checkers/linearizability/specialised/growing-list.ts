@@ -7,9 +7,9 @@ import { DequeueOrder } from "./queue-by-dequeues.ts";
 const stepsMax = 200_000;
 
 /**
- * Append-only lists that are read whole. Each list read is a prefix of every longer one, which orders the reads and the
- * elements between them. So the list is checked as a queue that each read drains of its new elements. It only remains to find
- * the order of equal elements.
+ * Append-only lists that are read whole. Each list read is a prefix of every longer one, which orders the
+ * reads and the elements between them. So the list is checked as a queue that each read drains of its new
+ * elements. It only remains to find the order of equal elements.
  */
 export const growingList: SpecialisedAlgorithm = {
   name: "growing list",

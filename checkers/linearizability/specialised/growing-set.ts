@@ -4,10 +4,10 @@ import type { SpecialisedDecision, SpecialisedAlgorithm } from "./algorithm.ts";
 import { orderByPoints, type Point } from "./points.ts";
 
 /**
- * Sets from which nothing is removed, read whole or element by element. The results of whole reads can only grow. That
- * orders the reads, and places each element between two of them. Each operation takes effect as early as its predecessors
- * allow, which leaves the most room for the rest. So the first operation that comes too late refutes the history. O(n log n)
- * in the size of all responses.
+ * Sets from which nothing is removed, read whole or element by element. The results of whole reads can only
+ * grow. That orders the reads, and places each element between two of them. Each operation takes effect as
+ * early as its predecessors allow, which leaves the most room for the rest. So the first operation that comes
+ * too late refutes the history. O(n log n) in the size of all responses.
  */
 export const growingSet: SpecialisedAlgorithm = {
   name: "growing set",
@@ -22,7 +22,9 @@ export const growingSet: SpecialisedAlgorithm = {
 interface Element {
   /** The answered operations on only this element. */
   readonly operations: number[];
-  /** The operation that added it; undefined if the set began with it, or if no operation can have added it. */
+  /**
+   * The operation that added it; undefined if the set began with it, or if no operation can have added it.
+   */
   added: number | undefined;
   /** True if that operation reported that it added the element. */
   isCertain: boolean;

@@ -20,7 +20,10 @@ const algorithms: { readonly [dataType: string]: readonly SpecialisedAlgorithm[]
   "append-list": [growingList],
 };
 
-/** The result of the first algorithm whose conditions hold; undefined if none applies and the search has to decide. */
+/**
+ * The result of the first algorithm whose conditions hold; undefined if none applies and the search has to
+ * decide.
+ */
 export function decideSpecialised(
   specification: AnySpecification,
   operations: readonly TimedOperation[],

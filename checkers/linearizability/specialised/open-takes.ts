@@ -3,7 +3,10 @@ import type { TimedOperation } from "../operations.ts";
 import type { SpecialisedDecision } from "./algorithm.ts";
 import { groupByValue, type Container, type ValueLifetime } from "./values.ts";
 
-/** The rank before which a value must have been taken, if no answered take returned it; Infinity if it may stay. */
+/**
+ * The rank before which a value must have been taken, if no answered take returned it; Infinity if it may
+ * stay.
+ */
 export type Deadlines = (value: ValueLifetime) => number;
 
 /** The result for a history with unanswered takes, or the first deadline that can't be met. */
@@ -12,8 +15,8 @@ type Assignment = { readonly values: readonly ValueLifetime[] } | { readonly mis
 /**
  * Assigns unanswered takes to values that must have been taken but that no answered take returned.
  *
- * An unanswered take may have happened at any time after its call, or never. So the earliest deadlines get the earliest
- * calls: if any assignment meets all deadlines, this one does (Jackson 1955, earliest due date).
+ * An unanswered take may have happened at any time after its call, or never. So the earliest deadlines get
+ * the earliest calls: if any assignment meets all deadlines, this one does (Jackson 1955, earliest due date).
  */
 function assign(
   { values, openTakes }: Container,
@@ -36,7 +39,10 @@ function assign(
   return { values: values.map((value) => assigned.get(value) ?? value) };
 }
 
-/** An order of the values' operations, or operations that rule out every order; undefined if this can't be decided. */
+/**
+ * An order of the values' operations, or operations that rule out every order; undefined if this can't be
+ * decided.
+ */
 export type Arranged =
   | { readonly order: readonly number[] }
   | { readonly involved: readonly number[] }
@@ -58,9 +64,9 @@ export interface ContainerKind {
 /**
  * Decides on a container that may have unanswered takes; undefined if it can't decide.
  *
- * It finds a violation in two cases. Either the history still fails without the values that no answered take returned, or a
- * necessary deadline can't be met. Then the operations called before that deadline form a contradiction. Other cases stay
- * undecided.
+ * It finds a violation in two cases. Either the history still fails without the values that no answered take
+ * returned, or a necessary deadline can't be met. Then the operations called before that deadline form a
+ * contradiction. Other cases stay undecided.
  */
 export function decideContainer(
   kind: ContainerKind,
@@ -78,7 +84,8 @@ export function decideContainer(
   if (asSeen !== undefined && "order" in asSeen) return { verdict: "holds", ...asSeen };
   if (container.openTakes.length === 0) return asSeen && { verdict: "violated", ...asSeen };
 
-  // An open take that knows its response does not own that value: an unanswered one may have taken it earlier.
+  // An open take that knows its response does not own that value: an unanswered one may have taken it
+  // earlier.
   const isOpen = (operation: TimedOperation): boolean =>
     operation.f === kind.take && operation.return === Infinity && operation.result !== undefined;
   if (operations.some(isOpen)) {
@@ -108,7 +115,8 @@ function calledBefore(rank: number, operations: readonly TimedOperation[]): numb
 }
 
 /**
- * Stores a number for each rank, and finds the least number at or after a rank (a Fenwick tree; Fenwick, SP&E 24(3), 1994).
+ * Stores a number for each rank, and finds the least number at or after a rank (a Fenwick tree; Fenwick, SP&E
+ * 24(3), 1994).
  */
 export class SuffixMinimum {
   readonly #least: Float64Array;
@@ -141,8 +149,8 @@ export function rankAfterAll(operations: readonly TimedOperation[]): number {
 }
 
 /**
- * If a container was found empty, no earlier value can still be in it. `isLoose` also counts values that were added while
- * that operation was open.
+ * If a container was found empty, no earlier value can still be in it. `isLoose` also counts values that were
+ * added while that operation was open.
  */
 export function emptinessDeadlines(
   empties: readonly number[],

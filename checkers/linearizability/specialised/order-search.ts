@@ -41,11 +41,12 @@ export function decideByOrder<Step>(
 }
 
 /**
- * Completes an order of operations, or finds that none exists; undefined after `stepsMax` steps. Depth first, with a cache
- * of dead ends (Lowe, Concurrency & Computation 29, 2017).
+ * Completes an order of operations, or finds that none exists; undefined after `stepsMax` steps. Depth first,
+ * with a cache of dead ends (Lowe, Concurrency & Computation 29, 2017).
  *
- * A wrong early step can be very costly, so the search restarts repeatedly, each time with a larger budget and slightly
- * different preferences (Gomes, Selman & Kautz, AAAI 1998). The random numbers are the same in each run.
+ * A wrong early step can be very costly, so the search restarts repeatedly, each time with a larger budget
+ * and slightly different preferences (Gomes, Selman & Kautz, AAAI 1998). The random numbers are the same in
+ * each run.
  */
 function completeOrder<Step>(
   ordering: Ordering<Step>,

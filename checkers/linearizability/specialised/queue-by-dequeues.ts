@@ -9,13 +9,13 @@ import { Remaining } from "./remaining.ts";
 const stepsMax = 100_000;
 
 /**
- * Queues whose values may repeat. The search orders the dequeues, and only then decides which enqueue each of them took its
- * value from, so that the order of enqueues stays open until it matters. Each operation takes effect as early as those
- * before it allow: that leaves the most room for the others.
+ * Queues whose values may repeat. The search orders the dequeues, and only then decides which enqueue each of
+ * them took its value from, so that the order of enqueues stays open until it matters. Each operation takes
+ * effect as early as those before it allow: that leaves the most room for the others.
  *
- * Among equal operations that are possible at the time reached, the one that returns first goes first; any linearization can
- * be rearranged that way. An unanswered dequeue takes a value only if that value blocks others, and then the one whose
- * enqueue returns first: any other can be taken later as well.
+ * Among equal operations that are possible at the time reached, the one that returns first goes first; any
+ * linearization can be rearranged that way. An unanswered dequeue takes a value only if that value blocks
+ * others, and then the one whose enqueue returns first: any other can be taken later as well.
  */
 export const queueByDequeues: SpecialisedAlgorithm = {
   name: "queue by dequeues",

@@ -16,12 +16,13 @@ import { orderByPoints, type Point } from "./points.ts";
 import { operationsOn, type Container, type ValueLifetime } from "./values.ts";
 
 /**
- * Queues of distinct values. A history fails when a value comes out twice or without being enqueued, when two values come
- * out in the wrong order, or when the queue was found empty while at each moment some value was certainly in it. O(n log n).
+ * Queues of distinct values. A history fails when a value comes out twice or without being enqueued, when two
+ * values come out in the wrong order, or when the queue was found empty while at each moment some value was
+ * certainly in it. O(n log n).
  *
- * Where the queue was found empty, the history is cut; within the pieces, values are put in order by repeatedly taking one
- * that may go before all others. The linearization is verified, so the completeness of these four patterns is not relied on
- * for `holds`; each pattern by itself is a violation.
+ * Where the queue was found empty, the history is cut; within the pieces, values are put in order by
+ * repeatedly taking one that may go before all others. The linearization is verified, so the completeness of
+ * these four patterns is not relied on for `holds`; each pattern by itself is a violation.
  *
  * Where necessary, unanswered dequeues account for values that no answered dequeue returned.
  */
@@ -37,7 +38,9 @@ export const distinctQueue: SpecialisedAlgorithm = {
 
 const queue: ContainerKind = { put: "enqueue", take: "dequeue", arrange: arrangeQueue, deadlines };
 
-/** An order of the values, or operations that rule out every order; undefined if this algorithm can't decide. */
+/**
+ * An order of the values, or operations that rule out every order; undefined if this algorithm can't decide.
+ */
 function arrangeQueue(
   all: readonly ValueLifetime[],
   empties: readonly number[],
@@ -134,7 +137,8 @@ function arrange(values: readonly ValueLifetime[], cuts: readonly Cut[]): number
   const segments: ValueLifetime[][] = Array.from({ length: cuts.length + 1 }, () => []);
   const atCut: ValueLifetime[][] = cuts.map(() => []);
   for (const value of values) {
-    // The first cut that the value need not follow. The value goes before that cut or, if it need not, at the cut itself.
+    // The first cut that the value need not follow. The value goes before that cut or, if it need not, at the
+    // cut itself.
     const at = firstThat(cuts.length, (i) => cuts[i]!.at >= Math.min(value.putUntil, value.takeFrom));
     const cut = cuts[at];
     if (cut !== undefined && cut.at >= value.takeFrom && cut.at < value.putUntil)

@@ -1,8 +1,12 @@
-/** The configurations of a register's search, with one column for each field, indexed by configuration number. */
+/**
+ * The configurations of a register's search, with one column for each field, indexed by configuration number.
+ */
 export class RegisterConfigurations {
   level: Int32Array = new Int32Array(capacityMin);
   value: Int32Array = new Int32Array(capacityMin);
-  /** Bits of open operations that have yet to be linearized, and of open writes that can't be used any more. */
+  /**
+   * Bits of open operations that have yet to be linearized, and of open writes that can't be used any more.
+   */
   pending: Int32Array = new Int32Array(capacityMin);
   consumed: Int32Array = new Int32Array(capacityMin);
   /** The unanswered operations used. */
@@ -42,10 +46,16 @@ export class RegisterConfigurations {
 
 const capacityMin = 256;
 
-/** How many levels a configuration may fall behind before one that used one more unanswered operation takes its turn. */
+/**
+ * How many levels a configuration may fall behind before one that used one more unanswered operation takes
+ * its turn.
+ */
 const levelsPerUse = 4;
 
-/** Waiting configurations: the deepest first, with a penalty for unanswered operations used. Ties go to the latest. */
+/**
+ * Waiting configurations: the deepest first, with a penalty for unanswered operations used. Ties go to the
+ * latest.
+ */
 export class RegisterAgenda {
   readonly #configurations: RegisterConfigurations;
   readonly #levels: number;

@@ -32,7 +32,10 @@ export interface RegisterLayout extends RegisterOperations {
   readonly bitOf: Int32Array;
   /** By level: how many operations are called before its end. */
   readonly called: Int32Array;
-  /** Answered operations open at the end of a level, earliest completion first: `open[openFrom[L]..openFrom[L+1]]`. */
+  /**
+   * Answered operations open at the end of a level, earliest completion first:
+   * `open[openFrom[L]..openFrom[L+1]]`.
+   */
   readonly open: Int32Array;
   readonly openFrom: Int32Array;
   /** By level: the bits of the cas operations among them. */
@@ -40,8 +43,8 @@ export interface RegisterLayout extends RegisterOperations {
 }
 
 /**
- * Lays out a register's operations. Undefined if a cas reported that it found another value, or if more operations are open
- * at once than a word has bits.
+ * Lays out a register's operations. Undefined if a cas reported that it found another value, or if more
+ * operations are open at once than a word has bits.
  */
 export function layOutRegister(
   operations: readonly TimedOperation[],

@@ -7,8 +7,8 @@ export interface Move {
 }
 
 /**
- * The linearization that the moves represent. Each read goes at its first opportunity. Each answered write that is not a
- * move goes just before the next move that overwrites it.
+ * The linearization that the moves represent. Each read goes at its first opportunity. Each answered write
+ * that is not a move goes just before the next move that overwrites it.
  */
 export function arrangeRegister(operations: RegisterOperations, moves: readonly Move[]): number[] {
   const { count, kind, isAnswered, expected, written } = operations;

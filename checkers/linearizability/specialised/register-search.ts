@@ -8,8 +8,8 @@ const noMove = -1;
 /** The number of configurations at the same level that a new one is compared with. */
 const comparedMax = 32;
 /**
- * The search gives up after this many configurations without progress. On a short violated history, it should not take
- * longer than the general search that has to refute it.
+ * The search gives up after this many configurations without progress. On a short violated history, it should
+ * not take longer than the general search that has to refute it.
  */
 const patienceMax = (levels: number): number => Math.min(5_000, 50 + (levels >> 2));
 /** The search also gives up after this many configurations in total. */
@@ -45,7 +45,10 @@ export class RegisterSearch {
   readonly #latest: Int32Array;
   readonly #waiting: RegisterAgenda;
   #children: number[] = [];
-  /** By value: the last expansion in which an open operation waited for it, and the last in which it was produced. */
+  /**
+   * By value: the last expansion in which an open operation waited for it, and the last in which it was
+   * produced.
+   */
   readonly #wanted: Int32Array;
   readonly #tried: Int32Array;
   #expansions: number = 0;
@@ -193,7 +196,8 @@ export class RegisterSearch {
         if ((pending & bit) !== 0 && expected[operation] === value)
           this.#moveTo(configuration, operation, !isPending);
       } else if (kind[operation] === kinds.write && (consumed & bit) === 0) {
-        // Among writes of one value, try the one that completes first. The write that completes now gets its last chance.
+        // Among writes of one value, try the one that completes first. The write that completes now gets its
+        // last chance.
         const next = written[operation] as number;
         const isNeeded = this.#wanted[next] === stamp && this.#tried[next] !== stamp;
         if (!isNeeded && operation !== completing) continue;
@@ -229,7 +233,10 @@ export class RegisterSearch {
     this.#wantedList.push(value);
   }
 
-  /** Produces wanted values with unanswered operations. For a cas, the value that it needs becomes wanted, too. */
+  /**
+   * Produces wanted values with unanswered operations. For a cas, the value that it needs becomes wanted,
+   * too.
+   */
   #useUnanswered(configuration: number, stamp: number, isCommitted: boolean): void {
     const { called } = this.#layout;
     const level = this.#visited.level[configuration] as number;
@@ -248,7 +255,9 @@ export class RegisterSearch {
     }
   }
 
-  /** Uses the open write that completes first, because it can wait the least; otherwise an unanswered write. */
+  /**
+   * Uses the open write that completes first, because it can wait the least; otherwise an unanswered write.
+   */
   #writeValue(configuration: number, value: number, isCommitted: boolean): void {
     const level = this.#visited.level[configuration] as number;
     const open = this.#findOpenWrite(configuration, value);

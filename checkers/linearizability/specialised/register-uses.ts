@@ -6,8 +6,8 @@ export const noUses = -1;
 const noSources: readonly number[] = [];
 
 /**
- * The unanswered operations that a configuration has used. Among equivalent operations, the first one called is used first.
- * Uses are chains with shared prefixes, each identified by the number of its last link.
+ * The unanswered operations that a configuration has used. Among equivalent operations, the first one called
+ * is used first. Uses are chains with shared prefixes, each identified by the number of its last link.
  */
 export class Uses {
   readonly #operations: RegisterOperations;

@@ -2,7 +2,9 @@ import type { Json } from "../../../model/index.ts";
 import type { TimedOperation } from "../operations.ts";
 import type { SpecialisedDecision, SpecialisedAlgorithm } from "./algorithm.ts";
 
-/** What happened while the register held one value: its writer (undefined for the initial one) and the reads. */
+/**
+ * What happened while the register held one value: its writer (undefined for the initial one) and the reads.
+ */
 interface Stage {
   readonly value: string;
   readonly writer: number | undefined;
@@ -21,11 +23,13 @@ interface Cluster {
 }
 
 /**
- * Registers in which each value is written once. The operations on a value form a cluster, and clusters do not interleave.
- * Two clusters contradict each other when each has an operation before one of the other's. O(n log n).
+ * Registers in which each value is written once. The operations on a value form a cluster, and clusters do
+ * not interleave. Two clusters contradict each other when each has an operation before one of the other's.
+ * O(n log n).
  *
- * Differs from the source: a cas that succeeded joins the cluster of the value that it found to its own. An unanswered
- * operation happened if and only if its value was seen, because no other operation can have written it.
+ * Differs from the source: a cas that succeeded joins the cluster of the value that it found to its own. An
+ * unanswered operation happened if and only if its value was seen, because no other operation can have
+ * written it.
  */
 export const distinctRegister: SpecialisedAlgorithm = {
   name: "distinct-values register",

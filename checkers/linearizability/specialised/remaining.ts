@@ -86,7 +86,10 @@ export class Remaining {
     return this.#values[item] as string;
   }
 
-  /** The operations that may be next, by value or for one value. Omits those that an equal operation can replace. */
+  /**
+   * The operations that may be next, by value or for one value. Omits those that an equal operation can
+   * replace.
+   */
   possible(time: number, value?: string): readonly number[] {
     const found: number[] = [];
     if (value === undefined) {

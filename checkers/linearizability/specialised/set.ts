@@ -7,10 +7,10 @@ import { orderByPoints, type Point } from "./points.ts";
 const lookupsMax = 10_000_000;
 
 /**
- * Sets whose elements are added and removed at most once, checked element by element. The addition is put as late and the
- * removal as early as the lookups that found it allow, which is best for the lookups that did not. A whole read is a lookup
- * of each element. If there are whole reads, this algorithm can only refute a history. O(n) for an element, or O(n log n)
- * with the order.
+ * Sets whose elements are added and removed at most once, checked element by element. The addition is put as
+ * late and the removal as early as the lookups that found it allow, which is best for the lookups that did
+ * not. A whole read is a lookup of each element. If there are whole reads, this algorithm can only refute a
+ * history. O(n) for an element, or O(n log n) with the order.
  */
 export const distinctSet: SpecialisedAlgorithm = {
   name: "set, added once",
@@ -144,7 +144,9 @@ function linearize(
   return { verdict: "holds", order: orderByPoints(points) };
 }
 
-/** Undefined if the element may have been added or removed twice, or a response leaves open whether it was. */
+/**
+ * Undefined if the element may have been added or removed twice, or a response leaves open whether it was.
+ */
 function classifyOperations(operations: readonly TimedOperation[]): ElementOperations | undefined {
   let add: number | undefined;
   let remove: number | undefined;

@@ -4,8 +4,8 @@ import type { SpecialisedDecision, SpecialisedAlgorithm } from "./algorithm.ts";
 import { ValueIds } from "./value-ids.ts";
 
 /**
- * Registers of any values: finds a read of a value whose write had not begun. Such a read is a violation by itself. If there
- * is none, nothing is decided. O(n).
+ * Registers of any values: finds a read of a value whose write had not begun. Such a read is a violation by
+ * itself. If there is none, nothing is decided. O(n).
  */
 export const unwrittenValue: SpecialisedAlgorithm = {
   name: "values from nowhere",

@@ -3,7 +3,10 @@ import { HistoryBuilder } from "../../../model/index.ts";
 import { operationsOf } from "../operations.ts";
 import { type Contents, groupByValue } from "./values.ts";
 
-/** "put:1" and "take:1" come one after the other. "take:1?" knows its response, but is still open; "take" has no response. */
+/**
+ * "put:1" and "take:1" come one after the other. "take:1?" knows its response, but is still open; "take" has
+ * no response.
+ */
 function contentsIn(words: string): Contents {
   const history = new HistoryBuilder();
   const calls = words.split(" ");

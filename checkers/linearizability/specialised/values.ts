@@ -30,9 +30,9 @@ export interface Container {
 export type Contents = Container | { readonly involved: readonly number[] } | undefined;
 
 /**
- * Groups the operations on a container of distinct values by value. An unanswered put happened if and only if its value was
- * taken. In a part of a longer history, an unanswered take may know its response. If that value was put in, the take removed
- * it at an arbitrary later time, which is the same as never.
+ * Groups the operations on a container of distinct values by value. An unanswered put happened if and only if
+ * its value was taken. In a part of a longer history, an unanswered take may know its response. If that value
+ * was put in, the take removed it at an arbitrary later time, which is the same as never.
  */
 export function groupByValue(
   operations: readonly TimedOperation[],

@@ -59,7 +59,10 @@ function collection(functions: readonly string[], values: number): RandomType {
   };
 }
 
-/** A correct object, with the responses of two calls of `f` swapped. Unlike a replaced answer, that repeats no value. */
+/**
+ * A correct object, with the responses of two calls of `f` swapped. Unlike a replaced answer, that repeats no
+ * value.
+ */
 function swapped(type: SimulatedType, f: string): HistoryFamily {
   return {
     specification: type.specification,
@@ -116,7 +119,10 @@ const families: Readonly<Record<string, HistoryFamily>> = {
   bag: anyResponses(specifications["bag"]!, randomTypes["bag"]!),
 };
 
-/** The first histories of a family, which are always the same. Each has this many operations, by up to as many processes. */
+/**
+ * The first histories of a family, which are always the same. Each has this many operations, by up to as many
+ * processes.
+ */
 export function familyOf(
   name: string,
   count: number,

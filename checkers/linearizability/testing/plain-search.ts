@@ -8,8 +8,9 @@ export interface PlainResult {
 }
 
 /**
- * The search of Wing & Gong (JPDC 1993) with Lowe's cache of pairs (operations linearized, state), and nothing else, as in
- * Porcupine. It is the baseline for cleverer searches. Gives up after `configurationsMax` pairs.
+ * The search of Wing & Gong (JPDC 1993) with Lowe's cache of pairs (operations linearized, state), and
+ * nothing else, as in Porcupine. It is the baseline for cleverer searches. Gives up after `configurationsMax`
+ * pairs.
  */
 export function searchPlainly<State>(
   operations: readonly TimedOperation[],

@@ -40,7 +40,10 @@ export interface RandomShape {
   readonly failed: number;
 }
 
-/** A history of random intervals, times often equal. After an unanswered operation a process continues under a new name. */
+/**
+ * A history of random intervals, times often equal. After an unanswered operation a process continues under a
+ * new name.
+ */
 export function randomHistory(type: RandomType, shape: RandomShape, draw: Draw): Event[] {
   const events: Event[] = [];
   const names = Array.from({ length: shape.processes }, (_, i) => i);
@@ -143,8 +146,8 @@ interface Running {
 }
 
 /**
- * A history of a correct object, in which operations take effect at random moments. Then `broken` of its responses are
- * replaced by others.
+ * A history of a correct object, in which operations take effect at random moments. Then `broken` of its
+ * responses are replaced by others.
  */
 export function simulatedHistory(
   type: SimulatedType,

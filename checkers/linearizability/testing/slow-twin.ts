@@ -2,8 +2,8 @@ import type { SequentialSpecification } from "../../../model/index.ts";
 import type { TimedOperation } from "../operations.ts";
 
 /**
- * The definition of linearizability, by brute force: tries every subset of the unanswered operations, every permutation that
- * respects real time, one state after the other. For tests with a handful of operations.
+ * The definition of linearizability, by brute force: tries every subset of the unanswered operations, every
+ * permutation that respects real time, one state after the other. For tests with a handful of operations.
  */
 export function isLinearizableSlowly<State>(
   operations: readonly TimedOperation[],

@@ -26,7 +26,10 @@ import {
 } from "./random-histories.ts";
 import { isLinearizableSlowly } from "./slow-twin.ts";
 
-/** `put v`; `take` hides which equal or unequal element it removes when its response is not known or says only `true`. */
+/**
+ * `put v`; `take` hides which equal or unequal element it removes when its response is not known or says only
+ * `true`.
+ */
 const bag: SequentialSpecification<readonly number[]> = {
   name: "bag",
   initial: [],
@@ -63,13 +66,18 @@ function expectedOf(
   return isLinearizableSlowly(operations, specification) ? "holds" : "violated";
 }
 
-/** What a comparison has covered: the violated histories, and by type those that a specialised algorithm decided. */
+/**
+ * What a comparison has covered: the violated histories, and by type those that a specialised algorithm
+ * decided.
+ */
 export interface TwinComparison {
   violated: number;
   readonly decided: { [type: string]: number };
 }
 
-/** Asserts that the check agrees with its slow twin on random histories of up to `operationsMax` operations. */
+/**
+ * Asserts that the check agrees with its slow twin on random histories of up to `operationsMax` operations.
+ */
 export function compareWithSlowTwin(
   histories: number,
   operationsMax: number,

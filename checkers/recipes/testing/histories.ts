@@ -33,8 +33,8 @@ export interface ScriptedCall {
 }
 
 /**
- * Histories of random, randomly overlapping calls. In each move, a process first completes its open call with the outcome
- * drawn for it, and then makes a new call. An unanswered process continues under another number.
+ * Histories of random, randomly overlapping calls. In each move, a process first completes its open call with
+ * the outcome drawn for it, and then makes a new call. An unanswered process continues under another number.
  */
 export function histories(
   move: fc.Arbitrary<ScriptedCall>,

@@ -46,12 +46,14 @@ export function numbered(lines: readonly RecipeScript[]): readonly Event[] {
 export type RecipeCheck = (events: readonly Event[]) => Verdict | readonly Verdict[];
 
 /**
- * What is expected, and the history. Findings are written "check: kind events", with "?" if they are undecided. If there are none,
- * it is the number of cases that each verdict has examined: "ok 1,0".
+ * What is expected, and the history. Findings are written "check: kind events", with "?" if they are
+ * undecided. If there are none, it is the number of cases that each verdict has examined: "ok 1,0".
  */
 export type RecipeRow = readonly [what: string, expected: string, ...history: readonly RecipeScript[]];
 
-/** A check, the smallest history that breaks one rule, a neighbour that passes, and the rule's other edges. */
+/**
+ * A check, the smallest history that breaks one rule, a neighbour that passes, and the rule's other edges.
+ */
 export type RecipeRule = readonly [RecipeCheck, RecipeRow, RecipeRow, ...RecipeRow[]];
 
 /** Makes tests of each row. `table` names the file with the details of their findings. */

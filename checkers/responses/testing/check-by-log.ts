@@ -19,8 +19,9 @@ const foreignClients: Readonly<Record<string, ForeignClients>> = {
 };
 
 /**
- * Runs `checkResponses`. Options: `release`, or several `releases`; `clients`, a name from above; the number of transactions that
- * were `purged`, and of those `logged` at all; `no-snapshot`; `embedded`; and settings of zoo.cfg.
+ * Runs `checkResponses`. Options: `release`, or several `releases`; `clients`, a name from above; the number
+ * of transactions that were `purged`, and of those `logged` at all; `no-snapshot`; `embedded`; and settings
+ * of zoo.cfg.
  */
 export const checkByLog: RuleChecker = ({ events, ensemble }, { plain, fields }) => {
   const {

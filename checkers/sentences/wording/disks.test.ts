@@ -4,7 +4,10 @@ import { checkTransactionLogs } from "../../transaction-logs/check.ts";
 import { at } from "../../transaction-logs/testing/checked-disks.ts";
 import { creation, request, s1, s2, s3, snap, txn, zx } from "../../transaction-logs/testing/rows.ts";
 
-/* The wording of a verdict on disks is free. But an operator goes by the servers, zxids, paths and numbers in it. */
+/*
+ * The wording of a verdict on disks is free. But an operator goes by the servers, zxids, paths and numbers in
+ * it.
+ */
 
 const quotedIn = (text: string): string =>
   text

@@ -4,8 +4,8 @@ import { checkPartial, checkZookeeper } from "../../zookeeper/index.ts";
 import { ScriptedHistory } from "../../zookeeper/testing/scripts/scripted-history.ts";
 
 /*
- * The sentences that are put together from several parts, as users read them. The tests of the rules assert only fields, so
- * a change of wording fails only here.
+ * The sentences that are put together from several parts, as users read them. The tests of the rules assert
+ * only fields, so a change of wording fails only here.
  */
 const table = [
   [

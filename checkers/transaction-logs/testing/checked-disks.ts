@@ -47,7 +47,9 @@ export const ensembles: fc.Arbitrary<Ensemble> = fc
   })
   .map((parameters) => new Ensemble({ ...parameters, seed: 1 }));
 
-/** Takes the given choices, which fast-check can shrink, and then those of a linear congruential generator. */
+/**
+ * Takes the given choices, which fast-check can shrink, and then those of a linear congruential generator.
+ */
 function choosing(seed: number, choices: readonly number[]): Choose {
   let [state, at] = [seed, 0];
   return (bound) => {

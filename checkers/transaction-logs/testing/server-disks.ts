@@ -89,9 +89,9 @@ interface Server {
 }
 
 /**
- * An ensemble that follows Zab as ZooKeeper does, without its defects: elections, after which the leader writes a snapshot;
- * synchronization by DIFF, TRUNC and SNAP (LearnerHandler.syncFollower, Learner.syncWithLeader); broadcast; crashes; the
- * purge of old files.
+ * An ensemble that follows Zab as ZooKeeper does, without its defects: elections, after which the leader
+ * writes a snapshot; synchronization by DIFF, TRUNC and SNAP (LearnerHandler.syncFollower,
+ * Learner.syncWithLeader); broadcast; crashes; the purge of old files.
  */
 export class DefectFreeEnsemble {
   readonly #choose: Choose;
@@ -248,7 +248,10 @@ function takeSnapshot(server: Server, zxid: Zxid): void {
   server.snapshots.push(snapshot(zxid, server.history));
 }
 
-/** PurgeTxnLog: keeps the newest three snapshots, the log file that covers the oldest of them, and all later logs. */
+/**
+ * PurgeTxnLog: keeps the newest three snapshots, the log file that covers the oldest of them, and all later
+ * logs.
+ */
 function purge(server: Server): void {
   const kept = server.snapshots.toSorted((a, b) => a.zxid - b.zxid).slice(-3);
   const oldest = kept[0]?.zxid ?? 0;

@@ -2,8 +2,8 @@ import type { LoggedTransaction, ServerDisk, Zxid } from "../../../model/index.t
 import type { LogCheck } from "../findings.ts";
 
 /**
- * The reference for the checker: the same analyses, computed directly from their definitions without indexes. Every server
- * has a vote. Returns "check server zxid" for each violation.
+ * The reference for the checker: the same analyses, computed directly from their definitions without indexes.
+ * Every server has a vote. Returns "check server zxid" for each violation.
  */
 export function slowTwin(disks: readonly ServerDisk[]): string[] {
   const found = new Set<string>();
@@ -51,7 +51,8 @@ export function slowTwin(disks: readonly ServerDisk[]): string[] {
   }
   for (const server of disks) {
     for (const next of zxidsOf(server)) {
-      // A leader numbers its proposals consecutively, so a missing zxid right before this one was also proposed.
+      // A leader numbers its proposals consecutively, so a missing zxid right before this one was also
+      // proposed.
       for (let zxid = next - 1; counterOf(next) > 0 && counterOf(zxid) > 0; zxid -= 1) {
         if (zxidsOf(server).includes(zxid)) break;
         if (isLost(server, zxid) && !everyZxid.includes(zxid)) violated("nothing-missing", server, zxid);
@@ -92,7 +93,10 @@ function reaches(server: ServerDisk, zxid: Zxid): boolean {
   );
 }
 
-/** A snapshot with a zxid that the log lacks replaced all records before it. That snapshot may have been deleted. */
+/**
+ * A snapshot with a zxid that the log lacks replaced all records before it. That snapshot may have been
+ * deleted.
+ */
 function isReplaced(server: ServerDisk, zxid: Zxid): boolean {
   const isOlderThanAll = server.snapshots.every((snapshot) => zxid < snapshot.zxid);
   if (server.snapshots.length >= 3 && isOlderThanAll) return true;

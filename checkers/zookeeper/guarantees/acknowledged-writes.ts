@@ -70,8 +70,8 @@ function lossDetails(lost: LostWrite, history: ZookeeperHistory): WriteLoss {
 }
 
 /**
- * True if a later write has taken the lost write's version, or if none of the servers that were asked shows it any
- * more. There must be more than one such server if the ensemble has more.
+ * True if a later write has taken the lost write's version, or if none of the servers that were asked shows
+ * it any more. There must be more than one such server if the ensemble has more.
  */
 function isLostEverywhere({ missing, showing, isReplaced }: LostWrite, history: ZookeeperHistory): boolean {
   if (isReplaced) return true;
@@ -85,7 +85,10 @@ function missingSince({ first, missing }: LostWrite): Step {
   return since ?? first;
 }
 
-/** The evidence is the write, the response that acknowledges it, and the first response of each server that lacks it. */
+/**
+ * The evidence is the write, the response that acknowledges it, and the first response of each server that
+ * lacks it.
+ */
 function reportLoss(lost: LostWrite, history: ZookeeperHistory): BrokenGuarantee {
   const { write, first, missing, lacking } = lost;
   const isGone = isLostEverywhere(lost, history);

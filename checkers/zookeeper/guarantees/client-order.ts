@@ -14,8 +14,8 @@ export interface AppliedWrite {
 }
 
 /**
- * The writes of one client take effect in the order in which it sent them. That includes unanswered writes: if one
- * took effect, it did so before every later write of its session.
+ * The writes of one client take effect in the order in which it sent them. That includes unanswered writes:
+ * if one took effect, it did so before every later write of its session.
  */
 export class ClientOrderCheck {
   readonly guarantee: GuaranteeCheck = new GuaranteeCheck(

@@ -8,8 +8,8 @@ import { referTo } from "./describe.ts";
 import { GuaranteeCheck } from "../../guarantee-check.ts";
 
 /**
- * When faults are undone and nobody writes, all servers show the same. For each path, the last final reads of all
- * servers must have the same response. Does not use zxids.
+ * When faults are undone and nobody writes, all servers show the same. For each path, the last final reads of
+ * all servers must have the same response. Does not use zxids.
  */
 export function checkFinalReads(history: ZookeeperHistory): Verdict {
   const guarantee = new GuaranteeCheck(
@@ -45,7 +45,10 @@ export function checkFinalReads(history: ZookeeperHistory): Verdict {
   return guarantee.verdict("all servers return the same data at the end", "pairs of final reads");
 }
 
-/** The fields of a Stat that have to agree. The counts of children are left out, because sessions may still end. */
+/**
+ * The fields of a Stat that have to agree. The counts of children are left out, because sessions may still
+ * end.
+ */
 const fields = ["czxid", "mzxid", "version", "aversion", "ctime", "mtime"] as const;
 
 /** How the second response differs from the first; undefined if they agree. */

@@ -28,8 +28,8 @@ export interface LostWrite {
 const lookupsMax = 50_000_000;
 
 /**
- * The lost writes, by zxid. The search starts from answers that the replay cannot explain. A response at a zxid has to
- * show every write up to that zxid. A write is missing from it if
+ * The lost writes, by zxid. The search starts from answers that the replay cannot explain. A response at a
+ * zxid has to show every write up to that zxid. A write is missing from it if
  * - the node's mzxid, or its czxid after a deletion, is older than the write;
  * - a later write of the same node made the same version, or an older one;
  * - the node is gone, or exists again, and no other write can have done that, answered or not.
@@ -162,7 +162,10 @@ class LostWritesSearch {
     for (const write of since) this.#markMissing(write, step);
   }
 
-  /** True if an unanswered write may have made this kind of change since a zxid, and was not found to have taken effect elsewhere. */
+  /**
+   * True if an unanswered write may have made this kind of change since a zxid, and was not found to have
+   * taken effect elsewhere.
+   */
   #mayHaveUnseenWrite(kind: CandidateKind, path: string, step: Step, since: Zxid): boolean {
     const candidates = this.#replay.unanswered.find(kind, path, step.zxid, step.completedAt);
     return candidates.some((candidate) => !this.#used.has(candidate.step) && candidate.below > since);

@@ -7,8 +7,8 @@ import { forEachStat, type StatVisitor } from "../replay/implied-transactions.ts
 import { referTo } from "./describe.ts";
 
 /**
- * Nothing is read before it is written: no reply shows a zxid above its own, and no write gets a zxid that a reply
- * had reached before the write began.
+ * Nothing is read before it is written: no reply shows a zxid above its own, and no write gets a zxid that a
+ * reply had reached before the write began.
  */
 export class FutureCheck {
   readonly guarantee: GuaranteeCheck = new GuaranteeCheck(

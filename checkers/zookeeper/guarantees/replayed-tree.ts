@@ -60,7 +60,10 @@ export function reportReplay(
   }
 }
 
-/** Counts a step for the guarantees that it exercises. Transactions below `floor` may be older than the history. */
+/**
+ * Counts a step for the guarantees that it exercises. Transactions below `floor` may be older than the
+ * history.
+ */
 export function countCases(
   step: Step,
   floor: Zxid,
@@ -120,7 +123,10 @@ function observedMultiParts(
   return shown;
 }
 
-/** The guarantees that an unexplained response breaks: that of its operation, and that of the znode in question. */
+/**
+ * The guarantees that an unexplained response breaks: that of its operation, and that of the znode in
+ * question.
+ */
 function selectChecks(
   { step, path, because, ephemeralOwner }: Contradiction,
   all: TreeGuarantees,

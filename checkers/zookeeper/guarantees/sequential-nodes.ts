@@ -20,8 +20,9 @@ interface Numbered {
 }
 
 /**
- * The numbers of sequential nodes are unique for each parent and grow with the zxid. Without zxids, they must grow if
- * one create was acknowledged before the other began. Numbers are 32-bit integers: -2147483648 follows 2147483647.
+ * The numbers of sequential nodes are unique for each parent and grow with the zxid. Without zxids, they must
+ * grow if one create was acknowledged before the other began. Numbers are 32-bit integers: -2147483648
+ * follows 2147483647.
  */
 export function checkSequentialNodes(history: ZookeeperHistory): Verdict {
   const guarantee = new GuaranteeCheck(

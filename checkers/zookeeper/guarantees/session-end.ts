@@ -20,20 +20,20 @@ export interface Expiry {
 
 export interface ExpiryOptions {
   /**
-   * How much earlier than its timeout a session may seem to expire, in ms; 1000 by default. The server starts to
-   * count when it hears from the client, the history when the client noted that it was connected.
+   * How much earlier than its timeout a session may seem to expire, in ms; 1000 by default. The server starts
+   * to count when it hears from the client, the history when the client noted that it was connected.
    */
   readonly expirySlackMs?: number;
 }
 
 /**
- * The end of sessions: no operation succeeds after its session was closed or reported as expired, and no session
- * expires before its timeout has passed since it was opened.
+ * The end of sessions: no operation succeeds after its session was closed or reported as expired, and no
+ * session expires before its timeout has passed since it was opened.
  *
- * Differs: the timeout counts only from the opening, which a quorum has committed. A follower reports its clients'
- * activity to the leader with its own pings. So operations right before a partition may not extend a session. And if
- * a session moves to a server whose leader is already deposed, only that leader extends it, while the new one expires
- * it (seen on 3.9.5).
+ * Differs: the timeout counts only from the opening, which a quorum has committed. A follower reports its
+ * clients' activity to the leader with its own pings. So operations right before a partition may not extend a
+ * session. And if a session moves to a server whose leader is already deposed, only that leader extends it,
+ * while the new one expires it (seen on 3.9.5).
  */
 export class SessionEndCheck {
   readonly guarantee: GuaranteeCheck = new GuaranteeCheck(
@@ -88,7 +88,10 @@ export class SessionEndCheck {
     });
   };
 
-  /** Checks that no session expired too early: those reported as expired, and the `expiries` that the replay found. */
+  /**
+   * Checks that no session expired too early: those reported as expired, and the `expiries` that the replay
+   * found.
+   */
   checkExpiries(expiries: readonly Expiry[], options: ExpiryOptions): void {
     this.guarantee.checked(this.#ended.size + expiries.length);
     const slackNs = (options.expirySlackMs ?? 1000) * nsPerMs;

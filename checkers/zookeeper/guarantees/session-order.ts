@@ -8,9 +8,9 @@ import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "./describe.ts";
 
 /**
- * A session never sees older data than before: the zxids of its replies never decrease, and each of its writes has a
- * greater zxid than all replies before. If the session has moved in between, this is the guarantee of a single system
- * image.
+ * A session never sees older data than before: the zxids of its replies never decrease, and each of its
+ * writes has a greater zxid than all replies before. If the session has moved in between, this is the
+ * guarantee of a single system image.
  */
 export class SessionOrderCheck {
   readonly sameServer: GuaranteeCheck = new GuaranteeCheck(
@@ -54,8 +54,8 @@ export class SessionOrderCheck {
 }
 
 /**
- * Like `SessionOrderCheck`, without zxids. On a znode that nobody deletes, the versions that a session sees never
- * decrease. After its own setData, they are at least the version that it made.
+ * Like `SessionOrderCheck`, without zxids. On a znode that nobody deletes, the versions that a session sees
+ * never decrease. After its own setData, they are at least the version that it made.
  */
 export class VersionOrderCheck {
   readonly guarantee: GuaranteeCheck = new GuaranteeCheck(

@@ -17,8 +17,8 @@ export interface StalenessOptions {
 const percentiles = [50, 90, 99, 99.9, 100] as const;
 
 /**
- * How stale plain reads are. For a read at zxid z, this is the time from the first acknowledgement of a write above z
- * to the beginning of the read; 0 if there is none.
+ * How stale plain reads are. For a read at zxid z, this is the time from the first acknowledgement of a write
+ * above z to the beginning of the read; 0 if there is none.
  */
 export class StalenessCheck {
   readonly #newestReplies: NewestReplies;

@@ -9,8 +9,8 @@ import { referTo } from "./describe.ts";
 import type { GuaranteeCheck } from "../../guarantee-check.ts";
 
 /**
- * Checks Stats without the tree: a Stat fits the data and children in the same response, its counts fit each other, and
- * a transaction has the same time on every server. The replay compares everything else.
+ * Checks Stats without the tree: a Stat fits the data and children in the same response, its counts fit each
+ * other, and a transaction has the same time on every server. The replay compares everything else.
  */
 export class StatFieldsCheck {
   readonly #reads: GuaranteeCheck;

@@ -9,10 +9,10 @@ import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "./describe.ts";
 
 /**
- * Checks reads after a sync that miss writes acknowledged before the sync began. Sync does not ask a quorum, so a server
- * of a deposed leader may miss the writes of a later epoch. A leader may also answer before it has applied what it has told
- * its followers to commit. Nothing excuses a follower that misses a write of its own epoch. The history does not say who led,
- * but of two servers in one epoch, one is a follower.
+ * Checks reads after a sync that miss writes acknowledged before the sync began. Sync does not ask a quorum,
+ * so a server of a deposed leader may miss the writes of a later epoch. A leader may also answer before it
+ * has applied what it has told its followers to commit. Nothing excuses a follower that misses a write of its
+ * own epoch. The history does not say who led, but of two servers in one epoch, one is a follower.
  */
 export function checkSyncedReads({
   synced: reads,

@@ -20,8 +20,8 @@ export interface UnwrittenData {
 }
 
 /**
- * Finds reads of data, or of names of children, that no request has for that znode, whatever its outcome. No lost or
- * uncommitted transaction explains them. The history must have all writes since its first one. O(n).
+ * Finds reads of data, or of names of children, that no request has for that znode, whatever its outcome. No
+ * lost or uncommitted transaction explains them. The history must have all writes since its first one. O(n).
  */
 export function findUnwrittenData({
   steps,

@@ -9,8 +9,8 @@ const readBytes = 4096;
 const lineFeed = 10;
 
 /**
- * Events that stay in their file. Only the position of each event's line is kept. Throws OperationError if the file
- * has changed when an event is read.
+ * Events that stay in their file. Only the position of each event's line is kept. Throws OperationError if
+ * the file has changed when an event is read.
  */
 export class FiledEvents implements RecordedEvents {
   readonly #file: string;

@@ -11,7 +11,10 @@ export type HistoryMoment = { readonly index: number } & (
   | { readonly sessionEvent: SessionEvent }
 );
 
-/** All responses, watch events and events of sessions, and the invocations of the steps in `invoked`, in order. */
+/**
+ * All responses, watch events and events of sessions, and the invocations of the steps in `invoked`, in
+ * order.
+ */
 export function* inOrderOfEvents(
   { answered, otherResponses, watches, sessions }: ZookeeperHistory,
   invoked: readonly Step[] = [],

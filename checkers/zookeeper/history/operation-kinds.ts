@@ -15,8 +15,8 @@ export interface OperationKind {
   /** True if it reads a node or a node's children. */
   readonly readsTree: boolean;
   /**
-   * True if path, data, version, mode and watch are the whole request. For a create, this is only so without `acl`
-   * and `ttlMs`.
+   * True if path, data, version, mode and watch are the whole request. For a create, this is only so without
+   * `acl` and `ttlMs`.
    */
   readonly isPlain: boolean;
 }
@@ -68,7 +68,10 @@ export function isUncheckedRead(f: string): boolean {
   return uncheckedReads.has(f);
 }
 
-/** The error for any other operation. It may have written something, and that write would appear to have no request. */
+/**
+ * The error for any other operation. It may have written something, and that write would appear to have no
+ * request.
+ */
 export function unknownOperation({
   f,
   index,

@@ -21,13 +21,13 @@ import { superUser, isUnknownSession, Step } from "./steps.ts";
 import type { OtherResponse, SessionStep, WatchStep, ZookeeperHistory } from "./zookeeper-history.ts";
 
 /**
- * Reads a history of znode operations (model/sequential/znodes/history-form.ts). Ignores other operations and events,
- * such as faults. Throws InputError if the history or a value does not have that form.
+ * Reads a history of znode operations (model/sequential/znodes/history-form.ts). Ignores other operations and
+ * events, such as faults. Throws InputError if the history or a value does not have that form.
  */
 export function readEvents(events: readonly Event[]): ZookeeperHistory {
   const reader = new StepReader(new ListedEvents(events));
-  // forEach is faster here: V8 does not optimise a loop that runs only once, and would create an object for each
-  // element.
+  // forEach is faster here: V8 does not optimise a loop that runs only once, and would create an object for
+  // each element.
   events.forEach((event) => reader.take(event));
   return reader.end();
 }

@@ -203,7 +203,8 @@ describe("a history that is read without its events", () => {
         writeFileSync(file, damaged);
         const slow = outcomeOf(() => bySlowTwin(damaged));
         const fast = outcomeOf(() => whole(readZookeeperFile(file).history));
-        // If there are several faults, the first one is reported. The slow twin checks the form of operations last.
+        // If there are several faults, the first one is reported. The slow twin checks the form of operations
+        // last.
         if (typeof slow === "string") refused++;
         if (typeof slow === "string" && typeof fast === "string") return;
         expect(fast).toEqual(slow);

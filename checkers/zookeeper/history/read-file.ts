@@ -7,8 +7,8 @@ import { StepReader } from "./read-events.ts";
 import type { ZookeeperHistory } from "./zookeeper-history.ts";
 
 /*
- * HOW A MILLION OPERATIONS ARE Checked. A step holds only what checks use. Its events stay in the file, and only the
- * few that a verdict shows are read again (`filed-events.ts`).
+ * HOW A MILLION OPERATIONS ARE Checked. A step holds only what checks use. Its events stay in the file, and
+ * only the few that a verdict shows are read again (`filed-events.ts`).
  */
 
 /** A history whose events stay in the file. */
@@ -22,8 +22,8 @@ export interface FiledHistory {
 }
 
 /**
- * Reads a history in this project's own format from a regular file, for `analyzeZookeeper`. It does not keep the
- * events. Throws InputError if the file cannot be read or is not such a history.
+ * Reads a history in this project's own format from a regular file, for `analyzeZookeeper`. It does not keep
+ * the events. Throws InputError if the file cannot be read or is not such a history.
  */
 export function readZookeeperFile(file: string): FiledHistory {
   const events = new FiledEvents(file);

@@ -17,8 +17,8 @@ export class SeenPath {
 }
 
 /**
- * Makes equal paths one string, and equal consecutive Stats of a path one object. A history repeats few paths many
- * times, and shared objects stay in the processor's caches.
+ * Makes equal paths one string, and equal consecutive Stats of a path one object. A history repeats few paths
+ * many times, and shared objects stay in the processor's caches.
  */
 export class SeenPaths {
   readonly #paths = new Map<string, SeenPath>();

@@ -7,8 +7,8 @@ export type StepVisitor = (step: Step) => void;
 const blockSteps = 512;
 
 /**
- * Passes the steps to all checks, in order and block by block. So the processor fetches what the steps refer to only
- * once.
+ * Passes the steps to all checks, in order and block by block. So the processor fetches what the steps refer
+ * to only once.
  */
 export function visitSteps(steps: readonly Step[], visitors: readonly StepVisitor[]): void {
   for (let from = 0; from < steps.length; from += blockSteps) {

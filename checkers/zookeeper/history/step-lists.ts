@@ -5,15 +5,18 @@ import { isUnknownSession, type Step } from "./steps.ts";
 import { UnreadablePaths } from "./unreadable-paths.ts";
 
 /**
- * The operations of a history, grouped by what checks need, so that each check visits only those. By default a list
- * is in the order of the invocations.
+ * The operations of a history, grouped by what checks need, so that each check visits only those. By default
+ * a list is in the order of the invocations.
  */
 export interface StepLists {
   /** Operations with a completion, in the order of the completions. */
   readonly completed: readonly Step[];
   /** The answered ones among `completed`. */
   readonly answered: readonly Step[];
-  /** Operations whose response the tree determines, answered at a known zxid. In the order of their completions. */
+  /**
+   * Operations whose response the tree determines, answered at a known zxid. In the order of their
+   * completions.
+   */
   readonly determined: readonly Step[];
   /** Transactions below this zxid may be older than the history. Infinity if no response has a zxid. */
   readonly floor: Zxid;
@@ -38,8 +41,8 @@ export interface StepLists {
 }
 
 /**
- * Sorts operations into the lists. It does so when their outcome becomes known, while they are in the processor's
- * caches, and then again in the order of their invocations.
+ * Sorts operations into the lists. It does so when their outcome becomes known, while they are in the
+ * processor's caches, and then again in the order of their invocations.
  */
 export class StepListsBuilder implements StepLists {
   readonly completed: Step[] = [];

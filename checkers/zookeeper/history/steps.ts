@@ -23,8 +23,8 @@ import type { SeenPath, SeenPaths } from "./seen-paths.ts";
 const neverCompleted: number = 2 ** 31 - 1;
 
 /**
- * One operation of a client: an invocation and its outcome. A step holds only what checks use. The history keeps the
- * events, which are read again when they are shown.
+ * One operation of a client: an invocation and its outcome. A step holds only what checks use. The history
+ * keeps the events, which are read again when they are shown.
  */
 export class Step {
   readonly kind: OperationKind;
@@ -110,8 +110,8 @@ export class Step {
   }
 
   /**
-   * Takes the Stat in a response. It also reveals the zxid of a write, and the session of an ephemeral node, if
-   * nothing else does.
+   * Takes the Stat in a response. It also reveals the zxid of a write, and the session of an ephemeral node,
+   * if nothing else does.
    */
   #recordStat(seen: SeenPath, stat: Stat): void {
     this.stat = seen.internStat(stat);
@@ -207,7 +207,9 @@ export class Step {
     return this.mode?.includes("sequential") === true;
   }
 
-  /** The request's fields, for requests that `path`, `data`, `version` and `mode` do not describe completely. */
+  /**
+   * The request's fields, for requests that `path`, `data`, `version` and `mode` do not describe completely.
+   */
   get request(): JsonObject {
     if (this.#request === undefined)
       throw new Error(`${this.op} has all that it asks for in fields of its own`);
@@ -252,8 +254,8 @@ export function unknownOwner(path: string): string {
 }
 
 /**
- * True if the history does not name the session. Then each operation has a different one, because any two may belong
- * to different sessions.
+ * True if the history does not name the session. Then each operation has a different one, because any two may
+ * belong to different sessions.
  */
 export function isUnknownSession(session: string): boolean {
   return session.startsWith(unknownSession);

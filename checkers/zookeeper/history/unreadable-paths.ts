@@ -1,6 +1,9 @@
 import { type Acl, isPermitted, permission, requestedNames } from "../../../model/sequential/znodes/index.ts";
 
-/** The paths at which a client has asked for an ACL that does not let everybody read. A server may hide their events. */
+/**
+ * The paths at which a client has asked for an ACL that does not let everybody read. A server may hide their
+ * events.
+ */
 export class UnreadablePaths {
   readonly #paths = new Set<string>();
   /** Of sequential creates. */

@@ -39,8 +39,8 @@ export interface ZookeeperHistory extends StepLists {
   readonly watches: readonly WatchStep[];
   readonly sessions: readonly SessionStep[];
   /**
-   * The number of invocations that are not steps, by name: clients' operations above znodes, and reads that no check
-   * uses.
+   * The number of invocations that are not steps, by name: clients' operations above znodes, and reads that
+   * no check uses.
    */
   readonly others: ReadonlyMap<string, number>;
   readonly otherResponses: readonly OtherResponse[];

@@ -8,7 +8,10 @@ import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { referTo } from "../guarantees/describe.ts";
 import { nsPerMs } from "../../time-units.ts";
 
-/** A handshake names the newest zxid that its client has seen, on whichever server. No response after it may be older. O(n). */
+/**
+ * A handshake names the newest zxid that its client has seen, on whichever server. No response after it may
+ * be older. O(n).
+ */
 export function checkResumedSessions({ steps, sessions, events }: ZookeeperHistory): GuaranteeCheck {
   const guarantee = new GuaranteeCheck(
     "resumed-sessions",
@@ -37,7 +40,9 @@ export function checkResumedSessions({ steps, sessions, events }: ZookeeperHisto
   return guarantee;
 }
 
-/** A write that began more than the clocks' error after a response has a greater zxid than that answer. O(n). */
+/**
+ * A write that began more than the clocks' error after a response has a greater zxid than that answer. O(n).
+ */
 export function checkWritesAcrossClocks(
   { positioned, answered, events }: ZookeeperHistory,
   errorMs: number,

@@ -20,15 +20,19 @@ import { StepListsBuilder } from "../history/step-lists.ts";
 export interface PartialOptions extends Partiality {
   /** Committed transactions from a server's log, in order and without gaps. They are trusted. */
   readonly logged?: readonly Transaction[] | undefined;
-  /** How far the clocks of two servers differ at most, in ms. By default, only zxids order what different servers did. */
+  /**
+   * How far the clocks of two servers differ at most, in ms. By default, only zxids order what different
+   * servers did.
+   */
   readonly clockErrorMs?: number | undefined;
   /** Adds the checks of suspicions.ts. A run knows its faults and has the logs, so it does not need them. */
   readonly reportsSuspicions?: boolean;
 }
 
 /**
- * Checks a history that lacks writes, such as a packet capture (README.md). It finds only what no further writes could
- * explain. The verdict `coverage` says how much the history shows. O(n log n). Throws InputError like `checkZookeeper`.
+ * Checks a history that lacks writes, such as a packet capture (README.md). It finds only what no further
+ * writes could explain. The verdict `coverage` says how much the history shows. O(n log n). Throws InputError
+ * like `checkZookeeper`.
  */
 export function checkPartial(events: readonly Event[], options: PartialOptions): readonly Verdict[] {
   return analyzePartial(readEvents(events), options);

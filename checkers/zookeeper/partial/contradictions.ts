@@ -23,7 +23,10 @@ export function referToChange({ type, after, zxid, shownBy }: KnownChange): Chan
   return { type, after, zxid, shownBy: shownBy?.place };
 }
 
-/** Finds facts about znodes that cannot all be true, whatever the transactions outside the history did. O(n log n). */
+/**
+ * Finds facts about znodes that cannot all be true, whatever the transactions outside the history did. O(n
+ * log n).
+ */
 export function checkFacts(facts: HistoryFacts, writes: readonly Step[]): GuaranteeCheck {
   const guarantee = new GuaranteeCheck(
     "consistent-facts",
@@ -40,7 +43,9 @@ export function checkFacts(facts: HistoryFacts, writes: readonly Step[]): Guaran
   return guarantee;
 }
 
-/** In a multi that succeeds, a setData makes the version after the one that it or an earlier part has named. */
+/**
+ * In a multi that succeeds, a setData makes the version after the one that it or an earlier part has named.
+ */
 function checkMulti(step: Step, guarantee: GuaranteeCheck): void {
   const versions = new Map<string, number>();
   for (const [at, part] of step.operations.entries()) {
@@ -186,7 +191,10 @@ function dataOf({ op, data }: Step): string | null | undefined {
   return op === "getData" || op === "setData" || op === "create" ? data : undefined;
 }
 
-/** A znode exists from its czxid to each response that shows it. It appears and disappears only where a transaction can have done that. */
+/**
+ * A znode exists from its czxid to each response that shows it. It appears and disappears only where a
+ * transaction can have done that.
+ */
 function checkPresences(
   path: string,
   { presences, sightings, changes }: PathFacts,

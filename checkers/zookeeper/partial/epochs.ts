@@ -6,7 +6,10 @@ import type { Verdict } from "../../verdict.ts";
 import type { OtherResponse, ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { nsPerMs } from "../../time-units.ts";
 
-/** A server without a quorum stops serving after syncLimit ticks. This is one tick more than in zoo_sample.cfg. */
+/**
+ * A server without a quorum stops serving after syncLimit ticks. This is one tick more than in
+ * zoo_sample.cfg.
+ */
 const failoverMs = 12_000;
 
 /** All responses with a zxid, including those to pings, in the order of the history. */
@@ -32,7 +35,10 @@ export function outlastsFailover(timesNs: readonly number[], sinceNs: number, cl
   return pausesMs.reduce((sum, ms) => sum + ms, 0) > failoverMs;
 }
 
-/** Finds servers that keep serving an old epoch. That is `unknown`, because traffic does not show their settings. */
+/**
+ * Finds servers that keep serving an old epoch. That is `unknown`, because traffic does not show their
+ * settings.
+ */
 export function checkEpochs(history: ZookeeperHistory, clockErrorMs: number | undefined): Verdict {
   const guarantee = new GuaranteeCheck(
     "one-epoch",

@@ -23,7 +23,10 @@ import { changeByEvent } from "../watches/watch-kinds.ts";
 export interface KnownChange {
   readonly zxid: Zxid;
   readonly type: ChangeType;
-  /** If only two responses that differ show the change: the zxid of the first. Then `zxid` is that of the second. */
+  /**
+   * If only two responses that differ show the change: the zxid of the first. Then `zxid` is that of the
+   * second.
+   */
   readonly after?: Zxid;
   /** How often its transaction made it, if all of that transaction is known. A multi can repeat a change. */
   times?: number | undefined;
@@ -73,7 +76,9 @@ export class PathFacts {
     return { from: this.#lifetimeBounds[next - 1] ?? 0, to: this.#lifetimeBounds[next] ?? Infinity };
   }
 
-  /** The changes that answers show although no zxid is known for them. Call it when all facts are collected. */
+  /**
+   * The changes that answers show although no zxid is known for them. Call it when all facts are collected.
+   */
   undated(kind: "data" | "children"): readonly KnownChange[] {
     if (this.#undated !== undefined) return this.#undated[kind];
     const { presences, lists } = this;
@@ -133,7 +138,10 @@ const changeByBody: { readonly [type in TransactionBody["type"]]?: ChangeType } 
   deleteContainer: "deleted",
 };
 
-/** Collects the facts of a history by path: each Stat, write and watch event says something about one znode at one zxid. */
+/**
+ * Collects the facts of a history by path: each Stat, write and watch event says something about one znode at
+ * one zxid.
+ */
 export class HistoryFacts {
   readonly byPath: Map<string, PathFacts> = new Map();
   /** The transactions of which all is known. */
@@ -243,7 +251,8 @@ export class HistoryFacts {
     for (const [type, path] of changes) {
       this.#addChange(path, { zxid, type, shownBy, times });
       const { presences } = this.#factsFor(path);
-      // Only the last change of a znode in a multi counts. The entries of one transaction share their reference.
+      // Only the last change of a znode in a multi counts. The entries of one transaction share their
+      // reference.
       const last = presences.at(-1);
       if (last?.zxid === zxid && last.shownBy === shownBy) presences.pop();
       presences.push({ zxid, exists: type !== "deleted", shownBy });

@@ -59,8 +59,9 @@ class ConnectionWatches {
 }
 
 /**
- * Finds watches that stayed silent although their connection got a response from after a known change, and events without a
- * watch. It checks only watches whose request is in the history. O(n log n) for one-shot watches.
+ * Finds watches that stayed silent although their connection got a response from after a known change, and
+ * events without a watch. It checks only watches whose request is in the history. O(n log n) for one-shot
+ * watches.
  */
 export function checkKnownWatches(history: ZookeeperHistory, facts: HistoryFacts): GuaranteeCheck {
   return new KnownWatches(history, facts).check();
@@ -297,8 +298,9 @@ class KnownWatches {
   }
 
   /**
-   * A server sends an event only to a client that may read the znode. Somebody outside the history may have set its ACL.
-   * Another znode at the same path says nothing about it, and neither does a read with other credentials or a later ACL.
+   * A server sends an event only to a client that may read the znode. Somebody outside the history may have
+   * set its ACL. Another znode at the same path says nothing about it, and neither does a read with other
+   * credentials or a later ACL.
    */
   #mayBeHidden(watch: Step, path: string, { from, to }: Lifetime): boolean {
     const { sightings } = this.#facts.byPath.get(path)!;

@@ -1,7 +1,10 @@
 import { groupBy } from "../../group-by.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 
-/** Groups the servers that are known to be of one ensemble: they share a session, or a znode with its zxid and time of creation. */
+/**
+ * Groups the servers that are known to be of one ensemble: they share a session, or a znode with its zxid and
+ * time of creation.
+ */
 export class ServerGroups {
   /** By server: the one that stands for its group. */
   readonly #groupOf = new Map<string, string>();

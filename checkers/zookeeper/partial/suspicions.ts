@@ -11,7 +11,10 @@ import { referTo } from "../guarantees/describe.ts";
 import { nsPerMs } from "../../time-units.ts";
 import type { HistoryFacts } from "./facts.ts";
 
-/* Signs of a fault that something outside the history could also explain. Their verdict is at worst `unknown`. */
+/*
+ * Signs of a fault that something outside the history could also explain. Their verdict is at worst
+ * `unknown`.
+ */
 
 /** Two ticks of zoo_sample.cfg. It is assumed if the history lacks the handshake. */
 const shortestTimeoutMs = 4000;
@@ -58,7 +61,10 @@ export function checkBusyExpiries(history: ZookeeperHistory): Verdict {
   return guarantee.verdict("sessions expire only after a silence", "expired sessions");
 }
 
-/** Finds what a restored backup leaves: a new epoch gives out a sequential name again, or lacks a persistent znode. */
+/**
+ * Finds what a restored backup leaves: a new epoch gives out a sequential name again, or lacks a persistent
+ * znode.
+ */
 export function checkRollback({ creates }: ZookeeperHistory, facts: HistoryFacts): Verdict {
   const guarantee = new GuaranteeCheck("no-rollback", "A new epoch continues where the one before it ended.");
   const createsByPath = new Map<string, Step>();

@@ -8,11 +8,13 @@ const retainedShares = { newest: 1 / 8, chosen: 1 / 4 };
 const longLivedWatchOps: ReadonlySet<string> = new Set(["setWatches", "addWatch"]);
 
 /**
- * The part of an endless partial history that is in memory. It is a partial history itself: it has the newest events, and of the
- * older operations the last ones of each znode, session and server, and those whose watch has not fired.
+ * The part of an endless partial history that is in memory. It is a partial history itself: it has the newest
+ * events, and of the older operations the last ones of each znode, session and server, and those whose watch
+ * has not fired.
  *
- * Fewer facts cannot contradict each other more. Only watches are checked by what is absent. So an old operation keeps its watch
- * only if no event of it was forgotten, and handshakes are forgotten, because they claim that all watches are known.
+ * Fewer facts cannot contradict each other more. Only watches are checked by what is absent. So an old
+ * operation keeps its watch only if no event of it was forgotten, and handshakes are forgotten, because they
+ * claim that all watches are known.
  */
 export class HistoryWindow {
   events: Event[] = [];

@@ -36,7 +36,10 @@ export interface ReplayOptions {
   readonly afterStep?: (step: Step, tree: ZnodeTree) => void;
   /** By default, no changes are kept. */
   readonly keepsChange?: ChangeFilter;
-  /** Start each attempt at the beginning of the history. Tests compare this with attempts that start at checkpoints. */
+  /**
+   * Start each attempt at the beginning of the history. Tests compare this with attempts that start at
+   * checkpoints.
+   */
   readonly fromTheBeginning?: boolean;
   /** After this many attempts, what is still unexplained is doubtful; 5000 by default. */
   readonly attemptsMax?: number;
@@ -56,8 +59,8 @@ export interface AttemptResult {
   /** The number of steps that this attempt replayed itself, after its checkpoint. */
   readonly spent: number;
   /**
-   * The path at which this attempt cannot explain a response, while other attempts might. Undefined if it reached the
-   * end.
+   * The path at which this attempt cannot explain a response, while other attempts might. Undefined if it
+   * reached the end.
    */
   readonly stuckAt: string | undefined;
 }
@@ -86,8 +89,8 @@ interface Checkpoint {
 
 const checkpointsMax = 32;
 /**
- * The number of steps for each node of the tree between two checkpoints. More checkpoints would cost more than they
- * save.
+ * The number of steps for each node of the tree between two checkpoints. More checkpoints would cost more
+ * than they save.
  */
 const stepsPerNode = 4;
 const stepsBetweenMin = 512;
@@ -95,15 +98,16 @@ const stepsBetweenMin = 512;
 const branchDensity = 16;
 
 /**
- * Replays the answered operations of a history in the order of their zxids, and compares every response. The tree follows the
- * sequential specification of znodes. Unseen transactions, such as unanswered writes, are inserted where a response shows
- * their effect. If there are several ways to do that, each attempt makes its own choices.
+ * Replays the answered operations of a history in the order of their zxids, and compares every response. The
+ * tree follows the sequential specification of znodes. Unseen transactions, such as unanswered writes, are
+ * inserted where a response shows their effect. If there are several ways to do that, each attempt makes its
+ * own choices.
  *
- * A response that nothing explains is a contradiction. If other choices remain, the attempt stops there. Otherwise it adopts
- * what the response shows, and continues.
+ * A response that nothing explains is a contradiction. If other choices remain, the attempt stops there.
+ * Otherwise it adopts what the response shows, and continues.
  *
- * Attempts are made depth first. Each repeats the choices of an earlier attempt up to some point, and starts at the last
- * checkpoint before it.
+ * Attempts are made depth first. Each repeats the choices of an earlier attempt up to some point, and starts
+ * at the last checkpoint before it.
  */
 export class Replay {
   readonly #input: ReplayInput;
@@ -189,7 +193,9 @@ export class Replay {
     };
   }
 
-  /** Makes a checkpoint from time to time, and right before the step at which the attempt makes a new choice. */
+  /**
+   * Makes a checkpoint from time to time, and right before the step at which the attempt makes a new choice.
+   */
   #checkpointIfDue(stepIndex: number, impliedIndex: number, branchIndex: number): void {
     const { unanswered, steps } = this.#input;
     if (unanswered.candidates.length === 0 || this.#options.fromTheBeginning === true) return;
@@ -202,8 +208,8 @@ export class Replay {
   }
 
   /**
-   * True if something cannot be explained this way and other choices remain. If none remain, the contradictions are
-   * final.
+   * True if something cannot be explained this way and other choices remain. If none remain, the
+   * contradictions are final.
    */
   #isStuck(): boolean {
     if (this.#stuckAt === undefined && this.#state.outOfOrderPath === undefined) return false;

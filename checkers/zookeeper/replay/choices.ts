@@ -46,9 +46,9 @@ export class Choices {
   }
 
   /**
-   * The alternatives to this attempt's own choices. Over all attempts, each appears exactly once. Only choice points
-   * of `related` paths count. Those that affect `path` itself come last, in order of time, so that a stack tries the
-   * latest of them first.
+   * The alternatives to this attempt's own choices. Over all attempts, each appears exactly once. Only choice
+   * points of `related` paths count. Those that affect `path` itself come last, in order of time, so that a
+   * stack tries the latest of them first.
    */
   alternatives(path: string, related: (path: string) => boolean): Alternative[] {
     const onOtherPaths: Alternative[] = [];

@@ -116,7 +116,10 @@ function multiDifference(
 
 export type Mismatch = { readonly expected: ResponsePart; readonly found: ResponsePart };
 
-/** True if the node agrees with a Stat, apart from its children. This is the common case, and it needs no new Stat. */
+/**
+ * True if the node agrees with a Stat, apart from its children. This is the common case, and it needs no new
+ * Stat.
+ */
 export function matchesNode(node: Readonly<Znode>, seen: Stat): boolean {
   return (
     node.mzxid === seen.mzxid &&
@@ -150,8 +153,9 @@ export function childrenDifference(replayed: Stat, seen: Stat): Mismatch | undef
 }
 
 /**
- * Describes a difference between a node's counts of children and a Stat. Some children may have disappeared with
- * their sessions. That leaves the count of creates unchanged and does not increase the number of children.
+ * Describes a difference between a node's counts of children and a Stat. Some children may have disappeared
+ * with their sessions. That leaves the count of creates unchanged and does not increase the number of
+ * children.
  */
 export function countsDifference(node: Readonly<Znode>, seen: Stat): Mismatch | undefined {
   const { numChildren, cversion } = seen;

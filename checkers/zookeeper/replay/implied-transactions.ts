@@ -53,7 +53,10 @@ const changeTypes: { readonly [type: string]: ChangeType } = {
   NodeChildrenChanged: "children",
 };
 
-/** Every transaction at or above `floor` that replies and events reveal and that no acknowledged write explains. */
+/**
+ * Every transaction at or above `floor` that replies and events reveal and that no acknowledged write
+ * explains.
+ */
 export class ImpliedTransactions {
   readonly #acknowledged: WritesByZxid;
   readonly #floor: Zxid;

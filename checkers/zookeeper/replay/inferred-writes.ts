@@ -62,8 +62,8 @@ export class InferredWrites {
   /** Zxids whose transaction was found. */
   readonly #placed = new Set<Zxid>();
   /**
-   * For each path: the number of creates below it that the numbers of sequential nodes reveal and that are not
-   * inserted yet.
+   * For each path: the number of creates below it that the numbers of sequential nodes reveal and that are
+   * not inserted yet.
    */
   readonly #precountedCreates = new Map<string, number>();
   /** For each node: the zxids at which its children changed and the cause is not known yet. */
@@ -103,7 +103,9 @@ export class InferredWrites {
     );
   }
 
-  /** Notes that the children of the path were seen as the replay has them. So no change up to here is unknown. */
+  /**
+   * Notes that the children of the path were seen as the replay has them. So no change up to here is unknown.
+   */
   clearChildChanges(path: string): void {
     if (this.#unexplainedChildChanges.get(path)?.length)
       this.#host.undoLog.set(this.#unexplainedChildChanges, path, []);
@@ -243,8 +245,8 @@ export class InferredWrites {
         continue;
       }
 
-      // Writes that do only this one thing are equivalent. The first of them is the one that can explain the fewest
-      // other changes.
+      // Writes that do only this one thing are equivalent. The first of them is the one that can explain the
+      // fewest other changes.
       if (kind !== "create" && candidate.requests.length === 1) {
         if (hasSingleWrite) continue;
         hasSingleWrite = true;

@@ -24,7 +24,9 @@ export interface KnownWrite {
   readonly czxid: Zxid | undefined;
   /** The index of the event that acknowledged it or showed it first. */
   readonly knownAt: number;
-  /** True if the created node can disappear without a request: with its session, or because its time is over. */
+  /**
+   * True if the created node can disappear without a request: with its session, or because its time is over.
+   */
   readonly canExpire: boolean;
 }
 

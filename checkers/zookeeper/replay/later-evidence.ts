@@ -34,9 +34,9 @@ interface ReplayedNode {
 }
 
 /**
- * What later responses show, as seen from the current position of the replay: the versions that a node's data will
- * have, and how long the node will exist. An unseen transaction that contradicts this cannot have happened here,
- * because no continuation would explain those responses.
+ * What later responses show, as seen from the current position of the replay: the versions that a node's data
+ * will have, and how long the node will exist. An unseen transaction that contradicts this cannot have
+ * happened here, because no continuation would explain those responses.
  */
 export class LaterEvidence {
   readonly #versions = new Map<string, Versions>();
@@ -100,8 +100,8 @@ export class LaterEvidence {
   }
 
   /**
-   * True if the session can have created the sequential ephemeral node at `zxid`. The node must disappear when the
-   * session ends or when a client deletes it, and not before.
+   * True if the session can have created the sequential ephemeral node at `zxid`. The node must disappear
+   * when the session ends or when a client deletes it, and not before.
    */
   mayOwn(path: string, session: string, zxid: Zxid): boolean {
     const lists = this.#lists.get(parentPath(path));
@@ -116,7 +116,10 @@ export class LaterEvidence {
     return this.#sessions.lastAlive(session) < goneAt || this.#deletedByClients.has(path);
   }
 
-  /** True if the first list of the siblings from `zxid` on contains the node; undefined if there is no such list. */
+  /**
+   * True if the first list of the siblings from `zxid` on contains the node; undefined if there is no such
+   * list.
+   */
   #isListed(path: string, zxid: Zxid): boolean | undefined {
     const lists = this.#lists.get(parentPath(path));
     return lists?.names[firstAtLeast(lists.zxids, zxid)]?.includes(nodeName(path));

@@ -8,7 +8,10 @@ import { Step, superUser } from "../history/steps.ts";
 import type { InferenceHost } from "./inference.ts";
 import { UnansweredWrites } from "./unanswered-writes.ts";
 
-/* What a history can say about ACLs. It knows the digests that a connection has sent, and no address, principal or certificate. */
+/*
+ * What a history can say about ACLs. It knows the digests that a connection has sent, and no address,
+ * principal or certificate.
+ */
 
 const knownSchemes: ReadonlySet<string> = new Set(["world", "digest"]);
 
@@ -27,7 +30,10 @@ export function hasDoubtfulAcl(
   );
 }
 
-/** Like `hasDoubtfulAcl`, for all znodes of a write. A leader keeps using an old ACL for as long as other changes of that znode are outstanding. */
+/**
+ * Like `hasDoubtfulAcl`, for all znodes of a write. A leader keeps using an old ACL for as long as other
+ * changes of that znode are outstanding.
+ */
 export function hasDoubtfulPermission(
   host: Pick<InferenceHost, "tree">,
   unanswered: UnansweredWrites,
@@ -46,8 +52,8 @@ export function unrestricted({ identities }: Step): readonly AuthId[] {
 }
 
 /**
- * The request with ACLs that the znode model accepts, for a server that has accepted the real ones. Entries of other schemes
- * become entries for an address, which the history does not know either.
+ * The request with ACLs that the znode model accepts, for a server that has accepted the real ones. Entries
+ * of other schemes become entries for an address, which the history does not know either.
  */
 export function withKnownSchemes<Request extends WriteRequest>(
   request: Request,

@@ -14,7 +14,10 @@ import type { UnansweredWrite } from "./unanswered-writes.ts";
 
 type Replayed = Pick<InferenceHost, "tree" | "preparation" | "unanswered">;
 
-/** The transaction of an unanswered write, if it took effect there; undefined if the leader would have refused it. */
+/**
+ * The transaction of an unanswered write, if it took effect there; undefined if the leader would have refused
+ * it.
+ */
 export function prepareCandidate(
   host: Replayed,
   candidate: UnansweredWrite,

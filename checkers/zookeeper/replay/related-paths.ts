@@ -3,8 +3,9 @@ import type { Step } from "../history/steps.ts";
 import type { UnansweredWrite } from "./unanswered-writes.ts";
 
 /**
- * Groups paths that an unseen transaction can connect: the paths of one multi, a node that may have been created or
- * deleted and its parent, and the ephemeral nodes of one session. Union-find (Tarjan, JACM 22(2), 1975).
+ * Groups paths that an unseen transaction can connect: the paths of one multi, a node that may have been
+ * created or deleted and its parent, and the ephemeral nodes of one session. Union-find (Tarjan, JACM 22(2),
+ * 1975).
  */
 export class RelatedPaths {
   readonly #links = new Map<string, string>();
@@ -35,7 +36,8 @@ export class RelatedPaths {
         if (first === undefined) firstOf.set(session, path);
         else this.#union(path, first);
       }
-      // A sequential node that nothing else affects belongs to its parent's group, and so does the requested path.
+      // A sequential node that nothing else affects belongs to its parent's group, and so does the requested
+      // path.
       if (step.outcome === "ok" && this.#links.has(step.created)) this.#union(path, step.created);
     }
   }

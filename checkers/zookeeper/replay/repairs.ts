@@ -16,8 +16,8 @@ import { placeBefore, type TransactionPlace } from "./inference.ts";
 import type { ReplayState } from "./state.ts";
 
 /*
- * What a replay does if a response does not fit its tree. It inserts an unseen transaction that explains the response.
- * If there is none, it changes the tree to agree with the response.
+ * What a replay does if a response does not fit its tree. It inserts an unseen transaction that explains the
+ * response. If there is none, it changes the tree to agree with the response.
  */
 
 /** Inserts unseen transactions that remove the difference. Returns true if anything was inserted. */
@@ -65,7 +65,9 @@ export function repairWrite(state: ReplayState, step: Step, difference: WriteDif
   );
 }
 
-/** Like `repairWrite`, for the response to a read. Nodes created before `floor` are older than the history. */
+/**
+ * Like `repairWrite`, for the response to a read. Nodes created before `floor` are older than the history.
+ */
 export function repairRead(
   state: ReplayState,
   step: Step,

@@ -17,9 +17,9 @@ import { writeDifference, nodeDifference } from "./differences.ts";
 import { replayHistory } from "./replay.ts";
 
 /*
- * The slow twin of the replay. It tries every unanswered write at every position and nowhere, replays the whole
- * history for each combination, and compares every response. It supports only registers, and at most two unanswered
- * writes.
+ * The slow twin of the replay. It tries every unanswered write at every position and nowhere, replays the
+ * whole history for each combination, and compares every response. It supports only registers, and at most
+ * two unanswered writes.
  */
 interface Placed {
   readonly step: Step;

@@ -23,10 +23,11 @@ export interface ReplayResult extends AttemptResult {
 const replayedMax = 20_000_000;
 
 /**
- * Replays a history by its zxids (see Replay). If several unanswered writes could explain the same observation, an attempt
- * takes the most likely one. Others are tried only if a response stays unexplained: first those that affect the same path,
- * and never those that cannot be related to it. A response that nothing explains is a contradiction. Then the attempt that
- * got furthest continues after it. A history without such choices needs one attempt.
+ * Replays a history by its zxids (see Replay). If several unanswered writes could explain the same
+ * observation, an attempt takes the most likely one. Others are tried only if a response stays unexplained:
+ * first those that affect the same path, and never those that cannot be related to it. A response that
+ * nothing explains is a contradiction. Then the attempt that got furthest continues after it. A history
+ * without such choices needs one attempt.
  */
 export function replayHistory(history: ZookeeperHistory, options: ReplayOptions = {}): ReplayResult {
   const input = prepareInput(history);
@@ -72,8 +73,8 @@ class Search {
   }
 
   /**
-   * Tries the combinations that begin with the final choices. Returns the attempt that reaches the end, or the choices of
-   * the one that got furthest.
+   * Tries the combinations that begin with the final choices. Returns the attempt that reaches the end, or
+   * the choices of the one that got furthest.
    */
   #searchFrom(settled: readonly number[], isDoubtful: boolean): Furthest {
     const stack: Alternative[] = [];

@@ -6,12 +6,13 @@ import { simulatedHistory } from "../testing/simulated-history.ts";
 import { replayHistory } from "./replay.ts";
 
 /*
- * Most of what the replay knows about unanswered writes only makes it try the right explanation first. No verdict on a short
- * history shows that this is broken, but a long one would run out of attempts. So the work is counted exactly. After a
- * deliberate change, copy the new figures.
+ * Most of what the replay knows about unanswered writes only makes it try the right explanation first. No
+ * verdict on a short history shows that this is broken, but a long one would run out of attempts. So the work
+ * is counted exactly. After a deliberate change, copy the new figures.
  */
 const table = [
-  // seed, steps, lost connections in 1000 steps. Each seed was kept because it reaches a rule that the earlier ones do not.
+  // seed, steps, lost connections in 1000 steps. Each seed was kept because it reaches a rule that the
+  // earlier ones do not.
   [1, 300, 300, { attempts: 1, options: 10, inferred: 17, exact: 9, spent: 93 }],
   [3, 150, 400, { attempts: 1, options: 2, inferred: 4, exact: 2, spent: 63 }],
   [4, 300, 300, { attempts: 1, options: 14, inferred: 15, exact: 7, spent: 78 }],

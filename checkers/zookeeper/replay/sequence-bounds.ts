@@ -9,8 +9,8 @@ interface Numbered {
 }
 
 /**
- * The zxids between which a sequential node was created, according to acknowledged nodes with lower and higher
- * numbers.
+ * The zxids between which a sequential node was created, according to acknowledged nodes with lower and
+ * higher numbers.
  */
 export class SequenceBounds {
   readonly #byParent = new Map<string, Numbered[]>();

@@ -30,7 +30,8 @@ export class SessionLives {
   }
 
   /**
-   * True if the session can have ended unseen before `zxid`: no later response shows it alive, and no client closed it.
+   * True if the session can have ended unseen before `zxid`: no later response shows it alive, and no client
+   * closed it.
    */
   mayEnd(session: string, zxid: Zxid): boolean {
     return !this.#closed.has(session) && this.lastAlive(session) < zxid;
@@ -47,7 +48,9 @@ export class SessionLives {
   }
 }
 
-/** The writes that begin after a moment. They have greater zxids than everything that was committed by then. */
+/**
+ * The writes that begin after a moment. They have greater zxids than everything that was committed by then.
+ */
 class LaterWrites {
   readonly #invoked: number[] = [];
   readonly #least: Float64Array;

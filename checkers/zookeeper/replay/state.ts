@@ -32,8 +32,8 @@ export interface ZnodeChange {
   /** Increases with every change, also within a transaction. */
   readonly order: number;
   /**
-   * True if the created node, here or as a child, can disappear without a request: with its session, or because its
-   * time is over.
+   * True if the created node, here or as a child, can disappear without a request: with its session, or
+   * because its time is over.
    */
   readonly canExpire: boolean;
 }
@@ -61,8 +61,8 @@ export interface SavedState {
 }
 
 /**
- * The state of a replay: the tree, the unseen transactions that were inserted, and what is known about nodes that are
- * older than the history. It can be saved and restored.
+ * The state of a replay: the tree, the unseen transactions that were inserted, and what is known about nodes
+ * that are older than the history. It can be saved and restored.
  */
 export class ReplayState implements TreeListener {
   tree: ZnodeTree;
@@ -86,11 +86,17 @@ export class ReplayState implements TreeListener {
     ["/", true],
     ["/zookeeper", true],
   ]);
-  /** Nodes with children that can disappear without a request: with their session, as empty containers, or by their TTL. */
+  /**
+   * Nodes with children that can disappear without a request: with their session, as empty containers, or by
+   * their TTL.
+   */
   readonly #parentsOfExpiring = new Set<string>();
   /** Nodes that disappeared with their session, and that session. */
   readonly #formerOwners = new Map<string, string>();
-  /** For nodes whose last change was not acknowledged: the index of the event that revealed it. Otherwise -1 or nothing. */
+  /**
+   * For nodes whose last change was not acknowledged: the index of the event that revealed it. Otherwise -1
+   * or nothing.
+   */
   readonly #witnesses = new Map<string, number>();
   /** The witness of the transaction that is being applied, and whether its zxid is exact. */
   #witness = -1;
@@ -170,8 +176,8 @@ export class ReplayState implements TreeListener {
   }
 
   /**
-   * Takes a complete list of children of a node that is older than the history. Children that nobody has touched are
-   * as old, and may disappear with unknown sessions.
+   * Takes a complete list of children of a node that is older than the history. Children that nobody has
+   * touched are as old, and may disappear with unknown sessions.
    */
   learnChildren(path: string, names: readonly string[]): void {
     const known = this.tree.node(path)?.children;
@@ -202,7 +208,10 @@ export class ReplayState implements TreeListener {
     this.undoLog.set(this.#partial, path, false);
   }
 
-  /** Assumes that a node is older than the history. Returns false if the history contains its creation or deletion. */
+  /**
+   * Assumes that a node is older than the history. Returns false if the history contains its creation or
+   * deletion.
+   */
   assumePreexisting(path: string): boolean {
     if (this.tree.node(path) !== undefined || !this.mayPreexist(path)) return false;
     const parent = parentPath(path);
@@ -222,8 +231,8 @@ export class ReplayState implements TreeListener {
   }
 
   /**
-   * Learns how the leader's release counts versions: from 3.10 on, it skips -1. Returns true if a response shows that
-   * the assumption was wrong.
+   * Learns how the leader's release counts versions: from 3.10 on, it skips -1. Returns true if a response
+   * shows that the assumption was wrong.
    */
   learnRelease(before: number, after: number): boolean {
     if (before !== -2 || (after !== 0 && after !== -1)) return false;

@@ -45,7 +45,9 @@ export interface Contradiction {
   readonly because: Step | undefined;
   /** True if the response and the tree may disagree on whether the node exists. */
   readonly isAboutExistence: boolean;
-  /** The index of the event from which the node's state was inferred; -1 if an acknowledged write has made it. */
+  /**
+   * The index of the event from which the node's state was inferred; -1 if an acknowledged write has made it.
+   */
   readonly witness: number;
   /** The owner of the ephemeral node in question; undefined for other nodes. */
   readonly ephemeralOwner: string | undefined;
@@ -231,8 +233,8 @@ export class StepReplayer {
   }
 
   /**
-   * Compares the Stats of nodes that a multi changed once. Their children are left out, because the multi may change
-   * them later.
+   * Compares the Stats of nodes that a multi changed once. Their children are left out, because the multi may
+   * change them later.
    */
   #compareResults(step: Step): void {
     const { tree } = this.#state;

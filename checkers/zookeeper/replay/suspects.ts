@@ -2,8 +2,9 @@ import { parentPath } from "../../../model/sequential/znodes/index.ts";
 import type { Contradiction } from "./step-replayer.ts";
 
 /**
- * The servers whose wrong responses the replayed tree has adopted, by path. After that, a correct response of another server
- * contradicts the tree too, so it must not get the blame alone. "" stands for an unknown server.
+ * The servers whose wrong responses the replayed tree has adopted, by path. After that, a correct response of
+ * another server contradicts the tree too, so it must not get the blame alone. "" stands for an unknown
+ * server.
  */
 export class SuspectServers {
   readonly #ofZnode = new Map<string, Set<string>>();
@@ -16,7 +17,8 @@ export class SuspectServers {
 
   /** Call it in the order of the replay. */
   add({ step, path, isAboutExistence }: Contradiction): void {
-    // The result of a write comes from an unknown leader. If the tree is already suspect, that explains the contradiction.
+    // The result of a write comes from an unknown leader. If the tree is already suspect, that explains the
+    // contradiction.
     const earlier = this.of(path);
     const servers = step.isWrite ? (earlier.length > 0 ? earlier : [""]) : [step.server];
     addSuspects(this.#ofZnode, path, servers);

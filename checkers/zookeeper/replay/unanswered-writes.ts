@@ -16,8 +16,8 @@ export interface UnansweredWrite {
   /** The newest zxid that anyone had seen when it was sent. Its own zxid is greater. */
   readonly above: Zxid;
   /**
-   * The zxid of the next acknowledged write of its session, before which it must take effect; Infinity if there is
-   * none.
+   * The zxid of the next acknowledged write of its session, before which it must take effect; Infinity if
+   * there is none.
    */
   readonly below: Zxid;
 }
@@ -70,7 +70,10 @@ export class UnansweredWrites {
       : [];
   }
 
-  /** True if an unanswered setACL names the path. Such writes are not placed, so its `aversion` is taken as it is seen. */
+  /**
+   * True if an unanswered setACL names the path. Such writes are not placed, so its `aversion` is taken as it
+   * is seen.
+   */
   maySetAcl(path: string): boolean {
     return this.#acls.has(path);
   }
@@ -81,8 +84,8 @@ export class UnansweredWrites {
   }
 
   /**
-   * The writes that may have changed the path: they were sent before `seenAt` and can have taken effect before
-   * `zxid`.
+   * The writes that may have changed the path: they were sent before `seenAt` and can have taken effect
+   * before `zxid`.
    */
   find(kind: CandidateKind, path: string, zxid: Zxid, seenAt: number): UnansweredWrite[] {
     const found: UnansweredWrite[] = [];

@@ -1,10 +1,11 @@
 /**
- * Records changes of collections and undoes them, the latest first. So a replay can go back and make another choice.
+ * Records changes of collections and undoes them, the latest first. So a replay can go back and make another
+ * choice.
  */
 export class UndoLog {
   /**
-   * For each change: the collection, the item or key, and a Map's old value for the key. They are in separate lists,
-   * because most changes are never undone.
+   * For each change: the collection, the item or key, and a Map's old value for the key. They are in separate
+   * lists, because most changes are never undone.
    */
   readonly #changed: (Set<unknown> | Map<unknown, unknown> | unknown[])[] = [];
   readonly #keys: unknown[] = [];

@@ -11,9 +11,9 @@ interface EpochWrites {
 }
 
 /**
- * The acknowledged writes by zxid. If two writes have the same zxid, it holds the one that was answered later. The
- * counters of an epoch have few gaps, so a list is faster than a Map, which would have to hash floating-point
- * numbers.
+ * The acknowledged writes by zxid. If two writes have the same zxid, it holds the one that was answered
+ * later. The counters of an epoch have few gaps, so a list is faster than a Map, which would have to hash
+ * floating-point numbers.
  */
 export class WritesByZxid {
   readonly #epochs = new Map<number, EpochWrites>();

@@ -58,9 +58,9 @@ export interface SimulationOptions extends RequestOptions {
 }
 
 /**
- * A history of a simulated ensemble. It has one log, servers that apply it at their own pace, and clients whose
- * sessions move and end. The seed determines everything. Without a defect, the ensemble keeps every guarantee by
- * construction.
+ * A history of a simulated ensemble. It has one log, servers that apply it at their own pace, and clients
+ * whose sessions move and end. The seed determines everything. Without a defect, the ensemble keeps every
+ * guarantee by construction.
  */
 export function simulatedHistory(options: SimulationOptions): readonly Event[] {
   return new Simulation(options).run();
@@ -75,7 +75,10 @@ export function simulatedRun(options: SimulationOptions): {
   return { events: simulation.run(), log: simulation.log };
 }
 
-/** The choices for up to this many steps. Each decides its own step, so fast-check shrinks a history by leaving steps out. */
+/**
+ * The choices for up to this many steps. Each decides its own step, so fast-check shrinks a history by
+ * leaving steps out.
+ */
 export function stepChoices(stepsMax: number): fc.Arbitrary<readonly number[]> {
   return fc.noBias(fc.array(fc.nat(), { maxLength: stepsMax, size: "max" }));
 }
@@ -228,8 +231,8 @@ class Simulation {
   }
 
   /**
-   * The connection is lost while a request is in progress. The request may have been executed, may be executed later,
-   * or never.
+   * The connection is lost while a request is in progress. The request may have been executed, may be
+   * executed later, or never.
    */
   #lose(client: SimulatedClient): void {
     const open = client.open;

@@ -29,8 +29,8 @@ export type WatchMove =
   | { readonly what: "note"; readonly session: 0 | 1; readonly which: number }
   | { readonly what: "write"; readonly request: ZnodeRequest }
   /**
-   * The session loses its connection and sets its watches again on the next one. With `isLost` it also loses the
-   * response to its last request.
+   * The session loses its connection and sets its watches again on the next one. With `isLost` it also loses
+   * the response to its last request.
    */
   | {
       readonly what: "cut";

@@ -22,8 +22,8 @@ export interface WatchesComparison {
 }
 
 /**
- * Checks a history with checkWatches, which gets the real changes of the tree, and with its twin. `alter` adds damage
- * to that of the plan.
+ * Checks a history with checkWatches, which gets the real changes of the tree, and with its twin. `alter`
+ * adds damage to that of the plan.
  */
 export function compare(plan: Plan, alter: (event: Event) => Event = (event) => event): WatchesComparison {
   const events = historyOf(plan);
@@ -108,7 +108,9 @@ export function compareMany(plans: fc.Arbitrary<Plan>, numRuns: number): Readonl
   return counts;
 }
 
-/** Expects that legal histories hold even if nodes change unseen. Counts the violations that are still found. */
+/**
+ * Expects that legal histories hold even if nodes change unseen. Counts the violations that are still found.
+ */
 export function neverBlames(numRuns: number): number {
   let broken = 0;
   fc.assert(
@@ -123,8 +125,8 @@ export function neverBlames(numRuns: number): number {
 }
 
 /**
- * Expects that correct servers are never blamed, whatever is lost. Counts the violations that are still found for
- * wrong ones.
+ * Expects that correct servers are never blamed, whatever is lost. Counts the violations that are still found
+ * for wrong ones.
  */
 export function neverBlamesLosses(numRuns: number): number {
   let broken = 0;

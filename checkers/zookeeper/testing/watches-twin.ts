@@ -11,15 +11,16 @@ import { readEvents } from "../history/read-events.ts";
 import type { Step } from "../history/steps.ts";
 
 /*
- * The slow twin of checkWatches. It follows each session's connections and tries every way in which the server may
- * have answered. There are several, because the history has a response when it was noted, which may be later than it
- * was sent.
+ * The slow twin of checkWatches. It follows each session's connections and tries every way in which the
+ * server may have answered. There are several, because the history has a response when it was noted, which
+ * may be later than it was sent.
  *
- * A server applies transactions and executes the requests of the connection in order. It sends watch events and
- * answers in that order. A response shows the tree at its zxid. A request without a response may have been executed at
- * any zxid, or never. Watches disappear with the connection. If they are set again, each of them first reports what
- * has changed since the zxid in the request. There are two kinds of servers: those that send the zxids of events, and
- * those (before 3.9) that do not, and on which the modes of a connection's watches of a path replace each other.
+ * A server applies transactions and executes the requests of the connection in order. It sends watch events
+ * and answers in that order. A response shows the tree at its zxid. A request without a response may have
+ * been executed at any zxid, or never. Watches disappear with the connection. If they are set again, each of
+ * them first reports what has changed since the zxid in the request. There are two kinds of servers: those
+ * that send the zxids of events, and those (before 3.9) that do not, and on which the modes of a connection's
+ * watches of a path replace each other.
  */
 interface WatchReport {
   readonly type: WatchEventType;
@@ -40,8 +41,8 @@ interface Connection {
   readonly zxid: Zxid;
   readonly watches: readonly Watch[];
   /**
-   * Events of the changes at `zxid`, or of missed changes, that are not sent yet. Those of one path are sent in
-   * order.
+   * Events of the changes at `zxid`, or of missed changes, that are not sent yet. Those of one path are sent
+   * in order.
    */
   readonly pending: readonly WatchReport[];
 }
@@ -51,7 +52,9 @@ type Item =
   | { readonly what: "event"; readonly told: WatchReport }
   | { readonly what: "cut" };
 
-/** A request without a reply. A setWatches that the server has executed still has to report missed changes. */
+/**
+ * A request without a reply. A setWatches that the server has executed still has to report missed changes.
+ */
 interface Open {
   readonly step: Step;
   readonly isTakenUp: boolean;

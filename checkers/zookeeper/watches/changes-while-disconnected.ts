@@ -3,7 +3,8 @@ import type { Step } from "../history/steps.ts";
 import { pathsOf, type WatchList } from "./watch-kinds.ts";
 
 /**
- * A watch in a setWatches whose change was missed. The server reports the change at once and does not set the watch.
+ * A watch in a setWatches whose change was missed. The server reports the change at once and does not set the
+ * watch.
  */
 export interface MissedChange {
   readonly list: WatchList;
@@ -13,8 +14,8 @@ export interface MissedChange {
 
 /**
  * The changes that a server reports at once when a client sets its watches again after a reconnection
- * (DataTree.setWatches). `tree` is the tree at the time of the response. Each watch is reported separately, without a
- * zxid, before the response.
+ * (DataTree.setWatches). `tree` is the tree at the time of the response. Each watch is reported separately,
+ * without a zxid, before the response.
  */
 export function missedChanges(step: Step, tree: ZnodeTree): readonly MissedChange[] {
   const relative = step.request["relativeZxid"] as number;

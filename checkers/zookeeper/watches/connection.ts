@@ -30,19 +30,19 @@ interface PendingRequest {
 const noPaths: readonly string[] = [];
 
 /**
- * One connection of a session, and what its server does on it. The server applies transactions and executes requests
- * in one order. It sends an event for each change on which there is a watch, and a response for each request, in that
- * same order. A read is answered at the zxid of the last applied transaction, a write at its own. So the changes, and
- * the requests with the zxids of their responses, determine everything that the server sends. Each event that was
- * delivered is compared with the next expected one.
+ * One connection of a session, and what its server does on it. The server applies transactions and executes
+ * requests in one order. It sends an event for each change on which there is a watch, and a response for each
+ * request, in that same order. A read is answered at the zxid of the last applied transaction, a write at its
+ * own. So the changes, and the requests with the zxids of their responses, determine everything that the
+ * server sends. Each event that was delivered is compared with the next expected one.
  *
- * The history has an event when it was delivered, and a response when it was recorded, which may be later. So a request
- * that sets or removes watches waits until something shows that it was answered: its own completion, that of a later
- * request, an event of a later change, or an event that nothing else explains.
+ * The history has an event when it was delivered, and a response when it was recorded, which may be later. So
+ * a request that sets or removes watches waits until something shows that it was answered: its own
+ * completion, that of a later request, an event of a later change, or an event that nothing else explains.
  *
- * Sometimes the history does not determine what the server did: if a request has no response, if a write may have
- * happened at any time, or if events have no zxid. Then a watch is only *possible*. It can explain an event that
- * nothing else explains, but no event is demanded from it.
+ * Sometimes the history does not determine what the server did: if a request has no response, if a write may
+ * have happened at any time, or if events have no zxid. Then a watch is only *possible*. It can explain an
+ * event that nothing else explains, but no event is demanded from it.
  */
 export class Connection {
   readonly #context: ConnectionContext;
@@ -274,8 +274,8 @@ export class Connection {
   // ---- the server's actions
 
   /**
-   * Executes the next request, and answers it unless it sets watches again. All events before its zxid must have been
-   * sent.
+   * Executes the next request, and answers it unless it sets watches again. All events before its zxid must
+   * have been sent.
    */
   #execute(pending: PendingRequest, seenAt: number): void {
     const { step } = pending;
@@ -319,7 +319,10 @@ export class Connection {
     }
   }
 
-  /** A reply with a zxid is delivered. Everything up to that zxid must have been delivered with it or before it. */
+  /**
+   * A reply with a zxid is delivered. Everything up to that zxid must have been delivered with it or before
+   * it.
+   */
   #advanceToReply(step: Step, seenAt: number): void {
     this.#held.certain.advanceToReply(step.zxid, seenAt);
     if (this.#newestReply === undefined || this.#newestReply.zxid < step.zxid) this.#newestReply = step;

@@ -7,16 +7,22 @@ import { eventByChange } from "./watch-kinds.ts";
 import { type Registration, WatchTable } from "./watch-table.ts";
 
 /**
- * The watches that a server holds for a connection, and the events that they send while it applies transactions.
- * Watches with known changes are on a heap by their next change, so that each transaction visits only those that it
- * triggers.
+ * The watches that a server holds for a connection, and the events that they send while it applies
+ * transactions. Watches with known changes are on a heap by their next change, so that each transaction
+ * visits only those that it triggers.
  */
 export class ServerWatches extends WatchTable {
   readonly #violations: WatchViolations;
   readonly #due = new MinHeap<Registration>(({ due }) => due);
-  /** Events that must be delivered before anything with a later zxid, each with a watch that sends it. In order. */
+  /**
+   * Events that must be delivered before anything with a later zxid, each with a watch that sends it. In
+   * order.
+   */
   readonly #fired = new Map<ZnodeChange, Registration>();
-  /** All events of the transaction at `#firedAt`, the last one that triggered a watch, whether delivered or not. */
+  /**
+   * All events of the transaction at `#firedAt`, the last one that triggered a watch, whether delivered or
+   * not.
+   */
   readonly #firedInTransaction = new Set<ZnodeChange>();
   #firedAt: Zxid = -1;
 
@@ -84,8 +90,8 @@ export class ServerWatches extends WatchTable {
   }
 
   /**
-   * Takes an event as one of those that are due. Undefined if it is not, or if another event of its path must come
-   * first.
+   * Takes an event as one of those that are due. Undefined if it is not, or if another event of its path must
+   * come first.
    */
   consume({ type, path }: WatchStep): ZnodeChange | undefined {
     for (const change of this.#fired.keys()) {

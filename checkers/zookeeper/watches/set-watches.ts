@@ -16,8 +16,8 @@ interface Missed {
 }
 
 /**
- * A setWatches that a server is answering. The server reports the missed changes of each watch separately, and then
- * replies. They are known exactly if no change of the path can have been overlooked.
+ * A setWatches that a server is answering. The server reports the missed changes of each watch separately,
+ * and then replies. They are known exactly if no change of the path can have been overlooked.
  */
 export class AnsweredSetWatches {
   readonly step: Step;

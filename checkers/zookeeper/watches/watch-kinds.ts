@@ -3,9 +3,9 @@ import type { ChangeType } from "../replay/implied-transactions.ts";
 import type { Step } from "../history/steps.ts";
 
 /**
- * The kind of a watch: the WatchManager that holds it, and its mode. Both managers hold a persistent watch. On
- * servers on which modes replace each other (before 3.9), both also hold a recursive one. Then the child watch
- * reports only deletions, and only if its mode among the data watches was replaced.
+ * The kind of a watch: the WatchManager that holds it, and its mode. Both managers hold a persistent watch.
+ * On servers on which modes replace each other (before 3.9), both also hold a recursive one. Then the child
+ * watch reports only deletions, and only if its mode among the data watches was replaced.
  */
 export type WatchKind = "data" | "persistent" | "recursive" | ChildKind;
 type ChildKind = "children" | "persistent-children" | "recursive-children";

@@ -41,7 +41,10 @@ export class WatchedChanges {
   /** The zxids at which sessions ended by themselves, according to the replay. */
   readonly #endings: ReadonlySet<Zxid>;
 
-  /** `changes` contains the changes of each watched path (`watchedChanges`), as the replay made them, in order. */
+  /**
+   * `changes` contains the changes of each watched path (`watchedChanges`), as the replay made them, in
+   * order.
+   */
   constructor(
     { changes, acknowledged, expired }: Pick<WatchedReplay, "changes" | "acknowledged" | "expired">,
     history: Pick<ZookeeperHistory, "open" | "unreadable">,
@@ -56,9 +59,9 @@ export class WatchedChanges {
   /**
    * Every change with a known zxid that such a watch reports, in order.
    *
-   * Changes with an unknown zxid are left out. If a watch was not triggered yet, it has to report the next known
-   * change, unless it has already done so. Deletions at the end of a session are also left out if unanswered writes
-   * may have deleted the nodes before.
+   * Changes with an unknown zxid are left out. If a watch was not triggered yet, it has to report the next
+   * known change, unless it has already done so. Deletions at the end of a session are also left out if
+   * unanswered writes may have deleted the nodes before.
    */
   reportable(kind: WatchKind, path: string): readonly ZnodeChange[] {
     const known = this.#reportable.get(kind, path);
@@ -93,8 +96,9 @@ export class WatchedChanges {
   }
 
   /**
-   * True if the path may have changed without the replay knowing it, or knowing the zxid. An unanswered write, the
-   * end of a session or of a node's time may have changed it, or the path or a child may be older than the history.
+   * True if the path may have changed without the replay knowing it, or knowing the zxid. An unanswered
+   * write, the end of a session or of a node's time may have changed it, or the path or a child may be older
+   * than the history.
    */
   isUncertain(path: string): boolean {
     let known = this.#uncertain.get(path);
@@ -110,8 +114,8 @@ export class WatchedChanges {
   }
 
   /**
-   * How often a transaction made the change. A multi may do so more than once. Undefined if the transaction or its
-   * changes are not certain.
+   * How often a transaction made the change. A multi may do so more than once. Undefined if the transaction
+   * or its changes are not certain.
    */
   timesMade(type: WatchEventType, path: string, zxid: Zxid): number | undefined {
     const step = this.#acknowledged.at(zxid);
@@ -166,8 +170,9 @@ export function firstAfter(changes: readonly ZnodeChange[], zxid: Zxid): number 
 }
 
 /**
- * Selects the changes that the check of watches needs: those of every watched path, and of all nodes below a recursive
- * watch. It also needs the creations of their ancestors, because the nodes below them cannot be older than the history.
+ * Selects the changes that the check of watches needs: those of every watched path, and of all nodes below a
+ * recursive watch. It also needs the creations of their ancestors, because the nodes below them cannot be
+ * older than the history.
  */
 export function watchedChanges(history: Pick<ZookeeperHistory, "watching">): ChangeFilter {
   const paths = new Set<string>();

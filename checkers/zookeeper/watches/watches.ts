@@ -11,38 +11,40 @@ import { WatchViolations } from "./violations.ts";
 import { pathsOf } from "./watch-kinds.ts";
 
 /*
- * HOW WATCHES ARE Checked. The replay shows how the tree changed. A `Connection` is one session's connection to one
- * server, and knows which watches that server holds for it. Replies and events of a connection come in one order, and
- * replies have zxids. That determines what the server has to send, so each event is compared with the next expected
- * one. The slow twin (`testing/watches-twin.ts`) tries all ways in which the servers may have answered. Both must
- * agree.
+ * HOW WATCHES ARE Checked. The replay shows how the tree changed. A `Connection` is one session's connection
+ * to one server, and knows which watches that server holds for it. Replies and events of a connection come in
+ * one order, and replies have zxids. That determines what the server has to send, so each event is compared
+ * with the next expected one. The slow twin (`testing/watches-twin.ts`) tries all ways in which the servers
+ * may have answered. Both must agree.
  */
 
 /**
- * Checks watches, connection by connection. Every event comes from a watch. A one-shot watch sends one event, a
- * persistent one an event for each change. Events come in the order of their changes, and before any reply that shows
- * the change. None is missing while the connection lasts. Watches that are set again after a reconnection report
- * missed changes at once. Changes that a persistent watch misses while disconnected are only counted, because
- * ZooKeeper does not report them.
+ * Checks watches, connection by connection. Every event comes from a watch. A one-shot watch sends one event,
+ * a persistent one an event for each change. Events come in the order of their changes, and before any reply
+ * that shows the change. None is missing while the connection lasts. Watches that are set again after a
+ * reconnection report missed changes at once. Changes that a persistent watch misses while disconnected are
+ * only counted, because ZooKeeper does not report them.
  *
- * The check is exact if the changes of a path and the zxids of the replies are known. Transactions are applied in the
- * order of their zxids, and a connection is FIFO. So the reply of zxid z comes after the events of all transactions
- * up to z, and before those of later ones. Replies with the same zxid are in the order of their requests, and the
- * reports of a setWatches come right before its reply. This determines the one sequence that the server must have
- * sent (`Connection`). A history is accepted if and only if the delivered messages are a beginning of that sequence,
- * contain all replies, and each reply lies between its invocation and its completion. The zxids of events are not needed
- * for that, but they must fit. Servers before 3.9 send none, and replace a watch's mode by the next one. A connection
- * counts as one to such a server if none of its events has a zxid.
+ * The check is exact if the changes of a path and the zxids of the replies are known. Transactions are
+ * applied in the order of their zxids, and a connection is FIFO. So the reply of zxid z comes after the
+ * events of all transactions up to z, and before those of later ones. Replies with the same zxid are in the
+ * order of their requests, and the reports of a setWatches come right before its reply. This determines the
+ * one sequence that the server must have sent (`Connection`). A history is accepted if and only if the
+ * delivered messages are a beginning of that sequence, contain all replies, and each reply lies between its
+ * invocation and its completion. The zxids of events are not needed for that, but they must fit. Servers
+ * before 3.9 send none, and replace a watch's mode by the next one. A connection counts as one to such a
+ * server if none of its events has a zxid.
  *
  * The check never blames a server for something that the history leaves open. It does not check:
  * - the order of events of different paths of one transaction;
  * - missing events of paths whose ACL may hide them, which the verdict counts;
  * - the responses of removeWatches.
  *
- * It is lenient where unknown changes are possible. An event still needs a watch that can have sent it. These cases
- * are:
- * - on connections without zxids, and in reports of setWatches: paths that unanswered writes may have changed, nodes
- *   that disappear with their session or their time, and nodes that are older than the history;
+ * It is lenient where unknown changes are possible. An event still needs a watch that can have sent it. These
+ * cases are:
+ * - on connections without zxids, and in reports of setWatches: paths that unanswered writes may have
+ *   changed, nodes that disappear with their session or their time, and nodes that are older than the
+ *   history;
  * - a request that was lost on a connection without zxids;
  * - several requests that were lost together, each by itself, and a lost setWatches or removeWatches;
  * - watches that were set by replies without a zxid;

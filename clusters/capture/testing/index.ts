@@ -18,8 +18,9 @@ import { ProxyLegs } from "../proxy-legs.ts";
 import { TrafficAccount } from "../traffic-account.ts";
 
 /**
- * Folders with tcpdump's capture of three stock servers whose leader is killed, and one server's log. The clients of `kafka` are
- * three brokers of Kafka 3.9.1. Those of `recipes` are Curator 5.9.0, kazoo 2.11.0 and zkCli, and each packet is in it twice.
+ * Folders with tcpdump's capture of three stock servers whose leader is killed, and one server's log. The
+ * clients of `kafka` are three brokers of Kafka 3.9.1. Those of `recipes` are Curator 5.9.0, kazoo 2.11.0 and
+ * zkCli, and each packet is in it twice.
  */
 export function recorded(name: "kafka" | "recipes"): {
   readonly folder: string;
@@ -32,8 +33,8 @@ export function recorded(name: "kafka" | "recipes"): {
 }
 
 /**
- * Small captures of other clients on 3.9.6. All are healthy but `c-go-rust`, whose server has the mutant m33 and owes the C client
- * an event. `early-setwatches` has a folder with the log.
+ * Small captures of other clients on 3.9.6. All are healthy but `c-go-rust`, whose server has the mutant m33
+ * and owes the C client an event. `early-setwatches` has a folder with the log.
  */
 export function clientCapture(name: string): { readonly folder: string; readonly bytes: Buffer } {
   const folder = join(import.meta.dirname, "clients", name);

@@ -33,9 +33,9 @@ function onceIn(ms: number, key: string): string {
 }
 
 /**
- * A condition that picks the calls whose stack is looked at, because that is too slow for all. Each thread's first few writes
- * after a rest are picked, since a handshake uses the same site several times. Locks and hand-overs are picked at random, so that
- * a loop is not always stopped in its first round.
+ * A condition that picks the calls whose stack is looked at, because that is too slow for all. Each thread's
+ * first few writes after a rest are picked, since a handshake uses the same site several times. Locks and
+ * hand-overs are picked at random, so that a loop is not always stopped in its first round.
  */
 function isSampled(site: FailpointSite, name: string): string {
   if (!isInputOutput(site)) return `Math.random() < 0.1 && ${onceIn(100, `"${name}"`)}`;
@@ -66,7 +66,10 @@ const isEitherDue = `${isDue("at once")} || ${isDue("after a short write")}`;
 const isFile = "$0.getFD() != java.io.FileDescriptor.out && $0.getFD() != java.io.FileDescriptor.err";
 const fail = 'throw new java.io.IOException("No space left on device")';
 
-/** Java's library raises the error. A rule that threw at the site would bypass the `catch` and `finally` around the call. */
+/**
+ * Java's library raises the error. A rule that threw at the site would bypass the `catch` and `finally`
+ * around the call.
+ */
 const failureRules = [
   ["java.io.FileOutputStream", "write(byte[], int, int)", `${isFile} && ${isDue("at once")}`, fail],
   [

@@ -8,7 +8,10 @@ import { oneLine } from "../faults/effect.ts";
 import { temporaryLabels } from "../owner.ts";
 import { type Trial, tryOut } from "../try-out.ts";
 
-/** The calls into Java's own library that make a failpoint. ZooKeeper's methods are not named, so new code is covered too. */
+/**
+ * The calls into Java's own library that make a failpoint. ZooKeeper's methods are not named, so new code is
+ * covered too.
+ */
 const calls: readonly (readonly [FailpointKind, RegExp])[] = [
   ["write", /^java\/[\w/]+\/\w*OutputStream\.flush$|^java\/nio\/channels\/FileChannel\.write$/],
   ["sync", /^java\/nio\/channels\/FileChannel\.force$/],
@@ -20,7 +23,10 @@ const calls: readonly (readonly [FailpointKind, RegExp])[] = [
   ["hand-over", /^java\/util\/concurrent\/\w*Executor\w*\.(execute|submit)$|\.start$/],
 ];
 
-/** Finds the failpoints in what `javap -p -c` prints. Overloads of a method, and equal calls in it, are one site. */
+/**
+ * Finds the failpoints in what `javap -p -c` prints. Overloads of a method, and equal calls in it, are one
+ * site.
+ */
 export function sitesIn(disassembly: string): readonly FailpointSite[] {
   const sites = disassembly.split(/^}$/m).flatMap(sitesInClass);
   return [...new Map(sites.map((site) => [JSON.stringify(site), site])).values()];
@@ -33,7 +39,8 @@ function sitesInClass(text: string): readonly FailpointSite[] {
   const hasFiles = /\bjava\/(io|nio\/\w+)\/File/.test(text);
   return text.split(/^ {2}(?=\S)/m).flatMap((member) => {
     const [header = ""] = member.split("\n", 1);
-    // The name of a constructor has dots. Byteman finds no method that the compiler has made, whose name has a `$`.
+    // The name of a constructor has dots. Byteman finds no method that the compiler has made, whose name has
+    // a `$`.
     const method = / (\w+)\(/.exec(header)?.[1];
     if (method === undefined) return [];
     const sites: FailpointSite[] = [];
@@ -57,8 +64,9 @@ const disassemble = `set -e; mkdir /classes /out; cd /classes
     xargs java -m jdk.jdeps/com.sun.tools.javap.Main -p -c | grep -E '^[^ ]|^  [^ ]|Method |monitorenter' >/out/javap.txt`;
 
 /**
- * The failpoints of the server's classes in an image, which is given by its id. The disassembly takes seconds, so the result stays
- * in the user's cache. Throws OperationError "failpoints" if the image has no readable jar of ZooKeeper.
+ * The failpoints of the server's classes in an image, which is given by its id. The disassembly takes
+ * seconds, so the result stays in the user's cache. Throws OperationError "failpoints" if the image has no
+ * readable jar of ZooKeeper.
  */
 export async function sitesOfImage(
   engine: Engine,

@@ -3,10 +3,11 @@ import type { DockerServer } from "../docker-server.ts";
 import { type DockerEnsemble, type FaultEntry, oneLine } from "./effect.ts";
 
 /*
- * Each breakpoint has a Byteman rule in every server, and a folder on the volume that the server shares with its side container.
- * The rule does nothing until that folder has the file `armed`. The first thread that gets there renames the file to `reached`,
- * which only one thread can do. It then opens the named pipe `gate`, and so waits until the side container opens it, too.
- * The files outlive the server's process, so a breakpoint can be set in a dead server.
+ * Each breakpoint has a Byteman rule in every server, and a folder on the volume that the server shares with
+ * its side container. The rule does nothing until that folder has the file `armed`. The first thread that
+ * gets there renames the file to `reached`, which only one thread can do. It then opens the named pipe
+ * `gate`, and so waits until the side container opens it, too. The files outlive the server's process, so a
+ * breakpoint can be set in a dead server.
  */
 
 export const breakpoint: FaultEntry = {
@@ -75,7 +76,8 @@ function ruleOf(given: Breakpoint): string {
   };
   const actions = [
     `traceln("zabcheck: ${nameOf(given)} in the thread " + Thread.currentThread().getName())`,
-    // The BufferedOutputStream keeps all of its bytes if the write fails, also those that are in the file by then.
+    // The BufferedOutputStream keeps all of its bytes if the write fails, also those that are in the file by
+    // then.
     ...(fails === "after a short write" ? ["$0.fos.write($0.logStream.buf, 0, $0.logStream.count / 2)"] : []),
     fails === undefined
       ? "new java.io.FileInputStream(gate)"

@@ -20,21 +20,23 @@ export const falseClockFiles: Readonly<Record<string, string>> = {
 };
 
 /**
- * The server must run as the official image's user starting with its first process. libfaketime creates a semaphore with the
- * process's id in its name, which no other user can open. So a process cannot change its user.
+ * The server must run as the official image's user starting with its first process. libfaketime creates a
+ * semaphore with the process's id in its name, which no other user can open. So a process cannot change its
+ * user.
  */
 export const falseClockUser = "1000:1000";
 
 /**
- * Only the wall clock is changed. Java's nanoTime, on which ZooKeeper's sessions and elections depend, is monotonic, and
- * timed waits must keep their duration.
+ * Only the wall clock is changed. Java's nanoTime, on which ZooKeeper's sessions and elections depend, is
+ * monotonic, and timed waits must keep their duration.
  */
 export const falseClockEnvironment: readonly string[] = [
   `LD_PRELOAD=${library}`,
   `FAKETIME_TIMESTAMP_FILE=/${file}`,
   "FAKETIME_CACHE_DURATION=1",
   "FAKETIME_DONT_FAKE_MONOTONIC=1",
-  // libfaketime's workaround for C libraries before 2.30 makes Java's timed waits return at once with later libraries.
+  // libfaketime's workaround for C libraries before 2.30 makes Java's timed waits return at once with later
+  // libraries.
   "FAKETIME_FORCE_MONOTONIC_FIX=0",
   "NO_FAKE_STAT=1",
 ];

@@ -31,7 +31,10 @@ export const corruptLog: FaultEntry = {
     for (const server of fault.servers) await ensemble.awaitServing(server, servingMsMax);
   },
 
-  /** Does not touch a server that is running with its damaged log. A server that has exited gets its old log back. */
+  /**
+   * Does not touch a server that is running with its damaged log. A server that has exited gets its old log
+   * back.
+   */
   async revert(fault, ensemble) {
     for (const server of "servers" in fault ? fault.servers : []) {
       await ensemble.inTurn(() => repairLog(server, ensemble));
@@ -66,8 +69,8 @@ function firstZxid(name: string): number {
 }
 
 /**
- * Truncates a log in the middle of its last record, or flips one bit in the middle record; undefined if there are no
- * records.
+ * Truncates a log in the middle of its last record, or flips one bit in the middle record; undefined if there
+ * are no records.
  */
 export function damagedLog(log: Buffer, damage: LogDamage): Buffer | undefined {
   const offsets = recordOffsets(log);

@@ -27,7 +27,10 @@ export interface DockerEnsemble {
   roles(): Promise<ReadonlyMap<ServerName, ServerRole>>;
   /** Waits until the server serves or has exited, or until the time limit. */
   awaitServing(server: ServerName, timeoutMs: number): Promise<"serves" | "ended" | "silent">;
-  /** Sends a request from an administrator's session to one of the other servers; undefined if none answers in time. */
+  /**
+   * Sends a request from an administrator's session to one of the other servers; undefined if none answers in
+   * time.
+   */
   ask(
     request: ZnodeRequest,
     except: readonly ServerName[],
@@ -37,18 +40,21 @@ export interface DockerEnsemble {
 }
 
 /**
- * A part of a server's state that faults determine: its process, its packet filter, or its disk. Faults overlap, and
- * one may be undone while another is in force on the same server. So such faults are not applied one by one. Instead,
- * a mechanism brings a server from any state to the one that all current faults require together.
+ * A part of a server's state that faults determine: its process, its packet filter, or its disk. Faults
+ * overlap, and one may be undone while another is in force on the same server. So such faults are not applied
+ * one by one. Instead, a mechanism brings a server from any state to the one that all current faults require
+ * together.
  */
 export interface Mechanism {
   /** Idempotent, and fast if the server already has the right state. */
   reconcile(member: DockerServer, inForce: readonly Fault[], ensemble: DockerEnsemble): Promise<void>;
-  /** The steps with which another process can undo this one's changes to a server, after this one was killed. */
+  /**
+   * The steps with which another process can undo this one's changes to a server, after this one was killed.
+   */
   undo(member: DockerServer, fault: Fault): readonly UndoStep[];
   /**
-   * Checks a server that no fault should hinder. Returns what still hinders it, as the end of a sentence about the
-   * server ("is still frozen"); undefined if nothing does.
+   * Checks a server that no fault should hinder. Returns what still hinders it, as the end of a sentence
+   * about the server ("is still frozen"); undefined if nothing does.
    */
   hindrance?(member: DockerServer, ensemble: DockerEnsemble): Promise<string | undefined>;
 }
@@ -80,8 +86,8 @@ export interface FaultEntry {
   /** Tries the fault. Returns the reason why this machine cannot do it; undefined if it can. */
   probe?(place: ProbeEnvironment): Promise<string | undefined>;
   /**
-   * The reason why this fault does not fit the current state of the ensemble; undefined if it does. Called before
-   * anything is done.
+   * The reason why this fault does not fit the current state of the ensemble; undefined if it does. Called
+   * before anything is done.
    */
   refuse?(fault: Fault, ensemble: DockerEnsemble): Promise<string | undefined>;
   /** Additional steps after the mechanisms have been reconciled. Each step has its own turn. */
@@ -107,8 +113,8 @@ export function heldDead(server: ServerName, inForce: readonly Fault[]): boolean
 }
 
 /**
- * True if a current fault has removed the server from the ensemble. Then it need not serve, whatever else happens to
- * it.
+ * True if a current fault has removed the server from the ensemble. Then it need not serve, whatever else
+ * happens to it.
  */
 export function isRemoved(server: ServerName, inForce: readonly Fault[]): boolean {
   return inForce.some((fault) => fault.kind === "reconfig" && fault.leaving.includes(server));

@@ -5,9 +5,9 @@ import type { DockerEnsemble } from "./effect.ts";
 import { mechanismsInOrder } from "./index.ts";
 
 /**
- * Looks for a reason why a server does not serve although no current fault hits it: a fault that was not undone, or a
- * cause outside of the run. Called when the ensemble does not recover, so that ZooKeeper is not blamed. Returns
- * OperationError "hindered" for the first reason found; undefined if there is none.
+ * Looks for a reason why a server does not serve although no current fault hits it: a fault that was not
+ * undone, or a cause outside of the run. Called when the ensemble does not recover, so that ZooKeeper is not
+ * blamed. Returns OperationError "hindered" for the first reason found; undefined if there is none.
  */
 export async function hindranceIn(
   servers: readonly ServerName[],

@@ -11,8 +11,9 @@ const held = new WeakMap<DockerServer, ReadonlySet<string>>();
 const endlessUs = 86_400_000_000;
 
 /**
- * Holds threads of a server. strace delays whatever system call they make next. Holding a busy thread can stall the whole
- * server: under constant writes, this happened about once in six times. With an idle thread it did not happen.
+ * Holds threads of a server. strace delays whatever system call they make next. Holding a busy thread can
+ * stall the whole server: under constant writes, this happened about once in six times. With an idle thread
+ * it did not happen.
  */
 export const threads: Mechanism = {
   undo: (member, fault) =>

@@ -46,9 +46,9 @@ export const lifecycle: Mechanism = {
 };
 
 /**
- * Starts a dead server. A server that was dead when it was added back to the ensemble does not know that it is a member, and
- * would exit. So it gets its original configuration. Throws OperationError "disk" if it has no working disk after a power
- * cut.
+ * Starts a dead server. A server that was dead when it was added back to the ensemble does not know that it
+ * is a member, and would exit. So it gets its original configuration. Throws OperationError "disk" if it has
+ * no working disk after a power cut.
  */
 export async function start(member: DockerServer, ensemble: DockerEnsemble): Promise<void> {
   await replaceDisk(member, ensemble);
@@ -65,8 +65,8 @@ export async function hasForgottenItself(member: DockerServer, ensemble: DockerE
 const unpowered = new WeakSet<DockerServer>();
 
 /**
- * The server is frozen first, so that it does not notice the loss of its disk. In a power cut, everything ends at
- * once.
+ * The server is frozen first, so that it does not notice the loss of its disk. In a power cut, everything
+ * ends at once.
  */
 async function cutPower(member: DockerServer, { disks }: DockerEnsemble): Promise<void> {
   if (disks === undefined) throw new Error("no disks were prepared");

@@ -14,8 +14,8 @@ interface Trace {
 const traces = new WeakMap<DockerServer, Trace>();
 
 /**
- * Makes the system calls with which a server writes its log fail or take longer. strace runs in a separate container,
- * which shares the server's process-id namespace and ends with the server.
+ * Makes the system calls with which a server writes its log fail or take longer. strace runs in a separate
+ * container, which shares the server's process-id namespace and ends with the server.
  */
 export const logWrites: Mechanism = {
   undo: (member) => [{ step: "remove", container: containerOf(member) }],

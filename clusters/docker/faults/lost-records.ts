@@ -2,9 +2,9 @@ import { type Repair, type Zxid, epochOf, formatZxid, plural, makeZxid } from ".
 import { bufferSource, ProtocolError, readLog } from "../../protocol/index.ts";
 
 /**
- * Finds transactions that a server has logged but will not read again: complete records after an incomplete one, and gaps
- * between zxids. `logs` contains the files of version-2 by path. `snapshots` contains the zxids of the snapshots, because
- * logs may lack what the newest one contains. Returns undefined if nothing is lost.
+ * Finds transactions that a server has logged but will not read again: complete records after an incomplete
+ * one, and gaps between zxids. `logs` contains the files of version-2 by path. `snapshots` contains the zxids
+ * of the snapshots, because logs may lack what the newest one contains. Returns undefined if nothing is lost.
  */
 export function lostRecords(
   logs: Readonly<Record<string, Buffer>>,
@@ -54,7 +54,8 @@ function* recordsOf(log: Buffer): Generator<readonly [zxid: Zxid, isBehind: bool
 }
 
 /**
- * The zxid that must follow `before` in a log that later reaches `zxid`. The transactions of each epoch are numbered from 1.
+ * The zxid that must follow `before` in a log that later reaches `zxid`. The transactions of each epoch are
+ * numbered from 1.
  */
 function successor(before: Zxid, zxid: Zxid): Zxid {
   const epoch = epochOf(zxid);

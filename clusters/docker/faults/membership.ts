@@ -11,8 +11,8 @@ const pollMs = 100;
 const askMs = 2_000;
 
 /**
- * Servers leave the ensemble by reconfig while their processes keep running, and spares start and join. Undoing it does the
- * opposite.
+ * Servers leave the ensemble by reconfig while their processes keep running, and spares start and join.
+ * Undoing it does the opposite.
  */
 export const reconfig: FaultEntry = {
   how: "requests of an administrator's session, and a spare server",
@@ -50,8 +50,8 @@ export const reconfig: FaultEntry = {
 async function join(server: ServerName, ensemble: DockerEnsemble): Promise<void> {
   const member = ensemble.member(server);
   const { id, address } = member.plan;
-  // A server must follow the leader before it can be added. If it was restarted while it was removed, it has read that it is
-  // not a member ("My id 1 not in the peer list"), and has exited.
+  // A server must follow the leader before it can be added. If it was restarted while it was removed, it has
+  // read that it is not a member ("My id 1 not in the peer list"), and has exited.
   if ((await ensemble.awaitServing(server, 0)) !== "serves") {
     await restart(server, ensemble, { revive: true, meanwhile: () => member.resetConfiguration() });
   }
@@ -68,8 +68,8 @@ async function leave(server: ServerName, ensemble: DockerEnsemble): Promise<void
 }
 
 /**
- * Repeats the request until the ensemble's configuration shows the change. The response to a reconfig may be lost, and
- * always is if the leader leaves. Throws OperationError if the change never happens.
+ * Repeats the request until the ensemble's configuration shows the change. The response to a reconfig may be
+ * lost, and always is if the leader leaves. Throws OperationError if the change never happens.
  */
 async function change(
   server: ServerName,

@@ -4,7 +4,8 @@ import type { MessageRule } from "../../interposer/rules.ts";
 import type { DockerEnsemble, Mechanism } from "./effect.ts";
 
 /**
- * Makes the interposer cut connections. Both ends notice that, whereas a packet filter resets only the end that sends first.
+ * Makes the interposer cut connections. Both ends notice that, whereas a packet filter resets only the end
+ * that sends first.
  */
 export const cuts: Mechanism = {
   // If zabcheck dies, the interposer lets everything pass.

@@ -36,7 +36,10 @@ function entry(how: string, attempt: PacketFilter): FaultEntry {
   return { how, mechanisms: [packets], probe: (place) => probeFilter(place, attempt) };
 }
 
-/** The reason why this machine cannot partition servers; undefined if it can. Throws OperationError without an Engine. */
+/**
+ * The reason why this machine cannot partition servers; undefined if it can. Throws OperationError without an
+ * Engine.
+ */
 export async function probePartitions(progress: ProgressListener): Promise<string | undefined> {
   const engine = await connectEngine();
   const toolsImage = await stageImage(engine, "tools", progress);

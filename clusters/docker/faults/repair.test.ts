@@ -6,8 +6,8 @@ import type { DockerEnsemble } from "./effect.ts";
 import { repairWhereRefused } from "./repair.ts";
 
 /**
- * A dead server of three whose log ends with a known defect. With `startedMeanwhile`, another fault has started it in
- * the meantime.
+ * A dead server of three whose log ends with a known defect. With `startedMeanwhile`, another fault has
+ * started it in the meantime.
  */
 function ensembleOf(startedMeanwhile: boolean) {
   const did: string[] = [];

@@ -34,8 +34,8 @@ export interface RestartOptions {
 }
 
 /**
- * Stops a server gracefully and starts it again. Returns false if the server is not started: a current fault may keep it
- * dead, and a server that is paused or has exited by itself is left alone.
+ * Stops a server gracefully and starts it again. Returns false if the server is not started: a current fault
+ * may keep it dead, and a server that is paused or has exited by itself is left alone.
  */
 export async function restart(
   server: ServerName,
@@ -77,8 +77,8 @@ async function restartUntilServing(
 }
 
 /**
- * Restarts each of the fault's servers, so that it reads its disk. Only then does it notice how a failed disk has
- * damaged its log. A log with lost records is a finding, whether or not the server notices.
+ * Restarts each of the fault's servers, so that it reads its disk. Only then does it notice how a failed disk
+ * has damaged its log. A log with lost records is a finding, whether or not the server notices.
  */
 export async function restartAndRepair(fault: Fault, ensemble: DockerEnsemble): Promise<void> {
   for (const server of serversOf(fault)) {
@@ -94,8 +94,8 @@ export async function restartAndRepair(fault: Fault, ensemble: DockerEnsemble): 
 const allServingMsMax = 30_000;
 
 /**
- * Restarts servers one after the other, like an operator. Each restart begins when all servers serve. Ends early when
- * `isWanted` returns false. Throws OperationError "restart" if not all servers serve within 30 s.
+ * Restarts servers one after the other, like an operator. Each restart begins when all servers serve. Ends
+ * early when `isWanted` returns false. Throws OperationError "restart" if not all servers serve within 30 s.
  */
 export async function rollingRestarts(
   servers: readonly ServerName[],
@@ -120,7 +120,10 @@ export async function rollingRestarts(
   }
 }
 
-/** Waits until every server of the ensemble serves. Returns those that are still not serving at the time limit. */
+/**
+ * Waits until every server of the ensemble serves. Returns those that are still not serving at the time
+ * limit.
+ */
 async function silentServers(ensemble: DockerEnsemble, timeoutMs: number): Promise<readonly ServerName[]> {
   const deadline = performance.now() + timeoutMs;
   for (;;) {
@@ -159,8 +162,8 @@ function describeRepair(emptied: boolean): string {
 }
 
 /**
- * Called after all faults are undone. Starts servers that a failed fault left stopped, and repairs those that exited by
- * themselves.
+ * Called after all faults are undone. Starts servers that a failed fault left stopped, and repairs those that
+ * exited by themselves.
  */
 export async function repairAll(servers: readonly ServerName[], ensemble: DockerEnsemble): Promise<void> {
   for (const server of servers) {
@@ -178,9 +181,9 @@ export async function repair(fault: Fault, ensemble: DockerEnsemble): Promise<vo
 }
 
 /**
- * A server that refuses to start for a known reason is a finding. If all others serve, it gets an empty disk, as it
- * would from an operator, and then fetches everything from its leader. A server that exited because it was removed from the
- * ensemble is started again once it is a member.
+ * A server that refuses to start for a known reason is a finding. If all others serve, it gets an empty disk,
+ * as it would from an operator, and then fetches everything from its leader. A server that exited because it
+ * was removed from the ensemble is started again once it is a member.
  */
 export async function repairWhereRefused(server: ServerName, ensemble: DockerEnsemble): Promise<void> {
   if ((await ensemble.awaitServing(server, servingMsMax)) !== "ended") return;
@@ -204,8 +207,9 @@ export async function repairWhereRefused(server: ServerName, ensemble: DockerEns
 }
 
 /**
- * Starts a dead server with an empty disk. The caller must hold the turn. Returns false if the server is running: another
- * fault, such as an upgrade, may have started it in the meantime, and a running server must not lose its files.
+ * Starts a dead server with an empty disk. The caller must hold the turn. Returns false if the server is
+ * running: another fault, such as an upgrade, may have started it in the meantime, and a running server must
+ * not lose its files.
  */
 async function startWithEmptyDisk(member: DockerServer, ensemble: DockerEnsemble): Promise<boolean> {
   if ((await member.state()).running) return false;

@@ -13,8 +13,8 @@ import { packets, probeFilter } from "./packets.ts";
 const running = new WeakMap<DockerServer, { readonly pid: string; readonly words: string }>();
 
 /**
- * Delays what a server sends, with slow-links.pl in its side container. Differs: netem is not used, even if the
- * kernel has it, so that there is one method that works everywhere.
+ * Delays what a server sends, with slow-links.pl in its side container. Differs: netem is not used, even if
+ * the kernel has it, so that there is one method that works everywhere.
  */
 export const slowLinks: Mechanism = {
   // The process, its device and its route belong to the container.
@@ -69,7 +69,8 @@ async function start(member: DockerServer, words: string): Promise<string> {
 
 export const delay: FaultEntry = {
   how: "a sidecar delays packets on a TUN device",
-  // The process starts before the marks that route packets to it. When the fault is undone, the held packets are still sent.
+  // The process starts before the marks that route packets to it. When the fault is undone, the held packets
+  // are still sent.
   mechanisms: [slowLinks, packets],
   needs: "slow-links",
   async probe(place: ProbeEnvironment) {

@@ -11,8 +11,8 @@ const official = `debian:${suite}-slim`;
 const standIn = { repo: "zabcheck/debian", tag: suite };
 
 /**
- * The image of Debian on which zabcheck's own images are built. If no registry answers, root can make a stand-in with
- * debootstrap. Throws OperationError "base-image".
+ * The image of Debian on which zabcheck's own images are built. If no registry answers, root can make a
+ * stand-in with debootstrap. Throws OperationError "base-image".
  */
 export async function debianImage(engine: Engine, progress: ProgressListener): Promise<string> {
   const tag = `${standIn.repo}:${standIn.tag}`;

@@ -25,8 +25,8 @@ const waitMsMax = 30 * 60_000;
 const progressEveryMs = 5000;
 
 /**
- * Calls `make` with a scratch folder, unless the Engine has that image and may keep it. Jobs that need the same image wait for
- * the first one. Returns the tag.
+ * Calls `make` with a scratch folder, unless the Engine has that image and may keep it. Jobs that need the
+ * same image wait for the first one. Returns the tag.
  */
 export async function ensureImage(
   engine: Engine,

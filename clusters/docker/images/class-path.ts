@@ -37,8 +37,8 @@ export async function resolveClassPath(
 }
 
 /**
- * ZooKeeper declares as `provided` what its server needs for metrics, compressed snapshots, its command line and,
- * from 3.5 on, its admin server on port 8080.
+ * ZooKeeper declares as `provided` what its server needs for metrics, compressed snapshots, its command line
+ * and, from 3.5 on, its admin server on port 8080.
  */
 function artifactsOf(release: string): readonly string[] {
   return [
@@ -56,7 +56,10 @@ const adminServer = [
   "com.fasterxml.jackson.core:jackson-databind:2.15.2",
 ];
 
-/** The jars in a folder, by name. Throws InputError if the folder cannot be read or contains no ZooKeeper server. */
+/**
+ * The jars in a folder, by name. Throws InputError if the folder cannot be read or contains no ZooKeeper
+ * server.
+ */
 export function jarsIn(directory: string): readonly string[] {
   const hint =
     "expected the lib folder of a ZooKeeper build, with zookeeper-<version>.jar and what it depends on";

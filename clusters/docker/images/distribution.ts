@@ -13,8 +13,9 @@ const hint =
   "expected a binary tarball of ZooKeeper (apache-zookeeper-VERSION-bin.tar.gz), its folder, or a folder with its jars";
 
 /**
- * The image of a user's own build. Its name follows from the content of the jars, so it is built once, and never replaces the
- * image of a release. Throws InputError if the path does not hold a server, and the errors of `makeServerImage`.
+ * The image of a user's own build. Its name follows from the content of the jars, so it is built once, and
+ * never replaces the image of a release. Throws InputError if the path does not hold a server, and the errors
+ * of `makeServerImage`.
  */
 export async function imageOfDistribution(
   engine: Engine,
@@ -27,7 +28,8 @@ export async function imageOfDistribution(
   try {
     const paths = serverJars(found.isDirectory() ? path : await unpack(path, join(scratch, "unpacked")));
     if (paths.length === 0) throw new InputError(`${path}: has no zookeeper-VERSION.jar`, hint);
-    const [jars, hash] = [join(scratch, "jars"), createHash("sha256")];
+    const jars = join(scratch, "jars");
+    const hash = createHash("sha256");
     mkdirSync(jars);
     for (const jar of paths) {
       copyFileSync(jar, join(jars, basename(jar)));
@@ -50,7 +52,10 @@ async function unpack(tarball: string, folder: string): Promise<string> {
   }
 }
 
-/** The jars of a folder and of its `lib`, because 3.4 has the server's at the top. A tarball has one more folder around them. */
+/**
+ * The jars of a folder and of its `lib`, because 3.4 has the server's at the top. A tarball has one more
+ * folder around them.
+ */
 function serverJars(folder: string): readonly string[] {
   const entries = (parent: string): readonly string[] =>
     existsSync(parent) && statSync(parent).isDirectory()

@@ -19,8 +19,8 @@ export interface Download extends Pick<Trial, "script" | "files"> {
 const downloadMsMax = 30 * 60_000;
 
 /**
- * Runs a download in a container of the tools image, and copies its files into `directory/lib`. So this machine needs no
- * package manager. Throws OperationError "download".
+ * Runs a download in a container of the tools image, and copies its files into `directory/lib`. So this
+ * machine needs no package manager. Throws OperationError "download".
  */
 export async function download(
   wanted: Download,

@@ -23,7 +23,10 @@ export async function firstLocal(engine: Engine, images: readonly string[]): Pro
   return undefined;
 }
 
-/** Reads a file or a folder of an image without running it, by paths without a leading slash. Empty if there is none. */
+/**
+ * Reads a file or a folder of an image without running it, by paths without a leading slash. Empty if there
+ * is none.
+ */
 export async function filesInImage(
   engine: Engine,
   image: string,

@@ -14,11 +14,16 @@ export interface JarsWanted extends Pick<Download, "name" | "otherwise"> {
 /** Old releases of ZooKeeper name these groups. Nothing needs them at run time. */
 const excluded = ["org.apache.directory.jdbm", "com.github.spotbugs"];
 
-/** With -U, Maven asks again for files that were missing the last time. Two at once could damage the cache. */
+/**
+ * With -U, Maven asks again for files that were missing the last time. Two at once could damage the cache.
+ */
 const maven =
   "MAVEN_OPTS=-XX:TieredStopAtLevel=1 flock /cache mvn -q -B -U -Dmaven.repo.local=/cache/maven -DoutputDirectory=/out/lib";
 
-/** Copies jars into `directory/lib`. Maven runs in the Engine, with the user's settings. Throws the errors of `download`. */
+/**
+ * Copies jars into `directory/lib`. Maven runs in the Engine, with the user's settings. Throws the errors of
+ * `download`.
+ */
 export function copyJars(wanted: JarsWanted, directory: string, progress: ProgressListener): Promise<void> {
   const { name, otherwise, artifacts, alone = [] } = wanted;
   const goals = [

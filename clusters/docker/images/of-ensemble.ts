@@ -17,7 +17,9 @@ export interface Images {
   readonly tools: string;
 }
 
-/** Finds, pulls or builds the images. Throws OperationError "unknown-image", and any error from building one. */
+/**
+ * Finds, pulls or builds the images. Throws OperationError "unknown-image", and any error from building one.
+ */
 export async function imagesOf(
   engine: Engine,
   options: DockerClusterOptions,

@@ -19,7 +19,10 @@ const variables: { readonly [variable: string]: string } = {
   ZOO_ADMINSERVER_ENABLED: "admin.enableServer",
 };
 
-/** Reads them without running the image. Throws InputError for a zoo.cfg that cannot be parsed, and OperationError "docker". */
+/**
+ * Reads them without running the image. Throws InputError for a zoo.cfg that cannot be parsed, and
+ * OperationError "docker".
+ */
 export async function settingsOfImage(engine: Engine, image: string): Promise<ImageSettings> {
   const { Config } = await engine.getImage(image).inspect();
   const environment = new Map(
@@ -38,7 +41,8 @@ export async function settingsOfImage(engine: Engine, image: string): Promise<Im
   const text = (await filesInImage(engine, image, "/conf/zoo.cfg"))["conf/zoo.cfg"]?.toString() ?? written;
   return {
     configuration: text === undefined ? undefined : parseSettings(text, `${image}: /conf/zoo.cfg`),
-    // The server's script adds SERVER_JVMFLAGS itself. Those that ours would contradict are repeated after ours.
+    // The server's script adds SERVER_JVMFLAGS itself. Those that ours would contradict are repeated after
+    // ours.
     jvmFlags: [...words("SERVER_JVMFLAGS").filter((flag) => /^-Xmx|^-XX:/.test(flag)), ...words("JVMFLAGS")],
   };
 }

@@ -32,9 +32,10 @@ export interface MadeImage {
 }
 
 /**
- * Builds an image of a ZooKeeper release from its jars. It follows the contract of the official image: variables,
- * volumes, user, ports and command. The tag is set last, so an image with that name is complete. Throws InputError for an
- * invalid release or folder of jars, and OperationError for anything that is missing or fails.
+ * Builds an image of a ZooKeeper release from its jars. It follows the contract of the official image:
+ * variables, volumes, user, ports and command. The tag is set last, so an image with that name is complete.
+ * Throws InputError for an invalid release or folder of jars, and OperationError for anything that is missing
+ * or fails.
  */
 export async function makeServerImage(engine: Engine, options: ImageOptions): Promise<MadeImage> {
   const progress = options.progress ?? (() => {});
@@ -75,8 +76,8 @@ function localImageOf(engine: Engine, release: string): Promise<string | undefin
 }
 
 /**
- * The image for running a release: an existing one, official or not; otherwise the official one, if a registry can be
- * reached; otherwise one that is built now. Throws the errors of `makeServerImage`.
+ * The image for running a release: an existing one, official or not; otherwise the official one, if a
+ * registry can be reached; otherwise one that is built now. Throws the errors of `makeServerImage`.
  */
 export async function imageOfRelease(
   engine: Engine,

@@ -8,8 +8,8 @@ import { buildImage, ensureImage } from "./build-image.ts";
 import { filesInImage } from "./local-images.ts";
 
 /**
- * The image of a stage of the Dockerfile in this folder. The Engine builds it if necessary. Its tag follows from the file's
- * text, so a change of the file gives a new image. Throws OperationError.
+ * The image of a stage of the Dockerfile in this folder. The Engine builds it if necessary. Its tag follows
+ * from the file's text, so a change of the file gives a new image. Throws OperationError.
  */
 export function stageImage(
   engine: Engine,
@@ -27,7 +27,9 @@ export function stageImage(
   });
 }
 
-/** The tools that must be in a server's own process, Byteman and libfaketime, by their paths in its container. */
+/**
+ * The tools that must be in a server's own process, Byteman and libfaketime, by their paths in its container.
+ */
 export function serverTools(engine: Engine, toolsImage: string): Promise<Record<string, Buffer>> {
   return filesInImage(engine, toolsImage, "/opt/zabcheck");
 }

@@ -9,8 +9,9 @@ import type { Captured, Logged } from "../zab-state.ts";
 const recentMax = 12;
 
 /**
- * Runs the model of ZAB beside the embedded ensemble. After each event, the model must allow the steps that the servers report, keep
- * its invariants, and have the ensemble's disks and messages: a refinement mapping (Abadi and Lamport, 1991).
+ * Runs the model of ZAB beside the embedded ensemble. After each event, the model must allow the steps that
+ * the servers report, keep its invariants, and have the ensemble's disks and messages: a refinement mapping
+ * (Abadi and Lamport, 1991).
  *
  * - An embedded leader handles its messages to itself at once, and does not report that.
  * - A PROPOSE, ACK or COMMIT with several transactions counts as that many messages.

@@ -2,7 +2,10 @@ const modulus = 65_521;
 /** The number of bytes that can be added before the sums exceed 32 bits (zlib's NMAX). */
 const blockBytes = 5_552;
 
-/** Adler-32 (RFC 1950, 8.2) of the first `length` bytes, continuing from `start`: the checksum of ZooKeeper's logs and snapshots. */
+/**
+ * Adler-32 (RFC 1950, 8.2) of the first `length` bytes, continuing from `start`: the checksum of ZooKeeper's
+ * logs and snapshots.
+ */
 export function adler32(bytes: Uint8Array, start = 1, length: number = bytes.length): number {
   let a = start & 0xffff;
   let b = start >>> 16;

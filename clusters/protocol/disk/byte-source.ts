@@ -13,7 +13,10 @@ export function bufferSource(bytes: Buffer): ByteSource {
 
 const windowBytes = 1024 * 1024;
 
-/** Reads a file through a window of 1 MiB, or more for longer requests, so that the file's size does not matter. */
+/**
+ * Reads a file through a window of 1 MiB, or more for longer requests, so that the file's size does not
+ * matter.
+ */
 export class FileSource implements ByteSource {
   readonly size: number;
   readonly #descriptor: number;

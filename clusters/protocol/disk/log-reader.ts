@@ -51,11 +51,13 @@ const recordBytesMaxDefault = 64 * 1024 * 1024;
 const behindMaxDefault = 1_000;
 
 /**
- * Reads a transaction log record by record (FileTxnLog), and returns how it ended. Keeps only one record in memory.
+ * Reads a transaction log record by record (FileTxnLog), and returns how it ended. Keeps only one record in
+ * memory.
  *
- * As in a server, the log ends at the end of the file, at a record of length 0 (preallocated space), or at a record or
- * header that was not completely written. A wrong checksum counts as damage. The rest of the file is searched for complete
- * records, which the server has written but will not read again. Throws ProtocolError if the file is not a transaction log.
+ * As in a server, the log ends at the end of the file, at a record of length 0 (preallocated space), or at a
+ * record or header that was not completely written. A wrong checksum counts as damage. The rest of the file
+ * is searched for complete records, which the server has written but will not read again. Throws
+ * ProtocolError if the file is not a transaction log.
  */
 export function* readLog(
   source: ByteSource,
@@ -74,7 +76,8 @@ export function skimLog(
     if (payload.length < payloadBytesMin)
       return new ProtocolError(`expected a transaction, found ${payload.length} bytes`);
     const zxid = payload.readUInt32BE(zxidOffset) * 2 ** 32 + payload.readUInt32BE(zxidOffset + 4);
-    const [last, sum] = [runs.at(-1), adler32(payload, 1, payloadBytesMin)];
+    const last = runs.at(-1);
+    const sum = adler32(payload, 1, payloadBytesMin);
     if (last?.to === zxid - 1 && zxid % runLengthMax !== 0) {
       last.to = zxid;
       last.sum += sum;
@@ -135,7 +138,8 @@ function* readRecords<Record>(
 }
 
 /**
- * The reason why the header is incomplete, for example after a full disk or a power cut; undefined if it is complete.
+ * The reason why the header is incomplete, for example after a full disk or a power cut; undefined if it is
+ * complete.
  */
 function readHeader(source: ByteSource): string | undefined {
   if (source.size === 0) return "the file is empty";
@@ -199,8 +203,9 @@ function frameAt(source: ByteSource, offset: number, recordBytesMax: number): Fr
 }
 
 /**
- * True if one byte in place of a zero gives the payload its checksum, where FilePadding writes: at the end of a KiB, counted from the
- * start of the file or from its header. Adler-32 has the sum of the bytes in its lower half, and their weighted sum in the upper.
+ * True if one byte in place of a zero gives the payload its checksum, where FilePadding writes: at the end of
+ * a KiB, counted from the start of the file or from its header. Adler-32 has the sum of the bytes in its
+ * lower half, and their weighted sum in the upper.
  */
 function isPaddedOver(payload: Buffer, start: number, checksum: number, found: number): boolean {
   const modulus = 65_521;
@@ -227,7 +232,8 @@ function decode(payload: Buffer, offset: number, known?: KnownRecords): LoggedTr
   try {
     const { transaction, digest, contentEnd, binary } = readTransaction(payload);
     const { header, body } = transaction;
-    // Servers may log the parts of a failed multi differently (see readTransaction). None of them has an effect.
+    // Servers may log the parts of a failed multi differently (see readTransaction). None of them has an
+    // effect.
     const hasFailed = body.type === "multi" && body.transactions.some(({ type }) => type === "error");
     const own = contentEnd === payload.length ? key : contentKey(payload.subarray(0, contentEnd));
     const content = hasFailed ? `failed multi ${Object.values(header).join(" ")}` : own;
@@ -255,8 +261,8 @@ function contentKey(bytes: Buffer): string {
 }
 
 /**
- * Searches for complete records starting at `start`. The work is limited: checksums are computed only for what begins and
- * ends like a record, and over at most four times the number of bytes.
+ * Searches for complete records starting at `start`. The work is limited: checksums are computed only for
+ * what begins and ends like a record, and over at most four times the number of bytes.
  */
 function salvageRecords(
   source: ByteSource,
@@ -294,8 +300,8 @@ const zeroBlock = Buffer.alloc(blockBytes);
 const fourZeros = Buffer.alloc(4);
 
 /**
- * The next position at which a record can begin: four zeros, which are the upper half of its checksum. The whole
- * checksum is not zero.
+ * The next position at which a record can begin: four zeros, which are the upper half of its checksum. The
+ * whole checksum is not zero.
  */
 function nextCandidate(source: ByteSource, start: number): number | undefined {
   let offset = start;

@@ -36,7 +36,10 @@ import { readSnapshot, readSnapshotAcls, readSnapshotTree } from "./snapshot-rea
 export interface ServerDiskOptions extends LogReaderOptions {
   /** The size limit for an uncompressed file or snapshot. Larger ones count as unread. 1 GiB by default. */
   readonly unpackedBytesMax?: number;
-  /** For each server, keep only its newest logs with at most this many records, and skim the others. By default, all are kept. */
+  /**
+   * For each server, keep only its newest logs with at most this many records, and skim the others. By
+   * default, all are kept.
+   */
   readonly recordsMax?: number;
   /** Snapshots with more znodes get no `readTree`. */
   readonly nodesMax?: number;
@@ -48,8 +51,8 @@ const unpackedBytesMaxDefault = 1024 * 1024 * 1024;
 /**
  * Reads the disk of each server in these directories, however their folders are arranged (`serverFolders`).
  *
- * A file that cannot be read, or whose content does not fit its name, does not affect the others. The result contains
- * its name. Throws InputError if a directory has none of ZooKeeper's files or cannot be read.
+ * A file that cannot be read, or whose content does not fit its name, does not affect the others. The result
+ * contains its name. Throws InputError if a directory has none of ZooKeeper's files or cannot be read.
  */
 export function readServerDisks(
   directories: readonly string[],
@@ -87,7 +90,10 @@ function readServer({ name, place, files }: ServerFolder, options: ServerDiskOpt
   };
 }
 
-/** The logs or the snapshots, ordered by the zxids in their names. Adds directories with such names to `malformed`. */
+/**
+ * The logs or the snapshots, ordered by the zxids in their names. Adds directories with such names to
+ * `malformed`.
+ */
 function listByZxid(
   files: readonly string[],
   pattern: RegExp,
@@ -233,7 +239,10 @@ function readSnapshotFile(path: string, zxid: Zxid, options: ServerDiskOptions):
   }
 }
 
-/** SnapStream.isValidSnapshot, which looks only at the magic number of a compressed file, and at the end of another. */
+/**
+ * SnapStream.isValidSnapshot, which looks only at the magic number of a compressed file, and at the end of
+ * another.
+ */
 function isSkippedSnapshot(path: string): boolean {
   const source = new FileSource(path);
   try {
@@ -246,7 +255,9 @@ function isSkippedSnapshot(path: string): boolean {
   }
 }
 
-/** Throws ProtocolError if the file is incomplete or has another format, and RangeError if it is too large. */
+/**
+ * Throws ProtocolError if the file is incomplete or has another format, and RangeError if it is too large.
+ */
 function unpack(path: string, bytes: Buffer, options: ServerDiskOptions): Buffer {
   const bytesMax = options.unpackedBytesMax ?? unpackedBytesMaxDefault;
   if (bytes.length > bytesMax) {

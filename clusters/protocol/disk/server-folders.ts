@@ -26,7 +26,10 @@ export interface ServerFolder {
 const genericWords =
   /^(data|datadir|datalog|datalogdir|log|logs|txn|txnlog|txnlogs|txlog|snap|snapshot|snapshots|conf|config|etc|var|lib|opt|dir)(?=\d*$)/i;
 
-/** The path of a folder without such words. It is the same for "zk1/data/version-2" and "zk1/datalog", and for "data/1" and "log/1". */
+/**
+ * The path of a folder without such words. It is the same for "zk1/data/version-2" and "zk1/datalog", and for
+ * "data/1" and "log/1".
+ */
 export function placeOfServer(folder: string): string {
   const parts = resolve(folder)
     .split("/")
@@ -48,7 +51,10 @@ export function placeOfServer(folder: string): string {
 /** The depth of the search for files. */
 const depthMax = 10;
 
-/** Every entry below a directory but the folders, in order. A folder with the name of a disk's file counts. Throws InputError. */
+/**
+ * Every entry below a directory but the folders, in order. A folder with the name of a disk's file counts.
+ * Throws InputError.
+ */
 export function filesBelow(directory: string, above: readonly string[] = []): readonly string[] {
   let names: readonly string[];
   try {
@@ -75,7 +81,10 @@ export function filesBelow(directory: string, above: readonly string[] = []): re
   });
 }
 
-/** Sorts the files in these directories by server. Throws InputError if one has no disk, or if a server would have a file twice. */
+/**
+ * Sorts the files in these directories by server. Throws InputError if one has no disk, or if a server would
+ * have a file twice.
+ */
 export function serverFolders(directories: readonly string[]): readonly ServerFolder[] {
   return groupByServer(collectFiles(directories));
 }

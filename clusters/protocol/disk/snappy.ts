@@ -4,8 +4,9 @@ import { ProtocolError } from "../errors.ts";
 const streamMagic = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00]);
 
 /**
- * Decompresses the output of snappy-java's SnappyOutputStream: the magic bytes, two version numbers, then blocks in
- * Snappy's raw format (google/snappy, format_description.txt), each after its length. Throws ProtocolError.
+ * Decompresses the output of snappy-java's SnappyOutputStream: the magic bytes, two version numbers, then
+ * blocks in Snappy's raw format (google/snappy, format_description.txt), each after its length. Throws
+ * ProtocolError.
  */
 export function unpackSnappyStream(bytes: Buffer, outputBytesMax: number): Buffer {
   if (bytes.length < 16 || !bytes.subarray(0, 8).equals(streamMagic)) {
@@ -35,9 +36,14 @@ export function unpackSnappyStream(bytes: Buffer, outputBytesMax: number): Buffe
   return Buffer.concat(blocks, total);
 }
 
-/* A block consists of literals and of copies of earlier output. The two lowest bits of an element's tag are its kind. */
+/*
+ * A block consists of literals and of copies of earlier output. The two lowest bits of an element's tag are
+ * its kind.
+ */
 const literal = 0;
-/** The tag of a short copy has three bits of the length minus 4, and the three highest bits of the distance. */
+/**
+ * The tag of a short copy has three bits of the length minus 4, and the three highest bits of the distance.
+ */
 const shortCopy = 1;
 const offsetBytesByKind = [0, 1, 2, 4];
 

@@ -22,9 +22,9 @@ export type SnapshotContent = Pick<
 >;
 
 /**
- * Reads a snapshot from its uncompressed bytes (FileSnap), and checks its seals. A seal is the checksum of everything
- * before it, followed by "/". 3.6 adds the tree's digest with a second seal, and 3.9 may add the last zxid with a
- * third. Throws ProtocolError if a server would not load the snapshot.
+ * Reads a snapshot from its uncompressed bytes (FileSnap), and checks its seals. A seal is the checksum of
+ * everything before it, followed by "/". 3.6 adds the tree's digest with a second seal, and 3.9 may add the
+ * last zxid with a third. Throws ProtocolError if a server would not load the snapshot.
  */
 export function readSnapshot(bytes: Buffer): SnapshotContent {
   const reader = afterHeader(bytes);
@@ -51,7 +51,8 @@ export function readSnapshot(bytes: Buffer): SnapshotContent {
   };
   seals.check();
   try {
-    // A server takes a shorter rest for the end of an older snapshot, and does not look at what follows the last seal.
+    // A server takes a shorter rest for the end of an older snapshot, and does not look at what follows the
+    // last seal.
     if (reader.remaining >= 8) {
       reader.hex64("lastProcessedZxid");
       seals.check();
@@ -66,8 +67,8 @@ export function readSnapshot(bytes: Buffer): SnapshotContent {
 type Mutable<Type> = { -readonly [Key in keyof Type]: Type[Key] };
 
 /**
- * The tree in a snapshot's uncompressed bytes. It contains the transactions up to `zxid`. Throws ProtocolError like
- * readSnapshot.
+ * The tree in a snapshot's uncompressed bytes. It contains the transactions up to `zxid`. Throws
+ * ProtocolError like readSnapshot.
  */
 export function readSnapshotTree(bytes: Buffer, zxid: Zxid): ZnodeTree {
   return readSentTree(bytes.subarray(afterHeader(bytes).offset), zxid);
@@ -126,7 +127,8 @@ function* readNodes(
       throw new ProtocolError(`path: expected the parent of ${JSON.stringify(path)} before it`);
     }
     ancestors.push(path);
-    const [data, id] = [reader.buffer("data"), reader.i64("acl")];
+    const data = reader.buffer("data");
+    const id = reader.i64("acl");
     // No request can set an empty ACL, so it stands for one that the table lacks.
     const acl = id === -1 ? openAcl : (acls.get(id) ?? []);
     yield [path === "" ? "/" : path, readNode(reader, data, acl), id];
@@ -135,13 +137,13 @@ function* readNodes(
 
 /** DataNode with its StatPersisted, which is a Stat without dataLength and numChildren. */
 function readNode(reader: JuteReader, data: Buffer | null, acl: readonly Acl[]): PersistedZnode {
-  const [czxid, mzxid] = [reader.zxid("czxid"), reader.zxid("mzxid")];
-  const [ctime, mtime] = [reader.i64("ctime"), reader.i64("mtime")];
-  const [version, creates, aversion] = [
-    reader.i32("version"),
-    reader.i32("cversion"),
-    reader.i32("aversion"),
-  ];
+  const czxid = reader.zxid("czxid");
+  const mzxid = reader.zxid("mzxid");
+  const ctime = reader.i64("ctime");
+  const mtime = reader.i64("mtime");
+  const version = reader.i32("version");
+  const creates = reader.i32("cversion");
+  const aversion = reader.i32("aversion");
   const ephemeralOwner = reader.hex64("ephemeralOwner");
   const pzxid = reader.zxid("pzxid");
   const text = data === null ? null : dataText(data);

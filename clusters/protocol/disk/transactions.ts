@@ -24,10 +24,15 @@ export interface DecodedTransaction {
 }
 
 const digestBytes = 12;
-/** Every release since 3.6 writes this version. It distinguishes a digest from the paths of a closeSession. */
+/**
+ * Every release since 3.6 writes this version. It distinguishes a digest from the paths of a closeSession.
+ */
 const digestVersion = 2;
 
-/** Reads a TxnHeader, with which logged records and proposals begin. `type` is the operation's code. Throws ProtocolError. */
+/**
+ * Reads a TxnHeader, with which logged records and proposals begin. `type` is the operation's code. Throws
+ * ProtocolError.
+ */
 export function readTransactionHeader(reader: JuteReader): Transaction["header"] & { readonly type: number } {
   return {
     session: reader.hex64("clientId"),
@@ -105,8 +110,8 @@ class BodyReader {
     const bytes = this.#reader.buffer("data");
     if (bytes === null) throw new ProtocolError("data: expected a transaction inside the multi, found null");
     const reader = new JuteReader(bytes);
-    // When a multi fails, the server changes its parts to errors in memory while it writes the log. So a part may
-    // still have its original data.
+    // When a multi fails, the server changes its parts to errors in memory while it writes the log. So a part
+    // may still have its original data.
     if (type === opCode.error && bytes.length !== 4) return { type: "error", error: "RuntimeInconsistency" };
     const body = this.#sub(reader, type);
     reader.expectEnd("a transaction inside the multi");

@@ -26,8 +26,8 @@ export interface Grant {
 }
 
 /**
- * A client of one system. It implements the methods for the workloads that the system supports. If a method rejects, its
- * outcome is unknown.
+ * A client of one system. It implements the methods for the workloads that the system supports. If a method
+ * rejects, its outcome is unknown.
  */
 export interface SystemClient {
   /** Resolves when a server answers. */

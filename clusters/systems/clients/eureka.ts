@@ -14,7 +14,8 @@ export function eurekaClient({ servers, first, sessionMs, settings }: ClientOpti
   const own = new HttpServers(servers, first, timeoutMs);
   const tellsAll = settings["register"] === "all";
   const peers = tellsAll ? servers.map((server) => new HttpServers([server], 0, timeoutMs)) : [own];
-  // A peer does not forward requests that have this header. A late copy could bring back a member that has left.
+  // A peer does not forward requests that have this header. A late copy could bring back a member that has
+  // left.
   const headers = { ...json, "x-netflix-discovery-replication": String(tellsAll) };
 
   /** False if a peer does not know the instance. */

@@ -24,8 +24,9 @@ export async function succeeds(work: Promise<unknown>): Promise<boolean> {
 }
 
 /**
- * One period of holding something that a system grants for a limited time, such as a lock. The grant counts as lost one
- * session timeout after the last successful request, because the system may then give it to another client.
+ * One period of holding something that a system grants for a limited time, such as a lock. The grant counts
+ * as lost one session timeout after the last successful request, because the system may then give it to
+ * another client.
  */
 export class Possession {
   readonly #options: PossessionOptions;

@@ -6,8 +6,8 @@ import { clientOf } from "./index.ts";
 import { Possession, type PossessionOptions, succeeds } from "./possession.ts";
 
 /*
- * Runs a system's client as a separate program that follows the contract in docs/programs.md, so it can be frozen, cut off
- * and killed like any other program. Its options are JSON in the environment.
+ * Runs a system's client as a separate program that follows the contract in docs/programs.md, so it can be
+ * frozen, cut off and killed like any other program. Its options are JSON in the environment.
  */
 
 interface Request {

@@ -13,8 +13,8 @@ const release = `return redis.call("get", KEYS[1]) == ARGV[1] and redis.call("de
 const isReplica = (error: unknown): boolean => String(error).includes("READONLY");
 
 /**
- * The lock from Redis's documentation (SET NX PX), on the single master that Sentinel names. With `wait=all`, a write counts
- * only once every replica has it.
+ * The lock from Redis's documentation (SET NX PX), on the single master that Sentinel names. With `wait=all`,
+ * a write counts only once every replica has it.
  */
 export function redisClient(options: ClientOptions): SystemClient {
   const { servers, addresses, first, sessionMs, settings, name } = options;

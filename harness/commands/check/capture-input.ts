@@ -90,7 +90,10 @@ export class CaptureInput {
     this.warnings.push(...this.account.warnings);
   }
 
-  /** Passes on the newest events without waiting for more packets. Several captures have to wait for each other. */
+  /**
+   * Passes on the newest events without waiting for more packets. Several captures have to wait for each
+   * other.
+   */
   flush(): void {
     if (this.#sources.length === 1) for (const each of this.#sources[0]!.reader.flush()) this.#emit(each);
   }

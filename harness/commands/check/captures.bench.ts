@@ -7,8 +7,9 @@ import { Random } from "../../../model/index.ts";
 import { main } from "../../main.ts";
 
 /*
- * Prints the time and memory that `zabcheck check` needs for a million operations on 100 registers: as a capture, as the history
- * in that capture, and as a Jepsen log. PORCUPINE may name a program that checks that log: `PORCUPINE keys FILE`.
+ * Prints the time and memory that `zabcheck check` needs for a million operations on 100 registers: as a
+ * capture, as the history in that capture, and as a Jepsen log. PORCUPINE may name a program that checks that
+ * log: `PORCUPINE keys FILE`.
  */
 const words = process.argv.slice(2);
 if (words[0] === "check") {

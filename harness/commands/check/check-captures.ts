@@ -15,13 +15,14 @@ import { WindowCheck } from "./window-check.ts";
 const tickMs = 500;
 
 /**
- * Checks the packet captures of one ensemble while it reads them. Throws InputError if none has ZooKeeper's traffic, and
- * OperationError if the history cannot be written.
+ * Checks the packet captures of one ensemble while it reads them. Throws InputError if none has ZooKeeper's
+ * traffic, and OperationError if the history cannot be written.
  */
 export async function checkCaptures(files: readonly string[], flags: CheckFlags): Promise<FileOutcome> {
   const began = performance.now();
   const captures = await capturesIn([...new Set(files)]);
-  const [file, hasOneClock] = [files.join(", "), captures.length === 1];
+  const file = files.join(", ");
+  const hasOneClock = captures.length === 1;
   refuseOptions(files, flags);
   // With --logs the input is never live: the log must be copied after the capture has ended.
   const isLive = files.some(isPipe) && flags.logs === undefined;

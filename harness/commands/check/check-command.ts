@@ -15,9 +15,9 @@ import { workloadOfRun } from "./run-beside.ts";
 import { checkTerminalSummary } from "./summary.ts";
 
 /**
- * Checks each file and prints the verdicts. A file that cannot be checked does not stop the others. The exit code is 1
- * after any violation; otherwise that of a file that cannot be checked, if there is one; otherwise that of the worst
- * verdict. `words` are the arguments after `zabcheck`.
+ * Checks each file and prints the verdicts. A file that cannot be checked does not stop the others. The exit
+ * code is 1 after any violation; otherwise that of a file that cannot be checked, if there is one; otherwise
+ * that of the worst verdict. `words` are the arguments after `zabcheck`.
  */
 export async function checkFiles(
   names: readonly string[],

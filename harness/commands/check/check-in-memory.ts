@@ -9,7 +9,10 @@ import type { CheckFlags } from "./flags.ts";
 import { initialLine } from "./initial-value.ts";
 import { evaluate } from "./checkers.ts";
 
-/** Reads all events of a history into memory and checks them. Throws InputError if the file is not such a history. */
+/**
+ * Reads all events of a history into memory and checks them. Throws InputError if the file is not such a
+ * history.
+ */
 export async function checkInMemory(file: string, flags: CheckFlags): Promise<FileOutcome> {
   const began = performance.now();
   const history = await readHistory(file, flags.format as Format | "auto");

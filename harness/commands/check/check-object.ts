@@ -77,7 +77,8 @@ export async function checkObject(
     };
   }
 
-  // The specification of zookeeper-register remembers the calls that it has seen, so another thread cannot use it.
+  // The specification of zookeeper-register remembers the calls that it has seen, so another thread cannot
+  // use it.
   const found =
     name === "zookeeper-register"
       ? linearizable(history.events, specification, options)
@@ -91,7 +92,10 @@ export async function checkObject(
   };
 }
 
-/** Makes a violation `unknown` if an unknown initial state, or another reading of the values, could explain it. */
+/**
+ * Makes a violation `unknown` if an unknown initial state, or another reading of the values, could explain
+ * it.
+ */
 function downgradeIfUncertain(
   verdict: Verdict,
   history: FileHistory,
@@ -106,7 +110,10 @@ function downgradeIfUncertain(
   return mayNameLocks(invocationsOf(history.events)) ? downgradeToUnknown(verdict, unclearValues) : verdict;
 }
 
-/** The file of one Jepsen key looks like an excerpt. A guessed initial value must not hide that a failed write was read. */
+/**
+ * The file of one Jepsen key looks like an excerpt. A guessed initial value must not hide that a failed write
+ * was read.
+ */
 function readOfFailedWrite(
   events: readonly Event[],
   name: string,
@@ -146,7 +153,10 @@ function lenientRegister(
   return isJepsen && initial !== null && readsNull ? withNullAtFirst(make(initial)) : undefined;
 }
 
-/** If the unexplained response shows what a failed operation would have written, that operation belongs to the evidence. */
+/**
+ * If the unexplained response shows what a failed operation would have written, that operation belongs to the
+ * evidence.
+ */
 function withFailedWrite(verdict: Verdict, events: readonly Event[]): Verdict {
   const { violation } = verdict;
   const response = violation?.earliest;

@@ -41,7 +41,10 @@ export function checkWithFacts(history: PartialHistory, flags: PartialFlags): Hi
   return { verdicts: verdictsByFacts(history, flags), observations: observe(history.steps, flags.election) };
 }
 
-/** Checks a partial history by its facts. With `--logs`, the znode model also answers each request. Throws InputError. */
+/**
+ * Checks a partial history by its facts. With `--logs`, the znode model also answers each request. Throws
+ * InputError.
+ */
 export function verdictsByFacts(
   { steps, events = [], hasOneClock }: PartialHistory,
   { logs, clockError, disguise, election, guards }: PartialFlags,
@@ -97,7 +100,10 @@ function committedTransactions(
   return transactions.filter(({ header }) => header.zxid <= lastSeenZxid);
 }
 
-/** Traffic does not name the release. The one difference that matters here came with the zxids in watch events. */
+/**
+ * Traffic does not name the release. The one difference that matters here came with the zxids in watch
+ * events.
+ */
 function likelyTraits({ watches }: ZookeeperHistory): readonly [ServerTraits, ...ServerTraits[]] {
   const traitsOf = (release: string): ServerTraits => ({ ...serverTraits(release), localSessions: true });
   return watches.some(({ zxid }) => zxid > 0)

@@ -33,7 +33,8 @@ export async function checkRun(directory: string, flags: CheckFlags): Promise<Fi
   const analysis = await analyzeRun(directory, { events: history.events, workload, election, guards });
   const { outcome: verdict, verdicts: checks, operations, observations } = analysis;
   const warnings = [...history.warnings, ...analysis.warnings];
-  const [readSeconds, seconds] = [(start - began) / 1000, (performance.now() - start) / 1000];
+  const readSeconds = (start - began) / 1000;
+  const seconds = (performance.now() - start) / 1000;
   if (flags.save === true) {
     saveAnalysis(run, analysis);
     await renderRun(directory);

@@ -91,14 +91,16 @@ async function analyzePartial(
   };
 }
 
-interface Checks extends Pick<NamedCheck, "checkers"> {
+interface Checks extends Pick<NamedCheck, "covers"> {
   check(
     events: readonly Event[],
     history: Pick<FileHistory, "isExcerpt">,
   ): readonly Verdict[] | Promise<readonly Verdict[]>;
 }
 
-/** The checks of a workload, or of a recipe; undefined for an object, which is checked by its specification. */
+/**
+ * The checks of a workload, or of a recipe; undefined for an object, which is checked by its specification.
+ */
 async function findChecks(name: string, events: readonly Event[]): Promise<Checks | undefined> {
   if (name === "election") return workloadChecks("leader-election", events);
   if (workloadNames.includes(name) && events.some(({ f }) => zookeeperOperations.has(f) || f === "program"))
@@ -115,12 +117,21 @@ async function findChecks(name: string, events: readonly Event[]): Promise<Check
 }
 
 /**
- * Operations of ZooKeeper's clients. Some workloads have the names of objects, and these operations distinguish their
- * histories.
+ * Operations of ZooKeeper's clients. Some workloads have the names of objects, and these operations
+ * distinguish their histories.
  */
 const zookeeperOperations: ReadonlySet<string> = new Set([
-  ...["create", "delete", "setData", "multi", "getData", "exists", "getChildren", "connect"],
-  ...["sync+getData", "sync+exists", "sync+getChildren"],
+  "create",
+  "delete",
+  "setData",
+  "multi",
+  "getData",
+  "exists",
+  "getChildren",
+  "connect",
+  "sync+getData",
+  "sync+exists",
+  "sync+getChildren",
 ]);
 
 async function workloadChecks(name: string, all: readonly Event[]): Promise<Checks> {

@@ -4,8 +4,8 @@ import type { Event, Json, SequentialSpecification } from "../../../model/index.
 import { downgradeToUnknown } from "./uncertain.ts";
 
 /*
- * An excerpt begins in the middle of a recording. The earlier state is unknown, and so are earlier operations without
- * a response, which may take effect at any time within the excerpt.
+ * An excerpt begins in the middle of a recording. The earlier state is unknown, and so are earlier operations
+ * without a response, which may take effect at any time within the excerpt.
  */
 
 /**
@@ -28,7 +28,10 @@ export function withoutUnclear(
   return { history: { ...history, events }, warnings: [`${history.file}: ${what}; they were left out`] };
 }
 
-/** An excerpt with at most this many operations counts as hand-picked to show something, with nothing relevant left out. */
+/**
+ * An excerpt with at most this many operations counts as hand-picked to show something, with nothing relevant
+ * left out.
+ */
 const pickedMax = 5;
 /** How often a value may still be written by operations that had begun before the excerpt. */
 const lateWritesMax = 3;

@@ -6,8 +6,9 @@ import { Random } from "../../../model/index.ts";
 import { main } from "../../main.ts";
 
 /*
- * Prints the processor time that the whole process of `zabcheck check` needs for Jepsen's history.edn: the best of three rounds.
- * PORCUPINE may name a program that checks the same file, and exits with 0 if it is linearizable: `PORCUPINE edn FILE`.
+ * Prints the processor time that the whole process of `zabcheck check` needs for Jepsen's history.edn: the
+ * best of three rounds. PORCUPINE may name a program that checks the same file, and exits with 0 if it is
+ * linearizable: `PORCUPINE edn FILE`.
  */
 const [keys, clients, rounds] = [100, 30, 3];
 

@@ -2,7 +2,10 @@ import { spawnSync } from "node:child_process";
 import { writeRegisterCapture } from "../../../clusters/capture/testing/index.ts";
 import { main } from "../../main.ts";
 
-/* Prints the time and memory that `zabcheck check -` needs for 10,000,000 operations on 100 registers, from a pipe. */
+/*
+ * Prints the time and memory that `zabcheck check -` needs for 10,000,000 operations on 100 registers, from a
+ * pipe.
+ */
 const [count = "10000000", role] = process.argv.slice(2);
 const operations = Number(count);
 if (role === "write") writeRegisterCapture("/dev/stdout", operations);

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { fieldsOf, type Json } from "../../../model/json.ts";
 
 /**
- * The workload of the run that a directory holds; undefined if it holds something else. This reads the manifest without its
- * schema, which takes longer to load than a small history takes to check.
+ * The workload of the run that a directory holds; undefined if it holds something else. This reads the
+ * manifest without its schema, which takes longer to load than a small history takes to check.
  */
 export function workloadOfRun(directory: string): string | undefined {
   const path = join(directory, "manifest.json");

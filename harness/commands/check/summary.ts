@@ -105,7 +105,10 @@ function factLines({ file, read, format, operations, seconds, initial }: FileOut
 
 const shownEventsMax = 4;
 
-/** A file has no page unless one is asked for, so the terminal shows the events up to the one that cannot be explained. */
+/**
+ * A file has no page unless one is asked for, so the terminal shows the events up to the one that cannot be
+ * explained.
+ */
 function lastEvents({ violation }: Verdict): readonly string[] {
   const { events = [], earliest } = violation ?? {};
   const end = events.findIndex(({ index }) => index === earliest?.index) + 1 || events.length;

@@ -31,7 +31,10 @@ const previewTimeShare = 0.2;
 
 const isViolated = ({ verdict }: Verdict): boolean => verdict === "violated";
 
-/** Checks a partial history of any length, each time that its window is full. Each check keeps its worst verdict. */
+/**
+ * Checks a partial history of any length, each time that its window is full. Each check keeps its worst
+ * verdict.
+ */
 export class WindowCheck {
   operations = 0;
   /** The time spent on checking. */

@@ -9,8 +9,9 @@ import { main } from "../../main.ts";
 import { disksOf, emptyEnsemble, stockServers } from "./testing/stock-servers.ts";
 
 /*
- * Prints the time and memory that `zabcheck diagnose` needs for three servers with 10,000,000 transactions each, and with
- * 3,000,000 znodes each. Compares the time for one disk with that of a JVM in which the stock server loads it. Needs Maven.
+ * Prints the time and memory that `zabcheck diagnose` needs for three servers with 10,000,000 transactions
+ * each, and with 3,000,000 znodes each. Compares the time for one disk with that of a JVM in which the stock
+ * server loads it. Needs Maven.
  */
 const epoch = 2 ** 32;
 const words = process.argv.slice(2);

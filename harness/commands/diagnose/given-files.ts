@@ -46,7 +46,10 @@ export interface GatheringOptions extends Pick<ServerLogOptions, "patterns" | "e
 /** What is kept in memory of each disk. Older logs are only skimmed. */
 const limits = { recordsMax: 150_000, nodesMax: 300_000 };
 
-/** Reads disks, message logs and saved responses from files, folders and tar archives. Throws InputError for a named file that is none of them. */
+/**
+ * Reads disks, message logs and saved responses from files, folders and tar archives. Throws InputError for a
+ * named file that is none of them.
+ */
 export async function gather(paths: readonly string[], options: GatheringOptions): Promise<GivenFiles> {
   const { scratch, progress } = options;
   const named = paths
@@ -151,7 +154,10 @@ class Servers {
     this.all = withDisks;
   }
 
-  /** The server at that place, or the one with that number or name, if it has no such file yet; otherwise a new one. */
+  /**
+   * The server at that place, or the one with that number or name, if it has no such file yet; otherwise a
+   * new one.
+   */
   find(place: string, id: number | undefined, isFree: (server: Collected) => boolean): Collected {
     const word = (text: string): string => basename(text).replace(/^zookeeper-(?=\D)/, "");
     const number = (text: string): string | undefined => /(\d+)\D*$/.exec(basename(text))?.[1];
@@ -251,7 +257,10 @@ async function readTexts(
   return unread;
 }
 
-/** The first time of each container whose entries are in a file. Only a file that names containers is read to its end. */
+/**
+ * The first time of each container whose entries are in a file. Only a file that names containers is read to
+ * its end.
+ */
 async function sourcesIn(
   path: string,
 ): Promise<{ readonly sources: ReadonlyMap<string | undefined, number>; readonly beginning: string }> {

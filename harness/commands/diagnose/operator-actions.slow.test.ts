@@ -47,7 +47,10 @@ function without(writes: readonly string[], kept: readonly string[]): readonly s
   return writes.filter((write) => !kept.some((data) => data.startsWith(write)));
 }
 
-/** Follows every step, also of the next diagnoses. Returns what it has extracted, and the trees of the servers that it has started. */
+/**
+ * Follows every step, also of the next diagnoses. Returns what it has extracted, and the trees of the servers
+ * that it has started.
+ */
 async function follow(ensemble: OperatedEnsemble, first: Diagnosis) {
   const extracted: string[] = [];
   let { steps } = first;

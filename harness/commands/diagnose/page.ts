@@ -7,7 +7,10 @@ import { cautions, serverTable, timelineRows, warningColumns, warningRows } from
 /** A browser is slow with longer tables. */
 const eventsMax = 5000;
 
-/** A diagnosis as one self-contained HTML file. It shows the tree of each server whose log begins with the first transaction. */
+/**
+ * A diagnosis as one self-contained HTML file. It shows the tree of each server whose log begins with the
+ * first transaction.
+ */
 export function diagnosisPage(diagnosis: Diagnosis, servers: readonly GivenServer[], title: string): string {
   const { summary, checks, remedies, differences, timeline } = diagnosis;
   const [columns = [], ...rows] = serverTable(diagnosis);

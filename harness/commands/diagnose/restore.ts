@@ -10,7 +10,10 @@ import { readRestoreResult, restoreWithRelease } from "../../../clusters/index.t
 import { plural } from "../../../model/index.ts";
 import type { Progress } from "../../terminal/progress.ts";
 
-/** Lets the release that each server will run restore copies of its snapshots. Throws OperationError without Docker. */
+/**
+ * Lets the release that each server will run restore copies of its snapshots. Throws OperationError without
+ * Docker.
+ */
 export async function restoreCopies(
   servers: readonly GivenServer[],
   asked: string | undefined,

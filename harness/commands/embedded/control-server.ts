@@ -12,8 +12,8 @@ export interface ControlServer {
 const bodyBytesMax = 64 * 1024;
 
 /**
- * Serves faults on the loopback interface: GET /faults shows what is in force, POST takes steps, and DELETE undoes
- * everything. Throws the error of `listen` if the port cannot be used.
+ * Serves faults on the loopback interface: GET /faults shows what is in force, POST takes steps, and DELETE
+ * undoes everything. Throws the error of `listen` if the port cannot be used.
  */
 export async function serveControl(faults: RequestedFaults, port: number): Promise<ControlServer> {
   const server = createServer((request, response) => {
@@ -43,7 +43,8 @@ async function respond(
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  // Requests from web pages have an origin, or name another host that resolves to this one. They must not break anything.
+  // Requests from web pages have an origin, or name another host that resolves to this one. They must not
+  // break anything.
   const isLocal = /^(127\.0\.0\.1|localhost):\d+$/.test(request.headers.host ?? "");
   if (!isLocal || request.headers.origin !== undefined) {
     return sendError(

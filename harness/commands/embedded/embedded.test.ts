@@ -120,7 +120,7 @@ test("applies the random faults of a seed", async () => {
   process.emit("SIGINT");
   expect(await ended).toBe(0);
   expect(await main(["embedded", "--port", "0", "--faults", "upgrade"])).toBe(64);
-  expect(stderr).toMatch(/zabcheck: no upgrade here: .*\n$/);
+  expect(stderr).toMatch(/zabcheck: the fault upgrade cannot be injected: .*\n$/);
 });
 
 test("says in one line that a port is in use", async () => {

@@ -30,8 +30,8 @@ export interface SeededFaults {
 }
 
 /**
- * Returns a function that applies random faults until the ensemble ends. The same seed gives the same ones at the same
- * times. Throws InputError for a fault that does not exist, or that this ensemble does not support.
+ * Returns a function that applies random faults until the ensemble ends. The same seed gives the same ones at
+ * the same times. Throws InputError for a fault that does not exist, or that this ensemble does not support.
  */
 export async function seededFaults(options: SeededFaults): Promise<() => Promise<void>> {
   const { cluster, seed, log } = options;

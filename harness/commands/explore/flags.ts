@@ -91,7 +91,10 @@ function variantsHelp({ variants = {} }: ModelDefinition): string {
   return lines.length === 0 ? "" : ["", "Variants:", ...lines].join("\n");
 }
 
-/** Throws InputError for an option that this kind of exploration would ignore. The command must have parsed its arguments. */
+/**
+ * Throws InputError for an option that this kind of exploration would ignore. The command must have parsed
+ * its arguments.
+ */
 export function refuseIgnored(command: Command, definition: ModelDefinition): void {
   const given = new GivenOptions(command);
   const { simulate, tests, show, history } = command.opts<Flags>();

@@ -61,7 +61,9 @@ export function writeHistory(path: string, events: readonly Event[], type: Decla
   }
 }
 
-/** Adds the guarantees about a model's histories to its invariants. Loads the checkers only if there are any. */
+/**
+ * Adds the guarantees about a model's histories to its invariants. Loads the checkers only if there are any.
+ */
 export async function withItsGuarantees(model: Model<unknown>): Promise<Model<unknown>> {
   if (model.history === undefined) return model;
   const { withGuarantees } = await import("../../../checkers/model-histories/index.ts");

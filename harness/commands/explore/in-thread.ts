@@ -4,7 +4,9 @@ import { InputError, OperationError } from "../../../model/errors.ts";
 import { parseDurationMs } from "../../terminal/command-line.ts";
 import { supervisedVariable, withInterruption } from "../../terminal/interruption.ts";
 
-/** The thread's input: the command's arguments, and details of the terminal, which only the main thread knows. */
+/**
+ * The thread's input: the command's arguments, and details of the terminal, which only the main thread knows.
+ */
 export interface ThreadInput {
   readonly words: readonly string[];
   readonly terminal: { readonly isTTY: boolean; readonly columns: number };
@@ -21,8 +23,9 @@ const graceMs = 2000;
 const pollMs = 100;
 
 /**
- * Runs `zabcheck explore` in a separate thread, and resolves to its exit code. This lets the main thread handle signals and
- * the time limit while a model function runs. Throws InputError if that function still does not return.
+ * Runs `zabcheck explore` in a separate thread, and resolves to its exit code. This lets the main thread
+ * handle signals and the time limit while a model function runs. Throws InputError if that function still
+ * does not return.
  */
 export async function exploreInThread(words: readonly string[]): Promise<number> {
   const threads = watchThreads();

@@ -4,7 +4,9 @@ import { columnsMax } from "../../terminal/summary.ts";
 /** The width of "11-14. " */
 const headWidth = 7;
 
-/** The server or client that takes the step with this number; undefined for a step that needs its own line. */
+/**
+ * The server or client that takes the step with this number; undefined for a step that needs its own line.
+ */
 type FindActor = (step: number) => string | undefined;
 
 /** One printed line: a single row, or several consecutive steps. */

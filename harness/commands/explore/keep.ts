@@ -33,8 +33,13 @@ export function startStoring(
   const startedAt = new Date().toISOString();
   const command = ["zabcheck", "explore", ...words].map(quoted).join(" ");
   const log = new ExplorationLog(flags.results, {
-    ...{ model: found.definition.name, variant: flags.variant ?? null, startedAt, command },
-    ...{ zabcheck: version(), host: hostOf(), seed: flags.seed },
+    model: found.definition.name,
+    variant: flags.variant ?? null,
+    startedAt,
+    command,
+    zabcheck: version(),
+    host: hostOf(),
+    seed: flags.seed,
   });
   return { log, finish: (explored) => keep(found, model, explored, flags, { startedAt, command, log }) };
 }

@@ -47,8 +47,9 @@ export interface DefectChoice {
 const codeParameters: readonly string[] = ["release", "with", "without"];
 
 /**
- * Decides what the model `zookeeper` explores: the defect of `--defect`; else the user's own bounds or question; else the worst
- * defect of the release. Undefined for other models. Throws InputError for a defect that the model does not have.
+ * Decides what the model `zookeeper` explores: the defect of `--defect`; else the user's own bounds or
+ * question; else the worst defect of the release. Undefined for other models. Throws InputError for a defect
+ * that the model does not have.
  */
 export function chooseDefect(
   definition: ModelDefinition,
@@ -129,7 +130,8 @@ function compareDefects(one: ServerDefect, other: ServerDefect, release: string)
       exploration?.states ?? Number.MAX_SAFE_INTEGER,
     ];
   };
-  const [first, second] = [rank(one), rank(other)];
+  const first = rank(one);
+  const second = rank(other);
   return first.map((each, i) => each - second[i]!).find((difference) => difference !== 0) ?? 0;
 }
 

@@ -18,8 +18,8 @@ export interface FoundModel {
 }
 
 /**
- * The model with this name, or the one that a module exports: `./my-model.js`, or `./my-model.js#name` for one of several.
- * Throws InputError if there is none.
+ * The model with this name, or the one that a module exports: `./my-model.js`, or `./my-model.js#name` for
+ * one of several. Throws InputError if there is none.
  */
 export async function loadModel(name: string): Promise<FoundModel> {
   const known = models.find((model) => model.name === name);
@@ -32,7 +32,10 @@ export async function loadModel(name: string): Promise<FoundModel> {
   return loadModule(resolve(path), wanted);
 }
 
-/** The definition of that name in a file; the only one if no name is given. Throws InputError if there is none. */
+/**
+ * The definition of that name in a file; the only one if no name is given. Throws InputError if there is
+ * none.
+ */
 export async function loadModule(file: string, wanted: string | undefined): Promise<FoundModel> {
   const path = shownPath(file);
   const { exported, code, sourceText } = await importModule(file, "a model");

@@ -4,8 +4,8 @@ import { InputError } from "../../../model/index.ts";
 const leastBytes = 2 ** 26;
 
 /**
- * The exploration's share of the memory limit for the whole process. Throws InputError if Node, this program and the model
- * leave too little.
+ * The exploration's share of the memory limit for the whole process. Throws InputError if Node, this program
+ * and the model leave too little.
  */
 export function memoryLeft(processBytes: number): number {
   const { rss, heapUsed } = process.memoryUsage();

@@ -262,7 +262,10 @@ largeTest(
   },
 );
 
-/** Code with which a model tells the test how far it has got. It bypasses the streams, which a busy thread never flushes. */
+/**
+ * Code with which a model tells the test how far it has got. It bypasses the streams, which a busy thread
+ * never flushes.
+ */
 const announce = `require("node:fs").writeSync(2, "arrived\\n");`;
 
 function signalOnArrival(child: ChildProcess, signal: NodeJS.Signals): void {

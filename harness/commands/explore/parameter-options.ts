@@ -12,7 +12,10 @@ import {
 import { integerBetween } from "../../terminal/command-line.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 
-/** Adds a model's parameters to the options of its command. Throws InputError for one that is not declared properly. */
+/**
+ * Adds a model's parameters to the options of its command. Throws InputError for one that is not declared
+ * properly.
+ */
 export function addParameters(command: Command, definition: ModelDefinition): void {
   checkDefinition(definition);
   for (const [name, declaration] of Object.entries(definition.parameters)) {
@@ -41,7 +44,8 @@ function optionsOf(name: string, declaration: ParameterDeclaration): readonly Op
   const { summary } = declaration;
   switch (declaration.kind) {
     case "flag": {
-      const [on, off] = [new Option(`--${words}`, summary), new Option(`--no-${words}`, `not: ${summary}`)];
+      const on = new Option(`--${words}`, summary);
+      const off = new Option(`--no-${words}`, `not: ${summary}`);
       // Help shows the one that changes something.
       (declaration.default ? on : off).hideHelp();
       return [on, off];

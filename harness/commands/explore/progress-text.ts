@@ -6,8 +6,8 @@ import type { Progress } from "../../terminal/progress.ts";
 const rateMs = 5000;
 
 /**
- * Shows an exploration's progress: "1,200,000 states, 310,000 a second, 13 steps deep, 45,000 still to explore, 312 MB". How much
- * is left is known only if there is a time limit.
+ * Shows an exploration's progress: "1,200,000 states, 310,000 a second, 13 steps deep, 45,000 still to
+ * explore, 312 MB". How much is left is known only if there is a time limit.
  */
 export function progressOf(
   progress: Progress,

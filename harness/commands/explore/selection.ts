@@ -12,7 +12,10 @@ import { hintOfNames } from "../../terminal/names.ts";
 import type { Flags } from "./flags.ts";
 import { withoutHistories, type ShownExploration } from "./histories.ts";
 
-/** Explores a model and checks what was asked for: all properties, some of them, or one witness. Throws InputError. */
+/**
+ * Explores a model and checks what was asked for: all properties, some of them, or one witness. Throws
+ * InputError.
+ */
 export async function exploreSelected(
   definition: ModelDefinition,
   model: Model<unknown>,
@@ -83,7 +86,10 @@ function requireKnownNames(what: string, names: readonly string[], known: readon
   }
 }
 
-/** The search treated the path to a witness as a counterexample to an invariant. Here that path is the desired result. */
+/**
+ * The search treated the path to a witness as a counterexample to an invariant. Here that path is the desired
+ * result.
+ */
 function shownWitness(result: ExplorationResult, name: string): ExplorationResult {
   const { counterexample, distinct, ending } = result;
   const seen = counterexample !== null;

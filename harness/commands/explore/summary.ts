@@ -142,7 +142,10 @@ function boundsOf({ definition, explored: { result }, choice }: ExplorationView)
   return describeBounds({ ...result, parameters: Object.fromEntries(parameters), variant: null });
 }
 
-/** The first line has the bounds, so a verdict need not repeat them. A model may have a sentence for what broke. */
+/**
+ * The first line has the bounds, so a verdict need not repeat them. A model may have a sentence for what
+ * broke.
+ */
 function shortenVerdict(verdict: Verdict, { model, explored: { result } }: ExplorationView): Verdict {
   const { name, violation } = verdict;
   const detail = verdict.brief ?? verdict.detail;

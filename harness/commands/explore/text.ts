@@ -159,7 +159,10 @@ export function whyLines(why: Why | undefined): readonly string[] {
   ];
 }
 
-/** Histories that break a guarantee, or show known behaviour that is not a violation: the steps, and what the clients saw. */
+/**
+ * Histories that break a guarantee, or show known behaviour that is not a violation: the steps, and what the
+ * clients saw.
+ */
 function exampleLines(
   explored: ShownExploration,
   shown: ShownDetails,

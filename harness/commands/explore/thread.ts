@@ -3,10 +3,12 @@ import { codeOfSignal } from "../../terminal/interruption.ts";
 import { exitCodeOfCommand } from "../../terminal/run-command.ts";
 import type { ThreadInput, ThreadOutput } from "./in-thread.ts";
 
-/** The thread of `exploreInThread`: runs the command, and reports its exit code once everything is printed. */
+/**
+ * The thread of `exploreInThread`: runs the command, and reports its exit code once everything is printed.
+ */
 const { words, terminal } = workerData as ThreadInput;
-// Node passes a thread's output to the main thread one stream at a time. A progress bar would then be erased too late,
-// along with the first results. Messages keep their order.
+// Node passes a thread's output to the main thread one stream at a time. A progress bar would then be erased
+// too late, along with the first results. Messages keep their order.
 for (const stream of ["stdout", "stderr"] as const) {
   process[stream].write = (text) => {
     parentPort?.postMessage({ stream, text } satisfies ThreadOutput);

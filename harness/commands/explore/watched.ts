@@ -8,8 +8,8 @@ import {
 import { equal, InputError, nameOf, type Model, type Value, messageOf } from "../../../model/index.ts";
 
 /**
- * Expressions over `now`, in which identities are available by name: `now.history[s1].length`. Throws InputError for one
- * that is not JavaScript.
+ * Expressions over `now`, in which identities are available by name: `now.history[s1].length`. Throws
+ * InputError for one that is not JavaScript.
  */
 export function watchOf(model: Model<unknown>, expressions: readonly string[]): ShownExpressions {
   const variables = Object.keys(model.initial[0] as object).filter((name) => name !== "now");

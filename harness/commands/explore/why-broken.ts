@@ -6,7 +6,10 @@ import {
 } from "../../../checkers/exploration/index.ts";
 import type { Model, Now, Value } from "../../../model/index.ts";
 
-/** What is false in a property at the end of a counterexample, and where the property and the last action are defined. */
+/**
+ * What is false in a property at the end of a counterexample, and where the property and the last action are
+ * defined.
+ */
 export interface Why {
   /** The part of the property that is false: "now.counter === now.written". */
   readonly part: string | null;

@@ -132,7 +132,8 @@ export function sampleWalk(
   try {
     return walksOf(model, { count: 1, seed, depthMax: Math.min(depth, walkStepsMax) });
   } catch {
-    // The model may fail in a state that the simulation did not reach. The simulation's result must not be lost.
+    // The model may fail in a state that the simulation did not reach. The simulation's result must not be
+    // lost.
     return [];
   }
 }

@@ -3,12 +3,16 @@ import { readFileSync } from "node:fs";
 /** The result of comparing two histories on disk, byte for byte. */
 export type HistoryComparison =
   | { readonly same: true; readonly events: number }
-  /** `events` is the number of equal events at the beginning. `ended` is true if one history is a prefix of the other. */
+  /**
+   * `events` is the number of equal events at the beginning. `ended` is true if one history is a prefix of
+   * the other.
+   */
   | { readonly same: false; readonly events: number; readonly ended: "first" | "second" | "neither" };
 
 /** Compares two history files. A torn last line is ignored. */
 export function compareHistories(first: string, second: string): HistoryComparison {
-  const [a, b] = [wholeLines(first), wholeLines(second)];
+  const a = wholeLines(first);
+  const b = wholeLines(second);
   if (a.equals(b)) return { same: true, events: eventsIn(a) };
   const common = commonLines(a, b);
   const ended = common === a.length ? "first" : common === b.length ? "second" : "neither";

@@ -13,7 +13,10 @@ import { exitOutcome } from "../../terminal/known-defects.ts";
 import { runTerminalSummary } from "../run/text.ts";
 import type { ReplayFlags } from "./replay-run.ts";
 
-/** `zabcheck replay TRACE --cluster KIND`: an ensemble takes the steps of a recipe's trace. Throws the errors of `runTrace`. */
+/**
+ * `zabcheck replay TRACE --cluster KIND`: an ensemble takes the steps of a recipe's trace. Throws the errors
+ * of `runTrace`.
+ */
 export async function replayOnCluster(path: string, servers: RunOptions, flags: ReplayFlags): Promise<void> {
   const trace = readTrace(path);
   const progress = await makeProgress(flags);

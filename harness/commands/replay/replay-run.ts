@@ -36,9 +36,9 @@ export interface Repetition {
 }
 
 /**
- * `zabcheck replay RUN`: repeats a run with its seed and schedule. The embedded ensemble must produce the same
- * history, byte for byte. If it does not, the outcome is `unknown` at best. For real servers, only the verdicts are
- * compared. Throws InputError for runs that cannot be repeated, and the errors of `run`.
+ * `zabcheck replay RUN`: repeats a run with its seed and schedule. The embedded ensemble must produce the
+ * same history, byte for byte. If it does not, the outcome is `unknown` at best. For real servers, only the
+ * verdicts are compared. Throws InputError for runs that cannot be repeated, and the errors of `run`.
  */
 export async function replayRun(directory: string, flags: ReplayFlags, supplied: RunOptions): Promise<void> {
   const { results, knownDefects } = flags;

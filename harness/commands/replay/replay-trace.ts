@@ -21,8 +21,8 @@ type Flags = { readonly yes?: boolean; readonly json?: boolean; readonly changes
 type BuildArguments = Parameters<ModelDefinition["build"]>;
 
 /**
- * `zabcheck replay TRACE`. The exit code is 1 if the property is violated again, and 2 if the model has changed so
- * that the trace is not possible.
+ * `zabcheck replay TRACE`. The exit code is 1 if the property is violated again, and 2 if the model has
+ * changed so that the trace is not possible.
  */
 export async function replayCommand(path: string, flags: Flags): Promise<void> {
   const trace = readTrace(path);

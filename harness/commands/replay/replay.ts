@@ -10,7 +10,9 @@ import { addVerbosity } from "../../terminal/summary.ts";
 import { addRunFlags, serverOptions } from "../run/flags.ts";
 import type { ReplayFlags } from "./replay-run.ts";
 
-/** `zabcheck replay RUN|TRACE`: repeats a run with its seed and schedule, or a counterexample step by step. */
+/**
+ * `zabcheck replay RUN|TRACE`: repeats a run with its seed and schedule, or a counterexample step by step.
+ */
 export function defineReplay(command: Command): void {
   const servers = addRunFlags(command, serverOptions);
   command.options.find(({ long }) => long === "--cluster")!.description =

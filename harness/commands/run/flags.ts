@@ -3,7 +3,10 @@ import { InputError } from "../../../model/errors.ts";
 import { type AnyRunOption, flagOfOption, isDerived, runOptions } from "../../run/parse-spec.ts";
 import type { RunOptionName, RunOptions } from "../../run/spec.ts";
 
-/** Adds the flags for these options of a run; by default for all. Returns a function that gives the options that were set. */
+/**
+ * Adds the flags for these options of a run; by default for all. Returns a function that gives the options
+ * that were set.
+ */
 export function addRunFlags(command: Command, only?: readonly RunOptionName[]): () => RunOptions {
   const flags = runOptions
     .filter(([name]) => only?.includes(name) ?? true)

@@ -131,7 +131,10 @@ async function runCommand(workload: string, options: RunOptions, flags: RunFlags
   exitWith(exitOutcome(result.manifest, flags.knownDefects));
 }
 
-/** Throws InputError for an option that the faults leave unused. A stored run may have it, so `parseRunSpec` accepts it. */
+/**
+ * Throws InputError for an option that the faults leave unused. A stored run may have it, so `parseRunSpec`
+ * accepts it.
+ */
 function refuseIgnored({ faults, schedule }: RunSpec, { upgradeTo, faultCommand }: RunOptions): void {
   const kinds =
     schedule === undefined ? chooseFaults(faults).families.flatMap(kindsOf) : kindsOfFaults(schedule);

@@ -33,7 +33,8 @@ export function stopInNewLeader(
   out: ScheduleWriter,
   { action, servers: [follower, leader] }: PathTransition,
 ): void {
-  const [from, to] = [out.name(leader!), out.name(follower!)];
+  const from = out.name(leader!);
+  const to = out.name(follower!);
   out.dropPasses(from, to);
   out.emit(step.breakAt(breakpoints[action]!, to), step.pass("NEWLEADER", from, to), step.awaitBreak(to));
 }
@@ -44,7 +45,8 @@ export function killElected(
   { action, servers, parameters: [, , isAccepted] }: PathTransition,
 ): void {
   const [leader, follower] = servers as readonly [Server, Server];
-  const [from, to] = [out.name(leader), out.name(follower)];
+  const from = out.name(leader);
+  const to = out.name(follower);
   const last =
     isAccepted === true
       ? ({ types: ["ACKEPOCH"], from: to, to: from } as const)

@@ -19,8 +19,8 @@ const restartAll: readonly ScheduleStep[] = [
 ];
 
 /**
- * A leader remembers at least 500 transactions. After a restart, these are the ones after its newest snapshot. It takes that
- * snapshot when it is elected, so after a second restart it remembers none.
+ * A leader remembers at least 500 transactions. After a restart, these are the ones after its newest
+ * snapshot. It takes that snapshot when it is elected, so after a second restart it remembers none.
  */
 const clearCommittedLog: readonly ScheduleStep[] = [...restartAll, ...restartAll];
 
@@ -43,8 +43,8 @@ function electB(needsEmptyCommittedLog: boolean): readonly ScheduleStep[] {
 }
 
 /**
- * The steps after which the server with this letter leads, and all servers are equal. With `needsEmptyCommittedLog`, it has no transactions to
- * send with a DIFF. Differs: A still has them.
+ * The steps after which the server with this letter leads, and all servers are equal. With
+ * `needsEmptyCommittedLog`, it has no transactions to send with a DIFF. Differs: A still has them.
  */
 export function stepsToElect(leader: string, needsEmptyCommittedLog: boolean): readonly ScheduleStep[] {
   if (leader === "L") return [...(needsEmptyCommittedLog ? clearCommittedLog : []), awaitQuiet];

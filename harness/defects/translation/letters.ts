@@ -5,12 +5,16 @@ import { elections, serversIn, type PathTransition, momentsOf, Obstacle } from "
 /** Maps the model's servers to the letters of a schedule. The model's first leader comes first. */
 export type Letters = ReadonlyMap<Server, string>;
 
-/** The letters of the model's first leader and its followers. The first ones need the fewest steps before the path begins. */
+/**
+ * The letters of the model's first leader and its followers. The first ones need the fewest steps before the
+ * path begins.
+ */
 const orders = ["LAB", "LBA", "BAL", "BLA", "ABL", "ALB"];
 
 /**
- * Names the servers so that each election has the winner that the model chose. Between two equal servers, the higher number
- * wins: B's is higher than A's, and L's is almost always the highest. An observer is C. Undefined if no names fit.
+ * Names the servers so that each election has the winner that the model chose. Between two equal servers, the
+ * higher number wins: B's is higher than A's, and L's is almost always the highest. An observer is C.
+ * Undefined if no names fit.
  */
 function lettersFor(moments: readonly PathTransition[]): Letters | undefined {
   const initial = moments[0]!.before;
@@ -28,7 +32,10 @@ function lettersFor(moments: readonly PathTransition[]): Letters | undefined {
     );
 }
 
-/** The steps of a counterexample as stock servers take them, and the servers' names. Throws Obstacle if there are none. */
+/**
+ * The steps of a counterexample as stock servers take them, and the servers' names. Throws Obstacle if there
+ * are none.
+ */
 export function castOf(
   parameters: Parameters,
   counterexample: Counterexample,

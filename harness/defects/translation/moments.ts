@@ -96,8 +96,8 @@ function isFresh(moments: readonly PathTransition[], server: Server): boolean {
 export class Obstacle extends Error {}
 
 /**
- * The steps of a counterexample, changed so that stock servers can take them, as long as the property is still broken.
- * `canBeElected` tells whether real servers would have the winners of a path's elections.
+ * The steps of a counterexample, changed so that stock servers can take them, as long as the property is
+ * still broken. `canBeElected` tells whether real servers would have the winners of a path's elections.
  */
 export function momentsOf(
   parameters: Parameters,
@@ -118,8 +118,8 @@ export function momentsOf(
     return walked && isBroken(code, property, walked.at(-1)?.after ?? first) ? walked : undefined;
   };
 
-  // Stock servers also have the defects that the exploration has repaired. What they keep in memory from an earlier term can
-  // then lead elsewhere. One more restart, as late as possible, clears that.
+  // Stock servers also have the defects that the exploration has repaired. What they keep in memory from an
+  // earlier term can then lead elsewhere. One more restart, as late as possible, clears that.
   const restarted = given.flatMap((_, at) =>
     serversIn(first).map((each) => given.toSpliced(at, 0, crashOf(each))),
   );

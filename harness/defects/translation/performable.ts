@@ -25,9 +25,9 @@ const seedsMax = 4;
 const walksMax = 20_000;
 
 /**
- * Finds a schedule for the defect that random walks have found, if their own path has none. Walks with all faults often take a
- * snapshot or fail a disk where a lost connection would do. So this walks again with only the simplest faults. Undefined if
- * that does not lead to the same defect.
+ * Finds a schedule for the defect that random walks have found, if their own path has none. Walks with all
+ * faults often take a snapshot or fail a disk where a lost connection would do. So this walks again with only
+ * the simplest faults. Undefined if that does not lead to the same defect.
  */
 export async function scheduleNear(
   { parameters: all, walks }: Pick<ExplorationResult, "parameters" | "walks">,

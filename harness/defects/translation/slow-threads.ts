@@ -22,7 +22,8 @@ const queues: { readonly [action: string]: (peer: Peer) => number } = {
 /**
  * Stops a thread at its breakpoint when it gets work that the model's thread does only later.
  *
- * Differs: a real thread that continues does all of its work at once, and so does every other thread of its server.
+ * Differs: a real thread that continues does all of its work at once, and so does every other thread of its
+ * server.
  */
 export class SlowThreads {
   readonly #letters: Letters;
@@ -66,7 +67,9 @@ export class SlowThreads {
     return [step.continueOn(this.#letters.get(server)!)];
   }
 
-  /** A server that ends its term waits for these threads, or drops their work. The others outlive the term. */
+  /**
+   * A server that ends its term waits for these threads, or drops their work. The others outlive the term.
+   */
   endTerm(server: Server, { orphanedCommit }: ZooKeeperState): readonly ScheduleStep[] {
     const outlives = (action: string): boolean =>
       action === "CommitProcessor" && orphanedCommit[server] !== null;

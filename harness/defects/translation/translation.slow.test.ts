@@ -24,7 +24,8 @@ async function translationOf(id: string): Promise<Translation> {
   return translate(parameters, counterexample!);
 }
 
-// Stock servers have shown each defect with these steps. After a change, run `zabcheck reproduce` before you update them.
+// Stock servers have shown each defect with these steps. After a change, run `zabcheck reproduce` before you
+// update them.
 test.each(
   sampled(
     reproductions.filter(({ reproduction }) => reproduction.steps === "from the model"),

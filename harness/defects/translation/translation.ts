@@ -43,11 +43,15 @@ export interface TranslatedSchedule {
 /** The messages that the model has. The others pass freely. */
 const heldMessages = ["DIFF", "TRUNC", "SNAP", "PROPOSAL", "COMMIT", "NEWLEADER", "UPTODATE", "ACK"] as const;
 /**
- * Long enough to kill a server before it writes. A server that correctly waits for its disk continues after twice this time.
+ * Long enough to kill a server before it writes. A server that correctly waits for its disk continues after
+ * twice this time.
  */
 const lateMs = 10_000;
 
-/** Translates a counterexample of the model `zookeeper`, explored with these parameters, into steps that stock servers take. */
+/**
+ * Translates a counterexample of the model `zookeeper`, explored with these parameters, into steps that stock
+ * servers take.
+ */
 export function translate(parameters: Parameters, counterexample: Counterexample): Translation {
   try {
     const { moments, letters } = castOf(parameters, counterexample);
@@ -91,8 +95,8 @@ const externalActions: ReadonlySet<string> = new Set([
 /**
  * Goes through a counterexample, and records what has to be done to real servers for each of its steps.
  *
- * Every message that the model has is held, and passes when the model's server processes it. A server that is looking for a
- * leader stays dead or cut off until it meets another server in the model.
+ * Every message that the model has is held, and passes when the model's server processes it. A server that is
+ * looking for a leader stays dead or cut off until it meets another server in the model.
  */
 class Translator {
   readonly #moments: readonly PathTransition[];
@@ -103,7 +107,10 @@ class Translator {
   readonly #writers = new Map<number, number>();
   readonly #deposed = new Set<Server>();
   readonly #out: ScheduleWriter;
-  /** A follower whose leader has yet to queue NEWLEADER, and the positions of the steps that it has taken meanwhile. */
+  /**
+   * A follower whose leader has yet to queue NEWLEADER, and the positions of the steps that it has taken
+   * meanwhile.
+   */
   #joining: { readonly leader: Server; readonly follower: Server; readonly steps: number[] } | undefined;
 
   constructor(moments: readonly PathTransition[], letters: Letters) {
@@ -163,7 +170,10 @@ class Translator {
     return this.#moments.some(({ action }) => action === name);
   }
 
-  /** Translates an action of the protocol. The next three methods take those of threads, of clients, and failures. */
+  /**
+   * Translates an action of the protocol. The next three methods take those of threads, of clients, and
+   * failures.
+   */
   #translate(moment: PathTransition, at: number): void {
     const { action } = moment;
     const [actor, partner] = moment.servers as readonly [Server, Server];
@@ -285,7 +295,8 @@ class Translator {
             step.pass("NEWLEADER", this.#out.name(partner), this.#out.name(actor)),
             step.awaitMessage(["ACK"], this.#out.name(actor), this.#out.name(partner)),
           );
-          // Differs: the real server has written all files but the epoch, and the model's may have written fewer.
+          // Differs: the real server has written all files but the epoch, and the model's may have written
+          // fewer.
         } else stopInNewLeader(this.#out, moment);
         return this.#removeServer(moment, at, actor, true);
       case "DiskErrorInNewLeader":
@@ -323,7 +334,9 @@ class Translator {
     this.#joining = { leader, follower, steps: [] };
   }
 
-  /** A real handler sends nothing before it has queued NEWLEADER, so its follower takes its steps only now. */
+  /**
+   * A real handler sends nothing before it has queued NEWLEADER, so its follower takes its steps only now.
+   */
   #queueNewLeader(): void {
     if (this.#joining === undefined) return;
     const { leader, follower, steps } = this.#joining;
@@ -333,7 +346,9 @@ class Translator {
     for (const at of steps) this.#translate(this.#moments[at]!, at);
   }
 
-  /** Differs: the followers are killed, because they would take as long as their leader to notice a partition. */
+  /**
+   * Differs: the followers are killed, because they would take as long as their leader to notice a partition.
+   */
   #depose({ before, after }: PathTransition, leader: Server): void {
     this.#settle(before);
     this.#out.emit(step.fault("partition", this.#out.name(leader)));
@@ -353,7 +368,8 @@ class Translator {
 
   #receive({ before, after }: PathTransition, follower: Server, leader: Server): void {
     const { type } = before.msgs[leader][follower][0]!;
-    const [from, to] = [this.#out.name(leader), this.#out.name(follower)];
+    const from = this.#out.name(leader);
+    const to = this.#out.name(follower);
     const peer = after.peer[follower];
     if (type === "UPTODATE" && peer.state === "FOLLOWING" && peer.committedRequests.length > 0) {
       // Old releases lack the breakpoint's method. An observer's thread cannot be held in time.

@@ -12,7 +12,10 @@ const declarations = [
   /(?<=const logChecks = \{[^}]*\n +)"?([\w-]+)"?:\s*"(.*?)"/g,
 ];
 
-/** The file and the meaning of each check that the product declares. If several files declare one name, the shortest path counts. */
+/**
+ * The file and the meaning of each check that the product declares. If several files declare one name, the
+ * shortest path counts.
+ */
 export function declaredChecks(): ReadonlyMap<string, { readonly file: string; readonly meaning: string }> {
   const files = ["checkers", "harness"]
     .flatMap((folder) =>

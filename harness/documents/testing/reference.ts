@@ -86,7 +86,10 @@ function namesIn(list: string): readonly string[] {
   return list.match(/\w+(?=\s*(?:,|$))/g) ?? [];
 }
 
-/** The statements that declare a name, with their comments. It follows re-exports, in the layout that tsc writes. */
+/**
+ * The statements that declare a name, with their comments. It follows re-exports, in the layout that tsc
+ * writes.
+ */
 function declarationOf(name: string, file: string): string | undefined {
   const text = readFileSync(file, "utf8").replace(/^\/\/# .*/m, "");
   const resolved = (path: string): string => join(dirname(file), path.replace(/\.[jt]s$/, ".d.ts"));

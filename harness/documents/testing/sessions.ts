@@ -9,15 +9,17 @@ import { columnsMax } from "../../terminal/summary.ts";
 import { installed } from "../../testing/index.ts";
 
 /*
- * A block of the language `console` in a document is a session: commands after "$ ", each followed by its output. Tests
- * execute the commands, and `vitest -u` writes their output into the document. To get new output, replace the old by "…".
+ * A block of the language `console` in a document is a session: commands after "$ ", each followed by its
+ * output. Tests execute the commands, and `vitest -u` writes their output into the document. To get new
+ * output, replace the old by "…".
  *
  *   console         the words of the output must stay the same; its numbers may change
  *   console varies  the command runs in real time, so only its verdict must stay the same
  *   console large   the same, but it needs Docker or minutes, and runs only in `npm run test:large`
  *
- * A command without output below it must only succeed. One that ends with "&" runs until the document ends. A picture from
- * docs/pictures shows the report that was last printed above it; ZABCHECK_PICTURES=1 takes it again.
+ * A command without output below it must only succeed. One that ends with "&" runs until the document ends. A
+ * picture from docs/pictures shows the report that was last printed above it; ZABCHECK_PICTURES=1 takes it
+ * again.
  */
 
 export const repository: string = resolve(import.meta.dirname, "../../..");
@@ -64,7 +66,10 @@ function verdictOf(output: string): string | undefined {
   return /^(?:holds|violated|known-defect|unknown):/m.exec(output)?.[0];
 }
 
-/** A folder that looks like a clone after the first lines of a guide: it has the examples, and the command `zabcheck`. */
+/**
+ * A folder that looks like a clone after the first lines of a guide: it has the examples, and the command
+ * `zabcheck`.
+ */
 class Shell {
   /** The page that a command has named last. */
   report: string | undefined;

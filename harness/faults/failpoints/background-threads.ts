@@ -4,7 +4,10 @@ import type { Arrival } from "./striker.ts";
 /** A pool, or the threads of two connections, can also appear in ascending order, but seldom this often. */
 const newThreadsMin = 3;
 
-/** Recognizes code that gets a new thread for each task, such as the writing of a snapshot. Code is known by its outermost frame. */
+/**
+ * Recognizes code that gets a new thread for each task, such as the writing of a snapshot. Code is known by
+ * its outermost frame.
+ */
 export class BackgroundThreads {
   /** By server: the highest number of a thread in its current term. */
   readonly #newest = new Map<ServerName, number>();

@@ -11,7 +11,10 @@ export function keyOf({ at, stack, role }: StrikePoint): string {
   return `${role} ${at} in ${stack.join(" < ")}`;
 }
 
-/** How often each action has struck at each point, in all runs on one build. A point that was only seen has the count 0. */
+/**
+ * How often each action has struck at each point, in all runs on one build. A point that was only seen has
+ * the count 0.
+ */
 export class StrikeCounts {
   readonly #path: string;
   readonly #earlier: ReadonlyMap<string, number>;

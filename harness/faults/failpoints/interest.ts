@@ -1,7 +1,10 @@
 import type { FailpointKind, FailpointSite, ServerRole } from "../../../clusters/index.ts";
 import type { StrikeAction } from "./strike.ts";
 
-/** Locks are many, but a crash or a cut link matters most between two things that disks and other servers can see. */
+/**
+ * Locks are many, but a crash or a cut link matters most between two things that disks and other servers can
+ * see.
+ */
 const interest: { readonly [kind in FailpointKind]: number } = {
   write: 1,
   sync: 1,
@@ -23,7 +26,10 @@ const leaderInterest = 3;
 /** A delay shows a race if another thread reads the same data meanwhile (TSVD; Li et al., SOSP 2019). */
 const contestedInterest = 20;
 
-/** How much a strike is worth, apart from its rarity. `isContested`: a background thread takes locks in the site's class. */
+/**
+ * How much a strike is worth, apart from its rarity. `isContested`: a background thread takes locks in the
+ * site's class.
+ */
 export function interestOf(
   action: StrikeAction,
   { kind }: FailpointSite,

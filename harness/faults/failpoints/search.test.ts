@@ -22,7 +22,10 @@ function countsFile(): string {
   return join(folder, "counts.json");
 }
 
-/** Embedded servers, for which made-up threads reach `a` and `b` while they serve, and `recover` while they do not. */
+/**
+ * Embedded servers, for which made-up threads reach `a` and `b` while they serve, and `recover` while they do
+ * not.
+ */
 async function perform(
   faults: readonly TimedFault[],
   actions: readonly StrikeAction[],

@@ -9,7 +9,10 @@ import { failpointFamily } from "../families/failpoints.ts";
 import { interestOf } from "./interest.ts";
 import type { Arrival, Striker } from "./striker.ts";
 
-/** How often each action is drawn, and how long it lasts. A reset is the cheapest way to a recovery, because no JVM starts. */
+/**
+ * How often each action is drawn, and how long it lasts. A reset is the cheapest way to a recovery, because
+ * no JVM starts.
+ */
 const actionProfiles: {
   readonly [action in StrikeAction]: {
     readonly weight: number;
@@ -36,15 +39,18 @@ const waitMsMax = 10_000;
 /** A server may take this long to show that it was struck. */
 const noticedMs = 1000;
 /**
- * A strike lets at most this share of the known points pass. Rare points may not come again, so the share halves as it waits.
- * Delays are cheap, and the least choosy.
+ * A strike lets at most this share of the known points pass. Rare points may not come again, so the share
+ * halves as it waits. Delays are cheap, and the least choosy.
  */
 const skipping = {
   delay: { share: 0.01, halvesMs: 200 },
   first: { share: 0.3, halvesMs: 300 },
   followUp: { share: 0.7, halvesMs: 2000 },
 };
-/** Before its first recovery, a run knows none of its points, and would always strike the first. Few points can break a disk. */
+/**
+ * Before its first recovery, a run knows none of its points, and would always strike the first. Few points
+ * can break a disk.
+ */
 const candidatesMin = 15;
 
 interface KnownPoint {
@@ -66,9 +72,10 @@ export interface SearchInput {
 }
 
 /**
- * Chooses strikes while the servers run. An episode strikes a healthy ensemble once, and then again while it recovers. Beside
- * that, threads are delayed all the time. Points that were seldom struck are preferred, as in CrashFuzz (Gao et al., ICSE 2023)
- * and Legolas (Wu et al., NSDI 2024). Differs: the call stack and the role stand for the server's state.
+ * Chooses strikes while the servers run. An episode strikes a healthy ensemble once, and then again while it
+ * recovers. Beside that, threads are delayed all the time. Points that were seldom struck are preferred, as
+ * in CrashFuzz (Gao et al., ICSE 2023) and Legolas (Wu et al., NSDI 2024). Differs: the call stack and the
+ * role stand for the server's state.
  */
 export class FailpointSearch {
   readonly #input: SearchInput;
@@ -109,7 +116,10 @@ export class FailpointSearch {
     for (const action of actions) if (fits(action, site)) counts.add(action, point, 0);
   }
 
-  /** A race needs one thread to overtake another. So on each server, the background and the other threads take turns at being slow. */
+  /**
+   * A race needs one thread to overtake another. So on each server, the background and the other threads take
+   * turns at being slow.
+   */
   #delaysBackground({ server }: Arrival): boolean {
     const { actions, context } = this.#input;
     const turn = Math.floor(this.#nowMs() / background.turnMs) + context.cluster.servers.indexOf(server);
@@ -231,7 +241,8 @@ export class FailpointSearch {
     const { random, counts, striker } = this.#input;
     // Every order of magnitude is equally likely.
     const holdMs = Math.round(min * (max / min) ** random.fraction());
-    // In a recovery, roles change faster than they are polled, so a replay could wait in vain for the same one.
+    // In a recovery, roles change faster than they are polled, so a replay could wait in vain for the same
+    // one.
     const role = this.#seen.get(keyOf(arrival.point))!.isRoutine ? arrival.point.role : "none";
     const plan = { action, ...arrival.point, role, stalls: action === "reset" && random.chance(0.5) };
     counts.add(action, arrival.point, 1);

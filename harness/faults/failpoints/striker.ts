@@ -77,7 +77,10 @@ export class Striker {
     if (![...this.#takers].some((take) => take(arrival))) hit.release();
   }
 
-  /** The next thread that is wanted, and that this action may strike; undefined if none comes in time. Pass it to `strike`. */
+  /**
+   * The next thread that is wanted, and that this action may strike; undefined if none comes in time. Pass it
+   * to `strike`.
+   */
   async next(
     action: StrikeAction,
     isWanted: (arrival: Arrival) => boolean,
@@ -144,7 +147,10 @@ export class Striker {
     };
   }
 
-  /** Repairs the servers that refuse to start for a known reason. That may empty a disk, so nothing else may strike meanwhile. */
+  /**
+   * Repairs the servers that refuse to start for a known reason. That may empty a disk, so nothing else may
+   * strike meanwhile.
+   */
   repair(): Promise<void> {
     return this.#failpoints.repair();
   }

@@ -3,8 +3,8 @@ import type { LogDamage } from "../../../model/index.ts";
 import { targets, type FaultFamily, type FaultPlan } from "./fault-family.ts";
 
 /**
- * The newest log of a minority of the servers gets a torn last record or a flipped bit, while everything else is
- * healthy.
+ * The newest log of a minority of the servers gets a torn last record or a flipped bit, while everything else
+ * is healthy.
  */
 export const corruptLog: FaultFamily = {
   name: "corrupt-log",

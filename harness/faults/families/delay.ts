@@ -2,7 +2,10 @@ import fc, { type Arbitrary } from "fast-check";
 import { numberOf, type FaultFamily, type FaultPlan } from "./fault-family.ts";
 import { linkPlans, linksOfPlan } from "./link-plans.ts";
 
-/** Packets between servers are delayed, from the delay of a slow network to one at which elections barely succeed. */
+/**
+ * Packets between servers are delayed, from the delay of a slow network to one at which elections barely
+ * succeed.
+ */
 export const delay: FaultFamily = {
   name: "delay",
   summary: "delays the packets on some links, by up to a second",

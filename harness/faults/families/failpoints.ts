@@ -1,7 +1,10 @@
 import fc from "fast-check";
 import type { Family } from "./fault-family.ts";
 
-/** Its plans are chosen during the run (../failpoints), because only running servers show which call stacks exist. */
+/**
+ * Its plans are chosen during the run (../failpoints), because only running servers show which call stacks
+ * exist.
+ */
 export const failpointFamily: Family = {
   name: "failpoints",
   summary:

@@ -14,8 +14,8 @@ export interface EnsembleView {
 }
 
 /**
- * A plan for a fault, before it is known which server leads. It is plain JSON, so that a schedule can be stored,
- * replayed and shrunk. It names servers by role ("leader") or by position.
+ * A plan for a fault, before it is known which server leads. It is plain JSON, so that a schedule can be
+ * stored, replayed and shrunk. It names servers by role ("leader") or by position.
  */
 export type FaultPlan = { readonly [name: string]: Json };
 
@@ -40,7 +40,9 @@ export interface FaultFamily extends Family {
   resolve(plan: FaultPlan, view: EnsembleView): Fault | undefined;
 }
 
-/** Each of its plans is a script. A script begins when the previous one is over, and ends after its last step. */
+/**
+ * Each of its plans is a script. A script begins when the previous one is over, and ends after its last step.
+ */
 export interface TargetedFamily extends Family {
   /** The time that its steps take on real servers, in addition to a fault's usual time. */
   readonly lastsMs: number;
@@ -64,9 +66,9 @@ export function rotated(servers: readonly ServerName[], first: number): readonly
 }
 
 /**
- * The servers that a plan's `target` names, counted from position `first`. "leader" is the leader, "one" any server,
- * "minority" and "majority" parts of the voters, and "all" every server. A minority is the largest that leaves a
- * majority.
+ * The servers that a plan's `target` names, counted from position `first`. "leader" is the leader, "one" any
+ * server, "minority" and "majority" parts of the voters, and "all" every server. A minority is the largest
+ * that leaves a majority.
  */
 export function targets(plan: FaultPlan, view: EnsembleView): readonly ServerName[] {
   const first = numberOf(plan, "first", 0, [0, Number.MAX_SAFE_INTEGER]);
@@ -87,7 +89,10 @@ export function targets(plan: FaultPlan, view: EnsembleView): readonly ServerNam
   }
 }
 
-/** Followers and observers in their order, then the leader, as for a rolling restart; undefined if nobody leads. */
+/**
+ * Followers and observers in their order, then the leader, as for a rolling restart; undefined if nobody
+ * leads.
+ */
 export function leaderLast({ servers, leader }: EnsembleView): readonly ServerName[] | undefined {
   return leader === undefined ? undefined : [...servers.filter((server) => server !== leader), leader];
 }

@@ -1,7 +1,9 @@
 import fc, { type Arbitrary } from "fast-check";
 import { targets, type FaultFamily, type FaultPlan } from "./fault-family.ts";
 
-/** Servers are killed with SIGKILL, so that nothing is flushed, and started again when the fault is undone. */
+/**
+ * Servers are killed with SIGKILL, so that nothing is flushed, and started again when the fault is undone.
+ */
 export const kill: FaultFamily = {
   name: "kill",
   summary: "kills servers and restarts them: the leader, one, a minority, a majority, all",
@@ -9,7 +11,11 @@ export const kill: FaultFamily = {
   plans(voters, observers): Arbitrary<FaultPlan> {
     return fc.record({
       target: fc.constantFrom(
-        ...["leader", "leader", "one", "one", "all"],
+        "leader",
+        "leader",
+        "one",
+        "one",
+        "all",
         ...(voters > 2 ? ["minority", "majority"] : []),
       ),
       first: fc.nat(voters + observers - 1),

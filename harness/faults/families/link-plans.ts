@@ -4,8 +4,8 @@ import { between, linksBetween } from "../links.ts";
 import { numberOf, rotated, type EnsembleView, type FaultPlan } from "./fault-family.ts";
 
 /**
- * The links that a network fault affects: those of the leader or of one server, in one or both directions, or all
- * links.
+ * The links that a network fault affects: those of the leader or of one server, in one or both directions, or
+ * all links.
  */
 export function linkPlans(
   servers: number,

@@ -91,8 +91,8 @@ function ring(circle: readonly ServerName[]): readonly Link[] {
 }
 
 /**
- * The first server in the circle hears everybody. The two halves of the others do not hear each other. Observers belong to
- * the second half.
+ * The first server in the circle hears everybody. The two halves of the others do not hear each other.
+ * Observers belong to the second half.
  */
 function bridge(circle: readonly ServerName[], servers: readonly ServerName[]): readonly Link[] {
   const rest = servers.filter((server) => server !== circle[0]);

@@ -2,8 +2,8 @@ import fc, { type Arbitrary } from "fast-check";
 import { targets, type FaultFamily, type FaultPlan } from "./fault-family.ts";
 
 /**
- * Servers lose power, and everything that they had not synced. ZAB must survive it even if all servers lose power at
- * once.
+ * Servers lose power, and everything that they had not synced. ZAB must survive it even if all servers lose
+ * power at once.
  */
 export const powerCut: FaultFamily = {
   name: "power-cut",

@@ -3,8 +3,8 @@ import type { FaultFamily, FaultPlan } from "./fault-family.ts";
 import { linkPlans, linksOfPlan } from "./link-plans.ts";
 
 /**
- * Connections between servers are closed at once. In a partition, both ends would wait. In one direction, one end
- * continues.
+ * Connections between servers are closed at once. In a partition, both ends would wait. In one direction, one
+ * end continues.
  */
 export const reset: FaultFamily = {
   name: "reset",

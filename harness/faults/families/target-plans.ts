@@ -11,7 +11,10 @@ export function anyPart(voters: number, observers: number): Arbitrary<FaultPlan>
   });
 }
 
-/** At most a minority of the voters. A fault that destroys more ends the ensemble, which is a different experiment. */
+/**
+ * At most a minority of the voters. A fault that destroys more ends the ensemble, which is a different
+ * experiment.
+ */
 export function smallPart(voters: number, observers: number): Arbitrary<FaultPlan> {
   return fc.record({
     target: fc.constantFrom("leader", "one", ...(voters > 2 ? ["minority"] : [])),

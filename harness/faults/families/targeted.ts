@@ -5,8 +5,9 @@ import type { ScheduleStep } from "../step.ts";
 import { numberOf, type TargetedFamily, type FaultPlan } from "./fault-family.ts";
 
 /**
- * Families that aim at a specific moment in the protocol. Each is a few kills at random intervals, in an order in which
- * ZooKeeper defects have been seen to lose data. Their waits time out, because other faults may overlap.
+ * Families that aim at a specific moment in the protocol. Each is a few kills at random intervals, in an
+ * order in which ZooKeeper defects have been seen to lose data. Their waits time out, because other faults
+ * may overlap.
  */
 export const targetedFamilies: readonly TargetedFamily[] = [
   {

@@ -12,8 +12,8 @@ export interface Display extends JobListener {
 }
 
 /**
- * Bars on a terminal, plain lines elsewhere. `total` is the number of jobs, `endedEarlier` how many an earlier session
- * did.
+ * Bars on a terminal, plain lines elsewhere. `total` is the number of jobs, `endedEarlier` how many an
+ * earlier session did.
  */
 export async function makeDisplay(
   total: number,

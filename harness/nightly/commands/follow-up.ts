@@ -25,7 +25,10 @@ const baselineRuns = 3;
 const shrinkingMsMin = 180_000;
 const shrinkingMsMax = 1_800_000;
 
-/** Repeats the first job of each violation on a stock release, and shrinks it if time remains. Only the summary changes. */
+/**
+ * Repeats the first job of each violation on a stock release, and shrinks it if time remains. Only the
+ * summary changes.
+ */
 export async function followUp(
   nightlyRun: NightlyRun,
   failures: readonly FailureGroup[],

@@ -31,8 +31,8 @@ interface MutantsFlags {
 const usualMs = 15 * 60_000;
 
 /**
- * `zabcheck nightly mutants`: runs the plan `docker` against the mutants, and prints which ones it caught. The exit code is 0
- * if it caught all, and 2 otherwise. Throws InputError and OperationError.
+ * `zabcheck nightly mutants`: runs the plan `docker` against the mutants, and prints which ones it caught.
+ * The exit code is 0 if it caught all, and 2 otherwise. Throws InputError and OperationError.
  */
 export async function mutantsCommand(flags: MutantsFlags): Promise<void> {
   const { time = usualMs, processors = availableParallelism() } = flags;

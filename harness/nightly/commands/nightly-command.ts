@@ -60,9 +60,9 @@ export interface NightlyFlags extends Verbosity {
 }
 
 /**
- * Runs `zabcheck nightly PLAN`. The exit code is 0 if all jobs hold, 1 after a violation, 3 after a known defect
- * with `--known-defects fail`, 2
- * if something is unknown or did not run, 64 for an invalid plan, and 70 if nothing could start or the disk is full.
+ * Runs `zabcheck nightly PLAN`. The exit code is 0 if all jobs hold, 1 after a violation, 3 after a known
+ * defect with `--known-defects fail`, 2 if something is unknown or did not run, 64 for an invalid plan, and
+ * 70 if nothing could start or the disk is full.
  */
 export async function nightlyCommand(
   planName: string,
@@ -142,7 +142,10 @@ const optionsOfMutants = [
   "--quiet",
 ];
 
-/** Throws InputError for an option that no job of the plan would use, and for settings that some real servers would not have. */
+/**
+ * Throws InputError for an option that no job of the plan would use, and for settings that some real servers
+ * would not have.
+ */
 function refuseIgnored(
   given: GivenOptions,
   { runs, reproductions, reproduceOn }: NightlyPlan,
@@ -173,7 +176,9 @@ interface NamedPlan {
   readonly written: WrittenPlan;
 }
 
-/** Gives the user's build and settings to all runs on ZooKeeper in Docker, and the build to the reproductions. */
+/**
+ * Gives the user's build and settings to all runs on ZooKeeper in Docker, and the build to the reproductions.
+ */
 function withBuild({ name, written }: NamedPlan, build: RunOptions): NamedPlan {
   if (Object.keys(build).length === 0) return { name, written };
   const runs = Array.isArray(written["runs"]) ? written["runs"].map(fieldsOf) : [];
@@ -266,7 +271,12 @@ async function executePlan(
     const outcome = await withInterruption(
       (interruption) =>
         runJobs({
-          ...{ nightlyRun, state, interruption, makeRoom, executor, capacity },
+          nightlyRun,
+          state,
+          interruption,
+          makeRoom,
+          executor,
+          capacity,
           budgetMs,
           observer: display,
         }),
@@ -312,8 +322,8 @@ interface Execution {
 }
 
 /**
- * Jobs run on this machine, or on workers that take them from the queue. A job that is too large for one worker waits
- * for another.
+ * Jobs run on this machine, or on workers that take them from the queue. A job that is too large for one
+ * worker waits for another.
  */
 async function chooseExecutor(
   nightlyRun: NightlyRun,

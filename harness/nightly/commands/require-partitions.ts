@@ -8,8 +8,8 @@ import { clusterKindOf } from "../../run/spec.ts";
 import type { Combination, NightlyPlan } from "../plan/plan.ts";
 
 /**
- * Throws OperationError if a plan cuts the links between real servers, and this machine cannot. It would test little all night.
- * This also builds the tools image, where the user sees the progress.
+ * Throws OperationError if a plan cuts the links between real servers, and this machine cannot. It would test
+ * little all night. This also builds the tools image, where the user sees the progress.
  */
 export async function requirePartitions(
   { runs, reproductions }: NightlyPlan,

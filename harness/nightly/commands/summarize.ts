@@ -58,7 +58,8 @@ export function decidingOutcome({
   knownDefects,
 }: Pick<NightlySummary, "jobs" | "knownDefects">): Outcome {
   const outcomes = jobs.flatMap(({ verdict, failed, status }) => [
-    ...[verdict, ...failed.map((each) => each.verdict)],
+    verdict,
+    ...failed.map((each) => each.verdict),
     ...(status === "done" ? [] : ["unknown" as const]),
   ]);
   return worst(counted(outcomes, knownDefects));

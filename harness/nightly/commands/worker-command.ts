@@ -30,9 +30,9 @@ const lostMax = 2;
 const pollMs = 1000;
 
 /**
- * Runs `zabcheck worker`: takes jobs from a queue, as many at a time as memory and processors allow, until it is
- * interrupted. Then its running jobs go back to the queue. The exit code is 0, or 70 if no Redis server answers or if
- * a plan has another version.
+ * Runs `zabcheck worker`: takes jobs from a queue, as many at a time as memory and processors allow, until it
+ * is interrupted. Then its running jobs go back to the queue. The exit code is 0, or 70 if no Redis server
+ * answers or if a plan has another version.
  */
 export async function workerCommand(flags: WorkerFlags): Promise<void> {
   const log = printNote;
@@ -51,7 +51,10 @@ interface RunningJob {
   readonly order: Order;
   /** Ends the job. */
   readonly stop: AbortController;
-  /** True if the plan stopped the job. Then its results are delivered; otherwise the job goes back to the queue. */
+  /**
+   * True if the plan stopped the job. Then its results are delivered; otherwise the job goes back to the
+   * queue.
+   */
   isStoppedByPlan: boolean;
   /** True if another worker may have the job. */
   isLost: boolean;
@@ -95,8 +98,8 @@ class Host {
   }
 
   /**
-   * Resolves when it was interrupted and all running jobs have ended. Throws OperationError for plans of another
-   * version.
+   * Resolves when it was interrupted and all running jobs have ended. Throws OperationError for plans of
+   * another version.
    */
   async serve(interruption: AbortSignal): Promise<void> {
     const shutdown = new Promise<void>((resolve) => (this.#shutDown = resolve));

@@ -48,8 +48,8 @@ const storedSchema: z.ZodType<Stored> = z.object({
 });
 
 /**
- * Continues the last nightly run if it is unfinished and has the same plan and rules; otherwise begins a new one. `rules` are files.
- * Throws OperationError if another process works on that nightly run.
+ * Continues the last nightly run if it is unfinished and has the same plan and rules; otherwise begins a new
+ * one. `rules` are files. Throws OperationError if another process works on that nightly run.
  */
 export function openScoreSheet(request: NightlyRequest, rules: readonly string[]): ScoreSheet {
   const { results, name, written, fresh } = request;

@@ -10,7 +10,10 @@ export interface MutantScore {
   readonly caughtBy: readonly string[];
   /** The known defects that these violations name. */
   readonly blamedOn: readonly string[];
-  /** The known defects that excused other violations in runs in which it took effect. The mutant may be their real cause. */
+  /**
+   * The known defects that excused other violations in runs in which it took effect. The mutant may be their
+   * real cause.
+   */
   readonly excusedBy: readonly string[];
   readonly seconds: number;
   readonly runs: number;

@@ -65,7 +65,9 @@ function replayOf(job: Job, { manifest, directory }: KeptRun): Job | undefined {
   return { ...job, words: [...job.words, "--schedule", directory] };
 }
 
-/** Writes the rules of all into one file, and returns its path. Byteman refuses two rules with the same name. */
+/**
+ * Writes the rules of all into one file, and returns its path. Byteman refuses two rules with the same name.
+ */
 function writeGroup(mutants: readonly string[], directory: string): string {
   const text = mutants
     .map((file, at) => readFileSync(file, "utf8").replaceAll(/^\s*RULE /gm, `$&${at} `))

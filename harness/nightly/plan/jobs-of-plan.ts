@@ -26,7 +26,10 @@ const fullRate = 5000;
 export const dockerOverheadMs = 25_000;
 /** One run of a reproduction. */
 const reproductionMs = 45_000;
-/** At the usual rate, virtual time passes about three times as fast as real time, and checking takes as long again. */
+/**
+ * At the usual rate, virtual time passes about three times as fast as real time, and checking takes as long
+ * again.
+ */
 const embeddedShare = 0.6;
 const embeddedOverheadMs = 3000;
 /** Added to a multiple of a job's expected time, before the job counts as hung. */
@@ -36,10 +39,11 @@ const graceMs = { inProcess: 30_000, withServers: 90_000 };
 const smokeTestMsMax = 10_000;
 
 /**
- * The jobs of a plan in the order in which they run. Every combination runs with its first seed before any runs with its
- * second, so that a short nightly run still covers everything. Within a round, the jobs that earlier nightly runs have exercised least
- * come first. Parts of the plan with different faults take turns, so that a nightly run that ends early has had its share of each.
- * Seeds that the plan leaves open are drawn from the nightly run's seed.
+ * The jobs of a plan in the order in which they run. Every combination runs with its first seed before any
+ * runs with its second, so that a short nightly run still covers everything. Within a round, the jobs that
+ * earlier nightly runs have exercised least come first. Parts of the plan with different faults take turns,
+ * so that a nightly run that ends early has had its share of each. Seeds that the plan leaves open are drawn
+ * from the nightly run's seed.
  */
 export function jobsOf(
   plan: NightlyPlan,
@@ -94,7 +98,10 @@ function interleave(groups: readonly (readonly PossibleRun[])[]): readonly Possi
 /** All pairs have met long before this many runs, and choosing takes time. */
 const pairwiseRunsMax = 60;
 
-/** The runs with one kind of faults cover the settings among themselves, so that each pair also meets restarts. */
+/**
+ * The runs with one kind of faults cover the settings among themselves, so that each pair also meets
+ * restarts.
+ */
 function withPairwiseSettings(runs: readonly PossibleRun[]): readonly Job[] {
   const choosers = new Map(runs.map(({ job }) => [job.topic.faults, new PairwiseSeeds()]));
   return runs.map(({ job, seed, withSeed }, at) => {
@@ -136,7 +143,9 @@ function byNeed(a: PossibleRun, b: PossibleRun): number {
   return a.round - b.round || a.share - b.share;
 }
 
-/** Each combination draws its own seeds, because the same seed would give it the same faults as the others. */
+/**
+ * Each combination draws its own seeds, because the same seed would give it the same faults as the others.
+ */
 function seedsOf({ seeds }: RunMatrix, nightlySeed: number, combination: string): readonly number[] {
   if (typeof seeds !== "number") return seeds;
   const random = new Random(nightlySeed).fork(`nightly/${combination}`);
@@ -233,8 +242,8 @@ function explorationJob(
 }
 
 /**
- * One run on a release with the defect and one on a release without it, plus two more if the defect does not show at once.
- * A user's build gets up to five runs.
+ * One run on a release with the defect and one on a release without it, plus two more if the defect does not
+ * show at once. A user's build gets up to five runs.
  */
 function reproductionJob(name: string, { record, reproduceOn = {} }: NightlyPlan): Job {
   const build = nameOfBuild(reproduceOn);

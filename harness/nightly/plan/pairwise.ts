@@ -10,13 +10,17 @@ export function pairsOf(names: readonly string[]): readonly string[] {
 }
 
 /**
- * Chooses seeds for runs with `--vary`, so that every two settings soon meet, each switched on and off. It takes the best of some
- * random candidates, as AETG does (Cohen et al., IEEE TSE 23(7), 1997). The seed alone still repeats a run.
+ * Chooses seeds for runs with `--vary`, so that every two settings soon meet, each switched on and off. It
+ * takes the best of some random candidates, as AETG does (Cohen et al., IEEE TSE 23(7), 1997). The seed alone
+ * still repeats a run.
  */
 export class PairwiseSeeds {
   readonly #met = new Set<string>();
 
-  /** `seed` itself, or one that follows from it and adds more pairs. `traitsOf` names what else a seed decides for this run. */
+  /**
+   * `seed` itself, or one that follows from it and adds more pairs. `traitsOf` names what else a seed decides
+   * for this run.
+   */
   choose(seed: number, traitsOf: (seed: number) => readonly string[] = () => []): number {
     const random = new Random(seed).fork("pairwise");
     const offers = [seed, ...Array.from({ length: candidates }, () => random.below(2 ** 31))].map((each) => {

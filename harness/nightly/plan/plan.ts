@@ -23,7 +23,10 @@ export interface NightlyPlan {
   readonly name?: string;
   /** The time for all jobs together. */
   readonly time?: number;
-  /** True if the jobs only fill the time. On a slow machine, up to half of them are left out, and not `unknown`. */
+  /**
+   * True if the jobs only fill the time. On a slow machine, up to half of them are left out, and not
+   * `unknown`.
+   */
   readonly fillsTime?: boolean;
   readonly memory?: number;
   readonly processors?: number;
@@ -106,7 +109,10 @@ const axis = (example: string) =>
     })
     .optional();
 
-/** The options of `zabcheck run`, and the lists whose combinations make the runs. `parseRunSpec` checks the options. */
+/**
+ * The options of `zabcheck run`, and the lists whose combinations make the runs. `parseRunSpec` checks the
+ * options.
+ */
 const runMatrix = fields({
   ...Object.fromEntries(
     runOptions.map(([name, { help, schema }]) => [
@@ -194,7 +200,10 @@ export async function readPlan(
   return { name: name.replace(/^[^a-z0-9]+/i, "") || "plan", written: written as WrittenPlan };
 }
 
-/** A plan names its files relative to itself. Those that are not there are left to be found in the working directory. */
+/**
+ * A plan names its files relative to itself. Those that are not there are left to be found in the working
+ * directory.
+ */
 function withPathsFrom(folder: string, written: unknown, key: string = ""): unknown {
   if (Array.isArray(written)) return written.map((item) => withPathsFrom(folder, item, key));
   if (isRecord(written) && key !== "options" && key !== "set")

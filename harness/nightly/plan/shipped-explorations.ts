@@ -2,7 +2,10 @@ import { defaultRelease, type JsonObject } from "../../../model/index.ts";
 import { repairs } from "../../../model/zookeeper/index.ts";
 import { formatDuration } from "../../terminal/command-line.ts";
 
-/** Random walks with many kinds of faults. The known defects are repaired, so that only a new one fails the nightly run. */
+/**
+ * Random walks with many kinds of faults. The known defects are repaired, so that only a new one fails the
+ * nightly run.
+ */
 const walks = {
   simulate: true,
   transactions: 3,
@@ -26,7 +29,10 @@ const walks = {
   with: repairs(defaultRelease),
 };
 
-/** The most useful come first. A search that runs out of time is `unknown`, so it gets at least four times what it took us. */
+/**
+ * The most useful come first. A search that runs out of time is `unknown`, so it gets at least four times
+ * what it took us.
+ */
 const rows: readonly (readonly [minutes: number, model: string, options: JsonObject])[] = [
   [4, "zookeeper", walks],
   [2, "zab", { transactions: 3, failures: 3, liveness: false }],
@@ -44,7 +50,10 @@ const rows: readonly (readonly [minutes: number, model: string, options: JsonObj
   [5, "fast-leader-election", { epochs: 1 }],
 ];
 
-/** The first explorations whose time limits fit into `timeMs`, as a plan lists them, and the sum of these limits. */
+/**
+ * The first explorations whose time limits fit into `timeMs`, as a plan lists them, and the sum of these
+ * limits.
+ */
 export function explorationsWithin(timeMs: number): {
   readonly explorations: readonly JsonObject[];
   readonly totalMs: number;

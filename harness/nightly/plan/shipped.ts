@@ -29,9 +29,9 @@ const embedded = { time: "24s", rate: 500 };
 const kindsTogether = 3;
 
 /**
- * Twenty runs of the embedded ensemble, which together take less than a minute on two processors. They cover every
- * workload and every fault that the ensemble supports. Each run has three kinds of faults, so that each kind meets
- * several workloads. If the plan is given a time, up to half of it goes to models.
+ * Twenty runs of the embedded ensemble, which together take less than a minute on two processors. They cover
+ * every workload and every fault that the ensemble supports. Each run has three kinds of faults, so that each
+ * kind meets several workloads. If the plan is given a time, up to half of it goes to models.
  */
 async function embeddedPlan(timeMs: number | undefined): Promise<WrittenPlan> {
   const cluster: Cluster = new EmbeddedCluster({ seed: 0 });
@@ -67,7 +67,10 @@ const quietMs = 6000;
 const quietShare = 0.2;
 /** Runs with faults send the same requests, so a longer nightly run needs no more of these. */
 const quietRunsMax = 8;
-/** The largest share of the time for models. It comes out of `quietShare`, so that no workload loses its runs with faults. */
+/**
+ * The largest share of the time for models. It comes out of `quietShare`, so that no workload loses its runs
+ * with faults.
+ */
 const modelShare = 0.1;
 
 /** Each of these gets one run without faults. */
@@ -113,8 +116,8 @@ const dockerParts = [
 ];
 
 /**
- * As many runs as fit into the time (an hour by default), each with drawn settings. Together, the nightly runs of a plan cover every
- * release, every workload, and every fault that works on this machine.
+ * As many runs as fit into the time (an hour by default), each with drawn settings. Together, the nightly
+ * runs of a plan cover every release, every workload, and every fault that works on this machine.
  */
 async function dockerPlan(
   timeMs: number = dockerTimeMs,
@@ -155,7 +158,10 @@ function runsWithoutFaults(count: number, releases: readonly string[]) {
   ];
 }
 
-/** Divides the time among `dockerParts`, in rounds of `parallel` runs. Rounding errors carry over to the next part. */
+/**
+ * Divides the time among `dockerParts`, in rounds of `parallel` runs. Rounding errors carry over to the next
+ * part.
+ */
 function runsWithFaults(budgetMs: number, parallel: number, releases: readonly string[]) {
   let dueMs = 0;
   let plannedMs = 0;

@@ -39,8 +39,9 @@ const connectMs = 5000;
 const retryDelayMsMax = 5000;
 
 /**
- * Connects to a Redis server. After its first response, a broken connection is restored as often as necessary, and
- * commands wait in the meantime. `log` receives a line about both. Throws OperationError if nothing answers.
+ * Connects to a Redis server. After its first response, a broken connection is restored as often as
+ * necessary, and commands wait in the meantime. `log` receives a line about both. Throws OperationError if
+ * nothing answers.
  */
 export async function connectRedis(address: QueueAddress, log: (line: string) => void): Promise<Redis> {
   const { Redis } = await import("ioredis");

@@ -24,7 +24,8 @@ export async function sendFolder(
   bytesMax: number = archiveBytesMax,
 ): Promise<Archive> {
   const archive = pack();
-  let [chunks, bytes] = [0, 0];
+  let chunks = 0;
+  let bytes = 0;
   let isTooLarge = false;
   const push = async (piece: Buffer): Promise<void> => {
     bytes += piece.length;
@@ -62,7 +63,8 @@ async function fill(archive: Pack, folder: string): Promise<void> {
   for (const path of filesBelow(folder)) {
     const { size } = statSync(path);
     const header = { name: relative(folder, path), size };
-    // Limited to the file's current size, because a process that is still writing must not corrupt the archive.
+    // Limited to the file's current size, because a process that is still writing must not corrupt the
+    // archive.
     if (size === 0) archive.entry(header, "");
     else await pipeline(createReadStream(path, { end: size - 1 }), archive.entry(header));
   }
@@ -78,9 +80,9 @@ function filesBelow(folder: string): readonly string[] {
 }
 
 /**
- * Moves the files of an archive into a nightly run. They are unpacked elsewhere first, and each run is then moved as a whole,
- * so that a run in the nightly run is always complete. A run with the same name is the same run: it arrived before, but
- * that was not recorded. Returns false if the archive does not exist any more.
+ * Moves the files of an archive into a nightly run. They are unpacked elsewhere first, and each run is then
+ * moved as a whole, so that a run in the nightly run is always complete. A run with the same name is the same
+ * run: it arrived before, but that was not recorded. Returns false if the archive does not exist any more.
  */
 export async function takeArchive(
   redis: Redis,

@@ -19,7 +19,10 @@ import {
   type Order,
 } from "./orders.ts";
 
-/** The interval between checks of the queue. Events trigger a check at once, but they can be lost with a connection. */
+/**
+ * The interval between checks of the queue. Events trigger a check at once, but they can be lost with a
+ * connection.
+ */
 const pollMs = 3000;
 /** When a worker is asked to end a job, it gets the job's grace time and this time to send the results. */
 const sendMs = 120_000;
@@ -38,9 +41,9 @@ interface Waiting {
 }
 
 /**
- * Runs the jobs of a nightly run on workers that take them from a queue in Redis (BullMQ). Each job is added once, so that
- * a resumed nightly run finds what was done in the meantime. If a worker falls silent, another one gets its job, and the
- * first one's results are ignored.
+ * Runs the jobs of a nightly run on workers that take them from a queue in Redis (BullMQ). Each job is added
+ * once, so that a resumed nightly run finds what was done in the meantime. If a worker falls silent, another
+ * one gets its job, and the first one's results are ignored.
  */
 class QueueExecutor implements JobExecutor {
   readonly #redis: Redis;

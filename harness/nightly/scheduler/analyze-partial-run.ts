@@ -7,8 +7,8 @@ import { runTool } from "./child.ts";
 import { failedProperty, newestRun } from "./job-result.ts";
 
 /**
- * Checks a run that ended before its verdicts. A violation in it counts. Without a violation the result does not change,
- * because an incomplete run cannot pass. `command` starts zabcheck.
+ * Checks a run that ended before its verdicts. A violation in it counts. Without a violation the result does
+ * not change, because an incomplete run cannot pass. `command` starts zabcheck.
  */
 export async function checkedResult(
   job: Job,

@@ -37,12 +37,12 @@ export interface ChildEnd {
 const pollMs = 1000;
 
 /**
- * Runs a child until it exits. To stop early, the child first gets a SIGINT, which makes it heal the ensemble and keep its
- * results. If it takes too long, it is killed with all its own children.
+ * Runs a child until it exits. To stop early, the child first gets a SIGINT, which makes it heal the ensemble
+ * and keep its results. If it takes too long, it is killed with all its own children.
  *
- * The child leads its own process group, so that Ctrl-C at the terminal reaches only the supervisor. Its standard
- * input is a pipe that ends when this process dies. Then the child ends itself (`withInterruption`). Throws
- * OperationError if the child cannot be started.
+ * The child leads its own process group, so that Ctrl-C at the terminal reaches only the supervisor. Its
+ * standard input is a pipe that ends when this process dies. Then the child ends itself (`withInterruption`).
+ * Throws OperationError if the child cannot be started.
  */
 export async function runChild(options: ChildOptions): Promise<ChildEnd> {
   const startMs = performance.now();
@@ -121,8 +121,8 @@ async function enforceLimits(
 }
 
 /**
- * Resolves when either signal is aborted. The first may outlive many children, so its listener is removed after the
- * second.
+ * Resolves when either signal is aborted. The first may outlive many children, so its listener is removed
+ * after the second.
  */
 function aborted(signal: AbortSignal, exited: AbortSignal): Promise<void> {
   if (signal.aborted || exited.aborted) return Promise.resolve();
@@ -157,8 +157,8 @@ function residentBytes(pid: number): number {
 const toolMs = 300_000;
 
 /**
- * Runs a command of zabcheck that tidies up after a job, and ignores its output. It has its own process, so that the plan goes
- * on if it hangs or runs out of memory.
+ * Runs a command of zabcheck that tidies up after a job, and ignores its output. It has its own process, so
+ * that the plan goes on if it hangs or runs out of memory.
  */
 export async function runTool(command: readonly string[], words: readonly string[]): Promise<void> {
   const limits = { limitMs: toolMs, graceMs: 0, memoryBytesMax: Number.POSITIVE_INFINITY };

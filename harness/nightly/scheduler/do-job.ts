@@ -15,8 +15,8 @@ export interface JobEnvironment {
 }
 
 /**
- * Runs a job in its own process, so that it cannot harm the supervisor, and determines the outcome from its results.
- * Removes what a killed job left in Docker.
+ * Runs a job in its own process, so that it cannot harm the supervisor, and determines the outcome from its
+ * results. Removes what a killed job left in Docker.
  */
 export async function doJob(
   job: Job,

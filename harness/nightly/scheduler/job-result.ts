@@ -17,7 +17,10 @@ export type JobOutcome =
   /** It has done nothing yet and may be started again. */
   | { readonly kind: "could not start"; readonly result: JobResult };
 
-/** The outcome of a job whose process has ended, according to its files. `nightlyRun` is the nightly run's directory. */
+/**
+ * The outcome of a job whose process has ended, according to its files. `nightlyRun` is the nightly run's
+ * directory.
+ */
 export function outcomeOfJob(job: Job, end: ChildEnd, nightlyRun: string): JobOutcome {
   const run = newestRun(nightlyRun, job);
   const { status, detail } = classifyExit(job, end, run, lastLine(logOf(nightlyRun, job.id)));
@@ -147,7 +150,9 @@ function asKnownDefect(verdict: Verdict): Verdict {
   return causedBy === undefined ? verdict : { name: causedBy, verdict: "known-defect", detail };
 }
 
-/** Random walks decide no property. But they are a test, like a run, and pass if they end without a violation. */
+/**
+ * Random walks decide no property. But they are a test, like a run, and pass if they end without a violation.
+ */
 function withPassedWalks(
   { words }: Job,
   status: Ended["status"],

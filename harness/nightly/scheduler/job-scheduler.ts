@@ -53,9 +53,10 @@ const idleMs = 1000;
 const timerMsMax = 2 ** 31 - 1;
 
 /**
- * Runs a nightly run's jobs, as many at a time as memory and processors allow. Each step is written to the journal before it is
- * taken. Each job has its own process, so a failure affects only that job. The nightly run ends early if it is interrupted, if its
- * time is up, or if the disk is full. Then running jobs are asked to end, and their results are kept.
+ * Runs a nightly run's jobs, as many at a time as memory and processors allow. Each step is written to the
+ * journal before it is taken. Each job has its own process, so a failure affects only that job. The nightly
+ * run ends early if it is interrupted, if its time is up, or if the disk is full. Then running jobs are asked
+ * to end, and their results are kept.
  */
 export async function runJobs(options: JobSchedulerOptions): Promise<NightlyRunOutcome> {
   const scheduler = new JobScheduler(options);
@@ -139,7 +140,10 @@ class JobScheduler {
     }
   }
 
-  /** Starts the next job. Returns false if none can start now. A job that would not end in time is not started. */
+  /**
+   * Starts the next job. Returns false if none can start now. A job that would not end in time is not
+   * started.
+   */
   #startNext(): boolean {
     const { capacity } = this.#options;
     const nowMs = performance.now();
@@ -270,8 +274,8 @@ function failed(job: Job, error: unknown): JobOutcome {
 const pollMs = 200;
 
 /**
- * A process that has lost its supervisor ends itself. If it does not, it is killed, provided that it is certainly the
- * same process.
+ * A process that has lost its supervisor ends itself. If it does not, it is killed, provided that it is
+ * certainly the same process.
  */
 async function endOrphan(owner: Owner, graceMs: number): Promise<void> {
   const isOurs = owner.start !== "";

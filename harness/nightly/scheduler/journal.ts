@@ -53,8 +53,8 @@ const lineSchema: z.ZodType<OwnedJournalLine> = z.discriminatedUnion("event", [
 ]);
 
 /**
- * Appends to a nightly run's journal. It reserves space for the last lines, so that they can be written when the disk is
- * full.
+ * Appends to a nightly run's journal. It reserves space for the last lines, so that they can be written when
+ * the disk is full.
  */
 export class Journal {
   readonly #path: string;
@@ -88,7 +88,10 @@ export class Journal {
   }
 }
 
-/** Reads a journal. Leaves out lines that a kill has torn, because the steps that they announce were not taken. */
+/**
+ * Reads a journal. Leaves out lines that a kill has torn, because the steps that they announce were not
+ * taken.
+ */
 export function readJournal(path: string): OwnedNightlyState {
   let text: string;
   try {

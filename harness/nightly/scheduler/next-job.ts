@@ -7,9 +7,9 @@ export interface Capacity {
 }
 
 /**
- * The first waiting job that fits beside the running ones. If nothing runs, any job may start, however large it is;
- * otherwise it would never have a turn. A queue with a fixed number of jobs at a time (p-queue) would not work, because jobs
- * need different amounts.
+ * The first waiting job that fits beside the running ones. If nothing runs, any job may start, however large
+ * it is; otherwise it would never have a turn. A queue with a fixed number of jobs at a time (p-queue) would
+ * not work, because jobs need different amounts.
  */
 export function nextJob(
   waiting: readonly Job[],

@@ -68,9 +68,9 @@ export interface NightlyRequest {
 }
 
 /**
- * Opens the nightly run to work on: the last one of this plan if it was not finished, otherwise a new one. The jobs are
- * stored before any of them runs, so that a later version of zabcheck continues with the same ones. Throws
- * OperationError if another process works on the nightly run.
+ * Opens the nightly run to work on: the last one of this plan if it was not finished, otherwise a new one.
+ * The jobs are stored before any of them runs, so that a later version of zabcheck continues with the same
+ * ones. Throws OperationError if another process works on the nightly run.
  */
 export async function openNightlyRun(
   request: NightlyRequest,

@@ -19,10 +19,10 @@ export interface Removed {
 }
 
 /**
- * Deletes passing runs of a plan's nightly runs: first those that are older than the plan allows, then the oldest ones
- * until the rest fits into the size limit. Everything else stays: runs that are violated, unknown or incomplete, that
- * repeat or shrink another run, and the journal, logs and summary of every nightly run. `isRunning` names the jobs that are
- * running now. Their runs are not touched.
+ * Deletes passing runs of a plan's nightly runs: first those that are older than the plan allows, then the
+ * oldest ones until the rest fits into the size limit. Everything else stays: runs that are violated, unknown
+ * or incomplete, that repeat or shrink another run, and the journal, logs and summary of every nightly run.
+ * `isRunning` names the jobs that are running now. Their runs are not touched.
  */
 export function retain(
   results: string,

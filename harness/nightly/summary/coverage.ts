@@ -196,8 +196,8 @@ const coverageGoals: readonly {
 type Seen = Pick<NightlyCoverage, "cells" | "figures" | "milestones" | "restartedWith">;
 
 /**
- * What the plan asks for and no nightly run has shown: faults that had no effect yet on a workload, and events that a kind of
- * server has not gone through.
+ * What the plan asks for and no nightly run has shown: faults that had no effect yet on a workload, and
+ * events that a kind of server has not gone through.
  */
 function neverSeen(planned: readonly Planned[], seen: readonly Seen[]): readonly string[] {
   const cells = seen.flatMap((each) => each.cells);

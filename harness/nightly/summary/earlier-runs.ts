@@ -1,7 +1,10 @@
 import { messageOf } from "../../../model/index.ts";
 import { nightlyFolderOf, readSummary, type NightlySummary } from "../../../results/nightly/index.ts";
 
-/** The summaries of the earlier nightly runs, the oldest first. Nightly runs without a readable summary are left out. */
+/**
+ * The summaries of the earlier nightly runs, the oldest first. Nightly runs without a readable summary are
+ * left out.
+ */
 export function earlierSummaries(
   results: string,
   nightlyRun: { readonly name: string; readonly directory: string; readonly startedAt: string },

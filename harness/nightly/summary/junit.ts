@@ -11,9 +11,9 @@ import { describeMachineLimits } from "../../../results/text/index.ts";
 const xml = markup;
 
 /**
- * A nightly run as JUnit XML for CI systems, with a test case for each job. A violation is a failure, and so is a known
- * defect unless known defects are only reported. An undecided job is an error, and a job that did not run is skipped.
- * (The escapes of `markup` are also valid in XML.)
+ * A nightly run as JUnit XML for CI systems, with a test case for each job. A violation is a failure, and so
+ * is a known defect unless known defects are only reported. An undecided job is an error, and a job that did
+ * not run is skipped. (The escapes of `markup` are also valid in XML.)
  */
 export function junitOf(summary: NightlySummary): string {
   const { plan, startedAt, knownDefects = "fail" } = summary;

@@ -7,8 +7,8 @@ import { junitOf } from "./junit.ts";
 import { markdownOf } from "./markdown.ts";
 
 /**
- * Writes a nightly run's summary in all its forms: the JSON first, because the page is made from it. Throws OperationError if it
- * cannot.
+ * Writes a nightly run's summary in all its forms: the JSON first, because the page is made from it. Throws
+ * OperationError if it cannot.
  */
 export function writeSummary(directory: string, given: NightlySummary): void {
   const summary = redactData(given);

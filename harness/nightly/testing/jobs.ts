@@ -61,10 +61,11 @@ const unknown = {
 };
 
 /**
- * Writes a stand-in for zabcheck into `folder` and returns the command line that starts it. Its first argument selects its
- * behaviour: holds, violates, unknown, hangs (ends when asked), confesses (hangs, with a violation), deaf (does not end when
- * asked), crashes (after its first operation), dies (killed by itself), refuses, absent (cannot start), eats (memory),
- * sleeps MS, writes JSON (fields of its manifest). Each call adds a line to `calls`, as soon as it is ready for signals.
+ * Writes a stand-in for zabcheck into `folder` and returns the command line that starts it. Its first
+ * argument selects its behaviour: holds, violates, unknown, hangs (ends when asked), confesses (hangs, with a
+ * violation), deaf (does not end when asked), crashes (after its first operation), dies (killed by itself),
+ * refuses, absent (cannot start), eats (memory), sleeps MS, writes JSON (fields of its manifest). Each call
+ * adds a line to `calls`, as soon as it is ready for signals.
  */
 export function standIn(folder: string): { readonly command: readonly string[]; readonly calls: string } {
   const calls = join(folder, "calls");

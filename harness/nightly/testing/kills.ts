@@ -113,8 +113,8 @@ async function allEnded(results: string, name: string, plan: ChildProcess): Prom
 }
 
 /**
- * Checks that every history of a nightly run can be read and that no finished job was started again. Returns the number of
- * histories.
+ * Checks that every history of a nightly run can be read and that no finished job was started again. Returns
+ * the number of histories.
  */
 export async function checkNightlyRun(nightlyRun: string): Promise<number> {
   const ended = new Set<unknown>();

@@ -12,8 +12,9 @@ import { installedCommand } from "../../testing/index.ts";
 import { queueName } from "../queue/orders.ts";
 
 /**
- * Says whether tests that need Redis can run: `describe.skipIf(reason !== undefined)`. Throws if there is none and
- * ZABCHECK_REQUIRE_DOCKER=1 is set, as for tests that need Docker, because a skipped test would then hide a problem.
+ * Says whether tests that need Redis can run: `describe.skipIf(reason !== undefined)`. Throws if there is
+ * none and ZABCHECK_REQUIRE_DOCKER=1 is set, as for tests that need Docker, because a skipped test would then
+ * hide a problem.
  */
 export function redisForTests(): { readonly reason: string | undefined; title(name: string): string } {
   const { error } = spawnSync("redis-server", ["--version"]);

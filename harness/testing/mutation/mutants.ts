@@ -52,7 +52,10 @@ export async function instrument(paths: readonly string[]): Promise<Instrumented
   };
 }
 
-/** True for a string literal with a space and other text. Names have no space, and keys like `${a} ${b}` no other text. */
+/**
+ * True for a string literal with a space and other text. Names have no space, and keys like `${a} ${b}` no
+ * other text.
+ */
 function isWording(literal: string): boolean {
   const text = literal.slice(1, -1).replaceAll(/\$\{[^}]*\}/g, "");
   return text.includes(" ") && text.trim() !== "";

@@ -1,8 +1,8 @@
 /*
  * `npm run test:mutation`: how many small changes of the checkers do their tests notice? See CONTRIBUTING.md.
  *
- * The mutants are those of StrykerJS. Its runner is not used: it cannot draw a sample, and it starts a run of vitest for each
- * mutant, which takes seconds, while most of our tests take a millisecond.
+ * The mutants are those of StrykerJS. Its runner is not used: it cannot draw a sample, and it starts a run of
+ * vitest for each mutant, which takes seconds, while most of our tests take a millisecond.
  */
 import { createHash, randomInt } from "node:crypto";
 import { readdirSync } from "node:fs";

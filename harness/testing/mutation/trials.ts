@@ -5,8 +5,8 @@ import { journalFile, MutationJournal } from "./journal.ts";
 import { original } from "./switch.ts";
 
 /**
- * Tries all mutants in a warm process. Each round adds the tests up to a greater processor time, so that only the mutants
- * that quick tests have missed meet slow ones. Throws if a test fails on the original code.
+ * Tries all mutants in a warm process. Each round adds the tests up to a greater processor time, so that only
+ * the mutants that quick tests have missed meet slow ones. Throws if a test fails on the original code.
  */
 export async function tryInRounds(testFiles: readonly string[], roundsMs: readonly number[]): Promise<void> {
   writeFileSync(journalFile, "");

@@ -58,7 +58,10 @@ export async function startedCluster(kind: "embedded" | "docker"): Promise<Clust
   return cluster;
 }
 
-/** Each replay of a variant's counterexample has the model's history. If it has claims, it violates the same guarantee. */
+/**
+ * Each replay of a variant's counterexample has the model's history. If it has claims, it violates the same
+ * guarantee.
+ */
 export async function expectSameFailure(
   cluster: Cluster,
   name: string,
@@ -89,7 +92,9 @@ export async function expectEqualPaths(
 
 const stepsMax = 60;
 
-/** A fault is possible at every step. So most steps ignore faults, or the first ones would use them all up. */
+/**
+ * A fault is possible at every step. So most steps ignore faults, or the first ones would use them all up.
+ */
 export function randomScript(
   name: string,
   seed: number,

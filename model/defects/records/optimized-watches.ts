@@ -1,8 +1,8 @@
 import type { ServerDefect } from "../defect.ts";
 
 /**
- * The manager of data watches tells the manager of child watches whom it has notified, by numbers. Each of the two has given
- * the connections its own numbers.
+ * The manager of data watches tells the manager of child watches whom it has notified, by numbers. Each of
+ * the two has given the connections its own numbers.
  */
 export const optimizedWatches: ServerDefect = {
   id: "optimized-watches",

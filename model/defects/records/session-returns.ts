@@ -46,7 +46,8 @@ export const sessionReturns: ServerDefect = {
         // Apache's client leaves A when it gets no response, and writes through B.
         { decisive: ["hold REQUEST from A to L"] },
         "wait for REQUEST from A to L",
-        // It does so after 8 s. Any other message lets the next step forget the clients that have moved before.
+        // It does so after 8 s. Any other message lets the next step forget the clients that have moved
+        // before.
         "wait 7s",
         "wait for COMMIT from L to B or 500ms",
         "wait for REVALIDATE from B to L or 5s",
@@ -54,7 +55,8 @@ export const sessionReturns: ServerDefect = {
         // It comes back when B fails. That takes it up to two seconds.
         "reset B",
         "wait 2500ms",
-        // Without this delay the leader usually refuses the old writes before it has read the REVALIDATE far behind them.
+        // Without this delay the leader usually refuses the old writes before it has read the REVALIDATE far
+        // behind them.
         "break at PrepRequestProcessor.pRequest on L",
         "release all",
         "wait for REVALIDATE from L to A or 3s",
@@ -66,7 +68,8 @@ export const sessionReturns: ServerDefect = {
       ],
     },
     {
-      // No thread is delayed, so the old write must win a race in the leader. On a busy machine it often loses.
+      // No thread is delayed, so the old write must win a race in the leader. On a busy machine it often
+      // loses.
       name: "race",
       shows: [{ violates: "request-order" }, { causes: "violation" }],
       affected: ["3.9.6"],

@@ -23,7 +23,8 @@ export const startZxid: ServerDefect = {
         "reset A",
         "wait until L is down",
         "wait until A is down",
-        // The thread pauses until a session has expired. No client can write meanwhile, because it holds the lock of Leader.
+        // The thread pauses until a session has expired. No client can write meanwhile, because it holds the
+        // lock of Leader.
         {
           decisive: [
             "break at Leader.startZkServer after startup on L",

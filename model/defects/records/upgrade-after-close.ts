@@ -1,6 +1,9 @@
 import type { ServerDefect } from "../defect.ts";
 
-/** It has no mechanism, and excuses nothing: the workload `api` sends such requests only with its option `lateUpgrade`. */
+/**
+ * It has no mechanism, and excuses nothing: the workload `api` sends such requests only with its option
+ * `lateUpgrade`.
+ */
 export const upgradeAfterClose: ServerDefect = {
   id: "upgrade-after-close",
   summary:

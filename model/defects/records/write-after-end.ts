@@ -1,7 +1,10 @@
 import type { ServerDefect } from "../defect.ts";
 import { selfEvident } from "../triggers.ts";
 
-/** Clients of the follower time out, write through another server, and close their sessions before their first writes arrive. */
+/**
+ * Clients of the follower time out, write through another server, and close their sessions before their first
+ * writes arrive.
+ */
 function delayRequests(follower: string): readonly string[] {
   return ["wait 700ms", `hold REQUEST from ${follower} to L`, "wait 2500ms", "release all"];
 }

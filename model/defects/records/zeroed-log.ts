@@ -26,7 +26,8 @@ export const zeroedLog: ServerDefect = {
         "kill A",
         "write at L",
         "wait for answer 1",
-        // The error must come in a synchronization. A server that serves deletes the empty file when its term ends.
+        // The error must come in a synchronization. A server that serves deletes the empty file when its term
+        // ends.
         { decisive: ["fail FileTxnLog.append before flush on A with IOException"] },
         // A dies before the next flush, which a full disk would refuse.
         "break at FileTxnLog.append after padFile on A",

@@ -19,7 +19,8 @@ export const zookeeper2310: ServerDefect = {
   logPatterns: [
     {
       kind: "refuses-without-snapshot",
-      // Seen on 3.9.5, although the tracker says that 3.6.0 fixed it. The server does not sync its first snapshot.
+      // Seen on 3.9.5, although the tracker says that 3.6.0 fixed it. The server does not sync its first
+      // snapshot.
       pattern: /No snapshot found, but there are log entries/,
       summary: "It has a log and no snapshot, and refuses to start.",
       preventsStart: true,

@@ -21,9 +21,9 @@ export const zookeeper4882: ServerDefect = {
   logPatterns: [
     {
       kind: "refuses-hole",
-      // The check was added in 3.9.4 (ZOOKEEPER-4925), so the hole may be older than the release that finds it. A failing
-      // disk leaves one. Before 3.9.3, so did a term that ended with requests waiting for the disk (ZOOKEEPER-4712), or
-      // with no leader to acknowledge to (ZOOKEEPER-4409).
+      // The check was added in 3.9.4 (ZOOKEEPER-4925), so the hole may be older than the release that finds
+      // it. A failing disk leaves one. Before 3.9.3, so did a term that ended with requests waiting for the
+      // disk (ZOOKEEPER-4712), or with no leader to acknowledge to (ZOOKEEPER-4409).
       pattern: /Committed proposal cached out of order/,
       summary: "There is a hole in its transaction log, and it refuses to start.",
       preventsStart: true,

@@ -2,13 +2,13 @@ import { childPath } from "../../sequential/index.ts";
 import { rest, send, type Decision, type Decisions, type RecipeEvent } from "../decisions.ts";
 
 /*
- * The double barrier (ZooKeeper Recipes and Solutions, Double Barriers): clients begin together, when enough of them
- * have joined, and end together. A barrier is used once.
+ * The double barrier (ZooKeeper Recipes and Solutions, Double Barriers): clients begin together, when enough
+ * of them have joined, and end together. A barrier is used once.
  *
- * Differs: the published recipe does not cover expired sessions. Here, a client whose session expires before it begins
- * joins again. It begins only if the others have not begun yet, because otherwise they may have finished. A client whose
- * session expires while it works learns that the others no longer wait for it. A client that is leaving continues to
- * leave.
+ * Differs: the published recipe does not cover expired sessions. Here, a client whose session expires before
+ * it begins joins again. It begins only if the others have not begun yet, because otherwise they may have
+ * finished. A client whose session expires while it works learns that the others no longer wait for it. A
+ * client that is leaving continues to leave.
  */
 
 /** What a participant knows. `again`: it has joined before, with a session that expired. */
@@ -130,7 +130,9 @@ function decide(
   }
 }
 
-/** The lowest leaves last and waits for the highest. The others remove their znodes and wait for the lowest. */
+/**
+ * The lowest leaves last and waits for the highest. The others remove their znodes and wait for the lowest.
+ */
 function leave(participant: Participant, children: readonly string[], again: boolean): ParticipantDecision {
   const { path, name } = participant;
   const watch = (other: string): ParticipantDecision =>

@@ -39,7 +39,9 @@ export const watchesNothing: Mistake = (recipe) => ({
   },
 });
 
-/** After its session expires, the client joins as if for the first time, though the others may have finished. */
+/**
+ * After its session expires, the client joins as if for the first time, though the others may have finished.
+ */
 export const joinsTooLate: Mistake = (recipe) => ({
   ...recipe,
   decide(state, event) {

@@ -160,7 +160,8 @@ function properties(all: IdentitySet<Client>): Properties<Barrier> {
         each,
         (now, client: Client) => (some(now, isBeyondEntering) ? !isOutside(now.client[client]) : vacuous),
       ),
-      // Except for a client that keeps working, unaware that its session expired: the others cannot know about it.
+      // Except for a client that keeps working, unaware that its session expired: the others cannot know
+      // about it.
       invariant(
         {
           name: "LeaveTogether",

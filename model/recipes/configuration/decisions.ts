@@ -41,7 +41,8 @@ export function readerDecisions(path: string): ReaderDecisions {
           if (event.type !== "response" || event.response.error === null) return read;
           return rest({ phase: "settled", data: "", version: -1 });
         case "settled":
-          // With a watch set, a disconnection alone loses nothing: the watch is set again on the next connection.
+          // With a watch set, a disconnection alone loses nothing: the watch is set again on the next
+          // connection.
           return event.type === "event" || event.type === "expired" ? read : rest(state);
       }
     },
@@ -57,8 +58,8 @@ export type WriterState =
 export type WriterDecisions = Decisions<WriterState, "write">;
 
 /**
- * The only writer of the configuration at `path`, so it can safely repeat an unanswered write. Creates the znode if
- * needed.
+ * The only writer of the configuration at `path`, so it can safely repeat an unanswered write. Creates the
+ * znode if needed.
  */
 export function writerDecisions(path: string): WriterDecisions {
   const write = (data: string): Decision<WriterState> =>

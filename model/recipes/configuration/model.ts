@@ -122,7 +122,8 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     presentation: {
       ...recipePresentation("Configuration", "sc_outOfTheBox"),
       finding({ parameters: [reader], now }) {
-        const [name, version] = [nameOf(reader as Client), versionAt(now, reader as Client)];
+        const name = nameOf(reader as Client);
+        const version = versionAt(now, reader as Client);
         const sentence = `${name} has ${version === -1 ? "no value" : `version ${version}`}, and will never hear of version ${lastVersion(now)}`;
         return { sentence, marked: [name] };
       },

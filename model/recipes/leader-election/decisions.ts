@@ -6,14 +6,15 @@ import type { RecipeResponse } from "../service/index.ts";
 /*
  * The leader-election recipe.
  *
- * This is ZooKeeper's own recipe ("ZooKeeper Recipes and Solutions", Leader Election; Hunt et al., USENIX ATC 2010,
- * §2.4). Each candidate creates an ephemeral sequential znode, and the lowest leads. Each watches only its predecessor,
- * and reads the children again on every notification. Two additions handle lost replies and expired sessions. A GUID in
- * the znode's name lets a client find its znode after a lost reply (Curator's protected create). The znode's czxid is the
- * fencing token.
+ * This is ZooKeeper's own recipe ("ZooKeeper Recipes and Solutions", Leader Election; Hunt et al., USENIX ATC
+ * 2010, §2.4). Each candidate creates an ephemeral sequential znode, and the lowest leads. Each watches only
+ * its predecessor, and reads the children again on every notification. Two additions handle lost replies and
+ * expired sessions. A GUID in the znode's name lets a client find its znode after a lost reply (Curator's
+ * protected create). The znode's czxid is the fencing token.
  *
- * Differs: when a leader loses its connection, it stops believing that it leads and checks again, since it cannot tell a
- * short disconnection from one that ends its session. A waiting candidate keeps waiting: its watch is set again.
+ * Differs: when a leader loses its connection, it stops believing that it leads and checks again, since it
+ * cannot tell a short disconnection from one that ends its session. A waiting candidate keeps waiting: its
+ * watch is set again.
  */
 
 /** What a candidate knows. Znodes are named by their last path element. */
@@ -154,8 +155,9 @@ function decideFromChildren(
 }
 
 /**
- * What a leader should do, given its token and the tokens that the guarded resource has accepted. Returns the list to
- * write, conditional on the version read; "accepted" if its token is already there; or "deposed" if a later leader wrote.
+ * What a leader should do, given its token and the tokens that the guarded resource has accepted. Returns the
+ * list to write, conditional on the version read; "accepted" if its token is already there; or "deposed" if a
+ * later leader wrote.
  */
 export function acceptToken(tokens: readonly Zxid[], token: Zxid): readonly Zxid[] | "accepted" | "deposed" {
   const last = tokens.at(-1);

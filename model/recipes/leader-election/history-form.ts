@@ -5,9 +5,10 @@ import type { CandidateState } from "./decisions.ts";
 /*
  * The znodes of an election. ../claims.ts says how a history records who leads.
  *
- * THE GUARDED RESOURCE is the znode `guard` below the election's root. Its data is the list of accepted tokens, as
- * space-separated decimal numbers. Each leader appends its own with a setData on the version that it has read.
- * Only the last `guardTokensMax` are kept. Candidates are children of `candidates` below the root.
+ * THE GUARDED RESOURCE is the znode `guard` below the election's root. Its data is the list of accepted
+ * tokens, as space-separated decimal numbers. Each leader appends its own with a setData on the version that
+ * it has read. Only the last `guardTokensMax` are kept. Candidates are children of `candidates` below the
+ * root.
  */
 
 export const electionRoot = "/zabcheck/leader-election";

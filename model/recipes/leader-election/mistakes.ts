@@ -22,7 +22,9 @@ export function mistaken(recipe: CandidateDecisions, path: string, decide: Decid
   return { ...recipe, decide: (state, event) => decide(election, state, event) };
 }
 
-/** After a lost reply, it creates another znode under a new name. The first znode, if it exists, is orphaned. */
+/**
+ * After a lost reply, it creates another znode under a new name. The first znode, if it exists, is orphaned.
+ */
 export const createsAgain: Decide = (election, state, event) =>
   state.phase === "creating" && event.type === "disconnected"
     ? election.create(`${state.guid}+`)
@@ -44,7 +46,9 @@ export const watchesParent: Decide = (election, state, event) => {
   return request?.op === "getChildren" ? send(next, { ...request, watch: true }) : { state: next, request };
 };
 
-/** The candidate assumes that it leads when its predecessor leaves, and does not read the candidates again. */
+/**
+ * The candidate assumes that it leads when its predecessor leaves, and does not read the candidates again.
+ */
 export const leadsWhenNotified: Decide = (election, state, event) =>
   state.phase === "waiting" && event.type === "event"
     ? election.claim(state.guid, state.node)
@@ -56,7 +60,10 @@ export const waitsForNobody: Decide = (election, state, event) =>
     ? rest({ ...state, phase: "waiting" })
     : decide(election, state, event);
 
-/** The candidate looks for its GUID even after its session expired, and without a sync. It may find a znode that is being deleted. */
+/**
+ * The candidate looks for its GUID even after its session expired, and without a sync. It may find a znode
+ * that is being deleted.
+ */
 export const keepsGuid: Decide = (election, state, event) => {
   const searches = state.phase === "creating" || (state.phase === "listing" && state.node === null);
   if (!searches || (event.type !== "expired" && event.type !== "disconnected"))
@@ -64,7 +71,9 @@ export const keepsGuid: Decide = (election, state, event) => {
   return lookUnsynced(election, { phase: "listing", guid: state.guid, node: null });
 };
 
-/** The candidate believes that it leads until it hears otherwise, even across disconnections and new sessions. */
+/**
+ * The candidate believes that it leads until it hears otherwise, even across disconnections and new sessions.
+ */
 export const keepsLeadership: Decide = (election, state, event) =>
   state.phase === "leading" && (event.type === "disconnected" || event.type === "expired")
     ? rest(state)

@@ -56,7 +56,10 @@ import { acceptToken, candidateDecisions, type CandidateCommand, type CandidateS
 import { candidateClaim, candidatesPath } from "./history-form.ts";
 import { elections, type Guard } from "./variants.ts";
 
-/** The service, its candidates, and a resource outside of ZooKeeper that leaders write to under their fencing token. */
+/**
+ * The service, its candidates, and a resource outside of ZooKeeper that leaders write to under their fencing
+ * token.
+ */
 interface Election extends ServiceState<CandidateState> {
   /** The token of the write that the resource accepted last; 0 before the first. */
   resource: number;
@@ -104,10 +107,10 @@ function wantsToLead(now: Now<Election>, client: Client): boolean {
 }
 
 /**
- * Leaders write to the resource with their token, starting when they begin to lead. A client that stalls before that
- * first write stalls while it is still claiming. Later writes change nothing unless another client has led since; those
- * writes are the action GuardedWrite. A write arrives in the step in which it is sent, so a delayed write is modelled as
- * a client that stalls before sending it.
+ * Leaders write to the resource with their token, starting when they begin to lead. A client that stalls
+ * before that first write stalls while it is still claiming. Later writes change nothing unless another
+ * client has led since; those writes are the action GuardedWrite. A write arrives in the step in which it is
+ * sent, so a delayed write is modelled as a client that stalls before sending it.
  */
 function writes(players: Players<CandidateState, CandidateCommand>, guard: Guard): Action<Election>[] {
   const late = (now: Now<Election>, client: Client): boolean =>

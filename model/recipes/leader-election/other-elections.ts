@@ -10,13 +10,13 @@ import { outOfElection, type CandidateDecision, type CandidateDecisions } from "
 const node = "leader";
 
 /**
- * An election with one plain ephemeral znode: the client that creates it leads, and the others watch it (Junqueira &
- * Reed, "ZooKeeper: Distributed Process Coordination", ch. 3, master election). Correct, but every departure wakes
- * everybody.
+ * An election with one plain ephemeral znode: the client that creates it leads, and the others watch it
+ * (Junqueira & Reed, "ZooKeeper: Distributed Process Coordination", ch. 3, master election). Correct, but
+ * every departure wakes everybody.
  *
- * The znode's data is the candidate's GUID, so a candidate can recognise its znode after an unanswered create. The
- * creator reads the znode again to get the token. `ephemeral` false is the mistake: nothing removes a dead leader's
- * znode.
+ * The znode's data is the candidate's GUID, so a candidate can recognise its znode after an unanswered
+ * create. The creator reads the znode again to get the token. `ephemeral` false is the mistake: nothing
+ * removes a dead leader's znode.
  */
 export function singleNode(recipe: CandidateDecisions, path: string, ephemeral: boolean): CandidateDecisions {
   const at = childPath(path, node);
@@ -70,7 +70,10 @@ export function singleNode(recipe: CandidateDecisions, path: string, ephemeral: 
   };
 }
 
-/** Each candidate asks its own process's memory, which always says that nobody else leads. No request leaves the process. */
+/**
+ * Each candidate asks its own process's memory, which always says that nobody else leads. No request leaves
+ * the process.
+ */
 export function inMemory(recipe: CandidateDecisions): CandidateDecisions {
   return {
     ...recipe,

@@ -2,12 +2,12 @@ import { childPath, nodeName } from "../../sequential/index.ts";
 import { inSequence, rest, send, type Decision, type Decisions, type RecipeEvent } from "../decisions.ts";
 
 /*
- * Locks and read/write locks (ZooKeeper Recipes and Solutions, Locks, Shared Locks): ephemeral sequential znodes in a
- * queue. A writer waits for its predecessor, and a reader for the last writer ahead of it. Both watch only one znode, and
- * read the queue again when it is deleted.
+ * Locks and read/write locks (ZooKeeper Recipes and Solutions, Locks, Shared Locks): ephemeral sequential
+ * znodes in a queue. A writer waits for its predecessor, and a reader for the last writer ahead of it. Both
+ * watch only one znode, and read the queue again when it is deleted.
  *
- * Differs: the znode's name begins with the request's tag, so a client can find its znode after a lost reply. When a
- * holder loses its connection, it stops believing that it holds the lock and checks again.
+ * Differs: the znode's name begins with the request's tag, so a client can find its znode after a lost reply.
+ * When a holder loses its connection, it stops believing that it holds the lock and checks again.
  */
 export type LockMode = "read" | "write";
 

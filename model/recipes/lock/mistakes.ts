@@ -28,8 +28,9 @@ export function releasesNever(recipe: LockDecisions): LockDecisions {
 const node = "held";
 
 /**
- * The lock found in many code bases: one ephemeral znode at a fixed path. A release deletes that path, no matter who owns
- * it by then. With `givesUp`, a waiting client may give up and release, like code that releases in a `finally`.
+ * The lock found in many code bases: one ephemeral znode at a fixed path. A release deletes that path, no
+ * matter who owns it by then. With `givesUp`, a waiting client may give up and release, like code that
+ * releases in a `finally`.
  */
 export function fixedPath(
   path: string,
@@ -57,7 +58,8 @@ export function fixedPath(
       if (state.phase === "releasing") {
         return event.type === "response" ? rest({ phase: "free" }) : send(state, remove);
       }
-      // The mistake: the znode may belong to another client, if this one's session expired or it was only waiting.
+      // The mistake: the znode may belong to another client, if this one's session expired or it was only
+      // waiting.
       if (event.type === "command" || (event.type === "expired" && state.phase === "holding")) {
         return send({ phase: "releasing", tag, mode, node }, remove);
       }

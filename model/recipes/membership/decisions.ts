@@ -66,7 +66,8 @@ export function membersDecisions(path: string): MembersDecisions {
           if (event.type !== "response" || event.response.error !== null) return read;
           return rest({ phase: "settled", members: event.response.children });
         case "settled":
-          // With a watch set, a disconnection alone loses nothing: the watch is set again on the next connection.
+          // With a watch set, a disconnection alone loses nothing: the watch is set again on the next
+          // connection.
           return event.type === "event" || event.type === "expired" ? read : rest(state);
       }
     },

@@ -173,7 +173,9 @@ function properties(consumer: Client, members: IdentitySet<Client>): Properties<
   };
 }
 
-/** A list of members that drops a dead member once its session has ended and the consumer has been notified. */
+/**
+ * A list of members that drops a dead member once its session has ended and the consumer has been notified.
+ */
 export const membershipModel: ModelDefinition = {
   kind: "model",
   name: "membership",

@@ -3,14 +3,14 @@ import { inSequence, rest, send, type Decision, type Decisions } from "../decisi
 import type { RecipeRequest } from "../service/index.ts";
 
 /*
- * A queue (ZooKeeper Recipes and Solutions, Queues): each element is a persistent sequential znode, and the lowest comes
- * first. A client adds elements, takes them out and processes them. The moment at which it deletes an element determines
- * whether the element can be lost or processed twice.
+ * A queue (ZooKeeper Recipes and Solutions, Queues): each element is a persistent sequential znode, and the
+ * lowest comes first. A client adds elements, takes them out and processes them. The moment at which it
+ * deletes an element determines whether the element can be lost or processed twice.
  */
 
 /**
- * When an element is deleted: before processing (a crash loses it), after processing (a crash processes it twice), or in
- * one multi with the effect of processing, here a znode below `done`.
+ * When an element is deleted: before processing (a crash loses it), after processing (a crash processes it
+ * twice), or in one multi with the effect of processing, here a znode below `done`.
  */
 export type Delivery = "at-most-once" | "at-least-once" | "multi";
 
@@ -19,7 +19,10 @@ export type ConsumerState =
   | { readonly phase: "idle" | "putting" | "listing" }
   | { readonly phase: "deleting" | "processing" | "moving"; readonly element: string };
 
-/** `put`: the command's tag becomes an element. `processed`: the element that it was given has been dealt with. */
+/**
+ * `put`: the command's tag becomes an element. `processed`: the element that it was given has been dealt
+ * with.
+ */
 export type ConsumerCommand = "put" | "take" | "processed";
 
 export type ConsumerDecision = Decision<ConsumerState>;
@@ -31,7 +34,10 @@ export interface QueuePaths {
   readonly done: string;
 }
 
-/** The element that a znode name stands for: the name without the hyphen and the number that the server appended. */
+/**
+ * The element that a znode name stands for: the name without the hyphen and the number that the server
+ * appended.
+ */
 export function elementOf(name: string): string {
   const [requested = name] = requestedNames(name);
   return requested.replace(/-$/, "");

@@ -79,7 +79,8 @@ function finding(
     );
   if (property === "NothingLost") {
     const dropped = all.members.flatMap((client) => {
-      const [was, is] = [before.client[client], now.client[client]];
+      const was = before.client[client];
+      const is = now.client[client];
       return was.phase === "processing" && is.phase !== "processing" ? [was.element] : [];
     });
     return about(

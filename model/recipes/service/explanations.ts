@@ -17,8 +17,8 @@ type State = Now<ServiceState>;
 const recipes = "https://zookeeper.apache.org/doc/r3.9.4/recipes.html";
 
 /**
- * How the steps of a recipe are shown. `section` is the recipe's anchor in "ZooKeeper Recipes and Solutions", `title` its
- * name there.
+ * How the steps of a recipe are shown. `section` is the recipe's anchor in "ZooKeeper Recipes and Solutions",
+ * `title` its name there.
  */
 export function recipePresentation(
   title: string,

@@ -25,15 +25,18 @@ import { markMissed, setWatches, trigger, restoreUndelivered, watchOf, type Watc
 
 type Opaque = string & { readonly opaque: never };
 
-/** The service without its reductions: servers apply by themselves, sessions are numbered, every loss takes its time. */
+/**
+ * The service without its reductions: servers apply by themselves, sessions are numbered, every loss takes
+ * its time.
+ */
 interface PlainState extends ServiceState<Opaque> {
   /** The number of the client's current session. */
   number: PerClient<number>;
 }
 
 /**
- * The plain twin of the service. Within the same bounds, both must give the same results for a recipe. The twin has many
- * more states.
+ * The plain twin of the service. Within the same bounds, both must give the same results for a recipe. The
+ * twin has many more states.
  */
 export const plainService: ServiceKind = {
   initial: (tree, players) => {

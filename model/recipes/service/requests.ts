@@ -39,8 +39,8 @@ export type RecipeResponse = { readonly error: RecipeError } | RecipeResult;
 
 /**
  * A successful response. It has the fields that ZooKeeper returns for the operation; the rest are empty:
- * `path` (the one really created) of create; `version` and `czxid` (from the Stat) of exists, getData and setData;
- * `data` of getData; `children` (names without their parent, in no guaranteed order) of getChildren.
+ * `path` (the one really created) of create; `version` and `czxid` (from the Stat) of exists, getData and
+ * setData; `data` of getData; `children` (names without their parent, in no guaranteed order) of getChildren.
  */
 export type RecipeResult = {
   readonly error: null;
@@ -85,7 +85,9 @@ export function requestWords(request: RecipeRequest | RecipeCheckRequest): strin
   }
 }
 
-/** Describes a response: the path created, the children, the data with its version, the Stat, or the error. */
+/**
+ * Describes a response: the path created, the children, the data with its version, the Stat, or the error.
+ */
 export function responseWords(request: RecipeRequest, response: RecipeResponse): string {
   if (response.error !== null) return response.error;
   switch (request.op) {

@@ -29,24 +29,27 @@ import {
 import { markMissed, setWatches, trigger, restoreUndelivered, watchOf, type Watch } from "./watches.ts";
 
 /**
- * ZooKeeper as a client program sees it: sessions that expire unnoticed, requests lost before or after they take
- * effect, servers that lag, watch events in order and late, one-shot watches that are set again after a disconnection.
+ * ZooKeeper as a client program sees it: sessions that expire unnoticed, requests lost before or after they
+ * take effect, servers that lag, watch events in order and late, one-shot watches that are set again after a
+ * disconnection.
  *
- * A client has at most one request in flight; a stall between any two of its steps is an interleaving in which others
- * act meanwhile. Time does not exist: whatever may happen after a timeout may happen at any time, within budgets.
+ * A client has at most one request in flight; a stall between any two of its steps is an interleaving in
+ * which others act meanwhile. Time does not exist: whatever may happen after a timeout may happen at any
+ * time, within budgets.
  *
- * Differs from ZooKeeper: a client that reconnects finds an up-to-date server. A reply reaches its client in the step in
- * which the server sends it. The client's next action is another request in flight, which may take effect arbitrarily
- * late, so the model loses only the moment at which the client sees the reply.
+ * Differs from ZooKeeper: a client that reconnects finds an up-to-date server. A reply reaches its client in
+ * the step in which the server sends it. The client's next action is another request in flight, which may
+ * take effect arbitrarily late, so the model loses only the moment at which the client sees the reply.
  *
  * FEWER STATES, NO LESS BEHAVIOUR. Each of these is compared with the plain service (plain-service.ts):
  *
  * 1. What a server has applied is visible only in what it sends its client. So a transaction is applied in
  *    the step that shows it: any number before a response, and up to the next event before a notification.
  * 2. A session is just the client's name. Its znodes end with it, so the next session can reuse the name.
- * 3. A client whose session has expired can do nothing that others notice until it learns of it: its requests are
- *    refused, its watches are gone. Whatever it still does by itself it could have done before the expiry. So it learns
- *    at once, unless it acts on what it believes (`believes`): that is a zombie, and learns in a step of its own.
+ * 3. A client whose session has expired can do nothing that others notice until it learns of it: its requests
+ *    are refused, its watches are gone. Whatever it still does by itself it could have done before the
+ *    expiry. So it learns at once, unless it acts on what it believes (`believes`): that is a zombie, and
+ *    learns in a step of its own.
  * 4. A client without a watch loses only the response with its connection, so it reconnects at once. How long
  *    that takes is a stall like any other.
  * 5. If nothing reads czxids, none are kept (`treeOf`).
@@ -55,13 +58,15 @@ export interface ServiceState<S = unknown> {
   /** What is committed. */
   tree: Tree;
   /**
-   * The tree as each client has seen it, and the transactions committed since, which its server may or may not have
-   * applied. A disconnected client will find an up-to-date server.
+   * The tree as each client has seen it, and the transactions committed since, which its server may or may
+   * not have applied. A disconnected client will find an up-to-date server.
    */
   replica: PerClient<Tree>;
   backlog: PerClient<readonly TreeChanges[]>;
   watches: PerClient<FiniteSet<Watch>>;
-  /** Events in flight to the client, or waiting until it can handle them. They are lost with the connection. */
+  /**
+   * Events in flight to the client, or waiting until it can handle them. They are lost with the connection.
+   */
   events: PerClient<readonly RecipeWatchEvent[]>;
   /** "expired" means that the client does not know yet. */
   session: PerClient<"alive" | "expired">;
@@ -91,7 +96,9 @@ export interface Players<S extends Value, Command extends string = string> {
   decisions(client: Client): Decisions<S, Command>;
   /** How often each client's user may give one of these commands. Other commands are unlimited. */
   readonly begins: { readonly commands: readonly Command[]; readonly times: number };
-  /** Whether a client in this state acts on what it believes without asking the service; always, by default. */
+  /**
+   * Whether a client in this state acts on what it believes without asking the service; always, by default.
+   */
   readonly believes?: (state: S) => boolean;
 }
 
@@ -101,7 +108,10 @@ export interface ServiceKind {
   readonly actions: typeof serviceActions;
 }
 
-/** The clients of a model. Their names appear in paths and sessions as mentions, so that the clients can be symmetric. */
+/**
+ * The clients of a model. Their names appear in paths and sessions as mentions, so that the clients can be
+ * symmetric.
+ */
 export function clientsOf(bounds: ServiceBounds, symmetric: boolean): IdentitySet<Client> {
   return clientSet(bounds.clients, { symmetric });
 }
@@ -327,7 +337,9 @@ class Service {
     next.backlog[client] = backlog.slice(count);
   }
 
-  /** Commits a transaction and sends it to every server. The writer's own server applies it before it answers. */
+  /**
+   * Commits a transaction and sends it to every server. The writer's own server applies it before it answers.
+   */
   #commit(next: State, transaction: TreeChanges, writer: Client | undefined): void {
     const { all } = this.#players;
     if (transaction.length > 0) {
@@ -369,8 +381,8 @@ function canAnswer(now: Now<State>, client: Client): boolean {
 }
 
 /**
- * Whether a client's session is alive and the znode exists, owned by that client or by nobody. (The plain service appends
- * a session number to the client's name.)
+ * Whether a client's session is alive and the znode exists, owned by that client or by nobody. (The plain
+ * service appends a session number to the client's name.)
  */
 export function has(now: Now<ServiceState>, client: Client, path: string): boolean {
   const owner = find(now.tree as Tree, path)?.owner;
@@ -385,7 +397,9 @@ export function deletedPaths(before: Now<ServiceState>, after: Now<ServiceState>
   return before.tree.nodes.filter(({ path, czxid }) => !stays(path, czxid)).map(({ path }) => path);
 }
 
-/** The clients with a watch that fires when the znode is deleted, and that no earlier transaction will use up. */
+/**
+ * The clients with a watch that fires when the znode is deleted, and that no earlier transaction will use up.
+ */
 export function wokenBy({ watches, backlog }: Now<ServiceState>, path: string): readonly Client[] {
   const fires = ({ kind, path: watched }: Watch): boolean =>
     watched === path ? kind !== "exists" : kind === "children" && watched === parentPath(path);

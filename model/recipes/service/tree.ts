@@ -12,12 +12,15 @@ import {
 /**
  * The smallest tree of znodes that the recipes need, as an immutable value.
  *
- * Differs from model/sequential/znodes: there are no ACLs, and a Stat has only version, owner and czxid. Only creations
- * use up a zxid (czxids are compared, other zxids are never read), which merges states that are otherwise equal. A test
- * drives both with the same operations.
+ * Differs from model/sequential/znodes: there are no ACLs, and a Stat has only version, owner and czxid. Only
+ * creations use up a zxid (czxids are compared, other zxids are never read), which merges states that are
+ * otherwise equal. A test drives both with the same operations.
  */
 
-/** A znode. `owner` names the session of an ephemeral one, "" otherwise. `created` counts children ever created. */
+/**
+ * A znode. `owner` names the session of an ephemeral one, "" otherwise. `created` counts children ever
+ * created.
+ */
 export type RecipeZnode = {
   readonly path: string;
   readonly data: string;
@@ -28,8 +31,9 @@ export type RecipeZnode = {
 };
 
 /**
- * Znodes in creation order, which does not depend on the clients' names. If `zxid` is null, they have no czxids and are
- * sorted by path, and `created` stays 0. That is for recipes that use no czxids, creation order or sequential znodes.
+ * Znodes in creation order, which does not depend on the clients' names. If `zxid` is null, they have no
+ * czxids and are sorted by path, and `created` stays 0. That is for recipes that use no czxids, creation
+ * order or sequential znodes.
  */
 export type Tree = { readonly zxid: number | null; readonly nodes: readonly RecipeZnode[] };
 
@@ -60,7 +64,10 @@ export function treeOf(...paths: readonly string[]): Tree {
   return { zxid: 0, nodes };
 }
 
-/** The same for a recipe that looks neither at czxids nor at the order of creations, and whose clients are not symmetric. */
+/**
+ * The same for a recipe that looks neither at czxids nor at the order of creations, and whose clients are not
+ * symmetric.
+ */
 export function unnumberedTreeOf(...paths: readonly string[]): Tree {
   return { ...treeOf(...paths), zxid: null };
 }

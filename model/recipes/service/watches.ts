@@ -4,8 +4,9 @@ import type { ReadRequest, RecipeWatchEvent } from "./requests.ts";
 import { find, type TreeChange, type TreeChanges, type Tree } from "./tree.ts";
 
 /**
- * A one-shot watch. `data` watches (by exists and getData on a znode) see its data and its deletion, `exists` watches
- * (by exists where there is none) its creation, `children` watches the list of its children and its deletion.
+ * A one-shot watch. `data` watches (by exists and getData on a znode) see its data and its deletion, `exists`
+ * watches (by exists where there is none) its creation, `children` watches the list of its children and its
+ * deletion.
  */
 export type Watch = {
   readonly kind: "data" | "exists" | "children";
@@ -41,7 +42,10 @@ export function trigger(
   return { events, left };
 }
 
-/** The watches of a client that is disconnected, after a transaction: it will hear of it when it connects again. */
+/**
+ * The watches of a client that is disconnected, after a transaction: it will hear of it when it connects
+ * again.
+ */
 export function markMissed(watches: FiniteSet<Watch>, transaction: TreeChanges): FiniteSet<Watch> {
   let after = watches;
   for (const change of transaction) {
@@ -52,7 +56,10 @@ export function markMissed(watches: FiniteSet<Watch>, transaction: TreeChanges):
   return after;
 }
 
-/** A client's watches after it has lost its connection. Each event that was in flight becomes a missed watch again. */
+/**
+ * A client's watches after it has lost its connection. Each event that was in flight becomes a missed watch
+ * again.
+ */
 export function restoreUndelivered(
   watches: FiniteSet<Watch>,
   undelivered: readonly RecipeWatchEvent[],
@@ -94,9 +101,10 @@ function triggers(
 }
 
 /**
- * A client's watches after it reconnects (setWatches, DataTree). A watch whose znode changed in the meantime raises an
- * event at once, based on the znode's current state. The others are set again. An exists-watch on a znode that was
- * created and deleted in the meantime raises nothing: ZooKeeper compares states, not histories.
+ * A client's watches after it reconnects (setWatches, DataTree). A watch whose znode changed in the meantime
+ * raises an event at once, based on the znode's current state. The others are set again. An exists-watch on a
+ * znode that was created and deleted in the meantime raises nothing: ZooKeeper compares states, not
+ * histories.
  */
 export function setWatches(
   watches: FiniteSet<Watch>,
@@ -121,8 +129,9 @@ function missedEvent({ kind, path, missed }: Watch, now: Tree): RecipeWatchEvent
 }
 
 /**
- * Sorts watches in the order of their znodes, with missing znodes last. For symmetric clients, the order must not depend
- * on their names. So missing znodes are sorted by path with the clients' names removed, which leaves the numbers.
+ * Sorts watches in the order of their znodes, with missing znodes last. For symmetric clients, the order must
+ * not depend on their names. So missing znodes are sorted by path with the clients' names removed, which
+ * leaves the numbers.
  */
 function inOrderOf(tree: Tree, watches: FiniteSet<Watch>): readonly Watch[] {
   const place = ({ path }: Watch): number => {

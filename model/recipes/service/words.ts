@@ -22,7 +22,10 @@ import { trigger, type Watch } from "./watches.ts";
 
 type State = Now<ServiceState>;
 
-/** A step of the service in the words of the client API: what is called, what it answers, what the client does then. */
+/**
+ * A step of the service in the words of the client API: what is called, what it answers, what the client does
+ * then.
+ */
 export function serviceWords(before: State, after: State, { action, parameters }: Taken): string | undefined {
   const client = parameters[0] as Client;
   const what = describeAction(before, after, action, client, parameters[1]);
@@ -143,8 +146,8 @@ export function responseTo(
 }
 
 /**
- * The event that a notification delivers: the first pending one, or else the one that its server's next transaction
- * raises.
+ * The event that a notification delivers: the first pending one, or else the one that its server's next
+ * transaction raises.
  */
 export function deliveredEvent(before: State, after: State, client: Client): RecipeWatchEvent | undefined {
   const [first] = before.events[client] as readonly RecipeWatchEvent[];
@@ -172,7 +175,8 @@ function eventWords(event: RecipeWatchEvent | undefined): string {
 function describeReaction(before: State, after: State, action: string, client: Client): string {
   const sent = sentBy(before, after, action, client);
   if (sent !== null) return `; it sends ${requestWords(sent)}`;
-  const [was, is] = [phaseOf(before, client), phaseOf(after, client)];
+  const was = phaseOf(before, client);
+  const is = phaseOf(after, client);
   return was === is || is === undefined ? "" : `; it is ${is}`;
 }
 

@@ -3,8 +3,8 @@ import { rest, send, type Decision, type Decisions } from "../decisions.ts";
 import type { RecipeRequest, RecipeResult } from "../service/index.ts";
 
 /*
- * Unique ids, from the names of sequential znodes or from the versions of a counter. If the response is lost, nobody gets
- * the id. A gap is harmless; a duplicate is not.
+ * Unique ids, from the names of sequential znodes or from the versions of a counter. If the response is lost,
+ * nobody gets the id. A gap is harmless; a duplicate is not.
  */
 
 /** What a client knows: the last id that it was given, if any. */

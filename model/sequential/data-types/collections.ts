@@ -12,8 +12,9 @@ const calls = {
 } as const;
 
 /**
- * A set: `add v`, `remove v`, `contains v` -> boolean, `read` -> every element, in any order. `add` and `remove` may
- * answer false for "was there already" and "was not there"; true says the opposite, any other response says nothing.
+ * A set: `add v`, `remove v`, `contains v` -> boolean, `read` -> every element, in any order. `add` and
+ * `remove` may answer false for "was there already" and "was not there"; true says the opposite, any other
+ * response says nothing.
  */
 export function setOfValues(initial: Values = []): SequentialSpecification<Values> {
   return {
@@ -70,7 +71,10 @@ export function stack(initial: Values = []): SequentialSpecification<Values> {
   };
 }
 
-/** A priority queue: `insert v`, `delete-min` -> the least value, or null when it was empty. Numbers come before text. */
+/**
+ * A priority queue: `insert v`, `delete-min` -> the least value, or null when it was empty. Numbers come
+ * before text.
+ */
 export function priorityQueue(initial: Values = []): SequentialSpecification<Values> {
   return {
     name: "priority-queue",
@@ -106,7 +110,8 @@ function compareValues(a: Json, b: Json): number {
   if (isNumber(a) && isNumber(b)) return compareNumbers(a, b);
   if (isNumber(a)) return -1;
   if (isNumber(b)) return 1;
-  const [left, right] = [textOf(a), textOf(b)];
+  const left = textOf(a);
+  const right = textOf(b);
   return left < right ? -1 : left > right ? 1 : 0;
 }
 

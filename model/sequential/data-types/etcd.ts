@@ -24,9 +24,9 @@ export interface EtcdState {
 const requestTypes = ["range", "txn", "leaseGrant", "leaseRevoke", "defragment", "compact"];
 
 /**
- * etcd's key-value store as etcd's robustness tests record it: calls are named by the request's type, the argument is
- * that type's request and the result the whole response, with the field names of the report. Modelled after the
- * deterministic model of those tests (github.com/etcd-io/etcd, tests/robustness/model).
+ * etcd's key-value store as etcd's robustness tests record it: calls are named by the request's type, the
+ * argument is that type's request and the result the whole response, with the field names of the report.
+ * Modelled after the deterministic model of those tests (github.com/etcd-io/etcd, tests/robustness/model).
  *
  * Differs: reads of an older revision, defragmentation and compaction may return anything.
  */
@@ -149,12 +149,15 @@ function applyPut(state: EtcdState, options: Fields, revision: number): EtcdStat
 
 /** Deleting nothing creates a new object, but not a new revision. */
 function hasChangedKeys(before: EtcdState, after: EtcdState): boolean {
-  const [old, now] = [Object.keys(before.keys), Object.keys(after.keys)];
+  const old = Object.keys(before.keys);
+  const now = Object.keys(after.keys);
   return old.length !== now.length || now.some((key) => before.keys[key] !== after.keys[key]);
 }
 
 function readRange(state: EtcdState, options: Fields): string {
-  const [start, end, limit] = [asText(options["Start"]), asText(options["End"]), asNumber(options["Limit"])];
+  const start = asText(options["Start"]);
+  const end = asText(options["End"]);
+  const limit = asNumber(options["Limit"]);
   const entries = Object.entries(state.keys).filter(([key]) =>
     end === "" ? key === start : key >= start && key < end,
   );

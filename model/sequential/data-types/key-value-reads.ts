@@ -3,9 +3,10 @@ import type { Call, SequentialSpecification } from "../specification.ts";
 /*
  * Shrinks the search for a linearization of one string with put, append and get.
  *
- * A string that is not a prefix of any value read can never be observed, so all such strings are one state, `unread`.
- * And a read often reveals the order of the writes. If "abc" was read, and can only be composed of put "a", append "b"
- * and append "c", then append "b" is possible only in the state "a", and no other write may leave that state.
+ * A string that is not a prefix of any value read can never be observed, so all such strings are one state,
+ * `unread`. And a read often reveals the order of the writes. If "abc" was read, and can only be composed of
+ * put "a", append "b" and append "c", then append "b" is possible only in the state "a", and no other write
+ * may leave that state.
  */
 
 /** A call on one string; `text` is what was put, appended or read, undefined for an unanswered read. */
@@ -15,7 +16,9 @@ export interface StringCall {
   readonly text: string | undefined;
 }
 
-/** A state that is not a prefix of any value read. No read can distinguish such states, so they are merged. */
+/**
+ * A state that is not a prefix of any value read. No read can distinguish such states, so they are merged.
+ */
 const unread = "!";
 const stateWithText = (text: string): string => `=${text}`;
 const textOfState = (state: string): string => state.slice(1);
@@ -26,7 +29,9 @@ const beforePut = -1;
 /** The search for decompositions stops after this many steps; they are only an optimisation. */
 const stepsMax = 5_000_000;
 
-/** One key's strings, as far as these calls can distinguish them. Undefined if the calls concern several keys. */
+/**
+ * One key's strings, as far as these calls can distinguish them. Undefined if the calls concern several keys.
+ */
 export function readsOnly(calls: readonly StringCall[]): SequentialSpecification<unknown> | undefined {
   const key = calls[0]?.key;
   if (calls.some((call) => call.key !== key)) return undefined;
@@ -123,7 +128,10 @@ function findUniqueComposition(
     ...new Set([...texts].map((text) => text.length)),
   ];
   const appendLengths = lengthsOf(appends.keys());
-  /** For each end position, the ways to reach it: the previous position (or `beforePut`), once for each operation. */
+  /**
+   * For each end position, the ways to reach it: the previous position (or `beforePut`), once for each
+   * operation.
+   */
   const ways = new Map<number, number[]>();
   const ends: number[] = [];
   const reach = (from: number, to: number, operations: number): void => {

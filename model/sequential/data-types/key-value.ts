@@ -12,8 +12,8 @@ interface Entry {
 }
 
 /**
- * Strings by key, "" where nothing was put: `put {key, value}`, `append {key, value}`, `get {key}` -> {key, value}.
- * The keys are independent of each other.
+ * Strings by key, "" where nothing was put: `put {key, value}`, `append {key, value}`, `get {key}` -> {key,
+ * value}. The keys are independent of each other.
  */
 export function keyValue(initial: Store = {}): SequentialSpecification<Store> {
   const beginsEmpty = Object.keys(initial).length === 0;

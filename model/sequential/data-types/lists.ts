@@ -27,7 +27,8 @@ function textOf(value: Json): string {
 }
 
 /**
- * A source of unique ids: `generate` -> an id never given before, or null for none. The state is what was given, as JSON.
+ * A source of unique ids: `generate` -> an id never given before, or null for none. The state is what was
+ * given, as JSON.
  */
 export function uniqueIds(initial: readonly string[] = []): SequentialSpecification<readonly string[]> {
   return {

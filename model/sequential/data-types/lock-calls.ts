@@ -2,8 +2,9 @@ import { type Json, isRecord } from "../../json.ts";
 import type { Call, RecordedCall } from "../specification.ts";
 
 /*
- * Histories of locks come from many tools, and have no common form. In `acquire "a"`, the "a" may name the lock, its
- * owner, or just this call. A refusal may be `false`, "timeout" or nil. This file reads these forms as `LockCall`s.
+ * Histories of locks come from many tools, and have no common form. In `acquire "a"`, the "a" may name the
+ * lock, its owner, or just this call. A refusal may be `false`, "timeout" or nil. This file reads these forms
+ * as `LockCall`s.
  */
 
 /** What a call on a lock means. */
@@ -57,13 +58,15 @@ export function lockFunction(f: string): Pick<LockCall, "action" | "mode"> | und
 }
 
 /**
- * Reads a call on a lock. Its value may be an object that names the `lock`, the `owner` (or `client`), the `fence` (or
- * `token`) and the `permits`; a plain value names what `valuesNameIn` finds. Undefined for a call that is not about a lock.
+ * Reads a call on a lock. Its value may be an object that names the `lock`, the `owner` (or `client`), the
+ * `fence` (or `token`) and the `permits`; a plain value names what `valuesNameIn` finds. Undefined for a call
+ * that is not about a lock.
  */
 export function parseLockCall(call: Call, valuesName: ValuesName): LockCall | undefined {
   const what = lockFunction(call.f);
   if (what === undefined) return undefined;
-  const [argumentFields, resultFields] = [fieldsOf(call.argument), fieldsOf(call.result)];
+  const argumentFields = fieldsOf(call.argument);
+  const resultFields = fieldsOf(call.result);
   const field = (what: keyof typeof fieldNames): Json | undefined =>
     [resultFields, argumentFields]
       .flatMap((fields) => fieldNames[what].map((name) => fields[name]))
@@ -96,8 +99,8 @@ export function isRefusal(result: Json | undefined): boolean {
 }
 
 /**
- * The calls, with `false` for each response that is a refusal only in the light of other answers: nil if some acquire was
- * answered true or "OK", and 0 if one was answered 1, as Redis does.
+ * The calls, with `false` for each response that is a refusal only in the light of other answers: nil if some
+ * acquire was answered true or "OK", and 0 if one was answered 1, as Redis does.
  */
 export function withPlainRefusals<Recorded extends RecordedCall>(
   calls: readonly Recorded[],
@@ -118,9 +121,9 @@ export function withPlainRefusals<Recorded extends RecordedCall>(
 }
 
 /**
- * What the plain values of a history's calls name; this can be inferred only from all calls together. They name owners if
- * each process has its own value, and never one that another process still uses. They name the calls if no release has
- * the value of an acquire. Otherwise they name the locks.
+ * What the plain values of a history's calls name; this can be inferred only from all calls together. They
+ * name owners if each process has its own value, and never one that another process still uses. They name the
+ * calls if no release has the value of an acquire. Otherwise they name the locks.
  */
 export function valuesNameIn(calls: readonly RecordedCall[]): ValuesName {
   /** The value that each process uses; undefined if it uses several. */
@@ -156,8 +159,8 @@ export const unclearValues: string =
   "the values may name locks, each with a holder of its own: write {lock: ...} or {owner: ...}";
 
 /**
- * Whether the plain values may name locks even though `valuesNameIn` decides otherwise. This happens in an excerpt, which
- * shows few values, and when the values are numbers other than their process numbers.
+ * Whether the plain values may name locks even though `valuesNameIn` decides otherwise. This happens in an
+ * excerpt, which shows few values, and when the values are numbers other than their process numbers.
  */
 export function mayNameLocks(calls: readonly RecordedCall[], isExcerpt: boolean = false): boolean {
   const named = calls.filter(({ f, argument }) => lockFunction(f) !== undefined && isPlain(argument));

@@ -29,8 +29,8 @@ export const lockCalls: Required<
 };
 
 /**
- * A mutex without owners, as in Knossos: `acquire` needs it free, `release` needs it held. A call that was answered
- * `false` did nothing.
+ * A mutex without owners, as in Knossos: `acquire` needs it free, `release` needs it held. A call that was
+ * answered `false` did nothing.
  */
 export function mutex(initial: boolean = false): SequentialSpecification<boolean> {
   return {
@@ -58,8 +58,8 @@ export interface OwnedMutexOptions {
 }
 
 /**
- * A mutex that only its owner can release. If calls name no owner, the owner is the process. If answers have fencing
- * tokens, each new owner's token is greater than all earlier ones, as in Hazelcast's FencedLock.
+ * A mutex that only its owner can release. If calls name no owner, the owner is the process. If answers have
+ * fencing tokens, each new owner's token is greater than all earlier ones, as in Hazelcast's FencedLock.
  */
 export function ownedMutex({
   isReentrant,
@@ -141,7 +141,10 @@ function lockCall(call: Call): LockCall | undefined {
   return parseLockCall(call, "owner");
 }
 
-/** The states after a call: its result, if the call is possible. Refused and unanswered calls may also have done nothing. */
+/**
+ * The states after a call: its result, if the call is possible. Refused and unanswered calls may also have
+ * done nothing.
+ */
 export function stepOfLock<State>(
   state: State,
   call: Call,
@@ -164,9 +167,9 @@ export function refuseLockCall(call: Call, mayShare: boolean): string | undefine
 }
 
 /**
- * The calls, with the lock and its owner in their argument. The owner is the one named by the call, or by other calls
- * with the same process or value. If no call names an owner, it is the process, unless one of its calls was not answered:
- * then its client may continue as another process.
+ * The calls, with the lock and its owner in their argument. The owner is the one named by the call, or by
+ * other calls with the same process or value. If no call names an owner, it is the process, unless one of its
+ * calls was not answered: then its client may continue as another process.
  */
 function interpretLockCalls<Recorded extends RecordedCall>(
   recorded: readonly Recorded[],

@@ -18,8 +18,8 @@ import { zookeeperRegister } from "./zookeeper-register.ts";
 export interface NamedSpecification {
   readonly name: string;
   /**
-   * The default initial value, and what may be given instead. Absent if it always starts empty. Without `assumed`, the
-   * value is required.
+   * The default initial value, and what may be given instead. Absent if it always starts empty. Without
+   * `assumed`, the value is required.
    */
   readonly initial?: { readonly assumed?: Json; readonly form: string };
   /** Throws InputError for an initial value of another form. */
@@ -138,7 +138,10 @@ export const namedSpecifications: readonly NamedSpecification[] = [
   },
 ];
 
-/** The specification of that name. Throws InputError for an unknown name or an initial value that does not fit. */
+/**
+ * The specification of that name. Throws InputError for an unknown name or an initial value that does not
+ * fit.
+ */
 export function specificationNamed(name: string, initial?: Json): SequentialSpecification<unknown> {
   const named = namedSpecifications.find((candidate) => candidate.name === name);
   if (named === undefined) {

@@ -2,7 +2,10 @@ import { type Json, fieldsOf } from "../../json.ts";
 import type { Call, RecordedCall, SequentialSpecification } from "../specification.ts";
 import { refusal, withoutRefused } from "./refusal.ts";
 
-/** The elements of a queue, head first; and for each drain in progress, how many of its dequeues have happened. */
+/**
+ * The elements of a queue, head first; and for each drain in progress, how many of its dequeues have
+ * happened.
+ */
 export interface QueueState {
   readonly values: readonly Json[];
   readonly drains: { readonly [drain: number]: number };
@@ -19,8 +22,9 @@ interface PartOfDrain {
 }
 
 /**
- * A first-in first-out queue: `enqueue v`, `dequeue` -> v, or null when it was empty; `drain` -> the list of what it
- * dequeued, one after the other, until it found the queue empty, or `{unordered: list}` if their order is unknown.
+ * A first-in first-out queue: `enqueue v`, `dequeue` -> v, or null when it was empty; `drain` -> the list of
+ * what it dequeued, one after the other, until it found the queue empty, or `{unordered: list}` if their
+ * order is unknown.
  */
 export function fifoQueue(initial: readonly Json[] = []): SequentialSpecification<QueueState> {
   return {
@@ -64,8 +68,8 @@ export function partOfDrain({ f, argument }: Call): PartOfDrain | undefined {
 }
 
 /**
- * Each drain as the dequeues that it consists of, the last of which found the queue empty. One that was not answered may
- * have taken anything: it becomes as many unanswered dequeues as there are enqueues.
+ * Each drain as the dequeues that it consists of, the last of which found the queue empty. One that was not
+ * answered may have taken anything: it becomes as many unanswered dequeues as there are enqueues.
  */
 function withoutDrains<Recorded extends RecordedCall>(calls: readonly Recorded[]): readonly Recorded[] {
   if (!calls.some(({ f }) => f === "drain")) return calls;

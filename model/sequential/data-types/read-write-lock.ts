@@ -9,9 +9,9 @@ export interface ReadWriteState {
 }
 
 /**
- * A read/write lock: `acquire-read`, `release-read`, `acquire-write`, `release-write`, or `release` for either. Readers
- * share it, and a writer holds it alone. An owner may hold it several times only for reading, and only a holder can
- * release it. A call that was answered `false` did nothing.
+ * A read/write lock: `acquire-read`, `release-read`, `acquire-write`, `release-write`, or `release` for
+ * either. Readers share it, and a writer holds it alone. An owner may hold it several times only for reading,
+ * and only a holder can release it. A call that was answered `false` did nothing.
  */
 export function readWriteLock(
   initial: ReadWriteState = { readers: [], writer: undefined },

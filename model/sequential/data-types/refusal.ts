@@ -1,7 +1,10 @@
 import type { Json } from "../../json.ts";
 import type { Call, RecordedCall } from "../specification.ts";
 
-/** Refuses a call whose name is not one of these, or whose response or argument has the wrong form for its name. */
+/**
+ * Refuses a call whose name is not one of these, or whose response or argument has the wrong form for its
+ * name.
+ */
 export function refusal(call: Call, names: readonly string[]): string | undefined {
   if (!names.includes(call.f))
     return `there is no operation ${JSON.stringify(call.f)}, only ${names.join(", ")}`;
@@ -32,8 +35,8 @@ export function refuseNoList(call: Call): string | undefined {
 }
 
 /**
- * The calls, minus each `put` that was answered `false` because the container was full. Such a call says no more than a
- * failed one.
+ * The calls, minus each `put` that was answered `false` because the container was full. Such a call says no
+ * more than a failed one.
  */
 export function withoutRefused<Recorded extends RecordedCall>(
   calls: readonly Recorded[],

@@ -13,8 +13,8 @@ export function register(initial: Json = null): SequentialSpecification<Json> {
 }
 
 /**
- * A register with compare-and-set: `write v`, `read` -> v, `cas [old, new]`. A cas answered `false` found a value other
- * than `old`. Any other response means that the value was swapped.
+ * A register with compare-and-set: `write v`, `read` -> v, `cas [old, new]`. A cas answered `false` found a
+ * value other than `old`. Any other response means that the value was swapped.
  */
 export function casRegister(initial: Json = null): SequentialSpecification<Json> {
   return {
@@ -69,7 +69,8 @@ function observedOnly(initial: Json, calls: readonly Call[]): SequentialSpecific
     const text = textOf(value);
     return observed.has(text) ? text : unobserved;
   };
-  // An unanswered write of an unobserved value can explain nothing but a failed cas. Otherwise it can be left out.
+  // An unanswered write of an unobserved value can explain nothing but a failed cas. Otherwise it can be left
+  // out.
   const isWorthTaking = (call: Call, state: string): boolean =>
     call.result !== undefined || state !== unobserved || hasFailedCas;
 

@@ -8,8 +8,8 @@ export type PerhapsKnown = { readonly value: Json } | { readonly except: readonl
 type Register = SequentialSpecification<Json>;
 
 /**
- * A register whose initial value is unknown, because the history starts midway. The first read, or a successful `cas`,
- * reveals the value. A failed `cas` rules one out.
+ * A register whose initial value is unknown, because the history starts midway. The first read, or a
+ * successful `cas`, reveals the value. A failed `cas` rules one out.
  */
 export function withUnknownValue(register: Register): SequentialSpecification<PerhapsKnown> {
   const stepWhileUnknown = (
@@ -56,8 +56,8 @@ function firstValues(calls: readonly TimedCall[]): readonly Json[] {
 const unseen = "\u0000 a value that nobody has seen";
 
 /**
- * A register that may answer `null` until it is written, whatever its initial value: Jepsen's checker reads that as "not
- * known".
+ * A register that may answer `null` until it is written, whatever its initial value: Jepsen's checker reads
+ * that as "not known".
  */
 export function withNullAtFirst(register: Register): SequentialSpecification<PerhapsKnown> {
   const initial = register.key(register.initial);

@@ -7,13 +7,15 @@ import { refusal } from "./refusal.ts";
 export type VersionedState = { readonly data: string | null; readonly version: number } | "absent";
 
 /**
- * A register with versions: one znode for each path, apart from the tree around it. Calls are those of a ZooKeeper
- * client: `setData {path, data, version}`, `getData {path}`, `exists {path}`, `check {path, version}`,
- * `create {path, data, mode}` (not sequential), `delete {path, version}`; `version` -1 matches any version.
+ * A register with versions: one znode for each path, apart from the tree around it. Calls are those of a
+ * ZooKeeper client: `setData {path, data, version}`, `getData {path}`, `exists {path}`,
+ * `check {path, version}`, `create {path, data, mode}` (not sequential), `delete {path, version}`; `version`
+ * -1 matches any version.
  *
- * A result is what the server answered: `{data, stat}` with the fields that the operation has (of the Stat only
- * `version` is looked at), or `{error}` with a definite error: BadVersion, NoNode and NodeExists describe the znode,
- * any other error says nothing about it. Errors never change the state. Not for znodes that vanish with their session.
+ * A result is what the server answered: `{data, stat}` with the fields that the operation has (of the Stat
+ * only `version` is looked at), or `{error}` with a definite error: BadVersion, NoNode and NodeExists
+ * describe the znode, any other error says nothing about it. Errors never change the state. Not for znodes
+ * that vanish with their session.
  */
 export function versionedRegister(
   initial: VersionedState = { data: "", version: 0 },

@@ -2,21 +2,29 @@ import type { Json } from "../../json.ts";
 import type { Call, RecordedCall, SequentialSpecification } from "../specification.ts";
 import { casRegister } from "./registers.ts";
 
-/** The value, and for each process the number of its calls that are explained so far. Empty before the first step. */
+/**
+ * The value, and for each process the number of its calls that are explained so far. Empty before the first
+ * step.
+ */
 export interface ZookeeperRegisterState {
   readonly value: Json;
   readonly explained: readonly number[];
 }
 
-/** The argument of a call, with the call's place among those of its process. `object` counts the independent keys. */
+/**
+ * The argument of a call, with the call's place among those of its process. `object` counts the independent
+ * keys.
+ */
 type Placed = readonly [argument: Json, object: number, process: number, place: number];
 
 /**
- * A register with ZooKeeper's guarantee: writes and cas are linearizable. A read may be stale, but is never older than what its process
- * has read or written before (ordered sequential consistency: Lev-Ari et al., Information Processing Letters 123, 2017).
+ * A register with ZooKeeper's guarantee: writes and cas are linearizable. A read may be stale, but is never
+ * older than what its process has read or written before (ordered sequential consistency: Lev-Ari et al.,
+ * Information Processing Letters 123, 2017).
  *
- * Each process is assumed to read as early as it can, which leaves it the most choice. So whenever the register has the value of
- * a process's next read, that read is explained. At its real time, a read only demands that this has happened.
+ * Each process is assumed to read as early as it can, which leaves it the most choice. So whenever the
+ * register has the value of a process's next read, that read is explained. At its real time, a read only
+ * demands that this has happened.
  */
 export function zookeeperRegister(initial: Json = null): SequentialSpecification<ZookeeperRegisterState> {
   const plain = casRegister(initial);

@@ -29,8 +29,8 @@ export function isPermitted(acl: readonly Acl[], wanted: number, identities: rea
 }
 
 /**
- * The list as it is stored: duplicates gone, `auth` replaced by the caller's identities; undefined where the server
- * answers InvalidACL (PrepRequestProcessor.fixupACL).
+ * The list as it is stored: duplicates gone, `auth` replaced by the caller's identities; undefined where the
+ * server answers InvalidACL (PrepRequestProcessor.fixupACL).
  *
  * Differs: the only schemes are world, auth, digest and ip (IPv4), which a server has by default.
  */
@@ -109,7 +109,8 @@ function parseBlock(text: string): { address: number; bits: number } | undefined
 }
 
 function addressMatches(address: string, block: string): boolean {
-  const [own, allowed] = [parseBlock(address), parseBlock(block)];
+  const own = parseBlock(address);
+  const allowed = parseBlock(block);
   if (own === undefined || allowed === undefined) return false;
   const size = 2 ** (32 - allowed.bits);
   return Math.floor(own.address / size) === Math.floor(allowed.address / size);

@@ -10,8 +10,9 @@ const fields = new DataView(new ArrayBuffer(60));
 const fieldBytes = new Uint8Array(fields.buffer);
 
 /**
- * A node's share of ZooKeeper's tree digest: CRC-32 of path, data and the persisted Stat; 0 below /zookeeper. The
- * digest of a tree is the sum over its nodes (DigestCalculator, NodeHashMapImpl), as transactions carry it from 3.6 on.
+ * A node's share of ZooKeeper's tree digest: CRC-32 of path, data and the persisted Stat; 0 below /zookeeper.
+ * The digest of a tree is the sum over its nodes (DigestCalculator, NodeHashMapImpl), as transactions carry
+ * it from 3.6 on.
  */
 export function nodeDigest(path: string, node: PersistedZnode): number {
   if (path.startsWith("/zookeeper/")) return 0;
@@ -32,8 +33,8 @@ export function nodeDigest(path: string, node: PersistedZnode): number {
 const binaryPrefix = "base64,";
 
 /**
- * Data as this project shows it: UTF-8 unchanged, and other bytes as "base64,...". Text that looks like the latter is
- * encoded too, so that different data never looks the same.
+ * Data as this project shows it: UTF-8 unchanged, and other bytes as "base64,...". Text that looks like the
+ * latter is encoded too, so that different data never looks the same.
  */
 export function dataText(bytes: Buffer): string {
   const text = isUtf8(bytes) ? bytes.toString("utf8") : undefined;

@@ -4,8 +4,8 @@ import { type Json, type JsonObject, isRecord } from "../../json.ts";
 import type { ZnodeRequest } from "./operations.ts";
 
 /*
- * Validates the fields of a history of znode operations (history-form.ts). A history can come from anywhere, so malformed
- * events are refused before a checker sees them.
+ * Validates the fields of a history of znode operations (history-form.ts). A history can come from anywhere,
+ * so malformed events are refused before a checker sees them.
  */
 
 export const synced = "sync+";
@@ -83,8 +83,9 @@ function isAclEntry(value: Json): boolean {
 }
 
 /**
- * The operation of an invocation (getData for `sync+getData`), after checking that its value has the required fields.
- * Undefined if `f` is not a ZooKeeper operation. Throws InputError if a field is missing or has the wrong type.
+ * The operation of an invocation (getData for `sync+getData`), after checking that its value has the required
+ * fields. Undefined if `f` is not a ZooKeeper operation. Throws InputError if a field is missing or has the
+ * wrong type.
  */
 export function checkedOperation(event: Event): ZnodeRequest["op"] | undefined {
   const op = (isSynced(event.f) ? event.f.slice(synced.length) : event.f) as ZnodeRequest["op"];

@@ -5,33 +5,39 @@ import { integer, objectOf, synced, text } from "./history-fields.ts";
 import type { WatchEvent, WatchEventType, ZnodeResponse, ClientRequest } from "./operations.ts";
 
 /*
- * How a history records operations on znodes. Code that drives an ensemble writes this form, and the checkers of
- * ZooKeeper's guarantees read it.
+ * How a history records operations on znodes. Code that drives an ensemble writes this form, and the checkers
+ * of ZooKeeper's guarantees read it.
  *
- * OPERATIONS are events of numbered processes. One process uses one session at a time. A session that pipelines has one
- * process for each request in flight, and has sent its requests in the order of their invocations.
+ * OPERATIONS are events of numbered processes. One process uses one session at a time. A session that
+ * pipelines has one process for each request in flight, and has sent its requests in the order of their
+ * invocations.
  *
- *   invoke  f = the request's `op` ("getData"), or `sync+getData`, `sync+exists`, `sync+getChildren` for a sync
- *           followed by that read on the same connection; value = the request's fields without `op`.
- *   ok      value = the request's fields, overlaid by the result's (data, stat, children, acl, results; the `path`
- *           of a create is the path really created, so read the requested one from the invocation);
+ *   invoke  f = the request's `op` ("getData"), or `sync+getData`, `sync+exists`, `sync+getChildren` for a
+ *           sync followed by that read on the same connection; value = the request's fields without `op`.
+ *   ok      value = the request's fields, overlaid by the result's (data, stat, children, acl, results; the
+ *           `path` of a create is the path really created, so read the requested one from the invocation);
  *           evidence zxid, server, session, xid. For a sync and a read, the read's reply counts.
- *   fail    The server answered an error: `error` is its code ("BadVersion"), evidence as for ok, for a multi also
- *           `results` in the value. Or the request was never sent: `error` says why in words, and there is no zxid.
+ *   fail    The server answered an error: `error` is its code ("BadVersion"), evidence as for ok, for a multi
+ *           also `results` in the value. Or the request was never sent: `error` says why in words, and there
+ *           is no zxid.
  *   info    Sent and not answered: `error` says why in words; evidence session and xid.
  *
- * A read whose `value` has `final: true` belongs to the final reads, when faults are undone and nobody writes.
+ * A read whose `value` has `final: true` belongs to the final reads, when faults are undone and nobody
+ * writes.
  *
- * WATCH EVENTS are events of the process "watches", type info, f = the event's type, value = {path, session, process,
- * watchZxid}; watchZxid is -1 if the server does not send it, and then there is no evidence `zxid`. They are recorded
- * in the order in which the connection delivered them, before any reply that it delivered later.
+ * WATCH EVENTS are events of the process "watches", type info, f = the event's type, value = {path, session,
+ * process, watchZxid}; watchZxid is -1 if the server does not send it, and then there is no evidence `zxid`.
+ * They are recorded in the order in which the connection delivered them, before any reply that it delivered
+ * later.
  *
- * THE LIFE OF SESSIONS is recorded as events of the process "sessions", type info, evidence session (and server):
+ * THE LIFE OF SESSIONS is recorded as events of the process "sessions", type info, evidence session (and
+ * server):
  *   connect          {session, process, server, resumed, timeoutMs, lastZxidSeen}
- *   disconnect       {session, process, server, reason, breach?}: the connection is gone, and its watches with it
+ *   disconnect       {session, process, server, reason, breach?}: the connection is gone, and its watches
+ *                    with it
  *   session-expired  {session, process}: a server said so
- *   connect-failed   {session, process, server}: a handshake that resumes the session got no response. That server may still
- *                    tell the leader that it has the session.
+ *   connect-failed   {session, process, server}: a handshake that resumes the session got no response. That
+ *                    server may still tell the leader that it has the session.
  *   wrong-password   {session, process, server, accepted}: a handshake with a wrong password was answered
  */
 export const watchesProcess = "watches";
@@ -40,7 +46,10 @@ export const sessionsProcess = "sessions";
 /** Part of the reason of a `disconnect` if the server sent something that no client can accept. */
 export const brokeProtocol = "broke the protocol";
 
-/** The reason of a `disconnect` that stands for a gap in a recording. The connection itself may have continued. */
+/**
+ * The reason of a `disconnect` that stands for a gap in a recording. The connection itself may have
+ * continued.
+ */
 export const missingPackets = "packets are missing";
 
 /** An event without what the recorder adds (index, time). */
@@ -113,7 +122,10 @@ export function watchEventDraft(
   };
 }
 
-/** How a server broke the protocol: it answered an open request before an earlier one, or sent anything else that is wrong. */
+/**
+ * How a server broke the protocol: it answered an open request before an earlier one, or sent anything else
+ * that is wrong.
+ */
 export type ProtocolBreach =
   | {
       readonly kind: "skipped";

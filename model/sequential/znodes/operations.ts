@@ -1,7 +1,10 @@
 import type { Stat } from "../../history/events.ts";
 import type { Zxid } from "../../zxid.ts";
 
-/** The operations of a ZooKeeper client, named as in its API. Every world (model, embedded, docker) speaks them. */
+/**
+ * The operations of a ZooKeeper client, named as in its API. Every world (model, embedded, docker) speaks
+ * them.
+ */
 
 export type CreateMode =
   | "persistent"
@@ -138,8 +141,8 @@ export type ErrorCode =
   | "ThrottledOp";
 
 /**
- * What one sub-operation of a multi answered. In a failed multi, the culprit has its code, and the others have
- * RuntimeInconsistency or "ok".
+ * What one sub-operation of a multi answered. In a failed multi, the culprit has its code, and the others
+ * have RuntimeInconsistency or "ok".
  */
 export type SubResult =
   | { readonly op: "create"; readonly path: string; readonly stat?: Stat }

@@ -1,4 +1,6 @@
-/** The parent's path: "/a/b" → "/a", "/a" → "/". PrepRequestProcessor takes the text before the last slash. */
+/**
+ * The parent's path: "/a/b" → "/a", "/a" → "/". PrepRequestProcessor takes the text before the last slash.
+ */
 export function parentPath(path: string): string {
   const slash = path.lastIndexOf("/");
   return slash <= 0 ? "/" : path.slice(0, slash);
@@ -15,8 +17,8 @@ export function childPath(parent: string, name: string): string {
 }
 
 /**
- * The suffix of a sequential node: the parent's count of creates as Java's `%010d` prints a 32-bit integer, in ten
- * characters or more. After 2147483647 comes -2147483648 (see counters.ts).
+ * The suffix of a sequential node: the parent's count of creates as Java's `%010d` prints a 32-bit integer,
+ * in ten characters or more. After 2147483647 comes -2147483648 (see counters.ts).
  */
 export function sequenceSuffix(creates: number): string {
   const value = creates | 0;
@@ -24,8 +26,9 @@ export function sequenceSuffix(creates: number): string {
 }
 
 /**
- * The number at the end of a sequential node's name or path; undefined where there is none. `requested` is the name that
- * the client asked for. Without it "n-1073741825" is taken to be number 1073741825 of "n-", not -1073741825 of "n".
+ * The number at the end of a sequential node's name or path; undefined where there is none. `requested` is
+ * the name that the client asked for. Without it "n-1073741825" is taken to be number 1073741825 of "n-", not
+ * -1073741825 of "n".
  */
 export function sequenceNumber(name: string, requested?: string): number | undefined {
   for (const text of sequencesIn(name))
@@ -44,7 +47,8 @@ const noSequences: readonly string[] = [];
 function sequencesIn(name: string): readonly string[] {
   if (!/\d{9}$/.test(name)) return noSequences;
   // A suffix has ten characters, or eleven for a negative number of ten digits.
-  const [ten, eleven] = [name.slice(-10), name.slice(-11)];
+  const ten = name.slice(-10);
+  const eleven = name.slice(-11);
   const hasDoubleHyphen = name.at(-12) === "-";
   const texts = hasDoubleHyphen ? [eleven, ten] : [ten, eleven];
   return texts.filter((text) => /^-?\d+$/.test(text) && sequenceSuffix(Number(text)) === text);

@@ -27,7 +27,10 @@ export interface PrepareOptions {
   readonly extendedTypes?: boolean;
   /** False where sessions are not tracked, as in a replay: every session counts as open. */
   readonly checkSessions?: boolean;
-  /** Each transaction is applied or discarded before the next one is prepared, so nothing about it has to be remembered. */
+  /**
+   * Each transaction is applied or discarded before the next one is prepared, so nothing about it has to be
+   * remembered.
+   */
   readonly appliesAtOnce?: boolean;
 }
 
@@ -60,9 +63,10 @@ const appliedRecordsMax = 1024;
 const ttlMaxMs = 0xff_ffff_ffff;
 
 /**
- * Turns requests into transactions on the leader: ZooKeeper's PrepRequestProcessor. It sees the tree as it will be once
- * the outstanding transactions are applied, so proposals may overtake commits. Every prepared transaction must be applied
- * to the tree and passed to `applied`, in order. Discard this object when the leader steps down.
+ * Turns requests into transactions on the leader: ZooKeeper's PrepRequestProcessor. It sees the tree as it
+ * will be once the outstanding transactions are applied, so proposals may overtake commits. Every prepared
+ * transaction must be applied to the tree and passed to `applied`, in order. Discard this object when the
+ * leader steps down.
  */
 export class RequestPreparation {
   readonly #tree: ZnodeTree;

@@ -20,7 +20,10 @@ export interface ServerConfiguration {
   readonly jvmFlags: readonly string[];
 }
 
-/** The traits of a real server; without a configuration, those of an embedded one. Throws InputError for an invalid release. */
+/**
+ * The traits of a real server; without a configuration, those of an embedded one. Throws InputError for an
+ * invalid release.
+ */
 export function serverTraits(release: string, configuration?: ServerConfiguration): ServerTraits {
   const features = serverFeatures(release);
   const setting = (name: string): string | undefined =>
@@ -42,8 +45,8 @@ export function serverTraits(release: string, configuration?: ServerConfiguratio
 }
 
 /**
- * The traits of each release in a description such as "zookeeper 3.8.6, upgraded to 3.9.6", the oldest first. If it names
- * none, the default release counts.
+ * The traits of each release in a description such as "zookeeper 3.8.6, upgraded to 3.9.6", the oldest first.
+ * If it names none, the default release counts.
  */
 export function ensembleTraits(
   version: string,

@@ -13,15 +13,18 @@ export interface ServerFeatures {
   readonly closeSessionListsPaths: boolean;
   /** delete checks the parent's ACL before it looks for the node: NoAuth rather than NoNode (3.6). */
   readonly deleteChecksAclFirst: boolean;
-  /** getACL asks for READ or ADMIN, and hides hashes from a client without ADMIN (3.4.14, 3.5.5; ZOOKEEPER-1392). */
+  /**
+   * getACL asks for READ or ADMIN, and hides hashes from a client without ADMIN (3.4.14, 3.5.5;
+   * ZOOKEEPER-1392).
+   */
   readonly guardsAcls: boolean;
   /** whoAmI and hard quotas exist (3.7). */
   readonly hardQuotas: boolean;
   /** Watch events carry their trigger's zxid (3.9, ZOOKEEPER-4655). */
   readonly eventZxids: boolean;
   /**
-   * One-shot, persistent and recursive watches of a path live side by side (3.9, ZOOKEEPER-4466). Before, the last
-   * registration replaced the mode of all, so that a getData with a watch ended a persistent watch.
+   * One-shot, persistent and recursive watches of a path live side by side (3.9, ZOOKEEPER-4466). Before, the
+   * last registration replaced the mode of all, so that a getData with a watch ended a persistent watch.
    */
   readonly watchModesCoexist: boolean;
   /** exists and watch events ask for READ on the node (3.8.4, 3.9.2; CVE-2024-23944). */

@@ -51,8 +51,8 @@ export function isWrite(request: ClientRequest): request is WriteRequest {
 }
 
 /**
- * One server above the log: its tree and its watches, as FinalRequestProcessor and DataTree use them. A `Watcher` is
- * a connection, and you must call `disconnect` when it closes.
+ * One server above the log: its tree and its watches, as FinalRequestProcessor and DataTree use them. A
+ * `Watcher` is a connection, and you must call `disconnect` when it closes.
  */
 export class ZnodeServer<Watcher> implements TreeListener {
   readonly features: ServerFeatures;
@@ -154,7 +154,9 @@ export class ZnodeServer<Watcher> implements TreeListener {
     }
   }
 
-  /** True if the watcher has both halves of a persistent watch on the path: for its data and for its children. */
+  /**
+   * True if the watcher has both halves of a persistent watch on the path: for its data and for its children.
+   */
   hasPersistentWatch(path: string, watcher: Watcher): boolean {
     return this.#dataWatches.isPersistent(path, watcher) && this.#childWatches.isPersistent(path, watcher);
   }
@@ -245,7 +247,9 @@ export class ZnodeServer<Watcher> implements TreeListener {
     return children || data;
   }
 
-  /** What a client sends after a reconnection (DataTree.setWatches): missed changes fire now, without a zxid. */
+  /**
+   * What a client sends after a reconnection (DataTree.setWatches): missed changes fire now, without a zxid.
+   */
   #setWatches(request: Extract<ZnodeRequest, { op: "setWatches" }>, watcher: Watcher): void {
     const notifyMissed = (type: WatchEvent["type"], path: string): void => {
       const acl = this.features.missedEventsNeedRead ? this.#tree.node(path)?.acl : undefined;
@@ -278,15 +282,18 @@ export class ZnodeServer<Watcher> implements TreeListener {
   }
 }
 
-/** The identity that an addAuth gives its connection; undefined where the scheme is unknown (AuthFailed, and the server hangs up). */
+/**
+ * The identity that an addAuth gives its connection; undefined where the scheme is unknown (AuthFailed, and
+ * the server hangs up).
+ */
 export function authenticate(scheme: string, auth: string, address = "127.0.0.1"): AuthId | undefined {
   if (scheme === "digest") return digestIdentity(auth);
   return scheme === "ip" ? { scheme: "ip", id: address } : undefined;
 }
 
 /**
- * The nodes that the leader may delete by itself now: containers that had children and have none, and childless TTL
- * nodes unchanged for longer than their time (ContainerManager).
+ * The nodes that the leader may delete by itself now: containers that had children and have none, and
+ * childless TTL nodes unchanged for longer than their time (ContainerManager).
  */
 export function expiredNodes(tree: ZnodeTree, nowMs: number): readonly string[] {
   const expired: string[] = [];

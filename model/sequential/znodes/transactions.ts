@@ -2,9 +2,9 @@ import type { Zxid } from "../../zxid.ts";
 import type { Acl, ErrorCode, ZnodeResponse } from "./operations.ts";
 
 /**
- * Transactions: what the leader's PrepRequestProcessor makes of requests, what is logged, and what every server
- * applies (zookeeper.jute, package org.apache.zookeeper.txn). They say *what changes*, not what was asked, and
- * applying one never asks the clock.
+ * Transactions: what the leader's PrepRequestProcessor makes of requests, what is logged, and what every
+ * server applies (zookeeper.jute, package org.apache.zookeeper.txn). They say *what changes*, not what was
+ * asked, and applying one never asks the clock.
  */
 export interface TransactionHeader {
   /** In hex. */
@@ -69,8 +69,8 @@ export interface RefusedPart {
 }
 
 /**
- * Why a transaction has no effect; undefined if it has one. A server may log a failed multi after it has replaced the parts
- * before the culprit, too.
+ * Why a transaction has no effect; undefined if it has one. A server may log a failed multi after it has
+ * replaced the parts before the culprit, too.
  */
 export function refusalIn(body: TransactionBody): RefusedPart | undefined {
   const parts = body.type === "multi" ? body.transactions : [body];

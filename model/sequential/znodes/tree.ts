@@ -33,10 +33,11 @@ export interface TreeOptions {
 }
 
 /**
- * The tree of one server: ZooKeeper's DataTree as a deterministic state machine. `apply` takes transactions in zxid
- * order; two trees that applied the same ones are equal (`key`).
+ * The tree of one server: ZooKeeper's DataTree as a deterministic state machine. `apply` takes transactions
+ * in zxid order; two trees that applied the same ones are equal (`key`).
  *
- * Differs: quotas are not kept (the counters under /zookeeper/quota, which servers update without a transaction).
+ * Differs: quotas are not kept (the counters under /zookeeper/quota, which servers update without a
+ * transaction).
  */
 export class ZnodeTree {
   /** As in DataTree, the root is here twice: as "/" and as "". */
@@ -90,7 +91,10 @@ export class ZnodeTree {
     return this.#ephemerals.get(session) ?? emptyPaths;
   }
 
-  /** The open sessions with their timeouts in ms (ZKDatabase's sessionsWithTimeouts, which snapshots hold, too). */
+  /**
+   * The open sessions with their timeouts in ms (ZKDatabase's sessionsWithTimeouts, which snapshots hold,
+   * too).
+   */
   get sessions(): ReadonlyMap<string, number> {
     return this.#sessions;
   }
@@ -126,8 +130,9 @@ export class ZnodeTree {
   }
 
   /**
-   * Sets a node to its observed state, or removes it. For replays of histories that start midway or continue after a
-   * contradiction. The parent need not exist, and no listener is notified. The data is unchanged if `data` is undefined.
+   * Sets a node to its observed state, or removes it. For replays of histories that start midway or continue
+   * after a contradiction. The parent need not exist, and no listener is notified. The data is unchanged if
+   * `data` is undefined.
    */
   observe(path: string, stat: Stat | undefined, data: string | null | undefined): void {
     const old = this.#nodes.get(path);
@@ -165,13 +170,18 @@ export class ZnodeTree {
     if (parent !== undefined && path !== "/") (parent.children ??= new Set()).add(nodeName(path));
   }
 
-  /** Sets how many children were ever created below a node: the number that its next sequential child gets. */
+  /**
+   * Sets how many children were ever created below a node: the number that its next sequential child gets.
+   */
   countCreates(path: string, creates: number): void {
     const node = this.#nodes.get(path);
     if (node !== undefined) node.creates = creates;
   }
 
-  /** The tree that a snapshot holds, with its digest. Parents come before their children; timeouts in ms by session. */
+  /**
+   * The tree that a snapshot holds, with its digest. Parents come before their children; timeouts in ms by
+   * session.
+   */
   static restore(
     nodes: Iterable<readonly [path: string, node: PersistedZnode, ...rest: unknown[]]>,
     sessions: ReadonlyMap<string, number>,
@@ -192,7 +202,9 @@ export class ZnodeTree {
     return tree;
   }
 
-  /** A copy that shares no mutable state, for a server synchronised by SNAP. The copy has its own listener. */
+  /**
+   * A copy that shares no mutable state, for a server synchronised by SNAP. The copy has its own listener.
+   */
   copy(listener?: TreeListener): ZnodeTree {
     const copy = new ZnodeTree({ digests: this.#digests, ...(listener === undefined ? {} : { listener }) });
     copy.#nodes = new Map();
@@ -212,7 +224,10 @@ export class ZnodeTree {
     return copy;
   }
 
-  /** A text that is equal for equal trees only: the sessions, and every node with data, ACL and Stat, in order of paths. */
+  /**
+   * A text that is equal for equal trees only: the sessions, and every node with data, ACL and Stat, in order
+   * of paths.
+   */
   key(): string {
     const paths = [...this.#nodes.keys()].filter((path) => path !== "").sort();
     const nodes = paths.map((path) => {
@@ -283,8 +298,8 @@ export class ZnodeTree {
     if (parent === undefined) return "NoNode";
     const existing = this.#nodes.get(path);
     if (existing !== undefined) {
-      // Only while a log is replayed over a fuzzy snapshot, which may hold the node already. A snapshot begins with its
-      // table of ACLs, so it may lack the ACL of such a node (ZOOKEEPER-4846).
+      // Only while a log is replayed over a fuzzy snapshot, which may hold the node already. A snapshot
+      // begins with its table of ACLs, so it may lack the ACL of such a node (ZOOKEEPER-4846).
       existing.acl = body.acl;
       // The replay may have deleted the parent and created it again, without children.
       (parent.children ??= new Set()).add(path.slice(slash + 1));
@@ -399,8 +414,8 @@ export class ZnodeTree {
 }
 
 /**
- * The count of creates that a Stat shows. The Stat holds twice the count in 32 bits, so two counts are possible. Picks
- * the one closer to the previously known count, or else the positive one.
+ * The count of creates that a Stat shows. The Stat holds twice the count in 32 bits, so two counts are
+ * possible. Picks the one closer to the previously known count, or else the positive one.
  */
 function createsShown({ cversion, numChildren }: Stat, known: number | undefined): number {
   const one = (cversion + numChildren) >> 1;

@@ -11,8 +11,9 @@ export type Deliver<Watcher> = (watcher: Watcher, event: WatchEvent, acl: readon
 /**
  * Who watches which path: ZooKeeper's WatchManager, of which a server has two, for data and for children.
  *
- * A watcher is a connection, and loses its watches when it closes. A one-shot watch is removed when it fires. Watchers of
- * one path are notified in the order in which they registered (ZooKeeper: in no particular order).
+ * A watcher is a connection, and loses its watches when it closes. A one-shot watch is removed when it fires.
+ * Watchers of one path are notified in the order in which they registered (ZooKeeper: in no particular
+ * order).
  */
 export class WatchManager<Watcher> {
   readonly #modes = new Map<string, Map<Watcher, number>>();
@@ -53,7 +54,10 @@ export class WatchManager<Watcher> {
     return ((this.#modes.get(path)?.get(watcher) ?? 0) & watchMode.persistent) !== 0;
   }
 
-  /** Removes all modes if `mode` is absent or the server's modes replace each other. False if there was no watch. */
+  /**
+   * Removes all modes if `mode` is absent or the server's modes replace each other. False if there was no
+   * watch.
+   */
   remove(path: string, watcher: Watcher, mode?: WatchMode): boolean {
     const watchers = this.#modes.get(path);
     const old = watchers?.get(watcher);
@@ -73,8 +77,8 @@ export class WatchManager<Watcher> {
   }
 
   /**
-   * Notifies the watchers of the path and the recursive watchers above it, except those in `suppress`. Returns all
-   * matching watchers, notified or suppressed.
+   * Notifies the watchers of the path and the recursive watchers above it, except those in `suppress`.
+   * Returns all matching watchers, notified or suppressed.
    */
   trigger(
     path: string,

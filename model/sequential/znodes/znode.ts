@@ -48,7 +48,9 @@ export interface Znode {
 /** A node as a snapshot holds it. */
 export type PersistedZnode = Omit<Znode, "dataLength" | "children" | "digest">;
 
-/** The owner that clients see: that of container and TTL nodes is hidden (DataNode.getClientEphemeralOwner). */
+/**
+ * The owner that clients see: that of container and TTL nodes is hidden (DataNode.getClientEphemeralOwner).
+ */
 export function clientOwner(ephemeralOwner: string): string {
   return ownerKind(ephemeralOwner) === "session" ? ephemeralOwner : noOwner;
 }

@@ -1,11 +1,17 @@
-/* Phase 3: the leader proposes transactions, and commits each one when a quorum has logged it. Nothing is ever aborted. */
+/*
+ * Phase 3: the leader proposes transactions, and commits each one when a quorum has logged it. Nothing is
+ * ever aborted.
+ */
 import { disabled, setOf, type Server } from "../../specification/index.ts";
 import { extended, isLater, isSameZxid, lastZxid, type Transaction, type ZabZxid } from "./log.ts";
 import { followersAt, receive, reply, send } from "./network.ts";
 import type { Rules } from "./rules.ts";
 import type { Outcome, Zab } from "./state.ts";
 
-/** Step l.3.1: a client writes. The leader gives the write the next zxid, and proposes it to all who got its history. */
+/**
+ * Step l.3.1: a client writes. The leader gives the write the next zxid, and proposes it to all who got its
+ * history.
+ */
 export function Propose(zab: Zab, rules: Rules, leader: Server): Outcome {
   const term = zab.term[leader];
   if (term?.awaits !== "ACK") return disabled;
@@ -30,7 +36,10 @@ export function AcceptProposal(zab: Zab, _: Rules, follower: Server): Outcome {
   reply(zab, follower, { type: "ACK", zxid: message.transaction.zxid });
 }
 
-/** Step l.3.2: the leader commits a transaction that a quorum has acknowledged. That quorum need not include the leader. */
+/**
+ * Step l.3.2: the leader commits a transaction that a quorum has acknowledged. That quorum need not include
+ * the leader.
+ */
 export function CountAck(zab: Zab, rules: Rules, leader: Server, follower: Server): Outcome {
   const message = receive(zab.toLeader[leader], follower, "ACK");
   if (message === undefined) return disabled;

@@ -1,4 +1,7 @@
-/* Phase 1: a prospective leader agrees on a new epoch with a quorum, and picks the most recent of their histories. */
+/*
+ * Phase 1: a prospective leader agrees on a new epoch with a quorum, and picks the most recent of their
+ * histories.
+ */
 import { disabled, setOf, type Server } from "../../specification/index.ts";
 import { followersAt, leave, receive, reply, send } from "./network.ts";
 import type { Rules } from "./rules.ts";
@@ -8,8 +11,8 @@ import { sendHistory } from "./synchronization.ts";
 /**
  * Step f.1.1: a server connects to a prospective leader, and sends the last epoch that it has accepted.
  *
- * There is no election here, because ZAB must be safe with any. A server may pick anybody who does not follow another. If that one
- * is still looking, it begins to lead.
+ * There is no election here, because ZAB must be safe with any. A server may pick anybody who does not follow
+ * another. If that one is still looking, it begins to lead.
  */
 export function Follow(zab: Zab, _: Rules, follower: Server, leader: Server): Outcome {
   if (zab.leader[follower] !== null || zab.progress[leader][follower] !== null) return disabled;
@@ -25,7 +28,10 @@ export function Follow(zab: Zab, _: Rules, follower: Server, leader: Server): Ou
   reply(zab, follower, { type: "CEPOCH", epoch: zab.acceptedEpoch[follower] });
 }
 
-/** Step l.1.1: with the epochs of a quorum, the leader proposes a higher one. A latecomer gets that same epoch. */
+/**
+ * Step l.1.1: with the epochs of a quorum, the leader proposes a higher one. A latecomer gets that same
+ * epoch.
+ */
 export function CountEpoch(zab: Zab, rules: Rules, leader: Server, follower: Server): Outcome {
   const message = receive(zab.toLeader[leader], follower, "CEPOCH");
   if (message === undefined) return disabled;
@@ -48,8 +54,8 @@ export function CountEpoch(zab: Zab, rules: Rules, leader: Server, follower: Ser
 /**
  * Step f.1.2: the follower promises to follow no older epoch, and offers its history.
  *
- * Differs: in the paper, it answers only a higher epoch. Then it could never return to its leader. As in ZooKeeper, it also
- * answers the epoch that it has accepted before, but without a promise.
+ * Differs: in the paper, it answers only a higher epoch. Then it could never return to its leader. As in
+ * ZooKeeper, it also answers the epoch that it has accepted before, but without a promise.
  */
 export function AcceptEpoch(zab: Zab, rules: Rules, follower: Server): Outcome {
   const message = receive(zab.toFollower, follower, "NEWEPOCH");
@@ -61,7 +67,10 @@ export function AcceptEpoch(zab: Zab, rules: Rules, follower: Server): Outcome {
   reply(zab, follower, { type: "ACK-E", promise });
 }
 
-/** Step l.1.2: with the promises of a quorum, the leader makes their most recent history the initial one of its epoch. */
+/**
+ * Step l.1.2: with the promises of a quorum, the leader makes their most recent history the initial one of
+ * its epoch.
+ */
 export function CountPromise(zab: Zab, rules: Rules, leader: Server, follower: Server): Outcome {
   const message = receive(zab.toLeader[leader], follower, "ACK-E");
   if (message === undefined) return disabled;

@@ -1,6 +1,7 @@
 /*
- * A failure strikes one server. The others notice it later, each by itself. So a leader that has lost its followers still takes
- * writes and answers reads, while another leader may already commit. A partition needs no step: its messages just wait.
+ * A failure strikes one server. The others notice it later, each by itself. So a leader that has lost its
+ * followers still takes writes and answers reads, while another leader may already commit. A partition needs
+ * no step: its messages just wait.
  */
 import { disabled, type Server } from "../../specification/index.ts";
 import { commonLength, type Log } from "./log.ts";
@@ -15,8 +16,8 @@ export function Crash(zab: Zab, rules: Rules, server: Server): Outcome {
 }
 
 /**
- * A follower crashes while it adopts its leader's history. It has removed what that history lacks, and its log has reached this
- * length. It has not written the new epoch.
+ * A follower crashes while it adopts its leader's history. It has removed what that history lacks, and its
+ * log has reached this length. It has not written the new epoch.
  *
  * Differs: the paper writes history and epoch in one atomic step, which real servers cannot do.
  */
@@ -56,7 +57,10 @@ export function StepDown(zab: Zab, rules: Rules, leader: Server): Outcome {
   leave(zab, rules, leader);
 }
 
-/** The connected followers, without those for which the leader would wait in vain. A real leader finds that out by a timeout. */
+/**
+ * The connected followers, without those for which the leader would wait in vain. A real leader finds that
+ * out by a timeout.
+ */
 function supporters(zab: Zab, rules: Rules, leader: Server): readonly Server[] {
   const term = zab.term[leader]!;
   return followersAt(zab, rules, leader, "connected", "CEPOCH", "ACK-E", "ACK-LD").filter((follower) => {

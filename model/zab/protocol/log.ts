@@ -5,8 +5,8 @@ export type ZabZxid = readonly [epoch: number, counter: number];
 export type Transaction = { readonly zxid: ZabZxid; readonly value: number };
 
 /**
- * A sequence of transactions: the paper's "history". It is an array in explorations. Real runs are too long to copy one at each
- * step, so they use `SharedLog`.
+ * A sequence of transactions: the paper's "history". It is an array in explorations. Real runs are too long
+ * to copy one at each step, so they use `SharedLog`.
  */
 export interface Log extends Iterable<Transaction> {
   readonly length: number;
@@ -41,7 +41,10 @@ export function commonLength(one: Log, other: Log): number {
   return length;
 }
 
-/** The first log, with what the second has beyond it. Unchanged if the second has something else in place of its last transaction. */
+/**
+ * The first log, with what the second has beyond it. Unchanged if the second has something else in place of
+ * its last transaction.
+ */
 export function extended(log: Log, other: Log): Log {
   if (log.length > 0 && !isSameTransaction(log.at(-1)!, other.at(log.length - 1))) return log;
   return log.concat(Array.from({ length: other.length - log.length }, (_, at) => other.at(log.length + at)!));

@@ -1,6 +1,6 @@
 /*
- * A connection is like one of TCP: it keeps its messages in order, and each end closes by itself. What a server has sent can
- * still arrive after it has closed its end. What is sent to a closed end is lost.
+ * A connection is like one of TCP: it keeps its messages in order, and each end closes by itself. What a
+ * server has sent can still arrive after it has closed its end. What is sent to a closed end is lost.
  */
 import type { Server } from "../../specification/index.ts";
 import type { Rules } from "./rules.ts";

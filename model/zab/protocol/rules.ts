@@ -11,7 +11,10 @@ export interface Rules {
   readonly newEpoch: (highest: number, own: number) => number;
   /** Whether a follower refuses a leader with this epoch. */
   readonly isStale: (epoch: number, accepted: number) => boolean;
-  /** Whether its response counts for the leader's quorum. Two leaders can propose one epoch, and only one may get the promise. */
+  /**
+   * Whether its response counts for the leader's quorum. Two leaders can propose one epoch, and only one may
+   * get the promise.
+   */
   readonly isPromise: (epoch: number, accepted: number) => boolean;
   /** Whether a leader prefers the first history to the second. */
   readonly isMoreRecent: (one: Candidate, other: Candidate) => boolean;
@@ -28,7 +31,9 @@ export function rulesOfZab(servers: readonly Server[]): Rules {
   };
 }
 
-/** The newer leader's history wins, even if it is shorter. Of two histories from one leader, the longer wins. */
+/**
+ * The newer leader's history wins, even if it is shorter. Of two histories from one leader, the longer wins.
+ */
 export function isMoreRecent(one: Candidate, other: Candidate): boolean {
   if (one.currentEpoch !== other.currentEpoch) return one.currentEpoch > other.currentEpoch;
   return isLater(lastZxid(one.log), lastZxid(other.log));

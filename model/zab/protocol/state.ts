@@ -9,7 +9,10 @@ import {
 } from "../../specification/index.ts";
 import { emptyLog, type Log, type Transaction, type ZabZxid } from "./log.ts";
 
-/** The state of an ensemble. As in the paper, a leader is also its own follower: it sends its proposals to itself, too. */
+/**
+ * The state of an ensemble. As in the paper, a leader is also its own follower: it sends its proposals to
+ * itself, too.
+ */
 export interface Zab {
   // On disk. Only this survives a crash.
 
@@ -64,7 +67,10 @@ export type Candidate = { readonly currentEpoch: number; readonly log: Log };
 /** A transaction that is not committed yet, and the servers that have acknowledged it. */
 export type Proposal = { readonly transaction: Transaction; readonly acks: FiniteSet<Server> };
 
-/** The last message of the handshake that the leader has received from a follower, or "connected" before the first. */
+/**
+ * The last message of the handshake that the leader has received from a follower, or "connected" before the
+ * first.
+ */
 export type Progress = "connected" | "CEPOCH" | "ACK-E" | "ACK-LD";
 
 /** The messages have the paper's names. ZooKeeper calls the first two FOLLOWERINFO and ACKEPOCH. */
@@ -75,8 +81,8 @@ export type ToLeader =
   | { readonly type: "ACK"; readonly zxid: ZabZxid };
 
 /**
- * ZooKeeper calls NEWEPOCH LEADERINFO, and COMMIT-LD UPTODATE. Differs: only NEWEPOCH names the epoch, and nobody tests it again. A
- * follower has one connection at a time, and a connection has one epoch.
+ * ZooKeeper calls NEWEPOCH LEADERINFO, and COMMIT-LD UPTODATE. Differs: only NEWEPOCH names the epoch, and
+ * nobody tests it again. A follower has one connection at a time, and a connection has one epoch.
  */
 export type ToFollower =
   | { readonly type: "NEWEPOCH"; readonly epoch: number }

@@ -9,9 +9,10 @@ import type { Outcome, Zab } from "./state.ts";
 /**
  * Steps l.2.1 and l.3.3: the leader sends its history to a follower.
  *
- * Differs: as in ZooKeeper, a latecomer gets the open proposals one by one, so that it acknowledges each. But those that it has
- * acknowledged on an earlier connection are part of the history. The leader counts on them, so they must stay on its disk.
- * ZooKeeper truncates those, too, and can lose a write that way (docs/findings/kept-ack.md).
+ * Differs: as in ZooKeeper, a latecomer gets the open proposals one by one, so that it acknowledges each. But
+ * those that it has acknowledged on an earlier connection are part of the history. The leader counts on them,
+ * so they must stay on its disk. ZooKeeper truncates those, too, and can lose a write that way
+ * (docs/findings/kept-ack.md).
  */
 export function sendHistory(zab: Zab, leader: Server, follower: Server): void {
   const term = zab.term[leader]!;
@@ -25,7 +26,9 @@ export function sendHistory(zab: Zab, leader: Server, follower: Server): void {
     send(zab, leader, [follower], { type: "PROPOSE", transaction });
 }
 
-/** Step f.2.1: the follower replaces its log by the leader's history, and notes the epoch from which it came. */
+/**
+ * Step f.2.1: the follower replaces its log by the leader's history, and notes the epoch from which it came.
+ */
 export function AcceptHistory(zab: Zab, _: Rules, follower: Server): Outcome {
   const message = receive(zab.toFollower, follower, "NEWLEADER");
   if (message === undefined) return disabled;
@@ -34,7 +37,10 @@ export function AcceptHistory(zab: Zab, _: Rules, follower: Server): Outcome {
   reply(zab, follower, { type: "ACK-LD" });
 }
 
-/** Steps l.2.2 and l.3.4: when a quorum has the initial history, the leader commits it. Now the leader is established. */
+/**
+ * Steps l.2.2 and l.3.4: when a quorum has the initial history, the leader commits it. Now the leader is
+ * established.
+ */
 export function CountSynced(zab: Zab, rules: Rules, leader: Server, follower: Server): Outcome {
   const message = receive(zab.toLeader[leader], follower, "ACK-LD");
   if (message === undefined) return disabled;

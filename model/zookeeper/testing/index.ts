@@ -29,7 +29,10 @@ export function testDefects(rows: readonly DefectRow[]): void {
   });
 }
 
-/** Tests that no defect happens within the same bounds in the first fixed release, or with a fix where none has it. */
+/**
+ * Tests that no defect happens within the same bounds in the first fixed release, or with a fix where none
+ * has it.
+ */
 export function testRepairs(rows: readonly DefectRow[]): void {
   it.each(rows)("$id of $release does not happen with its fix", async ({ release, fixed, bounds = {} }) => {
     const { ending, verdicts } = await repaired(fixed ?? release, bounds);
@@ -40,7 +43,10 @@ export function testRepairs(rows: readonly DefectRow[]): void {
 
 const explored = new Map<string, Promise<ExplorationResult>>();
 
-/** Explores a release with all repairs that it lacks. All releases of 3.5 and later are then the same, so one stands for them. */
+/**
+ * Explores a release with all repairs that it lacks. All releases of 3.5 and later are then the same, so one
+ * stands for them.
+ */
 export function repaired(release: string, bounds: Parameters): Promise<ExplorationResult> {
   const key = JSON.stringify([release.startsWith("3.4."), bounds]);
   const known = explored.get(key);

@@ -2,9 +2,9 @@ import type { Observation } from "../../../checkers/observations/observation.ts"
 import type { Outcome, Verdict } from "../../../checkers/verdict.ts";
 
 /**
- * The contract between the page and the source of the results. There are three sources: `zabcheck serve`, a folder of
- * files on any web server (`zabcheck serve --static`), and one self-contained HTML file with the data of one entry
- * inside. Views get their data only from here, so each view works with all three.
+ * The contract between the page and the source of the results. There are three sources: `zabcheck serve`, a
+ * folder of files on any web server (`zabcheck serve --static`), and one self-contained HTML file with the
+ * data of one entry inside. Views get their data only from here, so each view works with all three.
  */
 
 export type EntryKind = "run" | "exploration" | "nightly";
@@ -26,7 +26,9 @@ export interface Entry {
   readonly id: string;
   readonly kind: EntryKind;
   readonly state: EntryState;
-  /** "register on zookeeper 3.9.5", "the model zab, variant half-quorum", `nightly run of the plan "release"`. */
+  /**
+   * "register on zookeeper 3.9.5", "the model zab, variant half-quorum", `nightly run of the plan "release"`.
+   */
   readonly title: string;
   /** Distinguishes entries with the same title: "faults kill, seed 7". */
   readonly setup?: string;
@@ -41,7 +43,10 @@ export interface Entry {
   readonly problem?: string;
 }
 
-/** `index.json`: everything at the top of the store, the newest first. Runs within a nightly run are in its own listing. */
+/**
+ * `index.json`: everything at the top of the store, the newest first. Runs within a nightly run are in its
+ * own listing.
+ */
 export interface StoreIndex {
   readonly zabcheck: string;
   /** The folder that is shown. */

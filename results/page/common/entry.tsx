@@ -74,7 +74,10 @@ export function Head({
   );
 }
 
-/** The head of an entry: its verdict, what happened, what it is and when it began. `children` continue the second line. */
+/**
+ * The head of an entry: its verdict, what happened, what it is and when it began. `children` continue the
+ * second line.
+ */
 export function EntryHead({
   entry,
   children,
@@ -98,7 +101,10 @@ export function EntryHead({
   );
 }
 
-/** Loads an entry and names the browser's tab after it. `children` gets the listing again when the entry changes. */
+/**
+ * Loads an entry and names the browser's tab after it. `children` gets the listing again when the entry
+ * changes.
+ */
 export function EntryPage({
   id,
   children,

@@ -3,8 +3,8 @@ import { type Event, HistoryDecoder } from "../../../model/history/index.ts";
 import { store } from "./store.ts";
 
 /**
- * Reads a history that may still be growing, from its beginning. `take` gets each event once, in order. `failed` gets the
- * reason if the history cannot be read. Returns a function that stops reading.
+ * Reads a history that may still be growing, from its beginning. `take` gets each event once, in order.
+ * `failed` gets the reason if the history cannot be read. Returns a function that stops reading.
  */
 function followHistory(
   id: string,

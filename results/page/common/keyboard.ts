@@ -1,8 +1,9 @@
 import { useEffect, useRef } from "preact/hooks";
 
 /**
- * Keys of a view: "ArrowLeft", "Home", "f". They do nothing while the reader types text, moves a slider or holds Ctrl, Alt
- * or Meta. Shift is part of the name: "Shift+ArrowLeft". A handler that returns false leaves the key to the browser.
+ * Keys of a view: "ArrowLeft", "Home", "f". They do nothing while the reader types text, moves a slider or
+ * holds Ctrl, Alt or Meta. Shift is part of the name: "Shift+ArrowLeft". A handler that returns false leaves
+ * the key to the browser.
  */
 export function useKeys(keys: { readonly [key: string]: () => unknown }): void {
   const latest = useRef(keys);

@@ -10,8 +10,9 @@ export type Loaded<T> =
   | { readonly state: "failed"; readonly error: unknown };
 
 /**
- * Loads something once, and again when one of `inputs` changes. With `follow`, it also reloads when that entry (or the
- * index, for "") changes in the store. The old value stays until the new one arrives, even if an update fails.
+ * Loads something once, and again when one of `inputs` changes. With `follow`, it also reloads when that
+ * entry (or the index, for "") changes in the store. The old value stays until the new one arrives, even if
+ * an update fails.
  */
 export function useLoaded<T>(load: () => Promise<T>, inputs: readonly unknown[], follow?: string): Loaded<T> {
   const [loaded, setLoaded] = useState<Loaded<T>>({ state: "loading" });

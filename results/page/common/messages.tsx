@@ -8,8 +8,8 @@ const headHeight = 28;
 const rowHeight = 26;
 
 /**
- * Messages between servers as a sequence diagram: one lane for each server, and one arrow for each message. The rows are
- * evenly spaced, regardless of the time between them, so each one shows its time.
+ * Messages between servers as a sequence diagram: one lane for each server, and one arrow for each message.
+ * The rows are evenly spaced, regardless of the time between them, so each one shows its time.
  */
 export function Messages({ messages }: { readonly messages: readonly ServerMessage[] }): ComponentChild {
   const lanes = [...new Set(messages.flatMap(({ from, to }) => [from, to]))].toSorted((one, other) =>

@@ -28,8 +28,8 @@ export function useRoute(): Address {
 }
 
 /**
- * Changes parameters of the address, so that a link shares the current view. Undefined removes a parameter. By default
- * the browser's back button skips the change; with `asNewPage` it returns to the previous state.
+ * Changes parameters of the address, so that a link shares the current view. Undefined removes a parameter.
+ * By default the browser's back button skips the change; with `asNewPage` it returns to the previous state.
  */
 export function setParameters(
   change: { readonly [name: string]: string | number | undefined },

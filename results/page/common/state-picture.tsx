@@ -7,8 +7,8 @@ const byNumbers = new Intl.Collator("en", { numeric: true }).compare;
 const states = ["proposed", "on disk", "committed", "lost"] as const;
 
 /**
- * A state as a picture: a box for each part. A transaction has the same column in every log. `marked` names what a
- * violation is about, and what `before` does not have is shown as new.
+ * A state as a picture: a box for each part. A transaction has the same column in every log. `marked` names
+ * what a violation is about, and what `before` does not have is shown as new.
  */
 export function StatePicture({
   picture,
@@ -152,7 +152,9 @@ function Row({
   );
 }
 
-/** Transactions with gaps for those that only other logs have. A log that is out of order keeps its own order. */
+/**
+ * Transactions with gaps for those that only other logs have. A log that is out of order keeps its own order.
+ */
 function inColumns(
   items: readonly PictureItem[],
   columns: readonly string[],

@@ -19,21 +19,26 @@ export interface Store {
   /** An entry and the names of its files. Rejects with a readable message if it does not exist. */
   listing(id: string): Promise<Listing>;
   /**
-   * The address of a file, for `fetch` (also in a worker). It is valid while the page is open. The file may not exist: see
-   * the listing.
+   * The address of a file, for `fetch` (also in a worker). It is valid while the page is open. The file may
+   * not exist: see the listing.
    */
   url(id: string, path: string): Promise<string>;
   /** The address of a file, for links. Files that a self-contained file does not contain are next to it. */
   link(id: string, path: string): Promise<string>;
   /** The address of an entry: its view with these parameters, or its report next to a self-contained file. */
   hrefOf: typeof hrefOfEntry;
-  /** The whole file as text. Invalid UTF-8 becomes "\ufffd". Rejects with a readable message if it cannot be read. */
+  /**
+   * The whole file as text. Invalid UTF-8 becomes "\ufffd". Rejects with a readable message if it cannot be
+   * read.
+   */
   text(id: string, path: string): Promise<string>;
   /** The whole file as JSON. The caller says what it expects; nothing checks it. */
   json<T>(id: string, path: string): Promise<T>;
   /** The bytes from this position to the current end. For files that still grow. */
   tail(id: string, path: string, from: number): Promise<Uint8Array<ArrayBuffer>>;
-  /** Calls back when an entry's files have changed, or the index for "". Returns a function that unsubscribes. */
+  /**
+   * Calls back when an entry's files have changed, or the index for "". Returns a function that unsubscribes.
+   */
   follow(id: string, changed: () => void): () => void;
   /** Calls back with true when the server no longer answers, and with false when it does again. */
   followConnection(changed: (isLost: boolean) => void): () => void;
@@ -117,8 +122,8 @@ const connectionFollowers = new Set<(isLost: boolean) => void>();
 let changes: EventSource | undefined;
 
 /**
- * One connection serves all subscribers. The browser reconnects after a server restart, and everything may have changed
- * by then.
+ * One connection serves all subscribers. The browser reconnects after a server restart, and everything may
+ * have changed by then.
  */
 function followServer(id: string, changed: () => void): () => void {
   const same = followers.get(id) ?? new Set();

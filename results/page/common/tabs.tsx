@@ -9,7 +9,10 @@ export interface Tab {
   readonly content: () => ComponentChild;
 }
 
-/** Tabs whose choice is a parameter of the address. The first one is the default. `aside` is shown beside their titles. */
+/**
+ * Tabs whose choice is a parameter of the address. The first one is the default. `aside` is shown beside
+ * their titles.
+ */
 export function Tabs({
   tabs: given,
   parameter = "tab",

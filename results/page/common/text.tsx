@@ -6,8 +6,8 @@ const charactersMax = 300;
 const quoted = /(?<=^|[\s(])`([^`]+)`(?=$|[\s,;:.)])/;
 
 /**
- * Untrusted text from a history, a server or a path. Invisible characters and those that change the writing direction are
- * shown as code points, and long text is folded.
+ * Untrusted text from a history, a server or a path. Invisible characters and those that change the writing
+ * direction are shown as code points, and long text is folded.
  */
 export function Data({
   text,
@@ -53,7 +53,10 @@ function splitAt(text: string, words: readonly string[]): readonly string[] {
     : text.split(new RegExp(`(?<![\\w:-])(${escaped.join("|")})(?![\\w-]|:\\d)`));
 }
 
-/** Replaces control characters, direction marks and other invisible characters with their code points: "<U+202E>". */
+/**
+ * Replaces control characters, direction marks and other invisible characters with their code points:
+ * "<U+202E>".
+ */
 export function visible(text: string): string {
   return text.replaceAll(/[\p{Cc}\p{Cf}\p{Co}\p{Cs}\u2028\u2029]/gu, (character) =>
     character === "\n" || character === "\t"

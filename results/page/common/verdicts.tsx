@@ -15,8 +15,8 @@ import { Messages } from "./messages.tsx";
 const alikeMin = 3;
 
 /**
- * The verdicts of a run or an exploration. Violations with the same cause appear below that cause, and untested
- * properties share one line at the end.
+ * The verdicts of a run or an exploration. Violations with the same cause appear below that cause, and
+ * untested properties share one line at the end.
  */
 export function VerdictSection({ verdicts }: { readonly verdicts: readonly Verdict[] }): ComponentChild {
   const { groups, untested } = groupByCause(verdicts);

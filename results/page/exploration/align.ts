@@ -7,12 +7,14 @@ export interface AlignedRow {
   readonly right: number | null;
 }
 
-/** If the product of the paths' lengths exceeds this, the steps are put side by side without aligning them. */
+/**
+ * If the product of the paths' lengths exceeds this, the steps are put side by side without aligning them.
+ */
 const pairsMax = 4_000_000;
 
 /**
- * Puts steps that agree into one row: a longest common subsequence, by the step's name and parameters. The initial states
- * are in the first row.
+ * Puts steps that agree into one row: a longest common subsequence, by the step's name and parameters. The
+ * initial states are in the first row.
  */
 export function align(left: ShownPath, right: ShownPath): readonly AlignedRow[] {
   const a = callsOf(left);
@@ -32,7 +34,8 @@ export function align(left: ShownPath, right: ShownPath): readonly AlignedRow[] 
     }
   }
   const rows: AlignedRow[] = [{ left: 0, right: 0 }];
-  let [i, j] = [0, 0];
+  let i = 0;
+  let j = 0;
   while (i < a.length || j < b.length) {
     if (i < a.length && j < b.length && a[i] === b[j]) rows.push({ left: ++i, right: ++j });
     else if (j === b.length || (i < a.length && common[i + 1]![j]! >= common[i]![j + 1]!))

@@ -43,7 +43,10 @@ export function WithHistory({
   }
 }
 
-/** A run's operations on a time axis. Beside them: the chosen operation, or else the violation, or else `run-coverage`. */
+/**
+ * A run's operations on a time axis. Beside them: the chosen operation, or else the violation, or else
+ * `run-coverage`.
+ */
 export function RunHistory({
   tested,
   ...run

@@ -65,7 +65,10 @@ beforeAll(() => {
   ({ id } = storeRun(events, { outcome: "violated", verdicts: [verdict], operations: 400 }));
 });
 
-/** Write n sets /a to "value n", has the zxid 1:n, and ends at n s. Write 3 is a violation. Two servers log in between. */
+/**
+ * Write n sets /a to "value n", has the zxid 1:n, and ends at n s. Write 3 is a violation. Two servers log in
+ * between.
+ */
 function storeRunWithLogs(): string {
   const builder = new HistoryBuilder();
   const logs = { s1: "", s2: "" };
@@ -275,7 +278,8 @@ test("a large history opens from its columns, unless it has changed since", asyn
   const events = [...history(), ...Array.from({ length: 33 }, () => ({ ...ballast, index: 0, time: 4e9 }))];
   const { id, run } = storeRun(events, { seed: 2 });
   await renderRun(run.path);
-  // Without its header, the history cannot be read from the start. So the operations must come from the columns.
+  // Without its header, the history cannot be read from the start. So the operations must come from the
+  // columns.
   writeFileSync(run.file("history"), "X", { flag: "r+" });
   const look = { hash: `#/run/${id}?find=value+36` };
   for (const open of [served, inlined.bind(undefined, id)]) {

@@ -119,7 +119,10 @@ function readFilter(parameters: URLSearchParams): Filter {
 /** The address follows the time window after this many ms without a movement. */
 const settledMs = 350;
 
-/** The visible period. It follows the address when a link changes that, and the address follows the reader's movements. */
+/**
+ * The visible period. It follows the address when a link changes that, and the address follows the reader's
+ * movements.
+ */
 function useTimeWindow(spanNs: number, parameters: URLSearchParams): TimeWindow {
   const [window] = useState(() => new TimeWindow(spanNs));
   useEffect(() => window.grow(spanNs), [spanNs]);
@@ -153,7 +156,10 @@ function useTimeWindow(spanNs: number, parameters: URLSearchParams): TimeWindow 
   return window;
 }
 
-/** Moves the window when a moment outside it is selected. `period` surrounds the selected operation, or else the violation. */
+/**
+ * Moves the window when a moment outside it is selected. `period` surrounds the selected operation, or else
+ * the violation.
+ */
 function useMomentInView(
   window: TimeWindow,
   { kind, timeNs }: Moment,

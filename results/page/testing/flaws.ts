@@ -10,9 +10,9 @@ const require = createRequire(import.meta.url);
 const widths = [1440, 390];
 
 /**
- * What a designer would refuse on the page as it is now, at two widths: labels that overlap, words broken in the middle,
- * sideways scrolling, raw backticks, error messages, and serious findings of axe-core. On the laptop, the headline and each
- * of the `evidence` selectors must be in view without scrolling.
+ * What a designer would refuse on the page as it is now, at two widths: labels that overlap, words broken in
+ * the middle, sideways scrolling, raw backticks, error messages, and serious findings of axe-core. On the
+ * laptop, the headline and each of the `evidence` selectors must be in view without scrolling.
  */
 export async function flawsOf(page: Page, evidence: readonly string[]): Promise<readonly string[]> {
   const before = page.viewportSize()!;

@@ -71,8 +71,9 @@ export interface PageTests {
 }
 
 /**
- * Prepares the tests of a file: builds the page unless `npm test` has done so, and starts and stops a browser. Each look
- * fails if the page reports an error, breaks its policy, or requests anything from another origin.
+ * Prepares the tests of a file: builds the page unless `npm test` has done so, and starts and stops a
+ * browser. Each look fails if the page reports an error, breaks its policy, or requests anything from another
+ * origin.
  */
 export function pageTests(): PageTests {
   const folder = mkdtempSync(join(tmpdir(), "zabcheck-page-"));
@@ -133,7 +134,8 @@ async function openPage(
 ): Promise<void> {
   const { hash = "", width = 1280, scheme = "light" } = how;
   const context = await browser.newContext({ viewport: { width, height: 900 }, colorScheme: scheme });
-  // Chromium drops all requests when a test of Docker adds a network. vitest.config.ts repeats a test that fails this way.
+  // Chromium drops all requests when a test of Docker adds a network. vitest.config.ts repeats a test that
+  // fails this way.
   let dropped: string | undefined;
   context.on("requestfailed", (request) => {
     dropped ??= /ERR_NETWORK_CHANGED/.exec(request.failure()?.errorText ?? "")?.[0];

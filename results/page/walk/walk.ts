@@ -89,8 +89,8 @@ export function wander(chosen: ChosenPath, seed: number, length: number): readon
 }
 
 /**
- * A path, extended by the shortest way to a state that matches a witness, reaches a goal or breaks a property. Undefined
- * if none of the states searched does.
+ * A path, extended by the shortest way to a state that matches a witness, reaches a goal or breaks a
+ * property. Undefined if none of the states searched does.
  */
 export function seek(chosen: ChosenPath, property: string): readonly string[] | undefined {
   const model = modelOf(chosen);

@@ -5,8 +5,8 @@ import { entriesOf, stateAt, variableOf, withoutNotation } from "./path.ts";
 type Entry = readonly [name: string, value: EncodedValue];
 
 /**
- * Pictures for a model that has none of its own: a box for each identity with its variables, and one for all others.
- * Sequences and sets are rows. What the path never changes is left out, and so are channels.
+ * Pictures for a model that has none of its own: a box for each identity with its variables, and one for all
+ * others. Sequences and sets are rows. What the path never changes is left out, and so are channels.
  */
 export function defaultPictures(path: Counterexample): readonly Picture[] {
   const changed = new Set(path.steps.flatMap(({ changes }) => changes.map(({ entry }) => variableOf(entry))));

@@ -24,8 +24,8 @@ interface DiagramProps {
 }
 
 /**
- * The space-time diagram (Lamport 1978): a lane for each actor, time from top to bottom, messages as arrows. A lane has
- * the colour of its role, and shows each new epoch. What comes after the chosen step is pale.
+ * The space-time diagram (Lamport 1978): a lane for each actor, time from top to bottom, messages as arrows.
+ * A lane has the colour of its role, and shows each new epoch. What comes after the chosen step is pale.
  */
 export function Diagram(props: DiagramProps): ComponentChild {
   const layer = { ...props, layout: layOut(props) };
@@ -115,7 +115,10 @@ function Lanes({ board: { lanes, frames }, layout: { x, y, partAt }, step }: Lay
       <line
         key={`${lane} ${at}`}
         class={`lane tone-${partAt(at, lane)?.tone ?? "none"} ${at > step ? "later" : ""}`}
-        {...{ x1: x(lane), x2: x(lane), y1: at === 0 ? 0 : y(at), y2: y(at + 1) + 0.5 }}
+        x1={x(lane)}
+        x2={x(lane)}
+        y1={at === 0 ? 0 : y(at)}
+        y2={y(at + 1) + 0.5}
       />
     )),
   );
@@ -131,7 +134,7 @@ function Arrows({ board: { marked }, layout: { messages }, step }: LayerProps): 
         {visible(capital(text)) +
           { waiting: ", still in flight at the end", lost: ", lost", received: "" }[kind]}
       </title>
-      <line {...{ x1, y1, x2, y2 }} {...(kind === "lost" ? {} : { "marker-end": "url(#tip)" })} />
+      <line x1={x1} y1={y1} x2={x2} y2={y2} {...(kind === "lost" ? {} : { "marker-end": "url(#tip)" })} />
       {kind === "lost" ? <path class="cut" d={cross(x2, y2, 4)} /> : null}
     </g>
   ));
@@ -243,7 +246,9 @@ function bundled(arrows: readonly MessageArrow[]): readonly Bundle[] {
   }));
 }
 
-/** A message that is lost or still in flight ends on its way. One that arrives ends before the event's dot. */
+/**
+ * A message that is lost or still in flight ends on its way. One that arrives ends before the event's dot.
+ */
 function segmentOf(
   { from, to, sent, taken, lost }: MessageArrow,
   x: (lane: string) => number,
@@ -273,8 +278,8 @@ function cross(x: number, y: number, size: number): string {
 }
 
 /**
- * A line between two lanes with a gap and two slashes. The gap is beside the first lane, so it never falls on a third
- * lane.
+ * A line between two lanes with a gap and two slashes. The gap is beside the first lane, so it never falls on
+ * a third lane.
  */
 function brokenLink(x1: number, x2: number, y: number): string {
   const side = Math.sign(x2 - x1);

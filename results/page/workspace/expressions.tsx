@@ -14,8 +14,8 @@ import { Data } from "../common/text.tsx";
 import type { ShownPath } from "./path.ts";
 
 /**
- * An expression that the reader entered, evaluated in every state. It is part of the address, so it is untrusted:
- * `evaluate` can access only the state.
+ * An expression that the reader entered, evaluated in every state. It is part of the address, so it is
+ * untrusted: `evaluate` can access only the state.
  */
 export function Expression({
   shown,

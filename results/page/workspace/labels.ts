@@ -28,12 +28,14 @@ interface Box {
 const characterWidth = 6.4;
 const lineHeight = 13;
 const markSize = 20;
-/** Places along an arrow, the best first. Near its end, a label is in the row of the step that receives it. */
+/**
+ * Places along an arrow, the best first. Near its end, a label is in the row of the step that receives it.
+ */
 const places = [0.62, 0.5, 0.75, 0.38, 0.85, 0.25, 0.15];
 
 /**
- * Puts a label on each arrow so that it covers no other label, no mark and no lane. An arrow without such a place gets a
- * shorter label, or none; its title still says what it is.
+ * Puts a label on each arrow so that it covers no other label, no mark and no lane. An arrow without such a
+ * place gets a shorter label, or none; its title still says what it is.
  */
 export function placeLabels<M extends Labelled>(
   messages: readonly M[],

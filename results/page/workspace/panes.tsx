@@ -31,7 +31,10 @@ export function useStepKeys(at: number, last: number, choose: (at: number) => vo
   });
 }
 
-/** Three panes that stay in step: the steps in words, their diagram, and `tabs` about the chosen step. `below` follows the steps. */
+/**
+ * Three panes that stay in step: the steps in words, their diagram, and `tabs` about the chosen step. `below`
+ * follows the steps.
+ */
 export function Panes({
   board,
   rows,

@@ -12,8 +12,8 @@ import {
 export type ShownPath = Omit<DescribedPath, "details"> & Partial<Pick<DescribedPath, "details">>;
 
 /**
- * A row of the diagram: the state after a step (0 is the initial state), a remark between steps, or a gap where the path
- * next to this one has a step.
+ * A row of the diagram: the state after a step (0 is the initial state), a remark between steps, or a gap
+ * where the path next to this one has a step.
  */
 export type DiagramRow =
   | { readonly step: number; readonly isAlone?: boolean }

@@ -11,7 +11,10 @@ const marks = {
   witness: { true: ["●", "reached"], false: ["○", "not reached"] },
 } as const;
 
-/** What each property says about the state after a step. The path's own property and the broken ones come first. */
+/**
+ * What each property says about the state after a step. The path's own property and the broken ones come
+ * first.
+ */
 export function Properties({
   shown,
   step,

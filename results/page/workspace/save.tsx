@@ -8,7 +8,9 @@ import { explainedAt, rowsOf, type DiagramRow, type ShownPath } from "./path.ts"
 import { testOf } from "./test-skeleton.ts";
 import { storyboardOf } from "./path-storyboard.ts";
 
-/** Buttons that save a path as a picture, a text, a trace or a test. `name` is the prefix of the file names. */
+/**
+ * Buttons that save a path as a picture, a text, a trace or a test. `name` is the prefix of the file names.
+ */
 export function Save({
   shown,
   name,

@@ -21,8 +21,8 @@ interface StepsProps {
 }
 
 /**
- * The steps of a path in words, and the diagram beside them. They share their rows, so they stay in step. `head` is
- * above the words, beside the names of the lanes.
+ * The steps of a path in words, and the diagram beside them. They share their rows, so they stay in step.
+ * `head` is above the words, beside the names of the lanes.
  */
 export function Steps({ board, rows, step, chooseRow, head }: StepsProps): ComponentChild {
   const { lanes, frames, marked } = board;

@@ -3,8 +3,8 @@ import { visible } from "../common/text.tsx";
 import { wordsAt, type ShownPath } from "./path.ts";
 
 /**
- * A JavaScript test that runs the steps of a path against an implementation and compares what each step changes. The user
- * writes `start`.
+ * A JavaScript test that runs the steps of a path against an implementation and compares what each step
+ * changes. The user writes `start`.
  */
 export function testOf(shown: ShownPath, name: string): string {
   const steps = shown.path.steps.flatMap(({ action, parameters, changes }, index) => [

@@ -80,7 +80,8 @@ function State({
 }): ComponentChild {
   const all = details?.finding?.marked ?? [];
   const markedItems = all.filter((name) => !spaceTime.lanes.includes(name));
-  // A transaction or a znode is marked from the start. A server or a client is marked once the property is broken.
+  // A transaction or a znode is marked from the start. A server or a client is marked once the property is
+  // broken.
   const marked = step >= path.length - 1 ? all : markedItems;
   const inFlight = spaceTime.arrows.filter(({ sent, taken }) => sent <= step && (taken ?? Infinity) > step);
   const sources = details?.steps[step - 1]?.sources ?? [];

@@ -3,7 +3,10 @@ import { nightlySummarySchema } from "../../nightly/summary.ts";
 import { runEvidenceSchema } from "../run-evidence.ts";
 import { outcomeSchema, verdictSchema, observationsSchema } from "../verdict.ts";
 
-/** The objects that `--json` prints, one for each command. They are stable: fields may be added, but not changed. */
+/**
+ * The objects that `--json` prints, one for each command. They are stable: fields may be added, but not
+ * changed.
+ */
 
 const common = { verdict: outcomeSchema, checks: z.array(verdictSchema) };
 
@@ -244,7 +247,10 @@ export const outputs: { readonly [command: string]: z.ZodType } = {
   demo: demoOutput,
 };
 
-/** The output of `zabcheck nightly --json`: the summary, the verdicts of all failed jobs, and the nightly run's directory. */
+/**
+ * The output of `zabcheck nightly --json`: the summary, the verdicts of all failed jobs, and the nightly
+ * run's directory.
+ */
 export const nightlyOutput: z.ZodType = z.object({
   verdict: outcomeSchema,
   checks: z.array(verdictSchema),

@@ -25,7 +25,9 @@ interface Store {
 
 const { action, invariant } = vocabulary<Store>();
 
-/** Two transactions under snapshot isolation. Its states are those of KeyValueStore.tla in tlaplus/Examples. */
+/**
+ * Two transactions under snapshot isolation. Its states are those of KeyValueStore.tla in tlaplus/Examples.
+ */
 export function keyValueStore(keyCount: number, valueCount: number): Model<unknown> {
   const all = clients(2, { symmetric: false });
   const keys = Array.from({ length: keyCount }, (_, key) => key);

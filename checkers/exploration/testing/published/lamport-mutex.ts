@@ -28,8 +28,8 @@ interface Mutex {
 const { action, invariant, leadsTo, alwaysEventually, weakFairness } = vocabulary<Mutex>();
 
 /**
- * Lamport's mutual exclusion with logical clocks (CACM 21(7), 1978). Its states are those of LamportMutex.tla in
- * tlaplus/Examples. Fair: every step but a request is taken if it stays possible.
+ * Lamport's mutual exclusion with logical clocks (CACM 21(7), 1978). Its states are those of LamportMutex.tla
+ * in tlaplus/Examples. Fair: every step but a request is taken if it stays possible.
  */
 export function lamportMutex(options: {
   readonly processes: number;

@@ -26,8 +26,8 @@ const { action, invariant, leadsTo, alwaysEventually, eventually, eventuallyAlwa
 export type PetersonFairness = "none" | "some step" | "each process" | "only the first process";
 
 /**
- * Peterson's algorithm for two processes (Inf. Process. Lett. 12(3), 1981), with the labels of Peterson.tla in
- * tlaplus/Examples.
+ * Peterson's algorithm for two processes (Inf. Process. Lett. 12(3), 1981), with the labels of Peterson.tla
+ * in tlaplus/Examples.
  */
 export function peterson(fairness: PetersonFairness): Model<unknown> {
   const processes = clients(2, { symmetric: false });

@@ -18,7 +18,10 @@ const directions: readonly Square[] = [
   [0, -1],
 ];
 
-/** The whole board is one variable. With `klotski`, its states are those of SlidingPuzzles.tla in tlaplus/Examples. */
+/**
+ * The whole board is one variable. With `klotski`, its states are those of SlidingPuzzles.tla in
+ * tlaplus/Examples.
+ */
 export function slidingPuzzle(rows: readonly string[]): Model<unknown> {
   const squares = setOf(...rows.flatMap((row, y) => Array.from(row, (_, x): Square => [x, y])));
   const letters = new Set(rows.join("").replaceAll(" ", ""));

@@ -22,8 +22,8 @@ export interface RingOptions {
 }
 
 /**
- * Safra's algorithm to detect termination in a ring (Dijkstra, EWD 998, 1987). Its states are those of EWD998.tla in
- * tlaplus/Examples.
+ * Safra's algorithm to detect termination in a ring (Dijkstra, EWD 998, 1987). Its states are those of
+ * EWD998.tla in tlaplus/Examples.
  */
 export function terminationDetection({ nodes, most, isFair }: RingOptions): Model<unknown> {
   const all = Array.from({ length: nodes }, (_, node) => node);

@@ -23,7 +23,10 @@ const ports = {
 
 export const portNames: readonly string[] = Object.keys(ports);
 
-/** Plain ports of published specifications, without `project` and `update`, in bounds that are worth measuring. */
+/**
+ * Plain ports of published specifications, without `project` and `update`, in bounds that are worth
+ * measuring.
+ */
 export const untuned: ModelDefinition = {
   kind: "model",
   name: "untuned",

@@ -11,8 +11,8 @@ export interface ScriptMove {
 }
 
 /**
- * Draws up to 16 moves. Each script uses only some of the actions, which makes rare combinations likely (Groce et al., "Swarm
- * Testing", ISSTA 2012). `unseen` says which moves the history lacks.
+ * Draws up to 16 moves. Each script uses only some of the actions, which makes rare combinations likely
+ * (Groce et al., "Swarm Testing", ISSTA 2012). `unseen` says which moves the history lacks.
  */
 export function randomMoves(random: Random, unseen: "none" | "first" | "any"): readonly ScriptMove[] {
   const some = <Item>(always: readonly Item[], others: readonly Item[]): (() => Item) => {
@@ -71,7 +71,9 @@ export function randomMoves(random: Random, unseen: "none" | "first" | "any"): r
   });
 }
 
-/** The steps of each move on a correct ensemble: with its watch events, and a new connection after a lost one. */
+/**
+ * The steps of each move on a correct ensemble: with its watch events, and a new connection after a lost one.
+ */
 export function legalSteps(moves: readonly ScriptMove[], release: string): readonly (readonly string[])[] {
   const history = new ScriptedHistory([], release);
   const ended = new Set<string>();

@@ -73,7 +73,10 @@ function findingLine(
   return parts.filter((part) => typeof part === "string").join(", ");
 }
 
-/** The fields of a verdict, as an `=` line has them. Leaves out zeros, and counts that repeat the coverage or the findings. */
+/**
+ * The fields of a verdict, as an `=` line has them. Leaves out zeros, and counts that repeat the coverage or
+ * the findings.
+ */
 export function verdictLine({ name, verdict, vacuous, coverage, counts }: Verdict): string {
   const figures = Object.entries({ ...coverage, ...counts }).filter(
     ([what, count]) => count !== 0 && !["checked", "violations", "not checked"].includes(what),

@@ -53,7 +53,10 @@ export function serversIn(packets: readonly TcpPacket[]): readonly string[] {
   ];
 }
 
-/** Throws unless every view of a healthy ensemble is free of violations: a span of time, some servers, some clients, lost packets. */
+/**
+ * Throws unless every view of a healthy ensemble is free of violations: a span of time, some servers, some
+ * clients, lost packets.
+ */
 export function assertViewsHold(capture: Buffer, logs: string, numRuns: number): void {
   const packets = packetsOf(capture);
   const servers = serversIn(packets);
@@ -153,7 +156,8 @@ function plantings(
                 (each.process === "sessions" || (each.type === "ok" && each.f !== "addAuth")),
             )
           : undefined;
-      // The server deletes some znodes by itself. Then the event may be all that a history has of that change.
+      // The server deletes some znodes by itself. Then the event may be all that a history has of that
+      // change.
       const isShown = (): boolean =>
         hasLogs ||
         f !== "NodeDeleted" ||

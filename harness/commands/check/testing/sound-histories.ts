@@ -33,8 +33,8 @@ const clients = 4;
 const unanswered = 12;
 
 /**
- * A history of a correct object whose operations take effect at random moments. As in Jepsen, a client whose operation was
- * not answered continues as another process.
+ * A history of a correct object whose operations take effect at random moments. As in Jepsen, a client whose
+ * operation was not answered continues as another process.
  */
 export function soundHistory(object: SoundObject, operations: number, random: Random): readonly Event[] {
   const events: Event[] = [];

@@ -36,8 +36,9 @@ const joinMs = 2500;
 const patientMs = 30_000;
 
 /**
- * The disks of stock servers, which run only during `serve`. Each write appends its number to the data that it replaces, and a
- * deletion moves them to another znode. So a tree includes a write if some data begin with those of the write.
+ * The disks of stock servers, which run only during `serve`. Each write appends its number to the data that
+ * it replaces, and a deletion moves them to another znode. So a tree includes a write if some data begin with
+ * those of the write.
  */
 export class OperatedEnsemble {
   readonly #stock: OperatedServers;

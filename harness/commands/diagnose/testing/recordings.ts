@@ -4,7 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll } from "vitest";
 
-/** Unpacks an archive of `recordings/` into a folder that is removed after the tests, and returns its path. */
+/**
+ * Unpacks an archive of `recordings/` into a folder that is removed after the tests, and returns its path.
+ */
 export function unpackRecordings(
   name: "broken-ensembles" | "known-defects" | "long-runs" | "outages",
 ): string {

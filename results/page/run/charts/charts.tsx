@@ -145,7 +145,12 @@ function bands({ window, shades }: Frame, low: number, high: number): readonly P
   const seen = shades.filter(({ from, to }) => to >= window.from && from <= window.to);
   return [
     Plot.rect(seen, {
-      ...{ x1: "from", x2: "to", y1: low, y2: high, fillOpacity: 0.13, clip: true },
+      x1: "from",
+      x2: "to",
+      y1: low,
+      y2: high,
+      fillOpacity: 0.13,
+      clip: true,
       fill: ({ colour }: Span) => `var(${colour}, var(--fault))`,
     }),
   ];

@@ -20,8 +20,8 @@ const binsMin = 20;
 /** With fewer operations in a bin, the chart would show mostly noise. */
 const operationsOfBin = 12;
 /**
- * Latencies are counted in buckets whose bounds are 1/16 of a doubling apart, so a quantile is at most 4.4 % too high.
- * Sorting them instead would take too long while the reader moves the timeline.
+ * Latencies are counted in buckets whose bounds are 1/16 of a doubling apart, so a quantile is at most 4.4 %
+ * too high. Sorting them instead would take too long while the reader moves the timeline.
  */
 const classesPerDoubling = 16;
 const classes = 50 * classesPerDoubling;

@@ -15,7 +15,9 @@ interface Props {
   readonly parameters: URLSearchParams;
 }
 
-/** The finding of a verdict that `Counterexample` can show, if the verdicts are about an election or a lock. */
+/**
+ * The finding of a verdict that `Counterexample` can show, if the verdicts are about an election or a lock.
+ */
 export function electionFindingOf(
   verdict: Verdict | undefined,
   all: readonly Verdict[],

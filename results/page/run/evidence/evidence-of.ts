@@ -20,7 +20,10 @@ export function numbersOf(verdict: Verdict | undefined, history: History): Reado
   return numbers;
 }
 
-/** Finds a violation in time by its events, its messages, its time or its transaction. Undefined if it has none of them. */
+/**
+ * Finds a violation in time by its events, its messages, its time or its transaction. Undefined if it has
+ * none of them.
+ */
 export function focusOf(verdict: Verdict | undefined, history: History): Focus | undefined {
   if (verdict?.violation === undefined) return undefined;
   const { violation, messages = [] } = verdict;

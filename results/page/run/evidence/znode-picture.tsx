@@ -27,8 +27,8 @@ interface ZnodePictureProps {
 }
 
 /**
- * Shows only the evidence and other writes to its znode. Each start and end has its own position, so the order is right
- * but the times are not to scale. Operations that overlap here really did overlap.
+ * Shows only the evidence and other writes to its znode. Each start and end has its own position, so the
+ * order is right but the times are not to scale. Operations that overlap here really did overlap.
  */
 export function ZnodePicture({ history, clients, numbers }: ZnodePictureProps): ComponentChild {
   const [, setRound] = useState(0);
@@ -131,7 +131,10 @@ function OperationBox({ history, operation, number, text, path, box }: Operation
   );
 }
 
-/** The x coordinate of each time. `isBusy` says for each time whether an operation is in progress until the next one. */
+/**
+ * The x coordinate of each time. `isBusy` says for each time whether an operation is in progress until the
+ * next one.
+ */
 function layOutTimes(
   times: readonly number[],
   isBusy: readonly boolean[],

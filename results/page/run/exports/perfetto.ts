@@ -4,8 +4,8 @@ import type { Band } from "../timeline/bands.ts";
 import type { SeenOperation } from "./seen-operations.ts";
 
 /**
- * The operations and the bands above them in Chrome's trace format, which ui.perfetto.dev opens. Each row of the timeline
- * is a thread. Returns the parts of the file.
+ * The operations and the bands above them in Chrome's trace format, which ui.perfetto.dev opens. Each row of
+ * the timeline is a thread. Returns the parts of the file.
  */
 export function perfettoTrace(
   operations: readonly SeenOperation[],
@@ -27,7 +27,10 @@ export function perfettoTrace(
   for (const { lane, start, end, f, key, kind, process, server, zxid, index, text } of operations) {
     const args = {
       ...(text === undefined ? {} : { text }),
-      ...{ key, process, server, event: index },
+      key,
+      process,
+      server,
+      event: index,
       ...(zxid === -1 ? {} : { zxid: formatZxid(zxid) }),
     };
     const times = { ts: start / 1e3, dur: (end - start) / 1e3 };

@@ -25,7 +25,10 @@ export interface SeenOperation {
 /** Beyond this many operations, their texts are omitted, because those have to be read from the file. */
 const withTextMax = 5000;
 
-/** What the timeline shows now: the operations that pass the filters and are in the time window, by start time. */
+/**
+ * What the timeline shows now: the operations that pass the filters and are in the time window, by start
+ * time.
+ */
 export async function seenOperations(
   history: History,
   { laneOf }: Lanes,

@@ -5,9 +5,10 @@ import type { SeenOperation } from "./seen-operations.ts";
 type Clock = Map<string, number>;
 
 /**
- * The operations as a log with vector clocks, for ShiViz (Beschastnikh et al., CACM 2016). A client's request happens
- * before the server's response, and that before the client gets it. A response with a zxid also happens after the last write
- * up to that zxid, on whatever server: this is how a write reaches other clients.
+ * The operations as a log with vector clocks, for ShiViz (Beschastnikh et al., CACM 2016). A client's request
+ * happens before the server's response, and that before the client gets it. A response with a zxid also
+ * happens after the last write up to that zxid, on whatever server: this is how a write reaches other
+ * clients.
  */
 export function shivizLog(operations: readonly SeenOperation[]): string {
   const clocks = new Map<string, Clock>();

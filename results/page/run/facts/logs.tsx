@@ -3,7 +3,10 @@ import type { LogPictures } from "../../../store/log-pictures.ts";
 import { StatePicture } from "../../common/state-picture.tsx";
 import { Data } from "../../common/text.tsx";
 
-/** The servers' logs at the end, beside those of the model if the run follows a counterexample. `isBrief` shows only logs. */
+/**
+ * The servers' logs at the end, beside those of the model if the run follows a counterexample. `isBrief`
+ * shows only logs.
+ */
 export function Logs({
   logs: { servers, model },
   isBrief = false,

@@ -5,7 +5,9 @@ import type { RunManifest } from "../../../store/manifest.ts";
 import { workSentence } from "../../../text/run-words.ts";
 import { Data } from "../../common/text.tsx";
 
-/** What a run did, what it tested, and what it did not test. `facts` are a history's notes if it has no run. */
+/**
+ * What a run did, what it tested, and what it did not test. `facts` are a history's notes if it has no run.
+ */
 export function Tested({
   verdicts,
   facts,

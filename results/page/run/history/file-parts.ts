@@ -1,8 +1,8 @@
 const lineFeed = 10;
 
 /**
- * Reads parts of a file by position. A server without range requests sends the whole file once. The browser keeps it, on
- * disk if it is large.
+ * Reads parts of a file by position. A server without range requests sends the whole file once. The browser
+ * keeps it, on disk if it is large.
  */
 export class FileParts {
   readonly #url: string;

@@ -26,8 +26,8 @@ export class HistoryInWorker implements HistoryDetails {
   #opening: Promise<WorkerResponse> | undefined;
 
   /**
-   * `url` is called when the file is first needed, because a report must unpack it. `progress` is called from time to time
-   * with the number of bytes that were read.
+   * `url` is called when the file is first needed, because a report must unpack it. `progress` is called from
+   * time to time with the number of bytes that were read.
    */
   constructor(url: () => Promise<string>, progress: (bytes: number) => void) {
     this.#url = url;

@@ -67,7 +67,10 @@ async function eventsAt(positions: readonly number[]): Promise<readonly (Event |
   return positions.map((position) => found.get(position) ?? "");
 }
 
-/** Reads the responses once more, because the columns do not hold them. It stops at a line that cannot be read. */
+/**
+ * Reads the responses once more, because the columns do not hold them. It stops at a line that cannot be
+ * read.
+ */
 async function forEachEvent(take: (event: Event) => void): Promise<void> {
   const lines = new HistoryLines({ file: "history.jsonl", isLenient: true }, { take });
   const reader = (await fetch(address, { cache: "no-cache" })).body!.getReader();

@@ -5,8 +5,8 @@ import type { History } from "./history.ts";
 import { firstResponseTime, newestZxidAt } from "./zxid-times.ts";
 
 /*
- * The page of a run has one selected moment. The timeline and the server logs need it as a time, and the znodes
- * need it as a zxid. The clients' responses have both, so they convert one into the other.
+ * The page of a run has one selected moment. The timeline and the server logs need it as a time, and the
+ * znodes need it as a zxid. The clients' responses have both, so they convert one into the other.
  *
  * The address stores the moment in the form in which the reader selected it: an operation (`event=620`), a
  * transaction (`zxid=1:250`) or a time in seconds (`at=2.5`). Selecting one form removes the other two.

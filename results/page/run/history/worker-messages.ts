@@ -6,7 +6,9 @@ import type { TreeHistory } from "./changes.ts";
 import type { LinePlaces } from "./find-text.ts";
 import type { ReadHistory } from "../../../columns/operation-table.ts";
 
-/** What the page asks the worker that reads the history. Each request has a number, and so has its response. */
+/**
+ * What the page asks the worker that reads the history. Each request has a number, and so has its response.
+ */
 export type WorkerRequest = { readonly number: number } & (
   | { readonly kind: "open"; readonly source: string | Blob }
   /** Reads the part that has not been read yet. */

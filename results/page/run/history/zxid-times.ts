@@ -10,8 +10,8 @@ export function firstResponseTime({ count, zxid, end }: OperationTable, wanted: 
 }
 
 /**
- * The highest zxid that each server had shown in its responses by a given moment. The server had applied at least that
- * much; no client knows how much more.
+ * The highest zxid that each server had shown in its responses by a given moment. The server had applied at
+ * least that much; no client knows how much more.
  */
 export function appliedBy({ operations, servers }: History, moment: number): ReadonlyMap<string, Zxid> {
   const { count, server, zxid, end } = operations;

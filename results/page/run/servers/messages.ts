@@ -3,7 +3,10 @@ import { readMessages } from "../../../../model/quorum/index.ts";
 import { formatZxid } from "../../../../model/zxid.ts";
 import type { Arrow } from "../timeline/bands.ts";
 
-/** The messages that arrived, except pings. A torn last line is left out. `servers` has the run's names for the positions. */
+/**
+ * The messages that arrived, except pings. A torn last line is left out. `servers` has the run's names for
+ * the positions.
+ */
 export function messagesIn(
   text: string,
   at: (timeMs: number) => number,

@@ -54,8 +54,8 @@ interface TimedEvent extends ServerEvent {
 }
 
 /**
- * What a server did during a run, from its log and from the faults in the history: its role and epoch, how it was
- * synchronized, and what its log complains about. Undefined if its log has another format.
+ * What a server did during a run, from its log and from the faults in the history: its role and epoch, how it
+ * was synchronized, and what its log complains about. Undefined if its log has another format.
  */
 export async function serverBand(
   { server, text, kind, zeroMs }: ServerLogText,
@@ -149,8 +149,8 @@ function findDowntimes(
 }
 
 /**
- * Names the leader in the spans of followers and observers: the server that led the same epoch. The log of a real server
- * may not name the epoch. Its leader is then the sender of LEADERINFO.
+ * Names the leader in the spans of followers and observers: the server that led the same epoch. The log of a
+ * real server may not name the epoch. Its leader is then the sender of LEADERINFO.
  */
 export function withLeaders(bands: readonly Band[], messages: readonly Arrow[]): readonly Band[] {
   const greetings = messages.filter(({ type }) => type === "LEADERINFO");

@@ -4,8 +4,8 @@ import { faultIntervals, lettersIn, withServerNames } from "../../../text/fault-
 import type { History } from "../history/history.ts";
 
 /**
- * A row above the operations: faults, what servers did, which clients believed that they led. Times are ns since the
- * run's start.
+ * A row above the operations: faults, what servers did, which clients believed that they led. Times are ns
+ * since the run's start.
  */
 export interface Band {
   readonly label: string;
@@ -83,7 +83,10 @@ function waitsIn(
   return waits;
 }
 
-/** A row for each client of an election or a lock: when it waits, and when it leads or holds. Traffic has only `implied` events of that. */
+/**
+ * A row for each client of an election or a lock: when it waits, and when it leads or holds. Traffic has only
+ * `implied` events of that.
+ */
 export function roleBands(history: History, implied: readonly Event[] = []): readonly Band[] {
   const { others, originNs, spanNs } = history.read;
   const tenures = tenuresIn([...others, ...implied]);

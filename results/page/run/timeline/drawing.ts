@@ -30,8 +30,8 @@ export function axisOf(
 }
 
 /**
- * A canvas that is redrawn, at most once per frame, when the time window moves, its component renders, or its size or the
- * colours change.
+ * A canvas that is redrawn, at most once per frame, when the time window moves, its component renders, or its
+ * size or the colours change.
  */
 export function useDrawing(
   window: TimeWindow,

@@ -32,8 +32,8 @@ const pinchMin = 8;
 const zoomPerWheelPixel = 1.002;
 
 /**
- * Moves and zooms the time window by hand: drag to move, Shift and drag to zoom into a part, two fingers, the wheel with
- * Ctrl or sideways, and a double click.
+ * Moves and zooms the time window by hand: drag to move, Shift and drag to zoom into a part, two fingers, the
+ * wheel with Ctrl or sideways, and a double click.
  */
 export function useGestures(
   canvas: RefObject<HTMLCanvasElement | null>,

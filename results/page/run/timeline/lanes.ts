@@ -24,8 +24,8 @@ export function outcomeOf(kind: Kind): OperationEnding {
 }
 
 /**
- * Operations in rows, so that none covers another one in its row. The lists hold the operations row by row, and within a
- * row in the order of time: both their starts and their ends ascend there.
+ * Operations in rows, so that none covers another one in its row. The lists hold the operations row by row,
+ * and within a row in the order of time: both their starts and their ends ascend there.
  */
 export interface Lanes {
   readonly labels: readonly string[];
@@ -141,7 +141,9 @@ function groupOperations(history: History, grouping: Grouping, clients: number |
     : groupByWorker(history, clients);
 }
 
-/** The number of zabcheck's own clients; undefined for a checked file, and for the traffic of an application. */
+/**
+ * The number of zabcheck's own clients; undefined for a checked file, and for the traffic of an application.
+ */
 export function countWorkers(manifest: RunManifest | undefined): number | undefined {
   return manifest?.spec["app"] === undefined ? manifest?.clients : undefined;
 }
@@ -197,8 +199,9 @@ function groupByName({ operations, keys, servers }: History, grouping: "key" | "
 }
 
 /**
- * One group for each worker. An operation with an unknown outcome ends its process, and the worker continues under a new
- * number (Jepsen's rule). If the number of clients is unknown, a process takes the row of any that ended before it began.
+ * One group for each worker. An operation with an unknown outcome ends its process, and the worker continues
+ * under a new number (Jepsen's rule). If the number of clients is unknown, a process takes the row of any
+ * that ended before it began.
  */
 function groupByWorker({ operations, processes }: History, clients: number | undefined): Groups {
   const { count, process, start, end } = operations;

@@ -15,7 +15,9 @@ interface OverviewProps {
   readonly found: Uint8Array | undefined;
 }
 
-/** The whole run in one line, marking the part that is visible above. A click or a drag moves to another part. */
+/**
+ * The whole run in one line, marking the part that is visible above. A click or a drag moves to another part.
+ */
 export function Overview({ history, window, marked, shades, found }: OverviewProps): ComponentChild {
   const { start, count } = history.operations;
   const density = useMemo(() => {

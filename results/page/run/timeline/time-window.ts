@@ -18,7 +18,10 @@ export interface Focus extends Period {
   readonly event?: Event;
 }
 
-/** The visible part of a run, in ns since its start. Everything on the time axis follows it, so it all moves together. */
+/**
+ * The visible part of a run, in ns since its start. Everything on the time axis follows it, so it all moves
+ * together.
+ */
 export class TimeWindow {
   #from = 0;
   #to: number;

@@ -194,7 +194,9 @@ function drawLanes(sheet: Sheet, view: TimelineView, rows: VisibleRows, texts: O
   drawMoment(sheet, window, moment, 0);
 }
 
-/** Scrolls to the selected operation, or else to the last one of the violation, or else to one from that time. */
+/**
+ * Scrolls to the selected operation, or else to the last one of the violation, or else to one from that time.
+ */
 function useLaneScroller(
   { history, lanes, marked, focus, selected }: TimelineView,
   laneHeight: number,

@@ -24,8 +24,8 @@ export interface ReplayedLog extends Pick<TreeHistory, "changes" | "zxids"> {
 }
 
 /**
- * Applies a server's committed transactions to the reference tree, and notes how each znode changed. Throws an error if
- * a line is not a transaction.
+ * Applies a server's committed transactions to the reference tree, and notes how each znode changed. Throws
+ * an error if a line is not a transaction.
  */
 export function replayLog(text: string): ReplayedLog {
   const tree = new ZnodeTree();

@@ -16,8 +16,8 @@ export type TreeSighting =
   | { readonly kind: "ended"; readonly zxid: Zxid; readonly session: string };
 
 /**
- * The changes that observations imply, in the order of their zxids. The end of a session deletes its ephemerals, a znode that is
- * no longer listed is gone, and a parent counts its children.
+ * The changes that observations imply, in the order of their zxids. The end of a session deletes its
+ * ephemerals, a znode that is no longer listed is gone, and a parent counts its children.
  */
 export function impliedChanges(observations: readonly TreeSighting[]): readonly Change[] {
   const changes: Change[] = [];

@@ -33,7 +33,10 @@ const showsZnode = /^(?:create|setData|multi|(?:sync\+)?getData)$/;
 
 const responses = "responses";
 
-/** The servers whose logs can be read here, the longest log first; and the clients' responses, which show lost writes, too. */
+/**
+ * The servers whose logs can be read here, the longest log first; and the clients' responses, which show lost
+ * writes, too.
+ */
 function sourcesOf({ listing }: RunFiles): readonly string[] {
   const logs = listing.files.filter(({ path }) => /^servers\/[^/]+\/log\.jsonl$/.test(path));
   return [
@@ -46,7 +49,9 @@ function titleOf(source: string): string {
   return source === responses ? "What clients' responses showed" : `The transaction log of ${source}`;
 }
 
-/** Reads the wanted source. The default is the longest log, or the clients' responses if that log ends early. */
+/**
+ * Reads the wanted source. The default is the longest log, or the clients' responses if that log ends early.
+ */
 async function readTree(files: RunFiles, history: History, wanted: string | undefined): Promise<TreeHistory> {
   const { changes, watches } = await history.file.tree();
   const observed = {
