@@ -91,7 +91,7 @@ const table = [
   [
     "coverage",
     "c1 create /a; unseen c1 create /b; c2 exists /b; c2 whoAmI",
-    "The history is partial: 2 responses of 2 servers, with 0 gaps. It has the requests of 50 % of the 2 transactions in its time. 1 operations are not checked. The servers' clocks may differ, so real-time order between servers is not checked.",
+    "The history is partial: 2 responses from 2 servers, with 0 gaps. The zxids span 2 transactions; the history has the requests of 50 % of them. 1 operations are not checked. The servers' clocks may differ, so real-time order between servers is not checked.",
   ],
   [
     "consistent-facts",
@@ -117,7 +117,7 @@ const table = [
   [
     "reads-from-snapshot",
     "c1 create /a; c2 exists /a -> stat.version=1; c3 exists /a",
-    "exists /a (event 4) at zxid 1:1 answered version 1; expected version 0, given create /a (event 1) (and 1 more)",
+    "exists /a (event 4) at zxid 1:1 answered version 1; expected version 0, given create /a (event 1) (and 1 more like it)",
   ],
   [
     "writes-linearizable",
@@ -163,12 +163,12 @@ const table = [
   [
     "synced-reads",
     "c1 create /a; c1 delete /a; c2 sync+exists /a -> at=1; c3 sync+exists /a -> at=1",
-    "sync+exists /a (event 6) on s2 misses delete /a (event 3), although both are of epoch 1; so does a read on s3, and only one of them can lead (and 1 more)",
+    "sync+exists /a (event 6) on s2 misses delete /a (event 3), although both are of epoch 1; so does a read on s3, and only one of them can lead (and 1 more like it)",
   ],
   [
     "coverage",
     "c1 create /a",
-    "The history is partial: 1 responses of 1 server, with 0 gaps. It has the requests of 100 % of the 1 transactions in its time. The servers' clocks may differ, so real-time order between servers is not checked.",
+    "The history is partial: 1 response from 1 server, with 0 gaps. The zxids span 1 transaction; the history has the requests of 100 % of them. The servers' clocks may differ, so real-time order between servers is not checked.",
   ],
 ] as const;
 

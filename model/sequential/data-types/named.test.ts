@@ -265,7 +265,7 @@ describe("specifications", () => {
   });
 
   test("a semaphore requires a number of permits", () => {
-    expect(() => specificationNamed("semaphore")).toThrow(/number of its permits/);
+    expect(() => specificationNamed("semaphore")).toThrow(/number of permits/);
     expect(() => specificationNamed("semaphore", 0)).toThrow(/initial value of a semaphore is 0/);
   });
 
