@@ -83,10 +83,13 @@ function readJson<T>(path: string, schema: z.ZodType<T>, what: string): T {
 /** The options with which dockerode reaches that address. */
 export function dockerodeOptions({ url, tls }: EngineAddress): DockerOptions & { readonly agent?: Agent } {
   const socketPath = /^(?:unix|npipe):\/\/(.+)/.exec(url)?.[1];
-  if (socketPath !== undefined) return { socketPath };
+  // Node's default agent reuses idle connections. If the Engine closes one while a long check blocks this
+  // thread, the next call fails with EPIPE.
+  const agent = new Agent({ keepAlive: false });
+  if (socketPath !== undefined) return { socketPath, agent };
   const { protocol, hostname: host, port } = new URL(url.includes("://") ? url : `tcp://${url}`);
   if (protocol === "ssh:") return { protocol: "http", host, port: 80, agent: sshAgent(url) };
-  if (tls === undefined) return { protocol: "http", host, port: port || 2375 };
+  if (tls === undefined) return { protocol: "http", host, port: port || 2375, agent };
   const [ca, cert, key] = ["ca.pem", "cert.pem", "key.pem"]
     .map((name) => join(tls.folder, name))
     .map((path) => (existsSync(path) ? readFileSync(path) : undefined));

@@ -1,4 +1,6 @@
+import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
@@ -58,4 +60,19 @@ test("an ssh:// address goes to the user's ssh, and DOCKER_CERT_PATH need not ha
   expect(readFileSync(join(folder, "ssh.words"), "utf8")).toBe(
     "-T -- ssh://me@far:2222 docker system dial-stdio\n",
   );
+});
+
+test("a call succeeds after the Engine has closed its idle connections", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "zabcheck-engine-"));
+  const socket = join(folder, "docker.sock");
+  const server = createServer((_, response) => response.end("OK")).listen(socket);
+  onTestFinished(() => {
+    server.close();
+    rmSync(folder, { recursive: true });
+  });
+  await once(server, "listening");
+  vi.stubEnv("DOCKER_HOST", `unix://${socket}`);
+  const engine = await connectEngine();
+  server.closeIdleConnections();
+  await expect(engine.ping()).resolves.toBeDefined();
 });

@@ -118,7 +118,7 @@ class Shell {
   }
 }
 
-/** A story aims at 15 lines. */
+/** A summary aims at 15 lines. */
 const linesMax = 20;
 
 function expectOneScreen(output: string): void {
