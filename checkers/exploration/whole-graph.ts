@@ -128,7 +128,8 @@ function tooMany(option: Switch, how: string): Unchecked {
 function makeStopCheck({ elapsedMs }: Explored, { timeMs, signal }: ExplorationOptions): () => void {
   const endMs = performance.now() + (timeMs ?? Number.POSITIVE_INFINITY) - elapsedMs;
   return () => {
-    if (isEnding() || signal?.aborted === true) throw new Uncheckable("it was interrupted");
+    if (isEnding() || signal?.aborted === true)
+      throw new Uncheckable("a signal, such as Ctrl-C, stopped zabcheck");
     if (performance.now() > endMs) throw new Uncheckable("the time was up; raise --time");
   };
 }

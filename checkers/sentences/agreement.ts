@@ -95,7 +95,7 @@ export const agreementSentences: Sentences<AgreementDetails> = {
     `if ${server} starts from ${fileName(file)} and its log up to ${formatZxid(zxid)}, ${describeTreeDifference(difference)}`,
   "snapshot-differs-from-log": ({ server, file, difference }) => {
     const on = difference.on.map((name) =>
-      name === "log" ? "that of the log" : `the tree of ${fileName(file)}`,
+      name === "log" ? "the tree built from the log" : `the tree of ${fileName(file)}`,
     );
     const how = describeTreeDifference(difference, on);
     return `${server}: ${fileName(file)} does not hold the znodes that the log builds: ${how}`;

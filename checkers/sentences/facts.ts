@@ -42,7 +42,7 @@ export const factSentences: Sentences<FactDetails> = {
     `${path} shows ${describeChange(change)}, but that transaction did something else`,
   "stat-lacks-change": ({ seen, change }) => `${shows(seen)} without ${describeChange(change)}`,
   "version-skipped": ({ seen, version, replaced }) =>
-    `${shows(seen)} in version ${version}, although it replaced version ${replaced}`,
+    `${shows(seen)} in version ${version}, although its request required version ${replaced}`,
   "name-given-again": ({ path, later, earlier }) =>
     `${nameOf(later)} got the name ${path}, which ${nameOf(earlier)} had got in another epoch`,
   "wrong-version": ({ seen, earlier, versions }) =>

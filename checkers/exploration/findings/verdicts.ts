@@ -105,7 +105,7 @@ const endings: { readonly [E in Exclude<Ending, "complete">]: string } = {
   time: "the time ran out before everything was explored; raise --time",
   memory: "the memory ran out before everything was explored; raise --memory, or use --spill",
   depth: "deeper states were not explored; raise --depth",
-  interrupted: "it was interrupted before everything was explored",
+  interrupted: "a signal stopped zabcheck before everything was explored",
 };
 
 /** Decides the verdict for each kind of property. */
@@ -196,11 +196,11 @@ class VerdictRules {
     if (triggered === 0) return this.#vacuous("its premise is false", where);
     if (cutOff > 0)
       return unknown(
-        `these bounds are too small to tell: every behaviour leaves them from ${plural(cutOff, "state")} in which the temporal property is still pending; widen the model's constraint; ${where}`,
+        `these bounds are too small to tell: the model's state constraint cuts off all paths from ${plural(cutOff, "state")} before the property is fulfilled; widen the constraint; ${where}`,
       );
     if (leaving === 0) return holds(`holds in every behaviour that fairness allows; ${where}`);
     return holds(
-      `holds within these bounds; from ${formatCount(leaving)} states a step leaves them before the temporal property is kept; ${where}`,
+      `holds within these bounds; from ${formatCount(leaving)} states a step leaves them before the property is fulfilled; ${where}`,
     );
   }
 

@@ -313,7 +313,7 @@ test("Ctrl-C ends an exploration, and says what it is still doing", async () => 
   const { code, stdout, stderr } = await child.ended;
   expect(code).toBe(2);
   expect(stderr).toContain("ending early: showing what was found so far; press again to quit at once");
-  expect(stdout).toContain("it was interrupted before everything was explored");
+  expect(stdout).toContain("a signal stopped zabcheck before everything was explored");
 });
 
 largeTest("the memory limit holds for the whole process, also with a folder to spill to", async () => {

@@ -80,6 +80,9 @@ function nameOf({ id, label }: FaultEvidence): string {
   return `${label} (fault ${id})`;
 }
 
+const missedBugHint =
+  "hint:   this run did not expose the seeded bug; try other seeds, more --time or other --faults";
+
 /** What a run prints at its end. */
 export function runTerminalSummary({ manifest, directory }: RunResult): TerminalSummary {
   const { verdicts, observations, seed, status, evidence, command, cluster, search } = manifest;
@@ -88,6 +91,8 @@ export function runTerminalSummary({ manifest, directory }: RunResult): Terminal
   const module = isModule(manifest.spec.workload) ? ["--workload", shortPath(manifest.spec.workload)] : [];
   const canShrink = (outcome === "violated" || outcome === "known-defect") && cluster.kind !== "connected";
   const election = manifest.spec["election"] === undefined ? suggestedElection(observations) : undefined;
+  const missedSeededBug =
+    outcome === "holds" && (manifest.spec["variant"] ?? manifest.spec["mutant"]) !== undefined;
   // What the workload is about comes first.
   const isOfRun = ({ name }: Verdict): number => Number(name === "run-coverage" || name === "recovery");
   return {
@@ -117,6 +122,7 @@ export function runTerminalSummary({ manifest, directory }: RunResult): Terminal
     outcome,
     about: `${titleOf(manifest)}, ${search === undefined ? `seed ${seed}` : describeSearch(search)}${status === "interrupted" ? "; ended early" : ""}`,
     next: [
+      ...(missedSeededBug ? [missedBugHint] : []),
       fileLine("report", `${directory}/report.html`),
       ...commandLines(
         canShrink

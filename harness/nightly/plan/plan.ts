@@ -184,7 +184,7 @@ const planSchema = fields({
 /** The JSON Schema of a plan, for editors. */
 export const planJsonSchema = (): object => z.toJSONSchema(planSchema, { io: "input" });
 
-const hint = "see: zabcheck nightly embedded --print";
+const hint = "expected a plan; for an example, see: zabcheck nightly embedded --print";
 
 /** Reads a plan from a file. Throws InputError with the file, the position, and what was expected there. */
 export async function readPlan(
