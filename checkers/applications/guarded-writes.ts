@@ -40,6 +40,7 @@ export function checkGuardedWrites(
     const hasOtherOwner = isBehind && ownerId(write) !== undefined && isSessionId(step.session);
     const isProven = knowsCandidates(step) ? own === undefined || isBehind : hasOtherOwner;
     const isWriterKnown = isSessionId(step.session) || competitors.has(step.session);
+    // If the owner's session or the writer's is unknown, they may be the same.
     const mayOwn = isFirst || lowest?.sessions.size === 0 || !isWriterKnown;
 
     if (isFirst && isPlaced) guarantee.checked();
@@ -100,10 +101,12 @@ function existenceTest(
   const writes = history.positioned.filter(({ outcome, op }) => outcome === "ok" && op !== "closeSession");
   const aliveAt = new Map(writes.map(({ session, zxid }) => [session, zxid]));
   const maybeDeleted = new Set(history.open.flatMap(writesOf).map(({ path }) => path));
-  return ({ znode, last, sessions }, { zxid }) =>
-    last.zxid >= zxid ||
-    facts.knowsAll(last.zxid, zxid) ||
-    (hasAllRequests === true &&
-      !maybeDeleted.has(znode) &&
-      [...sessions].some((session) => (aliveAt.get(session) ?? 0) > zxid));
+  return ({ znode, last, sessions }, { zxid }) => {
+    // It was seen later, or no unknown transaction can have deleted it since it was last seen.
+    if (last.zxid >= zxid || facts.knowsAll(last.zxid, zxid)) return true;
+    // A missing or unanswered request may have deleted it.
+    if (hasAllRequests !== true || maybeDeleted.has(znode)) return false;
+    // That leaves the end of its session, which a later success of that session rules out.
+    return [...sessions].some((session) => (aliveAt.get(session) ?? 0) > zxid);
+  };
 }

@@ -24,7 +24,7 @@ export interface ImpliedTenure extends Tenure {
   readonly served: Served[];
   /** Its request to delete its znode, if it surely had heard of no loss before. */
   release?: Step;
-  /** The newest zxid at which it was served, but may have stepped down unseen. */
+  /** The newest zxid at which it was served, but may have stepped down unseen; 0 if there is none. */
   doubtfulZxid: number;
 }
 
@@ -58,11 +58,10 @@ function traceTenure(
   candidacy: SeenCandidacy,
   moments: readonly HistoryMoment[],
   { events }: ZookeeperHistory,
-  { election, hasAllRequests = false }: ElectionOptions,
+  options: ElectionOptions,
 ): ImpliedTenure {
   const { session, zxid, reply } = candidacy.grants[0]!;
   const begin = { ...reply.read(), zxid };
-  const grants = new Set(candidacy.grants);
   const tenure: ImpliedTenure = {
     process: `session ${session}`,
     session,
@@ -73,24 +72,17 @@ function traceTenure(
     doubtfulZxid: 0,
   };
 
-  /** The server of the last grant, as long as the session cannot have learned of a loss since. */
-  let sureOn: string | undefined;
-  const first = firstThat(moments.length, (i) => moments[i]!.index >= begin.index);
-  for (let at = first; at < moments.length; at++) {
+  const belief = new OwnerBelief(candidacy, options);
+  const grantAt = firstThat(moments.length, (i) => moments[i]!.index >= begin.index);
+  for (let at = grantAt; at < moments.length; at++) {
     const moment = moments[at]!;
-    const { index } = moment;
-    const step = "answered" in moment ? moment.answered : undefined;
-    if (step !== undefined && grants.has(step)) sureOn = step.server;
-    const isSure = sureOn !== undefined && (hasAllRequests || sureOn === connectionOf(moment).server);
-    if (index > begin.index && endsTenure(candidacy, moment, election)) {
+    const isSure = belief.advanceTo(moment);
+    if (moment.index > begin.index && endsTenure(candidacy, moment, options.election)) {
+      const step = answeredAt(moment);
       if (isSure && step?.op === "delete") tenure.release = step;
-      tenure.end = events.at(step?.isWrite === true ? Math.max(begin.index, step.invokedAt) : index);
+      tenure.end = events.at(endIndex(moment, begin));
       break;
     }
-
-    const mayHaveMoved = "sessionEvent" in moment && !hasAllRequests;
-    const isNotified = "watch" in moment && [election, tenure.znode].includes(moment.watch.path);
-    if (mayHaveMoved || isNotified) sureOn = undefined;
 
     const served = successAt(moment);
     if (served === undefined) continue;
@@ -98,6 +90,49 @@ function traceTenure(
     else tenure.doubtfulZxid = Math.max(tenure.doubtfulZxid, served.zxid);
   }
   return tenure;
+}
+
+/** Tracks whether a session surely still believes that it is the owner. */
+class OwnerBelief {
+  readonly #grants: ReadonlySet<Step>;
+  /** A notification about one of these may make the application step down. */
+  readonly #alarmingPaths: readonly string[];
+  readonly #hasAllRequests: boolean;
+  /** The server of the last grant, as long as the session cannot have learned of a loss since. */
+  #grantedBy: string | undefined;
+
+  constructor({ grants, znode }: SeenCandidacy, { election, hasAllRequests = false }: ElectionOptions) {
+    this.#grants = new Set(grants);
+    this.#alarmingPaths = [election, znode];
+    this.#hasAllRequests = hasAllRequests;
+  }
+
+  /** Takes the session's next moment, and returns whether the belief is sure at that moment. */
+  advanceTo(moment: HistoryMoment): boolean {
+    const step = answeredAt(moment);
+    if (step !== undefined && this.#grants.has(step)) this.#grantedBy = step.server;
+    if (this.#grantedBy === undefined) return false;
+
+    // If requests are missing, a session that has moved may have learned of a loss from an unrecorded server.
+    const isSure = this.#hasAllRequests || this.#grantedBy === connectionOf(moment).server;
+    const mayHaveMoved = "sessionEvent" in moment && !this.#hasAllRequests;
+    const isNotified = "watch" in moment && this.#alarmingPaths.includes(moment.watch.path);
+    if (mayHaveMoved || isNotified) this.#grantedBy = undefined;
+    return isSure;
+  }
+}
+
+/**
+ * The index of a tenure's last event. A write may take effect as soon as it is sent, so its invocation
+ * counts, unless that came before the grant.
+ */
+function endIndex(last: HistoryMoment, begin: Event): number {
+  const step = answeredAt(last);
+  return step?.isWrite === true ? Math.max(begin.index, step.invokedAt) : last.index;
+}
+
+function answeredAt(moment: HistoryMoment): Step | undefined {
+  return "answered" in moment ? moment.answered : undefined;
 }
 
 function successAt(moment: HistoryMoment): Served | undefined {
@@ -119,11 +154,16 @@ function endsTenure({ znode, czxid }: SeenCandidacy, moment: HistoryMoment, elec
   if (step.op === "closeSession" || writesOf(step).some(replaces)) return true;
   // That is how a fenced owner finds out.
   if (step.op === "multi") return error !== undefined && mayHaveFailedCheck(step);
+  // Another czxid means that the znode was deleted and created again.
   if (path === znode) return error === "NoNode" || (stat !== undefined && stat.czxid !== czxid);
   return path === election && (error === "NoNode" || children?.includes(nodeName(znode)) === false);
 }
 
+/** True if a failed multi has failed at a `check`, or has one and does not show where it failed. */
 function mayHaveFailedCheck({ operations, results }: Step): boolean {
-  const failed = results?.findIndex((result) => result.op === "error" && result.error !== "ok") ?? -1;
-  return operations.some(({ op }, at) => op === "check" && (failed === -1 || at === failed));
+  for (const [at, result] of (results ?? []).entries()) {
+    // The operations before the one that failed have the error "ok".
+    if (result.op === "error" && result.error !== "ok") return operations[at]?.op === "check";
+  }
+  return operations.some(({ op }) => op === "check");
 }

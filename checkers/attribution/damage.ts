@@ -58,6 +58,7 @@ export class WrongData {
     this.#located = symptoms.filter(({ kind, zxid }) => kindsWithZxidRange.has(kind) && zxid !== undefined);
     this.#isTouched = this.#located.length === 0 ? () => true : touchedZnodes(this.#located, facts.events);
 
+    // A server spreads its data when it leads, unless its disk was wiped before.
     const leadingFromNs = servers.map((name) => {
       const ledNs = facts.leadsFrom(name, timeNs);
       return ledNs < this.#untilNs.get(name)! ? ledNs : Infinity;
@@ -73,15 +74,27 @@ export class WrongData {
 
   /** True if servers that work correctly on these data can produce the finding. */
   explains(finding: Finding): boolean {
-    const { kind, blame, path, timeNs = Infinity } = finding;
+    return this.#isAboutTheseData(finding) && this.#hasReached(finding);
+  }
+
+  /** Compares the finding's kind, time, znode and transactions with those of the wrong data. */
+  #isAboutTheseData(finding: Finding): boolean {
+    const { kind, path, timeNs = Infinity } = finding;
     if (findingKinds[kind] !== "data" || timeNs < this.#fromNs) return false;
     if (this.#concerns?.(finding) === false) return false;
     if (quorumLosses.has(kind) && this.defect.impact === "replicas diverge") return false;
     if (path !== undefined && !this.#isTouched(path)) return false;
     const hasRanges = kindsWithZxidRange.has(kind) && this.#located.length > 0;
-    if (hasRanges && !this.#located.some((symptom) => rangesOverlap(symptom, finding))) return false;
+    return !hasRanges || this.#located.some((symptom) => rangesOverlap(symptom, finding));
+  }
 
+  /**
+   * True if the blamed servers can have had the wrong data. A finding without a time counts as the latest.
+   */
+  #hasReached(finding: Finding): boolean {
+    const { kind, blame, timeNs = Infinity } = finding;
     if (this.#spreadNs < Infinity && timeNs >= this.#spreadNs) return true;
+    // Wrong data explain a loss on a quorum only after they have spread.
     if (quorumLosses.has(kind)) return false;
     const isReached = (server: ServerName): boolean => timeNs <= (this.#untilNs.get(server) ?? -Infinity);
     if ("all" in blame) return blame.all.every(isReached);

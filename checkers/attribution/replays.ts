@@ -2,6 +2,7 @@ import type {
   Finding,
   PlannedRestore,
   ServerDisk,
+  SnapshotFile,
   Transaction,
   TriggerKind,
   Zxid,
@@ -75,6 +76,7 @@ function restorePatterns({ snapshot, transactions }: PlannedRestore): readonly P
   const { failure, harmed } = new AclReplay(acls, changes);
   const lacksAcl = new AclReplay(acls, []).harmed.length > 0;
 
+  // A lost orphan shows as a missing subtree, or as a difference in its parent.
   const isOrphaned = (finding: Finding): boolean => {
     const { path = "", field } = differenceIn(finding) ?? {};
     return orphans.some((orphan) =>
@@ -125,10 +127,11 @@ function stalePzxidPatterns({ snapshot }: PlannedRestore, { logs }: ServerDisk):
  * sent the snapshot. Then the committed log alone decides.
  */
 function loadPatterns(
-  { zxid, isReceived, finishedAt, lacksAcl }: LoadedSnapshot,
+  load: LoadedSnapshot,
   { snapshots }: ServerDisk,
   committed: { readonly after: Zxid; readonly changes: readonly LoggedChange[] },
 ): readonly Pattern[] {
+  const { zxid, isReceived, finishedAt, lacksAcl } = load;
   // A learner writes what it has received to its disk at once. If that file is lost, the next one bounds the
   // range.
   const file = snapshots.find(
@@ -137,12 +140,12 @@ function loadPatterns(
   );
   const acls = isReceived ? undefined : file?.readAcls?.();
   const later = committed.changes.filter((change) => change.zxid > zxid);
+  // A snapshot can also hold a part of the transaction after its last one.
   const upTo = (end: Zxid): readonly LoggedChange[] => later.filter((change) => change.zxid <= end + 1);
-  const end =
-    finishedAt ??
-    Math.min(file === undefined ? zxid : lastShown(file), isReceived ? zxid + unseenMax : Infinity);
 
-  const parents = orphansOf(upTo(end), (path) => acls?.idByPath.has(path) ?? true).map(parentPath);
+  const parents = orphansOf(upTo(fuzzyEnd(load, file)), (path) => acls?.idByPath.has(path) ?? true).map(
+    parentPath,
+  );
   const patterns: Pattern[] = [];
   if (parents.length > 0)
     patterns.push({ kind: "parent-recreated-in-replay", fits: concernsSubtrees(parents) });
@@ -171,9 +174,18 @@ function loadPatterns(
   return patterns;
 }
 
+/** The last transaction that a loaded snapshot is taken to hold. */
+function fuzzyEnd({ zxid, isReceived, finishedAt }: LoadedSnapshot, file: SnapshotFile | undefined): Zxid {
+  if (finishedAt !== undefined) return finishedAt;
+  if (file === undefined) return zxid;
+  // For a received snapshot, the file may be a much later one.
+  return isReceived ? Math.min(lastShown(file), zxid + unseenMax) : lastShown(file);
+}
+
 /** If these changes replace the ACL of a znode, any znode to which they give one can lose it. */
 function pathsWithAclAtRisk(changes: readonly LoggedChange[]): readonly string[] {
   const given = changes.filter((change) => "acl" in change).map(({ path }) => path);
+  // A deletion counts if the path is used again later.
   const replaces = changes.some(
     ({ type, path }, at) =>
       type === "setACL" ||

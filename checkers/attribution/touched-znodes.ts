@@ -22,7 +22,8 @@ export function touchedZnodes(
     if (!writes.has(f) || type === "invoke" || type === "fail") continue;
     for (const { path, mode = "persistent" } of partsOf(value).map(fieldsOf)) {
       const mayVanish = mode !== "persistent" && mode !== "persistent-sequential";
-      if (typeof path !== "string" || !(type === "info" || isNamed(zxid) || mayVanish)) continue;
+      const mayBeNamed = type === "info" || isNamed(zxid) || mayVanish;
+      if (typeof path !== "string" || !mayBeNamed) continue;
       // The name of a sequential znode depends on all its siblings.
       touched.add(String(mode).includes("sequential") ? parentPath(path) : path);
       parents.add(parentPath(path));

@@ -32,7 +32,11 @@ function firstOvertaking(
   });
   return before.slice(barrier + 1).find((link) => {
     const isOfLearner = link.learner === late.learner || link.leader === late.learner;
-    return isOfLearner && !isAbandoned(link) && (link.end > late.begin || (link.epoch ?? 0) > late.accepted);
+    if (!isOfLearner || isAbandoned(link)) return false;
+    const outlastsGreeting = link.end > late.begin;
+    // A greeting that was sent after this connection would name at least its epoch as accepted.
+    const hasNewerEpoch = (link.epoch ?? 0) > late.accepted;
+    return outlastsGreeting || hasNewerEpoch;
   });
 }
 

@@ -231,13 +231,12 @@ function examineServer(
 function likelyRelease(all: readonly GivenServer[]): string {
   const disks = all.flatMap(({ disk }) => disk ?? []);
   const snapshots = disks.flatMap((disk) => disk.snapshots);
-  const isOld =
-    snapshots.length > 0 &&
-    snapshots.every(
-      ({ zxid, invalid, digest, configuration }) =>
-        zxid > 0 && (invalid ?? digest ?? configuration) === undefined,
-    ) &&
-    disks.every(({ logs }) => logs.every(({ records }) => records[0]?.digest === undefined));
+  const hasOnlyOldSnapshots = snapshots.every(
+    ({ zxid, invalid, digest, configuration }) =>
+      zxid > 0 && [invalid, digest, configuration].every((sign) => sign === undefined),
+  );
+  const logsDigests = disks.some(({ logs }) => logs.some(({ records }) => records[0]?.digest !== undefined));
+  const isOld = snapshots.length > 0 && hasOnlyOldSnapshots && !logsDigests;
   return isOld ? "3.4.14" : defaultRelease;
 }
 

@@ -25,6 +25,7 @@ export class Replicas {
   /** `voters` are their names; by default the newest configuration on the disks decides. */
   constructor(servers: readonly ExaminedServer[], voters: readonly string[] | undefined) {
     const ids = configuredVoters(servers.flatMap(({ disk }) => disk ?? []));
+    // A server counts as a voter unless something shows that it is not one.
     const votes = ({ name, id }: ExaminedServer): boolean =>
       voters?.includes(name) ?? (id === undefined || ids === undefined || ids.has(id));
     const size = voters?.length ?? ids?.size ?? (isStandalone(servers) ? 1 : undefined);
@@ -99,7 +100,8 @@ function missingFilesOf({
   const { zxid } = status ?? {};
   const settings = (disk.configurations ?? []).join("\n");
   const hasOneFolder = /^\s*dataDir\b/m.test(settings) && !/^\s*dataLogDir\b/m.test(settings);
-  const hasNone = hasEmptyFolder === true || hasOneFolder || zxid === newest;
-  const hasMore = zxid !== undefined && zxid > newest && counterOf(zxid) > 0;
-  return hasNone && !hasMore ? undefined : { part: "dataLogDir", server };
+  const seemsToHaveNoLog = hasEmptyFolder === true || hasOneFolder || zxid === newest;
+  // A zxid with the counter 0 only begins an epoch, and is in no log.
+  const isAheadOfFiles = zxid !== undefined && zxid > newest && counterOf(zxid) > 0;
+  return seemsToHaveNoLog && !isAheadOfFiles ? undefined : { part: "dataLogDir", server };
 }

@@ -48,13 +48,14 @@ export function predictStart(disk: ServerDisk, conditions: StartConditions): Sta
   if ("starts" in choice) return choice;
   const { snapshot } = choice;
 
-  const zxid = replayLogs(logs, snapshot?.zxid ?? 0, conditions);
+  const snapshotZxid = snapshot?.zxid ?? 0;
+  const zxid = replayLogs(logs, snapshotZxid, conditions);
   if (typeof zxid !== "number") return zxid;
 
   const problem =
     (snapshot && checkAcls(disk, snapshot, conditions.release)) ??
     checkEpochs(disk, zxid) ??
-    checkUnknownLimit(logsAfter(logs, snapshot?.zxid ?? 0), conditions);
+    checkUnknownLimit(logsAfter(logs, snapshotZxid), conditions);
   return problem ?? { starts: "yes", zxid, snapshot };
 }
 
@@ -130,10 +131,12 @@ function checkEpochs(disk: ServerDisk, zxid: Zxid): Problem | undefined {
 
 /** QuorumPeerConfig.isDistributed and QuorumPeer.start. */
 function checkMembership({ id, configurations = [], dynamicConfiguration }: ServerDisk): Problem | undefined {
+  // The ids in lines such as "server.1=zk1:2888:3888".
   const membersIn = (text: string): ReadonlySet<number> =>
     new Set([...text.matchAll(/^\s*server\.(\d+)\s*[=:]/gm)].map(([, number]) => Number(number)));
   const all = configurations.join("\n");
   const members = membersIn(dynamicConfiguration ?? all);
+  // With fewer members the server runs standalone, and its id does not matter.
   const membersMin = /^\s*standaloneEnabled\s*=\s*false/m.test(all) ? 1 : 2;
   if (id === undefined || members.size < membersMin || members.has(id)) return undefined;
   if (membersIn(all).has(id))
@@ -182,6 +185,7 @@ function checkAcls(
 /** Including the files that only have the name of a log. */
 function allLogs(disk: ServerDisk): readonly LogRuns[] {
   const others = (disk.strange ?? []).flatMap(({ path, reason }): readonly LogRuns[] => {
+    // "log.100000001.bak" matches, too.
     const hex = /^log\.([0-9a-f]+)/.exec(fileName(path))?.[1];
     if (hex === undefined) return [];
     const end = { kind: "damaged", offset: 0, reason } as const;

@@ -33,7 +33,9 @@ export function bestFirst<Item>(
   });
 }
 
-function groupsOf({ name, log }: GivenServer): readonly (WarningGroup & { readonly server: string })[] {
+type ServerWarnings = WarningGroup & { readonly server: string };
+
+function groupsOf({ name, log }: GivenServer): readonly ServerWarnings[] {
   return (log?.warnings ?? []).map((group) => ({ ...group, server: name }));
 }
 
@@ -41,10 +43,7 @@ function groupsOf({ name, log }: GivenServer): readonly (WarningGroup & { readon
  * The warning that best explains why a server does not serve. Sometimes only the other end of a connection
  * logs it.
  */
-export function explanationFor(
-  server: GivenServer,
-  all: readonly GivenServer[],
-): (WarningGroup & { readonly server: string }) | undefined {
+export function explanationFor(server: GivenServer, all: readonly GivenServer[]): ServerWarnings | undefined {
   const { state, sinceMs = Infinity } = server.log?.facts?.last ?? {};
   const ofServer = groupsOf(server).filter(({ kind, isUnresolved }) => kind !== "notice" && isUnresolved);
   const ofOthers = all
@@ -68,30 +67,7 @@ export function warningsOf(servers: readonly GivenServer[]): readonly EnsembleWa
     .flatMap(({ log }) => log?.events ?? [])
     .filter(({ kind }) => kind === "starts").length;
   const merged = [...groupBy(servers.flatMap(groupsOf), ({ template }) => template).values()].map(
-    (groups) => {
-      const first = groups[0]!;
-      const times = groups
-        .flatMap(({ firstMs, lastMs }) => [firstMs, lastMs])
-        .filter((ms) => ms !== undefined);
-      times.sort((a, b) => a - b);
-      const count = groups.reduce((sum, group) => sum + group.count, 0);
-      const outages = groups.reduce((sum, group) => sum + group.outages, 0);
-      const isChance = count > countPerOutageMax * outages;
-      const exceedsRestarts =
-        first.kind !== "notice" &&
-        !first.isChecked &&
-        groups.some((group) => group.outages > starts + unseenStartsMax);
-      const warning = {
-        servers: groups.map(({ server }) => server),
-        quote: first.quote,
-        count,
-        firstMs: times[0],
-        lastMs: times.at(-1),
-        outages: isChance ? 0 : outages,
-        isAlarming: isAlarming(first) || exceedsRestarts,
-      };
-      return { first, warning };
-    },
+    (groups) => ({ first: groups[0]!, warning: mergeGroups(groups, starts) }),
   );
   return bestFirst(merged, ({ first, warning }) => [
     warning.isAlarming,
@@ -100,6 +76,30 @@ export function warningsOf(servers: readonly GivenServer[]): readonly EnsembleWa
     // One failure often logs several lines, and that with the exception says most.
     warning.count * (first.hasException ? 3 : 1),
   ]).map(({ warning }) => warning);
+}
+
+/** Merges the groups of one template. `starts` counts the starts of servers in all logs. */
+function mergeGroups(groups: readonly ServerWarnings[], starts: number): EnsembleWarning {
+  const first = groups[0]!;
+  const times = groups.flatMap(({ firstMs, lastMs }) => [firstMs, lastMs]).filter((ms) => ms !== undefined);
+  times.sort((a, b) => a - b);
+  const count = groups.reduce((sum, group) => sum + group.count, 0);
+  const outages = groups.reduce((sum, group) => sum + group.outages, 0);
+  const isChance = count > countPerOutageMax * outages;
+  // Even a usual warning is alarming if it precedes more outages than restarts can explain.
+  const exceedsRestarts =
+    first.kind !== "notice" &&
+    !first.isChecked &&
+    groups.some((group) => group.outages > starts + unseenStartsMax);
+  return {
+    servers: groups.map(({ server }) => server),
+    quote: first.quote,
+    count,
+    firstMs: times[0],
+    lastMs: times.at(-1),
+    outages: isChance ? 0 : outages,
+    isAlarming: isAlarming(first) || exceedsRestarts,
+  };
 }
 
 const reportedMax = 3;

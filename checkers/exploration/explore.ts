@@ -90,24 +90,43 @@ export function notSelected(name: string): ExplorationResult["notChecked"][numbe
   return { name, reason: "not selected" };
 }
 
+/** The options that all threads and the result must agree on, with their defaults. */
+interface Settings {
+  readonly view: boolean;
+  readonly symmetry: boolean;
+  readonly deadlock: boolean;
+  readonly workers: number;
+  /**
+   * The audit during the search. If the option was omitted, `completeAudit` may audit the rest afterwards.
+   */
+  readonly audit: "sample" | "all";
+}
+
+function settingsOf(options: ExplorationOptions): Settings {
+  return {
+    view: options.view === true,
+    symmetry: options.symmetry === true,
+    deadlock: options.deadlock === true,
+    workers: workersOf(options),
+    audit: options.audit ?? "sample",
+  };
+}
+
 async function runSearch(
   subject: ModelDefinition | Model<unknown>,
   model: Model<unknown>,
   options: ExplorationOptions,
   spill: string | null,
 ): Promise<ExplorationResult> {
-  const workers = workersOf(options);
+  const { view, symmetry, deadlock, workers, audit } = settingsOf(options);
   const reference = workers === 1 ? undefined : await referenceOf(subject, model, options);
-  const view = options.view === true;
-  const symmetry = options.symmetry === true;
-  const identity = (): ExplorationIdentity =>
-    identityOf(model, { ...options, symmetry, view, deadlock: options.deadlock === true });
+  const identity = (): ExplorationIdentity => identityOf(model, { ...options, symmetry, view, deadlock });
 
   const values = makeValueLog();
   if (options.resume !== undefined) readCheckpointValues(options.resume, identity(), values);
   const program = new Program(model, values, {
     view,
-    audit: options.audit ?? "sample",
+    audit,
     observe: options.observe,
     permutations: symmetry ? symmetriesOf(model) : [],
     isShared: workers > 1 || options.checkpoint !== undefined,
@@ -153,10 +172,11 @@ async function searchBreadthFirst(
     options.checkpoint === undefined
       ? undefined
       : new Checkpoints(options.checkpoint, identity(), memory, spill, secondsBefore);
+  const { deadlock, workers } = settingsOf(options);
   const searchOptions: SearchOptions = {
-    deadlock: options.deadlock === true,
+    deadlock,
     worker: 0,
-    workers: workersOf(options),
+    workers,
     memoryBytesMax: memoryMax(options),
     spill,
     depthMax: options.depthMax ?? Number.POSITIVE_INFINITY,
@@ -164,35 +184,31 @@ async function searchBreadthFirst(
   };
 
   // This thread adds the initial states. With several workers it does nothing else.
-  const first = new BreadthFirst(program, memory, { ...searchOptions, workers: 1 });
-  if (options.resume === undefined) first.begin();
-  const stopWatching = watch(first, memory, options);
+  const mainSearch = new BreadthFirst(program, memory, { ...searchOptions, workers: 1 });
+  if (options.resume === undefined) mainSearch.begin();
+  const stopWatching = watch(mainSearch, memory, options);
   let findings: readonly ViolatingStep[];
   try {
     findings =
       reference === undefined
-        ? await searchOnThisThread(first)
-        : await searchInWorkers(first, {
-            reference,
-            memory,
-            identity,
-            searchOptions,
-            secondsBefore,
-            options,
-          });
+        ? await searchOnThisThread(mainSearch)
+        : await searchInWorkers(mainSearch, { ...setup, reference, searchOptions, secondsBefore }, options);
   } finally {
     stopWatching();
-    first.close();
+    mainSearch.close();
   }
 
   const seconds = secondsBefore + (performance.now() - started) / 1000;
-  first.visited.refresh();
+  mainSearch.visited.refresh();
   // Reads values that only workers have met. They are needed only to show what was found.
   if (findings.length > 0) program.catchUp();
-  const { visited, frontier, parentBytes } = first;
+  const { visited, frontier, parentBytes } = mainSearch;
   const { unexpanded } = frontier;
-  const searched = { program, memory, visited, elapsedMs: performance.now() - started };
-  return conclude(searched, options, {
+  return conclude(options, {
+    program,
+    memory,
+    visited,
+    elapsedMs: performance.now() - started,
     violation: chosenViolation(program, memory, findings, unexpanded),
     seconds,
     unexpanded,
@@ -201,31 +217,42 @@ async function searchBreadthFirst(
   });
 }
 
+/** What a search of either mode leaves behind. */
+interface FinishedSearch extends Pick<
+  Ended,
+  "violation" | "seconds" | "unexpanded" | "visitedBytes" | "frontierBytes" | "walks"
+> {
+  readonly program: Program;
+  readonly memory: SharedMemory;
+  readonly visited: Explored["visited"];
+  /** Unlike `seconds`, this leaves out the time before a resumed checkpoint. */
+  readonly elapsedMs: number;
+}
+
 /** Completes the audit, checks the graph of all states, and builds the result. */
-async function conclude(
-  searched: Pick<Explored, "program" | "visited" | "elapsedMs"> & { readonly memory: SharedMemory },
-  options: ExplorationOptions,
-  searchResult: Pick<
-    Ended,
-    "violation" | "seconds" | "unexpanded" | "visitedBytes" | "frontierBytes" | "walks"
-  >,
-): Promise<ExplorationResult> {
-  const { program, memory } = searched;
-  const { mode = "breadth-first", view = false, symmetry = false, deadlock = false, workers = 1 } = options;
+async function conclude(options: ExplorationOptions, search: FinishedSearch): Promise<ExplorationResult> {
+  const { program, memory, visited, elapsedMs, ...searchResult } = search;
+  const { view, symmetry, deadlock, workers } = settingsOf(options);
+  const { mode = "breadth-first" } = options;
   const control = new Int32Array(memory.control);
-  const explored = {
-    ...searched,
+  const explored: Explored = {
+    program,
+    visited,
+    elapsedMs,
     isComplete: control[word.stop] === stopReason.none,
     isInMemory: control[word.runs] === 0,
   };
-  const audited = await withAllAudited(explored, control, options);
+  const audited = await completeAudit(explored, control, options);
   const checked = await checkWholeGraph(audited, options);
   for (const each of new Set([program, audited.program])) each.auditor.finish();
   return summarise({ program, memory, mode, view, symmetry, deadlock, workers, ...searchResult, ...checked });
 }
 
-/** The search again with every state audited, if that is wanted and cheap. Otherwise the given search. */
-async function withAllAudited(
+/**
+ * Repeats the search with every state audited, if no audit was chosen and that is cheap, and updates the
+ * count of audited states in `control`. Returns the repeated search, or else the given one.
+ */
+async function completeAudit(
   explored: Explored,
   control: Int32Array,
   options: ExplorationOptions,
@@ -237,11 +264,11 @@ async function withAllAudited(
   if (options.module === undefined && (await isBuiltIn(program.model.name))) return explored;
 
   const startMs = performance.now();
-  const again = await auditAllIfCheap(explored, options);
+  const repeated = await auditAllIfCheap(explored, options);
   const elapsedMs = explored.elapsedMs + performance.now() - startMs;
-  if (again === undefined) return { ...explored, elapsedMs };
-  control[word.audited] = again.control[word.audited]!;
-  return { ...explored, program: again.program, visited: again.visited, elapsedMs };
+  if (repeated === undefined) return { ...explored, elapsedMs };
+  control[word.audited] = repeated.control[word.audited]!;
+  return { ...explored, program: repeated.program, visited: repeated.visited, elapsedMs };
 }
 
 /** The default length of a random walk, in steps. */
@@ -253,13 +280,19 @@ async function simulate(
   memory: SharedMemory,
   options: ExplorationOptions,
 ): Promise<ExplorationResult> {
-  const { depthMax = walkStepsMax, seed = 0, deadlock = false } = options;
+  const { depthMax = walkStepsMax, seed = 0 } = options;
+  const { deadlock } = settingsOf(options);
+  // A time limit replaces the default number of walks.
   const walksMax =
     options.walksMax ?? (options.timeMs === undefined ? walksMaxDefault : Number.POSITIVE_INFINITY);
   const search = new Simulation(program, memory, { deadlock, depthMax, memoryBytesMax: memoryMax(options) });
   const elapsedMs = await timed(() => search.run(seed, walksMax), watch(search, memory, options));
   const { visited, finding } = search;
-  return conclude({ program, memory, visited, elapsedMs }, options, {
+  return conclude(options, {
+    program,
+    memory,
+    visited,
+    elapsedMs,
     violation: finding && (await shortenPath(program.model, finding, options.signal)),
     seconds: elapsedMs / 1000,
     unexpanded: 0,
@@ -347,29 +380,26 @@ async function searchOnThisThread(search: BreadthFirst): Promise<readonly Violat
   return search.findings;
 }
 
-interface WorkerSetup {
+interface WorkerSetup extends SearchSetup {
   readonly reference: ModelReference;
-  readonly memory: SharedMemory;
-  readonly identity: () => ExplorationIdentity;
   readonly searchOptions: SearchOptions;
   readonly secondsBefore: number;
-  readonly options: ExplorationOptions;
 }
 
-async function searchInWorkers(first: BreadthFirst, setup: WorkerSetup): Promise<readonly ViolatingStep[]> {
-  if (first.control[word.done] !== 0) return first.findings;
-  const { deadlock, workers, memoryBytesMax, depthMax, spill } = setup.searchOptions;
-  const directory = setup.options.checkpoint;
+async function searchInWorkers(
+  mainSearch: BreadthFirst,
+  setup: WorkerSetup,
+  options: ExplorationOptions,
+): Promise<readonly ViolatingStep[]> {
+  if (mainSearch.control[word.done] !== 0) return mainSearch.findings;
+  const { workers, memoryBytesMax, depthMax, spill } = setup.searchOptions;
+  const directory = options.checkpoint;
   const orders = Array.from({ length: workers }, (_, worker) => ({
     engine: engineVersion,
     model: setup.reference,
     memory: setup.memory,
-    view: setup.options.view === true,
-    audit: setup.options.audit ?? "sample",
-    symmetry: setup.options.symmetry === true,
-    deadlock,
+    ...settingsOf(options),
     worker,
-    workers,
     memoryBytesMax,
     depthMax,
     spill,
@@ -379,5 +409,5 @@ async function searchInWorkers(first: BreadthFirst, setup: WorkerSetup): Promise
         : { directory, identity: setup.identity(), secondsBefore: setup.secondsBefore },
   }));
   const reports = await runWorkers(orders);
-  return [...first.findings, ...reports.flatMap(({ findings }) => findings)];
+  return [...mainSearch.findings, ...reports.flatMap(({ findings }) => findings)];
 }

@@ -1,6 +1,9 @@
 import type { TimedOperation } from "./operations.ts";
 import type { Oracle } from "./oracle.ts";
 
+/** Earlier than every call. */
+const noCut = -1;
+
 export interface Minimised {
   /** Indexes of the operations that are needed for the failure, ascending. */
   readonly kept: readonly number[];
@@ -47,10 +50,10 @@ export function minimise<State>(
       kept: withEarliest(involved.length > 0 ? others : answered, earliest),
       isMinimal: false,
       from,
-      cut: -1,
+      cut: noCut,
     };
-  const kept = fails([]) ? [] : quickXplain([], false, window, fails);
-  return { kept: withEarliest(kept, earliest), isMinimal: !oracle.isOutOfTime, from, cut: -1 };
+  const kept = quickXplain(window, fails);
+  return { kept: withEarliest(kept, earliest), isMinimal: !oracle.isOutOfTime, from, cut: noCut };
 }
 
 /**
@@ -82,14 +85,16 @@ function minimiseRecent<State>(
   ends.sort((a, b) => a - b);
 
   for (let span = 1; ; span *= 2) {
+    // A level is a number of completions. Each round moves the cut twice as far back.
     const level = Math.max(0, ends.length - 1 - span);
-    const cut = level === 0 ? -1 : (ends[level - 1] as number);
+    const cut = level === 0 ? noCut : (ends[level - 1] as number);
     const byKey = new Map([[specification.key(specification.initial), specification.initial]]);
     if (level > 0)
       for (const state of statesByLevel.get(level) ?? []) byKey.set(specification.key(state), state);
     const from = [...byKey.values()];
 
     const recent = [...operations.keys()].filter((at) => (operations[at] as TimedOperation).return > cut);
+    // An operation that spans the cut may already be part of a state in `from`, so it stays relaxed.
     const strict = recent.filter(
       (at) => at !== earliest && (operations[at] as TimedOperation).call > cut && isAnswered(operations, at),
     );
@@ -99,7 +104,7 @@ function minimiseRecent<State>(
       return oracle.failsFromAll(relaxAllExcept(part, keeps, oracle), from) ?? false;
     };
     if (from.length <= statesMax && (operations[earliest] as TimedOperation).call > cut && fails(strict)) {
-      const kept = fails([]) ? [] : quickXplain([], false, strict, fails);
+      const kept = quickXplain(strict, fails);
       return { kept: withEarliest(kept, earliest), isMinimal: !oracle.isOutOfTime, from, cut };
     }
     if (level === 0 || oracle.isOutOfTime) return undefined;
@@ -125,20 +130,25 @@ function failingWindow(
   return undefined;
 }
 
+/** A minimal subset of the candidates that fails. All of them together must fail. */
 function quickXplain(
-  background: readonly number[],
-  backgroundGrew: boolean,
   candidates: readonly number[],
   fails: (kept: readonly number[]) => boolean,
 ): readonly number[] {
-  if (backgroundGrew && fails(background)) return [];
-  if (candidates.length <= 1) return candidates;
-  const middle = candidates.length >>> 1;
-  const older = candidates.slice(0, middle);
-  const newer = candidates.slice(middle);
-  const fromOlder = quickXplain([...background, ...newer], true, older, fails);
-  const fromNewer = quickXplain([...background, ...fromOlder], fromOlder.length > 0, newer, fails);
-  return [...fromOlder, ...fromNewer];
+  /** What `background` needs from `part` in order to fail. */
+  const needed = (background: readonly number[], part: readonly number[]): readonly number[] =>
+    fails(background) ? [] : bisect(background, part);
+
+  /** Like `needed`, for a background that is known not to fail by itself. */
+  const bisect = (background: readonly number[], part: readonly number[]): readonly number[] => {
+    if (part.length <= 1) return part;
+    const middle = part.length >>> 1;
+    const newer = part.slice(middle);
+    const fromOlder = needed([...background, ...newer], part.slice(0, middle));
+    if (fromOlder.length === 0) return bisect(background, newer);
+    return [...fromOlder, ...needed([...background, ...fromOlder], newer)];
+  };
+  return needed([], candidates);
 }
 
 /** Drops the other reads, and makes the other writes unanswered. */

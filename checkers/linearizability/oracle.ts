@@ -56,7 +56,7 @@ export class Oracle<State> {
     if (this.isOutOfTime) return undefined;
     const decision = decideSpecialised(specification, operations)?.decision;
     if (decision !== undefined) return decision.verdict === "violated";
-    const { outcome } = this.#search(operations, specification, false).search.result;
+    const { outcome } = this.#search(operations, specification, { exact: false }).result;
     return outcome === "unknown" ? undefined : outcome === "violated";
   }
 
@@ -68,8 +68,8 @@ export class Oracle<State> {
     const plain: SequentialSpecification<State> = Object.create(this.specification, {
       restrictedTo: { value: undefined },
     });
-    const { search } = this.#search(operations, plain, true);
-    if (search.result.outcome !== "violated") return undefined;
+    const { search, result } = this.#search(operations, plain, { exact: true });
+    if (result.outcome !== "violated") return undefined;
     return search.statesByLevel() as ReadonlyMap<number, ReadonlySet<State>>;
   }
 
@@ -78,10 +78,10 @@ export class Oracle<State> {
    * time ran out.
    */
   longest(operations: readonly TimedOperation[], earliest: number): readonly (readonly number[])[] {
-    const { search, indexes } = this.#search(operations, this.specification, true);
-    const { result } = search;
+    const { result, indexes } = this.#search(operations, this.specification, { exact: true });
     if (result.outcome === "violated")
       return result.longest.map((order) => order.map((at) => indexes[at] as number));
+    // The search gave no orders. A specialised checker may find one if that operation need not have happened.
     const explained = operations.map((operation, at) =>
       at === earliest ? { ...operation, return: Infinity } : operation,
     );
@@ -92,21 +92,20 @@ export class Oracle<State> {
   #search(
     operations: readonly TimedOperation[],
     specification: SequentialSpecification<State>,
-    exact: boolean,
+    { exact }: { readonly exact: boolean },
   ): Searched {
     const { problem, indexes } = buildProblem(operations, specification);
     const deadline = Math.min(this.#deadline, performance.now() + oneQuestionMs);
     const search = new Search(problem, exact);
     const result = search.run({ deadline, bytesMax });
-    return { search: { result, statesByLevel: () => search.statesByLevel() }, indexes };
+    return { search, result, indexes };
   }
 }
 
 interface Searched {
-  readonly search: {
-    readonly result: SearchResult;
-    statesByLevel(): ReadonlyMap<number, ReadonlySet<unknown>>;
-  };
+  readonly search: { statesByLevel(): ReadonlyMap<number, ReadonlySet<unknown>> };
+  readonly result: SearchResult;
+  /** For each operation of the search, its index among the given ones. */
   readonly indexes: Int32Array;
 }
 

@@ -66,14 +66,17 @@ export class EventList {
   /** Throws InputError for events that break a rule of histories. */
   end(format: Format, readerWarnings: readonly string[]): ParsedHistory {
     const warnings = [...readerWarnings];
-    const first = this.#places[0]?.index;
-    const hasIndexes = this.#hasIndexes();
+    const firstIndex = this.#places[0]?.index ?? 0;
+    const hasIndexes = this.length > 0 && this.#hasIndexes();
     this.#setTimes(warnings);
-    const begunBefore = this.#completeOperations(!hasIndexes || (first as number) > 0, warnings);
-    const keepsIndexes = hasIndexes && (first as number) >= begunBefore;
+    // Only numbers that start at 0 prove that the file has the beginning of the history.
+    const mayBeginLate = !hasIndexes || firstIndex > 0;
+    const begunBefore = this.#completeOperations(mayBeginLate, warnings);
+    // The inserted invocations need free numbers below the first one. Otherwise all events are renumbered.
+    const keepsIndexes = hasIndexes && firstIndex >= begunBefore;
     this.#events.forEach((event, at) => {
       const indexInFile = this.#places[at]?.index;
-      event.index = !keepsIndexes ? at : (indexInFile ?? (first as number) - begunBefore + at);
+      event.index = !keepsIndexes ? at : (indexInFile ?? firstIndex - begunBefore + at);
     });
 
     const indexes = this.#events.map(({ index }) => index);
@@ -81,8 +84,7 @@ export class EventList {
     const locate = ({ index }: Pick<Event, "index">): string => `${this.#file}:${lineOf(index)}`;
     const rules = new HistoryRules(locate);
     for (const event of this.#events) if (event.process !== bystander) rules.check(event);
-    const isExcerpt =
-      begunBefore > 0 || (keepsIndexes && (first as number) > 0 && !fileOfOneKey.test(this.#file));
+    const isExcerpt = begunBefore > 0 || (keepsIndexes && firstIndex > 0 && !fileOfOneKey.test(this.#file));
     return {
       format,
       events: this.#events,
@@ -110,14 +112,19 @@ export class EventList {
 
   #setTimes(warnings: string[]): void {
     const times = inNanoseconds(this.#places.map(({ time }) => time));
+    // The latest time that was read, and the corrected time of the previous event.
     let latest = -Infinity;
     let last = -Infinity;
     let backwardJumps = 0;
     let firstJumpLine = 0;
     let ties = 0;
     this.#events.forEach((event, at) => {
+      // An event without a time comes 1 ns after the one before it.
       const time = times[at] ?? (at === 0 ? 0 : last + 1);
-      if (time < latest && backwardJumps++ === 0) firstJumpLine = this.#places[at]?.line ?? 0;
+      if (time < latest) {
+        if (backwardJumps === 0) firstJumpLine = this.#places[at]?.line ?? 0;
+        backwardJumps++;
+      }
       const isTie = times[at] !== undefined && this.#places[at]?.time === this.#places[at - 1]?.time;
       if (isTie && event.type === "invoke" && this.#events[at - 1]?.type !== "invoke") ties++;
       latest = Math.max(latest, time);
@@ -126,15 +133,15 @@ export class EventList {
     });
 
     if (ties > 0) {
-      const what = `invocations that have the time of the response before them: ${ties}`;
+      const problem = `invocations that have the time of the response before them: ${ties}`;
       warnings.push(
-        `${this.#file}: ${what}; the order of the lines counts, so it must be that of the events`,
+        `${this.#file}: ${problem}; the order of the lines counts, so it must be that of the events`,
       );
     }
     if (backwardJumps === 0) return;
-    const more = backwardJumps > 1 ? ` and ${backwardJumps - 1} times more` : "";
+    const repeats = backwardJumps > 1 ? ` and ${backwardJumps - 1} times more` : "";
     warnings.push(
-      `${this.#file}:${firstJumpLine}: time goes backwards here${more}; the events are taken in the order of their lines`,
+      `${this.#file}:${firstJumpLine}: time goes backwards here${repeats}; the events are taken in the order of their lines`,
     );
   }
 
@@ -163,12 +170,12 @@ export class EventList {
       seen.add(process);
     });
     if (stray.size > 0) {
-      const what = `${stray.size} info events that complete no operation were left out`;
-      warnings.push(`${this.#file}: ${what}`);
+      const problem = `${stray.size} info events that complete no operation were left out`;
+      warnings.push(`${this.#file}: ${problem}`);
     }
     if (begunBefore.size > 0) {
-      const what = `${begunBefore.size} operations have no invocation: they count as begun before the first event`;
-      warnings.push(`${this.#file}: ${what}`);
+      const problem = `${begunBefore.size} operations have no invocation: they count as begun before the first event`;
+      warnings.push(`${this.#file}: ${problem}`);
     }
     if (stray.size + begunBefore.size === 0) return 0;
 
@@ -197,6 +204,7 @@ function invocationOf(
   example: Json | undefined,
   time: number,
 ): MutableEvent {
+  // Jepsen invokes the read of one key with [key, null].
   const isKeyed =
     Array.isArray(example) && example.length === 2 && example[1] === null && Array.isArray(value);
   const asksForValue = example === undefined ? f === "read" : example === null;

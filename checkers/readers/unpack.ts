@@ -26,6 +26,32 @@ export function unpackedBytesOf(path: string): number {
   return noted.length < 4 ? bytes : Math.max(bytes, noted.readUInt32LE());
 }
 
+interface PackedSource {
+  open(): AsyncIterable<Uint8Array>;
+  /** The most that it can have unpacked to by now, if it is a history. */
+  plausibleBytes(): number;
+}
+
+function packedFile(path: string): PackedSource {
+  // The size in the trailer can be forged, so the ratio limits it.
+  const bytes = Math.min(unpackedBytesOf(path), ratioMax * statSync(path).size);
+  return { open: () => createReadStream(path), plausibleBytes: () => bytes };
+}
+
+/** A pipe has no size, so its limit grows with what has been read. */
+function packedPipe(chunks: AsyncIterable<Uint8Array>): PackedSource {
+  let bytesRead = 0;
+  return {
+    async *open() {
+      for await (const chunk of chunks) {
+        bytesRead += chunk.length;
+        yield chunk;
+      }
+    },
+    plausibleBytes: () => ratioMax * bytesRead,
+  };
+}
+
 /**
  * Delivers the unpacked bytes of a gzip file, piece by piece. Throws InputError for a damaged file, and for
  * one that unpacks to far more than a history would, before it fills the memory. For a pipe, `packed` has its
@@ -35,29 +61,23 @@ export async function* unpackChunks(
   path: string,
   packed?: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const bytesMax =
-    packed !== undefined
-      ? Infinity
-      : Math.max(harmlessBytes, Math.min(unpackedBytesOf(path), ratioMax * statSync(path).size));
+  const source = packed === undefined ? packedFile(path) : packedPipe(packed);
   let bytes = 0;
   const [{ createGunzip }, { pipeline }] = await Promise.all([import("node:zlib"), import("node:stream")]);
-  const unpacked = pipeline(
-    packed ?? createReadStream(path),
-    createGunzip({ chunkSize: chunkBytes }),
-    () => {},
-  );
+  const unpacked = pipeline(source.open(), createGunzip({ chunkSize: chunkBytes }), () => {});
   try {
     for await (const chunk of unpacked as AsyncIterable<Uint8Array>) {
       bytes += chunk.length;
+      const bytesMax = Math.max(harmlessBytes, source.plausibleBytes());
       if (bytes > bytesMax) {
-        const what = `unpacks to more than ${Math.floor(bytesMax / 2 ** 20)} MiB; expected a history`;
-        throw new InputError(`${path}: the file ${what}`, hint);
+        const problem = `unpacks to more than ${Math.floor(bytesMax / 2 ** 20)} MiB; expected a history`;
+        throw new InputError(`${path}: the file ${problem}`, hint);
       }
       yield chunk;
     }
   } catch (error) {
     if (!(error instanceof Error && "code" in error && String(error.code).startsWith("Z_"))) throw error;
-    const what = `the compressed data are corrupt or truncated (${error.message})`;
-    throw new InputError(`${path}: ${what}`, "copy the file again", error);
+    const problem = `the compressed data are corrupt or truncated (${error.message})`;
+    throw new InputError(`${path}: ${problem}`, "copy the file again", error);
   }
 }

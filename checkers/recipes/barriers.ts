@@ -46,15 +46,15 @@ export function checkBarriers(events: readonly Event[]): Verdict[] {
   /** True if the operation is a leave whose session may have ended by the event at `index`. */
   const mayBeGone = ({ f, invocation: { session } }: Operation, index: number): boolean =>
     f === "leave" && session !== undefined && (alive.get(session) ?? -1) <= index;
+  /** True if an `enter` did not succeed, or if its participant has lost a session. */
+  const mayHaveNoZnode = ({ process, completion }: Operation): boolean =>
+    completion?.type !== "ok" || lost.has(process) || lost.has(completion.session ?? process);
 
   const barriers = groupBy(operations, ({ invocation }) => barrierName(invocation.value));
   for (const [name, group] of barriers) {
     const entering = group.filter(({ f }) => f === "enter");
     const leaving = group.filter(({ f }) => f === "leave");
-    const gone = entering.filter(
-      ({ process, completion }) =>
-        completion?.type !== "ok" || lost.has(process) || lost.has(completion.session ?? process),
-    ).length;
+    const gone = entering.filter(mayHaveNoZnode).length;
     const size = inferSize(entering.length > 0 ? entering : leaving);
     checkRounds({ key: `enter ${name}`, operations: entering, ...size, gone: 0 }, mayBeGone, guarantee);
     checkRounds({ key: `leave ${name}`, operations: leaving, ...size, gone }, mayBeGone, guarantee);
@@ -103,11 +103,13 @@ function checkRounds(
     let arrived = 1;
     while (arrived < size && waiting.popUntil(Infinity) !== undefined) arrived++;
 
+    // A participant that is gone explains one empty place, in one round.
     const missing = size - arrived;
     if (missing <= goneLeft) {
       goneLeft -= missing;
       continue;
     }
+    // Those that begin later explain the rest, if their sessions may have ended by now.
     const absent = operations.slice(begun).filter((other) => mayBeGone(other, passedAt));
     if (missing <= goneLeft + absent.length) {
       for (const other of absent) excused.add(other);

@@ -53,20 +53,22 @@ function asVersionedRegisters(
   history: readonly Event[],
   isRegister: (path: string) => boolean,
 ): readonly Event[] {
+  const isRelevant = (invocation: Event): boolean => {
+    const { path } = fieldsOf(invocation.value);
+    if (typeof path !== "string" || !isRegister(path)) return false;
+    return invocation.f === "sync+getData" ? isFinalRead(invocation) : registerFunctions.has(invocation.f);
+  };
+  /** The processes whose current operation is relevant. */
   const open = new Set<number | string>();
   return history.flatMap((event): readonly Event[] => {
     if (event.type === "invoke") {
-      const path = fieldsOf(event.value)["path"];
-      const isRelevant =
-        typeof path === "string" &&
-        isRegister(path) &&
-        (registerFunctions.has(event.f) || (event.f === "sync+getData" && isFinalRead(event)));
-      if (!isRelevant) return [];
+      if (!isRelevant(event)) return [];
       open.add(event.process);
     } else if (!open.delete(event.process)) {
       return [];
     }
     const f = event.f === "sync+getData" ? "getData" : event.f;
+    // Only a failure with a zxid is the response of a server.
     if (event.type !== "fail" || event.zxid === undefined) return [{ ...event, f }];
     return [{ ...event, f, type: "ok", value: { error: event.error ?? "unknown" } }];
   });
@@ -144,9 +146,9 @@ function asCasRegisters(history: readonly Event[]): readonly Event[] {
 function partitionByPath(register: SequentialSpecification<Json>): SequentialSpecification<Json> {
   type OneCall = Parameters<typeof register.step>[1];
   const withoutPath = (call: OneCall): OneCall => {
-    const old = fieldsOf(call.argument)["old"];
-    const exchanged = fieldsOf(call.argument)["new"];
-    return { ...call, argument: call.f === "cas" ? [old ?? null, exchanged ?? null] : null };
+    if (call.f !== "cas") return { ...call, argument: null };
+    const { old = null, new: replacement = null } = fieldsOf(call.argument);
+    return { ...call, argument: [old, replacement] };
   };
   return {
     name: register.name,
@@ -222,6 +224,7 @@ function changeOfSet(event: Event): Event {
     value: typeof path === "string" ? nodeName(path) : "",
   };
   if (type === "ok") return { ...call, value: true };
+  // These two errors of a server show that the set already was as the call wanted it.
   const isRefused = type === "fail" && zxid !== undefined && (error === "NodeExists" || error === "NoNode");
   return isRefused ? { ...call, type: "ok", value: false } : call;
 }

@@ -1,4 +1,4 @@
-import { type Event, isFinalRead, type Json, pairOperations } from "../../model/index.ts";
+import { type Event, fieldsOf, isFinalRead, pairOperations } from "../../model/index.ts";
 import { hindranceOf } from "../../model/recipes/index.ts";
 import { hindered } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
@@ -30,22 +30,11 @@ export function checkOwnEphemerals(events: readonly Event[], parent: string): Ve
     const path = textField(invocation, "path");
     if (completion === undefined) continue;
     if (f === "create" && completion.type === "ok") created.set(path, completion);
-    if (f === "exists" || f === "sync+exists") {
-      const creation = created.get(path);
-      const isOwn = creation?.session !== undefined && creation.session === completion.session;
-      if (!isOwn || deleted.has(path)) continue;
-      if (completion.type === "ok") survival.checked();
-      else if (completion.error === "NoNode") {
-        survival.broken({
-          kind: "missing-ephemeral",
-          details: { session: String(creation.session), path, server: completion.server },
-          at: completion,
-          with: [creation, invocation],
-          path,
-        });
-      }
-    }
-    if (f === "sync+getChildren" && path === parent && completion.type === "ok" && isFinalRead(invocation)) {
+    const isLookup = f === "exists" || f === "sync+exists";
+    if (isLookup && !deleted.has(path)) checkLookup(invocation, completion, created.get(path), survival);
+
+    const listsParent = f === "sync+getChildren" && path === parent;
+    if (listsParent && completion.type === "ok" && isFinalRead(invocation)) {
       cleanup.checked();
       for (const survivor of findSurvivors(invocation, completion, created))
         cleanup.broken({ ...survivor, doubt });
@@ -57,13 +46,34 @@ export function checkOwnEphemerals(events: readonly Event[], parent: string): Ve
   ];
 }
 
+/** Only a lookup by the creating session counts: another one may read from a server that lags. */
+function checkLookup(
+  invocation: Event,
+  completion: Event,
+  creation: Event | undefined,
+  survival: GuaranteeCheck,
+): void {
+  if (creation?.session === undefined || creation.session !== completion.session) return;
+  const path = textField(invocation, "path");
+  if (completion.type === "ok") survival.checked();
+  else if (completion.error === "NoNode") {
+    survival.broken({
+      kind: "missing-ephemeral",
+      details: { session: creation.session, path, server: completion.server },
+      at: completion,
+      with: [creation, invocation],
+      path,
+    });
+  }
+}
+
 /** Every child in a final list has outlived its session. `created` has the completed creates by path. */
 function findSurvivors(
   invocation: Event,
   completion: Event,
   created: ReadonlyMap<string, Event>,
 ): BrokenGuarantee[] {
-  const names = (fields(completion)["children"] ?? []) as readonly string[];
+  const names = (fieldsOf(completion.value)["children"] ?? []) as readonly string[];
   return names.map((name) => {
     const path = `${textField(invocation, "path")}/${name}`;
     return {
@@ -76,10 +86,6 @@ function findSurvivors(
   });
 }
 
-function fields({ value }: Event): { readonly [name: string]: Json } {
-  return typeof value === "object" && value !== null ? (value as { readonly [name: string]: Json }) : {};
-}
-
 function textField(event: Event, name: string): string {
-  return String(fields(event)[name] ?? "");
+  return String(fieldsOf(event.value)[name] ?? "");
 }

@@ -46,12 +46,13 @@ const nobodyWaits = "once all faults are undone, nobody waits forever";
  */
 export function checkTurns(events: readonly Event[], { somebody, everybody }: TurnGuarantees): Verdict[] {
   const tenures = tenuresIn(events);
-  const isDeadlock: IsBreach = ({ f, value }, { index }) =>
-    isWaiting(f) &&
-    !tenures.some(
-      ({ key = value, begin, end }) =>
-        key === value && begin.index < index && index < (end?.index ?? Infinity),
+  // A tenure without a key counts for every key.
+  const isHeld = (wanted: Event["value"], index: number): boolean =>
+    tenures.some(
+      ({ key = wanted, begin, end }) =>
+        key === wanted && begin.index < index && index < (end?.index ?? Infinity),
     );
+  const isDeadlock: IsBreach = ({ f, value }, settled) => isWaiting(f) && !isHeld(value, settled.index);
   return [
     checkWaits(events, somebody, "once all faults are undone, some client makes progress", isDeadlock),
     checkWaits(events, everybody, nobodyWaits),
@@ -77,6 +78,7 @@ function checkWaits(
   const settlingNs = end.time - begin.time;
   for (const { process, f, invocation, completion } of operationsOfClients(events, begin)) {
     const endedBeforeSettling = completion !== undefined && completion.index < begin.index;
+    // A turn that came during the faults also counts as a checked case.
     const gotTurn = isWaiting(f) && completion?.type === "ok";
     if (endedBeforeSettling && !gotTurn) continue;
     guarantee.checked();
@@ -117,17 +119,17 @@ function operationsOfClients(events: readonly Event[], settling: Event): readonl
     operations.filter(({ f }) => isWaiting(f)),
     ({ process }) => process,
   );
-  const futile = [...waits.values()]
-    .map((attempts) =>
-      attempts.slice(attempts.findLastIndex(({ completion }) => completion?.type === "ok") + 1),
-    )
-    .filter(
-      (failed) =>
-        failed.filter(({ completion }) => (completion?.index ?? 0) > settling.index).length > failuresMax,
-    );
+  const keepFailing = (attempts: readonly Operation[]): boolean =>
+    attempts.filter(({ completion }) => completion !== undefined && completion.index > settling.index)
+      .length > failuresMax;
+  const futile = [...waits.values()].map(sinceLastSuccess).filter(keepFailing);
   const merged = new Set(futile.flat());
   const endless = futile.map(([first]) => ({ ...first!, completion: undefined }));
   return [...endless, ...operations.filter((operation) => !merged.has(operation))];
+}
+
+function sinceLastSuccess(attempts: readonly Operation[]): readonly Operation[] {
+  return attempts.slice(attempts.findLastIndex(({ completion }) => completion?.type === "ok") + 1);
 }
 
 /** What a client waits for, in the terms of the contract with programs; undefined for our own clients. */

@@ -40,17 +40,9 @@ export function checkLiveSessions(events: readonly Event[]): Verdict {
     (operation): operation is Answered =>
       operation.completion !== undefined && isResponse(operation.completion),
   );
-  const closed = closedSessions(events);
   const faults = faultPeriods(events);
-  const timeouts = new Map<string, number>();
-  for (const event of events) {
-    const sessionEvent = parseSessionEvent(event);
-    if (sessionEvent?.f === "connect") timeouts.set(sessionEvent.session, sessionEvent.timeoutMs * nsPerMs);
-    if (sessionEvent?.f !== "session-expired" || closed.has(sessionEvent.session) || closed.has(undefined))
-      continue;
-    const timeoutNs = timeouts.get(sessionEvent.session);
-    timeouts.delete(sessionEvent.session);
-    if (timeoutNs === undefined) continue;
+  for (const { event, session, timeoutNs } of expiriesIn(events)) {
+    // Condition 4. The first response is at most one timeout before the expiry.
     const isNearFault = faults.some(
       ([begin, end]) => begin <= event.time && end >= event.time - 2 * timeoutNs,
     );
@@ -59,13 +51,13 @@ export function checkLiveSessions(events: readonly Event[]): Verdict {
     guarantee.checked();
     const from = firstThat(answered.length, (at) => answered[at]!.invocation.time > event.time - timeoutNs);
     const to = firstThat(answered.length, (at) => answered[at]!.invocation.index >= event.index);
-    const proof = findProofOfActivity(sessionEvent.session, answered.slice(from, to), timeoutNs);
+    const proof = findProofOfActivity(session, answered.slice(from, to), timeoutNs);
     if (proof === undefined) continue;
     const { invocation, completion } = proof[0];
     guarantee.broken({
       kind: "live-session-expired",
       details: {
-        session: sessionEvent.session,
+        session,
         timeoutNs,
         afterNs: event.time - invocation.time,
         server: completion.server!,
@@ -76,6 +68,29 @@ export function checkLiveSessions(events: readonly Event[]): Verdict {
     });
   }
   return guarantee.verdict("sessions that expire without a fault were silent", "expired sessions");
+}
+
+interface Expiry {
+  readonly event: Event;
+  readonly session: string;
+  readonly timeoutNs: number;
+}
+
+/** The expiries of sessions whose timeout is known, and that nobody can have closed. */
+function* expiriesIn(events: readonly Event[]): Generator<Expiry> {
+  const closed = closedSessions(events);
+  const mayBeClosed = (session: string): boolean => closed.has(session) || closed.has(undefined);
+  const timeouts = new Map<string, number>();
+  for (const event of events) {
+    const sessionEvent = parseSessionEvent(event);
+    if (sessionEvent?.f === "connect") timeouts.set(sessionEvent.session, sessionEvent.timeoutMs * nsPerMs);
+    if (sessionEvent?.f !== "session-expired") continue;
+    const { session } = sessionEvent;
+    const timeoutNs = timeouts.get(session);
+    // A repeated report of the same expiry is skipped.
+    timeouts.delete(session);
+    if (timeoutNs !== undefined && !mayBeClosed(session)) yield { event, session, timeoutNs };
+  }
 }
 
 /** The sessions that a client or a fault has closed. Undefined stands for an unknown session. */
@@ -103,17 +118,17 @@ function findProofOfActivity(
   const { server, zxid = 0, time } = first.completion;
   const hasSameServerAndEpoch = ({ completion }: Answered): boolean =>
     completion.server === server && epochOf(completion.zxid ?? -1) === epochOf(zxid);
-  const write = recent.find(
-    (operation) =>
-      writes.has(operation.completion.f) &&
-      operation.completion.type === "ok" &&
-      hasSameServerAndEpoch(operation) &&
-      operation.invocation.time >= time + timeoutNs / 4 &&
-      operation.completion.index < last.invocation.index,
-  );
-  return write === undefined || server === undefined || !ofSession.every(hasSameServerAndEpoch)
-    ? undefined
-    : [first, write, last];
+  if (server === undefined || !ofSession.every(hasSameServerAndEpoch)) return undefined;
+
+  // Conditions 2 and 3.
+  const write = recent
+    .filter(({ completion }) => writes.has(completion.f) && completion.type === "ok")
+    .filter(hasSameServerAndEpoch)
+    .find(
+      ({ invocation, completion }) =>
+        invocation.time >= time + timeoutNs / 4 && completion.index < last.invocation.index,
+    );
+  return write === undefined ? undefined : [first, write, last];
 }
 
 /**

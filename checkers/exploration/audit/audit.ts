@@ -226,7 +226,12 @@ export class Audit {
   #findMutation(state: unknown, questions: readonly AuditQuestion[]): AuditFinding {
     for (const question of questions) {
       let error: Error | undefined;
-      const run = this.#run(state, { isShared: false, onChange: () => void (error ??= new Error()) });
+      const run = this.#run(state, {
+        isShared: false,
+        onChange: () => {
+          error ??= new Error();
+        },
+      });
       tryAnswer(question, run);
       if (error !== undefined) return { question, cause: { kind: "changes", error } };
     }

@@ -118,6 +118,23 @@ test("the conditions of a step are those that its action does not refuse", () =>
   ]);
 });
 
+test("a negated condition gets the parentheses that keep its meaning", () => {
+  const effect = (state: State, next: State, server: string, count: number) => {
+    if (server in state.role) return disabled;
+    const isLong = state.log.length > count;
+    if (isLong) return disabled;
+    if (state.acks.has(count)) return disabled;
+    if (((count > 0 && count < 4) || count > 8) && count !== 9) return disabled;
+    next.last = { zxid: count };
+  };
+  expect(guardsOf({ ...action, effect } as unknown as Action<unknown>, [s1 as Value, 2])).toEqual([
+    "!(s1 in state.role)",
+    "!(state.log.length > 2)",
+    "!state.acks.has(2)",
+    "(2 <= 0 || 2 >= 4) && 2 <= 8 || 2 === 9",
+  ]);
+});
+
 test("a false property names the part that is false, and its values", () => {
   const holds = (state: State, server: string): unknown => {
     if (state.log.length === 0) return vacuous;

@@ -6,6 +6,7 @@ import {
   childrenOf,
   functionText,
   oneLine,
+  parseExpression,
   returnsName,
   type FunctionText,
   type SyntaxNode,
@@ -60,13 +61,37 @@ function negate(node: SyntaxNode, text: FunctionText, names: Names): readonly st
   if (node.type === "LogicalExpression" && operator === "||")
     return [...negate(left, text, names), ...negate(right, text, names)];
   if (node.type === "LogicalExpression" && operator === "&&")
-    return [[left, right].map((each) => negate(each, text, names).join(" && ")).join(" || ")];
+    return [[left, right].map((each) => conjunction(negate(each, text, names))).join(" || ")];
   if (node.type === "UnaryExpression" && operator === "!")
     return [substituteNames(childOf(node, "argument"), text, names)];
   const negated = node.type === "BinaryExpression" ? negatedOperators[operator] : undefined;
   return negated === undefined
-    ? [`!${substituteNames(node, text, names)}`]
+    ? [prefixNot(substituteNames(node, text, names))]
     : [`${substituteNames(left, text, names)} ${negated} ${substituteNames(right, text, names)}`];
+}
+
+/** `!x.has(k)`, but `!(k in x)`. */
+function prefixNot(condition: string): string {
+  return outermostOperator(`!${condition}`) === "!" ? `!${condition}` : `!(${condition})`;
+}
+
+/** `a && b`, but `(a || b) && c`. */
+function conjunction(conditions: readonly string[]): string {
+  if (conditions.length === 1) return conditions[0]!;
+  return conditions
+    .map((each) => (outermostOperator(`${each} && true`) === "&&" ? each : `(${each})`))
+    .join(" && ");
+}
+
+/** This takes text and not a node, because a name may have been replaced by a whole expression. */
+function outermostOperator(expression: string): string | undefined {
+  try {
+    return parseExpression(expression)["operator"] as string | undefined;
+  } catch {
+    // A value is not always shown as valid JavaScript. The callers then add parentheses, which is always
+    // safe.
+    return undefined;
+  }
 }
 
 /** The source of an expression, with names replaced by what they stand for. */

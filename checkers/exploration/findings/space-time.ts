@@ -125,14 +125,14 @@ function isLost(step: CounterexampleStep, to: string, removed: number): boolean 
   return step.fault || step.actor !== to || removed > 1;
 }
 
+/** The ends of an entry such as "msgs[s1][s2]", if `channel` is "msgs". */
 function parseChannelEnds(
   entry: string,
   channel: string | undefined,
 ): { from: string; to: string } | undefined {
   const [, name, from, to] = /^(\w+)\[([^\]]+)\]\[([^\]]+)\]$/.exec(entry) ?? [];
-  return name !== undefined && name === channel && from !== undefined && to !== undefined
-    ? { from, to }
-    : undefined;
+  if (from === undefined || to === undefined) return undefined;
+  return name === channel ? { from, to } : undefined;
 }
 
 function initialChannels(initial: EncodedValue, channel: string | undefined): [string, EncodedValue[]][] {

@@ -15,10 +15,12 @@ import { isBrokenBy } from "./liveness-violation.ts";
 import { changesBetween, describeKind, type EntryChange, type Counterexample } from "./counterexample.ts";
 import { layoutOf } from "../states/layout.ts";
 
+const formatVersion = 1;
+
 /** A counterexample with everything that is needed to repeat it. */
 export interface Trace {
   readonly format: "zabcheck-trace";
-  readonly formatVersion: 1;
+  readonly formatVersion: typeof formatVersion;
   readonly model: string;
   /** The URL of the module that exports the model; null for a built-in model. */
   readonly module: string | null;
@@ -32,7 +34,7 @@ export interface Trace {
 export function traceOf(model: Model<unknown>, module: string | null, counterexample: Counterexample): Trace {
   return {
     format: "zabcheck-trace",
-    formatVersion: 1,
+    formatVersion,
     model: model.name,
     module,
     parameters: model.parameters,
@@ -129,13 +131,8 @@ function checkOutcome(
       detail: `all ${steps.length} steps are possible, and lead to the same states`,
     };
 
-  const last = steps.at(-1);
-  const isBrokenAgain =
-    kind === "temporal"
-      ? isTemporalPropertyBroken(model, counterexample)
-      : isBroken(model, counterexample, before, after, last?.action ?? "", last?.parameters ?? []);
   const claim = describeKind(counterexample);
-  return isBrokenAgain
+  return isBroken(model, counterexample, before, after)
     ? { outcome: "broken", detail: `${claim} after ${steps.length} steps` }
     : { outcome: "holds", detail: `the steps are as they were, but it is not true any more that ${claim}` };
 }
@@ -155,15 +152,17 @@ function isSameState(state: unknown, encoded: EncodedValue): boolean {
 
 function isBroken(
   model: Model<unknown>,
-  { kind, property }: Counterexample,
+  counterexample: Counterexample,
   before: unknown,
   after: unknown,
-  action: string,
-  parameters: readonly EncodedValue[],
 ): boolean {
+  const { kind, property, steps } = counterexample;
   switch (kind) {
+    case "temporal":
+      return isTemporalPropertyBroken(model, counterexample);
     case "step": {
       const broken = model.stepProperties?.find(({ name }) => name === property);
+      const { action = "", parameters = [] } = steps.at(-1) ?? {};
       const taken = { action, parameters: parameters.map(decodeValue) };
       return (
         broken !== undefined && evaluateStepProperty(broken, before as never, after as never, taken) === false
@@ -187,36 +186,34 @@ function isBroken(
 /** Checks that a parsed JSON value is a trace. Throws InputError if it is not. */
 export function asTrace(value: unknown, source: string): Trace {
   const parsed = value as Partial<Trace> | null;
-  if (typeof parsed !== "object" || parsed === null || parsed.format !== "zabcheck-trace") {
+  if (!isObject(parsed) || parsed.format !== "zabcheck-trace") {
     throw new InputError(`${source}: is not a trace`, "expected a file from zabcheck explore --trace FILE");
   }
-  if (parsed.formatVersion !== 1) {
+  if (parsed.formatVersion !== formatVersion) {
     throw new InputError(
       `${source}: has trace format ${String(parsed.formatVersion)}`,
-      "this zabcheck reads format 1",
+      `this zabcheck reads format ${formatVersion}`,
     );
   }
 
-  const { counterexample } = parsed;
-  const isWellFormed =
-    typeof parsed.model === "string" &&
-    typeof parsed.parameters === "object" &&
-    parsed.parameters !== null &&
-    typeof counterexample === "object" &&
-    counterexample !== null &&
-    typeof counterexample.property === "string" &&
-    Array.isArray(counterexample.steps) &&
-    counterexample.steps.every(
-      (step: unknown) =>
-        typeof step === "object" &&
-        step !== null &&
-        "action" in step &&
-        "parameters" in step &&
-        "state" in step,
-    );
-  if (!isWellFormed)
+  const hasModel = typeof parsed.model === "string" && isObject(parsed.parameters);
+  if (!hasModel || !isWellFormed(parsed.counterexample))
     throw new InputError(`${source}: is damaged`, "expected a model, its parameters and a counterexample");
   return parsed as Trace;
+}
+
+function isWellFormed(counterexample: Counterexample | undefined): boolean {
+  if (!isObject(counterexample)) return false;
+  const { property, steps } = counterexample;
+  return typeof property === "string" && Array.isArray(steps) && steps.every(isStep);
+}
+
+function isStep(step: unknown): boolean {
+  return isObject(step) && ["action", "parameters", "state"].every((field) => field in step);
+}
+
+function isObject(value: unknown): value is object {
+  return typeof value === "object" && value !== null;
 }
 
 /** The counterexample in Apalache's Informal Trace Format (ADR 15). Identities become strings. */
@@ -265,7 +262,7 @@ function itfValue(encoded: EncodedValue): unknown {
   return itfRecord(record);
 }
 
-/** The format's only numbers are integers. */
+/** The format's only numbers are integers: "-3" and "7n" fit, "1.5" does not. */
 function itfLiteral(literal: string): object {
   return /^-?\d+n?$/.test(literal) ? { "#bigint": literal.replace("n", "") } : { "#unserializable": literal };
 }

@@ -5,18 +5,16 @@ import type { ModelDefinition } from "../../../model/index.ts";
  * can export one, or an object with several.
  */
 export function definitionsOf(module: unknown): readonly ModelDefinition[] {
-  if (typeof module !== "object" || module === null) return [];
+  if (!isObject(module)) return [];
   const exported = Object.values(module);
-  const defaultExport = (module as { readonly default?: unknown }).default;
-  const inner =
-    typeof defaultExport === "object" && defaultExport !== null && !isDefinition(defaultExport)
-      ? Object.values(defaultExport)
-      : [];
+  const defaultExport = "default" in module ? module.default : undefined;
+  const isCollection = isObject(defaultExport) && !isDefinition(defaultExport);
+  const inner = isCollection ? Object.values(defaultExport) : [];
   return [...new Set([...exported, ...inner].filter(isDefinition))];
 }
 
 function isDefinition(value: unknown): value is ModelDefinition {
-  if (typeof value !== "object" || value === null) return false;
+  if (!isObject(value)) return false;
   const candidate = value as Partial<ModelDefinition>;
   return (
     candidate.kind === "model" &&
@@ -24,4 +22,8 @@ function isDefinition(value: unknown): value is ModelDefinition {
     typeof candidate.build === "function" &&
     typeof candidate.parameters === "object"
   );
+}
+
+function isObject(value: unknown): value is object {
+  return typeof value === "object" && value !== null;
 }

@@ -48,6 +48,10 @@ export class Projections {
    * Adds new rows, as `appendSuccessors` made them from `fresh`, unless their effect has the list number
    * `emptyList`. Writes the positions in `fresh` of those that must be checked, and returns how many there
    * are.
+   *
+   * The new rows begin at `to` in `rows`, `stride` ints apart, and belong to `begin` to `end` of `fresh`. The
+   * positions go into `unseen`. steps/step-loops.ts explains the other arrays, and why they are passed
+   * singly.
    */
   addAll(
     rows: Row,

@@ -1,6 +1,6 @@
 import { field } from "../steps/effect-record.ts";
 
-/* Loops over the steps of a chunk; steps/step-loops.ts says why they are written like this. */
+/* Loops over the steps of a chunk; steps/step-loops.ts explains their style and their arrays. */
 const instanceAt: number = field.instance;
 
 /**
@@ -8,11 +8,16 @@ const instanceAt: number = field.instance;
  * faster than a division.
  */
 function rowOf(distance: number, perInt: number): number {
+  // The half keeps a rounding error from giving the row before.
   return ((distance + 0.5) * perInt) | 0;
 }
 
 /**
  * Stores the parents of the new states `begin` to `end` of `fresh`, and counts the states for each instance.
+ *
+ * The parents' rows are `stride` ints apart, and the one at `firstOffset` is the state `firstNumber`. Each
+ * new state gets two ints in `parents`, from `to` on: [the number of its parent, the instance that led to
+ * it].
  */
 export function noteParents(
   effects: Int32Array,

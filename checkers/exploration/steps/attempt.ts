@@ -42,15 +42,12 @@ export function failureOf(
 
 /**
  * Turns an error for which a model is to blame into an InputError: "lock.js:14: Release(c1): ...", with the
- * state below. Returns any other error unchanged. It also knows errors from outside of `attempt`: by the
- * user's bundled module in their stack, or because zabcheck itself throws only instances of Error, with a
- * stack.
+ * state below. Returns any other error unchanged.
  */
 export function blameModel(model: string, error: unknown): unknown {
   if (error instanceof InputError || error instanceof OperationError) return error;
   const isKnown = error instanceof ModelError;
-  if (!isKnown && error instanceof Error && error.stack && !error.stack.includes("data:text/javascript"))
-    return error;
+  if (!isKnown && isFromZabcheck(error)) return error;
   const place = isKnown ? (error.place ?? placeOfError(error.cause)) : placeOfError(error);
   const details = isKnown && error.state.length > 0 ? ["the state there:", ...error.state] : [];
   return new InputError(
@@ -61,14 +58,20 @@ export function blameModel(model: string, error: unknown): unknown {
   );
 }
 
+/** zabcheck throws only instances of Error, with a stack. A user's bundled module has a data URL there. */
+function isFromZabcheck(error: unknown): boolean {
+  if (!(error instanceof Error) || !error.stack) return false;
+  return !error.stack.includes("data:text/javascript");
+}
+
+/** V8's messages about frozen objects, such as "Cannot add property 0, object is not extensible". */
+const frozenMessage = /read only property|not extensible|Cannot (?:delete|define|redefine) property/;
+
 function reasonOf(error: unknown): string {
   if (!(error instanceof Error))
     return `threw ${typeof error === "string" ? error : inspect(error, { breakLength: Infinity })}`;
   if (error instanceof TrieConflict) return dependsOnMore;
-  const mutates = /read only property|not extensible|Cannot (?:delete|define|redefine) property/.test(
-    error.message,
-  );
-  if (error instanceof TypeError && mutates) {
+  if (error instanceof TypeError && frozenMessage.test(error.message)) {
     return `${changesInPlace} (${error.message})`;
   }
   if (error.name === "DataCloneError") {

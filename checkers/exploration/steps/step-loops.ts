@@ -6,6 +6,17 @@ import { field, shapeBits, shapeMask, writeInts } from "./effect-record.ts";
  * fields or captured variables). Each does one thing to a whole batch, so that the cache misses of neighbours
  * overlap. Constants are copied into each module of loops, because V8 folds a module's own constants into the
  * code and loads imported ones at each use.
+ *
+ * The loops use the same names for the same data:
+ *
+ *   rows      states, one after the other: `words` ints of packed components, then `width` ints of
+ *             fingerprints
+ *   width     two ints, [lo, hi], for each permutation of the symmetry
+ *   records   the records of all effects (effect-record.ts)
+ *   effects   for each step of the batch, where its record begins in `records`
+ *   offsets   for each step, where the state before it begins in `rows`
+ *   prints    for each step, the `width` ints of its successor's fingerprints
+ *   fresh     the positions in the batch of the steps that have led to new states
  */
 const shapeAt: number = field.shape;
 const changeAt: number = field.change;
@@ -19,6 +30,10 @@ const intsPerWrite: number = writeInts;
  *
  * The high half decides which one is smallest. The low half determines the place in the table and must stay
  * evenly distributed.
+ *
+ * A fingerprint is the XOR of one hash for each component. `word`, `shift` and `fieldMask` say where a row
+ * has the id of each component's value. The hashes of that value begin at
+ * `hashes[hashAt[component] + id * width]`.
  */
 export function fingerprintSuccessors(
   rows: Int32Array,
@@ -40,37 +55,37 @@ export function fingerprintSuccessors(
   for (let i = 0; i < count; i++) {
     const record = effects[i]!;
     const from = offsets[i]!;
-    const first = i * width;
+    const printAt = i * width;
     // The fingerprint of the state itself stays in registers.
     let leastLo = rows[from + words]! ^ records[record + changeAt]!;
     let leastHi = rows[from + words + 1]! ^ records[record + changeAt + 1]!;
     for (let p = 2; p < width; p++) {
-      prints[first + p] = rows[from + words + p]! ^ records[record + changeAt + p]!;
+      prints[printAt + p] = rows[from + words + p]! ^ records[record + changeAt + p]!;
     }
 
     // Removes the old values of the components that the effect overwrites without reading them.
     const shape = records[record + shapeAt]!;
-    let u = record + changeAt + width + intsPerWrite * (shape & writeCountMask);
-    const endOfUnread = u + (shape >>> unreadCountShift);
-    for (; u < endOfUnread; u++) {
-      const component = records[u]!;
+    let unreadAt = record + changeAt + width + intsPerWrite * (shape & writeCountMask);
+    const endOfUnread = unreadAt + (shape >>> unreadCountShift);
+    for (; unreadAt < endOfUnread; unreadAt++) {
+      const component = records[unreadAt]!;
       const bits = rows[from + word[component]!]!;
       const id = (bits >>> shift[component]!) & fieldMask[component]!;
       const entry = hashAt[component]! + id * width;
       leastLo ^= hashes[entry]!;
       leastHi ^= hashes[entry + 1]!;
       for (let p = 2; p < width; p++) {
-        prints[first + p]! ^= hashes[entry + p]!;
+        prints[printAt + p]! ^= hashes[entry + p]!;
       }
     }
 
-    prints[first] = leastLo;
-    prints[first + 1] = leastHi;
+    prints[printAt] = leastLo;
+    prints[printAt + 1] = leastHi;
     for (let p = 2; p < width; p += 2) {
-      const h = prints[first + p + 1]!;
-      if (h > leastHi || (h === leastHi && prints[first + p]! >= leastLo)) continue;
-      leastLo = prints[first + p]!;
-      leastHi = h;
+      const permutedHi = prints[printAt + p + 1]!;
+      if (permutedHi > leastHi || (permutedHi === leastHi && prints[printAt + p]! >= leastLo)) continue;
+      leastLo = prints[printAt + p]!;
+      leastHi = permutedHi;
     }
     // In the table, 0 marks a free slot.
     lo[i] = leastLo === 0 ? 1 : leastLo;
@@ -78,7 +93,10 @@ export function fingerprintSuccessors(
   }
 }
 
-/** Makes the new states `begin` to `end` of `fresh`: copies the rows before and replays the effects. */
+/**
+ * Makes the new states `begin` to `end` of `fresh`: copies the rows before and replays the effects. The new
+ * rows go into `out`, from the offset `to` on.
+ */
 export function appendSuccessors(
   rows: Int32Array,
   words: number,
@@ -100,11 +118,13 @@ export function appendSuccessors(
     const from = offsets[position]!;
     for (let k = 0; k < words; k++) out[row + k] = rows[from + k]!;
     const shape = records[record + shapeAt]!;
-    let w = record + changeAt + width;
-    const endOfWrites = w + intsPerWrite * (shape & writeCountMask);
-    for (; w < endOfWrites; w += intsPerWrite) {
-      const changed = row + records[w]!;
-      out[changed] = (out[changed]! & records[w + 1]!) | records[w + 2]!;
+    let writeAt = record + changeAt + width;
+    const endOfWrites = writeAt + intsPerWrite * (shape & writeCountMask);
+    for (; writeAt < endOfWrites; writeAt += intsPerWrite) {
+      const changed = row + records[writeAt]!;
+      const keptBits = records[writeAt + 1]!;
+      const newBits = records[writeAt + 2]!;
+      out[changed] = (out[changed]! & keptBits) | newBits;
     }
     row += words;
     const print = position * width;

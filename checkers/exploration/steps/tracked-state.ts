@@ -223,7 +223,9 @@ export class Tracked {
 }
 
 function accessorsOf(object: Record<string, Value>, key: string): PropertyDescriptor {
-  const set = (value: Value): void => void (object[key] = value);
+  const set = (value: Value): void => {
+    object[key] = value;
+  };
   return { get: () => object[key], set, enumerable: true, configurable: true };
 }
 

@@ -23,11 +23,10 @@ export function hasDoubtfulAcl(
 ): boolean {
   const node = tree.node(path);
   if (node === undefined) return false;
-  return (
-    node.acl.some(({ scheme }) => !knownSchemes.has(scheme)) ||
-    unanswered.maySetAcl(path) ||
-    (node.czxid !== 0 && node.czxid < unanswered.floor)
-  );
+  const hasUnknownScheme = node.acl.some(({ scheme }) => !knownSchemes.has(scheme));
+  // A czxid of 0 marks the znodes that every ensemble starts with.
+  const mayPredateHistory = node.czxid !== 0 && node.czxid < unanswered.floor;
+  return hasUnknownScheme || mayPredateHistory || unanswered.maySetAcl(path);
 }
 
 /**
@@ -62,6 +61,7 @@ export function withKnownSchemes<Request extends WriteRequest>(
   if (request.op === "multi")
     return { ...request, operations: request.operations.map((part) => withKnownSchemes(part, identities)) };
   const acl = request.op === "create" || request.op === "setACL" ? request.acl : undefined;
+  // "auth" stands for the identities of the caller, so it needs one that the history knows.
   const isKnown = ({ scheme }: Acl): boolean =>
     knownSchemes.has(scheme) ||
     scheme === "ip" ||
