@@ -20,15 +20,20 @@ import { terms } from "./terms.ts";
 import { countingOf } from "./votes.ts";
 import { workerReceiver } from "./worker-receiver.ts";
 
+/** The integer parameters, which keep the model finite. They are described at the end of the file. */
+type Bounds = Readonly<
+  Record<"servers" | "rounds" | "epochs" | "transactions" | "notifications" | "messages", number>
+>;
+
 function build(parameters: Parameters, variant: string | undefined): Model<Fle> {
-  const bound = parameters as { readonly [name: string]: number };
+  const bound = parameters as Bounds;
   // The order of the servers breaks ties between equal votes, so they are not symmetric.
-  const all = servers(bound["servers"]!, { symmetric: false });
+  const all = servers(bound.servers, { symmetric: false });
   const counting = countingOf(all, variant);
   const { members } = all;
   const election = [...lookForLeader(all, counting), workerReceiver(all)];
   const isUnreduced = parameters["unreduced"] === true;
-  if (!isUnreduced && bound["notifications"] !== 1)
+  if (!isUnreduced && bound.notifications !== 1)
     throw new InputError("--notifications limits only the unreduced model", "add --unreduced");
 
   return {
@@ -78,22 +83,18 @@ function build(parameters: Parameters, variant: string | undefined): Model<Fle> 
   };
 }
 
-function isWithinBounds(
-  members: readonly Server[],
-  bound: { readonly [name: string]: number },
-  now: Now<Fle>,
-): boolean {
+function isWithinBounds(members: readonly Server[], bound: Bounds, now: Now<Fle>): boolean {
   return members.every(
     (i) =>
-      now.logicalClock[i] <= bound["rounds"]! &&
-      now.currentEpoch[i] <= bound["epochs"]! &&
-      now.history[i].length <= bound["transactions"]! &&
-      now.recvQueue[i].length <= bound["messages"]! &&
+      now.logicalClock[i] <= bound.rounds &&
+      now.currentEpoch[i] <= bound.epochs &&
+      now.history[i].length <= bound.transactions &&
+      now.recvQueue[i].length <= bound.messages &&
       members.every(
         (j) =>
-          now.electionMsgs[i][j].length <= bound["messages"]! &&
-          now.receiveVotes[i][j].version <= bound["notifications"]! &&
-          now.outOfElection[i][j].version <= bound["notifications"]!,
+          now.electionMsgs[i][j].length <= bound.messages &&
+          now.receiveVotes[i][j].version <= bound.notifications &&
+          now.outOfElection[i][j].version <= bound.notifications,
       ),
   );
 }
@@ -106,8 +107,8 @@ function twoLeaders(members: readonly Server[]): Witness<Fle> {
   );
 }
 
-const bound = (summary: string, value: number, maximum: number) =>
-  ({ kind: "integer", summary, default: value, minimum: 0, maximum }) as const;
+const integer = (summary: string, range: Record<"default" | "minimum" | "maximum", number>) =>
+  ({ kind: "integer", summary, ...range }) as const;
 
 export const fastLeaderElection: ModelDefinition = {
   kind: "model",
@@ -115,19 +116,21 @@ export const fastLeaderElection: ModelDefinition = {
   summary: "how ZooKeeper's servers find a leader: votes, rounds and notifications",
   source: "apache/zookeeper, zookeeper-specifications/system-spec/zk-3.7/FastLeaderElection.tla",
   parameters: {
-    servers: { ...bound("servers", 3, 5), minimum: 1 },
-    rounds: bound("rounds of the election after the first (logicalClock)", 1, 9),
-    epochs: bound("epochs that leaders begin", 0, 9),
-    transactions: bound("transactions in a history", 0, 9),
-    notifications: bound(
+    servers: integer("servers", { default: 3, minimum: 1, maximum: 5 }),
+    rounds: integer("rounds of the election after the first (logicalClock)", {
+      default: 1,
+      minimum: 0,
+      maximum: 9,
+    }),
+    epochs: integer("epochs that leaders begin", { default: 0, minimum: 0, maximum: 9 }),
+    transactions: integer("transactions in a history", { default: 0, minimum: 0, maximum: 9 }),
+    notifications: integer(
       "with --unreduced: notifications of one round that a server counts from another one",
-      1,
-      9,
+      { default: 1, minimum: 0, maximum: 9 },
     ),
-    messages: bound(
+    messages: integer(
       "notifications under way from one server to another, and with --unreduced also waiting at a server",
-      1,
-      9,
+      { default: 1, minimum: 0, maximum: 9 },
     ),
     unreduced: {
       kind: "flag",

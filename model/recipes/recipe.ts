@@ -38,10 +38,18 @@ export function serviceParameters(defaults: {
   readonly losses: number;
 }): { readonly [name: string]: ParameterDeclaration } {
   return {
-    clients: integer("clients", defaults.clients, 1, 6),
-    "sessions-expire": integer("sessions that may expire", defaults.expiries, 0, 9),
-    "connection-losses": integer("connections that may be lost", defaults.losses, 0, 9),
-    lag: integer("transactions that a server may lag behind", 1, 0, 9),
+    clients: integer("clients", { default: defaults.clients, minimum: 1, maximum: 6 }),
+    "sessions-expire": integer("sessions that may expire", {
+      default: defaults.expiries,
+      minimum: 0,
+      maximum: 9,
+    }),
+    "connection-losses": integer("connections that may be lost", {
+      default: defaults.losses,
+      minimum: 0,
+      maximum: 9,
+    }),
+    lag: integer("transactions that a server may lag behind", { default: 1, minimum: 0, maximum: 9 }),
     unreduced: {
       kind: "flag",
       summary: "disable state reduction",
@@ -55,11 +63,9 @@ export const exploration = { symmetry: true, recoverability: true } as const;
 
 export function integer(
   summary: string,
-  value: number,
-  minimum: number,
-  maximum: number,
+  range: { readonly default: number; readonly minimum: number; readonly maximum: number },
 ): ParameterDeclaration {
-  return { kind: "integer", summary, default: value, minimum, maximum };
+  return { kind: "integer", summary, ...range };
 }
 
 export function serviceBounds(parameters: Parameters): ServiceBounds {

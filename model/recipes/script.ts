@@ -71,6 +71,7 @@ export function scriptOf(
     const after = states[at + 1]!;
     const client = step.parameters[0] as Client;
     moves.push(...movesOf(before, after, step, moves));
+    // A client learns of an expiry in the same step or in a later one. Either way it then has a new session.
     const hasExpired = step.action === "Expire" || before.session[client] === "expired";
     if (hasExpired && after.session[client] === "alive")
       moves.push({ client, do: "learn", event: { type: "expired" } });
@@ -86,6 +87,7 @@ export function scriptOf(
   };
 }
 
+/** The moves for an action of the service (service/service.ts). `earlier` has those of the steps before. */
 function movesOf(
   before: State,
   after: State,
@@ -119,6 +121,8 @@ function movesOf(
       return [{ client, do: "end-session", commits, session }];
     }
     default:
+      // `scriptOf` finds LearnExpiry and a recipe's own writes by comparing states. Apply only lets a lagging
+      // server catch up, and the servers of a script do not lag.
       return [];
   }
 }

@@ -112,7 +112,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
   const { initial, actions } = serviceOf(parameters);
   const bounds = serviceBounds(parameters);
   // Its participants are ordered by their names: the lowest waits for the highest.
-  const all = clientsOf(bounds, false);
+  const all = clientsOf(bounds, { symmetric: false });
   const decisions = new Map(
     all.members.map((client) => [
       client,

@@ -140,7 +140,11 @@ export const configurationModel: ModelDefinition = {
   source: "Hunt et al., USENIX ATC 2010, §2.4",
   parameters: {
     ...serviceParameters({ clients: 3, expiries: 1, losses: 1 }),
-    updates: integer("how often it is written, the creation included", 2, 0, 9),
+    updates: integer("how often it is written, the creation included", {
+      default: 2,
+      minimum: 0,
+      maximum: 9,
+    }),
   },
   variants: declareVariants(variants),
   exploration,

@@ -141,7 +141,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
   const { initial, actions } = serviceOf(parameters);
   const bounds = serviceBounds(parameters);
   const { candidate, guard = "resource" } = changeOf(elections, variant);
-  const all = clientsOf(bounds, true);
+  const all = clientsOf(bounds, { symmetric: true });
   const decisions = candidate(candidateDecisions(electionPath), electionPath);
   const players: Players<CandidateState, CandidateCommand> = {
     all,
@@ -253,7 +253,11 @@ export const leaderElectionModel: ModelDefinition = {
   source: "ZooKeeper Recipes and Solutions, Leader Election; Hunt et al., USENIX ATC 2010, §2.4",
   parameters: {
     ...serviceParameters({ clients: 3, expiries: 2, losses: 1 }),
-    candidacies: integer("how often each client may stand for election", 1, 1, 9),
+    candidacies: integer("how often each client may stand for election", {
+      default: 1,
+      minimum: 1,
+      maximum: 9,
+    }),
     ...allowHerd,
   },
   variants: declareVariants(elections),

@@ -18,7 +18,11 @@ const node = "leader";
  * create. The creator reads the znode again to get the token. `ephemeral` false is the mistake: nothing
  * removes a dead leader's znode.
  */
-export function singleNode(recipe: CandidateDecisions, path: string, ephemeral: boolean): CandidateDecisions {
+export function singleNode(
+  recipe: CandidateDecisions,
+  path: string,
+  { ephemeral }: { readonly ephemeral: boolean },
+): CandidateDecisions {
   const at = childPath(path, node);
   const create = (guid: string): CandidateDecision =>
     send({ phase: "creating", guid }, { op: "create", path: at, data: guid, ephemeral, sequential: false });

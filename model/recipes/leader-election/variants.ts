@@ -63,7 +63,7 @@ export const elections: Variants<ElectionChange> = {
     property: "NoHerd",
     source: "Junqueira & Reed, ZooKeeper: Distributed Process Coordination, ch. 3",
     parameters: { clients: 3, "sessions-expire": 0, "connection-losses": 0 },
-    change: { candidate: (recipe, path) => singleNode(recipe, path, true) },
+    change: { candidate: (recipe, path) => singleNode(recipe, path, { ephemeral: true }) },
   },
   "never-resigns": {
     summary: "a leader leads as long as its session lives: the others wait forever",
@@ -152,6 +152,6 @@ export const elections: Variants<ElectionChange> = {
     property: "SomebodyWillLead",
     source: "tutorials that show leader election within one process: heartbeats that nobody acts on",
     parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 0 },
-    change: { candidate: (recipe, path) => singleNode(recipe, path, false) },
+    change: { candidate: (recipe, path) => singleNode(recipe, path, { ephemeral: false }) },
   },
 };

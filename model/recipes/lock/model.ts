@@ -57,11 +57,13 @@ function isZombie(now: Now<Locks>, client: Client): boolean {
   return holds(now, client) && isUnaware(now, client);
 }
 
+/** The client holds the lock exclusively. */
 function writes(now: Now<Locks>, client: Client): boolean {
   const locker = now.client[client];
   return locker.phase === "holding" && locker.mode === "write";
 }
 
+/** The client has asked for the lock or holds it, and its session has not expired unnoticed. */
 function waits(now: Now<Locks>, client: Client): boolean {
   const { phase } = now.client[client];
   return phase !== "free" && phase !== "releasing" && !isUnaware(now, client);
@@ -91,7 +93,7 @@ function build(
 ): Model<unknown> {
   const { initial, actions } = serviceOf(parameters);
   const bounds = serviceBounds(parameters);
-  const all = clientsOf(bounds, true);
+  const all = clientsOf(bounds, { symmetric: true });
   const decisions = changeOf(variants, variant)(queuePath);
   const isShared = variants === readWriteLocks;
   const players: Players<LockState> = {
@@ -163,7 +165,8 @@ function properties(all: IdentitySet<Client>, bounds: ServiceBounds, isShared: b
   };
 }
 
-const times = integer("how often each client asks for it", 1, 1, 9);
+const times = integer("how often each client asks for it", { default: 1, minimum: 1, maximum: 9 });
+const lockParameters = { ...serviceParameters({ clients: 3, expiries: 1, losses: 1 }), times, ...allowHerd };
 
 /** A lock: one holder at a time, zombies aside. */
 export const lockModel: ModelDefinition = {
@@ -171,7 +174,7 @@ export const lockModel: ModelDefinition = {
   name: "lock",
   summary: "a lock by ephemeral sequential znodes, each waits for the one before it",
   source: "ZooKeeper Recipes and Solutions, Locks",
-  parameters: { ...serviceParameters({ clients: 3, expiries: 1, losses: 1 }), times, ...allowHerd },
+  parameters: lockParameters,
   variants: declareVariants(locks),
   exploration,
   build: (parameters, variant) => build("lock", locks, parameters, variant),
@@ -183,7 +186,7 @@ export const readWriteLockModel: ModelDefinition = {
   name: "read-write-lock",
   summary: "a lock that readers share: a reader waits for the last writer before it, a writer for everybody",
   source: "ZooKeeper Recipes and Solutions, Shared Locks",
-  parameters: { ...serviceParameters({ clients: 3, expiries: 1, losses: 1 }), times, ...allowHerd },
+  parameters: lockParameters,
   variants: declareVariants(readWriteLocks),
   exploration,
   build: (parameters, variant) => build("read-write-lock", readWriteLocks, parameters, variant),

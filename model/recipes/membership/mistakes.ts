@@ -6,15 +6,14 @@ export function watchesLate(recipe: MembersDecisions): MembersDecisions {
   return {
     ...recipe,
     decide(state, event) {
+      // This is the response to the second read.
       if (state.phase === "settled" && event.type === "response") return rest(state);
       const { state: next, request } = recipe.decide(state, event);
       if (request?.op === "getChildren") return send(next, { ...request, watch: false });
-      return state.phase === "reading" &&
-        next.phase === "settled" &&
-        event.type === "response" &&
-        event.request.op === "getChildren"
-        ? send(next, { ...event.request, watch: true })
-        : { state: next, request };
+      const hasJustSettled = state.phase === "reading" && next.phase === "settled";
+      if (hasJustSettled && event.type === "response" && event.request.op === "getChildren")
+        return send(next, { ...event.request, watch: true });
+      return { state: next, request };
     },
   };
 }

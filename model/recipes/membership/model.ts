@@ -183,7 +183,7 @@ export const membershipModel: ModelDefinition = {
   source: "ZooKeeper Recipes and Solutions, Group Membership",
   parameters: {
     ...serviceParameters({ clients: 3, expiries: 1, losses: 1 }),
-    joins: integer("how often each member may join", 2, 1, 9),
+    joins: integer("how often each member may join", { default: 2, minimum: 1, maximum: 9 }),
   },
   variants: declareVariants(variants),
   exploration,

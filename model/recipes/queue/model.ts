@@ -185,7 +185,7 @@ const variants: Variants<QueueChange> = {
 function build(parameters: Parameters, variant?: string): Model<unknown> {
   const { initial, actions } = serviceOf(parameters);
   const bounds = serviceBounds(parameters);
-  const all = clientsOf(bounds, true);
+  const all = clientsOf(bounds, { symmetric: true });
   const change = changeOf(variants, variant);
   const recipe = consumerDecisions(paths, change.delivery);
   const decisions = change.mistake?.(recipe, paths.queue) ?? recipe;
@@ -236,7 +236,7 @@ export const queueModel: ModelDefinition = {
   source: "ZooKeeper Recipes and Solutions, Queues",
   parameters: {
     ...serviceParameters({ clients: 2, expiries: 1, losses: 1 }),
-    puts: integer("elements that each client puts", 1, 0, 9),
+    puts: integer("elements that each client puts", { default: 1, minimum: 0, maximum: 9 }),
   },
   variants: declareVariants(variants),
   exploration,

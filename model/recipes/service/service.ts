@@ -112,7 +112,10 @@ export interface ServiceKind {
  * The clients of a model. Their names appear in paths and sessions as mentions, so that the clients can be
  * symmetric.
  */
-export function clientsOf(bounds: ServiceBounds, symmetric: boolean): IdentitySet<Client> {
+export function clientsOf(
+  bounds: ServiceBounds,
+  { symmetric }: { readonly symmetric: boolean },
+): IdentitySet<Client> {
   return clientSet(bounds.clients, { symmetric });
 }
 
@@ -122,7 +125,7 @@ export function firstAndOthers(bounds: ServiceBounds): {
   readonly others: IdentitySet<Client>;
   readonly all: IdentitySet<Client>;
 } {
-  const all = clientsOf(bounds, false);
+  const all = clientsOf(bounds, { symmetric: false });
   const [first, ...others] = all.members as readonly [Client, ...Client[]];
   return { first, others: { kind: "identities", members: others, symmetric: true }, all };
 }

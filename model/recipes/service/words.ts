@@ -68,9 +68,9 @@ export function sentBy(before: State, after: State, action: string, client: Clie
   const old = before.request[client] as RecipeRequest | null;
   const sent = after.request[client] as RecipeRequest | null;
   const isAnswered = action === "Answer" || action === "LoseRequest" || action === "LoseReply";
-  return sent !== null && (isAnswered || old === null || requestWords(old) !== requestWords(sent))
-    ? sent
-    : null;
+  if (sent === null || old === null || isAnswered) return sent;
+  // The old request has not ended in this step, so an equal one is the same request, still pending.
+  return requestWords(old) === requestWords(sent) ? null : sent;
 }
 
 function describeAction(

@@ -60,7 +60,7 @@ const variants: Variants<() => TakerDecisions> = {
 function build(parameters: Parameters, variant?: string): Model<unknown> {
   const { initial, actions } = serviceOf(parameters);
   const bounds = serviceBounds(parameters);
-  const all = clientsOf(bounds, true);
+  const all = clientsOf(bounds, { symmetric: true });
   const decisions = changeOf(variants, variant)();
   const players: Players<TakerState> = {
     all,
@@ -113,7 +113,7 @@ export const uniqueIdsModel: ModelDefinition = {
   source: "ZooKeeper Programmer's Guide, Sequence Nodes",
   parameters: {
     ...serviceParameters({ clients: 3, expiries: 1, losses: 1 }),
-    ids: integer("how often each client asks", 2, 1, 9),
+    ids: integer("how often each client asks", { default: 2, minimum: 1, maximum: 9 }),
   },
   variants: declareVariants(variants),
   exploration,

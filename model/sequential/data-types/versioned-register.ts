@@ -35,6 +35,7 @@ export function versionedRegister(
   };
 }
 
+const anyVersion = -1;
 const operations = ["create", "delete", "setData", "getData", "exists", "check"];
 
 function refuseNoPath({ f, argument }: Call): string | undefined {
@@ -45,8 +46,9 @@ function refuseNoPath({ f, argument }: Call): string | undefined {
 function stepOfZnode(state: VersionedState, call: Call): readonly VersionedState[] {
   if (!operations.includes(call.f)) return [];
   const request = fieldsOf(call.argument);
-  const expected = typeof request["version"] === "number" ? request["version"] : -1;
+  const expected = typeof request["version"] === "number" ? request["version"] : anyVersion;
   const error = expectedError(state, call.f, expected);
+  // Without a response, the state alone decides whether the call succeeds.
   if (call.result === undefined)
     return error === undefined ? [applyRequest(state, call.f, request)] : [state];
 
@@ -66,7 +68,7 @@ function expectedError(state: VersionedState, f: string, expected: number): stri
   if (f === "create") return state === "absent" ? undefined : "NodeExists";
   if (state === "absent") return "NoNode";
   const conditional = f === "setData" || f === "delete" || f === "check";
-  return conditional && expected !== -1 && expected !== state.version ? "BadVersion" : undefined;
+  return conditional && expected !== anyVersion && expected !== state.version ? "BadVersion" : undefined;
 }
 
 function applyRequest(
@@ -77,12 +79,13 @@ function applyRequest(
   if (f === "delete") return "absent";
   const data = typeof request["data"] === "string" ? request["data"] : null;
   if (f === "create") return { data, version: 0 };
+  // A version is a 32-bit integer, and wraps around.
   return f === "setData" && state !== "absent" ? { data, version: (state.version + 1) | 0 } : state;
 }
 
 /** Whether the response shows this state. */
 function matchesResponse(state: VersionedState, call: Call): boolean {
-  const result = fieldsOf(call.result ?? null);
+  const result = fieldsOf(call.result);
   const stat = result["stat"] as unknown as Stat | undefined;
   if (state === "absent") return true;
   if (stat !== undefined && call.f !== "delete" && stat.version !== state.version) return false;
@@ -90,21 +93,25 @@ function matchesResponse(state: VersionedState, call: Call): boolean {
 }
 
 function errorOf(result: Json | undefined): string | undefined {
-  const error = fieldsOf(result ?? null)["error"];
+  const error = fieldsOf(result)["error"];
   return typeof error === "string" ? error : undefined;
 }
 
 function describeCall(call: Call): string {
   const { path, data, version } = fieldsOf(call.argument);
-  const condition = typeof version === "number" && version !== -1 ? ` if version ${version}` : "";
+  const condition = typeof version === "number" && version !== anyVersion ? ` if version ${version}` : "";
   const written = data === undefined ? "" : ` ${JSON.stringify(data)}`;
-  const result = fieldsOf(call.result ?? null);
+  return `${call.f} ${String(path)}${written}${condition} -> ${describeResponse(call)}`;
+}
+
+function describeResponse(call: Call): string {
+  if (call.result === undefined) return "?";
+  const result = fieldsOf(call.result);
   const stat = result["stat"] as unknown as Stat | undefined;
   const shown = [
     errorOf(call.result),
     call.f === "getData" && result["data"] !== undefined ? JSON.stringify(result["data"]) : undefined,
     stat === undefined ? undefined : `version ${stat.version}`,
   ].filter((part) => part !== undefined);
-  const response = call.result === undefined ? "?" : shown.join(", ") || "ok";
-  return `${call.f} ${String(path)}${written}${condition} -> ${response}`;
+  return shown.join(", ") || "ok";
 }
