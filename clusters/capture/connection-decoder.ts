@@ -212,8 +212,10 @@ export class ConnectionDecoder {
       this.hasHandshake = true;
       return this.#replies.align();
     }
-    if (frame.length >= 8 && frame.readInt32BE(4) === saslOpCode)
-      return void (this.#saslXid = frame.readInt32BE(0));
+    if (frame.length >= 8 && frame.readInt32BE(4) === saslOpCode) {
+      this.#saslXid = frame.readInt32BE(0);
+      return;
+    }
     const { xid, type, request: sent } = readRequest(new JuteReader(frame));
     if (sent === undefined) return;
 

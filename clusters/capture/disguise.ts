@@ -23,18 +23,22 @@ function loginOf(id: string, disguise: Disguise): string {
 /** An entry without its secret. Only ids that cannot hold one stay, and an invalid id stays invalid. */
 export function disguisedEntry(entry: Acl, disguise: Disguise): Acl {
   const { scheme, id } = entry;
+  // "world:anyone", or an address such as "ip:10.0.0.0/8".
   if (/^(?:world:anyone|ip:[\d./]*)$/.test(`${scheme}:${id}`)) return entry;
   // A server shows this form to a client without the permission ADMIN.
   if (/^[^:]*:x$/.test(id)) return { ...entry, id: `${disguise(id.slice(0, -2))}:x` };
+  // A valid digest id is "user:hash", possibly with colons at its end.
   const isDigest = scheme === "digest" && /^[^:]*:[^:]+:*$/.test(id);
   return { ...entry, id: isDigest ? digestIdentity(loginOf(id, disguise)).id : disguise(id) };
 }
 
+/** The names that mean something to a server: "", ".", "..", and those of its quota and config znodes. */
 const ownName = /^(?:\.{0,2}|zookeeper(?:_stats|_limits)?|quota|config)$/;
 
 /** Hashes each name in a path. Checks need ZooKeeper's own names, and the numbers that a server appends. */
 export function disguisedPath(path: string, disguise: Disguise): string {
   return path.replaceAll(/[^/]+/g, (name) => {
+    // The suffix of dashes and sequence numbers stays: "-0000000007" of "lock-0000000007".
     const end = name.search(/(?:\d{10}|-\d{9}|-){0,16}$/);
     const stem = name.slice(0, end);
     // The last character keeps a hash from ending like a sequence number.

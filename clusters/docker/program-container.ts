@@ -106,8 +106,14 @@ async function attachAndStart(engine: Engine, container: Container): Promise<Pro
     stdout,
     stderr,
     ended,
-    pause: async () => void (await container.pause()),
-    unpause: async () => void (await container.unpause()),
-    kill: async (signal) => void (await container.kill({ signal })),
+    async pause() {
+      await container.pause();
+    },
+    async unpause() {
+      await container.unpause();
+    },
+    async kill(signal) {
+      await container.kill({ signal });
+    },
   };
 }

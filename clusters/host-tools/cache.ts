@@ -21,6 +21,7 @@ export async function cachedFolder(
   const partial = mkdtempSync(`${folder}-partial-`);
   try {
     await fill(partial);
+    // Another process may have installed it in the meantime.
     if (!existsSync(folder)) renameSync(partial, folder);
   } finally {
     rmSync(partial, { recursive: true, force: true });

@@ -7,13 +7,14 @@ import { OperationError } from "../../model/index.ts";
 /** Receives a progress line from a long operation. */
 export type ProgressListener = (line: string) => void;
 
-/**
- * True if there is a program with that name in the PATH, or in system folders that may be missing from an
- * ordinary user's PATH.
- */
+/** The PATH, and the system folders that may be missing from an ordinary user's. */
+function searchPath(): readonly string[] {
+  return [...(process.env["PATH"] ?? "").split(delimiter), "/usr/sbin", "/sbin"];
+}
+
+/** True if `runTool` would find a program with that name. */
 export function hasTool(name: string): boolean {
-  const folders = [...(process.env["PATH"] ?? "").split(delimiter), "/usr/sbin", "/sbin"];
-  return folders.some((folder) => {
+  return searchPath().some((folder) => {
     try {
       accessSync(join(folder, name), constants.X_OK);
       return true;
@@ -24,6 +25,7 @@ export function hasTool(name: string): boolean {
 }
 
 export interface ToolResult {
+  /** The exit code; 128 if a signal ended the program. */
   readonly code: number;
   readonly output: string;
 }
@@ -36,10 +38,9 @@ const outputCharsMax = 64 * 1024;
  */
 export function runTool(name: string, parameters: readonly string[]): Promise<ToolResult> {
   return new Promise((resolve, reject) => {
-    const path = `${process.env["PATH"] ?? ""}${delimiter}/usr/sbin${delimiter}/sbin`;
     const child = spawn(name, parameters, {
       stdio: ["ignore", "pipe", "pipe"],
-      env: { ...process.env, LC_ALL: "C", PATH: path },
+      env: { ...process.env, LC_ALL: "C", PATH: searchPath().join(delimiter) },
     });
     let output = "";
     const keep = (chunk: Buffer): void => {
@@ -56,12 +57,13 @@ export function runTool(name: string, parameters: readonly string[]): Promise<To
   });
 }
 
-/** The lines of a tool's output that say what went wrong. */
+/** The lines of a tool's output that say what went wrong: the first error, or else the last two lines. */
 export function lastErrors(output: string): string {
   const lines = stripVTControlCharacters(output)
     .split("\n")
     .map((line) => line.trim())
     .filter((line) => line !== "" && line !== "[ERROR]");
+  // Maven writes "[ERROR] ...", apt "E: ..." or "W: ...", and git "error: ..." or "fatal: ...".
   const errors = lines.filter((line) => /^(\[ERROR\]|E:|W:|error|fatal)/i.test(line));
   const chosen = errors.length > 0 ? errors.slice(0, 1) : lines.slice(-2);
   return chosen.join(" ").slice(0, 600);

@@ -6,16 +6,16 @@ const sentinelPort = 26379;
 /** A name of 40 hexadecimal digits, like those that Sentinels use. */
 const idOf = (peer: SystemPeer): string => Buffer.from(peer.address.padEnd(20)).toString("hex");
 
-function sentinelOf(position: number, peers: readonly SystemPeer[]): readonly string[] {
-  const own = peers[position]!;
-  const first = peers[0]!;
-  const others = peers.filter((peer) => peer !== own);
+function sentinelConfiguration(position: number, peers: readonly SystemPeer[]): readonly string[] {
+  const self = peers[position]!;
+  const initialMaster = peers[0]!;
+  const others = peers.filter((peer) => peer !== self);
   return [
     `port ${sentinelPort}`,
     "protected-mode no",
     "dir /tmp",
-    `sentinel myid ${idOf(own)}`,
-    `sentinel monitor main ${first.address} ${redis.port} ${Math.floor(peers.length / 2) + 1}`,
+    `sentinel myid ${idOf(self)}`,
+    `sentinel monitor main ${initialMaster.address} ${redis.port} ${Math.floor(peers.length / 2) + 1}`,
     "sentinel down-after-milliseconds main 1000",
     "sentinel failover-timeout main 5000",
     // They would find each other within a few seconds.
@@ -36,7 +36,7 @@ export const redis: System = {
   settings: { wait: ["none", "all"] },
 
   server(position, peers) {
-    const own = [
+    const configuration = [
       `port ${redis.port}`,
       "protected-mode no",
       "dir /data",
@@ -49,8 +49,8 @@ export const redis: System = {
     return {
       command: ["sh", "-c", "redis-sentinel /data/sentinel.conf & exec redis-server /data/redis.conf"],
       files: {
-        "data/redis.conf": `${own.join("\n")}\n`,
-        "data/sentinel.conf": `${sentinelOf(position, peers).join("\n")}\n`,
+        "data/redis.conf": `${configuration.join("\n")}\n`,
+        "data/sentinel.conf": `${sentinelConfiguration(position, peers).join("\n")}\n`,
       },
     };
   },
@@ -59,6 +59,7 @@ export const redis: System = {
     const reply = await askServer("ROLE\r\nQUIT\r\n", endpoint);
     if (!reply.answered) return "none";
     if (reply.text.includes("master")) return "leader";
+    // A replica reports the state of its link to the master, which is "connected" once it is synchronized.
     return reply.text.includes("connected") ? "follower" : "none";
   },
 };

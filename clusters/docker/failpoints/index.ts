@@ -30,7 +30,9 @@ export async function openFailpoints(
     port,
     rulesOf: (server, host) =>
       failpointRules(servers.includes(server) ? wanted : [], server, { host, port }, options.periodMs),
-    listen: (onHit) => void (listener.onHit = onHit),
+    listen: (onHit) => {
+      listener.onHit = onHit;
+    },
     revive: (server) =>
       ensemble.inTurn(async () => {
         const member = ensemble.member(server);

@@ -42,14 +42,21 @@ export class FailpointListener {
     socket.on("data", read).on("error", () => {});
   }
 
+  /** A request is the line "THREAD SERVER SITE", followed by the call stack. */
   #take(request: string, socket: Socket): void {
     const [header = ""] = request.split("\n", 1);
-    const [thread, server = "", number] = header.split(" ");
-    const site = this.#sites[Number(number)];
-    if (site === undefined || !this.#servers.includes(server)) return void socket.destroy();
+    const [thread, server = "", siteIndex] = header.split(" ");
+    const site = this.#sites[Number(siteIndex)];
+    if (site === undefined || !this.#servers.includes(server)) {
+      socket.destroy();
+      return;
+    }
     let isRecalled = false;
-    const recall = (): void => void (isRecalled = true);
+    const recall = (): void => {
+      isRecalled = true;
+    };
     const release = (failure?: DiskFailure): void => {
+      // The reply has two bytes: which disk failure to inject, and whether to stop here again.
       if (socket.writable) socket.end(Buffer.of(failures.indexOf(failure), Number(isRecalled)));
     };
     if (this.onHit === undefined) release();
@@ -59,6 +66,7 @@ export class FailpointListener {
 
 /** Without repeats, so that the depth of a recursion makes no new call stack. */
 function framesIn(request: string): readonly string[] {
+  // "org.apache.zookeeper.server.DataTree.createNode(DataTree.java:42)" becomes "DataTree.createNode:42".
   const frames = request.matchAll(
     /^org\.apache\.zookeeper\.(?:[a-z]+\.)*([\w$]+\.[\w$<>]+)\([^:)\n]*(:\d+)?/gm,
   );

@@ -1,9 +1,12 @@
 import { readdirSync, realpathSync, statSync } from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
+import { basename, dirname, resolve } from "node:path";
 import { InputError, messageOf } from "../../../model/index.ts";
 
+/** "snapshot.1000000a2" or "snapshot.1000000a2.gz". The groups are the zxid and the compression. */
 export const snapshotName: RegExp = /^snapshot\.([0-9a-f]{1,16})(\.gz|\.snappy)?$/;
+/** "log.100000001", with the same groups. */
 export const logName: RegExp = /^log\.([0-9a-f]{1,16})(\.gz)?$/;
+/** "zoo.cfg", "zoo.cfg.dynamic.100000000" or "zookeeper.properties". */
 export const configurationName: RegExp = /^(zoo.*\.cfg|zookeeper\.properties)(\.dynamic.*)?$/;
 const epochName = /^(current|accepted)Epoch(\.tmp)?$/;
 
@@ -41,9 +44,7 @@ export function placeOfServer(folder: string): string {
       .filter((word) => word !== "")
       .join("-");
   return parts
-    .map((part) =>
-      part.replace(genericWords, "") === part && !part.includes("-") ? part : stripGenericWords(part),
-    )
+    .map(stripGenericWords)
     .filter((part) => part !== "")
     .join("/");
 }
@@ -92,38 +93,38 @@ export function serverFolders(directories: readonly string[]): readonly ServerFo
 function collectFiles(directories: readonly string[]): ReadonlySet<string> {
   const all = new Set<string>();
   for (const directory of directories) {
-    const own = filesBelow(directory);
-    // The myid is beside version-2.
-    const beside =
-      basename(resolve(directory)) === "version-2"
-        ? [join(resolve(directory, ".."), "myid")].filter((path) =>
-            statSync(path, { throwIfNoEntry: false })?.isFile(),
-          )
-        : [];
-    if (!own.some((path) => isDiskFile(path) || basename(path) === "myid"))
+    const files = filesBelow(directory);
+    if (!files.some((path) => isDiskFile(path) || basename(path) === "myid"))
       throw new InputError(
         `${directory}: expected a server's data directory, found no version-2 folder in it`,
         "give the folders that hold each server's snapshot.* and log.* files",
       );
-    const duplicate = own.find((path) => isDiskFile(path) && all.has(path));
+    const duplicate = files.find((path) => isDiskFile(path) && all.has(path));
     if (duplicate !== undefined)
       throw new InputError(`${dirname(duplicate)}: is given twice`, "give each server's directory once");
-    for (const path of [...own, ...beside]) all.add(path);
+    for (const path of [...files, ...myidBeside(directory)]) all.add(path);
   }
   return all;
+}
+
+/** If a user gives the folder version-2 itself, the server's myid is next to it. */
+function myidBeside(directory: string): readonly string[] {
+  if (basename(resolve(directory)) !== "version-2") return [];
+  const path = resolve(directory, "..", "myid");
+  return statSync(path, { throwIfNoEntry: false })?.isFile() === true ? [path] : [];
 }
 
 function groupByServer(all: ReadonlySet<string>): readonly ServerFolder[] {
   const byPlace = new Map<string, string[]>();
   for (const path of [...all].filter((each) => isDiskFile(each) || basename(each) === "myid")) {
     const place = placeOfServer(dirname(path));
-    const own = byPlace.get(place) ?? [];
-    if (own.some((other) => basename(other) === basename(path)))
+    const files = byPlace.get(place) ?? [];
+    if (files.some((other) => basename(other) === basename(path)))
       throw new InputError(
         `${dirname(path)}: holds the disks of several servers, as ${basename(path)} is in it more than once`,
         "put each server's files into a folder with its name",
       );
-    byPlace.set(place, [...own, path]);
+    byPlace.set(place, [...files, path]);
   }
 
   const names = distinctNames([...byPlace.keys()]);

@@ -6,8 +6,8 @@ export interface ClientOptions {
   readonly servers: readonly string[];
   /** The addresses by which the same servers know each other: "10.199.0.2". */
   readonly addresses: readonly string[];
-  /** The server that it talks to first. */
-  readonly first: number;
+  /** The position of the server that it talks to first, modulo the number of servers. */
+  readonly firstServer: number;
   /** Keeps the names of different clients distinct. */
   readonly name: string;
   /** How long the system waits for a client before it revokes what the client holds. */

@@ -13,61 +13,84 @@ interface Pair {
 }
 
 /** Talks to Consul's HTTP interface. */
-export function consulClient({ servers, first, sessionMs, settings }: ClientOptions): SystemClient {
+export function consulClient({ servers, firstServer, sessionMs, settings }: ClientOptions): SystemClient {
   const timeoutMs = sessionMs / 2;
   // Reads stay on their server even when writes have to move to another.
-  const forReads = new HttpServers(servers, first, timeoutMs);
-  const forWrites = new HttpServers(servers, first, timeoutMs);
+  const forReads = new HttpServers(servers, firstServer, timeoutMs);
+  const forWrites = new HttpServers(servers, firstServer, timeoutMs);
   const { reads = "default", lockDelay } = settings;
   const mode = reads === "default" ? "" : reads;
 
   const put = async <Reply>(path: string, body = ""): Promise<Reply> =>
     JSON.parse((await forWrites.ask(`/v1/${path}`, { method: "PUT", body })).text) as Reply;
   /** Undefined if there is nothing. */
-  async function get<Reply>(path: string, by = forReads, how = mode): Promise<Reply | undefined> {
-    const response = await ifFound(by.ask(`/v1/kv/${path}${path.includes("?") ? "&" : "?"}${how}`));
+  async function get<Reply>(path: string, via = forReads, consistency = mode): Promise<Reply | undefined> {
+    const response = await ifFound(via.ask(`/v1/kv/${path}${path.includes("?") ? "&" : "?"}${consistency}`));
     return response === undefined ? undefined : (JSON.parse(response.text) as Reply);
   }
-  const current = async (key: string): Promise<Pair | undefined> =>
+  const readLatest = async (key: string): Promise<Pair | undefined> =>
     (await get<readonly Pair[]>(key, forWrites, "consistent"))?.[0];
 
-  /** Ties a key to a new session, unless it belongs to another one. */
-  async function claim(key: string, behavior: "release" | "delete"): Promise<Grant | undefined> {
-    const session = JSON.stringify({ TTL: `${sessionMs}ms`, LockDelay: lockDelay, Behavior: behavior });
-    const { ID } = await put<{ readonly ID: string }>("session/create", session);
-    const end = (): Promise<boolean> => put(`session/destroy/${ID}`);
-    if (!(await put<boolean>(`kv/${key}?acquire=${ID}`))) {
-      await end();
-      return undefined;
-    }
-    const token = (await current(key))?.LockIndex;
-    return {
-      ...(behavior === "delete" || token === undefined ? {} : { token }),
-      keep: async () => (await ifFound(put(`session/renew/${ID}`))) !== undefined,
-      async giveBack() {
-        // Without this, the next holder would have to wait for the lock-delay.
-        if (behavior === "release") await put(`kv/${key}?release=${ID}`);
-        await end();
-      },
-    };
-  }
+  const sessions = { put, readLatest, sessionMs, lockDelay };
 
   return {
-    connect: async () => void (await get("register")),
+    async connect() {
+      await get("register");
+    },
     async read() {
       const [found] = (await get<readonly Pair[]>("register")) ?? [];
       return found === undefined ? null : decoded(found.Value);
     },
-    write: async (value) => void (await put("kv/register", String(value))),
+    async write(value) {
+      await put("kv/register", String(value));
+    },
     async exchange(old: Json, value: Json) {
-      const found = await current("register");
+      const found = await readLatest("register");
       if ((found === undefined ? null : decoded(found.Value)) !== old) return false;
+      // Consul compares indexes, not values. Index 0 requires that the key does not exist.
       return put(`kv/register?cas=${found?.ModifyIndex ?? 0}`, String(value));
     },
-    lock: async () => ((await current("lock"))?.Session === undefined ? claim("lock", "release") : undefined),
-    join: (name) => claim(`members/${name}`, "delete"),
+    lock: async () =>
+      (await readLatest("lock"))?.Session === undefined ? claim("lock", "release", sessions) : undefined,
+    join: (name) => claim(`members/${name}`, "delete", sessions),
     members: async () =>
       ((await get<readonly string[]>("members/?keys")) ?? []).map((key) => key.replace("members/", "")),
+  };
+}
+
+/** The requests and settings with which a client manages its sessions. */
+interface Sessions {
+  readonly put: <Reply>(path: string, body?: string) => Promise<Reply>;
+  readonly readLatest: (key: string) => Promise<Pair | undefined>;
+  readonly sessionMs: number;
+  readonly lockDelay: string | undefined;
+}
+
+/**
+ * Ties a key to a new session, unless it belongs to another one. `behavior` is what Consul does with the
+ * key when the session ends: it releases a lock, and deletes a member.
+ */
+async function claim(
+  key: string,
+  behavior: "release" | "delete",
+  { put, readLatest, sessionMs, lockDelay }: Sessions,
+): Promise<Grant | undefined> {
+  const session = JSON.stringify({ TTL: `${sessionMs}ms`, LockDelay: lockDelay, Behavior: behavior });
+  const { ID } = await put<{ readonly ID: string }>("session/create", session);
+  const destroySession = (): Promise<boolean> => put(`session/destroy/${ID}`);
+  if (!(await put<boolean>(`kv/${key}?acquire=${ID}`))) {
+    await destroySession();
+    return undefined;
+  }
+  const token = (await readLatest(key))?.LockIndex;
+  return {
+    ...(behavior === "delete" || token === undefined ? {} : { token }),
+    keep: async () => (await ifFound(put(`session/renew/${ID}`))) !== undefined,
+    async giveBack() {
+      // Without this, the next holder would have to wait for the lock-delay.
+      if (behavior === "release") await put(`kv/${key}?release=${ID}`);
+      await destroySession();
+    },
   };
 }
 

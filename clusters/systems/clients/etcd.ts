@@ -15,35 +15,40 @@ interface Transaction {
 const register = "register";
 const lock = "lock";
 const members = "members/";
+/** A condition of a transaction. A key that does not exist has version 0. */
+const isAbsent = { target: "VERSION", version: "0" };
 
 /** Talks to etcd's HTTP gateway, in which keys and values are base64. */
 export function etcdClient(options: ClientOptions): SystemClient {
-  const { servers, first, sessionMs, settings } = options;
+  const { servers, firstServer, sessionMs, settings } = options;
   const timeoutMs = sessionMs / 2;
   // Reads stay on their server even when writes have to move to another.
-  const forReads = new HttpServers(servers, first, timeoutMs);
-  const forWrites = new HttpServers(servers, first, timeoutMs);
+  const forReads = new HttpServers(servers, firstServer, timeoutMs);
+  const forWrites = new HttpServers(servers, firstServer, timeoutMs);
   const isSerializable = settings["reads"] === "serializable";
-  const send = async <Reply>(path: string, body: object, by = forWrites): Promise<Reply> => {
-    const { text } = await by.ask(`/v3/${path}`, { method: "POST", body: JSON.stringify(body) });
+  const send = async <Reply>(path: string, body: object, via = forWrites): Promise<Reply> => {
+    const { text } = await via.ask(`/v3/${path}`, { method: "POST", body: JSON.stringify(body) });
     return JSON.parse(text) as Reply;
   };
-  const range = (key: string, more: object = {}): Promise<Range> =>
-    send("kv/range", { key: encoded(key), serializable: isSerializable, ...more }, forReads);
+  const range = (key: string, bounds: object = {}): Promise<Range> =>
+    send("kv/range", { key: encoded(key), serializable: isSerializable, ...bounds }, forReads);
 
   return {
-    connect: async () => void (await range(register)),
+    async connect() {
+      await range(register);
+    },
     async read() {
       const { kvs: [found] = [] } = await range(register);
       return found === undefined ? null : decoded(found.value);
     },
-    write: async (value) => void (await send("kv/put", { key: encoded(register), value: encoded(value) })),
+    async write(value) {
+      await send("kv/put", { key: encoded(register), value: encoded(value) });
+    },
     async exchange(old, value) {
       const key = encoded(register);
-      const is =
-        old === null ? { target: "VERSION", version: "0" } : { target: "VALUE", value: encoded(old) };
+      const hasOldValue = old === null ? isAbsent : { target: "VALUE", value: encoded(old) };
       const { succeeded } = await send<Transaction>("kv/txn", {
-        compare: [{ key, ...is }],
+        compare: [{ key, ...hasOldValue }],
         success: [{ request_put: { key, value: encoded(value) } }],
       });
       return succeeded === true;
@@ -51,9 +56,9 @@ export function etcdClient(options: ClientOptions): SystemClient {
     lock: async () => ((await range(lock)).kvs === undefined ? claim(lock, send, options) : undefined),
     join: (member) => claim(`${members}${member}`, send, options),
     async members() {
-      // Everything from the first key to the one after the last.
+      // "0" follows "/" in ASCII, so this range has every key with the prefix.
       const { kvs = [] } = await range(members, { range_end: encoded("members0") });
-      return kvs.map(({ key }) => Buffer.from(key, "base64").toString().slice(members.length));
+      return kvs.map(({ key }) => decoded(key).slice(members.length));
     },
   };
 }
@@ -67,9 +72,11 @@ async function claim(
   { name, sessionMs }: ClientOptions,
 ): Promise<Grant | undefined> {
   const { ID } = await send<{ readonly ID: string }>("lease/grant", { TTL: Math.ceil(sessionMs / 1000) });
-  const giveBack = async (): Promise<void> => void (await ifFound(send("lease/revoke", { ID })));
+  const giveBack = async (): Promise<void> => {
+    await ifFound(send("lease/revoke", { ID }));
+  };
   const { succeeded, header } = await send<Transaction>("kv/txn", {
-    compare: [{ key: encoded(key), target: "VERSION", version: "0" }],
+    compare: [{ key: encoded(key), ...isAbsent }],
     success: [{ request_put: { key: encoded(key), value: encoded(name), lease: ID } }],
   });
   if (succeeded !== true) {
@@ -83,6 +90,7 @@ async function claim(
       const { result } = await send<{ readonly result: { readonly TTL?: string } }>("lease/keepalive", {
         ID,
       });
+      // An expired lease has a TTL of 0, which the gateway omits.
       return result.TTL !== undefined;
     },
   };

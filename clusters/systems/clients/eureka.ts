@@ -6,17 +6,17 @@ interface Application {
 }
 
 const app = "MEMBERS";
-const json = { accept: "application/json", "content-type": "application/json" };
+const jsonHeaders = { accept: "application/json", "content-type": "application/json" };
 
 /** Talks to Eureka's REST interface. The members are the instances of one application. */
-export function eurekaClient({ servers, first, sessionMs, settings }: ClientOptions): SystemClient {
+export function eurekaClient({ servers, firstServer, sessionMs, settings }: ClientOptions): SystemClient {
   const timeoutMs = sessionMs / 2;
-  const own = new HttpServers(servers, first, timeoutMs);
-  const tellsAll = settings["register"] === "all";
-  const peers = tellsAll ? servers.map((server) => new HttpServers([server], 0, timeoutMs)) : [own];
+  const homeServer = new HttpServers(servers, firstServer, timeoutMs);
+  const writesToAll = settings["register"] === "all";
+  const peers = writesToAll ? servers.map((server) => new HttpServers([server], 0, timeoutMs)) : [homeServer];
   // A peer does not forward requests that have this header. A late copy could bring back a member that has
   // left.
-  const headers = { ...json, "x-netflix-discovery-replication": String(tellsAll) };
+  const headers = { ...jsonHeaders, "x-netflix-discovery-replication": String(writesToAll) };
 
   /** False if a peer does not know the instance. */
   async function write(method: string, path: string, body: string | null = null): Promise<boolean> {
@@ -27,7 +27,7 @@ export function eurekaClient({ servers, first, sessionMs, settings }: ClientOpti
   }
 
   async function members(): Promise<readonly string[]> {
-    const response = await ifFound(own.ask(`/eureka/apps/${app}`, { headers: json }));
+    const response = await ifFound(homeServer.ask(`/eureka/apps/${app}`, { headers: jsonHeaders }));
     if (response === undefined) return [];
     return (JSON.parse(response.text) as Application).application.instance.map(
       ({ instanceId }) => instanceId,
@@ -35,7 +35,9 @@ export function eurekaClient({ servers, first, sessionMs, settings }: ClientOpti
   }
 
   return {
-    connect: async () => void (await members()),
+    async connect() {
+      await members();
+    },
     members,
     async join(name) {
       const instance = {
@@ -50,7 +52,9 @@ export function eurekaClient({ servers, first, sessionMs, settings }: ClientOpti
       if (!(await write("POST", app, JSON.stringify({ instance })))) return undefined;
       return {
         keep: () => write("PUT", `${app}/${name}`),
-        giveBack: async () => void (await write("DELETE", `${app}/${name}`)),
+        async giveBack() {
+          await write("DELETE", `${app}/${name}`);
+        },
       };
     },
   };

@@ -35,6 +35,7 @@ export class HttpServers {
       if (!response.ok) throw new HttpError(response.status, text);
       return { text, headers: response.headers };
     } catch (error) {
+      // A status below 500 is about the request. The server works, so the client stays with it.
       if (!(error instanceof HttpError) || error.status >= 500) this.#current++;
       throw error;
     }

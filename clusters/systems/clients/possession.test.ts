@@ -20,7 +20,7 @@ function scene(keep: Grant["keep"], take: (grant: Grant) => Promise<Grant | unde
   const possession = new Possession({
     take: () => take(grant),
     sessionMs,
-    again: false,
+    reacquires: false,
     onChange: (has) => void told.push(has),
   });
   return { possession, told, returned: () => returned };

@@ -11,9 +11,9 @@ export interface PossessionOptions {
   /** How long a grant lasts after it was given or extended. */
   readonly sessionMs: number;
   /** True to reacquire the grant after it is lost. */
-  readonly again: boolean;
+  readonly reacquires: boolean;
   /** Called when this client gets the grant, and when it can no longer be sure that it holds it. */
-  onChange?(has: boolean, token?: number): void;
+  onChange?(isHeld: boolean, token?: number): void;
 }
 
 export async function succeeds(work: Promise<unknown>): Promise<boolean> {
@@ -57,12 +57,14 @@ export class Possession {
     while (!(await succeeds(grant.giveBack()))) await sleep(pollMs);
   }
 
+  /** Takes and extends the grant for as long as it is wanted. Calls `resolve` whenever it gets it. */
   async #pursue(resolve: (token: number | undefined) => void): Promise<void> {
-    const { take, sessionMs, again, onChange } = this.#options;
+    const { take, sessionMs, reacquires, onChange } = this.#options;
     while (this.#isWanted) {
-      const untilMs = performance.now() + sessionMs;
+      // Counted from before the request, because the system's timer may start at any time after it.
+      const expiryMs = performance.now() + sessionMs;
       const grant = await take().catch(() => undefined);
-      if (grant === undefined || performance.now() >= untilMs) {
+      if (grant === undefined || performance.now() >= expiryMs) {
         await sleep(pollMs);
         continue;
       }
@@ -70,24 +72,25 @@ export class Possession {
       this.#grant = grant;
       onChange?.(true, grant.token);
       resolve(grant.token);
-      await this.#keep(grant, untilMs);
+      await this.#keep(grant, expiryMs);
       if (!this.#isWanted) return;
       this.#grant = undefined;
       onChange?.(false);
-      if (!again) return;
+      if (!reacquires) return;
     }
   }
 
   /** Resolves when the grant is lost or released. */
-  async #keep(grant: Grant, firstMs: number): Promise<void> {
+  async #keep(grant: Grant, firstExpiryMs: number): Promise<void> {
     const { sessionMs } = this.#options;
-    let untilMs = firstMs;
-    while (this.#isWanted && performance.now() < untilMs) {
+    let expiryMs = firstExpiryMs;
+    while (this.#isWanted && performance.now() < expiryMs) {
       const askedMs = performance.now();
-      const isKept = await Promise.race([grant.keep().catch(() => undefined), sleep(untilMs - askedMs)]);
+      // Undefined if the request failed or took too long. The old expiry then still applies.
+      const isKept = await Promise.race([grant.keep().catch(() => undefined), sleep(expiryMs - askedMs)]);
       if (isKept === false) return;
-      if (isKept === true) untilMs = askedMs + sessionMs;
-      const restMs = Math.min(sessionMs / extensions, untilMs - performance.now());
+      if (isKept === true) expiryMs = askedMs + sessionMs;
+      const restMs = Math.min(sessionMs / extensions, expiryMs - performance.now());
       if (restMs > 0) await sleep(restMs);
     }
   }

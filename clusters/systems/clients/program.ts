@@ -16,7 +16,15 @@ interface Request {
   readonly value?: Json;
 }
 
-interface Done {
+/** ZABCHECK_SYSTEM, as harness/programs/client.ts writes it. */
+interface SystemDescription {
+  readonly name: string;
+  readonly addresses: ClientOptions["addresses"];
+  readonly settings: ClientOptions["settings"];
+}
+
+/** What a successful operation adds to its response. */
+interface OperationResult {
   readonly value?: Json;
   readonly token?: number;
 }
@@ -29,61 +37,72 @@ const {
   ZABCHECK_SESSION_MS = "",
   ZABCHECK_SYSTEM = "{}",
 } = process.env;
-const { name: system, ...more } = JSON.parse(ZABCHECK_SYSTEM) as { readonly name: string } & Pick<
-  ClientOptions,
-  "addresses" | "settings"
->;
+const system = JSON.parse(ZABCHECK_SYSTEM) as SystemDescription;
 const sessionMs = Number(ZABCHECK_SESSION_MS);
-const client = await clientOf(system, {
-  ...more,
+const client = await clientOf(system.name, {
+  addresses: system.addresses,
+  settings: system.settings,
   servers: ZABCHECK_SERVERS.split(","),
-  first: Number(/\d+$/.exec(ZABCHECK_CLIENT)?.[0] ?? 0),
+  // The number that ends a client's name spreads the clients over the servers.
+  firstServer: Number(/\d+$/.exec(ZABCHECK_CLIENT)?.[0] ?? 0),
   name: ZABCHECK_CLIENT,
   sessionMs,
 });
-const say = (line: object): void => void process.stdout.write(`${JSON.stringify(line)}\n`);
+
+function writeLine(line: object): void {
+  process.stdout.write(`${JSON.stringify(line)}\n`);
+}
 
 /** What this client holds or is trying to acquire. */
 let possession: Possession | undefined;
 
-async function get(options: Omit<PossessionOptions, "sessionMs">): Promise<Done> {
+async function acquireGrant(options: Omit<PossessionOptions, "sessionMs">): Promise<OperationResult> {
   possession = new Possession({ ...options, sessionMs });
   const token = await possession.get();
   return token === undefined ? {} : { token };
 }
 
-const tellLead = (value: boolean, token?: number): void =>
-  say({ event: "leader", value, ...(token === undefined ? {} : { token }) });
-/** The response to `acquire` says that it has the lock. */
-const tellLoss = (value: boolean): void => void (value || say({ event: "lock", value }));
+function reportLeadership(isLeader: boolean, token?: number): void {
+  writeLine({ event: "leader", value: isLeader, token });
+}
+
+/** Only a loss needs an event: the response to `acquire` already says that the client has the lock. */
+function reportLostLock(isHeld: boolean): void {
+  if (!isHeld) writeLine({ event: "lock", value: false });
+}
 
 /** A run starts only workloads for which the client has methods. */
-const operations: { readonly [op: string]: (value: Json) => Promise<Done | void> } = {
+const operations: { readonly [op: string]: (value: Json) => Promise<OperationResult | void> } = {
   start: async () => {
     while (!(await succeeds(client.connect()))) await sleep(retryMs);
   },
   read: async () => ({ value: await client.read!() }),
   write: (value) => client.write!(value),
   cas: async (value) => ({ value: await client.exchange!(...(value as readonly [Json, Json])) }),
-  acquire: () => get({ take: client.lock!, again: false, onChange: tellLoss }),
+  acquire: () => acquireGrant({ take: client.lock!, reacquires: false, onChange: reportLostLock }),
   release: async () => possession?.giveBack(),
   // With a name, the client joins a group; without one, it joins an election.
   async join(value) {
-    if (typeof value === "string") return get({ take: () => client.join!(value), again: true });
-    void get({ take: client.lock!, again: true, onChange: tellLead });
+    if (typeof value === "string") return acquireGrant({ take: () => client.join!(value), reacquires: true });
+    // A candidate responds at once, and reports by an event when it becomes leader.
+    void acquireGrant({ take: client.lock!, reacquires: true, onChange: reportLeadership });
   },
   leave: async () => possession?.giveBack(),
   members: async () => ({ value: await client.members!() }),
 };
 
-/** Failures that changed nothing. */
+/**
+ * These change nothing, so their failure is definite (`ok: false`). Any other has an unknown outcome
+ * (`ok: null`).
+ */
 const reads = new Set(["read", "members"]);
 
 for await (const line of createInterface(process.stdin)) {
   const { id, op, value = null } = JSON.parse(line) as Request;
+  // Not awaited, so that a waiting `acquire` does not block the next request.
   void operations[op]!(value).then(
-    (done) => say({ id, ok: true, ...done }),
-    (error: unknown) => say({ id, ok: reads.has(op) ? false : null, error: String(error) }),
+    (result) => writeLine({ id, ok: true, ...result }),
+    (error: unknown) => writeLine({ id, ok: reads.has(op) ? false : null, error: String(error) }),
   );
 }
 process.exit();

@@ -17,20 +17,21 @@ const isReplica = (error: unknown): boolean => String(error).includes("READONLY"
  * a write counts only once every replica has it.
  */
 export function redisClient(options: ClientOptions): SystemClient {
-  const { servers, addresses, first, sessionMs, settings, name } = options;
+  const { servers, addresses, firstServer, sessionMs, settings, name } = options;
   const timeoutMs = sessionMs / 2;
   const connections = servers.map((server) => connectionTo(server, timeoutMs));
-  const masters = connections.slice(0, addresses.length / 2);
-  const sentinels = connections.slice(masters.length);
-  const replicas = settings["wait"] === "all" ? masters.length - 1 : 0;
-  let times = 0;
+  // The first half are the Redis servers, and the second half their Sentinels.
+  const dataServers = connections.slice(0, addresses.length / 2);
+  const sentinels = connections.slice(dataServers.length);
+  const replicas = settings["wait"] === "all" ? dataServers.length - 1 : 0;
+  let attempts = 0;
 
   /** Asks the Sentinels, the nearest one first. */
   async function master(): Promise<Redis> {
     for (const i of sentinels.keys()) {
-      const sentinel = sentinels[(first + i) % sentinels.length]!;
+      const sentinel = sentinels[(firstServer + i) % sentinels.length]!;
       const found = await sentinel.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "main").catch(() => null);
-      if (Array.isArray(found)) return masters[addresses.indexOf(String(found[0]))]!;
+      if (Array.isArray(found)) return dataServers[addresses.indexOf(String(found[0]))]!;
     }
     throw new Error("no Sentinel answers");
   }
@@ -44,17 +45,16 @@ export function redisClient(options: ClientOptions): SystemClient {
 
   async function take(): Promise<Grant | undefined> {
     const server = await master();
-    const owner = `${name}.${times++}`;
+    const owner = `${name}.${attempts++}`;
     if ((await server.set(lock, owner, "PX", sessionMs, "NX")) === null) return undefined;
-    const giveBack = (): Promise<void> => unlock(server, owner);
     try {
       await confirm(server);
     } catch (error) {
-      await giveBack();
+      await unlock(server, owner);
       throw error;
     }
     return {
-      giveBack,
+      giveBack: () => unlock(server, owner),
       async keep() {
         const isExtended = (await server.eval(extend, 1, lock, owner, sessionMs)) === 1;
         if (isExtended) await confirm(server);
@@ -64,7 +64,9 @@ export function redisClient(options: ClientOptions): SystemClient {
   }
 
   return {
-    connect: async () => void (await (await master()).ping()),
+    async connect() {
+      await (await master()).ping();
+    },
     read: async () => (await master()).get(register),
     async write(value: Json) {
       const server = await master();
