@@ -89,39 +89,33 @@ function sectionOf(row: DefectRow): readonly string[] {
   const { issue, impact, suspectedImpact, isConfirmed } = row;
   const defect = serverDefect(issue)!;
   const { summary, needs, method, explorations, tried, seenOn, harmless, proposal, reportedAs } = defect;
-  const tracked =
+  const issueLink =
     issue === shortId(issue) ? "" : ` ([the issue](https://issues.apache.org/jira/browse/${issue}))`;
   const commands = reproductions
     .filter((each) => each.defect === defect)
     .map((each) => {
       const tallies = talliesOf(each).map((tally) => describeTally(each, tally));
-      return `- \`zabcheck reproduce ${each.name}\`: ${tallies.join("; ") || "not measured yet"}.`;
+      return `\`zabcheck reproduce ${each.name}\`: ${tallies.join("; ") || "not measured yet"}.`;
     });
-  return [
-    `## ${issue}`,
-    "",
-    summary,
-    "",
-    `- ${isConfirmed ? "Impact" : "Expected impact"}: ${impact}.${suspectedImpact === undefined ? "" : ` We also suspect: ${suspectedImpact}.`}`,
-    `- Trigger: ${needs}.`,
-    `- It is in \`${method}\`, and is ${describeFix(asIssue(defect))}${tracked}.`,
-    `- Releases: ${describeRanges(defect)}.`,
-    ...(harmless === undefined ? [] : [`- It is harmless: ${harmless}.`]),
-    ...(proposal === undefined ? [] : [`- Remedy: ${describeRemedy(defect)}`]),
-    ...(reportedAs === undefined ? [] : [`- ${reportedAs}`]),
-    ...(isFinding(row)
-      ? [
-          `- ${reportedAs === undefined ? "No issue found. " : ""}[Our report](findings/${issue}.md) has the messages, and links to the code.`,
-        ]
-      : []),
-    ...commands,
-    ...(explorations === undefined
-      ? []
-      : [`- \`zabcheck explore zookeeper --defect ${shortId(issue)}\` shows it in the model.`]),
-    ...(isConfirmed || seenOn === undefined
-      ? []
-      : [`- It was seen on ${seenOn.join(", ")}, in runs that were not kept.`]),
-    ...(tried === undefined ? [] : [`- ${tried}`]),
-    "",
+  const suspicion = suspectedImpact === undefined ? "" : ` We also suspect: ${suspectedImpact}.`;
+  const items = [
+    `${isConfirmed ? "Impact" : "Expected impact"}: ${impact}.${suspicion}`,
+    `Trigger: ${needs}.`,
+    `It is in \`${method}\`, and is ${describeFix(asIssue(defect))}${issueLink}.`,
+    `Releases: ${describeRanges(defect)}.`,
   ];
+  if (harmless !== undefined) items.push(`It is harmless: ${harmless}.`);
+  if (proposal !== undefined) items.push(`Remedy: ${describeRemedy(defect)}`);
+  if (reportedAs !== undefined) items.push(reportedAs);
+  if (isFinding(row)) {
+    const report = `[Our report](findings/${issue}.md) has the messages, and links to the code.`;
+    items.push(reportedAs === undefined ? `No issue found. ${report}` : report);
+  }
+  items.push(...commands);
+  if (explorations !== undefined)
+    items.push(`\`zabcheck explore zookeeper --defect ${shortId(issue)}\` shows it in the model.`);
+  if (!isConfirmed && seenOn !== undefined)
+    items.push(`It was seen on ${seenOn.join(", ")}, in runs that were not kept.`);
+  if (tried !== undefined) items.push(tried);
+  return [`## ${issue}`, "", summary, "", ...items.map((item) => `- ${item}`), ""];
 }

@@ -29,6 +29,7 @@ export function symptomIn(
 ): readonly string[] | undefined {
   const found = [shows].flat().map((sign) => signIn(run, id, sign));
   if (!found.every((each) => each !== undefined)) return undefined;
+  // A quote only illustrates the symptom, so it may be missing.
   const quoted = quotes && signIn(run, id, { logs: quotes });
   return [...new Set(quoted === undefined ? found : [...found, quoted])];
 }
@@ -43,12 +44,14 @@ function signIn({ directory, verdicts }: AnalyzedRun, id: string, sign: Sign): s
     )?.detail;
   const findings = verdicts.flatMap((verdict) => verdict.findings ?? []);
   const found = findings.find((finding) =>
-    "finds" in sign
-      ? fits(finding, sign)
-      : finding.causes?.includes(id) === true &&
-        severities.indexOf(finding.severity) <= severities.indexOf(sign.causes),
+    "finds" in sign ? fits(finding, sign) : isBlamedOn(finding, id, sign.causes),
   );
   return found && describeFinding(found);
+}
+
+function isBlamedOn({ causes = [], severity }: Finding, id: string, mildest: Finding["severity"]): boolean {
+  // `severities` begins with the worst.
+  return causes.includes(id) && severities.indexOf(severity) <= severities.indexOf(mildest);
 }
 
 function fits({ kind, severity, blame, path, zxid = 0 }: Finding, sign: FindingSign): boolean {
@@ -58,6 +61,7 @@ function fits({ kind, severity, blame, path, zxid = 0 }: Finding, sign: FindingS
     finds.includes(kind) &&
     (sign.path === undefined || sign.path === path) &&
     (sign.counter === undefined || sign.counter === counterOf(zxid)) &&
+    // The minimum applies only if the finding can name all servers at fault.
     ("oneOf" in blame || blame.all.length >= serversMin)
   );
 }

@@ -158,8 +158,9 @@ export class FaultRunner {
       family: stepFamily,
       plan: { step: formatStep(steps[id - faults.length]!) },
     });
-    const miss = (id: number): void =>
-      void (this.#firstMissedStep = Math.min(this.#firstMissedStep, id - faults.length));
+    const miss = (id: number): void => {
+      this.#firstMissedStep = Math.min(this.#firstMissedStep, id - faults.length);
+    };
     const handles = new Map<number, AppliedFault>();
     const script = new Script({
       run: this.#context,

@@ -19,12 +19,12 @@ const extensions: readonly string[] = [".js", ".mjs", ".cjs", ".ts", ".mts", ".c
  */
 export async function bundleModule(
   file: string,
-  what: string,
+  expectedExport: string,
 ): Promise<{ readonly code: string; readonly sourceText: string }> {
   if (!extensions.includes(extname(file)))
     throw new InputError(
       `${shownPath(file)}: is neither JavaScript nor TypeScript`,
-      `expected a module that exports ${what}, with one of the extensions ${extensions.join(" ")}`,
+      `expected a module that exports ${expectedExport}, with one of the extensions ${extensions.join(" ")}`,
     );
   try {
     const build = await rolldown({
@@ -32,7 +32,7 @@ export async function bundleModule(
       platform: "node",
       treeshake: false,
       logLevel: "silent",
-      plugins: [ownPackage, ownPlace],
+      plugins: [ownPackage, originalLocations],
     });
     const { output } = await build.generate({
       format: "esm",
@@ -50,12 +50,13 @@ export async function bundleModule(
       sourceText: files.map((id) => readFileSync(id, "utf8")).join("\0"),
     };
   } catch (error) {
-    throw refused(error, file);
+    throw asInputError(error, file);
   }
 }
 
 /** The entries of this package, as package.json names them. */
 const entries: readonly string[] = ["model", "checkers", "clusters", "results", "harness"];
+/** The prefix of a virtual module that re-exports an entry, so that `require` of it becomes an import. */
 const required = "\0required:";
 
 /** Resolves a module's imports. This package's own exports stay outside the bundle. */
@@ -87,7 +88,7 @@ function entryUrl(entry: string): string {
  * file is loaded. A later replacement would need its own source map, without which no position in the model
  * could be found.
  */
-const ownPlace: Plugin = {
+const originalLocations: Plugin = {
   name: "place",
   load(id) {
     if (!extensions.includes(extname(id)) || !existsSync(id)) return null;
@@ -99,23 +100,25 @@ const ownPlace: Plugin = {
       __dirname: dirname(id),
       __filename: id,
     };
+    // The keys of `places` as whole names: not "my__dirname" or "paths.__dirname".
     const name = /(?<![\w$.])(?:import\.meta\.(?:url|dirname|filename)|__dirname|__filename)\b/g;
     return code.search(name) < 0 ? null : code.replaceAll(name, (found) => JSON.stringify(places[found]));
   },
 };
 
 /** The bundler's description of an error. */
-interface Refusal {
+interface BundlerError {
   readonly code?: string;
   readonly message: string;
   readonly loc?: { readonly file?: string; readonly line: number; readonly column: number };
+  /** Set by `ownPackage`: the import that was not found, and the file that has it. */
   readonly missing?: string;
   readonly from?: string;
 }
 
-function refused(error: unknown, file: string): InputError {
-  const { errors } = error as { readonly errors?: readonly Refusal[] };
-  const first = errors?.[0] ?? (error as Refusal);
+function asInputError(error: unknown, file: string): InputError {
+  const { errors } = error as { readonly errors?: readonly BundlerError[] };
+  const first = errors?.[0] ?? (error as BundlerError);
   const { loc, missing, from } = first;
   if (missing !== undefined) {
     const isPackage = !/^[./]/.test(missing);
@@ -132,5 +135,6 @@ function refused(error: unknown, file: string): InputError {
   const place =
     loc === undefined ? shownPath(file) : `${shownPath(loc.file ?? file)}:${loc.line}:${loc.column + 1}`;
   const [text = ""] = stripVTControlCharacters(first.message).split("\n");
+  // The message begins with a code such as "[PARSE_ERROR] ".
   return new InputError(`${place}: ${text.replace(/^\[\w+\] /, "")}`, "correct the module", error);
 }

@@ -12,14 +12,14 @@ export interface ImportedModule {
 }
 
 /**
- * Runs a user's JavaScript or TypeScript file that should export `what`: "a model". Throws InputError with
- * file and line.
+ * Runs a user's JavaScript or TypeScript file that should export `expectedExport`: "a model". Throws
+ * InputError with file and line.
  */
-export async function importModule(file: string, what: string): Promise<ImportedModule> {
+export async function importModule(file: string, expectedExport: string): Promise<ImportedModule> {
   if (!existsSync(file))
-    throw new InputError(`${shownPath(file)}: no such file`, `give a module that exports ${what}`);
+    throw new InputError(`${shownPath(file)}: no such file`, `give a module that exports ${expectedExport}`);
   const { bundleModule } = await import("./bundle.ts");
-  const bundle = await bundleModule(file, what);
+  const bundle = await bundleModule(file, expectedExport);
   return { ...bundle, exported: await run(bundle.code, file) };
 }
 
@@ -31,19 +31,12 @@ async function run(code: string, file: string): Promise<ImportedModule["exported
     return (await import(code)) as ImportedModule["exported"];
   } catch (error) {
     const reason = messageOf(error).replaceAll(code, path);
+    // Node says: "The requested module 'file:///.../model/public.js' does not provide an export named 'x'".
     const [, entry, name] =
       /'[^']*\/(\w+)\/public\.js' does not provide an export named '(.*)'/.exec(reason) ?? [];
     if (name !== undefined) {
-      const line = readFileSync(file, "utf8")
-        .split("\n")
-        .findIndex((text) =>
-          text
-            .split(/[{}]/)[1]
-            ?.split(/[\s,]+/)
-            .includes(name),
-        );
       throw new InputError(
-        `${path}${line < 0 ? "" : `:${line + 1}`}: zabcheck/${entry} has no export '${name}'`,
+        `${placeOfImport(file, name)}: zabcheck/${entry} has no export '${name}'`,
         name === "project" ? "it was removed: call the function on the value yourself" : "correct the name",
         error,
       );
@@ -52,4 +45,16 @@ async function run(code: string, file: string): Promise<ImportedModule["exported
   } finally {
     leave();
   }
+}
+
+/**
+ * "model.ts:3" for the first line with the name in braces, as in `import { a, name }`; else only the path.
+ */
+function placeOfImport(file: string, name: string): string {
+  const lines = readFileSync(file, "utf8").split("\n");
+  const index = lines.findIndex((line) => {
+    const [, inBraces] = line.split(/[{}]/);
+    return inBraces?.split(/[\s,]+/).includes(name);
+  });
+  return index === -1 ? shownPath(file) : `${shownPath(file)}:${index + 1}`;
 }

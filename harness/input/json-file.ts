@@ -44,6 +44,7 @@ function complaintAbout(text: string): { readonly place: string; readonly reason
   const words = first === undefined ? "not JSON" : printParseErrorCode(first.error);
   return {
     place: `${before.split("\n").length}:${before.length - before.lastIndexOf("\n")}`,
+    // "CommaExpected" becomes "comma expected".
     reason: words.replaceAll(/([a-z])([A-Z])/g, "$1 $2").toLowerCase(),
   };
 }

@@ -45,7 +45,9 @@ export function readCredentials(path: string): Pick<ConnectedOptions, "digest" |
   if (!parsed.success) throw new InputError(`${path}: ${firstIssue(parsed.error)}`, expectedFile);
   learnSecrets(parsed.data);
   const { tls, ...logins } = parsed.data;
-  const read = (file: string | undefined, name: string): object => {
+  if (tls === undefined) return logins;
+  const readPem = (name: "ca" | "cert" | "key"): object => {
+    const file = tls[name];
     if (file === undefined) return {};
     try {
       return { [name]: readFileSync(file) };
@@ -53,19 +55,8 @@ export function readCredentials(path: string): Pick<ConnectedOptions, "digest" |
       throw new InputError(`${path}: ${name}: ${file} cannot be read`, "name a PEM file", error);
     }
   };
-  return {
-    ...logins,
-    ...(tls === undefined
-      ? {}
-      : {
-          tls: {
-            ...read(tls.ca, "ca"),
-            ...read(tls.cert, "cert"),
-            ...read(tls.key, "key"),
-            ...(tls.passphrase === undefined ? {} : { passphrase: tls.passphrase }),
-          },
-        }),
-  };
+  const passphrase = tls.passphrase === undefined ? {} : { passphrase: tls.passphrase };
+  return { ...logins, tls: { ...readPem("ca"), ...readPem("cert"), ...readPem("key"), ...passphrase } };
 }
 
 /**
@@ -74,8 +65,8 @@ export function readCredentials(path: string): Pick<ConnectedOptions, "digest" |
 export async function askBefore(endpoints: readonly Endpoint[]): Promise<void> {
   const remote = endpoints.find(({ host }) => !isLoopback(host));
   if (remote === undefined) return;
-  const what = `${remote.host}:${remote.port} is on another machine`;
-  await requireConsent(`--connect: ${what}, and zabcheck would load it and write to /zabcheck-runs`, []);
+  const reason = `${remote.host}:${remote.port} is on another machine`;
+  await requireConsent(`--connect: ${reason}, and zabcheck would load it and write to /zabcheck-runs`, []);
 }
 
 function isLoopback(host: string): boolean {

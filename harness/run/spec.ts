@@ -41,6 +41,7 @@ import {
   znodePath,
 } from "./option-kinds.ts";
 
+// The kinds of clusters to which an option applies.
 const zookeeperInDocker = ["docker"] as const;
 const started = ["embedded", "docker", "system"] as const;
 const connected = ["connected"] as const;
@@ -237,9 +238,9 @@ export class RunOptionTable {
       described: `${defaultRelease}; ${previousRelease} before an upgrade`,
       derive(spec) {
         if ((spec["image"] ?? spec["distribution"]) !== undefined) return undefined;
-        return asksForUpgrade(spec) && (spec["upgradeTo"] ?? defaultRelease) === defaultRelease
-          ? previousRelease
-          : defaultRelease;
+        // An upgrade to the default release needs an older one to start from.
+        const target = spec["upgradeTo"] ?? defaultRelease;
+        return asksForUpgrade(spec) && target === defaultRelease ? previousRelease : defaultRelease;
       },
     },
   };

@@ -49,7 +49,9 @@ export class ModelStage implements TraceStage {
         credentials.lastZxidSeen = response.zxid;
         return { outcome: "answered", response, xid };
       },
-      close: async () => void (await client.request({ op: "closeSession" })),
+      async close() {
+        await client.request({ op: "closeSession" });
+      },
       disconnect: () => this.#server.disconnect(options),
     };
     return { connected: true, client };

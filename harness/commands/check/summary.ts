@@ -31,12 +31,12 @@ export function checkTerminalSummary(
 ): TerminalSummary {
   const outcome = worst(checked.map(({ verdict }) => verdict));
   const eachFile = (linesOf: (result: FileOutcome) => readonly string[]): readonly string[] =>
-    checked.flatMap((result) => [
-      ...(checked.length === 1
-        ? []
-        : [`${result.file}: ${result.error === undefined ? result.verdict : "not checked"}`]),
-      ...(result.error === undefined ? linesOf(result) : []),
-    ]);
+    checked.flatMap((result) => {
+      const wasChecked = result.error === undefined;
+      const lines = wasChecked ? linesOf(result) : [];
+      if (checked.length === 1) return lines;
+      return [`${result.file}: ${wasChecked ? result.verdict : "not checked"}`, ...lines];
+    });
   const holding = checked.filter(({ verdict }) => verdict === "holds").length;
   const [only] = checked.length === 1 ? checked : [];
 
@@ -74,7 +74,8 @@ function nextSteps(
   words: readonly string[],
 ): readonly string[] {
   const lines: string[] = [];
-  if (only?.format === "pcap" && only.verdict !== "violated" && (flags.logs ?? flags.hashPaths) === undefined)
+  const canAddLogs = only?.format === "pcap" && flags.logs === undefined && flags.hashPaths === undefined;
+  if (canAddLogs && only.verdict !== "violated")
     lines.push("hint:   a capture alone misses many faults; add --logs with a copy of a server's data");
   if (flags.report !== undefined) lines.push(fileLine("report", flags.report));
   const options = suggestOptions(only, flags);
@@ -111,13 +112,12 @@ const shownEventsMax = 4;
  */
 function lastEvents({ violation }: Verdict): readonly string[] {
   const { events = [], earliest } = violation ?? {};
-  const end = events.findIndex(({ index }) => index === earliest?.index) + 1 || events.length;
-  return events
-    .slice(Math.max(0, end - shownEventsMax), end)
-    .map((event) =>
-      cut(
-        `        ${event.index === earliest?.index ? ">" : " "} ${formatEvent(event, true).replaceAll(/\p{Cc}/gu, "?")}`,
-        columnsMax,
-      ),
-    );
+  const unexplained = events.findIndex(({ index }) => index === earliest?.index);
+  const leadingUp = unexplained === -1 ? events : events.slice(0, unexplained + 1);
+  return leadingUp.slice(-shownEventsMax).map((event) => {
+    const marker = event.index === earliest?.index ? ">" : " ";
+    // Control characters from a history must not reach the terminal.
+    const text = formatEvent(event, true).replaceAll(/\p{Cc}/gu, "?");
+    return cut(`        ${marker} ${text}`, columnsMax);
+  });
 }

@@ -111,7 +111,10 @@ export class FailpointSearch {
     const key = keyOf(point);
     const isRoutine = this.#isCalm && striker.isHealthy;
     const known = this.#seen.get(key);
-    if (known !== undefined) return void (known.isRoutine ||= isRoutine);
+    if (known !== undefined) {
+      known.isRoutine ||= isRoutine;
+      return;
+    }
     this.#seen.set(key, { point, site, isRoutine });
     for (const action of actions) if (fits(action, site)) counts.add(action, point, 0);
   }
