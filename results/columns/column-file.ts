@@ -11,6 +11,7 @@ export const columnFile = "history.columns";
 
 /** Increase this when the columns change. The page then ignores older files. */
 const version = 2;
+const newline = 0x0a;
 const arrayTypes = { Uint8Array, Int32Array, Float64Array } as const;
 
 interface Place {
@@ -44,7 +45,8 @@ export function encodeColumns(history: ReadHistory): Uint8Array<ArrayBuffer> {
  * made from a history of another size.
  */
 export function decodeColumns(file: ArrayBuffer, historyBytes: number): ReadHistory | undefined {
-  const lineBytes = new Uint8Array(file).indexOf(10) + 1;
+  const lineBytes = new Uint8Array(file).indexOf(newline) + 1;
+  // Replaces each `Place`, which is recognized by its `type`, with a view of the file.
   const withArrays = (part: unknown): unknown => {
     if (typeof part !== "object" || part === null) return part;
     if (!("type" in part))
@@ -62,6 +64,7 @@ export function decodeColumns(file: ArrayBuffer, historyBytes: number): ReadHist
   }
 }
 
+/** A Float64Array can only view a buffer from a multiple of eight bytes. */
 function aligned(bytes: number): number {
   return 8 * Math.ceil(bytes / 8);
 }

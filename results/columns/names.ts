@@ -14,7 +14,10 @@ export class Names {
   #bytes = new Uint8Array(1 << 12);
   #ends = new Int32Array(1 << 8);
   #hashes = new Int32Array(1 << 8);
-  /** A hash table with open addressing: the number of a text, plus 1. */
+  /**
+   * A hash table with open addressing: the number of a text, plus 1; 0 in a free slot. It is at most half
+   * full.
+   */
   #slots = new Int32Array(1 << 10);
   #count = 0;
 
@@ -23,7 +26,7 @@ export class Names {
     return this.find(bytes, 0, bytes.length);
   }
 
-  /** The number of the text in these bytes. */
+  /** The number of the text in these bytes. A new text is added, and gets the next number. */
   find(bytes: Uint8Array, from: number, to: number): number {
     let hash = to - from;
     for (let at = from; at < to; at++) hash = (Math.imul(hash, 31) + (bytes[at] as number)) | 0;

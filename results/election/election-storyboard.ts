@@ -156,12 +156,14 @@ function blockingCreation({ znodes }: ElectionScene): readonly Event[] {
   return head?.[1].creation === undefined ? [] : [head[1].creation];
 }
 
-function selectRelevantEvents(
+/** For the client of each anchor, the index of the event with which it last joined before that anchor. */
+function joinIndexes(
   narrated: readonly Event[],
   anchors: readonly Event[],
   scene: ElectionScene,
-): readonly Event[] {
-  const begins = new Map<string | undefined, number>();
+): ReadonlyMap<string | undefined, number> {
+  const joinedAt = new Map<string | undefined, number>();
+  // The latest first, so that a client's earliest anchor decides.
   for (const anchor of anchors.toSorted((a, b) => b.index - a.index)) {
     const client = scene.clientOf(anchor);
     const own = narrated.filter((event) => event.index <= anchor.index && scene.clientOf(event) === client);
@@ -169,24 +171,37 @@ function selectRelevantEvents(
     const asked = own.findLast(
       ({ f, type, index }) => type === "invoke" && isWaiting(f) && index <= created.index,
     );
-    begins.set(client, (asked ?? created).index);
+    joinedAt.set(client, (asked ?? created).index);
   }
+  return joinedAt;
+}
 
-  const begin = Math.min(...begins.values());
+/**
+ * All events since the first of the anchors' clients joined. If that needs too many lanes, other clients
+ * appear only where they delete a znode that those clients used, or end a session that created or deleted
+ * one.
+ */
+function selectRelevantEvents(
+  narrated: readonly Event[],
+  anchors: readonly Event[],
+  scene: ElectionScene,
+): readonly Event[] {
+  const joinedAt = joinIndexes(narrated, anchors, scene);
+  const begin = Math.min(...joinedAt.values());
   const recent = narrated.filter(({ index }) => index >= begin);
   if (new Set(recent.map((event) => scene.clientOf(event))).size <= lanesMax) return recent;
 
-  const isOwn = (event: Event): boolean => event.index >= (begins.get(scene.clientOf(event)) ?? Infinity);
-  const touched = new Set(recent.filter(isOwn).flatMap((event) => pathOf(event) ?? []));
-  const changes = (event: Event): boolean =>
+  const isOwn = (event: Event): boolean => event.index >= (joinedAt.get(scene.clientOf(event)) ?? Infinity);
+  const usedPaths = new Set(recent.filter(isOwn).flatMap((event) => pathOf(event) ?? []));
+  const changesUsedZnode = (event: Event): boolean =>
     event.type !== "fail" &&
     (event.f === "create" || event.f === "delete") &&
-    touched.has(pathOf(event) ?? "");
-  const owners = new Set(narrated.filter(changes).map(({ session }) => session));
+    usedPaths.has(pathOf(event) ?? "");
+  const owners = new Set(narrated.filter(changesUsedZnode).map(({ session }) => session));
   const endsOwner = ({ f, session, value }: Event): boolean =>
     ["closeSession", "session-expired", "session-ended"].includes(f) && owners.has(session ?? String(value));
   return recent.filter(
-    (event) => isOwn(event) || (changes(event) && event.f === "delete") || endsOwner(event),
+    (event) => isOwn(event) || (changesUsedZnode(event) && event.f === "delete") || endsOwner(event),
   );
 }
 

@@ -25,6 +25,7 @@ interface Znode {
 }
 
 interface Client {
+  /** It believes that it leads, or that it holds the lock. */
   claims: boolean;
   waits: boolean;
   condition: string | undefined;
@@ -48,9 +49,9 @@ export class ElectionScene {
   readonly znodes: Map<string, Znode> = new Map();
   readonly #clients = new Map<string, Client>();
   readonly #owners: ReadonlyMap<string, Event["process"]>;
-  readonly #ended = new Set<string | undefined>();
-  readonly #unanswered: Event[] = [];
-  #zxid = 0;
+  readonly #endedSessions = new Set<string | undefined>();
+  readonly #unansweredCreates: Event[] = [];
+  #latestZxid = 0;
 
   constructor(events: readonly Event[]) {
     this.#owners = clientsOfSessions(events);
@@ -61,6 +62,7 @@ export class ElectionScene {
     process,
     session,
   }: Pick<Event, "process"> & { readonly session?: string | undefined }): string | undefined {
+    // "client-1" and "program-1" name a client. Any other process belongs to the owner of its session.
     const own = /^(?:client|program)-\d/.test(String(process)) ? process : this.#owners.get(session ?? "");
     return own === undefined ? undefined : nameOfProcess(own);
   }
@@ -73,10 +75,11 @@ export class ElectionScene {
   /** True if a list is older than what somebody has seen, and has a znode that is gone. */
   isOutdated({ value, zxid = Infinity }: Event): boolean {
     const { path, children } = fieldsOf(value);
-    if (zxid >= this.#zxid || !Array.isArray(children)) return false;
+    if (zxid >= this.#latestZxid || !Array.isArray(children)) return false;
     return children.some((name) => !this.znodes.has(childPath(String(path), String(name))));
   }
 
+  /** Advances the scene by one event. */
   take(event: Event): void {
     const name = this.clientOf(event);
     if (name === undefined) return;
@@ -84,9 +87,9 @@ export class ElectionScene {
     const { type, f, session, value, zxid = 0 } = event;
     if (f === "session-ended") this.#endSession(String(value));
     else if (f === "session-expired" || (f === "closeSession" && type === "ok")) this.#endSession(session);
-    else if (f === "create" && type === "info") this.#unanswered.push(event);
+    else if (f === "create" && type === "info") this.#unansweredCreates.push(event);
     else if (type !== "invoke") this.#changeZnodes(event);
-    this.#zxid = Math.max(this.#zxid, zxid);
+    this.#latestZxid = Math.max(this.#latestZxid, zxid);
   }
 
   picture(clients: readonly string[], role: string): Picture {
@@ -111,6 +114,7 @@ export class ElectionScene {
     if (f === "session") client.session = String(value);
     if (isWaiting(f)) client.waits = type === "invoke";
     if (conditionAfter.has(f)) client.condition = conditionAfter.get(f);
+    // Only `exists` sets a watch on a znode that is missing.
     if (watch === true && (type === "ok" || (f.endsWith("exists") && error === "NoNode")))
       client.watches.add(String(path));
     if (process === watchesProcess) client.watches.delete(String(path));
@@ -121,10 +125,10 @@ export class ElectionScene {
     const { type, f, value, error, session, zxid = Infinity } = event;
     const { path, children, stat } = fieldsOf(value);
     if (typeof path !== "string") return;
-    if (f === "create" && type === "ok" && !this.#ended.has(session)) this.#add(path, event);
+    if (f === "create" && type === "ok" && !this.#endedSessions.has(session)) this.#add(path, event);
     // A late reply, or one of a server that lags, shows an earlier state. Only a sequential znode never comes
     // back.
-    const isLate = zxid < this.#zxid;
+    const isLate = zxid < this.#latestZxid;
     const isGone = f === "NodeDeleted" || error === "NoNode" || (f === "delete" && type === "ok");
     if (isGone && (!isLate || sequenceNumber(path) !== undefined)) this.znodes.delete(path);
     if (isLate) return;
@@ -144,10 +148,11 @@ export class ElectionScene {
   /** A znode that no reply has announced may come from a create whose reply was lost. */
   #discover(path: string): void {
     if (this.znodes.has(path)) return;
-    const at = this.#unanswered.findLastIndex(({ value }) =>
+    // A sequential create asks for the path without its ten digits.
+    const at = this.#unansweredCreates.findLastIndex(({ value }) =>
       [path, path.replace(/\d{10}$/, "")].includes(String(fieldsOf(value)["path"])),
     );
-    this.#add(path, at === -1 ? undefined : this.#unanswered.splice(at, 1)[0]);
+    this.#add(path, at === -1 ? undefined : this.#unansweredCreates.splice(at, 1)[0]);
   }
 
   #add(path: string, creation: Event | undefined): void {
@@ -156,7 +161,7 @@ export class ElectionScene {
   }
 
   #endSession(session: string | undefined): void {
-    this.#ended.add(session);
+    this.#endedSessions.add(session);
     for (const [path, znode] of this.znodes) if (znode.session === session) this.znodes.delete(path);
   }
 

@@ -9,12 +9,18 @@ export interface Narration {
 
 const namesMax = 6;
 
+/** "0000000007" at the end of a name. The group is "7". */
+const paddedNumber = /0{0,9}(\d{1,10})$/;
+/** A long random id, such as Curator's "_c_3fa2b1c4-5d6e-4f70-8a9b-0c1d2e3f4a5b-". The group is "3fa2". */
+const guid = /(?:_c_)?(?=[\da-f-]{16}|[\dA-Z]{16})(\w{4})[\da-fA-Z-]{11,}[-_]+/;
+
 /** A znode's name without the zeros of its number, and with the start of its GUID: "3fa2…lock-7". */
 export function shortName(path: string): string {
-  return nodeName(`/${path}`)
-    .replaceAll(/[<>]/g, "")
-    .replace(/0{0,9}(\d{1,10})$/, "#$1")
-    .replace(/(?:_c_)?(?=[\da-f-]{16}|[\dA-Z]{16})(\w{4})[\da-fA-Z-]{11,}[-_]+/, "$1…")
+  const name = nodeName(`/${path}`).replaceAll(/[<>]/g, "");
+  // The "#" keeps the number apart from a GUID. It stays unless a non-digit precedes it: "n-7", but "c1#7".
+  return name
+    .replace(paddedNumber, "#$1")
+    .replace(guid, "$1…")
     .replace(/(?<=\D)#/, "");
 }
 
@@ -57,6 +63,7 @@ function describeCompletion(event: Event): Narration {
   return { text: describeSuccess(event) ?? `sends ${request}` };
 }
 
+/** Undefined for an operation that has no sentence of its own. */
 function describeSuccess({ f, value, server, zxid = 0 }: Event): string | undefined {
   const { path, watch, children, mode, data } = fieldsOf(value);
   const name = shortName(String(path));

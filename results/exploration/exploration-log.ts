@@ -1,7 +1,7 @@
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ExplorationProgress } from "../../checkers/exploration/index.ts";
-import type { Manifest, ExplorationManifest } from "../store/manifest.ts";
+import { type ExplorationManifest, type Manifest, manifestVersion } from "../store/manifest.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 
 /** The file that grows while an exploration is running: JSON lines of `ProgressLine`. */
@@ -72,7 +72,7 @@ export class ExplorationLog {
 export function manifestOf(begun: BegunExploration): ExplorationManifest {
   return {
     format: "zabcheck-run",
-    formatVersion: 2,
+    formatVersion: manifestVersion,
     kind: "exploration",
     scenario: `explore-${begun.model}`,
     ...begun,

@@ -11,9 +11,12 @@ export interface PlannedJob {
   readonly expectedMs: number;
 }
 
+/** The version of `nightly.json` that this zabcheck writes and reads. */
+export const nightlyRunVersion = 2;
+
 /** The parts of `nightly.json` that readers of results need. */
 export interface PlannedNightlyRun {
-  readonly formatVersion: 2;
+  readonly formatVersion: typeof nightlyRunVersion;
   readonly zabcheck: string;
   /** The plan's name. */
   readonly name: string;

@@ -3,7 +3,7 @@ import { join, resolve } from "node:path";
 import { z } from "zod";
 import { InputError } from "../../model/index.ts";
 import { makeNew, pointTo, stampOf, unwritable } from "../store/index.ts";
-import type { PlannedNightlyRun } from "./journal.ts";
+import { nightlyRunVersion, type PlannedNightlyRun } from "./journal.ts";
 import { nightlySummarySchema, topicSchema, type NightlySummary } from "./summary.ts";
 
 /** The files and folders in a nightly run's directory. */
@@ -53,7 +53,7 @@ export function nightlyFolderOf(root: string, plan: string): readonly string[] {
 
 /** What readers of results need from `nightly.json`. */
 const plannedNightlySchema: z.ZodType<PlannedNightlyRun> = z.object({
-  formatVersion: z.literal(2),
+  formatVersion: z.literal(nightlyRunVersion),
   zabcheck: z.string(),
   name: z.string(),
   seed: z.int().nonnegative(),

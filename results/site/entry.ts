@@ -1,14 +1,18 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { messageOf } from "../../model/errors.ts";
-import { fieldsOf } from "../../model/json.ts";
+import { fieldsOf, type Json } from "../../model/json.ts";
 import { progressFile } from "../exploration/exploration-log.ts";
+import { nightlyRunVersion } from "../nightly/journal.ts";
 import { nightlyFiles } from "../nightly/nightly-directory.ts";
 import type { Entry, EntryState } from "../page/common/data.ts";
-import { type Manifest, titleOf } from "../store/manifest.ts";
+import { type Manifest, manifestVersion, titleOf } from "../store/manifest.ts";
 import { readManifest, runFiles, refuseSpecialFiles } from "../store/run-directory.ts";
 import { explorationHeadline, headlineOf } from "../text/headline.ts";
 import { describeNightlyRun, type IsAlive } from "./nightly-entry.ts";
+
+/** The state of an entry whose manifest could be read. */
+type RunState = Exclude<EntryState, "unreadable">;
 
 /** The files that identify an entry. The first one exists from the start. */
 const headFiles = [
@@ -65,15 +69,15 @@ function displayedOutcome(manifest: Manifest): Entry["outcome"] {
   return showsDefect(manifest) ? "known-defect" : manifest.outcome;
 }
 
+/** "--servers 4" for "zabcheck explore zab --variant half-quorum --servers 4". The title has the variant. */
+function optionsOfCommand(command: string): string {
+  const shortened = command.replaceAll(/ --(results|variant) \S+/g, "");
+  return /^zabcheck \S+ \S+ (.*)$/.exec(shortened)?.[1] ?? "";
+}
+
+/** What distinguishes entries with the same title: "faults: kill, seed 7". */
 function setupOf(manifest: Manifest): string {
-  if (manifest.kind !== "run") {
-    // The title has the variant.
-    return (
-      /^zabcheck \S+ \S+ (.*)$/.exec(
-        manifest.command?.replaceAll(/ --(results|variant) \S+/g, "") ?? "",
-      )?.[1] ?? ""
-    );
-  }
+  if (manifest.kind !== "run") return optionsOfCommand(manifest.command ?? "");
   const { spec, origin, seed } = manifest;
   const describeOption = (name: string, word = name): readonly string[] => {
     const value = spec[name];
@@ -108,29 +112,32 @@ function showsWitness(manifest: Manifest): boolean {
   return manifest.kind === "exploration" && manifest.showsWitness;
 }
 
-function stateOf({ status, writer }: Manifest, directory: string, isAlive: IsAlive): EntryState {
+function stateOf({ status, writer }: Manifest, directory: string, isAlive: IsAlive): RunState {
   if (status === "complete") return "ended";
   if (status === "interrupted" || status === "failed") return status;
+  // A killed run cannot update its status. If this machine cannot tell whether the writer lives, the files
+  // decide.
   const isRunning = (writer === undefined ? undefined : isAlive(writer)) ?? wasWrittenRecently(directory);
   return isRunning ? "going on" : "killed";
 }
 
-function describeState(manifest: Manifest, state: EntryState): string {
-  const { status, verdicts, kind: what, error } = manifest;
+function describeState(manifest: Manifest, state: RunState): string {
+  const { status, verdicts, kind, error } = manifest;
   switch (state) {
     case "going on":
       return status === "checking"
-        ? `The ${what} has ended and is being checked.`
-        : `The ${what} is still running.`;
+        ? `The ${kind} has ended and is being checked.`
+        : `The ${kind} is still running.`;
     case "killed":
-      return `The ${what} was killed before it was checked.`;
+      return `The ${kind} was killed before it was checked.`;
     case "failed":
-      return `The ${what} failed: ${error ?? "unknown reason"}`;
-    default:
+      return `The ${kind} failed: ${error ?? "unknown reason"}`;
+    case "ended":
+    case "interrupted":
       if (manifest.kind === "exploration" && manifest.finding !== undefined) return manifest.finding;
-      if (what === "reproduction")
+      if (kind === "reproduction")
         return manifest.report?.headline ?? verdicts.map(({ detail }) => detail).join(" ");
-      return what === "run" ? headlineOf(verdicts) : explorationHeadline(verdicts, showsWitness(manifest));
+      return kind === "run" ? headlineOf(verdicts) : explorationHeadline(verdicts, showsWitness(manifest));
   }
 }
 
@@ -157,18 +164,18 @@ function unreadable(id: string, kind: Entry["kind"], problem: string): Entry {
 }
 
 /** The reason why an entry cannot be read. For another format version, it says which zabcheck can read it. */
-function problemOf(kind: string, head: string, error: unknown): string {
+function problemOf(kind: "run" | "nightly", head: string, error: unknown): string {
+  let content: Json;
   try {
     refuseSpecialFiles(head);
-    const { formatVersion, zabcheck } = JSON.parse(readFileSync(head, "utf8")) as {
-      readonly formatVersion?: unknown;
-      readonly zabcheck?: unknown;
-    };
-    if (typeof formatVersion === "number" && formatVersion !== 2) {
-      return `This ${kind} has format version ${formatVersion}, and this zabcheck reads version 2. Use zabcheck ${String(zabcheck)}, which wrote it.`;
-    }
-  } catch {
-    return `${head} is not valid JSON. It may be damaged.`;
+    content = JSON.parse(readFileSync(head, "utf8")) as Json;
+  } catch (readError) {
+    return readError instanceof SyntaxError
+      ? `${head} is not valid JSON. It may be damaged.`
+      : messageOf(readError);
   }
-  return messageOf(error);
+  const { formatVersion, zabcheck } = fieldsOf(content);
+  const supported = kind === "run" ? manifestVersion : nightlyRunVersion;
+  if (typeof formatVersion !== "number" || formatVersion === supported) return messageOf(error);
+  return `This ${kind} has format version ${formatVersion}, and this zabcheck reads version ${supported}. Use zabcheck ${String(zabcheck)}, which wrote it.`;
 }

@@ -75,6 +75,7 @@ export class StoreReader {
 
   /** Follows links, and refuses any target outside the store. */
   #within(path: string): string | undefined {
+    // No part of the path may be "", "." or "..".
     if (path === "" || path.includes("\0") || path.split("/").some((part) => /^\.{0,2}$/.test(part)))
       return undefined;
     try {

@@ -3,12 +3,12 @@ import { repairKinds } from "../../model/history/index.ts";
 import { defectReportSchema } from "../defects/report.ts";
 import { failpointCoverageSchema, runEvidenceSchema } from "../schemas/run-evidence.ts";
 import { outcomeSchema, verdictSchema, observationsSchema } from "../schemas/verdict.ts";
-import type { Manifest } from "./manifest.ts";
+import { type Manifest, manifestVersion } from "./manifest.ts";
 import { machineLimitsSchema } from "../schemas/machine-limits.ts";
 
 const base = {
   format: z.literal("zabcheck-run"),
-  formatVersion: z.literal(2),
+  formatVersion: z.literal(manifestVersion),
   zabcheck: z.string(),
   scenario: z.string(),
   command: z.string().nullable(),

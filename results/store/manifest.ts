@@ -16,10 +16,13 @@ export type Manifest = RunManifest | ExplorationManifest | ReproductionManifest;
  */
 export type RunStatus = "running" | "checking" | "complete" | "interrupted" | "failed";
 
+/** The version of `manifest.json` that this zabcheck writes and reads. */
+export const manifestVersion = 2;
+
 /** What all kinds of manifests have. */
 export interface ManifestBase {
   readonly format: "zabcheck-run";
-  readonly formatVersion: 2;
+  readonly formatVersion: typeof manifestVersion;
   /** zabcheck's version. */
   readonly zabcheck: string;
   /** The name of the parent folder: "register", "explore-zab". */

@@ -2,27 +2,27 @@ import { type Event, nameOfProcess } from "../../model/history/index.ts";
 import { type Json, isRecord } from "../../model/json.ts";
 import { formatZxid } from "../../model/zxid.ts";
 
+const briefCharactersMax = 160;
+const jsonCharactersMax = 120;
+
 /** The value of an invocation without braces and quotes. */
 export function brief(value: Json): string {
-  return cut(
-    isRecord(value)
-      ? Object.entries(value)
-          .map(([k, v]) => (k === "path" ? show(v) : `${k}=${show(v)}`))
-          .join(" ")
-      : show(value),
-    160,
+  if (!isRecord(value)) return cut(show(value), briefCharactersMax);
+  const fields = Object.entries(value).map(([name, field]) =>
+    name === "path" ? show(field) : `${name}=${show(field)}`,
   );
+  return cut(fields.join(" "), briefCharactersMax);
 }
 
 /** The new information in a completion's value: data and version of a znode, or all of it. */
 export function result(value: Json): string {
-  if (!isRecord(value)) return cut(show(value), 160);
+  if (!isRecord(value)) return cut(show(value), briefCharactersMax);
   const parts: string[] = [];
   if ("data" in value) parts.push(show(value["data"] ?? null));
   if (isRecord(value["stat"])) parts.push(`version ${show(value["stat"]["version"] ?? null)}`);
   if (Array.isArray(value["children"]))
     parts.push(`${value["children"].length} children: ${value["children"].slice(0, 4).map(show).join(" ")}`);
-  return parts.length === 0 ? brief(value) : cut(parts.join(", "), 160);
+  return parts.length === 0 ? brief(value) : cut(parts.join(", "), briefCharactersMax);
 }
 
 function show(value: Json): string {
@@ -44,8 +44,10 @@ export function formatEvent(event: Event & { readonly line?: number }, isBrief: 
     (part) => part !== undefined,
   );
   const name = line === undefined ? `event ${index}` : `line ${line}`;
-  const shown = isBrief ? (type === "ok" ? result : brief)(value) : cut(JSON.stringify(value), 120);
-  const who = typeof process === "string" ? nameOfProcess(process) : process;
-  const what = `${who} ${type} ${f}${value === null && type !== "ok" ? "" : ` ${shown}`}`;
-  return `${name} at ${(time / 1e9).toFixed(3)} s: ${what} ${evidence.join(", ")}`.trimEnd();
+  const summarize = type === "ok" ? result : brief;
+  const shown = isBrief ? summarize(value) : cut(JSON.stringify(value), jsonCharactersMax);
+  const actor = typeof process === "string" ? nameOfProcess(process) : process;
+  // In a successful response, null is a result. Elsewhere it means that there is no value.
+  const action = `${actor} ${type} ${f}${value === null && type !== "ok" ? "" : ` ${shown}`}`;
+  return `${name} at ${(time / 1e9).toFixed(3)} s: ${action} ${evidence.join(", ")}`.trimEnd();
 }

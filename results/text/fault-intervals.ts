@@ -40,20 +40,26 @@ export function faultLabel({
   family,
   plan = {},
   fault,
-  leader: leading,
+  leader,
 }: Pick<FaultEvent, "family" | "plan" | "fault" | "leader">): string {
   if (typeof plan["step"] === "string") return plan["step"];
   if (family === "failpoints") {
     const server = fault === undefined ? [] : serversOf(fault).slice(0, 1);
     return [plan["action"], ...server, "at", plan["at"]].map(String).join(" ");
   }
-  const what = plan["shape"] ?? plan["around"] ?? plan["change"] ?? plan["target"];
-  const names = fault === undefined || linksOf(fault).length > 0 ? [] : serversOf(fault);
-  const servers = names.length > 0 ? `: ${names.join(", ")}` : "";
-  const targeted = what === "leader-alone" || plan["around"] === "leader";
-  const leader = targeted && typeof leading === "string" ? `: ${leading}` : "";
-  const words = typeof what === "string" && what !== "one" ? ` ${nameOfProcess(what)}` : "";
-  return `${family}${words}${servers}${leader}`.replace(/^([\w-]+): /, "$1 ");
+  // Each family has its own key for the variant. "one" is left out: "kill s2", not "kill one: s2".
+  const variant = plan["shape"] ?? plan["around"] ?? plan["change"] ?? plan["target"];
+  const hasVariant = typeof variant === "string" && variant !== "one";
+  let label = hasVariant ? `${family} ${nameOfProcess(variant)}` : family;
+
+  // A fault of links lists no servers. It names the leader, if that was its target.
+  const servers = fault === undefined || linksOf(fault).length > 0 ? [] : serversOf(fault);
+  if (servers.length > 0) label += `: ${servers.join(", ")}`;
+  const targetsLeader = variant === "leader-alone" || plan["around"] === "leader";
+  if (targetsLeader && typeof leader === "string") label += `: ${leader}`;
+
+  // No colon after a single word: "kill s2", but "kill majority: s1, s2".
+  return label.replace(/^([\w-]+): /, "$1 ");
 }
 
 /**

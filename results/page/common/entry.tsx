@@ -116,7 +116,9 @@ export function EntryPage({
   const title = listing.state === "loaded" ? titleOf(listing.value.entry) : "zabcheck";
   useEffect(() => {
     document.title = title;
-    return () => void (document.title = "zabcheck");
+    return () => {
+      document.title = "zabcheck";
+    };
   }, [title]);
   return (
     <Show loaded={listing} what={id}>

@@ -15,29 +15,30 @@ function followHistory(
   const decoder = new HistoryDecoder({ file });
   let from = 0;
   let isReading = false;
-  let isAskedAgain = false;
-  let isOver = false;
+  let grewWhileReading = false;
+  let isStopped = false;
+  // Reads must not overlap. Any number of calls during a read cause one more read after it.
   const read = async (): Promise<void> => {
-    isAskedAgain = isReading;
-    if (isReading || isOver) return;
+    grewWhileReading = isReading;
+    if (isReading || isStopped) return;
     isReading = true;
     try {
       const bytes = await store.tail(id, file, from);
       from += bytes.length;
       const events = decoder.write(bytes);
-      if (!isOver && events.length > 0) take(events);
+      if (!isStopped && events.length > 0) take(events);
     } catch (error) {
-      if (!isOver) failed(error);
+      if (!isStopped) failed(error);
     } finally {
       isReading = false;
     }
-    if (isAskedAgain) await read();
+    if (grewWhileReading) await read();
   };
   void read();
-  const end = store.follow(id, () => void read());
+  const unfollow = store.follow(id, () => void read());
   return () => {
-    isOver = true;
-    end();
+    isStopped = true;
+    unfollow();
   };
 }
 

@@ -130,25 +130,36 @@ function Row({
           item === undefined ? (
             <span key={index} class="item gap" />
           ) : (
-            <span
-              key={index}
-              class={`item ${item.state?.replace(" ", "-") ?? "plain"} ${marked.includes(item.text) ? "marked" : ""}`}
-              title={item.state}
-            >
-              <b>
-                <Data text={item.text} max={120} />
-              </b>
-              {item.state === undefined ? null : <span class="hidden-text"> {item.state}</span>}
-              {item.notes?.map((note) => (
-                <small key={note}>
-                  <Data text={note} max={60} />
-                </small>
-              ))}
-            </span>
+            <Item key={index} item={item} isMarked={marked.includes(item.text)} />
           ),
         )}
       </span>
     </div>
+  );
+}
+
+function Item({
+  item,
+  isMarked,
+}: {
+  readonly item: PictureItem;
+  readonly isMarked: boolean;
+}): ComponentChild {
+  return (
+    <span
+      class={`item ${item.state?.replace(" ", "-") ?? "plain"} ${isMarked ? "marked" : ""}`}
+      title={item.state}
+    >
+      <b>
+        <Data text={item.text} max={120} />
+      </b>
+      {item.state === undefined ? null : <span class="hidden-text"> {item.state}</span>}
+      {item.notes?.map((note) => (
+        <small key={note}>
+          <Data text={note} max={60} />
+        </small>
+      ))}
+    </span>
   );
 }
 
@@ -160,6 +171,7 @@ function inColumns(
   columns: readonly string[],
 ): readonly (PictureItem | undefined)[] {
   const places = items.filter(({ state }) => state !== "lost").map(({ text }) => columns.indexOf(text));
+  // An item without a column has the place -1, so its row is left as it is, too.
   if (places.some((place, index) => place <= (places[index - 1] ?? -1))) return items;
   const placed = columns.map((text) => items.find((item) => item.text === text));
   return placed.slice(0, placed.findLastIndex((item) => item !== undefined) + 1);

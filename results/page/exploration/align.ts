@@ -25,17 +25,11 @@ export function align(left: ShownPath, right: ShownPath): readonly AlignedRow[] 
       right: step <= b.length ? step : null,
     }));
   }
-  // common[i][j]: how many steps agree from i and j on.
-  const common = Array.from({ length: a.length + 1 }, () => new Int32Array(b.length + 1));
-  for (let i = a.length - 1; i >= 0; i--) {
-    for (let j = b.length - 1; j >= 0; j--) {
-      common[i]![j] =
-        a[i] === b[j] ? common[i + 1]![j + 1]! + 1 : Math.max(common[i + 1]![j]!, common[i]![j + 1]!);
-    }
-  }
+  const common = commonLengths(a, b);
   const rows: AlignedRow[] = [{ left: 0, right: 0 }];
   let i = 0;
   let j = 0;
+  // Where the steps differ, the side advances that leaves more steps to match. Steps are numbered from 1.
   while (i < a.length || j < b.length) {
     if (i < a.length && j < b.length && a[i] === b[j]) rows.push({ left: ++i, right: ++j });
     else if (j === b.length || (i < a.length && common[i + 1]![j]! >= common[i]![j + 1]!))
@@ -43,6 +37,18 @@ export function align(left: ShownPath, right: ShownPath): readonly AlignedRow[] 
     else rows.push({ left: null, right: ++j });
   }
   return rows;
+}
+
+/** At [i][j], the length of a longest common subsequence of `a` from i on and `b` from j on. */
+function commonLengths(a: readonly string[], b: readonly string[]): readonly Int32Array[] {
+  const common = Array.from({ length: a.length + 1 }, () => new Int32Array(b.length + 1));
+  for (let i = a.length - 1; i >= 0; i--) {
+    for (let j = b.length - 1; j >= 0; j--) {
+      common[i]![j] =
+        a[i] === b[j] ? common[i + 1]![j + 1]! + 1 : Math.max(common[i + 1]![j]!, common[i]![j + 1]!);
+    }
+  }
+  return common;
 }
 
 function callsOf({ path }: ShownPath): readonly string[] {

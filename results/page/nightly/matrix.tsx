@@ -116,7 +116,7 @@ const cellWords: { readonly [outcome in Outcome]: string } = {
 function CellButton({ cell, isChosen }: { readonly cell: Cell; readonly isChosen: boolean }): ComponentChild {
   const { key, jobs, outcome, history } = cell;
   const ran = jobs.flatMap(({ result }) => (result === null || result.status === "not run" ? [] : result));
-  const same = ran.filter(({ verdict }) => verdict === outcome).length;
+  const withWorstOutcome = ran.filter(({ verdict }) => verdict === outcome).length;
   const pending = jobs.some(({ state }) => state === "running") ? "running" : "not run";
   const isComplete = jobs.every(({ state }) => state === "done");
   return (
@@ -132,7 +132,7 @@ function CellButton({ cell, isChosen }: { readonly cell: Cell; readonly isChosen
         ) : (
           <>
             <span aria-hidden="true">{outcomeMarks[outcome]}</span> {cellWords[outcome]}
-            {ran.length === 1 ? "" : ` in ${same} of ${ran.length}`}
+            {ran.length === 1 ? "" : ` in ${withWorstOutcome} of ${ran.length}`}
             {isComplete ? "" : " …"}
           </>
         )}
@@ -150,12 +150,15 @@ const heights: { readonly [outcome in Outcome]: number } = {
   violated: 14,
 };
 
+/** From one bar to the next, in pixels. */
+const barPitch = 5;
+
 function History({ history }: { readonly history: Cell["history"] }): ComponentChild {
   return (
     <svg
       class="past"
-      width={history.length * 5}
-      height="14"
+      width={history.length * barPitch}
+      height={heights.violated}
       role="img"
       aria-label={`before: ${history.map(({ outcome }) => outcome ?? "not run").join(", ")}`}
     >
@@ -164,9 +167,9 @@ function History({ history }: { readonly history: Cell["history"] }): ComponentC
           <rect
             key={nightlyRun.id}
             class={outcome}
-            x={x * 5}
-            y={14 - heights[outcome]}
-            width="4"
+            x={x * barPitch}
+            y={heights.violated - heights[outcome]}
+            width={barPitch - 1}
             height={heights[outcome]}
           />
         ),

@@ -27,6 +27,7 @@ import { type OpenedHistory, useRunHistory } from "./history/use-run-history.ts"
 import { RunHistory, WithHistory } from "./run-history.tsx";
 import type { RunFiles } from "./servers/use-servers.ts";
 
+/** The content of `manifest.json`. A history that was checked without a run has no real manifest. */
 type Facts = Manifest | CheckedFile;
 
 interface Props {
@@ -62,21 +63,22 @@ function Loaded({ listing, parameters }: Props): ComponentChild {
 
 function Content(props: ContentProps): ComponentChild {
   const { listing, facts } = props;
-  if ("notes" in facts && facts.diagnosis !== undefined)
+  if (isCheckedFile(facts) && facts.diagnosis !== undefined)
     return <Diagnosis {...props} facts={facts} diagnosis={facts.diagnosis} />;
-  return has(listing, "history.jsonl") ? <WithOperations {...props} /> : <WithoutOperations {...props} />;
+  return hasFile(listing, "history.jsonl") ? <WithOperations {...props} /> : <WithoutOperations {...props} />;
 }
 
 function WithOperations(props: ContentProps): ComponentChild {
   const { listing, parameters, facts } = props;
   const { verdicts } = facts;
-  const manifest = "notes" in facts || facts.kind !== "run" ? undefined : facts;
+  const manifest = isCheckedFile(facts) || facts.kind !== "run" ? undefined : facts;
   const files = useMemo(() => ({ listing, manifest }), [listing, manifest]);
   const opened = useRunHistory(listing);
   const logs = useLogPictures(listing);
   const verdict = violationInFocus(verdicts, parameters.get("verdict"));
   const finding = electionFindingOf(verdict, verdicts);
-  const observations = ("observations" in facts && facts.observations) || [];
+  const observations = "observations" in facts ? (facts.observations ?? []) : [];
+  // Assumed until the history has been read.
   const hasOperations = opened.state !== "open" || opened.history.operations.count > 0;
 
   const timeline = (): ComponentChild => <TimelineTab {...props} files={files} opened={opened} logs={logs} />;
@@ -157,7 +159,7 @@ function TimelineTab({ listing, parameters, facts, files, opened, logs }: Timeli
             verdicts={verdicts}
             parameters={parameters}
             files={files}
-            tested={<Tested verdicts={verdicts} facts={"notes" in facts ? facts.notes : manifest} />}
+            tested={<Tested verdicts={verdicts} facts={isCheckedFile(facts) ? facts.notes : manifest} />}
           />
         )}
       </WithHistory>
@@ -167,7 +169,7 @@ function TimelineTab({ listing, parameters, facts, files, opened, logs }: Timeli
 
 function useLogPictures(listing: Listing): LogPictures | undefined {
   const { id } = listing.entry;
-  const hasLogs = has(listing, "logs.json");
+  const hasLogs = hasFile(listing, "logs.json");
   const loaded = useLoaded(
     async () => (hasLogs ? store.json<LogPictures>(id, "logs.json") : undefined),
     [id, hasLogs],
@@ -179,7 +181,7 @@ function useLogPictures(listing: Listing): LogPictures | undefined {
 function WithoutOperations({ listing, parameters, facts }: ContentProps): ComponentChild {
   const overview = (): ComponentChild => (
     <>
-      {"notes" in facts ? <p class="lead">{facts.notes.join(" ")}</p> : null}
+      {isCheckedFile(facts) ? <p class="lead">{facts.notes.join(" ")}</p> : null}
       {"report" in facts && facts.report !== undefined ? (
         <Defect report={facts.report} />
       ) : (
@@ -201,17 +203,21 @@ function WithoutOperations({ listing, parameters, facts }: ContentProps): Compon
 function filesTab(listing: Listing, facts: Facts): Tab {
   return {
     name: "again",
-    title: "notes" in facts ? "Files" : "Repeat and files",
+    title: isCheckedFile(facts) ? "Files" : "Repeat and files",
     content: () => (
       <>
-        {"notes" in facts ? null : <Again manifest={facts} title={listing.entry.title} />}
+        {isCheckedFile(facts) ? null : <Again manifest={facts} title={listing.entry.title} />}
         <Files listing={listing} />
       </>
     ),
   };
 }
 
-function has({ files }: Listing, file: string): boolean {
+function isCheckedFile(facts: Facts): facts is CheckedFile {
+  return "notes" in facts;
+}
+
+function hasFile({ files }: Listing, file: string): boolean {
   return files.some(({ path }) => path === file);
 }
 

@@ -10,19 +10,31 @@ type Entry = readonly [name: string, value: EncodedValue];
  */
 export function defaultPictures(path: Counterexample): readonly Picture[] {
   const changed = new Set(path.steps.flatMap(({ changes }) => changes.map(({ entry }) => variableOf(entry))));
-  return Array.from({ length: path.steps.length + 1 }, (_, step) => {
-    const owners = new Map<string, Entry[]>();
-    for (const [entry, value] of entriesOf(stateAt(path, step))) {
-      const [, name = entry, owner = "", second] = /^(\w+)\[([^\]]+)\](.+)?$/.exec(entry) ?? [];
-      if (second !== undefined || (changed.size > 0 && !changed.has(name))) continue;
-      owners.set(owner, [...(owners.get(owner) ?? []), [name, value]]);
-    }
-    return [...owners]
-      .toSorted(([one], [other]) => Number(one === "") - Number(other === ""))
-      .map(([owner, entries]) => partOf(owner || (owners.size === 1 ? "state" : "shared"), entries));
-  });
+  // A path without changes would have empty pictures, so it shows every variable.
+  const isShown = (variable: string): boolean => changed.size === 0 || changed.has(variable);
+  return Array.from({ length: path.steps.length + 1 }, (_, step) =>
+    pictureOf(entriesOf(stateAt(path, step)), isShown),
+  );
 }
 
+/** "log[s1]" has a variable and an owner. A channel, such as "msgs[s1][s2]", has a second index. */
+const indexedEntry = /^(\w+)\[([^\]]+)\](.+)?$/;
+
+function pictureOf(state: Iterable<Entry>, isShown: (variable: string) => boolean): Picture {
+  const byOwner = new Map<string, Entry[]>();
+  const shared: Entry[] = [];
+  for (const [entry, value] of state) {
+    const [, variable = entry, owner, secondIndex] = indexedEntry.exec(entry) ?? [];
+    if (secondIndex !== undefined || !isShown(variable)) continue;
+    if (owner === undefined) shared.push([variable, value]);
+    else byOwner.set(owner, [...(byOwner.get(owner) ?? []), [variable, value]]);
+  }
+  const parts = [...byOwner].map(([owner, entries]) => partOf(owner, entries));
+  if (shared.length > 0) parts.push(partOf(parts.length === 0 ? "state" : "shared", shared));
+  return parts;
+}
+
+/** The colour of a box is guessed from its role: "LEADING" and "holder" both get that of a leader. */
 const tones = [
   ["leads", /^(lead|hold|writing)/i],
   ["follows", /^follow/i],
@@ -30,6 +42,7 @@ const tones = [
   ["down", /^(crash|down)/i],
 ] as const;
 
+/** One box. A text in a variable such as `state` or `zabPhase` becomes its role, except in the shared box. */
 function partOf(name: string, entries: readonly Entry[]): PicturePart {
   const state = entries.find(
     ([variable, value]) => /(state|role|phase)s?$/i.test(variable) && typeof value === "string",
@@ -49,6 +62,7 @@ function partOf(name: string, entries: readonly Entry[]): PicturePart {
   };
 }
 
+/** The elements of a sequence or a set; undefined for any other value. */
 function elementsOf(value: EncodedValue): readonly EncodedValue[] | undefined {
   const list = (value as { readonly "#set"?: unknown } | null)?.["#set"] ?? value;
   return Array.isArray(list) ? (list as readonly EncodedValue[]) : undefined;

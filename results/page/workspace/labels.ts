@@ -28,6 +28,9 @@ interface Box {
 const characterWidth = 6.4;
 const lineHeight = 13;
 const markSize = 20;
+const laneWidth = 8;
+/** A label goes just above its arrow, or else just below. */
+const offsetsY = [-8, 8];
 /**
  * Places along an arrow, the best first. Near its end, a label is in the row of the step that receives it.
  */
@@ -45,17 +48,9 @@ export function placeLabels<M extends Labelled>(
 ): readonly Label<M>[] {
   const taken: Box[] = [
     ...marks.map(({ x, y }) => ({ x, y, width: markSize, height: markSize })),
-    ...lanes.map((x) => ({ x, y: 0, width: 8, height: Infinity })),
+    ...lanes.map((x) => ({ x, y: 0, width: laneWidth, height: Infinity })),
   ];
-  const isFree = (box: Box): boolean =>
-    box.x > box.width / 2 &&
-    box.x + box.width / 2 < width &&
-    box.y > box.height / 2 &&
-    taken.every(
-      (other) =>
-        2 * Math.abs(box.x - other.x) >= box.width + other.width ||
-        2 * Math.abs(box.y - other.y) >= box.height + other.height,
-    );
+  const isFree = (box: Box): boolean => isInside(box, width) && taken.every((other) => areApart(box, other));
   return messages.flatMap((message) => {
     const { x1, y1, x2, y2 } = message;
     for (const text of textsOf(message)) {
@@ -64,7 +59,7 @@ export function placeLabels<M extends Labelled>(
       const gaps = lanes.slice(1).map((x, at) => ((x + lanes[at]!) / 2 - x1) / (x2 - x1));
       const box = [...gaps.filter((part) => part > 0 && part < 1).toReversed(), ...places]
         .flatMap((part) =>
-          [-8, 8].map((lift) => ({ x: x1 + (x2 - x1) * part, y: y1 + (y2 - y1) * part + lift, ...size })),
+          offsetsY.map((lift) => ({ x: x1 + (x2 - x1) * part, y: y1 + (y2 - y1) * part + lift, ...size })),
         )
         .find(isFree);
       if (box === undefined) continue;
@@ -73,6 +68,15 @@ export function placeLabels<M extends Labelled>(
     }
     return [];
   });
+}
+
+/** True if a box is within the left, right and top edges of the diagram. */
+function isInside({ x, y, width, height }: Box, diagramWidth: number): boolean {
+  return x > width / 2 && x + width / 2 < diagramWidth && y > height / 2;
+}
+
+function areApart(a: Box, b: Box): boolean {
+  return 2 * Math.abs(a.x - b.x) >= a.width + b.width || 2 * Math.abs(a.y - b.y) >= a.height + b.height;
 }
 
 /** "PROPOSAL 1:2", then "PROPOSAL". A bundle says how many more it has: "DIFF +3". */

@@ -49,10 +49,14 @@ export function focusOf(verdict: Verdict | undefined, history: History): Focus |
 /** A server goes wrong in a fault or in the recovery after it, which take seconds. */
 const recoveryNs = 5e9;
 
+/** A margin is this share of its period. The minimum gives a single moment a width. */
+const marginShare = 0.4;
+const marginNsMin = 2e6;
+
 /** The period with these times, and a margin on both sides. */
 export function periodAround(times: readonly number[]): Period {
   const from = Math.min(...times);
   const to = Math.max(...times);
-  const margin = Math.max(2e6, (to - from) * 0.4);
+  const margin = Math.max(marginNsMin, (to - from) * marginShare);
   return { from: from - margin, to: to + margin };
 }

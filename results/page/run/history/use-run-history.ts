@@ -17,32 +17,33 @@ export function useRunHistory(listing: Listing): OpenedHistory {
   const isGrowing = state === "going on";
   const [opened, setOpened] = useState<OpenedHistory>({ state: "reading", bytes: 0 });
   useEffect(() => {
-    let isOver = false;
+    let isStopped = false;
     let isReading = false;
-    let isAskedAgain = false;
+    let grewWhileReading = false;
     const file = new HistoryInWorker(
       () => store.url(id, "history.jsonl"),
       (bytes) => setOpened((before) => (before.state === "reading" ? { state: "reading", bytes } : before)),
     );
+    // Reads must not overlap. Any number of calls during a read cause one more read after it.
     const read = async (): Promise<void> => {
-      isAskedAgain = isReading;
+      grewWhileReading = isReading;
       if (isReading) return;
       isReading = true;
       try {
         const columns = isGrowing ? undefined : await readColumns(listing);
         const history = columns === undefined ? await file.read(isGrowing) : new History(columns, file);
-        if (!isOver) setOpened({ state: "open", history });
+        if (!isStopped) setOpened({ state: "open", history });
       } catch (error) {
-        if (!isOver) setOpened({ state: "failed", error });
+        if (!isStopped) setOpened({ state: "failed", error });
       }
       isReading = false;
-      if (isAskedAgain && !isOver) await read();
+      if (grewWhileReading && !isStopped) await read();
     };
     void read();
-    const end = isGrowing ? store.follow(id, () => void read()) : undefined;
+    const unfollow = isGrowing ? store.follow(id, () => void read()) : undefined;
     return () => {
-      isOver = true;
-      end?.();
+      isStopped = true;
+      unfollow?.();
       file.close();
     };
   }, [id, isGrowing]);

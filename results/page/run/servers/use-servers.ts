@@ -33,8 +33,12 @@ export function useServers({ listing, manifest }: RunFiles, history: History): S
   const [servers, setServers] = useState<Servers>({ ...nothing, isLoading: true });
   useEffect(() => {
     let isOver = false;
-    void readServers({ listing, manifest }, history).then((read) => isOver || setServers(read));
-    return () => void (isOver = true);
+    void readServers({ listing, manifest }, history).then((read) => {
+      if (!isOver) setServers(read);
+    });
+    return () => {
+      isOver = true;
+    };
   }, [listing, manifest, history]);
   return servers;
 }
@@ -61,9 +65,9 @@ async function readServers({ listing, manifest }: RunFiles, history: History): P
   bands.sort((one, other) => one.label.localeCompare(other.label, "en", { numeric: true }));
   const hasMessages =
     messagesZeroMs !== undefined && listing.files.some(({ path }) => path === "messages.log");
-  const at = (timeMs: number): number => (timeMs - messagesZeroMs!) * 1e6 - originNs;
+  const toRunNs = (timeMs: number): number => (timeMs - messagesZeroMs!) * 1e6 - originNs;
   const all = hasMessages
-    ? ((await attempt("messages.log", (text) => messagesIn(text, at, cluster.servers))) ?? [])
+    ? ((await attempt("messages.log", (text) => messagesIn(text, toRunNs, cluster.servers))) ?? [])
     : [];
   const messages = all.filter(({ at }) => at >= 0 && at <= spanNs);
   return { bands: withLeaders(bands, all).map(withPausesApart), messages, problems };

@@ -24,7 +24,9 @@ export function useFound(history: History, text: string): Search {
       (rows) => isOver || setResult({ text, rows }),
       (error: unknown) => isOver || setResult({ text, error }),
     );
-    return () => void (isOver = true);
+    return () => {
+      isOver = true;
+    };
   }, [history, text]);
   const rows = text !== "" && result?.text === text ? result.rows : undefined;
   const found = useMemo(() => {

@@ -24,7 +24,7 @@ export function impliedChanges(observations: readonly TreeSighting[]): readonly 
   const znodes = new Map<string, Change & { readonly stat: Stat }>();
   const children = new Map<string, Set<string>>();
 
-  const add = (change: Change): void => {
+  const record = (change: Change): void => {
     const { path, stat } = change;
     changes.push(change);
     if (stat === null) znodes.delete(path);
@@ -35,20 +35,20 @@ export function impliedChanges(observations: readonly TreeSighting[]): readonly 
     if (stat === null) siblings.delete(path);
     else siblings.add(path);
   };
-  const setChildren = (path: string, zxid: Zxid, change: (stat: Stat) => Partial<Stat>): void => {
+  const recordChildCounts = (path: string, zxid: Zxid, change: (stat: Stat) => Partial<Stat>): void => {
     const znode = znodes.get(path);
     if (znode === undefined) return;
     const stat = { ...znode.stat, ...change(znode.stat), pzxid: zxid };
-    add({ kind: "children", zxid, path, data: znode.data, stat });
+    record({ kind: "children", zxid, path, data: znode.data, stat });
   };
-  const apply = (change: Change): void => {
+  const recordWithParent = (change: Change): void => {
     const { kind, path, zxid } = change;
     // A multi can delete a znode and create it again. The watch event is then about the old znode.
     if (kind === "deleted" && change.session === undefined && znodes.get(path)?.stat.czxid === zxid) return;
     const changesParent = kind === "created" || (kind === "deleted" && znodes.has(path));
-    add(change);
+    record(change);
     if (!changesParent) return;
-    setChildren(parentPath(path), zxid, ({ cversion, numChildren }) => ({
+    recordChildCounts(parentPath(path), zxid, ({ cversion, numChildren }) => ({
       cversion: cversion + 1,
       numChildren: numChildren + (kind === "created" ? 1 : -1),
     }));
@@ -62,13 +62,16 @@ export function impliedChanges(observations: readonly TreeSighting[]): readonly 
     if (sighting.kind === "ended") {
       for (const [path, { stat }] of znodes)
         if (stat.ephemeralOwner === sighting.session)
-          apply({ ...deletion(path, zxid), session: sighting.session });
+          recordWithParent({ ...deletion(path, zxid), session: sighting.session });
     } else if (sighting.kind === "listed") {
       const names = new Set(sighting.names);
       for (const path of children.get(sighting.path) ?? [])
-        if (!names.has(nodeName(path))) add(deletion(path, zxid));
-      setChildren(sighting.path, zxid, () => ({ cversion: sighting.stat.cversion, numChildren: names.size }));
-    } else apply(sighting);
+        if (!names.has(nodeName(path))) record(deletion(path, zxid));
+      recordChildCounts(sighting.path, zxid, () => ({
+        cversion: sighting.stat.cversion,
+        numChildren: names.size,
+      }));
+    } else recordWithParent(sighting);
   }
   return changes;
 }
