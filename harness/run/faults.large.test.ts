@@ -16,13 +16,18 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(results, { recursive: true, force: true }));
 
-/** Runs the command and expects every guarantee to hold. Returns the counts of its recovery. */
+/**
+ * Runs the command, and returns the counts of its recovery. Every guarantee must hold, except where the run
+ * has evidence of a known defect: stock servers have several that a failing disk triggers.
+ */
 async function run(...words: readonly string[]): Promise<{ readonly [name: string]: number }> {
   const { code, stdout, stderr } = await startProcess(zabcheckPath, [
     "run",
     ...words,
     "--results",
     results,
+    "--known-defects",
+    "report",
     "--json",
   ]).ended;
   expect(code, `${words.join(" ")}\n${stderr}\n${stdout.slice(0, 3_000)}`).toBe(0);
@@ -33,7 +38,7 @@ async function run(...words: readonly string[]): Promise<{ readonly [name: strin
 
 describe.skipIf(docker.reason !== undefined)(docker.title("every fault against real servers"), () => {
   for (const { name } of families.filter(({ needs }) => needs !== "clock-rate")) {
-    test(`${name}: takes effect, the ensemble recovers, and every guarantee holds`, async () => {
+    test(`${name}: takes effect, the ensemble recovers, and nothing new is violated`, async () => {
       const counts = await run(
         "register",
         "--cluster",

@@ -63,9 +63,7 @@ test("a nightly run leaves a page, a summary, JUnit and Markdown; the next one s
     "done violated",
   ]);
   expect(
-    summary.failures.some(
-      ({ where }) => where === "register on embedded with seeded bug commit-without-quorum",
-    ),
+    summary.failures.some(({ where }) => where === "register on embedded with commit-without-quorum"),
   ).toBe(true);
   expect(summary.failures.every(({ isNew }) => isNew)).toBe(true);
   for (const name of ["page", "markdown", "junit", "summary", "journal"] as const)
