@@ -1,20 +1,31 @@
+/** A state of the search for a register's linearization. */
+export interface RegisterConfiguration {
+  /** The number of completions that it has passed. */
+  readonly level: number;
+  /** The register's value. */
+  readonly value: number;
+  /** A bit set of the open operations that must still be linearized. */
+  readonly pending: number;
+  /** A bit set of the open writes that cannot be used again. */
+  readonly consumed: number;
+  /** The unanswered operations that have taken effect, as a list in `Uses`. */
+  readonly used: number;
+  /** True if the write that completes next must be used before it completes. */
+  readonly isCommitted: boolean;
+}
+
 /**
  * The configurations of a register's search, with one column for each field, indexed by configuration number.
  */
 export class RegisterConfigurations {
   level: Int32Array = new Int32Array(capacityMin);
   value: Int32Array = new Int32Array(capacityMin);
-  /**
-   * Bits of open operations that have yet to be linearized, and of open writes that can't be used any more.
-   */
   pending: Int32Array = new Int32Array(capacityMin);
   consumed: Int32Array = new Int32Array(capacityMin);
-  /** The unanswered operations used. */
   used: Int32Array = new Int32Array(capacityMin);
   /** Where it came from, and the operation that took effect. */
   parent: Int32Array = new Int32Array(capacityMin);
   move: Int32Array = new Int32Array(capacityMin);
-  /** 1 when the write that completes has to be used before it does. */
   isCommitted: Uint8Array = new Uint8Array(capacityMin);
   /** The previously visited configuration of the same level; -1 for the first. */
   earlier: Int32Array = new Int32Array(capacityMin);
@@ -22,10 +33,28 @@ export class RegisterConfigurations {
   nextInQueue: Int32Array = new Int32Array(capacityMin);
   size: number = 0;
 
-  /** The number of a new configuration. The caller must set all its columns. */
-  add(): number {
+  /** Stores a configuration, and returns its number. The caller sets `parent`, `move` and `earlier`. */
+  add({ level, value, pending, consumed, used, isCommitted }: RegisterConfiguration): number {
     if (this.size === this.level.length) this.#grow();
-    return this.size++;
+    const id = this.size++;
+    this.level[id] = level;
+    this.value[id] = value;
+    this.pending[id] = pending;
+    this.consumed[id] = consumed;
+    this.used[id] = used;
+    this.isCommitted[id] = isCommitted ? 1 : 0;
+    return id;
+  }
+
+  get(id: number): RegisterConfiguration {
+    return {
+      level: this.level[id]!,
+      value: this.value[id]!,
+      pending: this.pending[id]!,
+      consumed: this.consumed[id]!,
+      used: this.used[id]!,
+      isCommitted: this.isCommitted[id] === 1,
+    };
   }
 
   #grow(): void {
@@ -38,9 +67,9 @@ export class RegisterConfigurations {
     this.move = doubled(this.move);
     this.earlier = doubled(this.earlier);
     this.nextInQueue = doubled(this.nextInQueue);
-    const isBound = new Uint8Array(2 * this.isCommitted.length);
-    isBound.set(this.isCommitted);
-    this.isCommitted = isBound;
+    const isCommitted = new Uint8Array(2 * this.isCommitted.length);
+    isCommitted.set(this.isCommitted);
+    this.isCommitted = isCommitted;
   }
 }
 

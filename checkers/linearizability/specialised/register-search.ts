@@ -1,10 +1,16 @@
 import { kinds, type RegisterLayout } from "./register-layout.ts";
-import { RegisterAgenda, RegisterConfigurations } from "./register-configurations.ts";
+import {
+  RegisterAgenda,
+  type RegisterConfiguration,
+  RegisterConfigurations,
+} from "./register-configurations.ts";
+import { usefulMoves } from "./register-moves.ts";
 import type { Move } from "./register-order.ts";
 import { noUses, Uses } from "./register-uses.ts";
 
 /** The move of a configuration that lets a completion pass without using the write. */
 const noMove = -1;
+const noParent = -1;
 /** The number of configurations at the same level that a new one is compared with. */
 const comparedMax = 32;
 /**
@@ -28,14 +34,12 @@ export type RegisterResult =
     };
 
 /**
- * The search of `registerByCompletions`, which explains why it is complete. A configuration has a level
- * (the number of completions passed), the register's value, the unanswered operations used, and two bit
- * sets of open operations. *Pending* ones must still be linearized. *Consumed* writes cannot be used
- * again.
+ * The search of `registerByCompletions`, which explains why it is complete.
  *
  * An open write that is neither pending nor consumed is optional: it can have happened just before
  * another write, which *covers* it. When an optional write completes, the search either passes it, or
- * *commits* to using it first.
+ * *commits* to using it first. A move made without that commitment could as well come after the completion,
+ * so the commitment keeps the search from trying it twice.
  */
 export class RegisterSearch {
   readonly #layout: RegisterLayout;
@@ -44,23 +48,13 @@ export class RegisterSearch {
   /** By level: the last configuration visited. */
   readonly #latest: Int32Array;
   readonly #waiting: RegisterAgenda;
-  #children: number[] = [];
-  /**
-   * By value: the last expansion in which an open operation waited for it, and the last in which it was
-   * produced.
-   */
-  readonly #wanted: Int32Array;
-  readonly #tried: Int32Array;
-  #expansions: number = 0;
-  readonly #wantedList: number[] = [];
-  #isWritePending: boolean = false;
+  /** The configurations that the last expansion has added. */
+  readonly #children: number[] = [];
 
   constructor(layout: RegisterLayout) {
     this.#layout = layout;
     this.#uses = new Uses(layout);
     this.#latest = new Int32Array(layout.levels + 1).fill(-1);
-    this.#wanted = new Int32Array(layout.values);
-    this.#tried = new Int32Array(layout.values);
     this.#waiting = new RegisterAgenda(this.#visited, layout.levels);
   }
 
@@ -75,14 +69,17 @@ export class RegisterSearch {
     if (levels === 0) return { outcome: "holds", moves: [] };
     let deepest = 0;
     let patience = patienceMax(levels);
-    this.#addConfiguration(0, initial, this.#newlyPending(0, initial), 0, noUses, -1, noMove, false);
+    const pending = this.#newlyPending(0, initial);
+    const start = { level: 0, value: initial, pending, consumed: 0, used: noUses, isCommitted: false };
+    this.#visit(start, noParent, noMove);
     for (;;) {
+      // In reverse, because the agenda prefers the latest.
       for (let child = this.#children.pop(); child !== undefined; child = this.#children.pop())
-        this.#waiting.push(child, this.#uses.size(this.#visited.used[child] as number));
+        this.#waiting.push(child, this.#uses.size(this.#visited.used[child]!));
       const configuration = this.#waiting.pop();
-      if (configuration === -1) return { outcome: "violated", unexplained: returning[deepest] as number };
+      if (configuration === -1) return { outcome: "violated", unexplained: returning[deepest]! };
       if (patience-- === 0 || this.#visited.size > configurationsMax(levels)) return undefined;
-      const level = this.#visited.level[configuration] as number;
+      const level = this.#visited.level[configuration]!;
       if (level > deepest) {
         deepest = level;
         patience = patienceMax(levels);
@@ -96,237 +93,110 @@ export class RegisterSearch {
   #newlyPending(level: number, value: number): number {
     const { called, bitOf, expected, kind } = this.#layout;
     let pending = 0;
-    const end = called[level] as number;
-    for (let at = level === 0 ? 0 : (called[level - 1] as number); at < end; at++)
-      if (kind[at] !== kinds.read || expected[at] !== value) pending |= bitOf[at] as number;
+    const end = called[level]!;
+    for (let at = level === 0 ? 0 : called[level - 1]!; at < end; at++)
+      if (kind[at] !== kinds.read || expected[at] !== value) pending |= bitOf[at]!;
     return pending;
   }
 
-  /** Adds a configuration, once it has passed the completions that require nothing of it. */
-  #addConfiguration(
-    from: number,
-    value: number,
-    pendingBefore: number,
-    consumedBefore: number,
-    used: number,
-    parent: number,
-    move: number,
-    isCommitted: boolean,
-  ): void {
-    const { levels, returning, bitOf, kind } = this.#layout;
-    let level = from;
-    let pending = pendingBefore;
-    let consumed = consumedBefore;
-    let staysCommitted = isCommitted;
-    for (; level < levels; level++) {
-      const operation = returning[level] as number;
-      const bit = bitOf[operation] as number;
-      if ((pending & bit) !== 0) break;
-      if (kind[operation] === kinds.write && (consumed & bit) === 0) break;
-      consumed &= ~bit;
-      staysCommitted = false;
-      if (level + 1 < levels) pending |= this.#newlyPending(level + 1, value);
-    }
-    if (this.#isDominated(level, value, pending, consumed, used, staysCommitted)) return;
+  /** Visits the successors: passing an optional write, and linearizing each useful operation. */
+  #expand(id: number): void {
+    const { returning, bitOf } = this.#layout;
+    const from = this.#visited.get(id);
+    const completingBit = bitOf[returning[from.level]!]!;
+    // `#passCompletions` stops only at a pending operation or at an optional write.
+    const isOptional = (from.pending & completingBit) === 0;
+    if (isOptional && !from.isCommitted)
+      this.#visit({ ...from, consumed: from.consumed | completingBit }, id, noMove);
+    for (const operation of usefulMoves(this.#layout, this.#uses, from))
+      this.#visit(this.#linearize(from, operation, isOptional), id, operation);
+  }
 
-    const visited = this.#visited;
-    const id = visited.add();
-    visited.level[id] = level;
-    visited.value[id] = value;
-    visited.pending[id] = pending;
-    visited.consumed[id] = consumed;
-    visited.used[id] = used;
-    visited.parent[id] = parent;
-    visited.move[id] = move;
-    visited.isCommitted[id] = staysCommitted ? 1 : 0;
-    visited.earlier[id] = this.#latest[level] as number;
-    this.#latest[level] = id;
+  /** The configuration that follows when a write or a cas takes effect. */
+  #linearize(from: RegisterConfiguration, operation: number, isCommitted: boolean): RegisterConfiguration {
+    const { kind, expected, written, bitOf, isAnswered, open, openFrom } = this.#layout;
+    const { level } = from;
+    const value = written[operation]!;
+    const isWrite = kind[operation] === kinds.write;
+    const bit = bitOf[operation]!;
+
+    let pending = from.pending & ~bit;
+    for (let i = openFrom[level]!; i < openFrom[level + 1]!; i++) {
+      const other = open[i]!;
+      const isCoveredWrite = isWrite && kind[other] === kinds.write;
+      const isSatisfiedRead = kind[other] === kinds.read && expected[other] === value;
+      if (isCoveredWrite || isSatisfiedRead) pending &= ~bitOf[other]!;
+    }
+
+    const consumed = isWrite ? from.consumed | bit : from.consumed;
+    const used = isAnswered[operation] === 1 ? from.used : this.#uses.use(from.used, operation);
+    return { level, value, pending, consumed, used, isCommitted };
+  }
+
+  #visit(reached: RegisterConfiguration, parent: number, move: number): void {
+    const configuration = this.#passCompletions(reached);
+    if (this.#isDominated(configuration)) return;
+    const id = this.#visited.add(configuration);
+    this.#visited.parent[id] = parent;
+    this.#visited.move[id] = move;
+    this.#visited.earlier[id] = this.#latest[configuration.level]!;
+    this.#latest[configuration.level] = id;
     this.#children.push(id);
   }
 
-  /** True if a visited configuration at this level can do everything that this one can. */
-  #isDominated(
-    level: number,
-    value: number,
-    pending: number,
-    consumed: number,
-    used: number,
-    isCommitted: boolean,
-  ): boolean {
-    const visited = this.#visited;
-    // A pending cas may still be useful, unlike a read or a write that nothing waits for any more.
-    const fixed = ~pending | (this.#layout.casBits[level] as number);
-    let id = this.#latest[level] as number;
+  /** Advances past the completions that leave nothing to decide. */
+  #passCompletions(from: RegisterConfiguration): RegisterConfiguration {
+    const { levels, returning, bitOf, kind } = this.#layout;
+    const { value, used } = from;
+    let { level, pending, consumed } = from;
+    for (; level < levels; level++) {
+      const operation = returning[level]!;
+      const bit = bitOf[operation]!;
+      if ((pending & bit) !== 0) break;
+      if (kind[operation] === kinds.write && (consumed & bit) === 0) break;
+      // A later operation reuses the bit.
+      consumed &= ~bit;
+      if (level + 1 < levels) pending |= this.#newlyPending(level + 1, value);
+    }
+    // A commitment is about one write, and ends with its completion.
+    const isCommitted = from.isCommitted && level === from.level;
+    return { level, value, pending, consumed, used, isCommitted };
+  }
+
+  #isDominated(configuration: RegisterConfiguration): boolean {
+    let id = this.#latest[configuration.level]!;
     for (let compared = 0; id !== -1 && compared < comparedMax; compared++) {
-      if (
-        visited.value[id] === value &&
-        (((visited.pending[id] as number) ^ pending) & fixed) === 0 &&
-        ((visited.consumed[id] as number) & ~consumed) === 0 &&
-        (isCommitted || visited.isCommitted[id] === 0) &&
-        this.#uses.isPrefix(visited.used[id] as number, used)
-      )
-        return true;
-      id = visited.earlier[id] as number;
+      if (this.#dominates(this.#visited.get(id), configuration)) return true;
+      id = this.#visited.earlier[id]!;
     }
     return false;
   }
 
-  /**
-   * Adds the successors: passing an optional write, and linearizing each useful open or unanswered
-   * operation.
-   */
-  #expand(configuration: number): void {
-    const { returning, bitOf, kind, expected, written, open, openFrom } = this.#layout;
-    const level = this.#visited.level[configuration] as number;
-    const value = this.#visited.value[configuration] as number;
-    const pending = this.#visited.pending[configuration] as number;
-    const consumed = this.#visited.consumed[configuration] as number;
-    const completing = returning[level] as number;
-    const isPending = (pending & (bitOf[completing] as number)) !== 0;
-    if (!isPending && this.#visited.isCommitted[configuration] === 0)
-      this.#passCompletion(configuration, completing);
+  /** True if `strong` can do everything that `weak` can. Both are at the same level. */
+  #dominates(strong: RegisterConfiguration, weak: RegisterConfiguration): boolean {
+    if (strong.value !== weak.value) return false;
+    // A pending cas is not only an obligation: it may also supply a value.
+    const casBits = this.#layout.casBits[weak.level]!;
+    if ((strong.pending & casBits) !== (weak.pending & casBits)) return false;
 
-    const stamp = this.#collectWanted(level, pending);
-    this.#tried[value] = stamp;
-    const end = openFrom[level + 1] as number;
-    for (let i = openFrom[level] as number; i < end; i++) {
-      const operation = open[i] as number;
-      const bit = bitOf[operation] as number;
-      if (kind[operation] === kinds.cas) {
-        if ((pending & bit) !== 0 && expected[operation] === value)
-          this.#moveTo(configuration, operation, !isPending);
-      } else if (kind[operation] === kinds.write && (consumed & bit) === 0) {
-        // Among writes of one value, try the one that completes first. The write that completes now gets its
-        // last chance.
-        const next = written[operation] as number;
-        const isNeeded = this.#wanted[next] === stamp && this.#tried[next] !== stamp;
-        if (!isNeeded && operation !== completing) continue;
-        this.#tried[next] = stamp;
-        this.#moveTo(configuration, operation, !isPending);
-      }
-    }
-    this.#useUnanswered(configuration, stamp, !isPending);
-    // Before a cas, writing the current value again is useful if that covers a pending write.
-    if (this.#isWritePending && this.#wanted[value] === stamp)
-      this.#writeValue(configuration, value, !isPending);
-  }
-
-  /** Lists the values that pending operations wait for, marks them with a stamp, and returns the stamp. */
-  #collectWanted(level: number, pending: number): number {
-    const { bitOf, kind, expected, open, openFrom } = this.#layout;
-    const stamp = ++this.#expansions;
-    this.#wantedList.length = 0;
-    this.#isWritePending = false;
-    const end = openFrom[level + 1] as number;
-    for (let i = openFrom[level] as number; i < end; i++) {
-      const operation = open[i] as number;
-      if ((pending & (bitOf[operation] as number)) === 0) continue;
-      if (kind[operation] === kinds.write) this.#isWritePending = true;
-      else this.#want(expected[operation] as number, stamp);
-    }
-    return stamp;
-  }
-
-  #want(value: number, stamp: number): void {
-    if (this.#wanted[value] === stamp) return;
-    this.#wanted[value] = stamp;
-    this.#wantedList.push(value);
-  }
-
-  /**
-   * Produces wanted values with unanswered operations. For a cas, the value that it needs becomes wanted,
-   * too.
-   */
-  #useUnanswered(configuration: number, stamp: number, isCommitted: boolean): void {
-    const { called } = this.#layout;
-    const level = this.#visited.level[configuration] as number;
-    const value = this.#visited.value[configuration] as number;
-    const used = this.#visited.used[configuration] as number;
-    for (let i = 0; i < this.#wantedList.length; i++) {
-      const wanted = this.#wantedList[i] as number;
-      // The current value need not be produced, unless a pending write comes in between.
-      if (wanted !== value || this.#isWritePending)
-        for (const source of this.#uses.sources(wanted)) this.#want(source, stamp);
-      if (wanted === value) continue;
-      if (this.#tried[wanted] !== stamp) this.#writeValue(configuration, wanted, isCommitted);
-      // A write can be put off until this value is wanted again; a cas needs the current value.
-      const cas = this.#uses.findCas(used, called[level] as number, value, wanted);
-      if (cas !== -1) this.#moveTo(configuration, cas, isCommitted);
-    }
-  }
-
-  /**
-   * Uses the open write that completes first, because it can wait the least; otherwise an unanswered write.
-   */
-  #writeValue(configuration: number, value: number, isCommitted: boolean): void {
-    const level = this.#visited.level[configuration] as number;
-    const open = this.#findOpenWrite(configuration, value);
-    const called = this.#layout.called[level] as number;
-    const write =
-      open !== -1 ? open : this.#uses.findWrite(this.#visited.used[configuration] as number, called, value);
-    if (write !== -1) this.#moveTo(configuration, write, isCommitted);
-  }
-
-  /** The open write of a value that completes first and is not consumed; -1 if there is none. */
-  #findOpenWrite(configuration: number, value: number): number {
-    const { bitOf, written, kind, open, openFrom } = this.#layout;
-    const level = this.#visited.level[configuration] as number;
-    const consumed = this.#visited.consumed[configuration] as number;
-    const end = openFrom[level + 1] as number;
-    for (let i = openFrom[level] as number; i < end; i++) {
-      const operation = open[i] as number;
-      const isUsable = kind[operation] === kinds.write && (consumed & (bitOf[operation] as number)) === 0;
-      if (isUsable && written[operation] === value) return operation;
-    }
-    return -1;
-  }
-
-  #passCompletion(configuration: number, completing: number): void {
-    // Treat it as consumed: its completion no longer requires anything.
-    const consumed =
-      (this.#visited.consumed[configuration] as number) | (this.#layout.bitOf[completing] as number);
-    this.#addConfiguration(
-      this.#visited.level[configuration] as number,
-      this.#visited.value[configuration] as number,
-      this.#visited.pending[configuration] as number,
-      consumed,
-      this.#visited.used[configuration] as number,
-      configuration,
-      noMove,
-      false,
-    );
-  }
-
-  /** The configuration that follows when an operation takes effect. */
-  #moveTo(configuration: number, operation: number, isCommitted: boolean): void {
-    const { kind, expected, written, bitOf, isAnswered, open, openFrom } = this.#layout;
-    const level = this.#visited.level[configuration] as number;
-    const value = written[operation] as number;
-    const isWrite = kind[operation] === kinds.write;
-    const bit = bitOf[operation] as number;
-
-    let pending = (this.#visited.pending[configuration] as number) & ~bit;
-    const end = openFrom[level + 1] as number;
-    for (let i = openFrom[level] as number; i < end; i++) {
-      const other = open[i] as number;
-      const isCovered =
-        kind[other] === kinds.write ? isWrite : kind[other] === kinds.read && expected[other] === value;
-      if (isCovered) pending &= ~(bitOf[other] as number);
-    }
-
-    const consumed = (this.#visited.consumed[configuration] as number) | (isWrite ? bit : 0);
-    const before = this.#visited.used[configuration] as number;
-    const used = isAnswered[operation] === 1 ? before : this.#uses.use(before, operation);
-    this.#addConfiguration(level, value, pending, consumed, used, configuration, operation, isCommitted);
+    const hasMoreObligations =
+      !isSubset(strong.pending, weak.pending) || (strong.isCommitted && !weak.isCommitted);
+    if (hasMoreObligations) return false;
+    // It must have left every operation that `weak` can still use.
+    return isSubset(strong.consumed, weak.consumed) && this.#uses.isPrefix(strong.used, weak.used);
   }
 
   #movesTo(configuration: number): Move[] {
     const moves: Move[] = [];
-    for (let at = configuration; this.#visited.parent[at] !== -1; at = this.#visited.parent[at] as number) {
-      const operation = this.#visited.move[at] as number;
-      const level = this.#visited.level[this.#visited.parent[at] as number] as number;
-      if (operation !== noMove) moves.push({ operation, called: this.#layout.called[level] as number });
+    for (let at = configuration; this.#visited.parent[at] !== noParent; at = this.#visited.parent[at]!) {
+      const operation = this.#visited.move[at]!;
+      const level = this.#visited.level[this.#visited.parent[at]!]!;
+      if (operation !== noMove) moves.push({ operation, called: this.#layout.called[level]! });
     }
     return moves.reverse();
   }
+}
+
+function isSubset(bits: number, ofBits: number): boolean {
+  return (bits & ~ofBits) === 0;
 }
