@@ -77,7 +77,11 @@ export class FaultControl {
   async #begin(fault: Fault): Promise<Active> {
     const reason = await entries[fault.kind].refuse?.(fault, this.#ensemble);
     if (reason !== undefined) {
-      throw new OperationError("fault", `no ${fault.kind} now: ${reason}`, "heal the faults first");
+      throw new OperationError(
+        "fault",
+        `the fault ${fault.kind} cannot be injected now: ${reason}`,
+        "heal the faults first",
+      );
     }
     const active: Active = { fault, number: this.#journal.intend(fault, this.#undoOf(fault)) };
     this.#inForce.add(active);

@@ -162,7 +162,7 @@ test.skipIf(docker.reason !== undefined)(
       expect(await read(cluster, "/kept", "s1")).toBe("by the old release");
       await expect(cluster.apply({ kind: "upgrade", servers: cluster.servers })).rejects.toMatchObject({
         code: "fault",
-        message: "no upgrade now: the servers are upgraded already",
+        message: "the fault upgrade cannot be injected now: the servers are upgraded already",
       });
     } finally {
       await cluster.stop();

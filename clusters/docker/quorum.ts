@@ -137,7 +137,7 @@ async function noQuorum(
   const hint = starting ? "is a setting wrong, or is the machine overloaded?" : "is the machine overloaded?";
   return new OperationError(
     "no-quorum",
-    `no quorum within ${timeoutMs} ms: ${roles}; as for ${member.name}, ${reason}`,
+    `not every server joined a quorum within ${timeoutMs} ms: ${roles}; as for ${member.name}, ${reason}`,
     allSilent && starting ? contractHint : hint,
   );
 }

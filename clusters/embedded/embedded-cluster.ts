@@ -114,8 +114,8 @@ export class EmbeddedCluster implements Cluster {
         const roles = this.ensemble.servers.map(({ name, role }) => `${name} ${role}`).join(", ");
         throw new OperationError(
           "no-quorum",
-          `no quorum within ${timeoutMs} ms of virtual time: ${roles}`,
-          "heal the faults first, or wait longer",
+          `not every server joined a quorum within ${timeoutMs} ms of virtual time: ${roles}`,
+          "the log of a server without a role may say why",
         );
       }
       await clock.sleep(pollMs);

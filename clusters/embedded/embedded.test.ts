@@ -134,7 +134,7 @@ describe("the embedded ensemble", () => {
     });
     await cluster.apply({ kind: "kill", servers: ["s1", "s2"] });
     await cluster.clock.sleep(10_000);
-    await expect(cluster.awaitQuorum(1000)).rejects.toThrow(/no quorum/);
+    await expect(cluster.awaitQuorum(1000)).rejects.toThrow(/not every server joined a quorum/);
   });
 
   it("has observers that miss no transaction while they are synchronized", async () => {

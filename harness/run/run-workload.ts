@@ -27,18 +27,16 @@ export async function runWorkload(
   context: RunContext,
   { directory, progress, seen }: WorkloadEnvironment,
 ): Promise<{ readonly faults: FaultRunner; readonly settles: readonly (Settle | void)[] }> {
-  const { cluster, spec, searchActions, clients: workload } = request;
+  const { cluster, spec, searchActions, clients, workload } = request;
   let isTimeUp = false;
   const faultContext = endingWhen(context, () => isTimeUp);
   const faults = new FaultRunner(faultContext, request.schedule, seen, {
     scripted: context.options.scripted,
-    strike: workload.strike,
-    direct: workload.direct,
+    strike: clients.strike,
+    direct: clients.direct,
   });
 
-  progress.stage(
-    `running ${workload.name}${request.workload.isScripted ? "" : ` for ${duration(spec.time)}`}`,
-  );
+  progress.stage(`running ${clients.name}${workload.isScripted ? "" : ` for ${duration(spec.time)}`}`);
   let startNs = cluster.clock.now();
   const progressTimer = setInterval(() => {
     const elapsedMs = (cluster.clock.now() - startNs) / 1e6;
@@ -47,10 +45,10 @@ export async function runWorkload(
   }, progressIntervalMs);
   try {
     const workers = Array.from({ length: spec.clients }, (_, i) =>
-      workload.work(makeWorker(context, i, workload.variant)),
+      clients.work(makeWorker(context, i, clients.variant)),
     );
-    if (workload.begun !== undefined) {
-      await Promise.race([workload.begun(context), firstFailure(workers)]);
+    if (clients.begun !== undefined) {
+      await Promise.race([clients.begun(context), firstFailure(workers)]);
       startNs = cluster.clock.now();
     }
 
@@ -85,9 +83,8 @@ export async function runWorkload(
  * and a schedule may ask for silence.
  */
 function needsSteadyWrites({ cluster, clients, workload }: PreparedRun, { options }: RunContext): boolean {
-  return (
-    cluster.kind === "docker" && (options.scripted ?? clients.direct ?? workload.isScripted) === undefined
-  );
+  const followsSteps = options.scripted !== undefined || clients.direct !== undefined;
+  return cluster.kind === "docker" && !followsSteps && workload.isScripted !== true;
 }
 
 /** An outage of this share of a run comes close to the limit, `outage.shareMax`. */

@@ -39,6 +39,7 @@ export function prepareWorkload<Options extends object>(
   if (!parsed.success) {
     const known = Object.keys(declared).join(", ");
     const available = known === "" ? "it has no options" : `its options are: ${known}`;
+    // Seeded bugs are not options of a workload.
     const hint = "mistake" in given ? "use --variant" : available;
     const problem = firstIssue(parsed.error)
       .replace(/^unknown key (.*?);.*/, "unknown option $1")

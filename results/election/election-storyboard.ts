@@ -59,6 +59,7 @@ export function electionStoryboard(given: readonly Event[], finding: Finding): S
   const history = withoutTakeovers(withNamedSessions(given, finding));
   const events = inCausalOrder(withinElection(history, finding));
   const role = events.some(({ f }) => f.startsWith("acquire")) ? "holding" : "leading";
+  // This scene is played to the end, to select the events. The frames replay a fresh one step by step.
   const scene = new ElectionScene(history);
   for (const event of events) scene.take(event);
 

@@ -39,12 +39,19 @@ interface InFlight {
 }
 
 /**
- * Finds the lanes and the messages of a counterexample. What is appended to a channel is sent; what is
- * removed from its head is received.
+ * Finds the lanes and the messages of a counterexample: those that the model describes, and those in its
+ * channels.
  */
 export function spaceTimeOf(model: Model<unknown>, counterexample: Counterexample): SpaceTime {
+  const { arrows: described, cuts } = trafficOf(model, counterexample);
+  const arrows = [...described, ...arrowsInChannels(model, counterexample)];
+  return { lanes: lanesOf(model, counterexample, [...arrows, ...cuts]), arrows, cuts };
+}
+
+/** What is appended to a channel is sent; what is removed from its head is received. */
+function arrowsInChannels(model: Model<unknown>, counterexample: Counterexample): readonly MessageArrow[] {
   const channel = model.presentation?.channel;
-  const { arrows, cuts } = trafficOf(model, counterexample);
+  const arrows: MessageArrow[] = [];
   const inFlight = new Map<string, InFlight[]>();
   const describeMessage = (message: EncodedValue): string =>
     model.presentation?.message?.(decodeValue(message)) ?? JSON.stringify(message);
@@ -76,7 +83,7 @@ export function spaceTimeOf(model: Model<unknown>, counterexample: Counterexampl
     if (ends === undefined) continue;
     for (const { sent, text } of queue) arrows.push({ ...ends, sent, taken: null, lost: false, text });
   }
-  return { lanes: lanesOf(model, counterexample, [...arrows, ...cuts]), arrows, cuts };
+  return arrows;
 }
 
 /** The messages and cuts that the model describes itself. */

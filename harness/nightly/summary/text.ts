@@ -56,34 +56,49 @@ export function nightlyTerminalSummary(summary: NightlySummary, directory: strin
 }
 
 function briefLines({ failures, gone, coverage, jobs }: NightlySummary): readonly string[] {
+  // A cause takes the details that it lacks from its first failure.
   const causes = causesOf(failures).map(({ groups, ...cause }) => ({ ...groups[0]!, ...cause }));
-  const named = (groups: readonly { readonly property: string; readonly where: string }[]) =>
-    groups.map(({ property, where }) => ({ name: `${property} (${where})` }));
-  const held = new Set(jobs.flatMap((job) => job.held));
-  const tested = new Set([...held, ...jobs.flatMap(({ failed }) => failed.map(({ name }) => name))]);
-  const untested = new Set(jobs.flatMap(({ vacuous }) => vacuous).filter((name) => !tested.has(name)));
   const holding = jobs.filter(({ verdict }) => verdict === "holds").map(({ topic }) => topic.name);
-  const names = (all: Iterable<string>) => [...new Set(all)].map((name) => ({ name }));
   const later = causes.slice(causesMax);
   return [
     ...describeFailpoints(coverage),
-    ...namesLine("holds", `${plural(holding.length, "job")}: `, names(holding)),
-    ...namesLine("skipped", "not exercised by any job: ", names(untested)),
+    ...namesLine("holds", `${plural(holding.length, "job")}: `, distinctNames(holding)),
+    ...namesLine("skipped", "not exercised by any job: ", distinctNames(unexercisedChecks(jobs))),
     ...describeMachineLimits(jobs).flatMap((sentence) => marked("skipped", sentence)),
-    ...namesLine("skipped", "not covered yet: ", names(notCovered(coverage))),
-    ...namesLine("gone", "", named(gone)),
+    ...namesLine("skipped", "not covered yet: ", distinctNames(notCovered(coverage))),
+    ...namesLine("gone", "", failureLabels(gone)),
     ...causes
       .slice(0, causesMax)
-      .flatMap((root) => [
-        ...marked(verdictMarks[root.verdict], titleOf(root)),
-        ...marked("", root.summary, 2),
-        ...(root.baseline === undefined ? [] : marked("", root.baseline, 1)),
-        ...namesLine("", "the same jobs also: ", names(root.others)),
+      .flatMap((cause) => [
+        ...marked(verdictMarks[cause.verdict], titleOf(cause)),
+        ...marked("", cause.summary, 2),
+        ...(cause.baseline === undefined ? [] : marked("", cause.baseline, 1)),
+        ...namesLine("", "the same jobs also: ", distinctNames(cause.others)),
       ]),
     ...(["violated", "unknown", "known-defect"] as const).flatMap((outcome) =>
-      namesLine(verdictMarks[outcome], "also: ", named(later.filter(({ verdict }) => verdict === outcome))),
+      namesLine(
+        verdictMarks[outcome],
+        "also: ",
+        failureLabels(later.filter(({ verdict }) => verdict === outcome)),
+      ),
     ),
   ];
+}
+
+/** The checks that were vacuous in every job that ran them. */
+function unexercisedChecks(jobs: NightlySummary["jobs"]): readonly string[] {
+  const exercised = new Set(jobs.flatMap(({ held, failed }) => [...held, ...failed.map(({ name }) => name)]));
+  return jobs.flatMap(({ vacuous }) => vacuous).filter((name) => !exercised.has(name));
+}
+
+function distinctNames(all: Iterable<string>): readonly { name: string }[] {
+  return [...new Set(all)].map((name) => ({ name }));
+}
+
+function failureLabels(
+  failures: readonly Pick<FailureGroup, "property" | "where">[],
+): readonly { name: string }[] {
+  return failures.map(({ property, where }) => ({ name: `${property} (${where})` }));
 }
 
 function titleOf({ property, where, jobs, isNew, since }: FailureGroup): string {

@@ -7,7 +7,7 @@ import type { Finding } from "../../../../model/index.ts";
 import type { Storyboard } from "../../../election/index.ts";
 import type { TreeHistory } from "./changes.ts";
 import { History, type HistoryDetails } from "./history.ts";
-import type { WorkerResponse, WorkerRequest } from "./worker-messages.ts";
+import type { WorkerResponse, WorkerRequest, WorkerResults } from "./worker-messages.ts";
 
 /** A request without its number. */
 type UnnumberedRequest = WorkerRequest extends infer Each
@@ -44,43 +44,43 @@ export class HistoryInWorker implements HistoryDetails {
   /** Reads the file, or what is new in it. `isGrowing` says that it may end in the middle of a line. */
   async read(isGrowing: boolean): Promise<History> {
     const response = await this.#ask({ kind: "more", isGrowing });
-    return new History((response as Extract<WorkerResponse, { readonly history: unknown }>).history, this);
+    return new History(response.history, this);
   }
 
   async events(positions: readonly number[]): Promise<readonly (Event | string)[]> {
     const response = await this.#ask({ kind: "events", positions });
-    return (response as Extract<WorkerResponse, { readonly events: unknown }>).events;
+    return response.events;
   }
 
   async find(text: string, { count, invokedAt, completedAt }: OperationTable): Promise<Int32Array> {
     // Without `slice`, the worker would get a copy of all columns that share their memory.
     const lines = { count, invokedAt: invokedAt.slice(), completedAt: completedAt.slice() };
     const response = await this.#ask({ kind: "find", text, lines });
-    return (response as Extract<WorkerResponse, { readonly rows: unknown }>).rows;
+    return response.rows;
   }
 
   async tree(): Promise<Pick<TreeHistory, "changes" | "watches">> {
     const response = await this.#ask({ kind: "tree" });
-    return (response as Extract<WorkerResponse, { readonly tree: unknown }>).tree;
+    return response.tree;
   }
 
   async storyboard(finding: Finding, application?: ElectionOptions): Promise<Storyboard> {
     const response = await this.#ask({ kind: "storyboard", finding, application });
-    return (response as Extract<WorkerResponse, { readonly storyboard: unknown }>).storyboard;
+    return response.storyboard;
   }
 
   async claims(application: ElectionOptions): Promise<readonly Event[]> {
     const response = await this.#ask({ kind: "claims", application });
-    return (response as Extract<WorkerResponse, { readonly claims: unknown }>).claims;
+    return response.claims;
   }
 
   close(): void {
     this.#worker.terminate();
   }
 
-  async #ask(request: UnnumberedRequest): Promise<WorkerResponse> {
+  async #ask<Request extends UnnumberedRequest>(request: Request): Promise<WorkerResults[Request["kind"]]> {
     await (this.#opening ??= this.#open());
-    return this.#send(request);
+    return this.#send(request) as Promise<WorkerResults[Request["kind"]]>;
   }
 
   async #open(): Promise<WorkerResponse> {

@@ -26,15 +26,21 @@ export type WorkerRequest = { readonly number: number } & (
   | { readonly kind: "claims"; readonly application: ElectionOptions }
 );
 
+/** The result of each kind of request. */
+export interface WorkerResults {
+  readonly open: { readonly isOpen: true };
+  readonly more: { readonly history: ReadHistory };
+  readonly events: { readonly events: readonly (Event | string)[] };
+  /** The rows of the operations that contain the text. */
+  readonly find: { readonly rows: Int32Array<ArrayBuffer> };
+  readonly tree: { readonly tree: Pick<TreeHistory, "changes" | "watches"> };
+  readonly storyboard: { readonly storyboard: Storyboard };
+  readonly claims: { readonly claims: readonly Event[] };
+}
+
 export type WorkerResponse = { readonly number: number } & (
-  | { readonly isOpen: true }
-  | { readonly history: ReadHistory }
-  | { readonly events: readonly (Event | string)[] }
-  | { readonly rows: Int32Array<ArrayBuffer> }
-  | { readonly tree: Pick<TreeHistory, "changes" | "watches"> }
-  | { readonly storyboard: Storyboard }
-  | { readonly claims: readonly Event[] }
+  | WorkerResults[WorkerRequest["kind"]]
   | { readonly failure: string }
-  /** Bytes that were read so far. */
+  /** Bytes that were read so far. This answers no request, and has the number -1. */
   | { readonly progress: number }
 );

@@ -33,9 +33,11 @@ export function useServers({ listing, manifest }: RunFiles, history: History): S
   const [servers, setServers] = useState<Servers>({ ...nothing, isLoading: true });
   useEffect(() => {
     let isOver = false;
-    void readServers({ listing, manifest }, history).then((read) => {
+    const load = async (): Promise<void> => {
+      const read = await readServers({ listing, manifest }, history);
       if (!isOver) setServers(read);
-    });
+    };
+    void load();
     return () => {
       isOver = true;
     };
