@@ -3,9 +3,7 @@ import { createIfAbsent, type Check, type Workload } from "zabcheck/harness";
 
 const path = "/counter";
 
-/**
- * The counter ends at the number of acknowledged increments, plus at most those whose outcome nobody knows.
- */
+/** The counter ends at the number of acknowledged increments, plus at most those whose outcome nobody knows. */
 const nothingLost: Check = {
   name: "nothing-lost",
   run(history) {

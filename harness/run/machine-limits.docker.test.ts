@@ -35,7 +35,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("on an Engine that wit
   test("a nightly run that cannot partition does not start", async () => {
     await useEngineWithout("NET_ADMIN");
     expect(await nightly("all-but-disk")).toBe(70);
-    expect(stderr).toMatch(/cannot partition neither iptables/);
+    expect(stderr).toMatch(/cannot partition servers: neither iptables/);
     expect(readdirSync(folder)).toEqual(["plan.json"]);
   });
 

@@ -78,7 +78,7 @@ export const slow = {
 
 test.each([
   ["--time", ["--time", "9s"], "the time was up; raise --time"],
-  ["Ctrl-C", [], "it was interrupted"],
+  ["Ctrl-C", [], "a signal, such as Ctrl-C, stopped zabcheck"],
 ])("%s ends the checking of a temporal property", async (_, words, reason) => {
   writeFileSync(join(folder, "slow.js"), slow);
   const child = startProcess(command, ["explore", "./slow.js", "--no-keep", "-v", ...words], folder);

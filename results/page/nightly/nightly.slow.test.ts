@@ -56,7 +56,7 @@ test("a nightly run shows its matrix, what broke, what is new, and each cell's h
     expect(await cells.count()).toBe(topics.length - 1);
     await page
       .getByRole("button", { name: /^known defect/ })
-      .first()
+      .last()
       .focus();
     await page.keyboard.press("Enter");
     await text("lock on zookeeper 3.6.4, faults: targeted");

@@ -80,7 +80,8 @@ export class HistoryInWorker implements HistoryDetails {
 
   async #ask<Request extends UnnumberedRequest>(request: Request): Promise<WorkerResults[Request["kind"]]> {
     await (this.#opening ??= this.#open());
-    return this.#send(request) as Promise<WorkerResults[Request["kind"]]>;
+    const result: unknown = await this.#send(request);
+    return result as WorkerResults[Request["kind"]];
   }
 
   async #open(): Promise<WorkerResponse> {
