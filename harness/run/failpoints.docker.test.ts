@@ -23,7 +23,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("failpoints"), () => {
     const { schedule, failpoints, command } = readRunManifest(await run("--faults", "failpoints"));
     expect(schedule[0]).toMatchObject({ family: "failpoints", plan: { role: "standalone" } });
     expect(failpoints?.run.seen).toBeGreaterThan(10);
-    expect(stdout).toMatch(/struck\s+[1-9]\d*\s+of\s+\d+\s+failpoints/);
+    expect(stdout).toMatch(/at\s+[1-9]\d*\s+of\s+\d+\s+failpoints/);
     expect(command).toMatch(/^zabcheck replay /);
   });
 
