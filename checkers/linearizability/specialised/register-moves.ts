@@ -3,7 +3,8 @@ import { kinds, type RegisterLayout } from "./register-layout.ts";
 import type { Uses } from "./register-uses.ts";
 
 /*
- * Which operations are worth linearizing next? A value is *wanted* if a pending read or cas waits for it, directly or through a chain of unanswered cas operations. These are worth it:
+ * Which operations are worth linearizing next? A value is *wanted* if a pending read or cas waits for it,
+ * directly or through a chain of unanswered cas operations. These are worth it:
  *
  *   1. a pending cas that expects the current value
  *   2. the write that completes next, because this is its last chance
