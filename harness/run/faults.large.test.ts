@@ -16,18 +16,13 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(results, { recursive: true, force: true }));
 
-/**
- * Runs the command, and returns the counts of its recovery. Every guarantee must hold, except where the run
- * has evidence of a known defect: stock servers have several that a failing disk triggers.
- */
+/** Runs the command and expects exit code 0. Returns the counts of its recovery. */
 async function run(...words: readonly string[]): Promise<{ readonly [name: string]: number }> {
   const { code, stdout, stderr } = await startProcess(zabcheckPath, [
     "run",
     ...words,
     "--results",
     results,
-    "--known-defects",
-    "report",
     "--json",
   ]).ended;
   expect(code, `${words.join(" ")}\n${stderr}\n${stdout.slice(0, 3_000)}`).toBe(0);
@@ -35,6 +30,9 @@ async function run(...words: readonly string[]): Promise<{ readonly [name: strin
   const recovery = readManifest(directory).verdicts.find(({ name }) => name === "recovery");
   return recovery?.counts ?? {};
 }
+
+/** On stock servers, these cause sync-disk-error, torn-record or ZOOKEEPER-4882. */
+const triggersKnownDefects = new Set(["disk-full", "disk-error"]);
 
 describe.skipIf(docker.reason !== undefined)(docker.title("every fault against real servers"), () => {
   for (const { name } of families.filter(({ needs }) => needs !== "clock-rate")) {
@@ -45,6 +43,8 @@ describe.skipIf(docker.reason !== undefined)(docker.title("every fault against r
         "docker",
         "--faults",
         name,
+        "--known-defects",
+        triggersKnownDefects.has(name) ? "report" : "fail",
         "--time",
         "30s",
         "--seed",
