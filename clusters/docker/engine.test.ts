@@ -74,5 +74,5 @@ test("a call succeeds after the Engine has closed its idle connections", async (
   vi.stubEnv("DOCKER_HOST", `unix://${socket}`);
   const engine = await connectEngine();
   server.closeIdleConnections();
-  await expect(engine.ping()).resolves.toBeDefined();
+  expect(String(await engine.ping())).toBe("OK");
 });

@@ -12,7 +12,7 @@ import type { RecipeResponse, RecipeRequest, RecipeWatchEvent } from "./service/
  * - A decision without a request leaves the client idle until its user gives a command or an event arrives.
  * - The state determines the allowed commands (`commands`). It is also what the user sees: that the client
  *   holds the lock, or leads with a given token. A state is immutable and has a `phase`.
- * - A recipe knows the paths that it works on; clients are told apart by tags (a GUID in a run), never by
+ * - A recipe knows the paths that it works on; clients are identified by tags (a GUID in a run), never by
  *   time or chance.
  */
 

@@ -31,7 +31,12 @@ async function writeHistory(path: string): Promise<void> {
       ctime: 1767225600593,
       mtime: 1767225602426,
     },
-    ...{ version: 80, cversion: 0, aversion: 0, ephemeralOwner: "0x0", dataLength: 4, numChildren: 0 },
+    version: 80,
+    cversion: 0,
+    aversion: 0,
+    ephemeralOwner: "0x0",
+    dataLength: 4,
+    numChildren: 0,
   };
   for (let first = 0; first < operations; first += clients) {
     const events = Array.from({ length: 2 * clients }, (_, at): Event => {
@@ -48,8 +53,13 @@ async function writeHistory(path: string): Promise<void> {
       if (at < clients) return { ...head, type: "invoke", f, value, ...where };
       const response = { ...value, data: `${process}.${first}`, stat };
       return {
-        ...{ ...head, type: "ok", f, value: response, zxid: 4294967296 + first },
-        ...{ ...where, xid: first / clients },
+        ...head,
+        type: "ok",
+        f,
+        value: response,
+        zxid: 4294967296 + first,
+        ...where,
+        xid: first / clients,
       };
     });
     if (!out.write(events.map(encodeEvent).join(""))) await once(out, "drain");

@@ -158,7 +158,7 @@ const toolMs = 300_000;
 
 /**
  * Runs a command of zabcheck that tidies up after a job, and ignores its output. It has its own process, so
- * that the plan goes on if it hangs or runs out of memory.
+ * that the plan continues if it hangs or runs out of memory.
  */
 export async function runTool(command: readonly string[], words: readonly string[]): Promise<void> {
   const limits = { limitMs: toolMs, graceMs: 0, memoryBytesMax: Number.POSITIVE_INFINITY };

@@ -23,20 +23,35 @@ function job(id: string, change: Partial<JobSummary> = {}): JobSummary {
   return {
     id,
     topic: { kind: "run", name: "register", where: "zookeeper 3.9.5", faults: "kill,pause", seed: 7 },
-    ...{ status: "done", verdict: "holds", detail: "", directory: `runs/${id}/register/20260101T000000Z-7` },
-    ...{ command: `zabcheck run register --seed 7`, failed: [], held: ["order"], vacuous: [] },
-    ...{ operations: 1200, seconds: 61.5, starts: 1 },
+    status: "done",
+    verdict: "holds",
+    detail: "",
+    directory: `runs/${id}/register/20260101T000000Z-7`,
+    command: `zabcheck run register --seed 7`,
+    failed: [],
+    held: ["order"],
+    vacuous: [],
+    operations: 1200,
+    seconds: 61.5,
+    starts: 1,
     ...change,
   };
 }
 
 function group(change: Partial<FailureGroup> = {}): FailureGroup {
   return {
-    ...{ key: "order | register", property: "session-order", where: "register on zookeeper 3.9.5" },
-    ...{ verdict: "violated", summary: `what a session saw ran back ${hostile}` },
-    ...{ since: "2026-01-01T22:00:00.000Z", isNew: true },
+    key: "order | register",
+    property: "session-order",
+    where: "register on zookeeper 3.9.5",
+    verdict: "violated",
+    summary: `what a session saw ran back ${hostile}`,
+    since: "2026-01-01T22:00:00.000Z",
+    isNew: true,
     jobs: Array.from({ length: 7 }, (_, i) => ({
-      ...{ id: `job-${i}`, faults: "kill,pause", seed: i, directory: `runs/job+${i}/register/x` },
+      id: `job-${i}`,
+      faults: "kill,pause",
+      seed: i,
+      directory: `runs/job+${i}/register/x`,
       command: `zabcheck run register --seed ${i} --option 'a=${hostile}'`,
     })),
     ...change,
@@ -44,19 +59,33 @@ function group(change: Partial<FailureGroup> = {}): FailureGroup {
 }
 
 const figures = {
-  ...{ runs: 3, operations: 120_000, elections: 9, deposedLeaders: 4, disconnections: 40, movedSessions: 90 },
+  runs: 3,
+  operations: 120_000,
+  elections: 9,
+  deposedLeaders: 4,
+  disconnections: 40,
+  movedSessions: 90,
   ...{
     synchronizations: { DIFF: 12, TRUNC: 1, SNAP: 3 },
     expiredSessions: 2,
     unanswered: 80,
     staleReads: 700,
   },
-  ...{ operationsInFlight: 10, watchesPending: 4, exercised: ["order"], vacuous: ["multi"] },
+  operationsInFlight: 10,
+  watchesPending: 4,
+  exercised: ["order"],
+  vacuous: ["multi"],
 };
 
 const summary: NightlySummary = {
-  ...{ format: "zabcheck-nightly-summary", formatVersion: 2, zabcheck: "0.1.0", plan: "docker", seed: 3 },
-  ...{ startedAt: "2026-01-02T22:00:00.000Z", endedAt: "2026-01-03T06:00:00.000Z", ending: "out of time" },
+  format: "zabcheck-nightly-summary",
+  formatVersion: 2,
+  zabcheck: "0.1.0",
+  plan: "docker",
+  seed: 3,
+  startedAt: "2026-01-02T22:00:00.000Z",
+  endedAt: "2026-01-03T06:00:00.000Z",
+  ending: "out of time",
   verdict: "violated",
   failures: [
     group(),

@@ -77,8 +77,17 @@ export function beginNightlyRun(store: string, startedAt: string): WrittenNightl
       writeFileSync(join(directory, run, "manifest.json"), JSON.stringify(manifestFor({ outcome: verdict })));
       const failed = verdict === "holds" ? [] : [{ name: "session-order", verdict, summary }];
       const result: JobResult = {
-        ...{ status: "done", verdict, detail: "", directory: run, failed, held: ["writes"], vacuous: [] },
-        ...{ command: `zabcheck run register --seed 7`, operations: 1200, seconds: 61.5, evidence: null },
+        status: "done",
+        verdict,
+        detail: "",
+        directory: run,
+        failed,
+        held: ["writes"],
+        vacuous: [],
+        command: `zabcheck run register --seed 7`,
+        operations: 1200,
+        seconds: 61.5,
+        evidence: null,
       };
       results.set(job, result);
       note({ event: "ended", at: startedAt, job, result });
@@ -87,8 +96,15 @@ export function beginNightlyRun(store: string, startedAt: string): WrittenNightl
       note({ event: "finished", at: startedAt });
       const failures = failuresOf(jobs, results, startedAt, before, "finished");
       const summary: NightlySummary = {
-        ...{ format: "zabcheck-nightly-summary", formatVersion: 2, zabcheck: "0.1.0", plan: "release" },
-        ...{ seed: 3, startedAt, endedAt: startedAt, ending: "finished", failures },
+        format: "zabcheck-nightly-summary",
+        formatVersion: 2,
+        zabcheck: "0.1.0",
+        plan: "release",
+        seed: 3,
+        startedAt,
+        endedAt: startedAt,
+        ending: "finished",
+        failures,
         verdict: worst([...results.values()].map(({ verdict }) => verdict)),
         gone: goneSince(before, failures, jobs, results),
         comparedWith: before?.startedAt ?? null,
@@ -99,10 +115,22 @@ export function beginNightlyRun(store: string, startedAt: string): WrittenNightl
             { workload: "lock", fault: "kill", runs: 3, applied: 4, effective: 0 },
           ],
           figures: releases.map((release) => ({
-            ...{ workload: "register", where: `zookeeper ${release}`, runs: 3, operations: 120_000 },
-            ...{ elections: 9, deposedLeaders: 4, disconnections: 40, movedSessions: 90, expiredSessions: 2 },
-            ...{ synchronizations: { DIFF: 12, TRUNC: 1, SNAP: 3 }, unanswered: 80, staleReads: 700 },
-            ...{ operationsInFlight: 10, watchesPending: 4, exercised: ["order"], vacuous: ["multi"] },
+            workload: "register",
+            where: `zookeeper ${release}`,
+            runs: 3,
+            operations: 120_000,
+            elections: 9,
+            deposedLeaders: 4,
+            disconnections: 40,
+            movedSessions: 90,
+            expiredSessions: 2,
+            synchronizations: { DIFF: 12, TRUNC: 1, SNAP: 3 },
+            unanswered: 80,
+            staleReads: 700,
+            operationsInFlight: 10,
+            watchesPending: 4,
+            exercised: ["order"],
+            vacuous: ["multi"],
           })),
           never: ["pause with an effect: in register"],
           unplanned: ["the fault corrupt-log"],
