@@ -38,8 +38,8 @@ export function claimDraft(client: number, claim: Claim | undefined): EventDraft
 }
 
 /**
- * Client `client` uses this session from here on; or whoever ended the session says so, although the client
- * may not know.
+ * Records that a client has begun to use a session, or that the session has ended. The client may not know of
+ * the end yet.
  */
 export function clientSessionDraft(
   client: number,
