@@ -5,7 +5,7 @@ const bundles = new Map<string, Promise<string>>();
 
 /**
  * A program for containers with all that it imports, as one JavaScript module. `name` is its path in this
- * room, without the extension, which differs between the sources and the package.
+ * module, without the extension, which differs between the sources and the package.
  */
 export function bundleProgram(name: string): Promise<string> {
   if (!bundles.has(name)) bundles.set(name, bundle(name));

@@ -20,7 +20,7 @@ export function refuseDamage(
 }
 
 /** Like `refuseDamage`, for any state of an ensemble of this size. */
-export function refuseDamageOf(voters: number): string | undefined {
+export function refuseDamageBySize(voters: number): string | undefined {
   return voters >= 3
     ? undefined
     : `an ensemble of ${voters} has no minority that may lose its log: use 3 servers or more`;

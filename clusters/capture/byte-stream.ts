@@ -17,7 +17,9 @@ const distance = (from: number, to: number): number => (to - from) | 0;
 /** Puts the segments of one direction of a TCP connection in order. */
 export class ByteStream {
   readonly #listener: StreamListener;
+  /** The sequence number of the next byte to deliver. Unknown until the first segment. */
   #next: number | undefined;
+  /** The segments after a hole, in order. */
   #waiting: { readonly sequence: number; readonly bytes: Buffer }[] = [];
   /** The bytes that came after the stream had passed them. */
   repeatedBytes = 0;
@@ -32,7 +34,7 @@ export class ByteStream {
     this.#next ??= sequence;
     const at = this.#waiting.findLastIndex((each) => distance(each.sequence, sequence) >= 0);
     this.#waiting.splice(at + 1, 0, { sequence, bytes: Buffer.from(payload) });
-    this.#deliver();
+    this.#deliver({ isAfterGap: false });
     if (this.#waiting.length > waitingMax) this.flush();
   }
 
@@ -57,10 +59,10 @@ export class ByteStream {
   #skipTo(sequence: number): void {
     this.#next = sequence;
     this.#listener.gap();
-    this.#deliver(true);
+    this.#deliver({ isAfterGap: true });
   }
 
-  #deliver(isAfterGap = false): void {
+  #deliver({ isAfterGap }: { readonly isAfterGap: boolean }): void {
     for (let first = this.#waiting[0]; first !== undefined; first = this.#waiting[0]) {
       const seen = distance(first.sequence, this.#next!);
       if (seen < 0) return;

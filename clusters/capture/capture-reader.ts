@@ -1,10 +1,11 @@
 import { type EventDraft, missingPackets } from "../../model/sequential/znodes/index.ts";
 import { ProtocolError } from "../protocol/index.ts";
-import { ConnectionDecoder, Recording, type RecordingOptions, captureEnded } from "./connection-decoder.ts";
+import { ConnectionDecoder, captureEnded } from "./connection-decoder.ts";
 import { Flow, openingOf } from "./flow.ts";
 import { type Packet, PacketReader } from "./packets.ts";
 import { type Segment, isKnownLinkType, parseSegment } from "./segments.ts";
 import { RecentMap } from "./recent-map.ts";
+import { type EventSource, Recording, type RecordingOptions } from "./recording.ts";
 import type { TrafficAccount } from "./traffic-account.ts";
 
 /** An event with the time of its packet, in µs since 1970. */
@@ -34,6 +35,7 @@ export type SeenBytes = Map<string, Map<string, { readonly from: number; to: num
 
 /** A copy of a packet comes within this many packets. */
 const recentMax = 256;
+/** After this many wrong checksums in a row, a host's checksums are ignored. */
 const wrongInARowMax = 4;
 const flowsMax = 20_000;
 /** Events wait this long, so that those of a proxy's second leg can still be taken back. */
@@ -48,19 +50,26 @@ export class CaptureReader {
   readonly #options: CaptureOptions;
   readonly #recording: Recording;
   readonly #flows = new Map<string, Flow>();
+  /** A ring of the newest segments. */
   readonly #recent: Segment[] = [];
-  readonly #events: (CapturedEvent & { readonly source: ConnectionDecoder })[] = [];
-  readonly #inHistory = new WeakSet<ConnectionDecoder>();
+  /** The events that are held back, oldest first. */
+  readonly #events: (CapturedEvent & { readonly source: EventSource })[] = [];
+  /** The connections with events that have been returned. */
+  readonly #inHistory = new WeakSet<EventSource>();
+  /** By host: how many came in a row. */
   readonly #wrongChecksums = new RecentMap<string, number>();
+  /** Of the current file. */
   #counts = { packets: 0, shortened: 0, damaged: 0, foreign: 0 };
   #segments = 0;
   #timeUs = 0;
+  /** Why the rest of the current file cannot be read. */
   #damage: string | undefined;
 
   constructor(options: CaptureOptions) {
     this.#options = options;
-    const record = (event: EventDraft, source?: ConnectionDecoder): void =>
-      void this.#events.push({ timeUs: this.#timeUs, event, source: source! });
+    const record = (event: EventDraft, source: EventSource = { isSecondLeg: false }): void => {
+      this.#events.push({ timeUs: this.#timeUs, event, source });
+    };
     this.#recording = new Recording({ ...options, record });
     for (const server of options.servers ?? []) options.account.addServer(server);
   }
@@ -74,14 +83,14 @@ export class CaptureReader {
       this.#damage = `it is damaged at byte ${this.#packets.offset}, and the rest was left out: ${error.message}`;
     }
     const firstRecent = this.#events.findIndex(({ timeUs }) => timeUs > this.#timeUs - holdBack.us);
-    return this.flush(
-      firstRecent === -1 ? Infinity : Math.max(firstRecent, this.#events.length - holdBack.eventsMax),
-    );
+    if (firstRecent === -1) return this.flush();
+    return this.flush(Math.max(firstRecent, this.#events.length - holdBack.eventsMax));
   }
 
   /** Returns the events that `write` has held back. */
   flush(count: number = Infinity): readonly CapturedEvent[] {
     return this.#events.splice(0, count).filter(({ source }) => {
+      // A second leg is dropped, unless some of its events are out already: those need their completions.
       if (!source.isSecondLeg) this.#inHistory.add(source);
       return this.#inHistory.has(source);
     });

@@ -1,9 +1,7 @@
 import {
-  type Acl,
   type ClientRequest,
   type EventDraft,
   type ZnodeOutcome,
-  maskedAcl,
   missingPackets,
   sessionEventDraft,
   watchEventDraft,
@@ -26,62 +24,8 @@ import {
 } from "../protocol/records.ts";
 import { readResponse } from "../protocol/replies.ts";
 import { readRequest } from "../protocol/requests.ts";
-import { type Disguise, disguisedAuth, disguisedEntry, disguisedPath, newDisguise } from "./disguise.ts";
 import { MessageStream, beginsHandshake, beginsReply, beginsRequest } from "./message-stream.ts";
-import type { ProxyLegs } from "./proxy-legs.ts";
-import { RecentMap } from "./recent-map.ts";
-import type { TrafficAccount } from "./traffic-account.ts";
-
-/** The fields of requests and results that list paths or names. `data` is such a list in setWatches. */
-const pathLists = ["children", "ephemerals", "data", "exists", "persistent", "persistentRecursive"];
-
-/** Where the events of all connections go, and what these connections know of each other. */
-export class Recording {
-  /** The passwords that servers have given out, by session. They stay in memory. */
-  readonly passwords: RecentMap<string, string> = new RecentMap();
-  /** The sessions that have created an ephemeral znode. Such a session is not local to one server. */
-  readonly globalSessions: RecentMap<string, true> = new RecentMap();
-  /** Replaces credentials, in the same way for all connections. */
-  readonly disguiseId: Disguise = newDisguise();
-  readonly options: RecordingOptions;
-  readonly #free: number[] = [];
-  #processes = 0;
-
-  constructor(options: RecordingOptions) {
-    this.options = options;
-  }
-
-  /** The process that the events of sessions and watches name. */
-  get firstProcess(): number {
-    return this.options.processes?.first ?? 0;
-  }
-
-  /** A process that has no operation in flight. */
-  takeProcess(): number {
-    const { first = 0, step = 1 } = this.options.processes ?? {};
-    return this.#free.pop() ?? first + step * this.#processes++;
-  }
-
-  releaseProcess(process: number): void {
-    this.#free.push(process);
-  }
-}
-
-export interface RecordingOptions {
-  /** Appends an event to the history. */
-  readonly record: (event: EventDraft, source?: ConnectionDecoder) => void;
-  /** Only captures have these two. */
-  readonly legs?: ProxyLegs;
-  readonly account?: TrafficAccount;
-  /** Replaces the data of a znode. By default they are kept. */
-  readonly disguise?: Disguise | undefined;
-  /** Replaces the name of a znode. By default it is kept. */
-  readonly disguiseName?: Disguise | undefined;
-  /** True for the embedded ensemble. Its history shows who may do what, and its sessions are never local. */
-  readonly isEmbedded?: boolean;
-  /** The numbers of the processes, if other recordings write to the same history. */
-  readonly processes?: { readonly first: number; readonly step: number };
-}
+import type { Recording } from "./recording.ts";
 
 interface InFlight {
   readonly xid: number;
@@ -91,6 +35,10 @@ interface InFlight {
 }
 
 const saslOpCode = 102;
+/** The session in a handshake that asks for a new one. */
+const noSession = "0x0";
+/** The length before each frame. */
+const prefixBytes = 4;
 /** A capture of one direction has no replies. */
 const inFlightMax = 50_000;
 
@@ -114,9 +62,13 @@ export class ConnectionDecoder {
   readonly #replies = new MessageStream((head) =>
     beginsReply(head, (xid) => this.#inFlight.some((each) => each.xid === xid)),
   );
-  #mayBeHandshake: boolean;
+  /** True if the next request is the connection's first message. */
+  #mayBeHandshake = false;
+  /** From `ProxyLegs`, at the first message. */
   #connectionNumber = 0;
+  /** SASL is not recorded, but its reply counts as decoded. */
   #saslXid: number | undefined;
+  /** A handshake that waits for its response. */
   #handshake: ConnectRequest | undefined;
   #inFlight: InFlight[] = [];
   /** True if the history has something of this connection since its last gap. */
@@ -129,13 +81,18 @@ export class ConnectionDecoder {
   /** True if another connection has the same requests. Nothing more is recorded of this one. */
   isSecondLeg = false;
 
-  /** `isWhole` is true if it gets the connection's bytes from the first one on. */
-  constructor(recording: Recording, client: string, server: string, isWhole: boolean = false) {
-    if (isWhole) for (const stream of [this.#requests, this.#replies]) stream.align();
-    this.#mayBeHandshake = isWhole;
+  constructor(recording: Recording, client: string, server: string) {
     this.#recording = recording;
     this.#server = server;
     this.#session = `from ${client} to ${server}`;
+  }
+
+  /** Declares that the decoder gets the connection's bytes from the first one on, as behind a proxy. */
+  expectHandshake(): this {
+    this.#requests.align();
+    this.#replies.align();
+    this.#mayBeHandshake = true;
+    return this;
   }
 
   fromClient(bytes: Buffer): void {
@@ -164,8 +121,8 @@ export class ConnectionDecoder {
         }),
       );
     this.#isOpen = false;
-    if (this.#handshake !== undefined && reason !== missingPackets && reason !== captureEnded)
-      this.#onRefusedHandshake(this.#handshake);
+    const wasClosed = reason !== missingPackets && reason !== captureEnded;
+    if (this.#handshake !== undefined && wasClosed) this.#onRefusedHandshake(this.#handshake);
     this.#handshake = undefined;
     this.#requests.reset();
     this.#replies.reset();
@@ -179,7 +136,7 @@ export class ConnectionDecoder {
     const { legs, account } = this.#recording.options;
     // All clients without a session send the same handshake.
     this.isSecondLeg =
-      session !== "0x0" && legs?.repeatsHandshake(this.#connectionNumber, `refused ${session}`) === true;
+      session !== noSession && legs?.repeatsHandshake(this.#connectionNumber, `refused ${session}`) === true;
     if (!this.isSecondLeg) account?.addRefusal({ session, server: this.#server, lastZxidSeen });
   }
 
@@ -194,7 +151,7 @@ export class ConnectionDecoder {
       stream.write(bytes, (frame) => {
         this.#connectionNumber ||= this.#recording.options.legs?.nextConnection() ?? 0;
         take(frame);
-        this.decodedBytes += 4 + frame.length;
+        this.decodedBytes += prefixBytes + frame.length;
         this.hasReplies ||= stream === this.#replies;
       });
     } catch (error) {
@@ -212,6 +169,7 @@ export class ConnectionDecoder {
       this.hasHandshake = true;
       return this.#replies.align();
     }
+    // A request begins with its xid and its type.
     if (frame.length >= 8 && frame.readInt32BE(4) === saslOpCode) {
       this.#saslXid = frame.readInt32BE(0);
       return;
@@ -219,7 +177,7 @@ export class ConnectionDecoder {
     const { xid, type, request: sent } = readRequest(new JuteReader(frame));
     if (sent === undefined) return;
 
-    const request = this.#disguised(sent);
+    const request = this.#recording.disguise(sent);
     const process = this.#recording.takeProcess();
     this.#isOpen = true;
     this.#inFlight.push({ xid, type, request, process });
@@ -234,7 +192,7 @@ export class ConnectionDecoder {
       return this.#onConnectResponse(this.#handshake, readConnectResponse(reader));
     const header = readReplyHeader(reader);
     if (header.xid === specialXid.event) {
-      const event = this.#disguised(readWatchEvent(reader, header.zxid));
+      const event = this.#recording.disguise(readWatchEvent(reader, header.zxid));
       this.#isOpen = true;
       return this.#record(
         watchEventDraft(event, {
@@ -252,14 +210,14 @@ export class ConnectionDecoder {
     const at = this.#inFlight.findIndex(({ xid }) => xid === header.xid);
     const pending = this.#inFlight[at];
     if (pending === undefined) {
-      // Without its request, a reply cannot be decoded.
-      if (header.xid !== this.#saslXid) this.decodedBytes -= 4 + frame.length;
+      // Without its request, a reply cannot be decoded. This takes back what `#read` counts for it.
+      if (header.xid !== this.#saslXid) this.decodedBytes -= prefixBytes + frame.length;
       return;
     }
     if (this.#isRepeatedWrite(pending, header)) return this.#endAsSecondLeg();
 
     const read = readResponse(reader, pending.request, pending.type, header);
-    const response = read.error === null ? { ...read, result: this.#disguised(read.result) } : read;
+    const response = read.error === null ? { ...read, result: this.#recording.disguise(read.result) } : read;
     this.#inFlight.splice(at, 1);
     if (response.error === null && createsEphemeral(pending.request)) globalSessions.set(this.#session, true);
     // The end of a local session is answered with the zxid of another transaction.
@@ -301,21 +259,18 @@ export class ConnectionDecoder {
   }
 
   #onConnectResponse(
-    { session: requestedSession, password: given, lastZxidSeen }: ConnectRequest,
+    { session: requestedSession, password: sentPassword, lastZxidSeen }: ConnectRequest,
     { session, password, timeoutMs }: ConnectResponse,
   ): void {
     const { passwords, options } = this.#recording;
     this.#handshake = undefined;
-    if (
-      options.legs?.repeatsHandshake(
-        this.#connectionNumber,
-        timeoutMs > 0 ? session : `expired ${requestedSession}`,
-      ) === true
-    )
+    const isExpired = timeoutMs <= 0;
+    const outcome = isExpired ? `expired ${requestedSession}` : session;
+    if (options.legs?.repeatsHandshake(this.#connectionNumber, outcome) === true)
       return this.#endAsSecondLeg();
-    if (timeoutMs <= 0) {
+    if (isExpired) {
       // A wrong password gets the same response as an expired session.
-      if (passwords.get(requestedSession) === given)
+      if (passwords.get(requestedSession) === sentPassword)
         this.#record(
           sessionEventDraft({
             f: "session-expired",
@@ -335,7 +290,7 @@ export class ConnectionDecoder {
         session,
         process: this.#recording.firstProcess,
         server: this.#server,
-        resumed: requestedSession !== "0x0",
+        resumed: requestedSession !== noSession,
         timeoutMs,
         lastZxidSeen,
       }),
@@ -347,29 +302,5 @@ export class ConnectionDecoder {
       znodeCompletion(process, request, outcome, { session: this.#session, server: this.#server }),
     );
     if (outcome.outcome === "answered") this.#recording.releaseProcess(process);
-  }
-
-  /** A request, a result or a watch event without credentials, and with the disguises of the options. */
-  #disguised<Part extends object>(part: Part): Part {
-    const { disguiseId, options } = this.#recording;
-    const { disguise = String, disguiseName, isEmbedded = false } = options;
-    const path = (text: string): string => (disguiseName ? disguisedPath(text, disguiseName) : text);
-    const change = (name: string, value: unknown): unknown => {
-      if (typeof value === "string") {
-        if (name === "auth") return isEmbedded ? disguisedAuth(value, disguiseId) : "";
-        if (name === "data") return disguise(value);
-        return name === "path" || name === "prefix" ? path(value) : value;
-      }
-      if (!Array.isArray(value)) return value;
-      if (pathLists.includes(name)) return value.map(path);
-      if (["operations", "results", "reads"].includes(name))
-        return value.map((each: object) => this.#disguised(each));
-      if (name !== "acl") return value;
-      const acl = value.map((entry: Acl) => disguisedEntry(entry, disguiseId));
-      return isEmbedded ? acl : maskedAcl(acl);
-    };
-    const copy = {} as Record<string, unknown>;
-    for (const name in part) copy[name] = change(name, part[name]);
-    return copy as Part;
   }
 }

@@ -2,7 +2,8 @@ import { expect, test } from "vitest";
 import { digestIdentity, maskedAcl, sequenceSuffix } from "../../model/sequential/znodes/index.ts";
 import { JuteWriter } from "../protocol/jute-writer.ts";
 import { writeRequest } from "../protocol/requests.ts";
-import { ConnectionDecoder, Recording } from "./connection-decoder.ts";
+import { ConnectionDecoder } from "./connection-decoder.ts";
+import { Recording } from "./recording.ts";
 import { disguisedAuth, disguisedEntry, disguisedPath, newDisguise } from "./disguise.ts";
 
 const disguise = newDisguise();
@@ -26,7 +27,7 @@ test.each(["/a/", "/a/n-", "/a/n7", "/a/0000000001", "/a/config"])(
 test.each([true, false])("a history has no credentials of any scheme (embedded: %s)", (isEmbedded) => {
   const events: object[] = [];
   const recording = new Recording({ record: (event) => events.push(event), isEmbedded });
-  const decoder = new ConnectionDecoder(recording, "c1", "s1", true);
+  const decoder = new ConnectionDecoder(recording, "c1", "s1").expectHandshake();
   const acl = ["auth", "digest", "own", "world"].flatMap((scheme) =>
     ["me:planted", "planted"].map((id) => ({ permissions: 31, scheme, id })),
   );

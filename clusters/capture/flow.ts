@@ -33,7 +33,8 @@ export class Flow {
   isClosed = false;
   readonly #ends: readonly [End, End];
   readonly #tally = new ByteTally();
-  #newBytes = 0;
+  /** The payload that went to the two streams. `settle` divides it among the fates. */
+  #streamedBytes = 0;
 
   constructor(first: Segment, decoderOf: (client: string, server: string) => ConnectionDecoder) {
     this.opening = openingOf(first);
@@ -47,6 +48,7 @@ export class Flow {
       };
     };
     const { from, to } = first;
+    // Only a client opens a connection.
     const reverse = this.opening === undefined ? decoderOf(to, from) : undefined;
     this.#ends = [endAt(from, decoderOf(from, to)), endAt(to, reverse)];
   }
@@ -60,23 +62,25 @@ export class Flow {
     const [source, destination] = this.#endsFrom(segment.from);
     if (segment.acknowledged !== undefined) destination.stream.acknowledged(segment.acknowledged);
     if (segment.payload === undefined) this.skip(segment, "shortened or damaged");
-    else this.#newBytes += segment.length;
+    else this.#streamedBytes += segment.length;
     source.stream.take(segment);
-    // The other end may still answer, so only the server's end counts.
-    if (segment.isEnd && (source.decoder?.decodedBytes ?? 0) === 0) this.#close("the connection was closed");
+    // After a client's FIN, the server may still answer.
+    const isFromClient = (source.decoder?.decodedBytes ?? 0) > 0;
+    if (segment.isEnd && !isFromClient) this.#close("the connection was closed");
   }
 
   /** Ends the connection, and accounts for its bytes. */
   settle(reason: string, account: TrafficAccount): void {
     this.#close(reason);
-    const [tally, [a, b]] = [this.#tally, this.#ends];
-    const isReverse = (b.decoder?.decodedBytes ?? -1) > (a.decoder?.decodedBytes ?? -1);
-    const [client, server] = isReverse ? [b, a] : [a, b];
+    const tally = this.#tally;
+    const [client, server] = this.#clientAndServer();
     const { decodedBytes, hasHandshake, hasReplies, hasMalformed, isSecondLeg } = client.decoder!;
 
-    const repeated = isSecondLeg ? this.#newBytes : a.stream.repeatedBytes + b.stream.repeatedBytes;
+    const repeated = isSecondLeg
+      ? this.#streamedBytes
+      : client.stream.repeatedBytes + server.stream.repeatedBytes;
     const decoded = isSecondLeg ? 0 : decodedBytes;
-    const rest = this.#newBytes - repeated - decoded;
+    const rest = this.#streamedBytes - repeated - decoded;
     const unread = rest + (tally.bytes.get("shortened or damaged") ?? 0);
     const isFourLetterWord = this.#ends.some(({ head }) => /^[a-z]{4}\s*$/.test(head));
     const isUndecoded = hasMalformed || (!hasReplies && !isFourLetterWord && unread > strayBytesMax);
@@ -94,6 +98,14 @@ export class Flow {
     account.addConnection([server.address, client.address], tally);
   }
 
+  /** If no reply has decided it, the client is the end whose decoder understood more. */
+  #clientAndServer(): readonly [client: End, server: End] {
+    const [first, second] = this.#ends;
+    if (second.decoder === undefined) return [first, second];
+    const isReverse = first.decoder === undefined || second.decoder.decodedBytes > first.decoder.decodedBytes;
+    return isReverse ? [second, first] : [first, second];
+  }
+
   #endsFrom(sender: string): readonly [End, End] {
     return this.#ends[0].address === sender ? this.#ends : [this.#ends[1], this.#ends[0]];
   }
@@ -104,6 +116,7 @@ export class Flow {
       source.head += bytes.toString("latin1", 0, headBytes - source.head.length);
     destination.decoder?.fromServer(bytes);
     if (destination.decoder?.hasReplies !== true) return source.decoder?.fromClient(bytes);
+    // The sender has replied, so it is the server.
     source.decoder?.end(missingPackets);
     source.decoder = undefined;
   }

@@ -1,6 +1,7 @@
 export { CaptureReader, type CapturedEvent, type SeenBytes } from "./capture-reader.ts";
-export { ConnectionDecoder, Recording } from "./connection-decoder.ts";
+export { ConnectionDecoder } from "./connection-decoder.ts";
 export { type Disguise, disguisedPath, newDisguise } from "./disguise.ts";
 export { ProxyLegs } from "./proxy-legs.ts";
+export { Recording } from "./recording.ts";
 export { type CaptureSpan, joinRotated, spanOf } from "./rotation.ts";
 export { TrafficAccount } from "./traffic-account.ts";

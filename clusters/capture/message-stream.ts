@@ -22,6 +22,10 @@ const headBytes = 33;
 const slash = 0x2f;
 const opCodes: ReadonlySet<number> = new Set(Object.values(opCode));
 
+/** The shortest message is a request with only an xid and a type. */
+const lengthMin = 8;
+
+/** NaN beyond the end, so that it equals no expected value. */
 const intAt = (bytes: Buffer, at: number): number => (at + 4 > bytes.length ? NaN : bytes.readInt32BE(at));
 
 /** True if the bytes begin like a ConnectRequest with its length. */
@@ -62,7 +66,9 @@ export function beginsReply(head: Buffer, isOpen: (xid: number) => boolean): boo
  */
 export class MessageStream {
   readonly #begins: (head: Buffer, isFirst: boolean) => boolean;
+  /** Undefined while the stream looks for the beginning of a frame. */
   #frames: FrameReader | undefined;
+  /** The last bytes searched. A header may begin in them, and end in the next chunk. */
   #tail: Buffer = Buffer.alloc(0);
   #hasSkipped = false;
   /** The frames since it last had to look for one. */
@@ -92,17 +98,19 @@ export class MessageStream {
     if (rest === undefined) return;
     this.align();
     this.#frames!.push(rest);
+    // `onFrame` may reset the stream.
     for (let frame = this.#frames?.next(); frame !== undefined; frame = this.#frames?.next()) {
       onFrame(frame);
       this.framesInARow++;
     }
   }
 
+  /** The bytes from the first plausible header on. */
   #search(chunk: Buffer): Buffer | undefined {
     const bytes = Buffer.concat([this.#tail, chunk]);
-    for (let at = 0; at + 12 <= bytes.length; at++) {
+    for (let at = 0; at + 4 + lengthMin <= bytes.length; at++) {
       const length = bytes.readInt32BE(at);
-      if (length < 8 || length > frameBytesMax) continue;
+      if (length < lengthMin || length > frameBytesMax) continue;
       if (this.#begins(bytes.subarray(at, at + 4 + length), at === 0 && !this.#hasSkipped))
         return bytes.subarray(at);
     }

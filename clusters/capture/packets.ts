@@ -87,6 +87,7 @@ export class PacketReader {
   #readPcapHeader(bytes: Buffer): number {
     if (bytes.length < pcapFileHeaderBytes) return 0;
     this.#format = "pcap";
+    // Both magic numbers begin with 0xa1. The header's last field has the link type in its low half.
     this.#isLittleEndian = bytes[0] !== 0xa1;
     const ticksPerUs = this.#u32(bytes, 0) === magic.nanoseconds ? 1000 : 1;
     this.#interfaces = [{ linkType: this.#u32(bytes, 20) & 0xffff, ticksPerUs }];
@@ -115,11 +116,8 @@ export class PacketReader {
     }
     const type = this.#u32(bytes, 0);
     const length = this.#u32(bytes, 4);
-    if (
-      length < blockBytesMin ||
-      length > recordBytesMax ||
-      (bytes.length >= length && this.#u32(bytes, length - 4) !== length)
-    )
+    const hasWrongTrailer = (): boolean => bytes.length >= length && this.#u32(bytes, length - 4) !== length;
+    if (length < blockBytesMin || length > recordBytesMax || hasWrongTrailer())
       throw new ProtocolError(`expected the length of a block, found ${length}`);
     if (bytes.length < length) return 0;
 
@@ -152,6 +150,7 @@ export class PacketReader {
    * From the option if_tsresol, whose highest bit chooses between powers of 10 and of 2. The default is 1.
    */
   #ticksPerUs(options: Buffer): number {
+    // An option has 2 bytes of code, 2 bytes of length, and a value that is padded to 4 bytes.
     for (let at = 0; at + 5 <= options.length; at += 4 + 4 * Math.ceil(this.#u16(options, at + 2) / 4)) {
       const resolution = options[at + 4]!;
       if (this.#u16(options, at) === timeResolutionOption)

@@ -13,7 +13,10 @@ export class RecentMap<Key, Value> {
   }
 
   set(key: Key, value: Value): void {
-    if (this.#newer.size >= this.#size) [this.#older, this.#newer] = [this.#newer, new Map()];
+    if (this.#newer.size >= this.#size) {
+      this.#older = this.#newer;
+      this.#newer = new Map();
+    }
     this.#newer.set(key, value);
   }
 }

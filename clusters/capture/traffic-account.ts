@@ -48,7 +48,9 @@ export class TrafficAccount {
   readonly #byPort = new Map<string, ByteTally>();
   /** At first, the customary clientPort and secureClientPort. */
   readonly #serverPorts = new Set(["2181", "2281"]);
+  /** By server. `refusalsBefore` counts the refusals of all servers until that reply. */
   readonly #lastReplies = new Map<string, { readonly zxid: Zxid; readonly refusalsBefore: number }>();
+  /** The first refusal for each server and zxid. `number` is its place among all refusals, from 1. */
   readonly #refusals = new Map<string, Refusal & { readonly number: number }>();
   unansweredHandshakes = 0;
 
@@ -82,8 +84,8 @@ export class TrafficAccount {
   get clientsAhead(): readonly (Refusal & { readonly serverZxid: Zxid })[] {
     return [...this.#refusals.values()].flatMap(({ number, ...refusal }) => {
       const last = this.#lastReplies.get(refusal.server);
-      const isAhead = last !== undefined && last.refusalsBefore >= number && last.zxid < refusal.lastZxidSeen;
-      return isAhead ? [{ ...refusal, serverZxid: last.zxid }] : [];
+      const servedLater = last !== undefined && last.refusalsBefore >= number;
+      return servedLater && last.zxid < refusal.lastZxidSeen ? [{ ...refusal, serverZxid: last.zxid }] : [];
     });
   }
 

@@ -25,7 +25,7 @@ import type {
 import { askServer, connectToServer, parseServerStatus, type Dialect, dialectOf } from "../protocol/index.ts";
 import { realClock } from "../real-clock.ts";
 import { FaultCommand } from "./fault-command.ts";
-import { eventFromInside, inFolder } from "./folder.ts";
+import { toClientEvent, inFolder } from "./folder.ts";
 import { Keeper } from "./keeper.ts";
 
 export interface ConnectedOptions {
@@ -111,17 +111,14 @@ export class ConnectedCluster implements Cluster {
 
   /** Creates the folder, and removes those of runs that were killed. */
   async start(): Promise<void> {
+    await this.#learnRelease();
     const dial = (server: ServerName, resume?: SessionCredentials): Promise<ConnectResult> =>
       this.#dial({ server, sessionTimeoutMs: sessionMs, ...(resume === undefined ? {} : { resume }) });
-    const statuses = await Promise.all(this.servers.map((server) => this.#status(server)));
-    const [oldest] = statuses.flatMap((status) => status?.release ?? []).toSorted(compareReleases);
-    if (oldest !== undefined) this.#version = `zookeeper ${oldest}`;
-    this.#dialect = oldest === undefined ? await this.#tryDialects() : dialectOf(oldest);
     const keeper = await Keeper.open(this.servers, dial);
     this.#keeper = keeper;
     const client = await keeper.client();
     try {
-      await expectDone(client, { op: "create", path: home, data: "", mode: "persistent" }, "NodeExists");
+      await requestOrThrow(client, { op: "create", path: home, data: "", mode: "persistent" }, "NodeExists");
     } catch (error) {
       // There is nothing to remove, and the attempt would hide this error.
       this.#keeper = undefined;
@@ -133,16 +130,24 @@ export class ConnectedCluster implements Cluster {
       { op: "create", path: this.folder, data: "", mode: "persistent" },
       { op: "create", path: marker, data: "", mode: "ephemeral" },
     ] as const;
-    await expectDone(client, { op: "multi", operations });
+    await requestOrThrow(client, { op: "multi", operations });
     keeper.keepAlive(marker);
     await sweep(client, this.folder, this.#options.killedAfterMs ?? killedAfterDefaultMs);
+  }
+
+  /** Clients speak the dialect of the oldest server. */
+  async #learnRelease(): Promise<void> {
+    const statuses = await Promise.all(this.servers.map((server) => this.#status(server)));
+    const [oldest] = statuses.flatMap((status) => status?.release ?? []).toSorted(compareReleases);
+    if (oldest !== undefined) this.#version = `zookeeper ${oldest}`;
+    this.#dialect = oldest === undefined ? await this.#tryDialects() : dialectOf(oldest);
   }
 
   async connect(options: ConnectOptions): Promise<ConnectResult> {
     const { onEvent } = options;
     const result = await this.#dial({
       ...options,
-      ...(onEvent === undefined ? {} : { onEvent: (event) => onEvent(eventFromInside(event, this.folder)) }),
+      ...(onEvent === undefined ? {} : { onEvent: (event) => onEvent(toClientEvent(event, this.folder)) }),
     });
     return result.connected ? { connected: true, client: inFolder(result.client, this.folder) } : result;
   }
@@ -160,8 +165,10 @@ export class ConnectedCluster implements Cluster {
     for (const server of this.servers) {
       for (;;) {
         const result = await this.#dial({ server, sessionTimeoutMs: sessionMs });
-        if (result.connected) await result.client.close();
-        if (result.connected) break;
+        if (result.connected) {
+          await result.client.close();
+          break;
+        }
         if (performance.now() > deadline)
           throw new OperationError("hindered", `${server} does not serve: ${result.reason}`, "is it well?");
         await this.clock.sleep(pollMs);
@@ -263,8 +270,10 @@ export class ConnectedCluster implements Cluster {
  * Removes what killed runs have left. A run without a liveness marker may only have lost its session for a
  * moment.
  */
-async function sweep(client: ClusterClient, own: string, killedAfterMs: number): Promise<void> {
-  const now = await createdAt(client, own);
+async function sweep(client: ClusterClient, ownFolder: string, killedAfterMs: number): Promise<void> {
+  // Our folder is new, so its ctime is the present on the servers' clock.
+  const now = await createdAt(client, ownFolder);
+  if (now === Infinity) return;
   for (const name of await childrenOf(client, home)) {
     const folder = `${home}/${name}`;
     const isOld = now - (await createdAt(client, folder)) > killedAfterMs;
@@ -272,7 +281,7 @@ async function sweep(client: ClusterClient, own: string, killedAfterMs: number):
   }
 }
 
-/** By the servers' clock. */
+/** In ms on the servers' clock. Infinity if the znode cannot be read, so that it never looks old. */
 async function createdAt(client: ClusterClient, path: string): Promise<number> {
   const outcome = await client.request({ op: "exists", path });
   return outcome.outcome === "answered" && outcome.response.error === null
@@ -290,17 +299,17 @@ async function childrenOf(client: ClusterClient, path: string): Promise<readonly
 /** Removes a znode and everything below it. */
 async function remove(client: ClusterClient, path: string): Promise<void> {
   for (const name of await childrenOf(client, path)) await remove(client, `${path}/${name}`);
-  await expectDone(client, { op: "delete", path, version: -1 }, "NoNode");
+  await requestOrThrow(client, { op: "delete", path, version: -1 }, "NoNode");
 }
 
-async function expectDone(
+async function requestOrThrow(
   client: ClusterClient,
   request: ZnodeRequest,
-  orElse?: ZnodeResponse["error"],
+  toleratedError?: ZnodeResponse["error"],
 ): Promise<void> {
   const outcome = await client.request(request);
   const error = outcome.outcome === "answered" ? outcome.response.error : outcome.reason;
-  if (error === null || error === orElse) return;
+  if (error === null || error === toleratedError) return;
   const where = "path" in request ? request.path : home;
   throw new OperationError(
     "connect",

@@ -15,29 +15,29 @@ export function inFolder(client: ClusterClient, folder: string): ClusterClient {
       return client.connected;
     },
     async request(request: ClientRequest): Promise<RequestOutcome> {
-      const outcome = await client.request(requestInside(request, folder));
+      const outcome = await client.request(toServerRequest(request, folder));
       if (outcome.outcome !== "answered") return outcome;
-      return { ...outcome, response: responseFromInside(outcome.response, folder) };
+      return { ...outcome, response: toClientResponse(outcome.response, folder) };
     },
     close: () => client.close(),
     disconnect: () => client.disconnect(),
   };
 }
 
-export function eventFromInside(event: WatchEvent, folder: string): WatchEvent {
-  return { ...event, path: fromInside(event.path, folder) };
+export function toClientEvent(event: WatchEvent, folder: string): WatchEvent {
+  return { ...event, path: toClientPath(event.path, folder) };
 }
 
-function inside(path: string, folder: string): string {
+function toServerPath(path: string, folder: string): string {
   return path === "/" ? folder : `${folder}${path}`;
 }
 
-function fromInside(path: string, folder: string): string {
+function toClientPath(path: string, folder: string): string {
   return path === folder ? "/" : path.slice(folder.length);
 }
 
-function requestInside(request: ClientRequest, folder: string): ClientRequest {
-  const move = (path: string): string => inside(path, folder);
+function toServerRequest(request: ClientRequest, folder: string): ClientRequest {
+  const move = (path: string): string => toServerPath(path, folder);
   switch (request.op) {
     case "multi": {
       const operations = request.operations.map((each): SubRequest => ({ ...each, path: move(each.path) }));
@@ -69,18 +69,20 @@ function requestInside(request: ClientRequest, folder: string): ClientRequest {
   }
 }
 
-function responseFromInside(response: ZnodeResponse, folder: string): ZnodeResponse {
+function toClientResponse(response: ZnodeResponse, folder: string): ZnodeResponse {
   const result = (each: SubResult): SubResult =>
-    each.op === "create" ? { ...each, path: fromInside(each.path, folder) } : each;
+    each.op === "create" ? { ...each, path: toClientPath(each.path, folder) } : each;
   if (response.error !== null) return response;
   const { path, results, ephemerals } = response.result;
   return {
     ...response,
     result: {
       ...response.result,
-      ...(path === undefined ? {} : { path: fromInside(path, folder) }),
+      ...(path === undefined ? {} : { path: toClientPath(path, folder) }),
       ...(results === undefined ? {} : { results: results.map(result) }),
-      ...(ephemerals === undefined ? {} : { ephemerals: ephemerals.map((each) => fromInside(each, folder)) }),
+      ...(ephemerals === undefined
+        ? {}
+        : { ephemerals: ephemerals.map((each) => toClientPath(each, folder)) }),
     },
   };
 }

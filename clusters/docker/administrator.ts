@@ -25,9 +25,11 @@ export async function askAnother(
     if (!result.connected) continue;
     await result.client.request({ op: "addAuth", scheme: "digest", auth: superuser });
     const outcome = await result.client.request(request);
-    if (outcome.outcome === "answered") await result.client.close();
-    else result.client.disconnect();
-    if (outcome.outcome === "answered") return outcome.response;
+    if (outcome.outcome === "answered") {
+      await result.client.close();
+      return outcome.response;
+    }
+    result.client.disconnect();
   }
   return undefined;
 }

@@ -53,10 +53,12 @@ export async function extractFiles(
   const write = async (): Promise<void> => {
     for await (const entry of reader) {
       const { name, type, size = 0 } = entry.header;
+      // Resolving from the root drops every ".." that would lead outside.
       const inside = posix.resolve("/", name.replaceAll("\\", "/"));
       budget.bytes -= Math.max(0, size) + blockBytes * inside.split("/").length;
       if (--budget.entries < 0) throw new RangeError("it has too many entries");
-      if (!(budget.bytes >= 0)) throw new RangeError("it needs more than half of the free space, or 8 GiB");
+      if (budget.bytes < 0 || Number.isNaN(budget.bytes))
+        throw new RangeError("it needs more than half of the free space, or 8 GiB");
       if (type === "file" && inside !== "/") {
         files += 1;
         mkdirSync(dirname(join(folder, inside)), { recursive: true });

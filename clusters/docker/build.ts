@@ -17,27 +17,34 @@ export async function withAllSettings(
   options: DockerClusterOptions,
   image: string,
 ): Promise<DockerClusterOptions> {
-  const own = options.image === undefined ? undefined : await settingsOfImage(engine, image);
-  const configuration = options.configuration ?? own?.configuration;
+  const ofImage = options.image === undefined ? undefined : await settingsOfImage(engine, image);
+  const configuration = options.configuration ?? ofImage?.configuration;
+  // A user's own zoo.cfg is tested as it is.
   const drawn = configuration === undefined ? options.drawn : undefined;
   const settings = drawn === undefined ? options.settings : { ...drawn.settings, ...options.settings };
   const { inForce, overridden } = ensembleSettings(configuration, settings);
   if (options.image === undefined) refuseMissingKeyStores(inForce);
+
   if (overridden.length > 0)
     options.progress?.(`zabcheck must override these settings: ${overridden.join("; ")}`);
   if (drawn !== undefined) {
-    const words = [
-      ...Object.keys(drawn.settings).map((name) => `${name}=${settings?.[name]}`),
-      ...drawn.jvmFlags,
-    ];
-    options.progress?.(`drawn settings: ${words.join(" ") || "none"}`);
+    const assignments = Object.keys(drawn.settings).map((name) => `${name}=${settings?.[name]}`);
+    options.progress?.(`drawn settings: ${[...assignments, ...drawn.jvmFlags].join(" ") || "none"}`);
   }
-  const rules = [options.bytemanRules, breakpointRules(options.breakpoints ?? [])].filter(Boolean);
-  const bytemanRules = rules.length === 0 && options.failpoints === undefined ? undefined : rules.join("\n");
-  const agent = bytemanRules === undefined ? [] : [bytemanFlag];
-  if (options.failpoints !== undefined) agent.push(bytemanBootFlag);
-  const jvmFlags = [own?.jvmFlags, drawn?.jvmFlags, agent, options.jvmFlags].flatMap((flags) => flags ?? []);
-  return { ...options, configuration, settings, jvmFlags, bytemanRules };
+
+  const byteman = bytemanAgent(options);
+  // The user's flags come last, so that they win.
+  const jvmFlags = [ofImage, drawn, byteman, options].flatMap((source) => source?.jvmFlags ?? []);
+  return { ...options, configuration, settings, jvmFlags, bytemanRules: byteman?.rules };
+}
+
+/** Undefined if the servers need no agent. The rules of failpoints differ by server, and are added later. */
+function bytemanAgent(
+  options: DockerClusterOptions,
+): { readonly rules: string; readonly jvmFlags: readonly string[] } | undefined {
+  const rules = [options.bytemanRules, breakpointRules(options.breakpoints ?? [])].filter(Boolean).join("\n");
+  if (options.failpoints !== undefined) return { rules, jvmFlags: [bytemanFlag, bytemanBootFlag] };
+  return rules === "" ? undefined : { rules, jvmFlags: [bytemanFlag] };
 }
 
 /** Describes the servers for a manifest. */

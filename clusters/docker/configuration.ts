@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { InputError } from "../../model/errors.ts";
 import type { ServerTiming } from "../cluster.ts";
+
 /** The ports of every server, as in the official image. */
 export const clientPort = 2181;
 const learnerPort = 2888;
@@ -58,32 +59,43 @@ export interface ResolvedSettings {
  * a time that ZooKeeper would refuse.
  */
 export function ensembleSettings(
-  own: Settings | undefined,
-  given: Settings = {},
-  holdsMessages: boolean = false,
+  zooCfg: Settings | undefined,
+  single: Settings = {},
+  { holdsMessages = false }: { readonly holdsMessages?: boolean } = {},
 ): ResolvedSettings {
-  const asked = { ...own, ...given };
-  for (const name of ["tickTime", "initLimit", "syncLimit", "minSessionTimeout", "maxSessionTimeout"]) {
-    if (name in asked && !/^([1-9]\d{0,8}|-1)$/.test(String(asked[name])))
-      throw new InputError(`the setting ${name} is '${asked[name]}'`, "expected a whole number above 0");
-  }
+  const requested = { ...zooCfg, ...single };
+  validateTimes(requested);
   const forced = {
     ...required,
-    ...("secureClientPort" in asked ? forClientTls : {}),
-    ...(String(asked["sslQuorum"]) === "true" ? forTls : {}),
+    ...("secureClientPort" in requested ? forClientTls : {}),
+    ...(String(requested["sslQuorum"]) === "true" ? forTls : {}),
   };
-  const base = own === undefined ? { ...forTests, ...(holdsMessages ? forHeldMessages : {}) } : {};
-  const kept = Object.entries(asked).filter(([name]) => !ofOtherHosts.test(name));
-  const overridden = Object.entries(asked).flatMap(([name, value]) => {
+  const testDefaults = holdsMessages ? { ...forTests, ...forHeldMessages } : forTests;
+  const defaults = zooCfg === undefined ? testDefaults : {};
+  const kept = Object.fromEntries(Object.entries(requested).filter(([name]) => !ofOtherHosts.test(name)));
+  return {
+    // Files are preallocated by only 64 KiB, so that a run's data can be kept.
+    inForce: { preAllocSize: 64, ...defaults, ...kept, ...forced },
+    overridden: describeOverrides(requested, forced),
+  };
+}
+
+/** A time is a positive Java int, or -1 for ZooKeeper's default. */
+function validateTimes(settings: Settings): void {
+  for (const name of ["tickTime", "initLimit", "syncLimit", "minSessionTimeout", "maxSessionTimeout"]) {
+    if (name in settings && !/^([1-9]\d{0,8}|-1)$/.test(String(settings[name])))
+      throw new InputError(`the setting ${name} is '${settings[name]}'`, "expected a whole number above 0");
+  }
+}
+
+function describeOverrides(requested: Settings, forced: Settings): readonly string[] {
+  return Object.entries(requested).flatMap(([name, value]) => {
     if (ofOtherHosts.test(name)) return [`without ${name}`];
-    if (name === "secureClientPort" && !("ssl.clientAuth" in asked))
+    if (name === "secureClientPort" && !("ssl.clientAuth" in requested))
       return ["ssl.clientAuth=none, because its clients have no certificates"];
-    return name in forced && String(forced[name]) !== String(value)
-      ? [`${name}=${forced[name]} instead of ${value}`]
-      : [];
+    const isOverridden = name in forced && String(forced[name]) !== String(value);
+    return isOverridden ? [`${name}=${forced[name]} instead of ${value}`] : [];
   });
-  // Files are preallocated by only 64 KiB, so that a run's data can be kept.
-  return { inForce: { preAllocSize: 64, ...base, ...Object.fromEntries(kept), ...forced }, overridden };
 }
 
 /** The times that follow from these settings. The defaults are those of QuorumPeerConfig. */
@@ -105,6 +117,7 @@ export function timingOf(settings: Settings): ServerTiming {
 /** Reads the lines of a zoo.cfg. Throws InputError with `where` and the line. */
 export function parseSettings(text: string, where: string): Settings {
   const entries = text.split(/\r?\n/).flatMap((line, index) => {
+    // As in any Java properties file, "#" and "!" begin comments, and ":" can stand for "=".
     if (/^\s*([#!].*)?$/.test(line)) return [];
     const [, name, value] = /^\s*([\w.-]+)\s*[=:]\s*(.*?)\s*$/.exec(line) ?? [];
     if (name === undefined || value!.endsWith("\\"))
@@ -150,10 +163,10 @@ function textOf(settings: Settings): readonly string[] {
 export function configurationOf(
   peers: readonly Peer[],
   settings: Settings,
-  own: PeerType = "participant",
+  peerType: PeerType = "participant",
 ): string {
   const lines = [...textOf(settings)];
-  if (own === "observer") lines.push("peerType=observer");
+  if (peerType === "observer") lines.push("peerType=observer");
   if (peers.length > 1) {
     for (const { id, address, type } of peers) {
       const suffix = type === "observer" ? ":observer" : "";
@@ -176,12 +189,12 @@ export const membersFile = "data/members";
 export function dynamicConfigurationOf(
   peers: readonly Peer[],
   settings: Settings,
-  own: PeerType = "participant",
+  peerType: PeerType = "participant",
 ): Record<string, string> {
   const { clientPort: _, ...fixed } = settings;
   const lines = textOf({
     ...fixed,
-    ...(own === "observer" ? { peerType: own } : {}),
+    ...(peerType === "observer" ? { peerType } : {}),
     reconfigEnabled: true,
     standaloneEnabled: false,
     "DigestAuthenticationProvider.superDigest": `super:${createHash("sha1").update(superuser).digest("base64")}`,

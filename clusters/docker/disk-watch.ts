@@ -8,7 +8,10 @@ import { diskCalls, type DiskEvent, DiskEventReader } from "../interposer/disk-e
 import type { ClockReading } from "../cluster.ts";
 import { readClocks } from "../tunnel/clocks.ts";
 
-/** Java writes its log in pieces of at most 8192 bytes, unless one record is larger. */
+/**
+ * Follows all threads (-f), and prints successful calls (-z) with time (-ttt), duration (-T), paths (-y) and
+ * data in hex (-x). Java writes its log in pieces of at most 8192 bytes, unless one record is larger.
+ */
 const script = `exec strace -f -ttt -T -y -x -z -s 8192 -e 'trace=${diskCalls}' -e signal=none -o /dev/stdout -p 1`;
 
 /**

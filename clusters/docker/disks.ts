@@ -16,6 +16,7 @@ export const diskHost: HostConfig = {
   NetworkMode: "none",
   CapAdd: ["SYS_ADMIN"],
   SecurityOpt: ["apparmor=unconfined"],
+  // /dev/loop* and /dev/loop-control.
   DeviceCgroupRules: ["b 7:* rwm", "c 10:237 rwm"],
   Binds: ["/dev:/dev"],
 };

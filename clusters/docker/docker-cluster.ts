@@ -81,6 +81,19 @@ export async function createDockerCluster(options: DockerClusterOptions): Promis
   return DockerCluster.create(options);
 }
 
+/** "20261230t004742-9f3a1c": it sorts by time, and is valid in the name of a container. */
+function newRunId(): string {
+  const time = new Date().toISOString().replaceAll(/[-:]|\..*/g, "");
+  return `${time.toLowerCase()}-${randomBytes(3).toString("hex")}`;
+}
+
+/**
+ * An ensemble in containers. It only ties the parts together: a `DockerServer` for each member, the
+ * `Entrance` for clients, `FaultControl`, and on demand `Disks`, the `Interposer` and failpoints.
+ *
+ * `prepare`, `recordMessages`, `recordDisks` and `watchMessages` choose those parts, so they come before
+ * `start`. Nothing exists in the Engine until then, and `stop` removes all of it.
+ */
 export class DockerCluster implements Cluster {
   readonly kind: "docker" | "system";
   readonly servers: readonly ServerName[];
@@ -145,10 +158,7 @@ export class DockerCluster implements Cluster {
     this.#entrance = new Entrance(options);
     this.#progress = options.progress ?? (() => {});
     this.kind = options.system === undefined ? "docker" : "system";
-    this.run = `${new Date()
-      .toISOString()
-      .replaceAll(/[-:]|\..*/g, "")
-      .toLowerCase()}-${randomBytes(3).toString("hex")}`;
+    this.run = newRunId();
     const { servers, observers = 0 } = options;
     this.servers = Array.from({ length: servers + observers }, (_, i) => serverName(i + 1));
     this.voters = this.servers.slice(0, servers);
@@ -173,17 +183,14 @@ export class DockerCluster implements Cluster {
 
   get timing(): ServerTiming | undefined {
     const { configuration, settings } = this.#options;
-    return (configuration ?? settings) === undefined
-      ? undefined
-      : timingOf(ensembleSettings(configuration, settings).inForce);
+    if (configuration === undefined && settings === undefined) return undefined;
+    return timingOf(ensembleSettings(configuration, settings).inForce);
   }
 
   #settings(): Settings {
-    return ensembleSettings(
-      this.#options.configuration,
-      this.#options.settings,
-      this.#prepared.has("messages"),
-    ).inForce;
+    const { configuration, settings } = this.#options;
+    const holdsMessages = this.#prepared.has("messages");
+    return ensembleSettings(configuration, settings, { holdsMessages }).inForce;
   }
 
   get spares(): readonly ServerName[] {
@@ -280,15 +287,15 @@ export class DockerCluster implements Cluster {
       await this.#startServers();
       this.#progress(`servers started after ${seconds()} s`);
       const { system, startTimeoutMs = system?.startTimeoutMs } = this.#options;
-      await this.#awaitQuorum(startTimeoutMs ?? startTimeoutDefaultMs, true);
+      await this.#awaitQuorum(startTimeoutMs ?? startTimeoutDefaultMs, { isStarting: true });
       // ZooKeeper does not sync its first snapshot (ZOOKEEPER-2310). The system would write it after half a
       // minute.
       for (const server of this.servers) await this.#disks?.flush(server);
       this.#progress(`a quorum serves after ${seconds()} s`);
-      for (const note of [...new Set(this.#releases.values())].flatMap(
-        (release) => describeSubstitution(release) ?? [],
-      ))
-        this.#progress(note);
+      for (const release of new Set(this.#releases.values())) {
+        const note = describeSubstitution(release);
+        if (note !== undefined) this.#progress(note);
+      }
     } catch (error) {
       await this.stop().catch(() => undefined);
       throw error;
@@ -354,7 +361,9 @@ export class DockerCluster implements Cluster {
     if (disksResult.status === "rejected") throw disksResult.reason;
 
     const network = networkResult.value;
-    const entrance = addressIn(network.subnet, names.length + 2);
+    // The gateway has the first address. The members follow, and then the entrance.
+    const addressOf = (index: number): string => addressIn(network.subnet, index + 2);
+    const entrance = addressOf(names.length);
     const planned = await planMembers({
       engine: this.#engine,
       options: this.#options,
@@ -365,7 +374,7 @@ export class DockerCluster implements Cluster {
       names,
       voters: this.voters.length,
       spares: this.spares.length,
-      addressOf: (i) => addressIn(network.subnet, i + 2),
+      addressOf,
       ownRules: (server) => this.#failpoints?.rulesOf(server, entrance) ?? "",
       disks: this.#disks,
       prepared: this.#prepared,
@@ -429,14 +438,14 @@ export class DockerCluster implements Cluster {
 
   async awaitQuorum(timeoutMs: number): Promise<void> {
     try {
-      await this.#awaitQuorum(timeoutMs, false);
+      await this.#awaitQuorum(timeoutMs, { isStarting: false });
     } catch (error) {
       throw (await hindranceIn(this.servers, this.#faultView)) ?? error;
     }
   }
 
-  async #awaitQuorum(timeoutMs: number, starting: boolean): Promise<void> {
-    for (const [server, status] of await awaitQuorum(this.#quorumView, timeoutMs, starting)) {
+  async #awaitQuorum(timeoutMs: number, { isStarting }: { readonly isStarting: boolean }): Promise<void> {
+    for (const [server, status] of await awaitQuorum(this.#quorumView, timeoutMs, isStarting)) {
       if (status?.release !== undefined) this.#releases.set(this.#member(server).image, status.release);
     }
   }
@@ -506,6 +515,7 @@ export class DockerCluster implements Cluster {
 
   #createQuorumView(): QuorumView {
     return {
+      // A spare counts only while it runs.
       members: () => this.#members.filter((member, i) => i < this.servers.length || !member.killed),
       voters: () => this.voters,
       needsLeader: this.kind === "docker" && this.voters.length > 1,

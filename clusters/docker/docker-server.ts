@@ -1,6 +1,5 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Container } from "dockerode";
 import { OperationError } from "../../model/index.ts";
 import type { ServerName } from "../../model/server-names.ts";
@@ -15,12 +14,10 @@ import {
   mountOf,
   serverOptions,
   sideOptions,
-  traceOptions,
   volumeOf,
   volumeOptions,
 } from "./containers.ts";
 import { membersFile } from "./configuration.ts";
-import { toolText } from "./data-files.ts";
 import { type Engine, engineFailure, isConflict, isMissing, isPodman } from "./engine.ts";
 import {
   findPacketFilter,
@@ -33,6 +30,7 @@ import type { DiskWatch } from "./disk-watch.ts";
 import { redirection } from "../interposer/redirection.ts";
 import { removeContainer, removeVolume } from "./removal.ts";
 import { Shell } from "./shell.ts";
+import { Tracers } from "./tracers.ts";
 import { tryOut } from "./try-out.ts";
 
 export interface ContainerState {
@@ -47,10 +45,6 @@ export interface ContainerState {
 }
 
 const logTailLines = 20;
-
-/** How long a trace may take to begin. */
-const tracedMsMax = 60_000;
-const tracedPollMs = 20;
 
 /**
  * One server. It has a side container, which owns the network namespace, and the server's container inside
@@ -67,12 +61,11 @@ export class DockerServer {
   /** Earlier containers of the server, with other images. Their logs belong to the server, too. */
   readonly #former: Container[] = [];
   #shell: Shell | undefined;
+  /** The variant of iptables-restore that works in the side container, if any. */
   #filterProgram: string | undefined;
+  /** The filter's rules that are in force. */
   #table: string;
-  /** The containers that trace it. */
-  readonly #tracers: Set<string> = new Set();
-  /** The traces that had found their thread when they ended. A kill ends them before their fault does. */
-  readonly #traced: Set<string> = new Set();
+  readonly #tracers: Tracers;
   /** The files with which it was created, by path without a leading slash. */
   #files: Readonly<Record<string, string | Buffer>> = {};
   /** True if a fault has killed it or it has not started yet; false if it exited by itself. */
@@ -86,6 +79,7 @@ export class DockerServer {
     this.#engine = engine;
     this.plan = plan;
     this.images = [plan.image];
+    this.#tracers = new Tracers(engine, plan);
     this.#table = tableOf(openFilter, plan.slowLinks);
   }
 
@@ -234,13 +228,12 @@ export class DockerServer {
 
   /** Redirects connections to the server's quorum ports to the interposer's relay. */
   async redirectMessages(): Promise<void> {
-    const failed =
-      this.#filterProgram === undefined
-        ? "no packet filter works there"
-        : await this.side
-            .run(`${this.#filterProgram} --noflush`, redirection)
-            .then(({ code, output }) => (code === 0 ? undefined : output.trim()));
-    if (failed === undefined) return;
+    let failed = "no packet filter works there";
+    if (this.#filterProgram !== undefined) {
+      const { code, output } = await this.side.run(`${this.#filterProgram} --noflush`, redirection);
+      if (code === 0) return;
+      failed = output.trim();
+    }
     throw new OperationError(
       "messages",
       `the messages to ${this.name} cannot be watched: ${failed}`,
@@ -282,63 +275,27 @@ export class DockerServer {
     return code === 0 ? undefined : output.replaceAll(/\s+/g, " ").trim();
   }
 
-  /**
-   * Runs trace-thread.sh with these arguments in the server's process-id namespace. Its container has the
-   * given name, and ends with the server. Resolves when the thread is traced, or when there is none yet.
-   */
+  /** See `Tracers.start`. */
   async trace(name: string, words: readonly string[]): Promise<void> {
-    this.#tracers.add(name);
-    this.#traced.delete(name);
+    this.#tracers.reserve(name);
     await this.diskWatch?.end();
-    try {
-      const options = traceOptions(this.plan, name, toolText("trace-thread.sh"), words);
-      const container = await this.#engine.createContainer(options);
-      await container.start();
-      const deadline = performance.now() + tracedMsMax;
-      while (!/^(traced|waiting)$/m.test(await logOf(container))) {
-        if (performance.now() >= deadline || !(await container.inspect()).State.Running) return;
-        await sleep(tracedPollMs);
-      }
-    } catch (error) {
-      throw engineFailure(`trace ${this.name}`, error);
-    }
+    await this.#tracers.start(name, words);
   }
 
   /** Whether the trace with this name has found its thread. */
-  async hasTraced(name: string): Promise<boolean> {
-    if (!this.#tracers.has(name)) return this.#traced.has(name);
-    try {
-      return /^traced$/m.test(await logOf(this.#engine.getContainer(name)));
-    } catch (error) {
-      throw engineFailure(`look at what traces ${this.name}`, error);
-    }
+  hasTraced(name: string): Promise<boolean> {
+    return this.#tracers.hasFoundThread(name);
   }
 
-  async isTraced(): Promise<boolean> {
-    try {
-      const states = [...this.#tracers].map((name) => this.#engine.getContainer(name).inspect());
-      return (await Promise.all(states)).some(({ State }) => State.Running);
-    } catch (error) {
-      if (isMissing(error)) return false;
-      throw engineFailure(`look at what traces ${this.name}`, error);
-    }
+  isTraced(): Promise<boolean> {
+    return this.#tracers.isAnyRunning();
   }
 
   /** Ends one trace, or all. */
   async endTrace(only?: string): Promise<void> {
-    const names = only === undefined ? [...this.#tracers] : [only];
-    await all(names, async (name) => {
-      // The script ends its own child processes. If it were killed, the server would inherit them, and it
-      // does not reap.
-      await this.#engine
-        .getContainer(name)
-        .stop({ t: 2 })
-        .catch(() => undefined);
-      if (await this.hasTraced(name).catch(() => false)) this.#traced.add(name);
-      await removeContainer(this.#engine, name);
-      this.#tracers.delete(name);
-    });
-    if (only !== undefined) await this.#watchDisk();
+    if (only === undefined) return this.#tracers.endAll();
+    await this.#tracers.end(only);
+    await this.#watchDisk();
   }
 
   /**
@@ -407,9 +364,10 @@ export class DockerServer {
     try {
       for (const onVolume of [true, false]) {
         const part = Object.entries(files).filter(([path]) => isOnVolume(`/${path}`) === onVolume);
-        if (part[0] === undefined) continue;
+        const [anyPath] = part[0] ?? [];
+        if (anyPath === undefined) continue;
         const archive = await archiveOf(Object.fromEntries(part));
-        await this.#withPath(`/${part[0][0]}`, (server) => server.putArchive(archive, { path: "/" }));
+        await this.#withPath(`/${anyPath}`, (server) => server.putArchive(archive, { path: "/" }));
       }
     } catch (error) {
       throw engineFailure(`write files of ${this.name}`, error);
@@ -427,6 +385,7 @@ export class DockerServer {
     }
   }
 
+  /** The end of the log without stack frames, as one line for an error message. */
   async lastLogLines(): Promise<string> {
     const log = await this.log(logTailLines).catch(() => "");
     const lines = log.split("\n").filter((line) => line.trim() !== "" && !/^\s+at /.test(line));
@@ -475,7 +434,7 @@ export class DockerServer {
     this.#shell?.close();
     this.#shell = undefined;
     await this.diskWatch?.end();
-    for (const name of this.#tracers) await removeContainer(this.#engine, name);
+    await this.#tracers.remove();
     await removeContainer(this.#engine, this.serverContainer);
     for (const former of this.#former) await removeContainer(this.#engine, former.id);
     await removeContainer(this.#engine, this.sideContainer);

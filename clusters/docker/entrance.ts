@@ -99,7 +99,7 @@ export class Entrance {
     return port > 0 ? { port, tls: { rejectUnauthorized: false } } : {};
   }
 
-  /** See `Cluster.endpoints`. */
+  /** See `Cluster.endpoints`. A system's other ports have keys such as "s1:8080". */
   endpoints(servers: readonly ServerName[]): ReadonlyMap<ServerName, Endpoint> {
     const suffixes = ["", ...(this.#options.system?.otherPorts ?? []).map((port) => `:${port}`)];
     return new Map(

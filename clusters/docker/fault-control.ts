@@ -16,6 +16,7 @@ interface Active {
   failure?: unknown;
   /** The steps of the fault that are still in progress. */
   injecting?: Promise<void>;
+  /** The undo that is in progress or done. */
   ending?: Promise<void>;
 }
 
@@ -51,6 +52,7 @@ export class FaultControl {
     return new Set(this.unfinished().flatMap(serversOf));
   }
 
+  /** Runs `work` after all work that was passed before. */
   async inTurn<T>(work: () => Promise<T>): Promise<T> {
     const result = this.#last.then(work);
     this.#last = result.catch(() => undefined);
@@ -59,6 +61,7 @@ export class FaultControl {
 
   async apply(wanted: Fault): Promise<AppliedFault> {
     const fault = { ...wanted };
+    // Throws for an unknown server, before anything is written to the journal.
     for (const server of serversOf(fault)) this.#ensemble.member(server);
     const active = await this.inTurn(() => this.#begin(fault));
     try {
@@ -139,6 +142,7 @@ export class FaultControl {
     this.#unfinished.delete(active);
   }
 
+  /** Brings the fault's servers into the state that the faults in force demand. */
   async #reconcile(fault: Fault): Promise<void> {
     const { mechanisms } = entries[fault.kind];
     const inForce = this.inForce();

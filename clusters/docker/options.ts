@@ -65,10 +65,8 @@ export function validate(options: DockerClusterOptions): void {
   }
   const all = servers + observers;
   for (const each of [release ?? [], options.upgradeTo ?? []].flat()) requireRelease(each);
-  if (
-    system === undefined &&
-    [image, release, options.distribution].filter((each) => each !== undefined).length !== 1
-  ) {
+  const sources = [image, release, options.distribution].filter((source) => source !== undefined);
+  if (system === undefined && sources.length !== 1) {
     throw new InputError(
       "no ZooKeeper release or image was chosen",
       "use either --release 3.9.5 or --image IMAGE",

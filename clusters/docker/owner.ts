@@ -108,6 +108,7 @@ function stateOf(pid: number): string | undefined {
   return statFields(pid)?.[0];
 }
 
+/** `starttime` is field 22 in proc(5), and `statFields` begins at field 3. */
 function startOf(pid: number): string | undefined {
   return statFields(pid)?.[19];
 }

@@ -27,6 +27,7 @@ export function filterOf(
   const dropFrom = new Set<string>();
   const resetFrom = new Set<string>();
   const slowTo = new Set<string>();
+  // By address: the share of its packets that no fault drops.
   const passing = new Map<string, number>();
   for (const fault of inForce) {
     if (fault.kind === "partition") {

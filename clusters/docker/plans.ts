@@ -89,11 +89,10 @@ export async function planMembers(wanted: MembersWanted): Promise<PlannedMembers
     members,
     create: async () => {
       await all([...members.entries()], ([i, member]) => {
+        // Another system brings its own files.
         const process = processes[i];
-        return member.create(
-          process === undefined ? { ...serverFiles(wanted, member), ...inServer } : (process.files ?? {}),
-          archive,
-        );
+        if (process !== undefined) return member.create(process.files ?? {}, archive);
+        return member.create({ ...serverFiles(wanted, member), ...inServer }, archive);
       });
     },
   };
@@ -107,33 +106,32 @@ async function packSideTools({ prepared, messages }: MembersWanted): Promise<Buf
   return archiveOf(tools);
 }
 
+/** The files of a ZooKeeper server's container, by path without a leading slash. */
 function serverFiles(wanted: MembersWanted, member: DockerServer): Record<string, string | Buffer> {
-  const { prepared, voters, spares, names } = wanted;
-  const { bytemanRules } = wanted.options;
+  const { prepared, options } = wanted;
   const { id, disk } = member.plan;
-  const settings: Settings = {
-    ...wanted.settings,
-    ...(disk === undefined ? {} : { dataLogDir: "/data" }),
-  };
-  // A spare's configuration contains itself, so that it knows its ports. The others do not know it yet.
-  const known = names.length - spares;
-  const peers = names
-    .map((_, i): Peer => ({
-      id: i + (wanted.options.firstId ?? 1),
-      address: wanted.addressOf(i),
-      type: i >= voters && i < known ? "observer" : "participant",
-    }))
-    .filter((peer, i) => i < known || peer.id === id);
-  const own = peers.find((peer) => peer.id === id)!.type;
-  return {
-    ...(prepared.has("spare")
-      ? dynamicConfigurationOf(peers, settings, own)
-      : { "conf/zoo.cfg": configurationOf(peers, settings, own) }),
-    ...(prepared.has("false-clock") ? falseClockFiles : {}),
-    ...(bytemanRules === undefined
-      ? {}
-      : { [bytemanRulesFile]: `${bytemanRules}\n${wanted.ownRules(member.name)}` }),
-    ...keyStoresOf(settings),
-    "data/myid": `${id}\n`,
-  };
+  // Only /data is on the disk that faults hit, so the logs must go there too.
+  const settings = disk === undefined ? wanted.settings : { ...wanted.settings, dataLogDir: "/data" };
+  const peers = peersKnownTo(id, wanted);
+  const { type } = peers.find((peer) => peer.id === id)!;
+
+  const files = prepared.has("spare")
+    ? dynamicConfigurationOf(peers, settings, type)
+    : { "conf/zoo.cfg": configurationOf(peers, settings, type) };
+  if (prepared.has("false-clock")) Object.assign(files, falseClockFiles);
+  if (options.bytemanRules !== undefined)
+    files[bytemanRulesFile] = `${options.bytemanRules}\n${wanted.ownRules(member.name)}`;
+  return { ...files, ...keyStoresOf(settings), "data/myid": `${id}\n` };
+}
+
+/** A spare's configuration contains itself, so that it knows its ports. The others do not know it yet. */
+function peersKnownTo(id: number, wanted: MembersWanted): readonly Peer[] {
+  const { names, voters, spares, options } = wanted;
+  const firstSpare = names.length - spares;
+  const peers = names.map((_, i): Peer => ({
+    id: i + (options.firstId ?? 1),
+    address: wanted.addressOf(i),
+    type: i >= voters && i < firstSpare ? "observer" : "participant",
+  }));
+  return peers.filter((peer, i) => i < firstSpare || peer.id === id);
 }

@@ -77,11 +77,10 @@ function isQuorum(
   const roles = [...statuses].map(([server, status]) => ({ server, role: status?.role ?? "none" }));
   const leaders = roles.filter(({ role }) => role === "leader");
   const serving = roles.filter(({ server, role }) => role !== "none" && voters.has(server));
-  return (
-    (leaders.length === 1 || serving.every(({ role }) => role === "standalone")) &&
-    2 * serving.length > voters.size &&
-    roles.every(({ server, role }) => role !== "none" || faulty.has(server))
-  );
+  const isLed = leaders.length === 1 || serving.every(({ role }) => role === "standalone");
+  const hasMajority = 2 * serving.length > voters.size;
+  const allHealthyServe = roles.every(({ server, role }) => role !== "none" || faulty.has(server));
+  return isLed && hasMajority && allHealthyServe;
 }
 
 const contractHint =
@@ -112,15 +111,19 @@ async function assertAlive(view: QuorumView, starting: boolean): Promise<void> {
     const { running, exitCode, outOfMemory } = await member.state();
     if (running) continue;
     const why = outOfMemory ? "out of memory" : `exit code ${exitCode}`;
-    const lines = await member.lastLogLines();
+    const when = starting ? " at its start" : "";
     throw new OperationError(
       "server-died",
-      `${member.name} (${member.image}) exited unexpectedly${starting ? " at its start" : ""}, ${why}; ${starting ? await member.startFailure() : `its log ends: ${lines}`}`,
+      `${member.name} (${member.image}) exited unexpectedly${when}, ${why}; ${await quoteLog(member, starting)}`,
       starting
         ? "is a setting wrong, or does the image not keep the official image's contract (/conf/zoo.cfg, /data/myid)?"
         : "its whole log is in the run's folder",
     );
   }
+}
+
+async function quoteLog(member: DockerServer, starting: boolean): Promise<string> {
+  return starting ? await member.startFailure() : `its log ends: ${await member.lastLogLines()}`;
 }
 
 async function noQuorum(
@@ -133,7 +136,7 @@ async function noQuorum(
   const allSilent = [...statuses.values()].every((status) => status === undefined);
   const members = view.members();
   const member = members.find(({ name }) => (statuses.get(name)?.role ?? "none") === "none") ?? members[0]!;
-  const reason = starting ? await member.startFailure() : `its log ends: ${await member.lastLogLines()}`;
+  const reason = await quoteLog(member, starting);
   const hint = starting ? "is a setting wrong, or is the machine overloaded?" : "is the machine overloaded?";
   return new OperationError(
     "no-quorum",

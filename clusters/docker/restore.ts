@@ -62,19 +62,28 @@ export async function restoreSnapshots(
         await container.getArchive({ path: "/opt/zabcheck/restored" }),
         () => true,
       );
-      for (const [name, bytes] of Object.entries(results)) {
-        const plan = plans[Number.parseInt(basename(name)) - 1];
-        if (plan === undefined || bytes.length === 0) continue;
-        const { tree, error } = restoreFiles(folder, plan);
-        if (extname(name) === ".tree") writeFileSync(tree, gzipSync(bytes, { level: 1 }));
-        else writeFileSync(error, redact(bytes.toString()));
-      }
+      storeResults(results, plans, folder);
     },
   });
   writeFileSync(join(folder, "output.txt"), redact(marks.join("") + output), { flag: "a" });
 }
 
-/** The same with a stock release. Throws OperationError without an Engine, or without the release's image. */
+/** restore.btm names each result by the number of its plan, from 1. A restored tree is "1.tree". */
+function storeResults(
+  results: Record<string, Buffer>,
+  plans: readonly PlannedRestore[],
+  folder: string,
+): void {
+  for (const [name, bytes] of Object.entries(results)) {
+    const plan = plans[Number.parseInt(basename(name)) - 1];
+    if (plan === undefined || bytes.length === 0) continue;
+    const { tree, error } = restoreFiles(folder, plan);
+    if (extname(name) === ".tree") writeFileSync(tree, gzipSync(bytes, { level: 1 }));
+    else writeFileSync(error, redact(bytes.toString()));
+  }
+}
+
+/** Restores with a stock release. Throws OperationError without an Engine, or without the release's image. */
 export async function restoreWithRelease(
   release: string,
   plans: readonly PlannedRestore[],

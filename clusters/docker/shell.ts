@@ -58,9 +58,9 @@ export class Shell {
     const mark = `zabcheck-${randomBytes(8).toString("hex")}`;
     const end = new RegExp(`([^]*)${mark} (\\d+)\\n`);
     this.#output = "";
-    this.#stream.write(
-      `{ ${command}\n} 2>&1 <<'${mark}'\n${input}${input.endsWith("\n") || input === "" ? "" : "\n"}${mark}\necho ${mark} $?\n`,
-    );
+    // The mark ends the input's here-document, and then precedes the exit code in the output.
+    const lines = input === "" || input.endsWith("\n") ? input : `${input}\n`;
+    this.#stream.write(`{ ${command}\n} 2>&1 <<'${mark}'\n${lines}${mark}\necho ${mark} $?\n`);
     const deadline = performance.now() + timeoutMs;
     for (;;) {
       const match = end.exec(this.#output);

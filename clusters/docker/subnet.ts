@@ -76,9 +76,8 @@ function routedSubnets(): readonly Subnet[] {
   } catch {
     // On systems other than Linux, only the interfaces are known.
   }
-  return [...interfaces, ...parseRoutes(table)].filter(
-    (subnet) => subnet !== undefined && subnet.bits > 0,
-  ) as Subnet[];
+  const subnets = [...interfaces, ...parseRoutes(table)].filter((subnet) => subnet !== undefined);
+  return subnets.filter(({ bits }) => bits > 0);
 }
 
 /**
@@ -86,15 +85,14 @@ function routedSubnets(): readonly Subnet[] {
  * runs.
  */
 export function parseRoutes(table: string): readonly Subnet[] {
-  const swapped = (hex: string): number => Buffer.from(hex, "hex").readInt32LE(0);
-  return table
-    .split("\n")
-    .slice(1)
-    .map((line) => line.trim().split(/\s+/))
-    .filter((fields) => fields.length >= 8)
+  const column = { destination: 1, mask: 7 };
+  const parseAddress = (hex: string): number => Buffer.from(hex, "hex").readInt32LE(0);
+  const [, ...rows] = table.split("\n").map((line) => line.trim().split(/\s+/));
+  return rows
+    .filter((fields) => fields.length > column.mask)
     .map((fields) => {
-      const mask = swapped(fields[7]!);
-      return { first: swapped(fields[1]!) & mask, bits: mask === 0 ? 0 : 32 - Math.log2((~mask >>> 0) + 1) };
+      const mask = parseAddress(fields[column.mask]!);
+      return { first: parseAddress(fields[column.destination]!) & mask, bits: Math.clz32(~mask) };
     });
 }
 
@@ -117,7 +115,9 @@ export async function createNetwork(
 ): Promise<{ id: string; subnet: Subnet }> {
   const used = [...routedSubnets(), ...(await engineSubnets(engine))];
   const candidates =
-    options.subnet === undefined ? freeSubnets(used, randomInt(2 ** 16)) : [wanted(options.subnet, used)];
+    options.subnet === undefined
+      ? freeSubnets(used, randomInt(2 ** 16))
+      : [requireFreeSubnet(options.subnet, used)];
   let attempts = 0;
   for (const subnet of candidates) {
     try {
@@ -139,7 +139,7 @@ export async function createNetwork(
   );
 }
 
-function wanted(text: string, used: readonly Subnet[]): Subnet {
+function requireFreeSubnet(text: string, used: readonly Subnet[]): Subnet {
   const subnet = parseSubnet(text);
   if (subnet === undefined || subnet.bits < 8 || subnet.bits > 28) {
     throw new InputError(

@@ -1,7 +1,7 @@
-import { type Engine, engineFailure, isConflict, isMissing } from "./engine.ts";
+import { type Engine, engineFailure } from "./engine.ts";
 import { openSteps, type UndoStep } from "./undo-journal.ts";
 import { openNetwork, processorLimit } from "./docker-server.ts";
-import { livenessOf, ownerOf, runLabel, thisOwner } from "./owner.ts";
+import { type Owner, livenessOf, ownerOf, runLabel, thisOwner } from "./owner.ts";
 import { removeContainer, removeNetwork, removeVolume } from "./removal.ts";
 import { listScratch, removeScratch } from "./scratch.ts";
 
@@ -29,30 +29,32 @@ export interface SweepOptions {
 export async function sweep(engine: Engine, options: SweepOptions = {}): Promise<Swept> {
   const here = thisOwner();
   const kept = new Set<string>();
+  const isAbandoned = (owner: Owner | undefined): boolean => {
+    const isThisProcess = owner?.pid === here.pid && owner.start === here.start && owner.host === here.host;
+    if (isThisProcess) return false;
+    return options.all === true || (owner !== undefined && livenessOf(owner, here) === "dead");
+  };
+  /** Also notes the runs that are kept. */
   const isOver = (labels: Readonly<Record<string, string>> | undefined): boolean => {
-    const run = labels?.[runLabel];
-    if (run === undefined) return false;
-    const owner = ownerOf(labels!);
-    const own = owner?.pid === here.pid && owner.start === here.start && owner.host === here.host;
-    const over =
-      !own && (options.all === true || (owner !== undefined && livenessOf(owner, here) === "dead"));
-    if (!over) kept.add(run);
-    return over;
+    if (labels?.[runLabel] === undefined) return false;
+    if (isAbandoned(ownerOf(labels))) return true;
+    kept.add(labels[runLabel]);
+    return false;
   };
   const folders = listScratch().filter(({ liveness }) => liveness === "dead");
   for (const { folder } of folders) for (const step of openSteps(folder)) await takeStep(engine, step);
 
   const filters = { label: [runLabel] };
-  const found = await Promise.all([
+  const [allContainers, allNetworks, { Volumes: allVolumes }] = await Promise.all([
     engine.listContainers({ all: true, filters }),
     engine.listNetworks({ filters }),
     engine.listVolumes({ filters }),
   ]).catch((error: unknown) => {
     throw engineFailure("list what earlier runs left", error);
   });
-  const containers = found[0].filter(({ Labels }) => isOver(Labels));
-  const networks = found[1].filter(({ Labels }) => isOver(Labels));
-  const volumes = (found[2].Volumes ?? []).filter(({ Labels }) => isOver(Labels));
+  const containers = allContainers.filter(({ Labels }) => isOver(Labels));
+  const networks = allNetworks.filter(({ Labels }) => isOver(Labels));
+  const volumes = (allVolumes ?? []).filter(({ Labels }) => isOver(Labels));
 
   await Promise.all(containers.map(({ Id }) => removeContainer(engine, Id)));
   await Promise.all(networks.map(({ Id }) => removeNetwork(engine, Id)));
@@ -86,8 +88,7 @@ async function takeStep(engine: Engine, step: UndoStep): Promise<void> {
         // Its container will be removed.
         return;
     }
-  } catch (error) {
-    if (isMissing(error) || isConflict(error)) return;
+  } catch {
     // If the Engine cannot undo it, it can still remove the container, which undoes it for good.
   }
 }

@@ -13,6 +13,8 @@ import type { Replica } from "./replica.ts";
 import { SessionTracker } from "./session-tracker.ts";
 import { acknowledge, type Logged, type ServerId } from "./zab-state.ts";
 
+type TransactionRequest = Exclude<LeaderRequest, { kind: "sync" }>;
+
 /** The leader's learners, as its broadcast uses them. */
 export interface Learners {
   /** True if new requests must wait, because a learner is waiting for all pending ones to commit. */
@@ -48,12 +50,13 @@ export class Broadcast {
   #waiting: Logged[] = [];
   /** Transactions that are being written to disk. */
   #logging: readonly Logged[] = [];
-  #busy: object | undefined;
+  /** Identifies the write in progress, so that the fsync of one that was cut short is ignored. */
+  #currentWrite: object | undefined;
   /** Syncs in order. Each waits until `position` transactions are committed. */
   #syncs: { readonly position: number; readonly request: LeaderRequest }[] = [];
   /** Only with `commit-without-quorum`: transactions that are committed, but not proposed yet. */
   #unproposed: readonly Logged[] = [];
-  #over = false;
+  #isOver = false;
   #nodesCheckedNs: number;
 
   constructor(server: Replica, leader: Learners) {
@@ -69,32 +72,27 @@ export class Broadcast {
 
   /** Requests are checked and numbered in arrival order, before anything else happens. */
   submit(request: LeaderRequest): void {
-    if (this.#waiting.length >= waitingMax || this.#over) return;
+    if (this.#waiting.length >= waitingMax || this.#isOver) return;
     if (request.kind === "sync") {
       const position = this.#server.zab.history.length + this.#logging.length + this.#waiting.length;
       this.#syncs.push({ position, request });
       return this.answerSyncs();
     }
     this.#waiting.push(this.#prepare(request));
-    this.takeRequests();
+    this.writeWaiting();
   }
 
   /** Writes all waiting transactions to the disk at once. The next write begins after this one has ended. */
-  takeRequests(): void {
-    if (
-      this.#busy !== undefined ||
-      this.#over ||
-      this.#leader.hasJoiningLearner ||
-      this.#waiting.length === 0
-    )
-      return;
+  writeWaiting(): void {
+    const mustWait = this.#currentWrite !== undefined || this.#leader.hasJoiningLearner;
+    if (mustWait || this.#isOver || this.#waiting.length === 0) return;
     this.#logging = this.#waiting;
     this.#waiting = [];
-    if (this.#server.skipsSync) return this.#logged();
+    if (this.#server.skipsSync) return this.#onSynced();
     const token = {};
-    this.#busy = token;
+    this.#currentWrite = token;
     this.#server.fsync(() => {
-      if (this.#busy === token) this.#logged();
+      if (this.#currentWrite === token) this.#onSynced();
     });
   }
 
@@ -116,8 +114,8 @@ export class Broadcast {
 
   /** Ends the term. `written` returns how many of the transactions in the current write reached the disk. */
   end(written: (pending: number) => number): void {
-    this.#over = true;
-    this.#logWhatIsWritten(written(this.#logging.length));
+    this.#isOver = true;
+    this.#endWrite(written(this.#logging.length));
   }
 
   /** Called when a committed transaction was applied here. */
@@ -167,7 +165,7 @@ export class Broadcast {
     const { id } = this.#server;
     this.#sessions.remove(session);
     this.#server.note(`expires session ${session}`);
-    this.submit({ kind: "closeSession", session, xid: 0, server: id, origin: undefined });
+    this.submit({ kind: "expireSession", session, xid: 0, server: id, origin: undefined });
   }
 
   /** Deletes empty containers and expired TTL nodes (ContainerManager). */
@@ -181,7 +179,7 @@ export class Broadcast {
     }
   }
 
-  #prepare(request: LeaderRequest): Logged {
+  #prepare(request: TransactionRequest): Logged {
     const { zab } = this.#server;
     const { session, xid, origin, server } = request;
     const newEpoch = epochOf(this.#lastZxid) !== zab.currentEpoch;
@@ -192,30 +190,34 @@ export class Broadcast {
     return { header, body, zxid, origin: origin === undefined ? undefined : { server, request: origin } };
   }
 
-  #bodyOf(header: TransactionHeader, request: LeaderRequest): TransactionBody {
+  #bodyOf(header: TransactionHeader, request: TransactionRequest): TransactionBody {
     const owner = this.#server.nameOf(request.server);
-    if (request.kind === "createSession") {
-      const timeoutMs = request.timeoutMs ?? 0;
-      this.#sessions.open(request.session, timeoutMs, this.#server.localNs());
-      return this.#preparation.createSession(header, timeoutMs, owner);
+    switch (request.kind) {
+      case "createSession":
+        this.#sessions.open(request.session, request.timeoutMs, this.#server.localNs());
+        return this.#preparation.createSession(header, request.timeoutMs, owner);
+      case "deleteContainer":
+        return this.#preparation.deleteContainer(header, request.path);
+      case "expireSession":
+        return this.#preparation.closeSession(header);
+      case "write": {
+        if (request.write.op === "closeSession") this.#sessions.remove(request.session);
+        const identities = request.origin?.connection.identities ?? [];
+        return this.#preparation.prepare(header, request.write, identities, owner);
+      }
     }
-    if (request.path !== undefined) return this.#preparation.deleteContainer(header, request.path);
-    if (request.write === undefined) return this.#preparation.closeSession(header);
-    if (request.kind === "closeSession") this.#sessions.remove(request.session);
-    const identities = request.origin?.connection.identities ?? [];
-    return this.#preparation.prepare(header, request.write, identities, owner);
   }
 
-  #logged(): void {
+  #onSynced(): void {
     const batch = this.#logging;
-    this.#logWhatIsWritten(batch.length);
+    this.#endWrite(batch.length);
     if (this.#server.variant === "commit-without-quorum") this.#commitUnproposed(batch);
     else {
       this.#propose(batch);
       // An ensemble with one server is its own quorum.
       if (this.#server.isQuorum(1)) this.#commitAll();
     }
-    this.takeRequests();
+    this.writeWaiting();
   }
 
   #propose(transactions: readonly Logged[]): void {
@@ -241,7 +243,7 @@ export class Broadcast {
 
   /** Only with `commit-without-quorum`. */
   proposeLate(): void {
-    if (this.#over || this.#unproposed.length === 0) return;
+    if (this.#isOver || this.#unproposed.length === 0) return;
     const transactions = this.#unproposed;
     this.#unproposed = [];
     this.#propose(transactions);
@@ -249,19 +251,20 @@ export class Broadcast {
   }
 
   /** Ends the current write. Its first `count` transactions reached the disk. */
-  #logWhatIsWritten(count: number): void {
+  #endWrite(count: number): void {
     const { zab, id } = this.#server;
     const written = this.#logging;
     this.#logging = [];
-    this.#busy = undefined;
-    for (let i = 0; i < count; i++) {
-      zab.history.push(written[i] as Logged);
+    this.#currentWrite = undefined;
+    for (const transaction of written.slice(0, count)) {
+      zab.history.push(transaction);
       this.#server.traceStep("Propose", id);
     }
   }
 
   #hasQuorum(position: number): boolean {
     const { zab, id } = this.#server;
+    // The leader has logged whatever it proposed.
     let acknowledged = 1;
     for (const [learner, index] of zab.ackIndex) {
       if (learner !== id && index >= position) acknowledged++;

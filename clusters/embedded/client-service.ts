@@ -205,16 +205,11 @@ export class ClientService implements Clients {
     if (request.op === "addAuth") return this.#authenticate(connection, xid, request);
     if (isWrite(request) || request.op === "sync") {
       connection.pending.push(pending);
-      const kind = request.op === "closeSession" || request.op === "sync" ? request.op : "write";
-      return this.#server.submit({
-        kind,
-        session: connection.session,
-        xid,
-        server: this.#server.id,
-        origin: pending,
-        ...(request.op === "sync" ? {} : { write: request }),
-      });
+      const source = { session: connection.session, xid, server: this.#server.id, origin: pending };
+      if (request.op === "sync") return this.#server.submit({ kind: "sync", ...source });
+      return this.#server.submit({ kind: "write", write: request, ...source });
     }
+    // A read waits for the earlier writes of its connection.
     if (connection.pending.length > 0) connection.pending.push(pending);
     else this.#respond(connection, xid, request);
   }

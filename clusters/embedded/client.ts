@@ -47,8 +47,10 @@ class EmbeddedClient implements ClusterClient {
   readonly #options: ConnectOptions;
   readonly #requestTimeoutNs: number;
   readonly #toServer: Pipe<ToServer>;
+  /** A server answers addAuth at once, so its replies overtake those in `#open`. */
   readonly #openAuth: OpenRequest[] = [];
   readonly #open: OpenRequest[] = [];
+  /** Set until the handshake has ended. */
   #connecting: ((result: ConnectResult) => void) | undefined;
   #connection: ClientConnection | undefined;
   #session = "0x0";
@@ -56,10 +58,11 @@ class EmbeddedClient implements ClusterClient {
   #timeoutMs = 0;
   #lastZxidSeen: number;
   #xid = 0;
-  #closed: string | undefined;
+  #closeReason: string | undefined;
   #closing = false;
-  #lastSent = 0;
-  #lastReceived = 0;
+  #lastSentNs = 0;
+  #lastReceivedNs = 0;
+  /** Timers cannot be cancelled. Only the one for this time counts. */
   #wakeAt = Infinity;
 
   constructor(
@@ -92,13 +95,13 @@ class EmbeddedClient implements ClusterClient {
     });
     const timeoutMs = options.connectTimeoutMs ?? connectTimeoutDefaultMs;
     clock.schedule(timeoutMs * 1e6, undefined, {
-      fire: () => this.#fail("timeout", `no session within ${timeoutMs} ms`),
+      fire: () => this.#failHandshake("timeout", `no session within ${timeoutMs} ms`),
     });
     clock.schedule(latency(), undefined, { fire: () => this.#dial(server, toClient) });
   }
 
   get connected(): boolean {
-    return this.#connecting === undefined && this.#closed === undefined;
+    return this.#connecting === undefined && this.#closeReason === undefined;
   }
 
   get credentials(): SessionCredentials {
@@ -112,7 +115,7 @@ class EmbeddedClient implements ClusterClient {
   }
 
   request(request: ClientRequest): Promise<RequestOutcome> {
-    if (this.#closed !== undefined) return unsent(`not connected: ${this.#closed}`);
+    if (this.#closeReason !== undefined) return unsent(`not connected: ${this.#closeReason}`);
     if (this.#closing) return unsent("the session is being closed");
     if (request.op === "closeSession") this.#closing = true;
     return this.#clock.waiting((settle) => {
@@ -120,7 +123,7 @@ class EmbeddedClient implements ClusterClient {
       const deadline = now + this.#requestTimeoutNs;
       const xid = this.#xidFor(request);
       (xid === authXid ? this.#openAuth : this.#open).push({ xid, request, deadline, settle });
-      this.#lastSent = now;
+      this.#lastSentNs = now;
       this.#toServer.send({ type: "request", xid, request });
       if (deadline < this.#wakeAt) this.#wakeLater(deadline);
     });
@@ -143,21 +146,21 @@ class EmbeddedClient implements ClusterClient {
 
   /** The packets that open the connection have arrived. They are accepted if the process is running. */
   #dial(server: EmbeddedServer, toClient: Pipe<ToClient>): void {
-    if (this.#closed !== undefined) return;
-    if (!server.listens) return this.#fail("refused", `${server.name} is down: connection refused`);
+    if (this.#closeReason !== undefined) return;
+    if (!server.listens) return this.#failHandshake("refused", `${server.name} is down: connection refused`);
     this.#connection = server.acceptClient(toClient);
     const { sessionTimeoutMs, resume } = this.#options;
     this.#toServer.send({ type: "connect", timeoutMs: sessionTimeoutMs, resume });
   }
 
   #receive(message: ToClient): void {
-    if (this.#closed !== undefined) return;
-    this.#lastReceived = this.#clock.now();
+    if (this.#closeReason !== undefined) return;
+    this.#lastReceivedNs = this.#clock.now();
     switch (message.type) {
       case "connected":
         return this.#established(message);
       case "refused":
-        return this.#fail(message.failure, message.reason);
+        return this.#failHandshake(message.failure, message.reason);
       case "reply":
         return this.#reply(message);
       case "event":
@@ -177,8 +180,8 @@ class EmbeddedClient implements ClusterClient {
     this.#session = session;
     this.#password = password;
     this.#timeoutMs = timeoutMs;
-    this.#lastSent = this.#clock.now();
-    this.#wakeLater(this.#lastSent + (timeoutMs / 3) * 1e6);
+    this.#lastSentNs = this.#clock.now();
+    this.#wakeLater(this.#lastSentNs + (timeoutMs / 3) * 1e6);
     settle({ connected: true, client: this });
   }
 
@@ -196,8 +199,9 @@ class EmbeddedClient implements ClusterClient {
     this.#clock.scheduleAt(time, undefined, { fire: () => this.#wake(time) });
   }
 
+  /** Enforces the timeouts, and pings after a third of the session's timeout without a request. */
   #wake(time: number): void {
-    if (this.#closed !== undefined || time !== this.#wakeAt) return;
+    if (this.#closeReason !== undefined || time !== this.#wakeAt) return;
     const now = this.#clock.now();
     const late = [this.#open[0], this.#openAuth[0]].find(
       (open) => open !== undefined && open.deadline <= now,
@@ -207,41 +211,41 @@ class EmbeddedClient implements ClusterClient {
       return this.#leave(reason);
     }
     const thirdNs = Math.round((this.#timeoutMs / 3) * 1e6);
-    if (now - this.#lastReceived > 2 * thirdNs) {
+    if (now - this.#lastReceivedNs > 2 * thirdNs) {
       return this.#leave(
-        `nothing came from the server for ${Math.round((now - this.#lastReceived) / 1e6)} ms`,
+        `nothing came from the server for ${Math.round((now - this.#lastReceivedNs) / 1e6)} ms`,
       );
     }
-    if (now - this.#lastSent >= thirdNs) {
-      this.#lastSent = now;
+    if (now - this.#lastSentNs >= thirdNs) {
+      this.#lastSentNs = now;
       this.#toServer.send({ type: "ping" });
     }
-    const next = Math.min(this.#lastSent + thirdNs, this.#lastReceived + 2 * thirdNs + 1);
+    const next = Math.min(this.#lastSentNs + thirdNs, this.#lastReceivedNs + 2 * thirdNs + 1);
     const deadline = Math.min(this.#open[0]?.deadline ?? Infinity, this.#openAuth[0]?.deadline ?? Infinity);
     this.#wakeLater(Math.max(now + 1, Math.min(next, deadline)));
   }
 
-  #fail(failure: "expired" | "refused" | "timeout" | "closed", reason: string): void {
+  #failHandshake(failure: "expired" | "refused" | "timeout" | "closed", reason: string): void {
     const settle = this.#connecting;
     if (settle === undefined) return;
     this.#connecting = undefined;
-    this.#closed = reason;
+    this.#closeReason = reason;
     if (this.#connection !== undefined) this.#toServer.send({ type: "bye" });
     settle({ connected: false, failure, reason });
   }
 
   /** The client closes the connection. */
   #leave(reason: string): void {
-    if (this.#closed !== undefined) return;
+    if (this.#closeReason !== undefined) return;
     this.#toServer.send({ type: "bye" });
     this.#end(reason);
   }
 
   /** The connection has ended. Unanswered requests may have been executed. */
   #end(reason: string): void {
-    if (this.#connecting !== undefined) return this.#fail("closed", reason);
-    if (this.#closed !== undefined) return;
-    this.#closed = reason;
+    if (this.#connecting !== undefined) return this.#failHandshake("closed", reason);
+    if (this.#closeReason !== undefined) return;
+    this.#closeReason = reason;
     for (const { settle, xid } of [...this.#open.splice(0), ...this.#openAuth.splice(0)]) {
       settle({ outcome: "unknown", reason, xid });
     }

@@ -19,6 +19,8 @@ export interface ElectingServer {
 
 const resendMinMs = 200;
 const resendMaxMs = 1600;
+/** An observer starts with a vote that loses to any other. */
+const noVote: Vote = { leader: -1, epoch: -1, zxid: -1 };
 
 /**
  * One server's part in an election: ZooKeeper's FastLeaderElection (lookForLeader), driven by events.
@@ -31,11 +33,14 @@ export class FastLeaderElection {
   readonly #server: ElectingServer;
   #round = 0;
   #vote: Vote = { leader: 0, epoch: 0, zxid: 0 };
+  /** The votes of this round (recvset). */
   #received: Map<ServerId, Vote> = new Map();
+  /** The notifications of servers that lead or follow already. */
   #outOfElection: Map<ServerId, Notification> = new Map();
   /** Increases when earlier timers become invalid. */
   #attempt = 0;
   #resendMs = resendMinMs;
+  /** True while its vote has a quorum, and it waits for a better one. */
   #finalizing = false;
 
   constructor(server: ElectingServer) {
@@ -49,7 +54,7 @@ export class FastLeaderElection {
     this.#finalizing = false;
     this.#received.clear();
     this.#outOfElection.clear();
-    this.#vote = this.#own();
+    this.#vote = this.#initialVote();
     this.#resendMs = resendMinMs;
     this.#record(this.#server.id, this.#vote);
     this.#broadcast();
@@ -79,12 +84,15 @@ export class FastLeaderElection {
 
   #receiveVote({ from, round, vote }: Notification): void {
     if (!this.#server.isVoter(from)) return this.#send(from);
-    if (round < this.#round) return this.#server.isVoter(this.#server.id) ? this.#send(from) : undefined;
+    if (round < this.#round) {
+      if (this.#server.isVoter(this.#server.id)) this.#send(from);
+      return;
+    }
     if (round > this.#round) {
       this.#round = round;
       this.#received.clear();
       this.#finalizing = false;
-      this.#vote = this.#best(vote, this.#own());
+      this.#vote = this.#best(vote, this.#initialVote());
       this.#broadcast();
     } else if (this.#best(vote, this.#vote) !== this.#vote) {
       this.#vote = vote;
@@ -151,9 +159,9 @@ export class FastLeaderElection {
     return one.leader > other.leader ? one : other;
   }
 
-  #own(): Vote {
+  #initialVote(): Vote {
     const { id, zab } = this.#server;
-    if (!this.#server.isVoter(id)) return { leader: -1, epoch: -1, zxid: -1 };
+    if (!this.#server.isVoter(id)) return { ...noVote };
     return { leader: id, epoch: zab.currentEpoch, zxid: zab.lastZxid };
   }
 

@@ -83,6 +83,7 @@ export class EmbeddedCluster implements Cluster {
       const type = wireTypesOf(message).at(-1);
       if (type === undefined) return;
       const timeMs = this.clock.now() / 1e6;
+      // Events number servers from 1, and name the port of real learners.
       see({ timeMs, action, from: from + 1, to: to + 1, port: 2888, link: `${from}.${to}`, type });
     };
   }
@@ -132,6 +133,7 @@ export class EmbeddedCluster implements Cluster {
   }
 
   async apply(fault: Fault): Promise<AppliedFault> {
+    // Throws for an unknown server.
     for (const name of serversOf(fault)) this.#server(name);
     const support = await this.supports(fault.kind);
     if (!support.supported) throw refused(fault.kind, support.reason);

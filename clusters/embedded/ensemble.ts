@@ -43,7 +43,7 @@ export class EmbeddedEnsemble implements ServerContext {
   readonly route = (from: ServerId, to: ServerId): Route => this.#routes[from]?.[to] as Route;
 
   dial(from: EmbeddedServer, to: ServerId, caller: Learner): void {
-    const leader = this.servers[to] as EmbeddedServer;
+    const leader = this.servers[to]!;
     const toLeader = this.route(from.id, to);
     const toLearner = this.route(to, from.id);
     const connect = (): void => {
@@ -66,7 +66,7 @@ export class EmbeddedEnsemble implements ServerContext {
   }
 
   notify(from: ServerId, to: ServerId, notification: Notification): void {
-    const server = this.servers[to] as EmbeddedServer;
+    const server = this.servers[to]!;
     const route = this.route(from, to);
     const extraNs = route.extraNsOfDatagram();
     if (extraNs === undefined) return;

@@ -27,6 +27,9 @@ export interface Scheduled {
   incarnation: number;
 }
 
+/** The number of fired events that are kept for reuse. */
+const freeMax = 4096;
+
 /** A binary heap of events, ordered by time and then by when they were scheduled. */
 export class EventQueue {
   readonly #heap: Scheduled[] = [];
@@ -68,7 +71,7 @@ export class EventQueue {
   }
 
   release(event: Scheduled): void {
-    if (this.#free.length < 4096) this.#free.push(event);
+    if (this.#free.length < freeMax) this.#free.push(event);
   }
 
   #siftUp(event: Scheduled): void {
@@ -77,8 +80,8 @@ export class EventQueue {
     heap.push(event);
     while (at > 0) {
       const parentAt = (at - 1) >> 1;
-      const parent = heap[parentAt] as Scheduled;
-      if (parent.time < event.time || (parent.time === event.time && parent.order < event.order)) break;
+      const parent = heap[parentAt]!;
+      if (earlier(parent, event)) break;
       heap[at] = parent;
       at = parentAt;
     }
@@ -92,9 +95,9 @@ export class EventQueue {
     for (;;) {
       let childAt = 2 * at + 1;
       if (childAt >= size) break;
-      let child = heap[childAt] as Scheduled;
+      let child = heap[childAt]!;
       if (childAt + 1 < size) {
-        const right = heap[childAt + 1] as Scheduled;
+        const right = heap[childAt + 1]!;
         if (earlier(right, child)) {
           child = right;
           childAt++;

@@ -1,6 +1,6 @@
 import { OperationError, type MessageType } from "../../model/index.ts";
 import type { AppliedFault } from "../cluster.ts";
-import { refuseDamage, refuseDamageOf } from "../disk-rules.ts";
+import { refuseDamage, refuseDamageBySize } from "../disk-rules.ts";
 import { type Fault, type FaultKind, linksOf, serversOf } from "../../model/fault.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import type { EmbeddedEnsemble } from "./ensemble.ts";
@@ -29,7 +29,7 @@ export function refusal(kind: FaultKind, voters: number): string | undefined {
     case "command":
       return "your command is for an ensemble of your own (--connect)";
     case "corrupt-log":
-      return refuseDamageOf(voters);
+      return refuseDamageBySize(voters);
     default:
       return undefined;
   }
@@ -125,25 +125,32 @@ export class EmbeddedFaults {
   /** Applies the faults that are in force to the network and the servers. */
   #enforce(): void {
     if (this.#stopped) return;
-    const { servers, route, clock } = this.#ensemble;
+    const { servers, route } = this.#ensemble;
     const inForce = [...this.#inForce];
     for (const server of servers) {
       for (const other of servers) {
         if (other !== server)
           route(server.id, other.id).setConditions(linkConditions(server.name, other.name, inForce));
       }
-      const hits = (kind: FaultKind): boolean => faultsOn(server.name, inForce, kind).length > 0;
-      server.setConditions(serverConditions(server.name, inForce));
-      const throttledNs = throttledEventNs(server.name, inForce);
-      if (throttledNs !== server.host.eventNs) clock.throttle(server.host, throttledNs);
-      const killed = hits("kill");
-      const unpowered = hits("power-cut");
-      if (killed || unpowered) server.crash(unpowered ? "power" : "killed");
-      if (hits("pause")) server.host.paused = true;
-      else if (server.host.paused) clock.resume(server.host);
-      if (!killed && !unpowered && !server.isUp && server.canBoot && server.wasBooted) server.boot();
+      this.#enforceOn(server, inForce);
     }
     this.#ensemble.settleSteps();
+  }
+
+  #enforceOn(server: EmbeddedServer, inForce: readonly Fault[]): void {
+    const { clock } = this.#ensemble;
+    const hits = (kind: FaultKind): boolean => faultsOn(server.name, inForce, kind).length > 0;
+    server.setConditions(serverConditions(server.name, inForce));
+    const throttledNs = throttledEventNs(server.name, inForce);
+    if (throttledNs !== server.host.eventNs) clock.throttle(server.host, throttledNs);
+
+    const mustBeDead = hits("kill") || hits("power-cut");
+    if (mustBeDead) server.crash(hits("power-cut") ? "power" : "killed");
+    if (hits("pause")) server.host.paused = true;
+    else if (server.host.paused) clock.resume(server.host);
+
+    const hasCrashed = server.wasBooted && !server.isUp;
+    if (hasCrashed && !mustBeDead && server.canBoot) server.boot();
   }
 }
 
@@ -171,7 +178,10 @@ function linkConditions(from: ServerName, to: ServerName, inForce: readonly Faul
     else if (fault.kind === "reset" && way === "open") way = "resets";
     else if (fault.kind === "hold") held.push(...fault.types);
     else if (fault.kind === "loss") passing *= 1 - fault.share;
-    else if (fault.kind === "delay") [min, max] = [min + fault.delayMs[0], max + fault.delayMs[1]];
+    else if (fault.kind === "delay") {
+      min += fault.delayMs[0];
+      max += fault.delayMs[1];
+    }
   }
   return { way, loss: 1 - passing, delayMs: [min, max], held };
 }

@@ -19,7 +19,8 @@ type NewLeader = Extract<ZabMessage, { type: "NEWLEADER" }>;
 export class Follower extends Learner {
   /** Transactions that are being written to disk. */
   #logging: readonly Logged[] = [];
-  #busy: object | undefined;
+  /** Identifies the write in progress, so that the fsync of one that was cut short is ignored. */
+  #currentWrite: object | undefined;
 
   constructor(server: LearnerProcess, leaderId: ServerId) {
     super(server, leaderId, dialMs);
@@ -35,11 +36,11 @@ export class Follower extends Learner {
   }
 
   protected override process(message: LinkMessage): void {
-    if (this.#busy === undefined) this.#step(message);
+    if (this.#currentWrite === undefined) this.#step(message);
     else this.link?.inbox.push(message);
   }
 
-  /** The current write is completed. */
+  /** Also completes the current write. */
   protected override leave(): void {
     super.leave();
     this.server.traceStep("leaves", this.server.id);
@@ -50,7 +51,7 @@ export class Follower extends Learner {
     const count = written(this.#logging.length);
     const onDisk = this.#logging.slice(0, count);
     this.#logging = [];
-    this.#busy = undefined;
+    this.#currentWrite = undefined;
     for (const transaction of onDisk) this.#acceptProposal(transaction);
     if (onDisk.length > 0) this.link?.toLeader.send({ type: "ACK", transactions: onDisk });
   }
@@ -75,7 +76,7 @@ export class Follower extends Learner {
   /** Processes the messages that have arrived in the meantime. */
   #drain(): void {
     for (;;) {
-      if (this.#busy !== undefined || this.isOver) return;
+      if (this.#currentWrite !== undefined || this.isOver) return;
       const message = this.link?.inbox.shift();
       if (message === undefined) return;
       this.#step(message);
@@ -162,11 +163,11 @@ export class Follower extends Learner {
 
   #write(message: ZabMessage, done: () => void): void {
     const token = {};
-    this.#busy = token;
+    this.#currentWrite = token;
     if (this.link !== undefined) this.link.processing = message;
     this.server.fsync(() => {
-      if (this.#busy !== token) return;
-      this.#busy = undefined;
+      if (this.#currentWrite !== token) return;
+      this.#currentWrite = undefined;
       if (this.link !== undefined) this.link.processing = undefined;
       done();
       this.#drain();

@@ -16,8 +16,8 @@ export class Leader {
   readonly #observers: Map<ServerId, LearnerLink> = new Map();
   /** The servers whose ACKEPOCH was a promise. */
   readonly #promised: Set<ServerId> = new Set();
-  #over = false;
-  #ticks = 0;
+  #isOver = false;
+  #halfTicks = 0;
   /** Exists once the leader is established. */
   #broadcast: Broadcast | undefined;
   /** Learners that get the history when everything that was proposed is committed. */
@@ -112,7 +112,7 @@ export class Leader {
       if (link.leaderOpen) link.toLearner.send({ type: "PING" });
     }
     this.#broadcast?.touch(service.takeActiveSessions());
-    if (++this.#ticks % 2 === 1) return;
+    if (++this.#halfTicks % 2 === 1) return;
     const limit = this.#broadcast === undefined ? timing.initLimitTicks : timing.syncLimitTicks;
     for (const link of this.#links.values()) {
       if (++link.silentTicks > limit) this.#removeLearner(link, "no word from it");
@@ -121,8 +121,8 @@ export class Leader {
       if (++link.silentTicks > limit) this.#removeObserver(link);
     }
     if (this.#broadcast === undefined) {
-      if (this.#ticks > 2 * timing.initLimitTicks) this.shutdown("no quorum followed in time");
-    } else if (this.#server.isQuorum(this.#synchronized())) {
+      if (this.#halfTicks > 2 * timing.initLimitTicks) this.shutdown("no quorum followed in time");
+    } else if (this.#server.isQuorum(this.#synchronizedCount())) {
       this.#broadcast.expireSessions();
       this.#broadcast.expireNodes();
     } else this.shutdown("no quorum follows any more");
@@ -135,8 +135,8 @@ export class Leader {
 
   /** Returns to the election. The current write is completed. */
   shutdown(reason: string): void {
-    if (this.#over) return;
-    this.#over = true;
+    if (this.#isOver) return;
+    this.#isOver = true;
     this.#broadcast?.end((pending) => pending);
     this.#closeLinks();
     this.#server.traceStep("leaves", this.#server.id);
@@ -145,7 +145,7 @@ export class Leader {
 
   /** The server has crashed. Part of the current write is on disk. */
   crash(written: (pending: number) => number): void {
-    this.#over = true;
+    this.#isOver = true;
     this.#broadcast?.end(written);
     this.#closeLinks();
   }
@@ -189,9 +189,9 @@ export class Leader {
   /** When the epochs of a quorum are known, the new one is greater than all of them. */
   #countEpoch(link: LearnerLink, epoch: number): void {
     const { zab, id, variant } = this.#server;
-    const formed = this.#server.isQuorum(zab.cepochRecv.size);
+    const hadQuorum = this.#server.isQuorum(zab.cepochRecv.size);
     zab.cepochRecv.set(link.learner.id, { connected: true, epoch });
-    if (formed) link.toLearner.send({ type: "NEWEPOCH", epoch: zab.acceptedEpoch });
+    if (hadQuorum) link.toLearner.send({ type: "NEWEPOCH", epoch: zab.acceptedEpoch });
     else if (this.#server.isQuorum(zab.cepochRecv.size)) {
       const highest = Math.max(...[...zab.cepochRecv.values()].map((entry) => entry.epoch));
       zab.acceptedEpoch = variant === "reused-epoch" ? Math.max(1, highest) : highest + 1;
@@ -211,8 +211,8 @@ export class Leader {
   #countPromise(link: LearnerLink, message: Extract<ZabMessage, { type: "ACKEPOCH" }>): void {
     const { zab, id } = this.#server;
     this.#broadcast?.proposeLate();
-    const formed = this.#server.isQuorum(this.#promised.size);
-    if (formed && this.#broadcast !== undefined && zab.lastCommitted < zab.history.length) {
+    const hadQuorum = this.#server.isQuorum(this.#promised.size);
+    if (hadQuorum && this.#broadcast !== undefined && zab.lastCommitted < zab.history.length) {
       this.#joining.add(link);
       link.deferred.push(message);
       return;
@@ -220,7 +220,7 @@ export class Leader {
     const entry = { connected: true, peerLastEpoch: message.epoch, peerHistory: message.history };
     zab.ackeRecv.set(link.learner.id, entry);
     if (message.isPromise) this.#promised.add(link.learner.id);
-    if (formed) this.#sendNEWLEADER(link);
+    if (hadQuorum) this.#sendNEWLEADER(link);
     else if (this.#server.isQuorum(this.#promised.size)) {
       zab.currentEpoch = zab.acceptedEpoch;
       this.#adopt(this.#initialHistory());
@@ -263,10 +263,10 @@ export class Leader {
   /** When a quorum has the initial history, it is committed and the leader is established. */
   #countSynced(link: LearnerLink, zxid: number): void {
     const { zab, id } = this.#server;
-    const formed = this.#server.isQuorum(zab.ackldRecv.size);
+    const hadQuorum = this.#server.isQuorum(zab.ackldRecv.size);
     zab.ackldRecv.set(link.learner.id, { connected: true });
     acknowledge(zab, link.learner.id, positionUpTo(zab.captured, zxid));
-    if (formed) {
+    if (hadQuorum) {
       link.toLearner.send({ type: "COMMITLD", zxid: this.#committedZxid() });
     } else if (this.#server.isQuorum(zab.ackldRecv.size)) {
       this.#establish();
@@ -306,7 +306,7 @@ export class Leader {
       this.#joining.delete(link);
       for (const message of link.deferred.splice(0)) if (link.leaderOpen) this.#process(link, message);
     }
-    this.#broadcast?.takeRequests();
+    this.#broadcast?.writeWaiting();
   }
 
   /** Sends a message to the connected learners among the recipients. */
@@ -326,13 +326,13 @@ export class Leader {
     link.closeByLeader();
     this.#links.delete(learner);
     this.#joining.delete(link);
-    for (const book of [zab.cepochRecv, zab.ackeRecv, zab.ackldRecv]) {
-      const entry = book.get(learner);
+    for (const table of [zab.cepochRecv, zab.ackeRecv, zab.ackldRecv]) {
+      const entry = table.get(learner);
       if (entry !== undefined) entry.connected = false;
     }
     this.#server.note(`loses ${link.learner.name}: ${reason}`);
     this.#server.traceStep("disconnects", id, learner);
-    if (this.#joining.size === 0) this.#broadcast?.takeRequests();
+    if (this.#joining.size === 0) this.#broadcast?.writeWaiting();
   }
 
   #removeObserver(link: LearnerLink): void {
@@ -349,7 +349,7 @@ export class Leader {
   }
 
   /** The number of servers that have the leader's history and are connected, including the leader. */
-  #synchronized(): number {
+  #synchronizedCount(): number {
     let count = 0;
     for (const { connected } of this.#server.zab.ackldRecv.values()) if (connected) count++;
     return count;

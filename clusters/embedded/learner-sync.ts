@@ -63,7 +63,7 @@ export function positionUpTo({ log, length }: Captured, zxid: Zxid): number {
   let high = length;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if ((log[middle] as Logged).zxid <= zxid) low = middle + 1;
+    if (log[middle]!.zxid <= zxid) low = middle + 1;
     else high = middle;
   }
   return low;

@@ -87,19 +87,23 @@ export function wireTypesOf(message: LinkMessage): readonly MessageType[] {
   return type === undefined ? sync : [...sync, type];
 }
 
-/** A request to the leader, from a server of the ensemble or from itself. */
-export interface LeaderRequest {
-  readonly kind: "write" | "createSession" | "closeSession" | "deleteContainer" | "sync";
+interface RequestSource {
   readonly session: string;
   readonly xid: number;
   readonly server: ServerId;
   /** Undefined for the leader's own requests, which close expired sessions and delete expired nodes. */
   readonly origin: PendingRequest | undefined;
-  readonly write?: WriteRequest;
-  readonly timeoutMs?: number;
-  /** Set for a deleteContainer. */
-  readonly path?: string;
 }
+
+/** A request to the leader, from a server of the ensemble or from itself. */
+export type LeaderRequest = RequestSource &
+  (
+    | { readonly kind: "write"; readonly write: WriteRequest }
+    | { readonly kind: "sync" }
+    | { readonly kind: "createSession"; readonly timeoutMs: number }
+    | { readonly kind: "expireSession" }
+    | { readonly kind: "deleteContainer"; readonly path: string }
+  );
 
 /** A vote in an election, as carried by a notification. */
 export interface Notification {

@@ -125,8 +125,10 @@ export interface PipeOptions<M> {
 export class Pipe<M> implements Task {
   readonly #options: PipeOptions<M>;
   #messages: M[] = [];
+  /** When each message is due, in virtual ns. */
   #times: number[] = [];
   #lastTime = 0;
+  /** True if the clock or the route will call `fire`. */
   #scheduled = false;
   #plugged = false;
 
@@ -160,6 +162,7 @@ export class Pipe<M> implements Task {
     this.#plugged = true;
   }
 
+  /** Delivers the oldest message if it is due and the route lets it pass. */
   fire(): void {
     const { route, clock, receive } = this.#options;
     this.#scheduled = false;
@@ -172,7 +175,7 @@ export class Pipe<M> implements Task {
       return;
     }
     if (time > clock.now()) return this.#scheduleAt(time);
-    const message = this.#messages[0] as M;
+    const message = this.#messages[0]!;
     if (route?.holds(this.#options.typesOf?.(message) ?? []) === true) {
       this.#scheduled = true;
       route.stall(this);

@@ -195,7 +195,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   }
 
   nameOf(id: ServerId): ServerName {
-    return (this.#ensemble.servers[id] as EmbeddedServer).name;
+    return this.#ensemble.servers[id]!.name;
   }
 
   passwordOf(session: string): string {
@@ -277,7 +277,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     this.#election.forget();
     this.service.stop("the server was killed");
     if (this.variant === "ack-before-log" || how === "power") this.#dropUnwritten();
-    this.#lookingState();
+    this.#becomeLooking();
     this.zab.lastCommitted = 0;
     this.#applied = 0;
     this.#tree = this.service.makeTree();
@@ -310,7 +310,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     this.#leader = undefined;
     this.#learner = undefined;
     if (this.variant === "ack-before-log") this.#dropUnwritten();
-    this.#lookingState();
+    this.#becomeLooking();
     if (this.settings.voters === 1 && this.isVoter(this.id)) this.lead();
     else this.#election.start();
   }
@@ -394,7 +394,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   applyCommitted(): void {
     const { history, lastCommitted } = this.zab;
     while (this.#applied < lastCommitted) {
-      const transaction = history[this.#applied++] as Logged;
+      const transaction = history[this.#applied++]!;
       const { header, body, origin } = transaction;
       if (origin?.server === this.id) this.service.applying(origin.request);
       const response = this.#tree.apply(header, body);
@@ -429,7 +429,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     } else this.link?.toLeader.send({ type: "REVALIDATE", session, token });
   }
 
-  #lookingState(): void {
+  #becomeLooking(): void {
     this.zab.role = "LOOKING";
     this.zab.zabState = "ELECTION";
   }

@@ -13,6 +13,15 @@ const sleepMsMax = 100;
 /** A longer gap than this means that the whole process was stalled. */
 const stallMsMax = 3 * sleepMsMax;
 
+/** The state of a clock that follows real time. Times are those of `performance.now()`. */
+interface RealTime {
+  /** When the clock showed 0. A stall of the process moves it forward. */
+  zeroMs: number;
+  /** When the clock last read the real time. */
+  lookedMs: number;
+  timer: NodeJS.Timeout | undefined;
+}
+
 /**
  * Virtual time: a deterministic simulation of discrete events, whose users are ordinary async functions.
  *
@@ -31,12 +40,14 @@ const stallMsMax = 3 * sleepMsMax;
 export class VirtualClock implements Clock {
   readonly #events = new EventQueue();
   #now = 0;
+  /** The number of promises that are not settled. */
   #waiting = 0;
   /** True if a promise was settled since user code last ran. */
   #settled = false;
+  /** True while `#pump` runs, or is scheduled to. */
   #pumping = false;
   #lastTurn = 0;
-  #real: { zeroMs: number; lookedMs: number; timer: NodeJS.Timeout | undefined } | undefined;
+  #real: RealTime | undefined;
   /** Called after each event, for tests that compare states. */
   afterEvent: (() => void) | undefined;
 
@@ -151,25 +162,23 @@ export class VirtualClock implements Clock {
     process.nextTick(this.#pump);
   };
 
+  /** Runs events until user code or the event loop needs a turn, and then schedules itself again. */
   readonly #pump = (): void => {
-    let eventsLeft = eventsPerTimeCheck;
-    while (this.#real === undefined ? this.#waiting > 0 : this.#events.nextTime <= this.#realNs() + aheadNs) {
+    for (let events = 1; this.#hasWork(); events++) {
       this.#settled = false;
       this.#step();
-      if (this.#settled) {
-        if (--eventsLeft > 0 && performance.now() - this.#lastTurn < turnMs)
-          queueMicrotask(this.#afterMicrotasks);
-        else this.#yieldToEventLoop();
-        return;
-      }
-      if (--eventsLeft <= 0) {
-        eventsLeft = eventsPerTimeCheck;
-        if (performance.now() - this.#lastTurn >= turnMs) return this.#yieldToEventLoop();
-      }
+      const checksTime = this.#settled || events % eventsPerTimeCheck === 0;
+      if (checksTime && performance.now() - this.#lastTurn >= turnMs) return this.#yieldToEventLoop();
+      if (this.#settled) return queueMicrotask(this.#afterMicrotasks);
     }
     this.#pumping = false;
     this.#sleepUntilNext();
   };
+
+  #hasWork(): boolean {
+    if (this.#real === undefined) return this.#waiting > 0;
+    return this.#events.nextTime <= this.#realNs() + aheadNs;
+  }
 
   /** External input has reached the simulation, so its clock advances to the present. */
   #catchUp(): void {

@@ -45,6 +45,7 @@ export class ZabState {
   history: Logged[] = [];
   /** The number of transactions known to be committed. */
   lastCommitted = 0;
+  /** The leader's tables of who has sent CEPOCH, ACKEPOCH and ACKLD, named as in the TLA+ specification. */
   readonly cepochRecv: Map<ServerId, { connected: boolean; epoch: number }> = new Map();
   readonly ackeRecv: Map<ServerId, { connected: boolean; peerLastEpoch: number; peerHistory: Captured }> =
     new Map();

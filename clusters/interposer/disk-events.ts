@@ -9,8 +9,13 @@ export interface DiskEvent {
   readonly what: string;
 }
 
-/** A line of `strace -f -ttt -T -y -x -z` about a file in a folder `version-2`. */
-const form =
+/**
+ * A line of `strace -f -ttt -T -y -x -z` about a file in a folder `version-2`. The groups are the time, the
+ * call, the file, the data, the result and the duration:
+ *
+ *     42 1700000000.123456 write(7</data/version-2/currentEpoch.tmp>, "2", 1) = 1 <0.000021>
+ */
+const callLine =
   /^\d+ +(\d+\.\d+) (\w+)\((?:\d+<|(?:AT_FDCWD\S* )?")[\w/]*\/version-2\/([\w.]+)(?:>, "([^"]*)")?.* = (\d+)(?: <([\d.]+)>)?$/;
 
 /**
@@ -34,13 +39,14 @@ export class DiskEventReader {
    * previous record.
    */
   readonly #logs = new Map<string, { readonly begun: Buffer; readonly left: number }>();
+  /** The first part of a line that strace has left unfinished. */
   #interrupted = "";
 
   read(piece: string): readonly DiskEvent[] {
     const line = this.#interrupted + piece;
     this.#interrupted = line.endsWith(unfinished) ? line.slice(0, -unfinished.length) : "";
     if (this.#interrupted !== "") return [];
-    const [, seconds, call, file = "", data = "", count, took = "0"] = form.exec(line) ?? [];
+    const [, seconds, call, file = "", data = "", count, took = "0"] = callLine.exec(line) ?? [];
     if (call === undefined) return [];
     return this.#events(call, file, data, Number(count)).map((what) => ({
       timeMs: 1000 * (Number(seconds) + Number(took)),
@@ -51,7 +57,8 @@ export class DiskEventReader {
   #events(call: string, file: string, data: string, count: number): readonly string[] {
     if (file.endsWith("Epoch.tmp")) {
       if (call === "write") this.#epochs.set(file, data);
-      return call.startsWith("rename") ? [`epoch ${file.slice(0, -4)} ${this.#epochs.get(file) ?? "?"}`] : [];
+      if (!call.startsWith("rename")) return [];
+      return [`epoch ${file.slice(0, -".tmp".length)} ${this.#epochs.get(file) ?? "?"}`];
     }
     if (call === "write" && file.startsWith("log.")) {
       // strace shows all bytes in hexadecimal, unless all are printable.
@@ -74,13 +81,14 @@ export class DiskEventReader {
     const zxids: string[] = [];
     let at = left;
     while (at + record.head <= bytes.length) {
-      // A checksum has only 32 bits. So the trace began within a record, and nothing can be read until the
-      // next sync.
-      if (bytes.readUInt32BE(at) !== 0) at = Infinity;
-      else {
-        zxids.push(bytes.readBigUInt64BE(at + record.zxid).toString(16));
-        at += record.frame + bytes.readUInt32BE(at + record.length);
+      // The upper half of a checksum is zero. If it is not, the trace began within a record. Then everything
+      // is skipped until the next sync.
+      if (bytes.readUInt32BE(at) !== 0) {
+        at = Infinity;
+        break;
       }
+      zxids.push(bytes.readBigUInt64BE(at + record.zxid).toString(16));
+      at += record.frame + bytes.readUInt32BE(at + record.length);
     }
     this.#logs.set(file, { begun: bytes.subarray(at), left: Math.max(0, at - begun.length - count) });
     return zxids;

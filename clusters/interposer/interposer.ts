@@ -36,12 +36,12 @@ export class Interposer {
   readonly #listeners: ((event: MessageEvent) => void)[] = [];
   /** For each table number: how many servers have yet to apply that table. */
   readonly #tables = new Map<number, { missing: number; readonly resolve: () => void }>();
-  #record: number | undefined;
-  #table = 0;
+  #recordFile: number | undefined;
+  #lastTableId = 0;
 
   /** Appends every message to this file. Call it before the start. */
   record(path: string): void {
-    this.#record = openSync(path, "a");
+    this.#recordFile = openSync(path, "a");
   }
 
   /** Calls `listener` for every event from now on. */
@@ -68,7 +68,7 @@ export class Interposer {
 
   /** Replaces the rules on all servers. Resolves when every server has applied them. */
   async setRules(rules: readonly MessageRule[]): Promise<void> {
-    const id = ++this.#table;
+    const id = ++this.#lastTableId;
     checkRules(rules);
     const taps = [...this.#taps.values()].filter(({ open }) => open);
     if (taps.length === 0) return;
@@ -101,7 +101,7 @@ export class Interposer {
 
   #onLines(lines: string): void {
     // Writes synchronously: a server's next action must not reach the disk before the message that caused it.
-    if (this.#record !== undefined) writeSync(this.#record, lines);
+    if (this.#recordFile !== undefined) writeSync(this.#recordFile, lines);
     if (this.#listeners.length === 0 && this.#tables.size === 0) return;
     for (const line of lines.split("\n")) {
       if (line === "") continue;
@@ -127,7 +127,7 @@ export class Interposer {
   close(): void {
     for (const tap of this.#taps.values()) tap.close();
     this.#taps.clear();
-    if (this.#record !== undefined) closeSync(this.#record);
-    this.#record = undefined;
+    if (this.#recordFile !== undefined) closeSync(this.#recordFile);
+    this.#recordFile = undefined;
   }
 }

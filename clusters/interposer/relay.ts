@@ -86,9 +86,11 @@ export class Relay {
       const server = connect({ ...options, host: this.#options.address, port: serverPort });
       const refuse = (): void => void peer.resetAndDestroy();
       for (const socket of [peer, server]) socket.on("error", () => {});
-      server
-        .once("close", refuse)
-        .once("connect", () => this.#open(port, from, peer, server.off("close", refuse)));
+      server.once("close", refuse);
+      server.once("connect", () => {
+        server.off("close", refuse);
+        this.#open(port, from, peer, server);
+      });
     });
     return new Promise((resolve, reject) =>
       listening.once("error", reject).listen(ownPort, "0.0.0.0", () => resolve(listening)),
@@ -99,14 +101,8 @@ export class Relay {
     this.#readClock();
     if (command.do === "set rules") this.#rules = command.rules;
     for (const flow of this.#flows) {
-      if (
-        command.do === "step" &&
-        flow.isHeld &&
-        flow.port === quorumPort &&
-        flow.from === command.from &&
-        flow.to === command.to
-      )
-        flow.steps++;
+      const isStepped = command.do === "step" && flow.from === command.from && flow.to === command.to;
+      if (isStepped && flow.isHeld && flow.port === quorumPort) flow.steps++;
       // A connection on which every message is cut ends at once.
       if (actionFor(this.#rules, flow) === "cut") this.#end(flow, "cut");
     }
@@ -165,14 +161,16 @@ export class Relay {
     const passing: Buffer[] = [];
     const isCut = this.#takePassing(flow, passing);
     if (passing.length > 0) target.write(passing.length === 1 ? passing[0]! : Buffer.concat(passing));
-    if (isCut) this.#end(flow, "cut");
-    else if (flow.hasEnded) {
+    if (isCut) return this.#end(flow, "cut");
+    if (flow.hasEnded) {
       // Data in transit arrives before the close. Held data is lost, as when a machine dies along with its
       // network.
       if (flow.isHeld || target.writableLength === 0) this.#end(flow, "close");
       else target.write(nothing, () => this.#end(flow, "close"));
-    } else if (Math.max(target.writableLength, flow.isHeld ? flow.buffer.length : 0) >= waitingBytesMax)
-      source.pause();
+      return;
+    }
+    const waitingBytes = Math.max(target.writableLength, flow.isHeld ? flow.buffer.length : 0);
+    if (waitingBytes >= waitingBytesMax) source.pause();
     else if (source.isPaused()) source.resume();
   }
 

@@ -76,19 +76,22 @@ export class ServerConnection implements ClusterClient {
   readonly #open = new RequestQueue<OpenRequest>();
   /** Authentications are answered at once, before earlier requests. */
   readonly #openAuth = new RequestQueue<OpenRequest>();
+  /** The bytes that wait for the socket, and the requests in them. */
   readonly #unsent = new JuteWriter(4096);
   #unwritten: OpenRequest[] = [];
   #flushScheduled = false;
   #lastZxidSeen: number;
   #xid = 0;
-  #closed: string | undefined;
+  #closeReason: string | undefined;
   #closing = false;
   /**
    * True if the callers of some replies may not have run yet. A socket can deliver two chunks before any
    * promise settles.
    */
   #repliesPending = false;
+  /** True while no frame is processed, because a caller has to run first. `#resume` ends that. */
   #deferred = false;
+  /** Why the socket has ended during that time. */
   #closeAfterFrames: string | undefined;
   #lastSent = performance.now();
   #lastReceived = performance.now();
@@ -108,8 +111,8 @@ export class ServerConnection implements ClusterClient {
     this.#xid = options.resume?.lastXid ?? 0;
     socket.on("data", (chunk: Buffer) => this.#receive(chunk));
     socket.on("drain", () => this.#flush());
-    socket.on("error", (error) => this.#ended(`the connection broke: ${error.message}`));
-    socket.on("close", () => this.#ended("the server closed the connection"));
+    socket.on("error", (error) => this.#onSocketEnd(`the connection broke: ${error.message}`));
+    socket.on("close", () => this.#onSocketEnd("the server closed the connection"));
     this.#arm(this.#lastSent + response.timeoutMs / 3);
     // Data that arrived with the handshake reply waits until the caller has the client.
     this.#deferred = true;
@@ -118,7 +121,7 @@ export class ServerConnection implements ClusterClient {
   }
 
   get connected(): boolean {
-    return this.#closed === undefined && this.#closeAfterFrames === undefined;
+    return this.#closeReason === undefined && this.#closeAfterFrames === undefined;
   }
 
   get credentials(): SessionCredentials {
@@ -158,7 +161,7 @@ export class ServerConnection implements ClusterClient {
   }
 
   #refusal(request: ClientRequest): string | undefined {
-    if (!this.connected) return `not connected: ${this.#closed ?? this.#closeAfterFrames}`;
+    if (!this.connected) return `not connected: ${this.#closeReason ?? this.#closeAfterFrames}`;
     const openMax = this.#options.openRequestsMax ?? openRequestsMaxDefault;
     if (this.#open.length >= openMax) return `${openMax} requests are open already`;
     if (this.#unsent.length >= unsentBytesMax) return `${this.#unsent.length} bytes wait to be sent already`;
@@ -183,7 +186,8 @@ export class ServerConnection implements ClusterClient {
   }
 
   #flush(): void {
-    if (this.#unsent.length === 0 || this.#closed !== undefined || this.#socket.writableNeedDrain) return;
+    if (this.#unsent.length === 0 || this.#closeReason !== undefined || this.#socket.writableNeedDrain)
+      return;
     for (const open of this.#unwritten) open.written = true;
     this.#unwritten = [];
     this.#lastSent = performance.now();
@@ -203,7 +207,7 @@ export class ServerConnection implements ClusterClient {
 
   #receive(chunk: Buffer): void {
     this.#lastReceived = performance.now();
-    this.#guarded(() => {
+    this.#endOnProtocolError(() => {
       this.#frames.push(chunk);
       this.#takeFrames();
     });
@@ -213,11 +217,11 @@ export class ServerConnection implements ClusterClient {
     this.#deferred = false;
     this.#repliesPending = false;
     this.#socket.resume();
-    this.#guarded(() => this.#takeFrames());
+    this.#endOnProtocolError(() => this.#takeFrames());
     if (!this.#deferred && this.#closeAfterFrames !== undefined) this.#end(this.#closeAfterFrames);
   }
 
-  #guarded(step: () => void): void {
+  #endOnProtocolError(step: () => void): void {
     try {
       step();
     } catch (error) {
@@ -227,7 +231,7 @@ export class ServerConnection implements ClusterClient {
   }
 
   #takeFrames(): void {
-    while (!this.#deferred && this.#closed === undefined) {
+    while (!this.#deferred && this.#closeReason === undefined) {
       const frame = this.#frames.next();
       if (frame === undefined) return;
       this.#take(frame);
@@ -267,7 +271,7 @@ export class ServerConnection implements ClusterClient {
     this.#deferred = true;
     this.#socket.pause();
     setImmediate(() => {
-      if (this.#closed === undefined) this.#options.onEvent?.(event);
+      if (this.#closeReason === undefined) this.#options.onEvent?.(event);
       this.#resume();
     });
   }
@@ -276,7 +280,7 @@ export class ServerConnection implements ClusterClient {
 
   /** Wakes up at `due` or earlier (in ms, as in performance.now()). */
   #arm(due: number): void {
-    if (due >= this.#timerDue || this.#closed !== undefined) return;
+    if (due >= this.#timerDue || this.#closeReason !== undefined) return;
     clearTimeout(this.#timer);
     this.#timerDue = due;
     const delay = Math.max(1, Math.ceil(due - performance.now()));
@@ -284,11 +288,14 @@ export class ServerConnection implements ClusterClient {
     this.#timer = setTimeout(() => setImmediate(() => this.#wake()), delay);
   }
 
+  /**
+   * Like Apache's client, it pings after a third of the session's timeout, and gives up after two thirds.
+   */
   #wake(): void {
-    if (this.#closed !== undefined || this.#deferred) return this.#rearm();
+    if (this.#closeReason !== undefined || this.#deferred) return this.#rearm();
     const now = performance.now();
     const { timeoutMs } = this.#response;
-    const late = this.#late(now);
+    const late = this.#overdueRequest(now);
     if (late !== undefined) {
       this.#end(`no reply to ${late.request.op} (xid ${late.xid}) within ${this.#requestTimeoutMs} ms`);
       return;
@@ -301,7 +308,7 @@ export class ServerConnection implements ClusterClient {
     this.#rearm();
   }
 
-  #late(now: number): OpenRequest | undefined {
+  #overdueRequest(now: number): OpenRequest | undefined {
     return [this.#open.first(), this.#openAuth.first()].find(
       (open) => open !== undefined && open.deadline <= now,
     );
@@ -323,14 +330,14 @@ export class ServerConnection implements ClusterClient {
   // ---- the end
 
   /** The socket has ended. Data that arrived earlier is still processed, in order. */
-  #ended(reason: string): void {
+  #onSocketEnd(reason: string): void {
     if (!this.#deferred) this.#end(reason);
     else this.#closeAfterFrames ??= reason;
   }
 
   #end(reason: string, error?: ProtocolError): void {
-    if (this.#closed !== undefined) return;
-    this.#closed = reason;
+    if (this.#closeReason !== undefined) return;
+    this.#closeReason = reason;
     clearTimeout(this.#timer);
     this.#socket.removeAllListeners();
     this.#socket.on("error", () => {});

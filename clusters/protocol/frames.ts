@@ -15,7 +15,8 @@ export class FrameReader {
   #headerFilled = 0;
   /** The current frame, if it spans several chunks. */
   #frame: Buffer | undefined;
-  #frameLength = -1;
+  /** Undefined until the header of the current frame is complete. */
+  #frameLength: number | undefined;
   #frameFilled = 0;
   #chunk: Buffer = Buffer.alloc(0);
   #offset = 0;
@@ -26,7 +27,7 @@ export class FrameReader {
 
   /** True if a frame is incomplete. */
   get torn(): boolean {
-    return this.#headerFilled > 0 || this.#frameLength !== -1;
+    return this.#headerFilled > 0 || this.#frameLength !== undefined;
   }
 
   /** Adds the next chunk. The frames of the previous one must have been taken. */
@@ -39,14 +40,15 @@ export class FrameReader {
 
   /** The next complete frame without its length; undefined if more bytes are needed. Throws ProtocolError. */
   next(): Buffer | undefined {
-    if (this.#frameLength === -1 && !this.#readLength()) return undefined;
+    this.#frameLength ??= this.#readLength();
+    if (this.#frameLength === undefined) return undefined;
     const available = this.#chunk.length - this.#offset;
     const missing = this.#frameLength - this.#frameFilled;
     if (this.#frame === undefined) {
       if (available >= missing) {
         const frame = this.#chunk.subarray(this.#offset, this.#offset + missing);
         this.#offset += missing;
-        this.#frameLength = -1;
+        this.#frameLength = undefined;
         return frame;
       }
       this.#frame = Buffer.allocUnsafe(this.#frameLength);
@@ -59,14 +61,14 @@ export class FrameReader {
     const frame = this.#frame;
     this.#frame = undefined;
     this.#frameFilled = 0;
-    this.#frameLength = -1;
+    this.#frameLength = undefined;
     return frame;
   }
 
-  #readLength(): boolean {
+  #readLength(): number | undefined {
     while (this.#headerFilled < 4) {
       const byte = this.#chunk[this.#offset];
-      if (byte === undefined) return false;
+      if (byte === undefined) return undefined;
       this.#header[this.#headerFilled] = byte;
       this.#headerFilled += 1;
       this.#offset += 1;
@@ -76,7 +78,6 @@ export class FrameReader {
       throw new ProtocolError(`frame: expected a length from 0 to ${this.#bytesMax} bytes, found ${length}`);
     }
     this.#headerFilled = 0;
-    this.#frameLength = length;
-    return true;
+    return length;
   }
 }

@@ -86,6 +86,7 @@ class Handshake {
     }
   }
 
+  /** The first reply is the ConnectResponse. With SASL, those of its exchange follow. */
   #answered(reply: JuteReader): void {
     const response = (this.#response ??= readConnectResponse(reply));
     if (response.timeoutMs < 0) {

@@ -7,11 +7,20 @@ import { readConnectResponse } from "./records.ts";
 
 const { ping, auth, createSession, closeSession, error: failure } = opCode;
 const housekeeping: readonly number[] = [ping, auth, createSession, closeSession, failure];
+/** The later forms of a request, such as create2, have the name of the first. */
 const names: ReadonlyMap<number, string> = new Map(
   Object.entries(opCode)
     .filter(([, code]) => !housekeeping.includes(code))
     .map(([name, code]) => [code, name.replace(/2$/, "")]),
 );
+
+/** Positions in a frame, which begins with its length. Only requests have a type. */
+const lengthBytes = 4;
+const xidOffset = 4;
+const typeOffset = 8;
+const frameBytesMin = 8;
+/** These requests end with the flag `watch`. */
+const watchingReads = ["exists", "getData", "getChildren"];
 
 /** The values of `ClientPacket.op` for requests and replies. */
 export const requestNames: readonly string[] = [...new Set(names.values())];
@@ -38,6 +47,7 @@ export class PacketSplitter {
   readonly #frames = { client: 0, server: 0 };
   /** The operations without a reply, by xid. */
   readonly #asked = new Map<number, string>();
+  /** True after an impossible length, as with TLS. From then on, all bytes pass as they come. */
   #isOpaque = false;
 
   get awaitsReply(): boolean {
@@ -47,36 +57,36 @@ export class PacketSplitter {
   split(from: "client" | "server", chunk: Buffer): readonly Piece[] {
     const pieces: Piece[] = [];
     let rest = Buffer.concat([this.#rest[from], chunk]);
-    while (rest.length >= (this.#isOpaque ? 1 : 4)) {
-      this.#isOpaque ||= rest.readUInt32BE(0) < 8 || rest.readUInt32BE(0) > frameBytesMaxDefault;
-      const length = this.#isOpaque ? rest.length : 4 + rest.readUInt32BE(0);
-      if (length > rest.length) break;
-      const bytes = rest.subarray(0, length);
-      const isPacket = !this.#isOpaque && this.#frames[from]++ > 0;
-      pieces.push(
-        isPacket
-          ? { bytes, packet: from === "client" ? this.#request(bytes) : this.#reply(bytes) }
-          : { bytes },
-      );
-      rest = rest.subarray(length);
+    while (!this.#isOpaque && rest.length >= lengthBytes) {
+      const length = rest.readUInt32BE(0);
+      this.#isOpaque = length < frameBytesMin || length > frameBytesMaxDefault;
+      if (this.#isOpaque || lengthBytes + length > rest.length) break;
+      pieces.push(this.#piece(from, rest.subarray(0, lengthBytes + length)));
+      rest = rest.subarray(lengthBytes + length);
+    }
+    if (this.#isOpaque && rest.length > 0) {
+      pieces.push({ bytes: rest });
+      rest = Buffer.alloc(0);
     }
     this.#rest[from] = rest;
     return pieces;
   }
 
+  #piece(from: "client" | "server", bytes: Buffer): Piece {
+    const isHandshake = this.#frames[from]++ === 0;
+    if (isHandshake) return { bytes };
+    return { bytes, packet: from === "client" ? this.#request(bytes) : this.#reply(bytes) };
+  }
+
   #request(bytes: Buffer): ClientPacket | undefined {
-    const op = names.get(bytes.readInt32BE(8));
+    const op = names.get(bytes.readInt32BE(typeOffset));
     if (op === undefined) return undefined;
-    this.#asked.set(bytes.readInt32BE(4), op);
-    return {
-      kind: "request",
-      op,
-      setsWatch: ["exists", "getData", "getChildren"].includes(op) && bytes.at(-1) === 1,
-    };
+    this.#asked.set(bytes.readInt32BE(xidOffset), op);
+    return { kind: "request", op, setsWatch: watchingReads.includes(op) && bytes.at(-1) === 1 };
   }
 
   #reply(bytes: Buffer): ClientPacket | undefined {
-    const xid = bytes.readInt32BE(4);
+    const xid = bytes.readInt32BE(xidOffset);
     if (xid === specialXid.event) return { kind: "event", op: "watch" };
     const op = this.#asked.get(xid);
     this.#asked.delete(xid);

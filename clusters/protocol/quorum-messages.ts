@@ -28,6 +28,9 @@ const packetBytesMax = 64 * 2 ** 20;
 const notificationBytesMax = 512 * 2 ** 10;
 /** The signature after a snapshot, with its length. */
 const snapshotEnd = Buffer.from("\0\0\0\nBenWasHere");
+/** The bytes of the fixed fields of each record. */
+const bytesMin = { packet: 20, transactionHeader: 32, request: 16, vote: 36 };
+/** `messageTypes` begins with the types of Leader.java, in the order of their numbers from 1. */
 const packetTypes = new Map(
   messageTypes.slice(0, messageTypes.indexOf("GREETING")).map((type, index) => [index + 1, type]),
 );
@@ -35,12 +38,13 @@ const states = ["LOOKING", "FOLLOWING", "LEADING", "OBSERVING"];
 
 /** Port 2888, in both directions: QuorumPacket {int type; long zxid; buffer data; vector<Id> authinfo}. */
 export function readPacket(bytes: Buffer): StreamPart | undefined {
-  if (bytes.length < 20) return undefined;
+  if (bytes.length < bytesMin.packet) return undefined;
   const reader = new JuteReader(bytes);
   const type = reader.named("type", packetTypes, "a type of packet");
   const zxid = reader.hex64("zxid").slice(2);
   const data = readField(reader, "data", packetBytesMax);
   if (data === undefined || reader.remaining < 4) return undefined;
+  // Each Id has two texts: its scheme and its id.
   for (let texts = 2 * reader.i32("authinfo"); texts > 0; texts--) {
     if (readField(reader, "authinfo", packetBytesMax - reader.offset) === undefined) return undefined;
   }
@@ -58,12 +62,12 @@ function readDetails(type: MessageType, data: JuteReader): QuorumMessage["detail
     cxid: String(cxid),
     op: String(op),
   });
-  if ((type === "PROPOSAL" || type === "INFORM") && data.remaining >= 32) {
+  if ((type === "PROPOSAL" || type === "INFORM") && data.remaining >= bytesMin.transactionHeader) {
     const checksum = adler32(data.bytes.subarray(data.offset, data.offset + data.remaining)).toString(16);
     const header = readTransactionHeader(data);
     return { ...request(header.session, header.cxid, header.type), checksum };
   }
-  if (type === "REQUEST" && data.remaining >= 16)
+  if (type === "REQUEST" && data.remaining >= bytesMin.request)
     return request(data.hex64("session"), data.i32("cxid"), data.i32("type"));
   if (type === "ACKEPOCH" && data.remaining >= 4) return { epoch: String(data.i32("epoch")) };
   if ((type === "FOLLOWERINFO" || type === "OBSERVERINFO") && data.remaining >= 8)
@@ -106,7 +110,7 @@ export function readNotification(bytes: Buffer): StreamPart | undefined {
   if (vote === undefined) return undefined;
   if (vote.remaining === 0) throw new ProtocolError("notification: expected a vote, found nothing");
   const part = { length: reader.offset, next: readNotification };
-  if (vote.remaining < 36) return { ...part, message: { type: "NOTIFICATION", zxid: "0" } };
+  if (vote.remaining < bytesMin.vote) return { ...part, message: { type: "NOTIFICATION", zxid: "0" } };
   const state = vote.i32("state");
   const leader = vote.bigint("leader");
   const zxid = vote.hex64("zxid").slice(2);

@@ -152,9 +152,12 @@ export function readWatchEvent(reader: JuteReader, zxid: Zxid): WatchEvent {
   return { type, path, zxid };
 }
 
+/** The KeeperState in every event that a server sends. */
+const syncConnected = 3;
+
 export function writeWatchEvent(writer: JuteWriter, event: WatchEvent): void {
   writer.i32(eventTypeNumbers[event.type]);
-  writer.i32(3);
+  writer.i32(syncConnected);
   writer.string(event.path);
 }
 

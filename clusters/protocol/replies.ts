@@ -81,6 +81,7 @@ function readResult(reader: JuteReader, type: number): ZnodeResult {
 /** The header of a multi contains 0 even if it failed. The results show which request failed. */
 function readMultiResponse(reader: JuteReader, request: ClientRequest, header: ReplyHeader): ZnodeResponse {
   const results = readMultiParts(reader, (type) => readSubResult(reader, type));
+  // A single check is sent as a multi of one.
   const expected = request.op === "multi" ? request.operations.length : 1;
   if (results.length !== expected) {
     throw new ProtocolError(`results: expected ${expected} of the multi, found ${results.length}`);
@@ -88,6 +89,7 @@ function readMultiResponse(reader: JuteReader, request: ClientRequest, header: R
   const zxid = header.zxid;
   const errors = results.flatMap((result) => (result.op === "error" ? [result.error] : []));
   if (errors.length === 0) return { error: null, zxid, result: request.op === "multi" ? { results } : {} };
+  // The parts before the failed one have "ok", and those after it RuntimeInconsistency.
   const isRealError = (error: ErrorCode | "ok"): error is ErrorCode => error !== "ok";
   const culprit =
     errors.filter(isRealError).find((error) => error !== "RuntimeInconsistency") ?? errors.find(isRealError);
@@ -133,13 +135,15 @@ export function writeResponse(
   response: ZnodeResponse,
   partTypes: readonly number[] = [],
 ): void {
-  const isMulti = type === opCode.multi;
+  const { zxid } = response;
   const results = response.error === null ? response.result.results : response.results;
-  const error =
-    response.error === null || (isMulti && results !== undefined) ? 0 : errorNumbers[response.error];
-  writeReplyHeader(writer, { xid, zxid: response.zxid, error });
-  if (isMulti && results !== undefined) writeSubResults(writer, results, partTypes);
-  else if (response.error === null) writeResult(writer, type, response.result);
+  if (type === opCode.multi && results !== undefined) {
+    writeReplyHeader(writer, { xid, zxid, error: 0 });
+    writeSubResults(writer, results, partTypes);
+  } else if (response.error === null) {
+    writeReplyHeader(writer, { xid, zxid, error: 0 });
+    writeResult(writer, type, response.result);
+  } else writeReplyHeader(writer, { xid, zxid, error: errorNumbers[response.error] });
 }
 
 function writeResult(writer: JuteWriter, type: number, result: ZnodeResult): void {
@@ -193,7 +197,7 @@ function writeSubResults(
     // The oldest form of create gets no Stat.
     const isOldest = given.op === "create" && partTypes[i] === opCode.create;
     const result: SubResult = isOldest ? { op: "create", path: given.path } : given;
-    const error = result.op === "error" ? (result.error === "ok" ? 0 : errorNumbers[result.error]) : 0;
+    const error = result.op === "error" && result.error !== "ok" ? errorNumbers[result.error] : 0;
     writeMultiHeader(writer, subResultType(result), error);
     if (result.op === "error") writer.i32(error);
     if (result.op === "create") writer.string(result.path);

@@ -20,6 +20,7 @@ export interface DigestParts {
 export function digestsOf(parts: DigestParts): { readonly response: string; readonly rspauth: string } {
   const { username, password, realm, nonce, cnonce, "digest-uri": uri } = parts;
   const secret = createHash("md5");
+  // The RFC wants ISO 8859-1 for each text that fits into it.
   for (const text of [username, ":", realm, ":", password])
     secret.update(text, /[\u0100-\uffff]/.test(text) ? "utf8" : "latin1");
   const a1 = md5(Buffer.concat([secret.digest(), Buffer.from(`:${nonce}:${cnonce}`)]));

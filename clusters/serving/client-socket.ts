@@ -47,8 +47,9 @@ export class ClientSocket {
   #early: Buffer[] = [];
   readonly #decoder: ConnectionDecoder | undefined;
   #state: "new" | "connecting" | "connected" | "ended" = "new";
-  #count = 0;
+  #lastSubstituteXid = 0;
   #losesReply = false;
+  /** False for a client before 3.4. Its handshake lacks that flag, and so must the response. */
   #knowsReadOnly = true;
   /** Packet counts, as four-letter words report them. */
   received = 0;
@@ -148,7 +149,7 @@ export class ClientSocket {
     const received = readRequest(new JuteReader(frame));
     if (received.request === undefined) return this.#toServer.send({ type: "ping" });
     // The log shows the client's xid, as a real server's does.
-    const xid = received.xid >= 0 && !this.#open.has(received.xid) ? received.xid : --this.#count;
+    const xid = received.xid >= 0 && !this.#open.has(received.xid) ? received.xid : --this.#lastSubstituteXid;
     this.#open.set(xid, received);
     this.#toServer.send({ type: "request", xid, request: received.request });
   }

@@ -61,17 +61,8 @@ export class ServedCluster extends EmbeddedCluster {
     super({ ...options, timing, epochMs: Date.now() });
     this.#port = port;
     const { servers, clock } = this.ensemble;
-    const recording = (this.#recording = record && new Recording({ record, isEmbedded: true }));
-    const decoderWith = ({ name }: EmbeddedServer): ConnectionDecoder | undefined =>
-      recording && new ConnectionDecoder(recording, "a client", name, true);
-    this.#acceptors = servers.map(
-      (server) =>
-        new ClientAcceptor(
-          server,
-          (socket) => new ClientSocket(socket, server, clock, decoderWith(server)),
-          clock,
-        ),
-    );
+    this.#recording = record && new Recording({ record, isEmbedded: true });
+    this.#acceptors = servers.map((server) => new ClientAcceptor(server, clock, this.#recording));
   }
 
   /**
@@ -159,11 +150,10 @@ class ClientAcceptor {
   readonly #server: EmbeddedServer;
   readonly #clock: VirtualClock;
   readonly #clients = new Set<ClientSocket>();
+  readonly #recording: Recording | undefined;
 
-  readonly #open: (socket: Socket) => ClientSocket;
-
-  constructor(server: EmbeddedServer, open: (socket: Socket) => ClientSocket, clock: VirtualClock) {
-    this.#open = open;
+  constructor(server: EmbeddedServer, clock: VirtualClock, recording: Recording | undefined) {
+    this.#recording = recording;
     this.#server = server;
     this.#clock = clock;
   }
@@ -185,7 +175,10 @@ class ClientAcceptor {
       socket.resetAndDestroy();
       return;
     }
-    const client = this.#open(socket);
+    const decoder =
+      this.#recording &&
+      new ConnectionDecoder(this.#recording, "a client", this.#server.name).expectHandshake();
+    const client = new ClientSocket(socket, this.#server, this.#clock, decoder);
     this.#clients.add(client);
     socket.on("close", () => {
       this.#clients.delete(client);

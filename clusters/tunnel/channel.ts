@@ -104,19 +104,17 @@ export class Channel extends Duplex {
 /** Passes bytes both ways. When one side closes, the other gets what is under way, and closes too. */
 export function splice(socket: Socket, channel: Channel): void {
   socket.setNoDelay();
-  for (const [from, to] of [
-    [socket, channel],
-    [channel, socket],
-  ] as const) {
-    from.allowHalfOpen = true;
-    from.pipe(to);
-    from.on("error", () => from.destroy());
+  pipeUntilClosed(socket, channel);
+  pipeUntilClosed(channel, socket);
+}
+
+function pipeUntilClosed(from: Duplex, to: Duplex): void {
+  from.allowHalfOpen = true;
+  from.pipe(to);
+  from.on("error", () => from.destroy());
+  from.on("close", () => {
     // Bytes that nobody will read must not keep the other side waiting.
-    from.on("close", () =>
-      to
-        .unpipe(from)
-        .resume()
-        .end(() => to.destroy()),
-    );
-  }
+    to.unpipe(from).resume();
+    to.end(() => to.destroy());
+  });
 }

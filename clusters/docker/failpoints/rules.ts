@@ -7,6 +7,9 @@ import { type FailpointOptions, type FailpointSite, breakpointAt, isInputOutput 
  *
  *   request  writeUTF of "THREAD SERVER SITE\n" and the call stack
  *   reply    two bytes: the position of a disk failure in `failures`; 1 to stop here again without a rest
+ *
+ * Byteman has no `if` statement, so rules chain calls with `&&` and `||`. `>= 0` turns a call that is made
+ * only for its effect into `true`. `createTimer` is true if the timer is new, `clear` if the flag was set.
  */
 
 export const failures: readonly (DiskFailure | undefined)[] = [undefined, "at once", "after a short write"];
@@ -65,23 +68,31 @@ const isDue = (failure: DiskFailure): string => `clear("failure ${failures.index
 const isEitherDue = `${isDue("at once")} || ${isDue("after a short write")}`;
 const isFile = "$0.getFD() != java.io.FileDescriptor.out && $0.getFD() != java.io.FileDescriptor.err";
 const fail = 'throw new java.io.IOException("No space left on device")';
+/** A file system gives a new file a whole block or none, so it does not tear a header. */
+const writeHalf = "$0.write($1, $2, $0.getChannel().size() == 0 ? 0 : $3 / 2)";
+const streamWrite = { className: "java.io.FileOutputStream", method: "write(byte[], int, int)" };
+const fileChannel = "sun.nio.ch.FileChannelImpl";
 
 /**
  * Java's library raises the error. A rule that threw at the site would bypass the `catch` and `finally`
  * around the call.
  */
 const failureRules = [
-  ["java.io.FileOutputStream", "write(byte[], int, int)", `${isFile} && ${isDue("at once")}`, fail],
-  [
-    "java.io.FileOutputStream",
-    "write(byte[], int, int)",
-    `${isFile} && ${isDue("after a short write")}`,
-    // A file system gives a new file a whole block or none, so it does not tear a header.
-    `$0.write($1, $2, $0.getChannel().size() == 0 ? 0 : $3 / 2); ${fail}`,
-  ],
-  ["sun.nio.ch.FileChannelImpl", "write", isEitherDue, fail],
-  ["sun.nio.ch.FileChannelImpl", "force", isEitherDue, fail],
+  { ...streamWrite, condition: `${isFile} && ${isDue("at once")}`, action: fail },
+  {
+    ...streamWrite,
+    condition: `${isFile} && ${isDue("after a short write")}`,
+    action: `${writeHalf}; ${fail}`,
+  },
+  { className: fileChannel, method: "write", condition: isEitherDue, action: fail },
+  { className: fileChannel, method: "force", condition: isEitherDue, action: fail },
 ].map(
-  ([className, method, condition, action], number) =>
-    `RULE disk failure ${number}\nCLASS ${className}\nMETHOD ${method}\nAT ENTRY\nIF ${condition}\nDO ${action}\nENDRULE\n`,
+  ({ className, method, condition, action }, number) => `RULE disk failure ${number}
+CLASS ${className}
+METHOD ${method}
+AT ENTRY
+IF ${condition}
+DO ${action}
+ENDRULE
+`,
 );

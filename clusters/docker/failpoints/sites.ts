@@ -32,6 +32,13 @@ export function sitesIn(disassembly: string): readonly FailpointSite[] {
   return [...new Map(sites.map((site) => [JSON.stringify(site), site])).values()];
 }
 
+/**
+ * A class looks like this, with its members indented by two spaces:
+ *
+ *     public class org.apache.zookeeper.server.persistence.FileTxnLog {
+ *       public synchronized void commit() throws java.io.IOException;
+ *           11: invokevirtual #42  // Method java/io/BufferedOutputStream.flush:()V
+ */
 function sitesInClass(text: string): readonly FailpointSite[] {
   const className = /^(?:\w+ )*class ([\w.$]+)/m.exec(text)?.[1];
   if (className === undefined) return [];

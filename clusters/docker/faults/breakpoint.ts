@@ -15,14 +15,14 @@ export const breakpoint: FaultEntry = {
   mechanisms: [],
   needs: "breakpoints",
   inject: (fault, ensemble) =>
-    inFolders(
+    runInFolders(
       fault,
       ensemble,
       "rm -f reached && { [ -p gate ] || { rm -f gate && mkfifo -m 666 gate; }; } && : >armed",
     ),
   // A thread that is still on its way to the pipe finds an ordinary file, and does not wait.
   revert: (fault, ensemble) =>
-    inFolders(fault, ensemble, "rm -f armed && { : >open && mv open gate; } 3<>gate"),
+    runInFolders(fault, ensemble, "rm -f armed && { : >open && mv open gate; } 3<>gate"),
 };
 
 /** Where a server's container has its Byteman rules. */
@@ -44,7 +44,7 @@ export async function hasReached(member: DockerServer, wanted: Breakpoint): Prom
   return (await member.side.run(`[ -e ${folderOf(wanted)}/reached ]`)).code === 0;
 }
 
-async function inFolders(fault: Fault, ensemble: DockerEnsemble, command: string): Promise<void> {
+async function runInFolders(fault: Fault, ensemble: DockerEnsemble, command: string): Promise<void> {
   assert(fault.kind === "breakpoint", "a breakpoint");
   const folder = folderOf(fault);
   for (const server of fault.servers) {
@@ -56,26 +56,29 @@ async function inFolders(fault: Fault, ensemble: DockerEnsemble, command: string
   }
 }
 
-function nameOf(given: Breakpoint): string {
-  return `${placeOf(given)} ${given.fails === undefined ? "waits" : `fails ${given.fails}`}`;
+function nameOf(point: Breakpoint): string {
+  return `${placeOf(point)} ${point.fails === undefined ? "waits" : `fails ${point.fails}`}`;
 }
 
-function folderOf(given: Breakpoint): string {
-  return `/logs/.${nameOf(given).replaceAll(/[^\w.]/g, "-")}`;
+function folderOf(point: Breakpoint): string {
+  return `/logs/.${nameOf(point).replaceAll(/[^\w.]/g, "-")}`;
 }
 
-function ruleOf(given: Breakpoint): string {
-  const { method, at, fails } = given;
+/** `at` is "before flush", "after flush" or "line 42". */
+function bytemanLocation(at: Breakpoint["at"]): string {
+  if (at === undefined) return "AT ENTRY";
+  const [position, target] = at.split(" ");
+  if (position === "line") return `AT LINE ${target}`;
+  return `${position === "after" ? "AFTER" : "AT"} INVOKE ${target} ALL`;
+}
+
+function ruleOf(point: Breakpoint): string {
+  const { method, at, fails } = point;
   const file = (name: string): string =>
-    `${name} : java.io.File = new java.io.File("${folderOf(given)}/${name}")`;
-  const [where, what] = at?.split(" ") ?? [];
-  const locations: Record<string, string> = {
-    before: `AT INVOKE ${what} ALL`,
-    after: `AFTER INVOKE ${what} ALL`,
-    line: `AT LINE ${what}`,
-  };
+    `${name} : java.io.File = new java.io.File("${folderOf(point)}/${name}")`;
+  const [className, methodName] = method.split(".");
   const actions = [
-    `traceln("zabcheck: ${nameOf(given)} in the thread " + Thread.currentThread().getName())`,
+    `traceln("zabcheck: ${nameOf(point)} in the thread " + Thread.currentThread().getName())`,
     // The BufferedOutputStream keeps all of its bytes if the write fails, also those that are in the file by
     // then.
     ...(fails === "after a short write" ? ["$0.fos.write($0.logStream.buf, 0, $0.logStream.count / 2)"] : []),
@@ -84,10 +87,10 @@ function ruleOf(given: Breakpoint): string {
       : `throw new java.io.IOException("No space left on device")`,
   ];
   return [
-    `RULE ${nameOf(given)}`,
-    `CLASS ${method.split(".")[0]}`,
-    `METHOD ${method.split(".")[1]}`,
-    where === undefined ? "AT ENTRY" : locations[where],
+    `RULE ${nameOf(point)}`,
+    `CLASS ${className}`,
+    `METHOD ${methodName}`,
+    bytemanLocation(at),
     `BIND ${["armed", "reached", "gate"].map(file).join(";\n     ")}`,
     "IF armed.renameTo(reached)",
     `DO ${actions.join(";\n   ")}`,

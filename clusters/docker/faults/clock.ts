@@ -49,9 +49,7 @@ export const wallClock: Mechanism = {
   undo: () => [],
   async reconcile(member, inForce) {
     let offsetMs = 0;
-    for (const fault of hits(member.name, inForce, "clock")) {
-      if (fault.kind === "clock") offsetMs += fault.offsetMs;
-    }
+    for (const fault of hits(member.name, inForce, "clock")) offsetMs += fault.offsetMs;
     if ((offsets.get(member) ?? 0) === offsetMs) return;
     const seconds = (offsetMs / 1000).toFixed(3);
     const { code, output } = await member.side.run(`echo '${offsetMs < 0 ? "" : "+"}${seconds}' >/${file}`);

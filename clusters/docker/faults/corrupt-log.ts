@@ -1,5 +1,5 @@
 import { OperationError } from "../../../model/index.ts";
-import { refuseDamage, refuseDamageOf, refuseSharedDisk } from "../../disk-rules.ts";
+import { refuseDamage, refuseDamageBySize, refuseSharedDisk } from "../../disk-rules.ts";
 import type { LogDamage } from "../../../model/fault.ts";
 import type { ServerName } from "../../../model/server-names.ts";
 import { bufferSource, readLog } from "../../protocol/index.ts";
@@ -13,7 +13,7 @@ const copies = new WeakMap<DockerServer, Readonly<Record<string, Buffer>>>();
 export const corruptLog: FaultEntry = {
   how: "the log's file is changed while its server is stopped",
   mechanisms: [],
-  whyUnsupported: ({ voters }) => refuseDamageOf(voters),
+  whyUnsupported: ({ voters }) => refuseDamageBySize(voters),
 
   async refuse(fault, ensemble) {
     if (fault.kind !== "corrupt-log") return undefined;
@@ -84,6 +84,7 @@ export function damagedLog(log: Buffer, damage: LogDamage): Buffer | undefined {
   return damaged;
 }
 
+/** A record has a checksum of 8 bytes, a length of 4, the payload, and an end mark of one byte. */
 const recordHeaderBytes = 12;
 
 function payloadBytes(log: Buffer, offset: number): number {

@@ -1,4 +1,4 @@
-import type { FaultKind, Fault } from "../../../model/fault.ts";
+import type { Fault, FaultKind, FaultOf } from "../../../model/fault.ts";
 import type { ServerName } from "../../../model/server-names.ts";
 import type { Repair, ZnodeResponse, ZnodeRequest } from "../../../model/index.ts";
 import type { ServerRole } from "../../cluster.ts";
@@ -97,14 +97,14 @@ export interface FaultEntry {
 }
 
 /** The faults of these kinds that hit a server. */
-export function hits(
+export function hits<Kind extends FaultKind>(
   server: ServerName,
   inForce: readonly Fault[],
-  ...kinds: readonly FaultKind[]
-): readonly Fault[] {
-  return inForce.filter(
-    (fault) => kinds.includes(fault.kind) && "servers" in fault && fault.servers.includes(server),
-  );
+  ...kinds: readonly Kind[]
+): readonly FaultOf<Kind>[] {
+  return inForce
+    .filter((fault) => "servers" in fault && fault.servers.includes(server))
+    .filter((fault): fault is FaultOf<Kind> => kinds.some((kind) => kind === fault.kind));
 }
 
 /** True if a current fault requires that the server is dead. */
@@ -120,7 +120,10 @@ export function isRemoved(server: ServerName, inForce: readonly Fault[]): boolea
   return inForce.some((fault) => fault.kind === "reconfig" && fault.leaving.includes(server));
 }
 
-/** A tool's output on one line. */
+const outputCharsMax = 300;
+
+/** The end of a tool's output on one line. It begins with a whole word. */
 export function oneLine(output: string): string {
-  return output.replaceAll(/\s+/g, " ").trim().slice(-300);
+  const line = output.replaceAll(/\s+/g, " ").trim();
+  return line.length <= outputCharsMax ? line : line.slice(-outputCharsMax).replace(/^\S* /, "... ");
 }

@@ -22,14 +22,12 @@ export async function hindranceIn(
       if (reason !== undefined) return hindered(`${server} ${reason}`);
     }
   }
-  for (const server of untouched.slice(0, 1)) {
-    const share = await ensemble.member(server).processorShare();
-    if (share >= processorShareMin) continue;
-    return hindered(
-      `the Docker host is too busy: a process gets ${Math.round(100 * share)} % of a processor`,
-    );
-  }
-  return undefined;
+  // All servers share the host, so one measurement is enough.
+  const [server] = untouched;
+  if (server === undefined) return undefined;
+  const share = await ensemble.member(server).processorShare();
+  if (share >= processorShareMin) return undefined;
+  return hindered(`the Docker host is too busy: a process gets ${Math.round(100 * share)} % of a processor`);
 }
 
 /** With less of a processor than this, servers may be too slow to elect a leader in time. */

@@ -1,4 +1,4 @@
-import { type Fault, type FaultOf, serversOf } from "../../../model/fault.ts";
+import { serversOf } from "../../../model/fault.ts";
 import { traceContainerOf } from "../containers.ts";
 import type { DockerServer } from "../docker-server.ts";
 import { type FaultEntry, heldDead, hits, type Mechanism } from "./effect.ts";
@@ -17,10 +17,10 @@ const endlessUs = 86_400_000_000;
  */
 export const threads: Mechanism = {
   undo: (member, fault) =>
-    isOfThread(fault) ? [{ step: "remove", container: containerOf(member, fault.thread) }] : [],
+    fault.kind === "hold-thread" ? [{ step: "remove", container: containerOf(member, fault.thread) }] : [],
   async reconcile(member, inForce) {
     const before = held.get(member) ?? new Set();
-    const wanted = new Set(hits(member.name, inForce, "hold-thread").filter(isOfThread).map(threadOf));
+    const wanted = new Set(hits(member.name, inForce, "hold-thread").map(({ thread }) => thread));
     held.set(member, wanted);
     for (const thread of before) if (!wanted.has(thread)) await member.endTrace(containerOf(member, thread));
     if (heldDead(member.name, inForce)) return;
@@ -45,14 +45,6 @@ export const holdThread: FaultEntry = {
 /** Whether the active fault that holds this thread has found it. */
 export function hasHeld(member: DockerServer, thread: string): Promise<boolean> {
   return member.hasTraced(containerOf(member, thread));
-}
-
-function isOfThread(fault: Fault): fault is FaultOf<"hold-thread"> {
-  return fault.kind === "hold-thread";
-}
-
-function threadOf({ thread }: FaultOf<"hold-thread">): string {
-  return thread;
 }
 
 function containerOf({ plan }: DockerServer, thread: string): string {

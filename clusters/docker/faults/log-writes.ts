@@ -20,13 +20,13 @@ const traces = new WeakMap<DockerServer, Trace>();
 export const logWrites: Mechanism = {
   undo: (member) => [{ step: "remove", container: containerOf(member) }],
   async reconcile(member, inForce) {
-    const words = wordsOf(member.name, inForce);
+    const words = traceArguments(member.name, inForce);
     const before = traces.get(member);
     if (before === undefined && words.length === 0) return;
     const { running, startedAt } = await member.state();
     const alive = running && !heldDead(member.name, inForce);
-    if (before !== undefined && alive && before.startedAt === startedAt && before.words === words.join(" "))
-      return;
+    const isUnchanged = before?.startedAt === startedAt && before.words === words.join(" ");
+    if (alive && isUnchanged) return;
     if (before !== undefined) {
       traces.delete(member);
       await member.endTrace(containerOf(member));
@@ -55,24 +55,25 @@ function containerOf({ plan }: DockerServer): string {
 }
 
 /** The arguments of trace-thread.sh after the thread: the calls to watch, then the effect on each. */
-function wordsOf(server: ServerName, inForce: readonly Fault[]): readonly string[] {
+function traceArguments(server: ServerName, inForce: readonly Fault[]): readonly string[] {
   const fails = new Set<DiskOperation>();
   let delayMs = 0;
   for (const fault of hits(server, inForce, "disk-error", "slow-disk")) {
     if (fault.kind === "disk-error") fails.add(fault.operation);
     if (fault.kind === "slow-disk") delayMs += fault.delayMs;
   }
-  const delay = `delay_enter=${Math.round(delayMs * 1000)}`;
-  const injections: string[] = [];
-  // Java's FileChannel.force(false), which only the log uses.
-  const sync = [...(fails.has("fsync") ? ["error=EIO"] : []), ...(delayMs > 0 ? [delay] : [])];
-  if (sync.length > 0) injections.push(`inject=fdatasync:${sync.join(":")}`);
-  // It allocates the space of a new log before it writes the first record, and nothing else with this call.
-  if (delayMs > 0) injections.push(`inject=pwrite64:${delay}`);
-  if (fails.has("write")) injections.push("inject=write:error=EIO");
+  const delay = delayMs > 0 ? [`delay_enter=${Math.round(delayMs * 1000)}`] : [];
+  const errorIf = (operation: DiskOperation): string[] => (fails.has(operation) ? ["error=EIO"] : []);
+  const injections = [
+    // Java's FileChannel.force(false), which only the log uses.
+    { call: "fdatasync", effects: [...errorIf("fsync"), ...delay] },
+    // The thread uses this call only to allocate the space of a new log, before its first record.
+    { call: "pwrite64", effects: delay },
+    { call: "write", effects: errorIf("write") },
+  ].filter(({ effects }) => effects.length > 0);
   if (injections.length === 0) return [];
-  const calls = injections.map((each) => each.replace(/^inject=(\w+):.*/, "$1"));
-  return [calls.join(","), ...injections];
+  const calls = injections.map(({ call }) => call).join(",");
+  return [calls, ...injections.map(({ call, effects }) => `inject=${call}:${effects.join(":")}`)];
 }
 
 /** Attaches to a process that opens files, and makes it fail. */

@@ -56,7 +56,7 @@ async function join(server: ServerName, ensemble: DockerEnsemble): Promise<void>
     await restart(server, ensemble, { revive: true, meanwhile: () => member.resetConfiguration() });
   }
   await ensemble.awaitServing(server, servingMsMax);
-  await change(server, true, ensemble, {
+  await change(server, ensemble, {
     joining: memberLine(id, address, "participant"),
     leaving: null,
   });
@@ -64,7 +64,7 @@ async function join(server: ServerName, ensemble: DockerEnsemble): Promise<void>
 
 async function leave(server: ServerName, ensemble: DockerEnsemble): Promise<void> {
   const { id } = ensemble.member(server).plan;
-  await change(server, false, ensemble, { joining: null, leaving: String(id) });
+  await change(server, ensemble, { joining: null, leaving: String(id) });
 }
 
 /**
@@ -73,16 +73,16 @@ async function leave(server: ServerName, ensemble: DockerEnsemble): Promise<void
  */
 async function change(
   server: ServerName,
-  isIn: boolean,
   ensemble: DockerEnsemble,
   wanted: { readonly joining: string | null; readonly leaving: string | null },
 ): Promise<void> {
   const { id } = ensemble.member(server).plan;
+  const isJoining = wanted.joining !== null;
   const deadline = performance.now() + changeMsMax;
   let last = "no server answered";
   while (performance.now() < deadline) {
     const members = await membersNow(server, ensemble);
-    if (members?.has(id) === isIn) return;
+    if (members?.has(id) === isJoining) return;
     const request = { op: "reconfig", ...wanted, members: null, version: -1 } as const;
     const response = await ensemble.ask(request, [server], askMs);
     if (response !== undefined) last = response.error ?? "it was granted";
@@ -90,7 +90,7 @@ async function change(
   }
   throw new OperationError(
     "reconfig",
-    `${server} could not be ${isIn ? "added to" : "removed from"} the ensemble within ${changeMsMax} ms: ${last}`,
+    `${server} could not be ${isJoining ? "added to" : "removed from"} the ensemble within ${changeMsMax} ms: ${last}`,
     "did too many servers fail at the same time?",
   );
 }

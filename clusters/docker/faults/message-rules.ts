@@ -27,6 +27,6 @@ function rulesOf(inForce: readonly Fault[]): readonly MessageRule[] {
     const { types, zxid, instead } = fault;
     return links.map((link) => ({ action: instead ?? "hold", ...link, types, zxid }));
   });
-  // The first rule that matches decides.
+  // The first rule that matches decides. In alphabetical order, a cut comes before a hold.
   return rules.toSorted((one, other) => one.action.localeCompare(other.action));
 }

@@ -19,6 +19,7 @@ export const packets: Mechanism = {
   },
 };
 
+/** For probes. It is reserved for documentation (RFC 5737), so no host has it. */
 const address = "192.0.2.255";
 const dropping: PacketFilter = { ...openFilter, dropFrom: [address] };
 

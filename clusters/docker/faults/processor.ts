@@ -7,9 +7,7 @@ const limits = new WeakMap<DockerServer, number>();
 export const processor: Mechanism = {
   undo: (member) => [{ step: "unlimit", container: member.serverContainer }],
   async reconcile(member, inForce) {
-    const shares = hits(member.name, inForce, "cpu-throttle").map((fault) =>
-      fault.kind === "cpu-throttle" ? fault.share : 1,
-    );
+    const shares = hits(member.name, inForce, "cpu-throttle").map((fault) => fault.share);
     const share = shares.length === 0 ? undefined : Math.min(...shares);
     if (limits.get(member) === share) return;
     await member.limitProcessor(share);

@@ -3,7 +3,7 @@ import type { Repair } from "../../../model/index.ts";
 import type { Fault } from "../../../model/fault.ts";
 import type { DockerServer } from "../docker-server.ts";
 import type { DockerEnsemble } from "./effect.ts";
-import { repairWhereRefused } from "./repair.ts";
+import { repairIfStartRefused } from "./repair.ts";
 
 /**
  * A dead server of three whose log ends with a known defect. With `startedMeanwhile`, another fault has
@@ -38,14 +38,14 @@ function ensembleOf(startedMeanwhile: boolean) {
 
 test("a server that refuses to start for a known reason is given an empty disk", async () => {
   const { ensemble, did, findings } = ensembleOf(false);
-  await repairWhereRefused("s2", ensemble);
+  await repairIfStartRefused("s2", ensemble);
   expect(did).toEqual(["emptied"]);
   expect(findings).toMatchObject([{ server: "s2", kind: "refusal", isEmptied: true }]);
 });
 
 test("a server that another fault has started in the meantime keeps its files", async () => {
   const { ensemble, did, findings } = ensembleOf(true);
-  await repairWhereRefused("s2", ensemble);
+  await repairIfStartRefused("s2", ensemble);
   expect(did).toEqual([]);
   expect(findings).toMatchObject([{ isEmptied: false }]);
 });
@@ -73,7 +73,7 @@ async function doneWithForgetful(inForce: readonly Fault[]): Promise<readonly st
     found: () => did.push("blamed"),
     inTurn: async <T>(work: () => Promise<T>) => await work(),
   } as unknown as DockerEnsemble;
-  await repairWhereRefused("s1", ensemble);
+  await repairIfStartRefused("s1", ensemble);
   return did;
 }
 

@@ -8,6 +8,14 @@ import { hasForgottenItself, start } from "./lifecycle.ts";
 import { logWrites } from "./log-writes.ts";
 import { lostRecords } from "./lost-records.ts";
 
+/*
+ * Restarts servers, and repairs them as an operator would. A repair wipes a server's data, which is safe only
+ * while all other voters serve. Each one is reported to the ensemble, and becomes a finding.
+ *
+ * There are two locks. The turn (`DockerEnsemble.inTurn`) covers one change of a container. The restart lock
+ * covers a whole restart until the server serves again, and is always taken first.
+ */
+
 /** How long a server may take from its start until it serves. */
 export const servingMsMax = 15_000;
 
@@ -73,7 +81,7 @@ async function restartUntilServing(
   ensemble: DockerEnsemble,
   options: RestartOptions,
 ): Promise<void> {
-  if (await restart(server, ensemble, options)) await repairWhereRefused(server, ensemble);
+  if (await restart(server, ensemble, options)) await repairIfStartRefused(server, ensemble);
 }
 
 /**
@@ -83,8 +91,9 @@ async function restartUntilServing(
 export async function restartAndRepair(fault: Fault, ensemble: DockerEnsemble): Promise<void> {
   for (const server of serversOf(fault)) {
     await withRestartLock(ensemble, async () => {
-      await othersServe(server, ensemble);
-      const meanwhile = (member: DockerServer): Promise<void> => repairLog(member, ensemble);
+      // Only waits for them: the server must restart in any case.
+      await awaitOthersServing(server, ensemble);
+      const meanwhile = (member: DockerServer): Promise<void> => wipeIfRecordsLost(member, ensemble);
       await restartUntilServing(server, ensemble, { revive: true, meanwhile });
     });
   }
@@ -104,7 +113,8 @@ export async function rollingRestarts(
   meanwhile?: (member: DockerServer) => Promise<void>,
 ): Promise<void> {
   for (const server of servers) {
-    for (let isDone = false; !isDone && isWanted();) {
+    let isDone = false;
+    while (!isDone && isWanted()) {
       const silent = await silentServers(ensemble, allServingMsMax);
       if (silent.length > 0 && isWanted()) {
         const problem = `${server} was not restarted, because ${inWords(silent)} did not serve for ${allServingMsMax / 1000} s`;
@@ -138,10 +148,11 @@ async function silentServers(ensemble: DockerEnsemble, timeoutMs: number): Promi
 }
 
 /** Deletes the data of a dead server that has lost records without knowing it, if all others serve. */
-async function repairLog(member: DockerServer, ensemble: DockerEnsemble): Promise<void> {
+async function wipeIfRecordsLost(member: DockerServer, ensemble: DockerEnsemble): Promise<void> {
   const snapshots: Zxid[] = [];
   const isLog = (name: string): boolean => /\/version-2\/log\.[0-9a-f]+$/.test(name);
   const logs = await member.readFiles(member.logFolder, isLog);
+  // Only the names of the snapshots matter, so none is read.
   await member.readFiles("/data", (name) => {
     const zxid = /\/version-2\/snapshot\.([0-9a-f]+)$/.exec(name)?.[1];
     if (zxid !== undefined) snapshots.push(Number.parseInt(zxid, 16));
@@ -149,7 +160,7 @@ async function repairLog(member: DockerServer, ensemble: DockerEnsemble): Promis
   });
   const lost = lostRecords(logs, snapshots);
   if (lost === undefined) return;
-  const emptied = await othersServe(member.name, ensemble);
+  const emptied = await awaitOthersServing(member.name, ensemble);
   if (emptied) await member.emptyData();
   const summary = `Its transaction log has a hole: ${lost.summary}. ${describeRepair(emptied)}`;
   ensemble.repaired({ ...lost, server: member.name, isEmptied: emptied, summary });
@@ -169,14 +180,14 @@ export async function repairAll(servers: readonly ServerName[], ensemble: Docker
   for (const server of servers) {
     const member = ensemble.member(server);
     if (member.killed) await ensemble.inTurn(() => startDead(member, ensemble));
-    else if (!(await member.state()).running) await repairWhereRefused(server, ensemble);
+    else if (!(await member.state()).running) await repairIfStartRefused(server, ensemble);
   }
 }
 
 /** Makes sure that each of the fault's servers serves. They have already been started. */
 export async function repair(fault: Fault, ensemble: DockerEnsemble): Promise<void> {
   for (const server of serversOf(fault)) {
-    if (!heldDead(server, ensemble.inForce())) await repairWhereRefused(server, ensemble);
+    if (!heldDead(server, ensemble.inForce())) await repairIfStartRefused(server, ensemble);
   }
 }
 
@@ -185,7 +196,7 @@ export async function repair(fault: Fault, ensemble: DockerEnsemble): Promise<vo
  * as it would from an operator, and then fetches everything from its leader. A server that exited because it
  * was removed from the ensemble is started again once it is a member.
  */
-export async function repairWhereRefused(server: ServerName, ensemble: DockerEnsemble): Promise<void> {
+export async function repairIfStartRefused(server: ServerName, ensemble: DockerEnsemble): Promise<void> {
   if ((await ensemble.awaitServing(server, servingMsMax)) !== "ended") return;
   const member = ensemble.member(server);
   if (await hasForgottenItself(member, ensemble)) {
@@ -195,7 +206,7 @@ export async function repairWhereRefused(server: ServerName, ensemble: DockerEns
   }
   const refusal = knownRefusal(await member.log(logTailLines));
   if (refusal === undefined) return;
-  const serve = await othersServe(server, ensemble);
+  const serve = await awaitOthersServing(server, ensemble);
   const emptied = serve && (await ensemble.inTurn(() => startWithEmptyDisk(member, ensemble)));
   ensemble.repaired({
     server,
@@ -219,7 +230,7 @@ async function startWithEmptyDisk(member: DockerServer, ensemble: DockerEnsemble
 }
 
 /** True if every other voter serves, or will soon. */
-async function othersServe(server: ServerName, ensemble: DockerEnsemble): Promise<boolean> {
+async function awaitOthersServing(server: ServerName, ensemble: DockerEnsemble): Promise<boolean> {
   // The only voter has nobody to fetch its data from.
   if (ensemble.voters.every((other) => other === server)) return false;
   for (let attempt = 0; attempt < rolePollsMax; attempt++) {

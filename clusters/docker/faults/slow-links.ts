@@ -20,7 +20,7 @@ export const slowLinks: Mechanism = {
   // The process, its device and its route belong to the container.
   undo: (member) => [{ step: "remove", container: member.sideContainer }],
   async reconcile(member, inForce, { addressOf }) {
-    const words = wordsOf(member.name, inForce, addressOf);
+    const words = delayArguments(member.name, inForce, addressOf);
     const before = running.get(member);
     if ((before?.words ?? "") === words) return;
     if (before !== undefined) {
@@ -32,7 +32,7 @@ export const slowLinks: Mechanism = {
 };
 
 /** Arguments of the form ADDRESS=MIN-MAX, one for each address. Delays on the same link add up. */
-function wordsOf(
+function delayArguments(
   from: ServerName,
   inForce: readonly Fault[],
   addressOf: (server: ServerName) => string,

@@ -26,14 +26,15 @@ export async function resolveClassPath(
     await copyJars({ ...wanted, artifacts: artifactsOf(previous), alone }, directory, progress);
     for (const artifact of own) rmSync(join(directory, "lib", `${artifact}-${previous}.jar`));
   }
-  const names = readdirSync(join(directory, "lib"));
-  if (names.some((name) => /^(logback-classic|slf4j-log4j12|slf4j-reload4j)-/.test(name))) return;
-  // Some releases name no logger. They get the simple one of the slf4j version with which they were built.
-  const slf4j = names
-    .map((name) => /^slf4j-api-(.*)\.jar$/.exec(name)?.[1])
-    .find((version) => version !== undefined);
-  if (slf4j === undefined) return;
-  await copyJars({ ...wanted, artifacts: [`org.slf4j:slf4j-simple:${slf4j}`] }, directory, progress);
+  const logger = missingLogger(readdirSync(join(directory, "lib")));
+  if (logger !== undefined) await copyJars({ ...wanted, artifacts: [logger] }, directory, progress);
+}
+
+/** Some releases name no logger. They get the simple one of the slf4j version with which they were built. */
+function missingLogger(jars: readonly string[]): string | undefined {
+  if (jars.some((jar) => /^(logback-classic|slf4j-log4j12|slf4j-reload4j)-/.test(jar))) return undefined;
+  const [version] = jars.flatMap((jar) => /^slf4j-api-(.*)\.jar$/.exec(jar)?.[1] ?? []);
+  return version === undefined ? undefined : `org.slf4j:slf4j-simple:${version}`;
 }
 
 /**

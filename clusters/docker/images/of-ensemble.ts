@@ -25,33 +25,27 @@ export async function imagesOf(
   options: DockerClusterOptions,
   progress: ProgressListener,
 ): Promise<Images> {
-  const all = options.servers + (options.observers ?? 0);
-  const { distribution } = options;
-  const image =
-    distribution === undefined ? options.image : await imageOfDistribution(engine, distribution, progress);
-  const given =
-    options.system === undefined
-      ? (image ?? (await imagesOfReleases(engine, options.release ?? "", progress)))
-      : await imageOfSystem(engine, options.system, progress);
-  const list = typeof given === "string" ? [given] : given;
-  const servers = Array.from({ length: all }, (_, i) => list[i % list.length]!);
-  for (const each of new Set(servers)) await requireImage(engine, each, progress);
+  const count = options.servers + (options.observers ?? 0);
+  const chosen = await serverImages(engine, options, progress);
+  const servers = Array.from({ length: count }, (_, i) => chosen[i % chosen.length]!);
+  const distinct = [...new Set(servers)];
+  for (const image of distinct) await requireImage(engine, image, progress);
   const other =
     options.upgradeTo === undefined ? undefined : await imageOfRelease(engine, options.upgradeTo, progress);
-  const ids = await Promise.all(
-    [...new Set(servers)].map(async (each) => (await engine.getImage(each).inspect()).Id),
-  );
+  const ids = await Promise.all(distinct.map(async (image) => (await engine.getImage(image).inspect()).Id));
   return { servers, ids, other, tools: await stageImage(engine, "tools", progress) };
 }
 
-async function imagesOfReleases(
+/** The images that the options name. The servers get them in turn. */
+async function serverImages(
   engine: Engine,
-  release: string | readonly string[],
+  { system, distribution, image, release = [] }: DockerClusterOptions,
   progress: ProgressListener,
 ): Promise<readonly string[]> {
+  if (system !== undefined) return [await imageOfSystem(engine, system, progress)];
+  if (distribution !== undefined) return [await imageOfDistribution(engine, distribution, progress)];
+  if (image !== undefined) return [image].flat();
   const images: string[] = [];
-  for (const each of typeof release === "string" ? [release] : release) {
-    images.push(await imageOfRelease(engine, each, progress));
-  }
+  for (const each of [release].flat()) images.push(await imageOfRelease(engine, each, progress));
   return images;
 }

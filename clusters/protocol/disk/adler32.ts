@@ -1,4 +1,4 @@
-const modulus = 65_521;
+export const adlerModulus = 65_521;
 /** The number of bytes that can be added before the sums exceed 32 bits (zlib's NMAX). */
 const blockBytes = 5_552;
 
@@ -15,8 +15,8 @@ export function adler32(bytes: Uint8Array, start = 1, length: number = bytes.len
       a += bytes[at] as number;
       b += a;
     }
-    a %= modulus;
-    b %= modulus;
+    a %= adlerModulus;
+    b %= adlerModulus;
   }
   return b * 65_536 + a;
 }

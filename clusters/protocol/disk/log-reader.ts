@@ -11,7 +11,7 @@ import {
 } from "../../../model/index.ts";
 import { opCode } from "../codes.ts";
 import { EpochTooLarge, ProtocolError } from "../errors.ts";
-import { adler32 } from "./adler32.ts";
+import { adler32, adlerModulus } from "./adler32.ts";
 import type { ByteSource } from "./byte-source.ts";
 import { readTransaction } from "./transactions.ts";
 
@@ -66,7 +66,10 @@ export function* readLog(
   return yield* readRecords(source, options, (payload, offset) => decode(payload, offset, options.known));
 }
 
-/** Like `readLog`, without decoding the records. */
+/**
+ * Like `readLog`, without decoding the records. It returns runs of consecutive zxids, each with the sum of
+ * its headers' checksums. Runs also break at fixed zxids, so that those of different servers line up.
+ */
 export function skimLog(
   source: ByteSource,
   options: LogReaderOptions = {},
@@ -208,17 +211,14 @@ function frameAt(source: ByteSource, offset: number, recordBytesMax: number): Fr
  * lower half, and their weighted sum in the upper.
  */
 function isPaddedOver(payload: Buffer, start: number, checksum: number, found: number): boolean {
-  const modulus = 65_521;
-  const lost = ((checksum & 0xffff) - (found & 0xffff) + modulus) % modulus;
-  const weighted = ((checksum >>> 16) - (found >>> 16) + modulus) % modulus;
+  const lostByte = ((checksum & 0xffff) - (found & 0xffff) + adlerModulus) % adlerModulus;
+  if (lostByte === 0 || lostByte > 0xff) return false;
+  const lostWeight = ((checksum >>> 16) - (found >>> 16) + adlerModulus) % adlerModulus;
+  // A byte's weight is its distance from the end.
+  const fitsWeight = (at: number): boolean =>
+    (lostByte * (payload.length - at)) % adlerModulus === lostWeight;
   const endsBlock = (at: number): boolean => [0, logHeaderBytes].includes((start + at + 1) % 1024);
-  return (
-    lost > 0 &&
-    lost < 256 &&
-    payload.some(
-      (byte, at) => byte === 0 && (lost * (payload.length - at)) % modulus === weighted && endsBlock(at),
-    )
-  );
+  return payload.some((byte, at) => byte === 0 && fitsWeight(at) && endsBlock(at));
 }
 
 function hexByte(byte: number | undefined): string {
@@ -235,8 +235,9 @@ function decode(payload: Buffer, offset: number, known?: KnownRecords): LoggedTr
     // Servers may log the parts of a failed multi differently (see readTransaction). None of them has an
     // effect.
     const hasFailed = body.type === "multi" && body.transactions.some(({ type }) => type === "error");
-    const own = contentEnd === payload.length ? key : contentKey(payload.subarray(0, contentEnd));
-    const content = hasFailed ? `failed multi ${Object.values(header).join(" ")}` : own;
+    const keyWithoutDigest =
+      contentEnd === payload.length ? key : contentKey(payload.subarray(0, contentEnd));
+    const content = hasFailed ? `failed multi ${Object.values(header).join(" ")}` : keyWithoutDigest;
     const record = {
       transaction,
       content,
@@ -287,8 +288,9 @@ function salvageRecords(
       break;
     }
     const framed = frameAt(source, candidate, recordBytesMax);
-    const record = framed.kind === "record" ? decode(framed.payload, candidate, options.known) : undefined;
-    if (framed.kind !== "record" || record === undefined || record instanceof ProtocolError) continue;
+    if (framed.kind !== "record") continue;
+    const record = decode(framed.payload, candidate, options.known);
+    if (record instanceof ProtocolError) continue;
     records.push(record);
     offset = framed.next;
   }
@@ -314,15 +316,17 @@ function nextCandidate(source: ByteSource, start: number): number | undefined {
     }
     const zeros = block.indexOf(fourZeros);
     if (zeros === -1) {
-      offset += Math.max(1, block.length - 3);
+      offset += Math.max(1, block.length - (fourZeros.length - 1));
       continue;
     }
     if (zeros + checksumBytes > block.length) {
+      // The checksum crosses the end of the block, so the next block begins with it.
       if (zeros === 0) return undefined;
       offset += zeros;
       continue;
     }
     if (block.readUInt32BE(zeros + 4) !== 0) return offset + zeros;
+    // Skips a longer run of zeros, except for its last ones.
     let run = zeros + checksumBytes;
     while (run < block.length && block[run] === 0) run += 1;
     offset += run - (checksumBytes - 1);

@@ -213,29 +213,27 @@ function openLog(path: string, options: ServerDiskOptions): ByteSource {
 
 function readSnapshotFile(path: string, zxid: Zxid, options: ServerDiskOptions): SnapshotFile {
   const nothing = { path, zxid, invalid: undefined, sessions: 0, nodes: 0, newestZxid: 0 };
-  let skipped: Pick<SnapshotFile, "isSkipped"> | undefined;
+  let isSkipped = false;
   try {
     const { size } = statSync(path);
     options.onFile?.(path, size);
     const read = (): Buffer => unpack(path, readFileSync(path), options);
-    if (isSkippedSnapshot(path)) skipped = { isSkipped: true };
-    const content = readSnapshot(read());
-    if (skipped !== undefined) throw new ProtocolError('seal: expected "/" at the end of the file');
-    return content.nodes > (options.nodesMax ?? Infinity)
-      ? { ...nothing, ...content }
-      : {
-          ...nothing,
-          ...content,
-          readTree: () => readSnapshotTree(read(), zxid),
-          readAcls: () => readSnapshotAcls(read()),
-        };
+    isSkipped = isSkippedSnapshot(path);
+    // Even a file that a server skips is read, because its first error says more.
+    const snapshot = { ...nothing, ...readSnapshot(read()) };
+    if (isSkipped) throw new ProtocolError('seal: expected "/" at the end of the file');
+    if (snapshot.nodes > (options.nodesMax ?? Infinity)) return snapshot;
+    return {
+      ...snapshot,
+      readTree: () => readSnapshotTree(read(), zxid),
+      readAcls: () => readSnapshotAcls(read()),
+    };
   } catch (error) {
     const reason = messageOf(error);
     // Damage can also make an epoch that large. Then the zxid in the name is a usual one.
     if (isOwnLimit(error) && !Number.isSafeInteger(zxid)) return { ...nothing, unread: ownLimit };
-    return error instanceof ProtocolError
-      ? { ...nothing, ...skipped, invalid: reason }
-      : { ...nothing, unread: reason };
+    if (!(error instanceof ProtocolError)) return { ...nothing, unread: reason };
+    return isSkipped ? { ...nothing, isSkipped, invalid: reason } : { ...nothing, invalid: reason };
   }
 }
 

@@ -113,6 +113,7 @@ function readAclTable(reader: JuteReader): SnapshotAcls["table"] {
   return new Map(reader.vector("acls", 12, () => [reader.i64("id"), readAcl(reader)] as const));
 }
 
+/** In a snapshot, the root has the path "", the path "/" ends the list, and the ACL id -1 is the open ACL. */
 function* readNodes(
   reader: JuteReader,
   acls = readAclTable(reader),
@@ -121,10 +122,11 @@ function* readNodes(
   const ancestors: string[] = [];
   for (let path = reader.string("path"); path !== "/"; path = reader.string("path")) {
     const slash = path.lastIndexOf("/");
-    const parent = path.slice(0, slash);
-    while (slash !== -1 && ancestors.length > 0 && ancestors.at(-1) !== parent) ancestors.pop();
-    if (slash !== -1 && ancestors.length === 0) {
-      throw new ProtocolError(`path: expected the parent of ${JSON.stringify(path)} before it`);
+    if (slash !== -1) {
+      const parent = path.slice(0, slash);
+      while (ancestors.length > 0 && ancestors.at(-1) !== parent) ancestors.pop();
+      if (ancestors.length === 0)
+        throw new ProtocolError(`path: expected the parent of ${JSON.stringify(path)} before it`);
     }
     ancestors.push(path);
     const data = reader.buffer("data");
