@@ -49,9 +49,8 @@ export class Application {
       },
       processes: { first: 0, step: context.options.workers + 1 },
     });
-    this.#network = await ClientNetwork.open(
-      context.cluster.endpoints?.() ?? new Map(),
-      (server) => new ConnectionDecoder(recording, "the application", server, true),
+    this.#network = await ClientNetwork.open(context.cluster.endpoints?.() ?? new Map(), (server) =>
+      new ConnectionDecoder(recording, "the application", server).expectHandshake(),
     );
     const environment = { ZABCHECK_SERVERS: this.#network.addresses, ZABCHECK_FOLDER: dirname(this.#log) };
     const child = (this.#process = await launchProgram({

@@ -65,9 +65,8 @@ test("a lost reply: the write is applied, and its client cannot know", async () 
   await served.start();
   const creates: string[] = [];
   const recording = new Recording({ record: ({ f, type }) => void (f === "create" && creates.push(type)) });
-  const network = await ClientNetwork.open(
-    served.endpoints(),
-    (server) => new ConnectionDecoder(recording, "c0", server, true),
+  const network = await ClientNetwork.open(served.endpoints(), (server) =>
+    new ConnectionDecoder(recording, "c0", server).expectHandshake(),
   );
   ending.push(
     () => served.stop(),

@@ -86,7 +86,7 @@ export class ProgramClient {
       processes: { first: number, step: context.options.workers + 1 },
     });
     const record = (server: ServerName): ConnectionDecoder =>
-      new ConnectionDecoder(recording, nameOfClient(number), server, true);
+      new ConnectionDecoder(recording, nameOfClient(number), server).expectHandshake();
     const network = await ClientNetwork.open(
       options.endpoints,
       context.cluster.kind === "system" ? undefined : record,

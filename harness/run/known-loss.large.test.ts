@@ -33,7 +33,7 @@ const schedule = [0, 17_000].flatMap((atMs) => [
 async function under(
   release: string,
   workload: string,
-): Promise<{ readonly code: number | null; readonly named: readonly string[] }> {
+): Promise<{ readonly code: number | null; readonly named: readonly string[]; readonly violations: string }> {
   const file = join(results, "schedule.json");
   writeFileSync(file, JSON.stringify(schedule));
   const cluster = ["--cluster", "docker", "--release", release, "--schedule", file];
@@ -42,8 +42,14 @@ async function under(
   expect(stdout, stderr).not.toBe("");
   const { directory } = JSON.parse(stdout) as { directory: string };
   const violated = readManifest(directory).verdicts.filter(({ verdict }) => verdict === "violated");
-  return { code, named: violated.flatMap(({ issues = [] }) => issues.map(({ issue }) => issue)) };
+  return {
+    code,
+    named: violated.flatMap(({ issues = [] }) => issues.map(({ issue }) => issue)),
+    violations: violated.map(({ name, detail }) => `${name}: ${detail}`).join("\n"),
+  };
 }
+
+const onlyKnownDefects = 3;
 
 describe.skipIf(docker.reason !== undefined)(
   docker.title("a defect that loses what is being written"),
@@ -51,9 +57,9 @@ describe.skipIf(docker.reason !== undefined)(
     for (const name of workloadNames) {
       test(`${name}: is found and named on 3.9.3, and not on 3.9.4`, async () => {
         const broken = await under("3.9.3", name);
-        expect(broken.code).toBe(1);
+        expect(broken.code, broken.violations).toBe(onlyKnownDefects);
         expect(broken.named).toContain("ZOOKEEPER-4925");
-        expect(await under("3.9.4", name)).toEqual({ code: 0, named: [] });
+        expect(await under("3.9.4", name)).toEqual({ code: 0, named: [], violations: "" });
       });
     }
   },

@@ -75,9 +75,15 @@ describe("sessions", () => {
   });
 });
 
-largeTest("do not violate anything if they take long to expire", async () => {
-  for (const name of ["lock", "membership", "double-barrier", "sessions"]) {
+largeTest("sessions that take long to expire violate nothing", async () => {
+  const liveness = {
+    lock: "WhoWaitsHolds",
+    membership: "progress",
+    "double-barrier": "progress",
+    sessions: "progress",
+  };
+  for (const [name, check] of Object.entries(liveness)) {
     const { violated, outcome } = await trial(name, { sessionTimeout: "40000ms", faults: "kill", rate: 100 });
-    expect([name, ...violated, outcome("progress")]).toEqual([name, "holds"]);
+    expect([name, ...violated, outcome(check)]).toEqual([name, "holds"]);
   }
 });

@@ -55,8 +55,9 @@ describe("every workload under every fault of the embedded ensemble", () => {
 describe.skipIf(docker.reason !== undefined)(docker.title("every workload against real servers"), () => {
   for (const release of ["3.9.5", "3.4.14"]) {
     for (const name of workloadNames) {
-      test(`${name} on ${release}: every guarantee holds while links are cut and servers killed and paused`, async () => {
-        const cluster = ["--cluster", "docker", "--release", release];
+      test(`${name} on ${release}: nothing new is violated while links are cut and servers killed and paused`, async () => {
+        // Any of these faults may hit a known defect of a stock server.
+        const cluster = ["--cluster", "docker", "--release", release, "--known-defects", "report"];
         const faults = ["--faults", "partition,kill,pause", "--time", "30s", "--seed", "1"];
         const vacuous = await run(name, ...cluster, ...faults);
         expect(vacuous.filter((verdict) => !common.includes(verdict))).toEqual([]);
