@@ -5,7 +5,7 @@
  *   history/    reads a recording into steps: one operation with its outcome
  *   replay/     applies the writes to a tree in the order of their zxids, and compares every response with
  *               it. Unanswered writes are inserted where a response shows their effect
- *   promises/   one file for each guarantee: staleness, the order within a session, lost writes, and so on
+ *   guarantees/ one file for each guarantee: staleness, the order within a session, lost writes, and so on
  *   watches/    computes the events that each watch has to send; `missed-events.ts` finds those that were not
  *               sent
  *   check.ts    runs all checks and makes the verdicts

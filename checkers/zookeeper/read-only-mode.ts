@@ -23,16 +23,18 @@ export function checkReadOnlyMode(events: readonly Event[]): readonly Verdict[] 
     if (sessionEvent?.f !== "connect") continue;
     const { session, server, withoutLeader, lastZxidSeen } = sessionEvent;
     const earlier = suspects.get(session) ?? [];
-    if (withoutLeader === true) accepted++;
-    if (withoutLeader !== true) {
-      for (const suspect of earlier)
-        guarantee.broken({
-          kind: "leaderless-session",
-          details: { server: suspect.server, session },
-          at: suspect.event,
-        });
-      suspects.delete(session);
-    } else if (lastZxidSeen > 0) suspects.set(session, [...earlier, { server, event }]);
+    if (withoutLeader === true) {
+      accepted++;
+      if (lastZxidSeen > 0) suspects.set(session, [...earlier, { server, event }]);
+      continue;
+    }
+    for (const suspect of earlier)
+      guarantee.broken({
+        kind: "leaderless-session",
+        details: { server: suspect.server, session },
+        at: suspect.event,
+      });
+    suspects.delete(session);
   }
   if (accepted === 0) return [];
   guarantee.count("accepted without a leader", accepted);

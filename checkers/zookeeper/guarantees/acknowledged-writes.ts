@@ -26,16 +26,16 @@ export function checkAcknowledgedWrites(history: ZookeeperHistory, lost: readonl
   const counts = { checked: writes, violations: lost.length, "lost everywhere": everywhere.length };
   if (writes === 0 && lost.length === 0)
     return { ...common, verdict: "holds", vacuous: true, detail: "no write was acknowledged", counts };
-  const [first] = everywhere.length > 0 ? everywhere : lost;
+  // The sentence is about the writes that are lost everywhere, if there are any.
+  const gravest = everywhere.length > 0 ? everywhere : lost;
+  const [first] = gravest;
   if (first === undefined) {
     const detail = `no acknowledged write was lost: ${plural(writes, "write")}`;
     return { ...common, verdict: "holds", detail, counts };
   }
 
-  const others = (everywhere.length > 0 ? everywhere : lost)
-    .slice(1)
-    .map((loss) => lossDetails(loss, history));
-  const detail = describeLosses(lossDetails(first, history), others, lost.length - others.length - 1);
+  const others = gravest.slice(1).map((loss) => lossDetails(loss, history));
+  const detail = describeLosses(lossDetails(first, history), others, lost.length - gravest.length);
   const evidence: Json = lost.slice(0, evidenceMax).map((loss) => ({
     write: describeWrite(loss.write),
     zxid: loss.write.exact ? hexZxid(loss.write.zxid) : null,

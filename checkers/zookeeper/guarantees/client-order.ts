@@ -1,7 +1,7 @@
 import type { Zxid } from "../../../model/zxid.ts";
-import { firstAtLeast } from "../../ascending.ts";
 import { blameAll, unknownBlame } from "../../blame.ts";
 import { GuaranteeCheck } from "../../guarantee-check.ts";
+import { LaterWrites } from "../history/later-writes.ts";
 import type { StepVisitor } from "../history/show-steps.ts";
 import { isUnknownSession, type Step } from "../history/steps.ts";
 import type { UnansweredWrite } from "../replay/unanswered-writes.ts";
@@ -52,13 +52,13 @@ export class ClientOrderCheck {
 
   /** Call it after all steps have been seen. */
   checkUnanswered(): void {
-    const byOwner = new Map<string, SessionWrites>();
+    const byOwner = new Map<string, LaterWrites>();
     for (const { candidate, zxid } of this.#happened) {
       const { session, invokedAt } = candidate.step;
       this.guarantee.checked();
       let writes = byOwner.get(session);
       if (writes === undefined)
-        byOwner.set(session, (writes = new SessionWrites(this.#bySession.get(session) ?? [])));
+        byOwner.set(session, (writes = new LaterWrites(this.#bySession.get(session) ?? [])));
       const early = writes.findOvertaking(invokedAt, zxid);
       if (early === undefined) continue;
       this.guarantee.broken({
@@ -76,28 +76,5 @@ export class ClientOrderCheck {
         zxid,
       });
     }
-  }
-}
-
-/** The acknowledged writes of one session, in the order in which it sent them. */
-class SessionWrites {
-  readonly #writes: readonly Step[];
-  readonly #invoked: readonly number[];
-  /** For each write: the least zxid among it and all later ones. */
-  readonly #least: Float64Array;
-
-  constructor(writes: readonly Step[]) {
-    this.#writes = writes;
-    this.#invoked = writes.map((step) => step.invokedAt);
-    this.#least = new Float64Array(writes.length + 1).fill(Infinity);
-    for (let i = writes.length - 1; i >= 0; i--)
-      this.#least[i] = Math.min(this.#least[i + 1] as number, (writes[i] as Step).zxid);
-  }
-
-  /** The first write that was sent after an event but took effect at or before a zxid. */
-  findOvertaking(index: number, zxid: Zxid): Step | undefined {
-    const next = firstAtLeast(this.#invoked, index);
-    if ((this.#least[next] as number) > zxid) return undefined;
-    return this.#writes.find((step, i) => i >= next && step.zxid <= zxid);
   }
 }

@@ -50,11 +50,16 @@ interface LossEvidence {
   isReplaced: boolean;
 }
 
+/**
+ * Goes through the responses in order. Each shows a suspect znode with a Stat, as present, or as absent. That
+ * marks the known writes of this znode as visible or missing on the answering server.
+ */
 class LostWritesSearch {
   readonly #history: ZookeeperHistory;
   readonly #replay: ReplayResult;
   readonly #writes: KnownWrites;
-  readonly #used: ReadonlySet<Step>;
+  /** The unanswered writes that the replay has placed. They cannot explain anything else. */
+  readonly #placedSteps: ReadonlySet<Step>;
   /** Nodes with an unexplained response, and nodes whose lists of children may show them. */
   readonly #paths = new Set<string>();
   readonly #parents = new Set<string>();
@@ -66,7 +71,7 @@ class LostWritesSearch {
     this.#history = history;
     this.#replay = replay;
     this.#writes = writes;
-    this.#used = new Set(replay.happened.map(({ candidate }) => candidate.step));
+    this.#placedSteps = new Set(replay.happened.map(({ candidate }) => candidate.step));
     for (const { step, path } of replay.contradictions) {
       this.#paths.add(path);
       if (path !== step.path && step.op === "getChildren") this.#parents.add(step.path);
@@ -102,10 +107,12 @@ class LostWritesSearch {
     // The znode did not exist before its creation.
     this.#visitAbsent(path, step, beforeInferred(czxid));
     const writes = this.#writes.forPath(path);
+    // Walk back from the response's zxid to the creation of this znode.
     for (let at = this.#writes.countUpTo(path, step.zxid) - 1; at >= 0; at--) {
       const write = writes[at]!;
       if (write.zxid < czxid && write.zxid < mzxid) break;
       if (!write.exact) continue;
+      // The Stat comes from a later write, but its version is not above the one that this write made.
       const isReplaced =
         write.zxid < mzxid &&
         write.czxid === czxid &&
@@ -153,12 +160,8 @@ class LostWritesSearch {
     const since = writes.slice(Math.max(0, created), last + 1);
     const [first] = since as [KnownWrite];
     // A node that is older than the history may disappear by itself.
-    if (
-      first.kind !== "create" ||
-      first.canExpire ||
-      this.#mayHaveUnseenWrite("delete", path, step, first.zxid)
-    )
-      return;
+    const mayVanish = first.kind !== "create" || first.canExpire;
+    if (mayVanish || this.#mayHaveUnseenWrite("delete", path, step, first.zxid)) return;
     for (const write of since) this.#markMissing(write, step);
   }
 
@@ -168,7 +171,7 @@ class LostWritesSearch {
    */
   #mayHaveUnseenWrite(kind: CandidateKind, path: string, step: Step, since: Zxid): boolean {
     const candidates = this.#replay.unanswered.find(kind, path, step.zxid, step.completedAt);
-    return candidates.some((candidate) => !this.#used.has(candidate.step) && candidate.below > since);
+    return candidates.some((candidate) => !this.#placedSteps.has(candidate.step) && candidate.below > since);
   }
 
   #markMissing(write: KnownWrite, step: Step, isReplaced = false): void {

@@ -9,6 +9,7 @@ import { type Contradiction, isPredictable, isServerManaged } from "../replay/st
 import { forEachStat } from "../replay/implied-transactions.ts";
 import type { KnownWrites } from "../replay/known-writes.ts";
 import type { ReplayResult } from "../replay/replay.ts";
+import { noWitness } from "../replay/state.ts";
 import { SuspectServers } from "../replay/suspects.ts";
 import type { WritesByZxid } from "../replay/writes-by-zxid.ts";
 import { referTo } from "./describe.ts";
@@ -30,12 +31,15 @@ export function reportReplay(
   for (const found of contradictions) {
     const { step, path, witness, isDoubtful } = found;
     const contradiction = { ...found, because: found.because ?? lastWriteOf(found, known, history) };
-    const witnesses = witness === -1 ? [] : [history.events.at(witness).server];
-    const observation: BrokenGuarantee = unwritten.delete(keyOf(found))
+    const witnesses = witness === noWitness ? [] : [history.events.at(witness).server];
+    const showsUnwrittenData = unwritten.delete(keyOf(found));
+    const observation: BrokenGuarantee = showsUnwrittenData
       ? asKind("unwritten-data", reportContradiction(contradiction))
       : {
           ...reportContradiction(contradiction),
-          blame: step.isWrite ? unknownBlame : blameOneOf([step.server, ...witnesses, ...suspects.of(path)]),
+          blame: step.isWrite
+            ? unknownBlame
+            : blameOneOf([step.server, ...witnesses, ...suspects.forPath(path)]),
           doubt: isDoubtful ? { attempts } : undefined,
         };
     for (const guarantee of selectChecks(contradiction, guarantees, shown)) guarantee.broken(observation);
@@ -52,7 +56,7 @@ export function reportReplay(
       kind: "unrequested-change",
       details: { shownBy: at.place, zxid, path, type },
       at,
-      blame: blameOneOf([at.read().server, ...suspects.of(path)]),
+      blame: blameOneOf([at.read().server, ...suspects.forPath(path)]),
       path,
       zxid,
       doubt: isDoubtful ? { attempts } : undefined,
@@ -133,8 +137,9 @@ function selectChecks(
   shown: ReadonlyMap<Zxid, ReadonlySet<string>>,
 ): GuaranteeCheck[] {
   const broken = [step.isWrite ? all.writes : all.reads];
-  const others = because?.op === "multi" ? [...(shown.get(because.zxid) ?? [])] : [];
-  if (step.op === "multi" || others.some((other) => other !== path)) broken.push(all.multi);
+  // A multi is not atomic if this part of it is missing, and a read has shown another part.
+  const shownParts = because?.op === "multi" ? [...(shown.get(because.zxid) ?? [])] : [];
+  if (step.op === "multi" || shownParts.some((other) => other !== path)) broken.push(all.multi);
   if (ephemeralOwner !== undefined) broken.push(all.ephemerals);
   return broken;
 }

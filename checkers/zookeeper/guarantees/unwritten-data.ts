@@ -38,12 +38,14 @@ export function findUnwrittenData({
   return steps.flatMap((step) => {
     const { path, stat, dataRead, children = [] } = step;
     // Servers write below /zookeeper themselves, and older znodes have writes from before the history.
-    const since = dataRead === undefined ? stat?.czxid : stat?.mzxid;
-    const isCovered = since === undefined ? (createdAt.get(path) ?? Infinity) <= step.zxid : since >= floor;
-    if (!isCovered || path.startsWith("/zookeeper/")) return [];
+    const writtenAt = dataRead === undefined ? stat?.czxid : stat?.mzxid;
+    const isWithinHistory =
+      writtenAt === undefined ? (createdAt.get(path) ?? Infinity) <= step.zxid : writtenAt >= floor;
+    if (!isWithinHistory || path.startsWith("/zookeeper/")) return [];
     if (dataRead !== undefined) {
       // A server sets data and mzxid together, so the transaction that the Stat names must have these data.
-      const named = new WrittenData(acknowledged.get(stat?.mzxid ?? -1)?.flatMap(requestsOf) ?? []).at(path);
+      const namedWrites = (stat && acknowledged.get(stat.mzxid)) ?? [];
+      const named = new WrittenData(namedWrites.flatMap(requestsOf)).at(path);
       const candidates = named.length > 0 ? named : written.at(path);
       return candidates.some((data) => data.has(dataRead ?? "")) ? [] : [{ step, path }];
     }

@@ -19,6 +19,7 @@ export function* inOrderOfEvents(
   { answered, otherResponses, watches, sessions }: ZookeeperHistory,
   invoked: readonly Step[] = [],
 ): Generator<HistoryMoment> {
+  // Sorted backwards, so that `pop` gives the next one to merge with the responses.
   const others: HistoryMoment[] = [
     ...invoked.map((step) => ({ index: step.invokedAt, invoked: step })),
     ...otherResponses.map((other) => ({ index: other.index, other })),

@@ -57,6 +57,7 @@ export class StepReader {
   }
 
   take(event: Event): void {
+    // The rules call `#createStep` for an invocation, and return that step with its completion.
     const step = this.#rules.check(event);
     if (step !== undefined) {
       step.complete(event, this.#paths);
@@ -67,12 +68,8 @@ export class StepReader {
     const watch = parseWatchEvent(event);
     const sessionEvent = parseSessionEvent(event);
     if (watch !== undefined) this.#watches.push({ ...watch, index, server });
-    if (
-      sessionEvent !== undefined &&
-      sessionEvent.f !== "connect-failed" &&
-      sessionEvent.f !== "wrong-password"
-    )
-      this.#sessions.push({ index, event: sessionEvent });
+    const isOnlyAttempt = sessionEvent?.f === "connect-failed" || sessionEvent?.f === "wrong-password";
+    if (sessionEvent !== undefined && !isOnlyAttempt) this.#sessions.push({ index, event: sessionEvent });
     if (zxid > 0 && isResponse(event) && isUncheckedRead(f))
       this.#otherResponses.push({ index, f, session, server, zxid });
   }
@@ -155,8 +152,8 @@ function markSyncedReads(steps: readonly Step[]): void {
 function syncBefore(sync: Step | undefined, { invokedAt, process, server }: Step): number | undefined {
   if (sync === undefined) return undefined;
   // A connection answers in order, so a pipelined read need not wait for the response to its sync.
-  if (server !== "" && sync.server === server && sync.completedAt > invokedAt) return sync.invokedAt;
-  if (sync.completedAt > invokedAt) return undefined;
+  const isPipelined = sync.completedAt > invokedAt;
+  if (isPipelined) return server !== "" && sync.server === server ? sync.invokedAt : undefined;
   const sameServer = server === "" || sync.server === "" || sync.server === server;
   return sameServer && sync.process === process ? sync.invokedAt : undefined;
 }

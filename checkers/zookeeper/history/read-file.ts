@@ -7,8 +7,8 @@ import { StepReader } from "./read-events.ts";
 import type { ZookeeperHistory } from "./zookeeper-history.ts";
 
 /*
- * HOW A MILLION OPERATIONS ARE Checked. A step holds only what checks use. Its events stay in the file, and
- * only the few that a verdict shows are read again (`filed-events.ts`).
+ * A history can have millions of operations, so a step holds only what checks use. Its events stay in the
+ * file, and only the few that a verdict shows are read again (`filed-events.ts`).
  */
 
 /** A history whose events stay in the file. */

@@ -25,6 +25,9 @@ const neverCompleted: number = 2 ** 31 - 1;
 /**
  * One operation of a client: an invocation and its outcome. A step holds only what checks use. The history
  * keeps the events, which are read again when they are shown.
+ *
+ * A history has millions of steps. To keep them small, values that exclude each other share a private field,
+ * and booleans are bits. The getters hide that.
  */
 export class Step {
   readonly kind: OperationKind;
@@ -55,8 +58,11 @@ export class Step {
   #errorOrCreatedPath = "";
   /** The names that a getChildren returned, or the results of a multi's parts. */
   #childrenOrResults: readonly string[] | readonly SubResult[] | undefined = undefined;
+  /** Bits of `flags`. */
   #flags = 0;
-  readonly #seen: SeenPath;
+  /** The request's path, shared with the other steps on it. */
+  readonly #seenPath: SeenPath;
+  /** Kept only if the fields above do not describe the request completely. */
   readonly #request: JsonObject | undefined;
   readonly #events: RecordedEvents;
 
@@ -69,7 +75,7 @@ export class Step {
     const asksForWatch = watch === true || op === "addWatch" || op === "setWatches";
     this.kind = kind;
     this.process = process;
-    this.#seen = paths.intern(typeof path === "string" ? path : "");
+    this.#seenPath = paths.intern(typeof path === "string" ? path : "");
     this.data = op === "create" || op === "setData" ? (data as string | null) : undefined;
     this.version = typeof version === "number" ? version : -1;
     this.mode = op === "create" ? (mode as CreateMode) : undefined;
@@ -97,7 +103,7 @@ export class Step {
     const { path, data, stat, children, results } = fieldsOf(completion.value) as ZnodeResult;
     if (op === "multi") this.#childrenOrResults = results;
     if (this.outcome === "ok") {
-      const seen = op === "create" ? paths.intern(path!) : this.#seen;
+      const seen = op === "create" ? paths.intern(path!) : this.#seenPath;
       if (op === "create") this.#errorOrCreatedPath = seen.path;
       else if (op === "getData") this.data = data;
       else if (op === "getChildren") this.#childrenOrResults = children;
@@ -137,7 +143,7 @@ export class Step {
 
   /** The path in the request; "" if there is none. */
   get path(): string {
-    return this.#seen.path;
+    return this.#seenPath.path;
   }
 
   /** True if it sets a watch. */

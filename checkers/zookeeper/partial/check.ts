@@ -90,6 +90,16 @@ function mergeVerdicts(verdicts: readonly Verdict[]): Verdict {
     : first;
 }
 
+/** The number of transactions from the lowest to the highest of these zxids, summed over the epochs. */
+function countSpanned(responses: readonly { readonly zxid: Zxid }[]): number {
+  const ranges = new Map<number, { from: Zxid; to: Zxid }>();
+  for (const { zxid } of responses) {
+    const { from, to } = ranges.get(epochOf(zxid)) ?? { from: zxid, to: zxid };
+    ranges.set(epochOf(zxid), { from: Math.min(from, zxid), to: Math.max(to, zxid) });
+  }
+  return [...ranges.values()].reduce((sum, { from, to }) => sum + to - from + 1, 0);
+}
+
 function coverageVerdict(
   { steps, answered, sessions, others }: ZookeeperHistory,
   facts: HistoryFacts,
@@ -97,13 +107,8 @@ function coverageVerdict(
 ): Verdict {
   const logged = options.logged?.length ?? 0;
   const hasOneClock = options.hasOneClock || options.clockErrorMs !== undefined;
-  const ranges = new Map<number, readonly [Zxid, Zxid]>();
-  const written = new Set<Zxid>();
-  for (const { zxid, hasPosition } of answered.filter((step) => counterOf(step.zxid) > 0 && step.zxid > 0)) {
-    const [from, to] = ranges.get(epochOf(zxid)) ?? [zxid, zxid];
-    ranges.set(epochOf(zxid), [Math.min(from, zxid), Math.max(to, zxid)]);
-    if (hasPosition) written.add(zxid);
-  }
+  const inTransactions = answered.filter(({ zxid }) => zxid > 0 && counterOf(zxid) > 0);
+  const written = new Set(inTransactions.filter(({ hasPosition }) => hasPosition).map(({ zxid }) => zxid));
 
   const counts = {
     servers: new Set(steps.map(({ server }) => server)).size,
@@ -111,25 +116,24 @@ function coverageVerdict(
     unanswered: steps.length - answered.length,
     "not checked": [...others.values()].reduce((sum, count) => sum + count, 0),
     gaps: sessions.filter(({ event }) => event.f === "disconnect" && event.reason === missingPackets).length,
-    transactions: [...ranges.values()].reduce((sum, [from, to]) => sum + to - from + 1, 0),
+    transactions: countSpanned(inTransactions),
     written: written.size,
     known: facts.known,
   };
 
   const share = Math.floor((100 * counts.written) / Math.max(1, counts.transactions));
-  const detail = [
+  const sentences = [
     `The history is partial: ${plural(counts.answered, "response")} from ${plural(counts.servers, "server")}, with ${plural(counts.gaps, "gap")}.`,
     `The zxids span ${plural(counts.transactions, "transaction")}; the history has the requests of ${share} % of them${logged === 0 ? "" : `, and the log has ${logged} transactions`}.`,
-    ...(counts["not checked"] === 0 ? [] : [`${counts["not checked"]} operations are not checked.`]),
-    ...(hasOneClock
-      ? []
-      : ["The servers' clocks may differ, so real-time order between servers is not checked."]),
-  ].join(" ");
+  ];
+  if (counts["not checked"] > 0) sentences.push(`${counts["not checked"]} operations are not checked.`);
+  if (!hasOneClock)
+    sentences.push("The servers' clocks may differ, so real-time order between servers is not checked.");
   return {
     name: "coverage",
     meaning: "The history shows enough to check something.",
     verdict: answered.length === 0 ? "unknown" : "holds",
-    detail,
+    detail: sentences.join(" "),
     findings: [],
     coverage: { examined: answered.length, skipped: counts["not checked"] },
     counts,

@@ -9,14 +9,8 @@ import type { RuleReport, ChangeReference } from "../../sentences/index.ts";
 import { responseIn } from "../history/operation-kinds.ts";
 import { Step } from "../history/steps.ts";
 import { referTo } from "../guarantees/describe.ts";
-import {
-  HistoryFacts,
-  type KnownChange,
-  PathFacts,
-  type Presence,
-  type SeenStat,
-  changeAfter,
-} from "./facts.ts";
+import type { HistoryFacts } from "./facts.ts";
+import { type KnownChange, type PathFacts, type Presence, type SeenStat, changeAfter } from "./path-facts.ts";
 
 /** A change as the details of a finding name it. */
 export function referToChange({ type, after, zxid, shownBy }: KnownChange): ChangeReference {
@@ -47,6 +41,7 @@ export function checkFacts(facts: HistoryFacts, writes: readonly Step[]): Guaran
  * In a multi that succeeds, a setData makes the version after the one that it or an earlier part has named.
  */
 function checkMulti(step: Step, guarantee: GuaranteeCheck): void {
+  // By path: the version that the parts so far require the znode to have.
   const versions = new Map<string, number>();
   for (const [at, part] of step.operations.entries()) {
     const { path } = part;
@@ -77,6 +72,7 @@ function blameShown(...shownBy: readonly (EventReference | undefined)[]): Blame 
   return blameFor(wrong!, ...others);
 }
 
+/** A change that a response shows must be part of its transaction, if all of that transaction is known. */
 function checkChanges(
   path: string,
   { changes, childChanges }: PathFacts,
@@ -238,6 +234,7 @@ function checkPresences(
     const first = firstThat(changes.length, (index) => changes[index]!.zxid > after);
     for (let at = first; (changes[at]?.zxid ?? Infinity) <= upTo; at++)
       if (changes[at]!.type !== "data") return true;
+    // A later Stat of the parent can show that no child was created or deleted since `after`.
     const parentStat = firstSightingFrom(parent?.sightings ?? [], upTo + 1);
     const isParentUnchanged =
       parentStat !== undefined && parentStat.stat.czxid <= after && parentStat.stat.pzxid <= after;

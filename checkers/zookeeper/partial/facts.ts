@@ -10,123 +10,14 @@ import {
   permission,
 } from "../../../model/sequential/znodes/index.ts";
 import { type Zxid, epochOf } from "../../../model/zxid.ts";
-import { firstAtLeast, firstThat } from "../../ascending.ts";
-import { groupBy } from "../../group-by.ts";
+import { firstAtLeast } from "../../ascending.ts";
 import { EventReference } from "../../recorded-events.ts";
 import { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { isServerManaged } from "../replay/step-replayer.ts";
 import { type ChangeType, forEachStat } from "../replay/implied-transactions.ts";
 import { changeByEvent } from "../watches/watch-kinds.ts";
-
-/** Something that a transaction did to a znode. */
-export interface KnownChange {
-  readonly zxid: Zxid;
-  readonly type: ChangeType;
-  /**
-   * If only two responses that differ show the change: the zxid of the first. Then `zxid` is that of the
-   * second.
-   */
-  readonly after?: Zxid;
-  /** How often its transaction made it, if all of that transaction is known. A multi can repeat a change. */
-  times?: number | undefined;
-  /** The event that shows it; undefined if only a log does. */
-  readonly shownBy: EventReference | undefined;
-}
-
-/** A response that says whether a znode exists. */
-export interface Presence {
-  readonly zxid: Zxid;
-  readonly exists: boolean;
-  readonly shownBy: EventReference | undefined;
-}
-
-/** A Stat in a response. */
-export interface SeenStat {
-  readonly stat: Stat;
-  readonly step: Step;
-}
-
-/** The zxids at which one znode may have held its path: from `from`, and before `to`. */
-export interface Lifetime {
-  readonly from: Zxid;
-  readonly to: Zxid;
-}
-
-/** All that is known about one path. Each list is in the order of the zxids. */
-export class PathFacts {
-  /** Of the znode itself. */
-  readonly changes: KnownChange[] = [];
-  readonly childChanges: KnownChange[] = [];
-  readonly presences: Presence[] = [];
-  readonly sightings: SeenStat[] = [];
-  /** The responses to getChildren. */
-  readonly lists: Step[] = [];
-  #undated: { readonly data: readonly KnownChange[]; readonly children: readonly KnownChange[] } | undefined;
-  /** The zxids of the creations and deletions. */
-  #lifetimeBounds: readonly Zxid[] | undefined;
-
-  /** The lifetime of the znode that a change is about. Call it when all facts are collected. */
-  lifetimeAt({ type, zxid, after }: KnownChange): Lifetime {
-    this.#lifetimeBounds ??= this.changes
-      .filter((change) => change.type !== "data")
-      .map((change) => change.zxid);
-    const aliveAt = after ?? (type === "deleted" ? zxid - 1 : zxid);
-    const next = firstAtLeast(this.#lifetimeBounds, aliveAt + 1);
-    return { from: this.#lifetimeBounds[next - 1] ?? 0, to: this.#lifetimeBounds[next] ?? Infinity };
-  }
-
-  /**
-   * The changes that answers show although no zxid is known for them. Call it when all facts are collected.
-   */
-  undated(kind: "data" | "children"): readonly KnownChange[] {
-    if (this.#undated !== undefined) return this.#undated[kind];
-    const { presences, lists } = this;
-    const deletions = this.changes.filter(({ type }) => type === "deleted");
-    const isUndated = (known: readonly KnownChange[], { after = 0, zxid }: KnownChange): boolean =>
-      after < zxid && (changeAfter(known, after)?.zxid ?? Infinity) > zxid;
-    this.#undated = {
-      data: deletionsBetween(presences).filter((change) => isUndated(deletions, change)),
-      children: changesBetween(lists).filter((change) => isUndated(this.childChanges, change)),
-    };
-    return this.#undated[kind];
-  }
-}
-
-/** A znode that is present and then absent was deleted in between. */
-function deletionsBetween(presences: readonly Presence[]): KnownChange[] {
-  return presences.flatMap(({ exists, zxid, shownBy }, index): KnownChange[] => {
-    const previous = presences[index - 1];
-    if (exists || previous?.exists !== true) return [];
-    return [{ type: "deleted", after: previous.zxid, zxid, shownBy }];
-  });
-}
-
-/** If two consecutive lists differ, the children changed in between. */
-function changesBetween(lists: readonly Step[]): KnownChange[] {
-  return lists.flatMap(({ children = [], zxid, reply }, index): KnownChange[] => {
-    const before = new Set(lists[index - 1]?.children ?? children);
-    if (before.size === children.length && children.every((name) => before.has(name))) return [];
-    return [{ type: "children", after: lists[index - 1]!.zxid, zxid, shownBy: reply }];
-  });
-}
-
-/** The first of the changes that come after a zxid. */
-export function changeAfter(changes: readonly KnownChange[], zxid: Zxid): KnownChange | undefined {
-  return changes[firstThat(changes.length, (at) => changes[at]!.zxid > zxid)];
-}
-
-/** Gives each change the sum of the times of all entries for that change. */
-function addUpTimes(changes: readonly KnownChange[]): void {
-  for (let from = 0, to = 1; from < changes.length; from = to++) {
-    while (changes[to]?.zxid === changes[from]!.zxid) to++;
-    if (to - from === 1) continue;
-    for (const same of groupBy(changes.slice(from, to), ({ type }) => type).values()) {
-      const sum = same.reduce((before, { times = 0 }) => before + times, 0);
-      for (const change of same) change.times = sum;
-    }
-  }
-}
+import { type KnownChange, PathFacts } from "./path-facts.ts";
 
 type SingleWrite = Exclude<WriteRequest, { op: "multi" | "reconfig" | "closeSession" }>;
 
@@ -141,6 +32,9 @@ const changeByBody: { readonly [type in TransactionBody["type"]]?: ChangeType } 
 /**
  * Collects the facts of a history by path: each Stat, write and watch event says something about one znode at
  * one zxid.
+ *
+ * A transaction is *fully known* if the history has its request, or a log has its record. Then it is also
+ * known what it did not do. Of other transactions, a Stat or a watch event reveals single changes.
  */
 export class HistoryFacts {
   readonly byPath: Map<string, PathFacts> = new Map();
@@ -152,7 +46,8 @@ export class HistoryFacts {
   /** The creations whose ACL is known to let everybody read, as "zxid path". */
   readonly #openlyCreated = new Set<string>();
   readonly #withNewAcl = new Set<string>();
-  #loggedRange: readonly [Zxid, Zxid] = [Infinity, -Infinity];
+  /** The zxids between which the log shows every change. It is empty at first. */
+  #loggedRange = { from: Infinity, to: -Infinity };
 
   /** `logged` are committed transactions from a server's log. */
   constructor({ answered, open, watches, events }: ZookeeperHistory, logged: readonly Transaction[]) {
@@ -168,13 +63,7 @@ export class HistoryFacts {
         this.#addChange(path, { zxid, type: change, shownBy: new EventReference(events, index) });
     }
 
-    for (const facts of this.byPath.values()) {
-      for (const list of [facts.changes, facts.childChanges, facts.presences, facts.lists])
-        list.sort((a, b) => a.zxid - b.zxid);
-      addUpTimes(facts.changes);
-      addUpTimes(facts.childChanges);
-      facts.sightings.sort((a, b) => a.step.zxid - b.step.zxid);
-    }
+    for (const facts of this.byPath.values()) facts.sort();
     this.#fullyKnownSorted = Float64Array.from(this.#fullyKnown).sort();
   }
 
@@ -210,15 +99,15 @@ export class HistoryFacts {
 
   /** True if every transaction after one zxid and up to the other is known. */
   knowsAll(after: Zxid, upTo: Zxid): boolean {
+    // Only a log shows where an epoch ends.
+    if (epochOf(after) !== epochOf(upTo)) return this.#isLogged(after) && this.#isLogged(upTo);
     const count =
       firstAtLeast(this.#fullyKnownSorted, upTo + 1) - firstAtLeast(this.#fullyKnownSorted, after + 1);
-    return epochOf(after) === epochOf(upTo)
-      ? count === upTo - after
-      : this.#isLogged(after) && this.#isLogged(upTo);
+    return count === upTo - after;
   }
 
   #isLogged(zxid: Zxid): boolean {
-    return this.#loggedRange[0] <= zxid && zxid <= this.#loggedRange[1];
+    return this.#loggedRange.from <= zxid && zxid <= this.#loggedRange.to;
   }
 
   #factsFor(path: string): PathFacts {
@@ -227,6 +116,7 @@ export class HistoryFacts {
     return facts;
   }
 
+  /** Adds a change, or merges it with an equal last one. A creation or deletion also changes the parent. */
   #addChange(path: string, change: KnownChange): void {
     const { changes, childChanges } = this.#factsFor(path);
     const list = change.type === "children" ? childChanges : changes;
@@ -245,7 +135,7 @@ export class HistoryFacts {
     changes: readonly (readonly [ChangeType, string])[],
     shownBy: EventReference | undefined,
   ): void {
-    // If a log disagrees with a response, the response is the one to be refuted.
+    // If the log has this transaction already, a response adds no `times`, so that `rulesOut` can refute it.
     const times = this.#fullyKnown.has(zxid) ? undefined : 1;
     this.#fullyKnown.add(zxid);
     for (const [type, path] of changes) {
@@ -260,10 +150,10 @@ export class HistoryFacts {
   }
 
   #addLogged({ header: { zxid }, body }: Transaction): void {
-    const [from, to] = this.#loggedRange;
+    const { from, to } = this.#loggedRange;
     // Before 3.6, the end of a session does not list its znodes. So the fully known range begins again.
     const isUnlisted = body.type === "closeSession" && body.paths === null;
-    this.#loggedRange = [isUnlisted ? zxid : Math.min(from, zxid), Math.max(to, zxid)];
+    this.#loggedRange = { from: isUnlisted ? zxid : Math.min(from, zxid), to: Math.max(to, zxid) };
     if (body.type === "closeSession") {
       if (body.paths !== null)
         this.#addTransaction(

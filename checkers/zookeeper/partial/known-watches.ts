@@ -9,54 +9,15 @@ import type { OtherResponse, WatchStep, ZookeeperHistory } from "../history/zook
 import { referTo } from "../guarantees/describe.ts";
 import { eventByChange, confirmsWatches, pathsUpwards, watchesOf } from "../watches/watch-kinds.ts";
 import { referToChange } from "./contradictions.ts";
-import { type HistoryFacts, type KnownChange, type Lifetime, PathFacts, changeAfter } from "./facts.ts";
+import {
+  ConnectionWatches,
+  type ExpectedEvent,
+  type PersistentWatch,
+  kindsEndedBy,
+} from "./connection-watches.ts";
+import type { HistoryFacts } from "./facts.ts";
+import { type Lifetime, PathFacts, changeAfter } from "./path-facts.ts";
 import { placeOfEvent } from "../../event-names.ts";
-
-/** A known change that a watch has to report. */
-interface ExpectedEvent {
-  readonly step: Step;
-  readonly path: string;
-  readonly change: KnownChange;
-}
-
-/** The changes that a persistent watch has to report, in order, and how many of them are past. */
-interface PersistentWatch {
-  readonly expected: readonly ExpectedEvent[];
-  next: number;
-}
-
-/** What is known of the watches of one connection. Its keys are "data PATH" and "children PATH". */
-class ConnectionWatches {
-  /** True if the history includes the handshake, and therefore all watches of the connection. */
-  readonly hasHandshake: boolean;
-  readonly expected = new Map<string, ExpectedEvent>();
-  /** The least zxid in `expected`, or a smaller one. */
-  firstExpected: Zxid = Infinity;
-  /** By path. */
-  readonly persistentWatches = new Map<string, PersistentWatch>();
-  /** The one-shot watches that may be set. */
-  readonly armed = new Set<string>();
-  /** The paths that may have a persistent watch. */
-  readonly persistentPaths = new Set<string>();
-  /** The zxids of the events since the last response, by "type path"; -1 if the server sends none. */
-  readonly received = new Map<string, Zxid[]>();
-  /** By "type path": the zxid of the last such event; Infinity if the server sends none. */
-  readonly lastEvent = new Map<string, Zxid>();
-  /** The watches of requests without a response yet, with the number of these requests. */
-  readonly requested = new Map<string, number>();
-  /** The path of the last event, if it was a deletion that ended both a data watch and a child watch. */
-  endedBoth: string | undefined;
-
-  constructor(isWhole: boolean) {
-    this.hasHandshake = isWhole;
-  }
-
-  /** Stops expecting events for the path, because its watches may be gone. */
-  forget(path: string): void {
-    for (const kind of ["data", "children"]) this.expected.delete(`${kind} ${path}`);
-    this.persistentWatches.delete(path);
-  }
-}
 
 /**
  * Finds watches that stayed silent although their connection got a response from after a known change, and
@@ -67,6 +28,10 @@ export function checkKnownWatches(history: ZookeeperHistory, facts: HistoryFacts
   return new KnownWatches(history, facts).check();
 }
 
+/**
+ * Goes through the history in order. When a response confirms a watch, the facts say which later changes it
+ * has to report. Each event meets such an expectation, and each response reports those that are overdue.
+ */
 class KnownWatches {
   readonly #guarantee = new GuaranteeCheck(
     "watches",
@@ -108,7 +73,7 @@ class KnownWatches {
 
   #restart(session: string, server: string, isConnect: boolean): void {
     const before = this.#connectionFor(session, server);
-    const connection = new ConnectionWatches(isConnect);
+    const connection = new ConnectionWatches({ hasHandshake: isConnect });
     this.#connections.set(`${session} ${server}`, connection);
     if (!isConnect || before.hasHandshake) return;
     // A client may send requests before its handshake is answered.
@@ -117,9 +82,12 @@ class KnownWatches {
   }
 
   #connectionFor(session: string, server: string): ConnectionWatches {
-    let connection = this.#connections.get(`${session} ${server}`);
-    if (connection === undefined)
-      this.#connections.set(`${session} ${server}`, (connection = new ConnectionWatches(false)));
+    const key = `${session} ${server}`;
+    let connection = this.#connections.get(key);
+    if (connection === undefined) {
+      connection = new ConnectionWatches({ hasHandshake: false });
+      this.#connections.set(key, connection);
+    }
     return connection;
   }
 
@@ -136,32 +104,23 @@ class KnownWatches {
     }
   }
 
-  #onEvent(connection: ConnectionWatches, { type, path, index, zxid }: WatchStep): void {
+  #onEvent(connection: ConnectionWatches, event: WatchStep): void {
+    const { type, path, index } = event;
     const keys = kindsEndedBy(type).map((kind) => `${kind} ${path}`);
     const isExplained =
       keys.some((key) => connection.armed.has(key) || connection.requested.has(key)) ||
       pathsUpwards(path).some((above) => connection.persistentPaths.has(above));
+    const repeatsDeletion = type === "NodeDeleted" && connection.endedBoth === path;
     if (connection.hasHandshake && keys.length > 0 && !isExplained)
       this.#guarantee.broken({
-        kind:
-          type === "NodeDeleted" && connection.endedBoth === path
-            ? "wrong-child-watch"
-            : "unexpected-watch-event",
+        kind: repeatsDeletion ? "wrong-child-watch" : "unexpected-watch-event",
         details: { case: "unwatched-event", event: placeOfEvent(this.#history.events.at(index)), type, path },
         at: new EventReference(this.#history.events, index),
         path,
       });
     if (connection.hasHandshake || keys.some((key) => connection.expected.has(key)))
       this.#guarantee.checked();
-
-    connection.endedBoth = keys.filter((key) => connection.armed.has(key)).length === 2 ? path : undefined;
-    for (const key of keys) connection.expected.delete(key);
-    for (const key of keys) connection.armed.delete(key);
-    const key = `${type} ${path}`;
-    const zxids = connection.received.get(key);
-    if (zxids === undefined) connection.received.set(key, [zxid]);
-    else zxids.push(zxid);
-    connection.lastEvent.set(key, zxid > 0 ? zxid : Infinity);
+    connection.receive(event, keys);
   }
 
   #onReply(step: Step): void {
@@ -170,28 +129,32 @@ class KnownWatches {
     // A server removes the watches of a session before it deletes its znodes.
     if (zxid > 0 && op !== "closeSession")
       this.#reportMissedEvents(connection, { index: step.completedAt, f: op, zxid });
-    const confirmed = confirmsWatches(step) ? watchesOf(step) : [];
     if (op === "removeWatches") connection.forget(path);
-    for (const { kinds, path: watched, list } of confirmed) {
+    if (confirmsWatches(step)) this.#setWatches(connection, step);
+    this.#countRequest(step, -1);
+    if (zxid > 0) connection.received.clear();
+  }
+
+  #setWatches(connection: ConnectionWatches, step: Step): void {
+    for (const { kinds, path: watched, list } of watchesOf(step)) {
       const [kind] = kinds;
       const isOneShot = kind === "data" || kind === "children";
       if (isOneShot) connection.armed.add(`${kind} ${watched}`);
       if (!this.#modesCoexist) {
-        // Within setWatches too, where the persistent watches come last.
+        // The new watch replaces one of the other mode. Within setWatches, the persistent ones come last.
         if (isOneShot) connection.persistentWatches.delete(watched);
         else connection.forget(watched);
       }
-      if (zxid <= 0) continue;
+      if (step.zxid <= 0) continue;
+
       // An old server reports the changes that setWatches finds with the mode that the path had last.
-      if (!isOneShot && (this.#modesCoexist || list === undefined))
-        connection.persistentWatches.set(
-          watched,
-          this.#createPersistentWatch(step, watched, kind === "recursive"),
-        );
-      else if (isOneShot) this.#expectOneShotEvent(connection, step, kind, watched);
+      const isRestoredOnOldServer = !this.#modesCoexist && list !== undefined;
+      if (isOneShot) this.#expectOneShotEvent(connection, step, kind, watched);
+      else if (!isRestoredOnOldServer) {
+        const watch = this.#createPersistentWatch(step, watched, kind === "recursive");
+        connection.persistentWatches.set(watched, watch);
+      }
     }
-    this.#countRequest(step, -1);
-    if (zxid > 0) connection.received.clear();
   }
 
   /** A reply must follow the events of all changes up to its zxid. */
@@ -215,24 +178,7 @@ class KnownWatches {
         path,
         zxid: change.zxid,
       });
-
-    if (connection.firstExpected <= zxid) {
-      connection.firstExpected = Infinity;
-      for (const [key, expected] of connection.expected) {
-        if (expected.change.zxid > zxid)
-          connection.firstExpected = Math.min(connection.firstExpected, expected.change.zxid);
-        else if (connection.expected.delete(key)) report(expected);
-      }
-    }
-
-    for (const watch of connection.persistentWatches.values()) {
-      // One event serves all watches of a connection.
-      const unmatched = new Map<string, Zxid[]>();
-      while ((watch.expected[watch.next]?.change.zxid ?? Infinity) <= zxid) {
-        const expected = watch.expected[watch.next++]!;
-        if (!consumeEvent(connection, expected, unmatched)) report(expected);
-      }
-    }
+    connection.settleUpTo(zxid, report);
   }
 
   /** A one-shot watch must report the first known change after the reply that set it. */
@@ -264,8 +210,7 @@ class KnownWatches {
 
     if (this.#mayBeHidden(step, path, facts.lifetimeAt(change)))
       return this.#guarantee.notChecked("an ACL may hide them");
-    connection.expected.set(key, { step, path, change });
-    connection.firstExpected = Math.min(connection.firstExpected, change.zxid);
+    connection.expectOneShot(key, { step, path, change });
   }
 
   /** A persistent watch must report every later known change that no ACL can hide. */
@@ -276,25 +221,30 @@ class KnownWatches {
           (path) => path === watched || path.startsWith(watched === "/" ? watched : `${watched}/`),
         )
       : [watched];
-    const expected = paths.flatMap((path) => {
-      const facts = byPath.get(path) ?? new PathFacts();
-      const later = [
-        ...facts.changes,
-        ...facts.undated("data"),
-        ...(isRecursive ? [] : [...facts.childChanges, ...facts.undated("children")]),
-      ].filter(({ after, zxid }) => (after === undefined ? zxid > step.zxid : after >= step.zxid));
-      const distinct = new Map(later.map((change) => [`${change.zxid} ${change.type}`, change]));
-      const byZnode = groupBy([...distinct.values()], (change) => facts.lifetimeAt(change).from);
-      const visible = [...byZnode.values()].flatMap((changes) => {
-        if (!this.#mayBeHidden(step, path, facts.lifetimeAt(changes[0]!))) return changes;
-        this.#guarantee.notChecked("an ACL may hide them", changes.length);
-        return [];
-      });
-      return visible.flatMap((change) =>
-        Array.from({ length: Math.max(1, change.times ?? 1) }, () => ({ step, path, change })),
-      );
-    });
+    const expected = paths.flatMap((path) => this.#expectedOfPath(step, path, isRecursive));
     return { expected: expected.sort((a, b) => a.change.zxid - b.change.zxid), next: 0 };
+  }
+
+  #expectedOfPath(step: Step, path: string, isRecursive: boolean): readonly ExpectedEvent[] {
+    const facts = this.#facts.byPath.get(path) ?? new PathFacts();
+    // A recursive watch gets no NodeChildrenChanged.
+    const childChanges = isRecursive ? [] : [...facts.childChanges, ...facts.undated("children")];
+    const later = [...facts.changes, ...facts.undated("data"), ...childChanges].filter(({ after, zxid }) =>
+      after === undefined ? zxid > step.zxid : after >= step.zxid,
+    );
+    const distinct = new Map(later.map((change) => [`${change.zxid} ${change.type}`, change]));
+
+    // Each znode that has held the path has its own ACL.
+    const byZnode = groupBy(distinct.values(), (change) => facts.lifetimeAt(change).from);
+    const visible = [...byZnode.values()].flatMap((changes) => {
+      if (!this.#mayBeHidden(step, path, facts.lifetimeAt(changes[0]!))) return changes;
+      this.#guarantee.notChecked("an ACL may hide them", changes.length);
+      return [];
+    });
+    // A multi that repeats a change causes one event each time.
+    return visible.flatMap((change) =>
+      Array.from({ length: Math.max(1, change.times ?? 1) }, () => ({ step, path, change })),
+    );
   }
 
   /**
@@ -307,7 +257,9 @@ class KnownWatches {
     const firstFrom = (zxid: Zxid): number =>
       firstThat(sightings.length, (at) => sightings[at]!.step.zxid >= zxid);
     const first = firstFrom(Math.max(from, watch.zxid + 1));
-    if ((sightings[first]?.stat.aversion ?? 0) > 0 || this.#facts.hasNewAcl(path)) return true;
+    const hasAclChanged = (sightings[first]?.stat.aversion ?? 0) > 0 || this.#facts.hasNewAcl(path);
+    if (hasAclChanged) return true;
+    // Three things show that the client may read: the watch's own read, an open ACL, or a later read.
     if (watch.readsTree && watch.outcome === "ok") return false;
     if (this.#facts.isOpenlyCreated(path, from) && !this.#history.unreadable.has(path)) return false;
     return !sightings
@@ -324,26 +276,4 @@ function isSameReader(read: Step, watch: Step): boolean {
       watch.identities.some((had) => had.scheme === scheme && had.id === id),
     )
   );
-}
-
-/** Removes the event of a change from `unmatched`. Returns false if the event was not received. */
-function consumeEvent(
-  { received, lastEvent }: ConnectionWatches,
-  { path, change }: ExpectedEvent,
-  unmatched: Map<string, Zxid[]>,
-): boolean {
-  const key = `${eventByChange[change.type]} ${path}`;
-  if (change.after !== undefined) return (lastEvent.get(key) ?? 0) > change.after;
-  if (!unmatched.has(key)) unmatched.set(key, [...(received.get(key) ?? [])]);
-  const zxids = unmatched.get(key)!;
-  const at = zxids.findIndex((zxid) => zxid === change.zxid || zxid <= 0);
-  if (at === -1) return false;
-  zxids.splice(at, 1);
-  return true;
-}
-
-function kindsEndedBy(type: string): readonly string[] {
-  if (type === "NodeChildrenChanged") return ["children"];
-  if (type === "NodeDeleted") return ["data", "children"];
-  return type === "NodeCreated" || type === "NodeDataChanged" ? ["data"] : [];
 }

@@ -82,7 +82,10 @@ export function checkRollback({ creates }: ZookeeperHistory, facts: HistoryFacts
     guarantee.checked();
     if (earlier === undefined || epochOf(earlier.zxid) >= epochOf(step.zxid)) continue;
     const changes = [path, parentPath(path)].flatMap((znode) => facts.byPath.get(znode)?.changes ?? []);
-    if (!changes.some(({ type, zxid }) => type !== "data" && earlier.zxid < zxid && zxid < step.zxid))
+    const mayBeRecreated = changes.some(
+      ({ type, zxid }) => type !== "data" && earlier.zxid < zxid && zxid < step.zxid,
+    );
+    if (!mayBeRecreated)
       guarantee.broken({
         kind: "wrong-write-result",
         details: { case: "name-given-again", path, earlier: referTo(earlier), later: referTo(step) },

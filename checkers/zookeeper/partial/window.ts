@@ -44,8 +44,8 @@ export class HistoryWindow {
   forget(): void {
     const { events } = this;
     let cut = events.length;
-    for (let capacity = retainedShares.newest * this.#size; cut > 0 && capacity > 0;)
-      capacity -= weightOf(events[--cut]!);
+    let capacity = retainedShares.newest * this.#size;
+    while (cut > 0 && capacity > 0) capacity -= weightOf(events[--cut]!);
     this.events = this.#selectRetained(events.slice(0, cut), events.slice(cut));
     this.#weight = this.events.reduce((sum, event) => sum + weightOf(event), 0);
     for (const event of events.slice(cut)) this.add(event);
@@ -55,6 +55,7 @@ export class HistoryWindow {
    * Selects from newest to oldest, so that a retained operation keeps the later ones that may explain it.
    */
   #selectRetained(old: readonly Event[], newest: readonly Event[]): Event[] {
+    // The first of the newest events of each process. It may complete an old invocation.
     const later = new Map(newest.toReversed().map((event) => [event.process, event]));
     const waiting = waitingWatches(old);
     const completions = new Map<Event["process"], Event>();
@@ -72,11 +73,11 @@ export class HistoryWindow {
       const keepsWatch =
         waiting.has(event) && event.session === (completion ?? later.get(event.process))?.session;
 
-      const known = keys.size;
-      if (completion !== undefined && capacity > 0)
-        for (const key of retentionKeys(completion)) keys.add(key);
-      const isWanted = completion === undefined || keys.size > known || keepsWatch;
-      if (isWanted && capacity > 0 && event.f !== "sync" && !longLivedWatchOps.has(event.f)) {
+      const isLastOfItsKind =
+        completion !== undefined && capacity > 0 && addAll(keys, retentionKeys(completion));
+      const isWanted = completion === undefined || isLastOfItsKind || keepsWatch;
+      const mayStay = capacity > 0 && event.f !== "sync" && !longLivedWatchOps.has(event.f);
+      if (isWanted && mayStay) {
         for (const retained of completion === undefined ? [event] : [event, completion]) {
           chosen.push(keepsWatch ? retained : withoutWatch(retained));
           capacity -= weightOf(retained);
@@ -91,6 +92,13 @@ export class HistoryWindow {
     }
     return chosen.sort((a, b) => a.index - b.index);
   }
+}
+
+/** Returns true if any of the keys was new. */
+function addAll(set: Set<string>, keys: readonly string[]): boolean {
+  const sizeBefore = set.size;
+  for (const key of keys) set.add(key);
+  return set.size > sizeBefore;
 }
 
 /** An operation stays if it is the last one with any of these. */

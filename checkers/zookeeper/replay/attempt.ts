@@ -81,8 +81,9 @@ export interface Attempt {
 interface Checkpoint {
   readonly stepIndex: number;
   readonly impliedIndex: number;
-  readonly choices: number;
   readonly state: SavedState;
+  /** The lengths of these three lists at that point. */
+  readonly choices: number;
   readonly contradictions: number;
   readonly unrequested: number;
 }
@@ -119,6 +120,7 @@ export class Replay {
   readonly #contradictions: Contradiction[] = [];
   readonly #unrequested: UnrequestedChange[] = [];
   #attempt: Attempt = { prefix: [], settled: 0, isDoubtful: false };
+  /** The path of the first response that the current choices cannot explain. */
   #stuckAt: string | undefined;
 
   constructor(input: ReplayInput, options: ReplayOptions) {
@@ -132,7 +134,8 @@ export class Replay {
   run(attempt: Attempt): AttemptResult {
     const { steps, implied } = this.#input;
     const { prefix } = attempt;
-    const branchIndex = this.#choices.taken[prefix.length - 1]?.at ?? -1;
+    // The step at which this attempt leaves the previous one.
+    const branchIndex = this.#choices.taken[prefix.length - 1]?.at;
     const from = this.#restoreCheckpoint(prefix);
     this.#attempt = attempt;
     let { stepIndex, impliedIndex } = from;
@@ -196,7 +199,7 @@ export class Replay {
   /**
    * Makes a checkpoint from time to time, and right before the step at which the attempt makes a new choice.
    */
-  #checkpointIfDue(stepIndex: number, impliedIndex: number, branchIndex: number): void {
+  #checkpointIfDue(stepIndex: number, impliedIndex: number, branchIndex: number | undefined): void {
     const { unanswered, steps } = this.#input;
     if (unanswered.candidates.length === 0 || this.#options.fromTheBeginning === true) return;
     const since = stepIndex - (this.#checkpoints.at(-1) as Checkpoint).stepIndex;
@@ -209,12 +212,14 @@ export class Replay {
 
   /**
    * True if something cannot be explained this way and other choices remain. If none remain, the
-   * contradictions are final.
+   * contradictions are final, and this clears the marks so that the attempt continues.
    */
   #isStuck(): boolean {
     if (this.#stuckAt === undefined && this.#state.outOfOrderPath === undefined) return false;
-    if (this.#choices.taken.length > this.#attempt.settled && this.#attempt.toTheEnd !== true) return true;
-    this.#stuckAt = this.#state.outOfOrderPath = undefined;
+    const hasOpenChoices = this.#choices.taken.length > this.#attempt.settled;
+    if (hasOpenChoices && this.#attempt.toTheEnd !== true) return true;
+    this.#stuckAt = undefined;
+    this.#state.outOfOrderPath = undefined;
     return false;
   }
 
@@ -235,6 +240,7 @@ export class Replay {
     this.#unrequested.push({ change: unexplained, isDoubtful: this.#attempt.isDoubtful });
   }
 
+  /** Inserts what causes one change. Returns false if nothing can have caused it. */
   #explainChange(change: ImpliedChange, transaction: ImpliedTransaction): boolean {
     const { tree, inferred } = this.#state;
     const { path, type, data, seenAt, zxid } = change;
@@ -251,6 +257,7 @@ export class Replay {
       return inferred.setData(path, place, data);
     }
     if (type === "deleted") return node === undefined || inferred.delete(path, place);
+    // A pzxid does not name the child, so nothing is inserted until a response shows which one it was.
     return node === undefined || this.#state.isPartial(path) || this.#state.mayChangeChildren(path);
   }
 

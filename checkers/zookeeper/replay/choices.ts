@@ -1,5 +1,6 @@
 /** A point at which the replay could continue in several ways. */
 export interface ChoicePoint {
+  /** The number of ways, and the index of the one that was taken. */
   readonly options: number;
   readonly chosen: number;
   /** The path that the choice affects. */
@@ -11,6 +12,7 @@ export interface ChoicePoint {
 /** The choices of one attempt up to a choice point, and a different one there. */
 export interface Alternative {
   readonly chosen: readonly number[];
+  /** The index of that choice point in `chosen`. */
   readonly at: number;
   readonly option: number;
 }

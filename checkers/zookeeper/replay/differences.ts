@@ -15,6 +15,7 @@ import type { Step } from "../history/steps.ts";
 /** How the response to a write differs from the transaction that the replay prepares. */
 export interface WriteDifference {
   readonly request: SubRequest | { readonly op: "setACL"; readonly path: string; readonly version: number };
+  /** The error of the replay's transaction, and that in the response; undefined for a success. */
   readonly path: string;
   readonly predicted: ErrorCode | undefined;
   readonly actual: ErrorCode | undefined;
@@ -89,8 +90,8 @@ function multiDifference(
     const result = results?.[i];
     const predicted = sub?.type === "error" ? sub.error : undefined;
     const answered = result?.op === "error" && result.error !== "ok" ? result.error : undefined;
-    const actualError =
-      results === undefined && step.error !== undefined && predicted !== undefined ? step.error : answered;
+    // Without results, it is unknown which part failed. The multi's error then counts for the predicted part.
+    const actualError = results === undefined && predicted !== undefined ? step.error : answered;
     const created = result?.op === "create" ? { created: result.path } : {};
     const shared = { request, path: request.path, predicted, actual: actualError, ...created };
     const inMulti = (expected: ResponsePart, found: ResponsePart): WriteDifference => ({

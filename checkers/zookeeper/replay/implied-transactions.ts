@@ -1,4 +1,5 @@
 import type { Stat, Zxid } from "../../../model/index.ts";
+import { groupBy } from "../../group-by.ts";
 import type { WritesByZxid } from "./writes-by-zxid.ts";
 import type { StepVisitor } from "../history/show-steps.ts";
 import type { Step } from "../history/steps.ts";
@@ -95,14 +96,8 @@ export class ImpliedTransactions {
   /** What is known about each transaction, by zxid. */
   sorted(): ImpliedTransaction[] {
     const rank = { deleted: 0, created: 1, data: 2, children: 3 };
-    const groups = new Map<Zxid, ImpliedChange[]>();
-    for (const change of this.#changes.values()) {
-      const group = groups.get(change.zxid);
-      if (group === undefined) groups.set(change.zxid, [change]);
-      else group.push(change);
-    }
-    return [...groups]
-      .sort((a, b) => a[0] - b[0])
+    return [...groupBy(this.#changes.values(), ({ zxid }) => zxid)]
+      .sort(([one], [other]) => one - other)
       .map(([zxid, group]) => ({ zxid, changes: group.sort((a, b) => rank[a.type] - rank[b.type]) }));
   }
 

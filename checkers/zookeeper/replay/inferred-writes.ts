@@ -14,6 +14,7 @@ import { isUnknownSession } from "../history/steps.ts";
 import { explains, mayCreate, rankCandidate, ranks } from "./candidate-matching.ts";
 import type { Choices } from "./choices.ts";
 import { canExpiryExplain } from "./expiry-matching.ts";
+import { type Hypothesis, fitsEvidence } from "./hypothesis.ts";
 import {
   type InferenceSources,
   type TransactionPlace,
@@ -51,12 +52,18 @@ interface Explanation {
  * For example, a read no longer finds the ephemeral node /lock. Either a delete that timed out took
  * effect, or the owner's session expired. If a later read still finds another node of that session, only
  * the delete remains.
+ *
+ * A *candidate* is an unanswered write. It can take effect in order between the zxids `above` and
+ * `below`. A *place* is where a transaction is inserted (`TransactionPlace`). The `explain` methods only list
+ * options; nothing changes until one is applied. Lasting changes go through the undo log, so that an attempt
+ * can return to a checkpoint.
  */
 export class InferredWrites {
   readonly #host: InferenceHost;
   readonly #sources: InferenceSources;
   readonly #choices: Choices;
   readonly #listener: InferenceListener;
+  /** The candidates that are inserted already. Each takes effect at most once. */
   readonly #used = new Set<UnansweredWrite>();
   readonly #endedSessions = new Set<string>();
   /** Zxids whose transaction was found. */
@@ -113,12 +120,9 @@ export class InferredWrites {
 
   /** Notes that this many unknown creates below the path are already counted. */
   addPrecountedCreates(parent: string, creates: number): void {
-    if (creates > 0)
-      this.#host.undoLog.set(
-        this.#precountedCreates,
-        parent,
-        (this.#precountedCreates.get(parent) ?? 0) + creates,
-      );
+    if (creates <= 0) return;
+    const before = this.#precountedCreates.get(parent) ?? 0;
+    this.#host.undoLog.set(this.#precountedCreates, parent, before + creates);
   }
 
   /** Inserts a create of the path. Returns false if there is none. */
@@ -131,6 +135,7 @@ export class InferredWrites {
     );
   }
 
+  /** Inserts a setData of the path. One that expects a later version needs others before it. */
   setData(path: string, place: TransactionPlace, data?: string | null): boolean {
     const version = this.#host.tree.node(path)?.version;
     if (version === undefined) return false;
@@ -159,9 +164,11 @@ export class InferredWrites {
       this.#host.tree.containers.has(path) ||
       this.#host.tree.ttls.has(path) ||
       this.#mayBeOldContainer(path, node);
-    const before = prerequisitePlace(place);
-    for (const name of isCollected ? [...(node.children ?? [])] : [])
-      if (!this.delete(childPath(path, name), before)) return false;
+    if (isCollected) {
+      const before = prerequisitePlace(place);
+      const children = [...(node.children ?? [])];
+      if (!children.every((name) => this.delete(childPath(path, name), before))) return false;
+    }
     return this.#applyChosen(
       path,
       this.#explainChildChange(path, place, (at) => this.#explainDeletion(path, node, at)),
@@ -236,12 +243,12 @@ export class InferredWrites {
     let hasSingleWrite = false;
     for (const candidate of open) {
       const request = candidate.requests.find((part) => part.op === kind && fits(part));
-      if (request === undefined || !this.#fitsSequenceNumber(candidate, request, path, place)) continue;
-      if (!this.#fitsLaterEvidence(candidate, place) || !this.#mayOwn(candidate, request, path, place))
-        continue;
-      const body = prepareCandidate(this.#host, candidate, request, path, place);
+      if (request === undefined) continue;
+      const hypothesis = { candidate, request, path, place };
+      if (!fitsEvidence(hypothesis, this.#sources, this.#host.tree)) continue;
+      const body = prepareCandidate(this.#host, hypothesis);
       if (body === undefined) {
-        options.push(...this.#explainWithPrerequisites(candidate, request, path, place));
+        options.push(...this.#explainWithPrerequisites(hypothesis));
         continue;
       }
 
@@ -258,7 +265,7 @@ export class InferredWrites {
         rank: rankCandidate(candidate, since, path),
         apply: () => this.#applyWrite(candidate, place, body),
       });
-      options.push(...this.#explainAfterCompetingWrite(candidate, request, path, place));
+      options.push(...this.#explainAfterCompetingWrite(hypothesis));
     }
     return options;
   }
@@ -266,12 +273,8 @@ export class InferredWrites {
   /**
    * Explanations in which another unanswered setData changes a second path of this multi just before it.
    */
-  #explainAfterCompetingWrite(
-    candidate: UnansweredWrite,
-    request: SubRequest,
-    path: string,
-    place: TransactionPlace,
-  ): Explanation[] {
+  #explainAfterCompetingWrite(hypothesis: Hypothesis): Explanation[] {
+    const { candidate, path, place } = hypothesis;
     if (candidate.requests.length < 2 || this.#depth >= depthMax) return [];
     const before = prerequisitePlace(place);
     const options: Explanation[] = [];
@@ -286,51 +289,16 @@ export class InferredWrites {
         const isDone = this.setData(part.path, before);
         this.#depth--;
         this.#waitingMulti = outer;
-        const body = isDone ? prepareCandidate(this.#host, candidate, request, path, place) : undefined;
-        if (body !== undefined && !this.#used.has(candidate)) this.#applyWrite(candidate, place, body);
+        if (isDone) this.#applyIfAccepted(hypothesis);
       };
       options.push({ cause: candidate, rank: ranks.speculative, apply });
     }
     return options;
   }
 
-  /** True if the candidate can have got this number, at this place, for its sequential node. */
-  #fitsSequenceNumber(
-    candidate: UnansweredWrite,
-    request: SubRequest,
-    path: string,
-    place: TransactionPlace,
-  ): boolean {
-    if (request.op !== "create" || !request.mode.includes("sequential")) return true;
-    const { above, below } = this.#sources.bounds.of(path, request.path);
-    if (place.exact && (place.zxid <= above || place.zxid >= below)) return false;
-    return candidate.above < below && candidate.below > above;
-  }
-
-  /** True if later responses allow everything that the candidate changes. */
-  #fitsLaterEvidence({ requests }: UnansweredWrite, place: TransactionPlace): boolean {
-    const { laterEvidence } = this.#sources;
-    return requests.every((part) => {
-      const node = this.#host.tree.node(part.path);
-      if (node === undefined) return true;
-      if (part.op === "setData") return laterEvidence.mayChangeData(part.path, node, place.zxid);
-      return part.op !== "delete" || laterEvidence.mayDelete(part.path, node, place.zxid);
-    });
-  }
-
-  /** True if the node is seen to exist and disappear as one of the candidate's session would. */
-  #mayOwn(candidate: UnansweredWrite, request: SubRequest, path: string, place: TransactionPlace): boolean {
-    if (request.op !== "create" || request.mode !== "ephemeral-sequential") return true;
-    return this.#sources.laterEvidence.mayOwn(path, candidate.step.session, place.zxid);
-  }
-
   /** The candidate would be refused now, but not after other unanswered writes. */
-  #explainWithPrerequisites(
-    candidate: UnansweredWrite,
-    request: SubRequest,
-    path: string,
-    place: TransactionPlace,
-  ): Explanation[] {
+  #explainWithPrerequisites(hypothesis: Hypothesis): Explanation[] {
+    const { candidate, place } = hypothesis;
     const before = prerequisitePlace(place);
     const prerequisites: (() => boolean)[] = [];
     for (const part of candidate.requests) {
@@ -352,11 +320,16 @@ export class InferredWrites {
       this.#depth++;
       const isReady = !this.#used.has(candidate) && prerequisites.every((insert) => insert());
       this.#depth--;
-      if (!isReady) return;
-      const body = prepareCandidate(this.#host, candidate, request, path, place);
-      if (body !== undefined && !this.#used.has(candidate)) this.#applyWrite(candidate, place, body);
+      if (isReady) this.#applyIfAccepted(hypothesis);
     };
     return [{ cause: candidate, rank: ranks.speculative, apply }];
+  }
+
+  /** Applies a candidate after its prerequisites, unless the leader would refuse it, or they have used it. */
+  #applyIfAccepted(hypothesis: Hypothesis): void {
+    const { candidate, place } = hypothesis;
+    const body = prepareCandidate(this.#host, hypothesis);
+    if (body !== undefined && !this.#used.has(candidate)) this.#applyWrite(candidate, place, body);
   }
 
   /** Makes a node exist: by an unanswered create, or because it is older than the history. */
@@ -385,6 +358,7 @@ export class InferredWrites {
     return [{ cause: candidate, rank: rankCandidate(candidate, place.exact ? place.zxid : 0, path), apply }];
   }
 
+  /** True if the candidate is unused, is not reserved for another zxid, and causes all that was seen here. */
   #isAvailable(candidate: UnansweredWrite, place: TransactionPlace): boolean {
     if (this.#used.has(candidate) || candidate === this.#waitingMulti) return false;
     // A guessed zxid must not contradict the order of the session's writes.

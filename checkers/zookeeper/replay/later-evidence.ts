@@ -7,25 +7,12 @@ import {
   sequenceNumber,
 } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
-import { firstAtLeast } from "../../ascending.ts";
+import { firstThat } from "../../ascending.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { forEachStat, type StatVisitor } from "./implied-transactions.ts";
 import type { SessionLives } from "./session-lives.ts";
 import type { UnansweredWrite } from "./unanswered-writes.ts";
-
-/** The versions of one path's data that answers show, in the order of the zxids that made them. */
-interface Versions {
-  readonly mzxids: Zxid[];
-  readonly czxids: Zxid[];
-  readonly versions: number[];
-}
-
-/** The lists of one node's children that answers show, in the order of their zxids. */
-interface ChildLists {
-  zxids: Zxid[];
-  names: (readonly string[])[];
-}
 
 /** A node in the replay for which a change is considered. */
 interface ReplayedNode {
@@ -39,17 +26,18 @@ interface ReplayedNode {
  * happened here, because no continuation would explain those responses.
  */
 export class LaterEvidence {
-  readonly #versions = new Map<string, Versions>();
+  /** By path: the Stats that responses show, in the order of their mzxids. */
+  readonly #stats = new Map<string, Stat[]>();
   /** By path and czxid: the greatest zxid at which that node was seen. */
   readonly #lastSeen = new Map<string, Map<Zxid, Zxid>>();
-  readonly #lists = new Map<string, ChildLists>();
+  /** By path: the responses to getChildren, in the order of their zxids. */
+  readonly #lists = new Map<string, Step[]>();
   /** Paths that a client tried to delete. */
   readonly #deletedByClients: ReadonlySet<string>;
   readonly #sessions: SessionLives;
-
-  readonly #written = new Set<string>();
-  readonly #deleted = new Set<string>();
-  readonly #latest = new Map<string, Stat>();
+  /** The paths of unanswered setData requests, and those of unanswered deletes. */
+  readonly #maybeWritten = new Set<string>();
+  readonly #maybeDeleted = new Set<string>();
 
   /** Keeps only what matters for the unanswered writes and the ends of sessions. */
   constructor(
@@ -61,42 +49,40 @@ export class LaterEvidence {
     this.#deletedByClients = deletedPaths;
     for (const { requests } of candidates) {
       for (const { op, path } of requests) {
-        if (op === "setData") this.#written.add(path);
-        else if (op === "delete") this.#deleted.add(path);
+        if (op === "setData") this.#maybeWritten.add(path);
+        else if (op === "delete") this.#maybeDeleted.add(path);
       }
     }
     for (const step of answered) {
       forEachStat(step, this.#visitStat);
-      this.#addList(step);
+      if (step.children !== undefined && step.zxid > 0) append(this.#lists, step.path, step);
     }
-    for (const versions of this.#versions.values()) sortByMzxid(versions);
-    for (const lists of this.#lists.values()) sortByZxid(lists);
+    for (const stats of this.#stats.values()) stats.sort((a, b) => a.mzxid - b.mzxid);
+    for (const lists of this.#lists.values()) lists.sort((a, b) => a.zxid - b.zxid);
   }
 
   readonly #visitStat: StatVisitor = (path, stat, { zxid }) => {
-    if (stat.ephemeralOwner !== noOwner || this.#deleted.has(path)) this.#markAlive(path, stat.czxid, zxid);
-    if (!this.#written.has(path)) return;
-    const last = this.#latest.get(path);
-    if (last === stat) return;
-    this.#latest.set(path, stat);
-    this.#addVersion(path, stat.mzxid, stat.czxid, stat.version);
+    if (stat.ephemeralOwner !== noOwner || this.#maybeDeleted.has(path))
+      this.#markAlive(path, stat.czxid, zxid);
+    // Equal consecutive Stats are one object.
+    if (this.#maybeWritten.has(path) && this.#stats.get(path)?.at(-1) !== stat)
+      append(this.#stats, path, stat);
   };
 
   /** True if another change of the data at `zxid` does not contradict the versions that are seen later. */
   mayChangeData(path: string, node: ReplayedNode, zxid: Zxid): boolean {
-    const known = this.#versions.get(path);
-    if (known === undefined) return true;
-    const next = firstAtLeast(known.mzxids, zxid);
-    if (known.czxids[next] !== node.czxid) return true;
-    const version = known.versions[next] as number;
-    const changes = countFrom(node.version, version);
-    return known.mzxids[next] === zxid ? changes === 1 : changes > 1;
+    const stats = this.#stats.get(path);
+    const next = stats?.[firstThat(stats.length, (at) => stats[at]!.mzxid >= zxid)];
+    if (next?.czxid !== node.czxid) return true;
+    // Either this change makes the next version that is seen, or it needs a free version before that.
+    const changes = countFrom(node.version, next.version);
+    return next.mzxid === zxid ? changes === 1 : changes > 1;
   }
 
   /** True if the node may be gone from `zxid` on. */
   mayDelete(path: string, node: ReplayedNode, zxid: Zxid): boolean {
     if ((this.#lastSeen.get(path)?.get(node.czxid) ?? 0) >= zxid) return false;
-    return !isSequentialName(path) || this.#isListed(path, zxid) !== true;
+    return !isSequentialName(path) || !this.#isInNextList(path, zxid);
   }
 
   /**
@@ -107,38 +93,19 @@ export class LaterEvidence {
     const lists = this.#lists.get(parentPath(path));
     if (lists === undefined) return true;
     const name = nodeName(path);
-    let at = firstAtLeast(lists.zxids, zxid);
-    if (at === lists.zxids.length) return true;
-    while (at < lists.zxids.length && (lists.names[at] as readonly string[]).includes(name)) at++;
-    const seenAt = at === 0 ? 0 : (lists.zxids[at - 1] as Zxid);
-    const goneAt = lists.zxids[at] ?? Infinity;
+    let at = firstListFrom(lists, zxid);
+    if (at === lists.length) return true;
+    while (hasChild(lists[at], name)) at++;
+    const seenAt = lists[at - 1]?.zxid ?? 0;
+    const goneAt = lists[at]?.zxid ?? Infinity;
     if (this.#sessions.endedBefore(session) <= seenAt) return false;
     return this.#sessions.lastAlive(session) < goneAt || this.#deletedByClients.has(path);
   }
 
-  /**
-   * True if the first list of the siblings from `zxid` on contains the node; undefined if there is no such
-   * list.
-   */
-  #isListed(path: string, zxid: Zxid): boolean | undefined {
+  /** True if the first list of the siblings from `zxid` on contains the node. */
+  #isInNextList(path: string, zxid: Zxid): boolean {
     const lists = this.#lists.get(parentPath(path));
-    return lists?.names[firstAtLeast(lists.zxids, zxid)]?.includes(nodeName(path));
-  }
-
-  #addList({ path, zxid, children }: Step): void {
-    if (children === undefined || zxid <= 0) return;
-    let lists = this.#lists.get(path);
-    if (lists === undefined) this.#lists.set(path, (lists = { zxids: [], names: [] }));
-    lists.zxids.push(zxid);
-    lists.names.push(children);
-  }
-
-  #addVersion(path: string, mzxid: Zxid, czxid: Zxid, version: number): void {
-    let known = this.#versions.get(path);
-    if (known === undefined) this.#versions.set(path, (known = { mzxids: [], czxids: [], versions: [] }));
-    known.mzxids.push(mzxid);
-    known.czxids.push(czxid);
-    known.versions.push(version);
+    return lists !== undefined && hasChild(lists[firstListFrom(lists, zxid)], nodeName(path));
   }
 
   #markAlive(path: string, czxid: Zxid, zxid: Zxid): void {
@@ -152,20 +119,16 @@ function isSequentialName(path: string): boolean {
   return sequenceNumber(path) !== undefined;
 }
 
-function sortByMzxid(versions: Versions): void {
-  const order = sortedIndexes(versions.mzxids);
-  for (const list of [versions.mzxids, versions.czxids, versions.versions]) {
-    const sorted = order.map((at) => list[at] as number);
-    for (let i = 0; i < sorted.length; i++) list[i] = sorted[i] as number;
-  }
+function firstListFrom(lists: readonly Step[], zxid: Zxid): number {
+  return firstThat(lists.length, (at) => lists[at]!.zxid >= zxid);
 }
 
-function sortByZxid(lists: ChildLists): void {
-  const order = sortedIndexes(lists.zxids);
-  lists.names = order.map((at) => lists.names[at] as readonly string[]);
-  lists.zxids = order.map((at) => lists.zxids[at] as Zxid);
+function hasChild(list: Step | undefined, name: string): boolean {
+  return list?.children?.includes(name) === true;
 }
 
-function sortedIndexes(numbers: readonly number[]): number[] {
-  return numbers.map((_, i) => i).sort((a, b) => (numbers[a] as number) - (numbers[b] as number));
+function append<Item>(byPath: Map<string, Item[]>, path: string, item: Item): void {
+  const items = byPath.get(path);
+  if (items === undefined) byPath.set(path, [item]);
+  else items.push(item);
 }

@@ -8,7 +8,8 @@ import {
   type CreateMode,
 } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
-import { headerOf, type InferenceHost, type TransactionPlace } from "./inference.ts";
+import type { Hypothesis } from "./hypothesis.ts";
+import { headerOf, type InferenceHost } from "./inference.ts";
 import { hasDoubtfulPermission, unrestricted, withKnownSchemes } from "./permissions.ts";
 import type { UnansweredWrite } from "./unanswered-writes.ts";
 
@@ -20,10 +21,7 @@ type Replayed = Pick<InferenceHost, "tree" | "preparation" | "unanswered">;
  */
 export function prepareCandidate(
   host: Replayed,
-  candidate: UnansweredWrite,
-  request: SubRequest,
-  path: string,
-  place: TransactionPlace,
+  { candidate, request, path, place }: Hypothesis,
 ): TransactionBody | undefined {
   if (candidate.step.op !== "multi") return prepareSingleWrite(host, candidate, request, path, place.zxid);
   // If only the order is known, the multi may have happened earlier, when its checks succeeded.
@@ -50,6 +48,7 @@ function prepareSingleWrite(
   const mode = request.mode.replace("-sequential", "") as CreateMode;
   const body = prepareRequest(host, candidate, { ...request, path, mode }, zxid);
   if (body === undefined || !("parentCversion" in body)) return undefined;
+  // The number may reveal creates that the replay lacks. The counter is a Java int, so `| 0` wraps it.
   const last = countFrom(parent.creates, number) > 0 ? number : parent.creates;
   return { ...body, parentCversion: (last + 1) | 0 };
 }

@@ -8,6 +8,7 @@ import type { UnansweredWrite } from "./unanswered-writes.ts";
  * 1975).
  */
 export class RelatedPaths {
+  /** From each path towards the root of its group, which links to itself. */
   readonly #links = new Map<string, string>();
 
   constructor(candidates: readonly UnansweredWrite[], creates: readonly Step[]) {
@@ -19,6 +20,12 @@ export class RelatedPaths {
         if (first !== undefined) this.#union(first.path, request.path);
       }
     }
+    this.#joinEphemerals(creates);
+  }
+
+  /** Joins each ephemeral node with its parent, and with the other nodes of its session. */
+  #joinEphemerals(creates: readonly Step[]): void {
+    // By path: the sessions that were joined with it already.
     const sessionsOf = new Map<string, Set<string>>();
     /** The first path of each session. */
     const firstOf = new Map<string, string>();
@@ -55,6 +62,7 @@ export class RelatedPaths {
     let root = path;
     for (let next = this.#links.get(root); next !== undefined && next !== root; next = this.#links.get(root))
       root = next;
+    // Path compression.
     for (let current = path; current !== root;) {
       const next = this.#links.get(current) ?? root;
       this.#links.set(current, root);

@@ -13,7 +13,7 @@ import { isUnknownSession, type Step } from "../history/steps.ts";
 import { type WriteDifference, type ReadDifference, unknownStat } from "./differences.ts";
 import { forEachStat } from "./implied-transactions.ts";
 import { placeBefore, type TransactionPlace } from "./inference.ts";
-import type { ReplayState } from "./state.ts";
+import { type ReplayState, noWitness } from "./state.ts";
 
 /*
  * What a replay does if a response does not fit its tree. It inserts an unseen transaction that explains the
@@ -26,7 +26,7 @@ export function repairWrite(state: ReplayState, step: Step, difference: WriteDif
   const { request, predicted, actual, version, path } = difference;
   const place = beforeStep(step);
   const target = request.op === "create" ? parentPath(path) : path;
-  const current = tree.node(path)?.version ?? 0;
+  const currentVersion = tree.node(path)?.version ?? 0;
   if (learnVersion(state, difference) || learnSequence(state, difference)) return true;
 
   // The replay predicts an error that the server did not return, or they disagree on whether the node exists.
@@ -43,7 +43,7 @@ export function repairWrite(state: ReplayState, step: Step, difference: WriteDif
     return remaining !== undefined && inferred.delete(remaining, place);
   }
   if (predicted === "BadVersion" && "version" in request) {
-    return inferred.fillVersions(path, countFrom(current, request.version), place);
+    return inferred.fillVersions(path, countFrom(currentVersion, request.version), place);
   }
   if (predicted !== undefined) return false;
 
@@ -53,15 +53,15 @@ export function repairWrite(state: ReplayState, step: Step, difference: WriteDif
     const existing = createdPath(state, difference);
     return inferred.create(existing, place) || assumeChild(state, existing);
   }
-  if (actual === "NotEmpty")
-    return (
-      state.unanswered.childrenOf(path).some((child) => inferred.create(child, place)) ||
-      (state.isPartial(path) && state.assumePreexisting(`${path}/unknown`))
-    );
+  if (actual === "NotEmpty") {
+    if (state.unanswered.childrenOf(path).some((child) => inferred.create(child, place))) return true;
+    // A made-up name stands for a child that is older than the history.
+    return state.isPartial(path) && state.assumePreexisting(`${path}/unknown`);
+  }
   if (version === undefined) return false;
   return (
-    state.learnRelease(current, version) ||
-    inferred.fillVersions(path, countFrom(current, version) - 1, place)
+    state.learnRelease(currentVersion, version) ||
+    inferred.fillVersions(path, countFrom(currentVersion, version) - 1, place)
   );
 }
 
@@ -81,7 +81,7 @@ export function repairRead(
   if (kind === "missing") return inferred.delete(path, place);
   if (kind === "extra") {
     // An older node does not come back after an acknowledged write has deleted it.
-    const isDeleted = !state.mayPreexist(path) && state.witnessOf(path) === -1;
+    const isDeleted = !state.mayPreexist(path) && state.witnessOf(path) === noWitness;
     if (stat !== undefined && stat.czxid < floor && !isDeleted) {
       state.observe(path, stat, data);
       state.noteWitness(path, step.completedAt);
@@ -92,11 +92,13 @@ export function repairRead(
 
   const node = tree.node(path);
   if (kind !== "node" || stat === undefined || node === undefined) return false;
+  // Only the node's existence was known, so this is its first Stat.
   if (node.czxid === unknownStat.czxid) {
     tree.observe(path, stat, data);
     state.noteWitness(path, step.completedAt);
     return true;
   }
+  // A newer czxid means that the replayed node was deleted. The next repair then creates the new one.
   if (stat.czxid > node.czxid) return inferred.delete(path, place);
   return inferred.fillVersions(path, countFrom(node.version, stat.version), place);
 }
@@ -118,22 +120,29 @@ export function adoptRead(state: ReplayState, step: Step, { kind, path }: ReadDi
 }
 
 /** Learns from a response about a node of which only its existence was known. */
-function learnVersion(
-  state: ReplayState,
-  { request, path, predicted, actual, version }: WriteDifference,
-): boolean {
+function learnVersion(state: ReplayState, difference: WriteDifference): boolean {
+  const { path, version } = difference;
   const node = state.tree.node(path);
   if (node === undefined || node.czxid !== unknownStat.czxid) return false;
   // Unanswered writes may have continued from the unknown version. Then only a Stat shows the current one.
   if (node.mzxid !== unknownStat.mzxid && version === undefined) return false;
-  let known: number | undefined;
-  if (version !== undefined) known = (version - 1) | 0;
-  else if (!("version" in request)) return false;
-  else if (predicted === "BadVersion" && actual === undefined) known = request.version;
-  else if (actual === "BadVersion" && request.version === node.version) known = (node.version + 1) | 0;
-  if (known === undefined || known === node.version) return false;
-  state.tree.observe(path, { ...statOf(node), version: known }, undefined);
+  const learned = versionBeforeWrite(difference, node.version);
+  if (learned === undefined || learned === node.version) return false;
+  state.tree.observe(path, { ...statOf(node), version: learned }, undefined);
   return true;
+}
+
+/** A version of the node that explains the response. Versions are Java ints, so `| 0` wraps them. */
+function versionBeforeWrite(
+  { request, predicted, actual, version }: WriteDifference,
+  assumed: number,
+): number | undefined {
+  if (version !== undefined) return (version - 1) | 0;
+  if (!("version" in request)) return undefined;
+  if (predicted === "BadVersion" && actual === undefined) return request.version;
+  // The server has refused the assumed version, so any other one will do.
+  if (actual === "BadVersion" && request.version === assumed) return (assumed + 1) | 0;
+  return undefined;
 }
 
 /** A node with children is not ephemeral. */
@@ -157,9 +166,9 @@ function learnSequence(state: ReplayState, { request, created }: WriteDifference
   if (node === undefined || number === undefined || number === node.creates) return false;
   const unseenCreates = countFrom(node.creates, number);
   // A Stat does not show whether the count has advanced by half the range.
-  const isSure = !state.isPartial(parent) && unseenCreates !== -(2 ** 31);
-  if (isSure && (unseenCreates < 0 || !state.mayChangeChildren(parent))) return false;
-  if (isSure) state.inferred.addPrecountedCreates(parent, unseenCreates);
+  const isCountKnown = !state.isPartial(parent) && unseenCreates !== -(2 ** 31);
+  if (isCountKnown && (unseenCreates < 0 || !state.mayChangeChildren(parent))) return false;
+  if (isCountKnown) state.inferred.addPrecountedCreates(parent, unseenCreates);
   state.tree.countCreates(parent, number);
   return true;
 }

@@ -37,12 +37,17 @@ export function replayHistory(history: ZookeeperHistory, options: ReplayOptions 
   return { ...attempt, acknowledged, unanswered, attempts: search.attempts };
 }
 
+/**
+ * A depth-first search over the choices of the replay. If no combination gets past a response, the choices of
+ * the furthest attempt become *settled*. The next round reports that response, and searches on from there.
+ */
 class Search {
   readonly #history: ZookeeperHistory;
   readonly #input: ReplayInput;
   readonly #replay: Replay;
   readonly #attemptsMax: number;
   #components: RelatedPaths | undefined;
+  /** The number of steps that all attempts have replayed. */
   #spent = 0;
   attempts = 0;
 
@@ -106,6 +111,7 @@ class Search {
   }
 }
 
+/** The attempt that reached the end; or the best choices, and whether the budget left others untried. */
 type Furthest =
   | { readonly attempt: AttemptResult }
   | { readonly attempt: undefined; readonly chosen: readonly number[]; readonly isCut: boolean };

@@ -1,6 +1,5 @@
 import type { Zxid } from "../../../model/index.ts";
-import { firstAtLeast } from "../../ascending.ts";
-import type { Step } from "../history/steps.ts";
+import { LaterWrites } from "../history/later-writes.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { halfAfter } from "./fractional-zxids.ts";
 
@@ -22,6 +21,7 @@ export class SessionLives {
     }
     const expiries = sessions.filter(({ event }) => event.f === "session-expired");
     if (expiries.length === 0) return;
+    // A write that begins after an expiry was reported has a greater zxid than that expiry.
     const later = new LaterWrites(positioned);
     for (const { index, event } of expiries) {
       const known = this.#endedBefore.get(event.session) ?? Infinity;
@@ -45,24 +45,5 @@ export class SessionLives {
   /** A zxid before which the session ended; Infinity if none is known. */
   endedBefore(session: string): Zxid {
     return this.#endedBefore.get(session) ?? Infinity;
-  }
-}
-
-/**
- * The writes that begin after a moment. They have greater zxids than everything that was committed by then.
- */
-class LaterWrites {
-  readonly #invoked: number[] = [];
-  readonly #least: Float64Array;
-
-  constructor(writes: readonly Step[]) {
-    writes.forEach(({ invokedAt }) => this.#invoked.push(invokedAt));
-    this.#least = new Float64Array(writes.length + 1).fill(Infinity);
-    for (let i = writes.length - 1; i >= 0; i--)
-      this.#least[i] = Math.min(this.#least[i + 1] as number, (writes[i] as Step).zxid);
-  }
-
-  leastAfter(index: number): Zxid {
-    return this.#least[firstAtLeast(this.#invoked, index)] as number;
   }
 }

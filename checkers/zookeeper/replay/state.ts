@@ -60,9 +60,16 @@ export interface SavedState {
   readonly changes: number;
 }
 
+/** The witness of a node whose state follows from acknowledged writes alone. */
+export const noWitness = -1;
+
 /**
  * The state of a replay: the tree, the unseen transactions that were inserted, and what is known about nodes
  * that are older than the history. It can be saved and restored.
+ *
+ * A node is *partial* if it may have children that the tree lacks. The *witness* of a node is the index of
+ * the event from which its state was inferred. If a later response contradicts that state, either may be
+ * the wrong one.
  */
 export class ReplayState implements TreeListener {
   tree: ZnodeTree;
@@ -80,6 +87,7 @@ export class ReplayState implements TreeListener {
   readonly #keepsChange: ChangeFilter;
   /** The paths of the changes that are kept, in order, one for each change. */
   readonly #changed: string[] = [];
+  /** The paths that a replayed transaction has changed. */
   readonly #touched = new Set<string>();
   /** True for nodes that may have unknown children, because they are older than the history. */
   readonly #partial = new Map<string, boolean>([
@@ -93,14 +101,14 @@ export class ReplayState implements TreeListener {
   readonly #parentsOfExpiring = new Set<string>();
   /** Nodes that disappeared with their session, and that session. */
   readonly #formerOwners = new Map<string, string>();
-  /**
-   * For nodes whose last change was not acknowledged: the index of the event that revealed it. Otherwise -1
-   * or nothing.
-   */
   readonly #witnesses = new Map<string, number>();
-  /** The witness of the transaction that is being applied, and whether its zxid is exact. */
-  #witness = -1;
+  /**
+   * The witness of the transaction that is being applied, and whether its zxid is exact. They are set before
+   * each transaction, because the tree's calls of `created`, `deleted` and `dataChanged` cannot pass them.
+   */
+  #witness = noWitness;
   #exact = true;
+  /** What is assumed about the leader's release (see `learnRelease`). */
   #features = latestFeatures;
 
   constructor(sources: InferenceSources, choices: Choices, keepsChange: ChangeFilter) {
@@ -152,7 +160,7 @@ export class ReplayState implements TreeListener {
   /** Applies an acknowledged write. */
   apply(step: Step, header: TransactionHeader, body: TransactionBody): void {
     this.#exact = true;
-    this.#witness = -1;
+    this.#witness = noWitness;
     if (body.type === "closeSession") this.#noteEphemerals(step.session);
     if (body.type === "multi") for (const part of body.transactions) this.#noteParent(part);
     else this.#noteParent(body);
@@ -253,9 +261,8 @@ export class ReplayState implements TreeListener {
     return this.#formerOwners.get(path);
   }
 
-  /** The index of the event from which the node's state is known; -1 if an acknowledged write has made it. */
   witnessOf(path: string): number {
-    return this.#witnesses.get(path) ?? -1;
+    return this.#witnesses.get(path) ?? noWitness;
   }
 
   noteWitness(path: string, index: number): void {
@@ -278,12 +285,11 @@ export class ReplayState implements TreeListener {
   }
 
   #noteParent(body: TransactionBody): void {
-    if (
+    const canExpire =
       body.type === "createContainer" ||
       body.type === "createTTL" ||
-      (body.type === "create" && body.ephemeral)
-    )
-      this.undoLog.add(this.#parentsOfExpiring, parentPath(body.path));
+      (body.type === "create" && body.ephemeral);
+    if (canExpire) this.undoLog.add(this.#parentsOfExpiring, parentPath(body.path));
   }
 
   #recordInferredWrite(candidate: UnansweredWrite, place: TransactionPlace): void {

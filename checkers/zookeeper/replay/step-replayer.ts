@@ -7,6 +7,9 @@ import {
   ownerKind,
   permission,
   statOf,
+  type TransactionBody,
+  type TransactionHeader,
+  type WriteRequest,
   type Znode,
   refusalIn,
 } from "../../../model/sequential/znodes/index.ts";
@@ -45,9 +48,7 @@ export interface Contradiction {
   readonly because: Step | undefined;
   /** True if the response and the tree may disagree on whether the node exists. */
   readonly isAboutExistence: boolean;
-  /**
-   * The index of the event from which the node's state was inferred; -1 if an acknowledged write has made it.
-   */
+  /** The index of the event from which the node's state was inferred, or `noWitness`. */
   readonly witness: number;
   /** The owner of the ephemeral node in question; undefined for other nodes. */
   readonly ephemeralOwner: string | undefined;
@@ -104,22 +105,15 @@ export class StepReplayer {
     const { unanswered } = this.#input;
     let request =
       step.error === "InvalidACL" ? step.writeRequest : withKnownSchemes(step.writeRequest, step.identities);
+    // Unanswered setACLs are never inserted, so the version of this ACL is unknown.
     if (request.op === "setACL" && unanswered.maySetAcl(request.path)) {
       if (step.error === "BadVersion") return;
       request = { ...request, version: -1 };
     }
 
     for (let repairs = 0; ; repairs++) {
-      let body = this.#state.preparation.prepare(header, request, step.identities);
-      const isAboutAcl = step.error === "NoAuth" || refusalIn(body)?.error === "NoAuth";
-      if (
-        isAboutAcl &&
-        (step.identities === superUser || hasDoubtfulPermission(this.#state, unanswered, request))
-      ) {
-        if (step.error === "NoAuth") return;
-        body = this.#state.preparation.prepare(header, request, unrestricted(step));
-      }
-
+      const body = this.#prepare(step, header, request);
+      if (body === undefined) return;
       const difference = writeDifference(step, request, body);
       if (difference === undefined) {
         this.#state.apply(step, header, body);
@@ -137,6 +131,20 @@ export class StepReplayer {
       adoptWrite(this.#state, step);
       return;
     }
+  }
+
+  /**
+   * The transaction that the leader would prepare. If the history cannot say whether the client had the
+   * permission, the response decides that: a NoAuth gives undefined, and any other response ignores the ACLs.
+   */
+  #prepare(step: Step, header: TransactionHeader, request: WriteRequest): TransactionBody | undefined {
+    const { preparation } = this.#state;
+    const body = preparation.prepare(header, request, step.identities);
+    if (step.error !== "NoAuth" && refusalIn(body)?.error !== "NoAuth") return body;
+    const isPermissionUnknown =
+      step.identities === superUser || hasDoubtfulPermission(this.#state, this.#input.unanswered, request);
+    if (!isPermissionUnknown) return body;
+    return step.error === "NoAuth" ? undefined : preparation.prepare(header, request, unrestricted(step));
   }
 
   /** Reports a write that succeeded although its session had ended, and does not apply it. */
@@ -173,14 +181,10 @@ export class StepReplayer {
       return { path, kind: "extra", expected: { outcome: "NoNode" }, found: responseOf(step) };
 
     // The permissions that exists and getACL need depend on the release.
-    if (
-      step.op !== "exists" &&
-      step.op !== "getACL" &&
-      !isPermitted(node.acl, permission.read, step.identities) &&
-      !hasDoubtfulAcl(this.#state, this.#input.unanswered, path)
-    ) {
+    const needsPermission = step.op !== "exists" && step.op !== "getACL";
+    const isForbidden = needsPermission && !isPermitted(node.acl, permission.read, step.identities);
+    if (isForbidden && !hasDoubtfulAcl(this.#state, this.#input.unanswered, path))
       return { path, kind: "acl", expected: { outcome: "NoAuth" }, found: { outcome: "ok" } };
-    }
 
     const fits = stat === undefined || matchesNode(node, stat);
     const difference = fits ? undefined : this.#nodeDifference(path, node, stat);
@@ -192,6 +196,7 @@ export class StepReplayer {
     return this.#compareChildren(step, path, stat);
   }
 
+  /** Compares the list of children, and then their counts in the Stat. A partial node learns both instead. */
   #compareChildren(step: Step, path: string, stat: Stat | undefined): ReadDifference | undefined {
     const node = this.#state.tree.node(path);
     const isPartial = this.#state.isPartial(path);
@@ -212,6 +217,7 @@ export class StepReplayer {
     const difference = childrenDifference(statOf(node), stat);
     if (difference === undefined) return undefined;
     if (!this.#state.mayChangeChildren(path)) return { path, kind: "children", ...difference };
+    // Unseen transactions may explain the counts. But deletions alone cannot explain every count.
     const impossible = this.#state.knowsCreates(path) ? countsDifference(node, stat) : undefined;
     if (impossible !== undefined) return { path, kind: "children", ...impossible };
     if (children !== undefined) this.#adoptCounts(path, stat);
@@ -220,7 +226,10 @@ export class StepReplayer {
 
   // ---- shared by reads and writes
 
-  /** If the history does not name the session of a node, it is the session in the first Stat. */
+  /**
+   * Compares a node with a Stat. The node first takes from the Stat what the history cannot know: the version
+   * of its ACL after an unanswered setACL, and an owner whose session has no name.
+   */
   #nodeDifference(path: string, node: Readonly<Znode>, seen: Stat): Mismatch | undefined {
     if (node.aversion !== seen.aversion && this.#input.unanswered.maySetAcl(path))
       this.#state.tree.observe(path, { ...statOf(node), aversion: seen.aversion }, undefined);
@@ -248,15 +257,13 @@ export class StepReplayer {
     });
   }
 
+  /** Compares the Stat in the response to a write with the tree after that write. */
   #compareStat(step: Step, path: string, stat: Stat): void {
     const { tree } = this.#state;
     const node = tree.node(path);
-    if (
-      node === undefined ||
-      (matchesNode(node, stat) && matchesChildren(node, stat)) ||
-      isServerManaged(path)
-    )
-      return;
+    if (node === undefined) return;
+    const isEqual = matchesNode(node, stat) && matchesChildren(node, stat);
+    if (isEqual || isServerManaged(path)) return;
     const difference = this.#nodeDifference(path, node, stat);
     const replayed = statOf(node);
     if (difference !== undefined) {
@@ -283,22 +290,22 @@ export class StepReplayer {
     this.#state.inferred.addPrecountedCreates(path, countFrom(creates, tree.node(path)?.creates ?? creates));
   }
 
-  /** `ended` is the step's own session, if that is over. */
+  /** `endedSession` is the step's own session, if that is over. */
   #addContradiction(
     step: Step,
     path: string,
     expected: ResponsePart,
     found: ResponsePart,
-    ended?: string,
+    endedSession?: string,
   ): void {
     const node = this.#state.tree.node(path);
-    const gone = node === undefined ? this.#state.formerOwner(path) : undefined;
+    const formerOwner = node === undefined ? this.#state.formerOwner(path) : undefined;
     const owner =
       node !== undefined && ownerKind(node.ephemeralOwner) === "session" ? node.ephemeralOwner : undefined;
     const isMissing = step.error === "NoNode" || (step.op === "getChildren" && path !== step.path);
     let kind: GuaranteeKind = step.isWrite ? "wrong-write-result" : "wrong-read";
-    if (ended !== undefined) kind = "success-after-session-end";
-    else if (gone !== undefined) kind = "surviving-ephemeral";
+    if (endedSession !== undefined) kind = "success-after-session-end";
+    else if (formerOwner !== undefined) kind = "surviving-ephemeral";
     else if (owner !== undefined && isMissing) kind = "missing-ephemeral";
 
     this.#report({
@@ -310,7 +317,7 @@ export class StepReplayer {
       because: node && this.#input.acknowledged.at(node.mzxid),
       isAboutExistence: node === undefined || isMissing || (step.isWrite && step.op !== "setData"),
       witness: this.#state.witnessOf(path),
-      ephemeralOwner: ended ?? gone ?? owner,
+      ephemeralOwner: endedSession ?? formerOwner ?? owner,
     });
   }
 }
@@ -325,5 +332,6 @@ export function isServerManaged(path: string): boolean {
 
 /** False if the response to a write depends on the servers' settings. */
 export function isPredictable({ error, mode }: Step): boolean {
-  return error !== "QuotaExceeded" && !(error === "Unimplemented" && mode?.endsWith("ttl") !== false);
+  if (error === "Unimplemented") return mode !== undefined && !mode.endsWith("ttl");
+  return error !== "QuotaExceeded";
 }

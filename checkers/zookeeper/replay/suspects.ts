@@ -19,8 +19,9 @@ export class SuspectServers {
   add({ step, path, isAboutExistence }: Contradiction): void {
     // The result of a write comes from an unknown leader. If the tree is already suspect, that explains the
     // contradiction.
-    const earlier = this.of(path);
-    const servers = step.isWrite ? (earlier.length > 0 ? earlier : [""]) : [step.server];
+    const earlier = this.forPath(path);
+    const ofWrite = earlier.length > 0 ? earlier : [""];
+    const servers = step.isWrite ? ofWrite : [step.server];
     addSuspects(this.#ofZnode, path, servers);
     if (isAboutExistence) {
       addSuspects(this.#ofZnode, parentPath(path), servers);
@@ -31,7 +32,8 @@ export class SuspectServers {
       for (const part of step.operations) addSuspects(this.#ofZnode, part.path, servers);
   }
 
-  of(path: string): readonly string[] {
+  /** The suspects of the znode itself, and those of the subtrees that contain it. */
+  forPath(path: string): readonly string[] {
     const servers = [...(this.#ofZnode.get(path) ?? [])];
     for (let end = path.lastIndexOf("/"); end > 0; end = path.lastIndexOf("/", end - 1))
       servers.push(...(this.#ofSubtree.get(path.slice(0, end)) ?? []));

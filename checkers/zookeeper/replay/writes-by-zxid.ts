@@ -22,14 +22,14 @@ export class WritesByZxid {
   constructor(writes: readonly Step[]) {
     writes.forEach(({ zxid }) => {
       const epoch = epochOf(zxid);
-      const known = this.#of(epoch);
+      const known = this.#writesOfEpoch(epoch);
       const counter = zxid - epoch * countersOfEpoch;
       if (known === undefined) this.#epochs.set(epoch, { epoch, first: counter, writes: [] });
       else if (counter < known.first) known.first = counter;
     });
     writes.forEach((step) => {
       const epoch = epochOf(step.zxid);
-      const known = this.#of(epoch) as EpochWrites;
+      const known = this.#writesOfEpoch(epoch) as EpochWrites;
       const at = step.zxid - epoch * countersOfEpoch - known.first;
       const other = known.writes[at];
       if (other === undefined || other.completedAt < step.completedAt) known.writes[at] = step;
@@ -38,12 +38,12 @@ export class WritesByZxid {
 
   at(zxid: Zxid): Step | undefined {
     const epoch = epochOf(zxid);
-    const known = this.#of(epoch);
+    const known = this.#writesOfEpoch(epoch);
     return known?.writes[zxid - epoch * countersOfEpoch - known.first];
   }
 
   /** Consecutive calls usually ask for the same epoch. */
-  #of(epoch: number): EpochWrites | undefined {
+  #writesOfEpoch(epoch: number): EpochWrites | undefined {
     if (this.#last?.epoch === epoch) return this.#last;
     const known = this.#epochs.get(epoch);
     if (known !== undefined) this.#last = known;

@@ -1,5 +1,5 @@
 import type { WatchEventType, Zxid } from "../../../model/index.ts";
-import { HeldWatches } from "./held-watches.ts";
+import { type Certainty, HeldWatches } from "./held-watches.ts";
 import type { MissedChange } from "./changes-while-disconnected.ts";
 import { AnsweredSetWatches } from "./set-watches.ts";
 import type { Step } from "../history/steps.ts";
@@ -43,16 +43,22 @@ const noPaths: readonly string[] = [];
  * Sometimes the history does not determine what the server did: if a request has no response, if a write may
  * have happened at any time, or if events have no zxid. Then a watch is only *possible*. It can explain an
  * event that nothing else explains, but no event is demanded from it.
+ *
+ * In all methods, `seenAt` is the index of the event which shows that the server has come this far.
  */
 export class Connection {
   readonly #context: ConnectionContext;
   readonly #session: string;
   /** The index of its first event, if known. */
   #since: number;
+  /** The cached value of `#sendsZxids`. */
   #zxidsSeen: boolean | undefined;
   readonly #held: HeldWatches;
+  /** True after a request got no response. The next one may be on another connection. */
   #isLost = false;
+  /** The requests that set or remove watches, and that the server has not executed yet. In order. */
   #pending: PendingRequest[] = [];
+  /** The setWatches whose missed changes the server is reporting. Its watches are set when that ends. */
   #setWatches: AnsweredSetWatches | undefined;
   /** The newest reply that was certainly delivered. */
   #newestReply: Step | undefined;
@@ -80,18 +86,16 @@ export class Connection {
     this.#pending.push({ step, doubtful: noPaths });
   }
 
+  /** Advances the server up to a response, and checks that no newer event came before its request. */
   answered(step: Step): void {
     const seenAt = step.completedAt;
     if (this.#isLost) this.#assumeReconnect(step.invokedAt);
     // Requests are answered in order.
-    for (;;) {
-      const first = this.#pending[0];
-      if (first === undefined || first.step.invokedAt > step.invokedAt) break;
-      this.#execute(first, seenAt);
-    }
+    while (this.#pending[0] !== undefined && this.#pending[0].step.invokedAt <= step.invokedAt)
+      this.#executeNext(seenAt);
     const setWatches = this.#setWatches;
     if (setWatches !== undefined && setWatches.step.invokedAt <= step.invokedAt)
-      this.#finishSetWatches(setWatches, seenAt);
+      this.#finishSetWatches(seenAt);
     // An earlier event may have come from an older watch. Then this watch still exists.
     if (step.setsWatches && !hasZxid(step)) this.#executeAtUnknownZxid(step);
     if (step.zxid <= 0 || step.op === "addAuth") return;
@@ -121,7 +125,8 @@ export class Connection {
     if (setWatches !== undefined) this.#held.addPossible(watchesOf(setWatches), setWatches);
     this.#held.demoteAll();
     this.#pending = [];
-    this.#setWatches = this.#newestReply = undefined;
+    this.#setWatches = undefined;
+    this.#newestReply = undefined;
     this.#events = [];
     this.#since = since;
     this.#zxidsSeen = undefined;
@@ -141,12 +146,8 @@ export class Connection {
   #matchByZxid(watch: WatchStep, zxid: Zxid): void {
     const { violations } = this.#context;
     const { index } = watch;
-    for (;;) {
-      const first = this.#pending[0];
-      if (first === undefined || (hasZxid(first.step) && first.step.zxid >= zxid)) break;
-      this.#execute(first, index);
-    }
-    if (this.#setWatches !== undefined) this.#finishSetWatches(this.#setWatches, index);
+    while (this.#hasRequestBefore(zxid)) this.#executeNext(index);
+    this.#finishSetWatches(index);
 
     const before = this.#events.at(-1);
     const reply = this.#newestReply;
@@ -158,28 +159,29 @@ export class Connection {
     this.#events.push({ zxid, index });
     const key = `${watch.type} ${watch.path}`;
     this.#eventCounts ??= new Map();
-    const times = (this.#eventCounts.get(key) ?? 0) + 1;
-    this.#eventCounts.set(key, times);
-    if (this.#held.certain.consume(watch) === undefined) this.#matchUnexpected(watch, zxid, times);
+    const timesSent = (this.#eventCounts.get(key) ?? 0) + 1;
+    this.#eventCounts.set(key, timesSent);
+    if (this.#held.certain.consume(watch) === undefined) this.#matchUnexpected(watch, zxid, timesSent);
   }
 
-  /** An event at this zxid that no known watch explains. `times` is how often it has been sent. */
-  #matchUnexpected(watch: WatchStep, zxid: Zxid, times: number): void {
+  /** An event at this zxid that no known watch explains. `timesSent` is how often it has been sent. */
+  #matchUnexpected(watch: WatchStep, zxid: Zxid, timesSent: number): void {
     const { changes, violations, mayHide } = this.#context;
     const { type, path } = watch;
-    const made = changes.timesMade(type, path, zxid);
-    if (made === 0) return violations.withoutChange(watch);
-    for (const possible of this.#held.matchingPossible(type, path))
-      if (
-        this.#held.confirmIfSource(possible, watch, zxid) &&
-        this.#held.certain.consume(watch) !== undefined
-      )
-        return;
+    const timesMade = changes.timesMade(type, path, zxid);
+    if (timesMade === 0) return violations.withoutChange(watch);
+    for (const possible of this.#held.matchingPossible(type, path)) {
+      const isConfirmed = this.#held.confirmIfSource(possible, watch, zxid);
+      if (isConfirmed && this.#held.certain.consume(watch) !== undefined) return;
+    }
+
     // The events of a watch are known, unless ACLs may hide something or the transaction is unknown.
-    const sources = mayHide(path) || made === undefined ? this.#held.sourcesOf(watch) : [];
+    const isUnknown = timesMade === undefined;
+    const sources = mayHide(path) || isUnknown ? this.#held.sourcesOf(watch) : [];
     if (sources.length === 0) return violations.noWatch(watch);
-    const mayRepeat = made === undefined && (type === "NodeChildrenChanged" || changes.unanswered.mayRepeat);
-    if (times > (made ?? 1) && !mayRepeat) return violations.repeated(watch);
+    // The end of a session can delete several children, and a multi can repeat any change.
+    const mayRepeat = isUnknown && (type === "NodeChildrenChanged" || changes.unanswered.mayRepeat);
+    if (timesSent > (timesMade ?? 1) && !mayRepeat) return violations.repeated(watch);
     for (const source of sources) if (source.isOneShot) this.#held.end(source);
   }
 
@@ -189,17 +191,14 @@ export class Connection {
   #matchMissedChange(watch: WatchStep): void {
     const { index, type, path } = watch;
     for (;;) {
-      if (this.#setWatches !== undefined) {
-        if (this.#setWatches.consume(type, path)) return;
-        this.#finishSetWatches(this.#setWatches, index);
-      }
-      const first = this.#pending[0];
-      if (first === undefined || !this.#pending.some(({ step }) => step.op === "setWatches")) {
-        const isLost = this.#held.matchingPossible(type, path).some(({ step }) => step.op === "setWatches");
-        return isLost ? undefined : this.#context.violations.withoutZxid(watch);
-      }
-      this.#execute(first, index);
+      if (this.#setWatches?.consume(type, path) === true) return;
+      this.#finishSetWatches(index);
+      if (!this.#pending.some(({ step }) => step.op === "setWatches")) break;
+      this.#executeNext(index);
     }
+    // Only a setWatches whose outcome is unknown can still explain it.
+    const isExplained = this.#held.matchingPossible(type, path).some(({ step }) => step.op === "setWatches");
+    if (!isExplained) this.#context.violations.withoutZxid(watch);
   }
 
   /** Advances the server until it has to send an event, and compares that event with the delivered one. */
@@ -212,10 +211,8 @@ export class Connection {
         else if (this.#held.findPossibleSource(watch) === undefined) this.#context.violations.noWatch(watch);
         return;
       }
-      if (this.#setWatches !== undefined) {
-        if (this.#setWatches.consume(type, path)) return;
-        this.#finishSetWatches(this.#setWatches, index);
-      }
+      if (this.#setWatches?.consume(type, path) === true) return;
+      this.#finishSetWatches(index);
 
       const possible = this.#held.hasPossible ? this.#held.findPossibleSource(watch) : undefined;
       if (possible !== undefined) {
@@ -223,17 +220,15 @@ export class Connection {
         return isOpen ? this.#matchUncertain(watch) : this.#matchPossibleWatch(possible, watch);
       }
 
+      // The server takes its next step: a request, or else the next transaction that triggers a watch.
       const due = this.#held.certain.nextDue;
-      const first = this.#pending[0];
-      if (first !== undefined && (!hasZxid(first.step) || first.step.zxid < due)) {
-        this.#execute(first, index);
-        continue;
-      }
-      if (due === Infinity) return this.#context.violations.noWatch(watch);
-      this.#held.certain.advanceTo(due, index);
+      if (this.#hasRequestBefore(due)) this.#executeNext(index);
+      else if (due < Infinity) this.#held.certain.advanceTo(due, index);
+      else return this.#context.violations.noWatch(watch);
     }
   }
 
+  /** An event that only a possible watch explains. It still needs a change that was not delivered yet. */
   #matchPossibleWatch(possible: Registration, watch: WatchStep): void {
     const { changes, violations } = this.#context;
     const { type, path, index } = watch;
@@ -262,6 +257,7 @@ export class Connection {
     if (sources.length + pending.length === 0 && !mayBeMissedChange)
       return this.#context.violations.noWatch(watch);
 
+    // If several watches can have sent the event, it is no longer known which of them still exist.
     if (mayBeMissedChange) setWatches.markDoubtful(path);
     for (const request of pending) request.doubtful = [...request.doubtful, path];
     for (const source of sources) {
@@ -273,18 +269,24 @@ export class Connection {
 
   // ---- the server's actions
 
+  /** True if the next pending request was answered before this zxid, or at an unknown one. */
+  #hasRequestBefore(zxid: Zxid): boolean {
+    const step = this.#pending[0]?.step;
+    return step !== undefined && (!hasZxid(step) || step.zxid < zxid);
+  }
+
   /**
    * Executes the next request, and answers it unless it sets watches again. All events before its zxid must
    * have been sent.
    */
-  #execute(pending: PendingRequest, seenAt: number): void {
+  #executeNext(seenAt: number): void {
+    this.#finishSetWatches(seenAt);
+    const pending = this.#pending.shift()!;
     const { step } = pending;
-    if (this.#setWatches !== undefined) this.#finishSetWatches(this.#setWatches, seenAt);
-    this.#pending.shift();
     if (!hasZxid(step)) return this.#executeAtUnknownZxid(step);
     this.#advanceToReply(step, seenAt);
     if (step.op === "removeWatches") {
-      if (step.outcome === "ok") this.#held.remove(step, false);
+      if (step.outcome === "ok") this.#held.remove(step, "certain");
     } else if (step.op === "setWatches" && step.outcome === "ok") {
       const { missed, changes, mayHide } = this.#context;
       this.#setWatches = new AnsweredSetWatches(step, missed.get(step), changes, mayHide);
@@ -292,20 +294,22 @@ export class Connection {
     } else if (confirmsWatches(step)) {
       for (const { kinds: watchKinds, path } of watchesOf(step))
         for (const kind of watchKinds)
-          this.#held.register(kind, path, step, isDoubtful(pending.doubtful, kind, path));
+          this.#held.register(kind, path, step, certaintyAfter(pending.doubtful, kind, path));
     }
   }
 
   /** The request was executed at an unknown zxid, or never. */
   #executeAtUnknownZxid(step: Step): void {
-    if (step.outcome === "unsent" || (step.isAnswered && !confirmsWatches(step))) return;
+    if (hadNoEffect(step)) return;
     for (const { kinds: watchKinds, path } of watchesOf(step))
-      for (const kind of watchKinds) this.#held.register(kind, path, step, true);
-    if (step.op === "removeWatches") this.#held.remove(step, true);
+      for (const kind of watchKinds) this.#held.register(kind, path, step, "possible");
+    if (step.op === "removeWatches") this.#held.remove(step, "possible");
   }
 
-  /** A setWatches is answered. The missed changes must have been reported. */
-  #finishSetWatches(setWatches: AnsweredSetWatches, seenAt: number): void {
+  /** Answers the setWatches in progress, if there is one. The missed changes must have been reported. */
+  #finishSetWatches(seenAt: number): void {
+    const setWatches = this.#setWatches;
+    if (setWatches === undefined) return;
     this.#setWatches = undefined;
     for (const { list, path } of setWatches.undelivered())
       this.#context.violations.missedOnReconnect(setWatches.step, list, path, seenAt);
@@ -313,8 +317,8 @@ export class Connection {
       const isSet = list === undefined ? true : setWatches.sets(list, path);
       if (isSet === false) continue;
       for (const kind of watchKinds) {
-        const isUncertain = isSet === undefined || isDoubtful(setWatches.doubtful, kind, path);
-        this.#held.register(kind, path, setWatches.step, isUncertain);
+        const certainty = isSet === undefined ? "possible" : certaintyAfter(setWatches.doubtful, kind, path);
+        this.#held.register(kind, path, setWatches.step, certainty);
       }
     }
   }
@@ -329,9 +333,14 @@ export class Connection {
   }
 }
 
-/** True if one of these events may come from the watch. */
-function isDoubtful(paths: readonly string[], kind: WatchKind, watchedPath: string): boolean {
-  return paths.some((path) => covers(kind, watchedPath, path));
+/** A watch is only possible if it may have fired already, with an event at one of these paths. */
+function certaintyAfter(paths: readonly string[], kind: WatchKind, watchedPath: string): Certainty {
+  return paths.some((path) => covers(kind, watchedPath, path)) ? "possible" : "certain";
+}
+
+/** True if the request was never sent, or was refused. */
+function hadNoEffect(step: Step): boolean {
+  return step.outcome === "unsent" || (step.isAnswered && !confirmsWatches(step));
 }
 
 /** True if the history contains the zxid of the response. */
@@ -344,7 +353,7 @@ function mayCauseEvent(
   step: Step,
   { type, path }: { readonly type: WatchEventType; readonly path: string },
 ): boolean {
-  if (step.outcome === "unsent" || (step.isAnswered && !confirmsWatches(step))) return false;
+  if (hadNoEffect(step)) return false;
   return watchesOf(step).some(({ kinds: watchKinds, path: watchedPath }) =>
     watchKinds.some((kind) => reports(kind, watchedPath, type, path)),
   );

@@ -25,9 +25,16 @@ export interface HeldWatchesOptions {
   readonly modesCoexist: () => boolean;
 }
 
-/** The watches that a server holds for a connection: the certain ones, and those that may exist. */
+/** Whether the history shows that a request has had its effect, or leaves that open. */
+export type Certainty = "certain" | "possible";
+
+/**
+ * The watches that a server holds for a connection. A *certain* watch must send its events. A *possible* one
+ * may exist: it can explain an event, but none is demanded from it.
+ */
 export class HeldWatches {
   readonly certain: ServerWatches;
+  /** Undefined until there is one. */
   #possible: WatchTable | undefined;
   readonly #options: HeldWatchesOptions;
   #hasPersistent = false;
@@ -61,25 +68,26 @@ export class HeldWatches {
     );
   }
 
-  /** Adds a watch that a request sets. If that is doubtful, the watch only may exist. */
-  register(kind: WatchKind, path: string, step: Step, isDoubtful: boolean): void {
+  /** Adds a watch that a request sets. */
+  register(kind: WatchKind, path: string, step: Step, certainty: Certainty): void {
     const { changes } = this.#options;
     const modesCoexist = this.#options.modesCoexist();
     if (!kinds[kind].isOneShot) this.#hasPersistent = true;
+    // Only servers before 3.9 have this kind, and only they replace watches (see `WatchKind`).
     if (kind === "recursive-children" && modesCoexist) return;
     if (this.#hasPersistent && !modesCoexist)
-      for (const other of kinds[kind].manager) this.#replace(other, kind, path, isDoubtful);
-    if (isDoubtful) return this.addPossible([{ kinds: [kind], path }], step);
+      for (const other of kinds[kind].manager) this.#replace(other, kind, path, certainty);
+    if (certainty === "possible") return this.addPossible([{ kinds: [kind], path }], step);
     const reportable = changes.visible(kind, path);
     this.certain.set(new Registration(kind, path, step, step.zxid, reportable));
   }
 
   /** A watch of another mode replaces the existing one. */
-  #replace(old: WatchKind, by: WatchKind, path: string, isDoubtful: boolean): void {
-    const watch = this.certain.get(old, path);
+  #replace(oldKind: WatchKind, newKind: WatchKind, path: string, certainty: Certainty): void {
+    const watch = this.certain.get(oldKind, path);
     if (watch === undefined) return;
-    if (!isDoubtful) this.certain.end(watch);
-    else if (old !== by) this.demote(watch);
+    if (certainty === "certain") this.certain.end(watch);
+    else if (oldKind !== newKind) this.demote(watch);
   }
 
   addPossible(wanted: readonly RequestedWatch[], step: Step): void {
@@ -102,11 +110,11 @@ export class HeldWatches {
     this.certain.forget();
   }
 
-  /** Removes the watches that a request removes. If that is doubtful, they may still exist. */
-  remove(step: Step, isDoubtful: boolean): void {
+  /** Removes the watches that a request removes. If that is only possible, they may still exist. */
+  remove(step: Step, certainty: Certainty): void {
     for (const kind of removedKinds(step, this.#options.modesCoexist())) {
       const watch = this.certain.get(kind, step.path);
-      if (isDoubtful) {
+      if (certainty === "possible") {
         if (watch !== undefined) this.demote(watch);
         continue;
       }
@@ -120,7 +128,7 @@ export class HeldWatches {
     this.#possible?.end(watch);
   }
 
-  /** An event may be the next one that this watch has to send. */
+  /** Moves a watch past its next change. That is its key in a heap, so a copy has to take its place. */
   skip(watch: Registration): void {
     this.end(watch);
     const { kind, path, step, zxid, changes } = watch;
@@ -137,15 +145,20 @@ export class HeldWatches {
     // A read that finds no node sets no watch.
     if (type === "NodeCreated" && step.op === "getData") return false;
     const together = this.#setTogether(possible);
-    const watches = together.map(({ kind, path: at }) => {
-      return new Registration(kind, at, step, zxid - 1, this.#options.changes.visible(kind, at));
+    // Suppose that they were set just before this transaction.
+    const watches = together.map((watch) => {
+      const changes = this.#options.changes.visible(watch.kind, watch.path);
+      return new Registration(watch.kind, watch.path, step, zxid - 1, changes);
     });
-    const next = watches.flatMap((watch) => watch.changes.slice(watch.next, firstAfter(watch.changes, zxid)));
-    next.sort((a, b) => a.order - b.order);
-    // It has sent these events together with other watches.
-    const first = next.find((change) => change.path === path && !this.certain.isFired(change));
+    const triggered = watches.flatMap((watch) =>
+      watch.changes.slice(watch.next, firstAfter(watch.changes, zxid)),
+    );
+    triggered.sort((a, b) => a.order - b.order);
+    // A change that has fired a certain watch needs no second event.
+    const first = triggered.find((change) => change.path === path && !this.certain.isFired(change));
     if (first === undefined || eventByChange[first.type] !== type) return false;
-    if (possible.isOneShot && first !== next[0]) return false;
+    if (possible.isOneShot && first !== triggered[0]) return false;
+
     for (const watch of together) this.end(watch);
     for (const watch of watches) this.certain.setLate(watch, zxid);
     return true;

@@ -9,7 +9,10 @@ import { type Registration, WatchTable } from "./watch-table.ts";
 /**
  * The watches that a server holds for a connection, and the events that they send while it applies
  * transactions. Watches with known changes are on a heap by their next change, so that each transaction
- * visits only those that it triggers.
+ * visits only those that it triggers. Ended watches stay on the heap, and are skipped when they come up.
+ *
+ * An event is *fired* when its transaction is applied, and *consumed* when the history delivers it. One that
+ * is not consumed before a later transaction or reply is reported as missed, at the event `seenAt`.
  */
 export class ServerWatches extends WatchTable {
   readonly #violations: WatchViolations;
@@ -66,6 +69,7 @@ export class ServerWatches extends WatchTable {
       const watch = this.#due.popUntil(zxid);
       if (watch === undefined) return;
       if (watch.isOver) continue;
+      // Apply one transaction: it fires this watch, and all others with the same zxid.
       const { due } = watch;
       this.#reportMissed(seenAt);
       this.#fire(watch, due);

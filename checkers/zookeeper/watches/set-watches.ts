@@ -35,11 +35,13 @@ export class AnsweredSetWatches {
     mayHide: (path: string) => boolean,
   ) {
     this.step = step;
+    // Where the replay knows all changes of a path, it says exactly what the server reports.
     for (const change of missed ?? []) {
       const { list, path } = change;
       if (changes.isUncertain(path) || mayHide(path)) continue;
       this.#add({ list, path, type: change.type, isRequired: true, isDelivered: false });
     }
+    // Elsewhere each watch may report something, and has to if a known change is visible.
     for (const list of ["data", "exists", "children"] as const) {
       for (const path of pathsOf(step, list)) {
         if (missed !== undefined && !changes.isUncertain(path) && !mayHide(path)) continue;
@@ -89,6 +91,7 @@ export class AnsweredSetWatches {
     if (missed === undefined) return true;
     if (missed.isDelivered || missed.isRequired) return this.#isOneOfSeveral(missed) ? undefined : false;
     return this.#deliveredPaths.has(path) ? undefined : true;
+    // Its report was optional, but an event of this path may have been that report.
   }
 
   /** True if another watch of the path may have sent this report. */

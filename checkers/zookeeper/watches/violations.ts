@@ -135,7 +135,7 @@ export class WatchViolations {
   }
 
   #blame(index: number, path: string): Blame {
-    return blameOneOf([this.#events.at(index).server, ...this.#suspects.of(path)]);
+    return blameOneOf([this.#events.at(index).server, ...this.#suspects.forPath(path)]);
   }
 
   #report(kind: KindWith<WrongNotice>, watch: WatchStep): void {

@@ -126,8 +126,8 @@ export class WatchedChanges {
       return this.isUncertain(path) ? undefined : this.#timesReplayed(change, path, zxid);
     let times = 0;
     if (step.outcome === "ok")
-      forEachChange(step, (at, made) => {
-        if (at === path && made === change) times++;
+      forEachChange(step, (changedPath, changeType) => {
+        if (changedPath === path && changeType === change) times++;
       });
     // After a contradiction, the replay may lack changes that were acknowledged.
     return times > 0 && this.#timesReplayed(change, path, zxid) === 0 ? undefined : times;
@@ -141,6 +141,7 @@ export class WatchedChanges {
     return times;
   }
 
+  /** False if the history shows the creation of the znode, or of an ancestor if the znode never changed. */
   #mayBeOlder(path: string): boolean {
     const first = (znode: string): ChangeType | undefined => this.#changes.get(znode)?.[0]?.type;
     if (path.startsWith("/zookeeper")) return true;
@@ -176,27 +177,27 @@ export function firstAfter(changes: readonly ZnodeChange[], zxid: Zxid): number 
  */
 export function watchedChanges(history: Pick<ZookeeperHistory, "watching">): ChangeFilter {
   const paths = new Set<string>();
-  const above = new Set<string>();
-  const trees = new Set<string>();
+  const recursiveRoots = new Set<string>();
   for (const step of history.watching)
-    for (const { kinds: watchKinds, path } of watchesOf(step)) {
-      const isTree = watchKinds.includes("recursive");
-      if ((isTree ? trees : paths).has(path)) continue;
-      (isTree ? trees : paths).add(path);
-      for (const znode of pathsUpwards(path)) above.add(znode);
+    for (const watch of watchesOf(step)) {
+      if (watch.kinds.includes("recursive")) recursiveRoots.add(watch.path);
+      else paths.add(watch.path);
     }
-  const isWanted: ChangeFilter = (path, type) => paths.has(path) || (type === "created" && above.has(path));
-  if (trees.size === 0) return isWanted;
-  return (path, type) => isWanted(path, type) || pathsUpwards(path).some((znode) => trees.has(znode));
+  const ancestors = new Set([...paths, ...recursiveRoots].flatMap(pathsUpwards));
+  const isWanted: ChangeFilter = (path, type) =>
+    paths.has(path) || (type === "created" && ancestors.has(path));
+  if (recursiveRoots.size === 0) return isWanted;
+  return (path, type) =>
+    isWanted(path, type) || pathsUpwards(path).some((znode) => recursiveRoots.has(znode));
 }
 
-/** Calls `made` for each change of an acknowledged write, in order. */
-function forEachChange(step: Step, made: (path: string, type: ChangeType) => void): void {
+/** Calls `visit` for each change of an acknowledged write, in order. */
+function forEachChange(step: Step, visit: (path: string, type: ChangeType) => void): void {
   const change = (op: string, path: string): void => {
-    if (op === "create") made(path, "created");
-    else if (op === "delete") made(path, "deleted");
-    else if (op === "setData") made(path, "data");
-    if (op === "create" || op === "delete") made(parentPath(path), "children");
+    if (op === "create") visit(path, "created");
+    else if (op === "delete") visit(path, "deleted");
+    else if (op === "setData") visit(path, "data");
+    if (op === "create" || op === "delete") visit(parentPath(path), "children");
   };
   if (step.op !== "multi") return change(step.op, step.op === "create" ? step.created : step.path);
   const results = step.results ?? [];

@@ -11,7 +11,7 @@ import { WatchViolations } from "./violations.ts";
 import { pathsOf } from "./watch-kinds.ts";
 
 /*
- * HOW WATCHES ARE Checked. The replay shows how the tree changed. A `Connection` is one session's connection
+ * How watches are checked: the replay shows how the tree changed. A `Connection` is one session's connection
  * to one server, and knows which watches that server holds for it. Replies and events of a connection come in
  * one order, and replies have zxids. That determines what the server has to send, so each event is compared
  * with the next expected one. The slow twin (`testing/watches-twin.ts`) tries all ways in which the servers
@@ -158,6 +158,7 @@ class ConnectionsWithZxids {
     for (const boundaries of this.#boundaries.values()) boundaries.sort((a, b) => a - b);
   }
 
+  /** True if an event with a zxid arrives from `since` on, before the session's connection changes. */
   has(session: string, since: number): boolean {
     const firstEvent = firstFrom(this.#eventIndexes.get(session) ?? [], since);
     return firstEvent < firstFrom(this.#boundaries.get(session) ?? [], since + 1);
@@ -209,6 +210,7 @@ function visitInOrder(history: ZookeeperHistory, visitor: SessionVisitor): void 
   let requestIndex = 0;
   let watchIndex = 0;
   let boundaryIndex = 0;
+  // Nothing in the three lists comes before this index, so most completions need not look at them.
   let next = -1;
   const visitBefore = (index: number): void => {
     while (next < index) {

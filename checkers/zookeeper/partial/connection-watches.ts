@@ -1,0 +1,127 @@
+import type { Zxid } from "../../../model/zxid.ts";
+import type { Step } from "../history/steps.ts";
+import type { WatchStep } from "../history/zookeeper-history.ts";
+import { eventByChange } from "../watches/watch-kinds.ts";
+import type { KnownChange } from "./path-facts.ts";
+
+/** A known change that a watch has to report. */
+export interface ExpectedEvent {
+  /** The request that set the watch. */
+  readonly step: Step;
+  readonly path: string;
+  readonly change: KnownChange;
+}
+
+/** The changes that a persistent watch has to report, in order, and how many of them are past. */
+export interface PersistentWatch {
+  readonly expected: readonly ExpectedEvent[];
+  next: number;
+}
+
+/**
+ * What is known of the watches of one connection. A one-shot watch has a key such as "data /a" or
+ * "children /a", and an event has one such as "NodeDeleted /a".
+ */
+export class ConnectionWatches {
+  /** True if the history includes the handshake, and therefore all watches of the connection. */
+  readonly hasHandshake: boolean;
+
+  // The watches that surely exist. They must fire.
+
+  /** By one-shot watch. */
+  readonly expected: Map<string, ExpectedEvent> = new Map();
+  /** No change in `expected` is older. This saves a scan for most responses. */
+  #firstExpected: Zxid = Infinity;
+  /** By path. */
+  readonly persistentWatches: Map<string, PersistentWatch> = new Map();
+
+  // The watches that may exist. They excuse an event.
+
+  /** The one-shot watches that a response has confirmed. */
+  readonly armed: Set<string> = new Set();
+  /** The one-shot watches of requests without a response yet, with the number of these requests. */
+  readonly requested: Map<string, number> = new Map();
+  readonly persistentPaths: Set<string> = new Set();
+
+  // The events that have arrived.
+
+  /** By event: its zxids since the last response; -1 if the server sends none. */
+  readonly received: Map<string, Zxid[]> = new Map();
+  /** By event: its last zxid; Infinity if the server sends none. */
+  readonly #lastZxids = new Map<string, Zxid>();
+  /** The path of the last event, if it was a deletion that ended both a data watch and a child watch. */
+  endedBoth: string | undefined;
+
+  constructor({ hasHandshake }: { readonly hasHandshake: boolean }) {
+    this.hasHandshake = hasHandshake;
+  }
+
+  expectOneShot(key: string, event: ExpectedEvent): void {
+    this.expected.set(key, event);
+    this.#firstExpected = Math.min(this.#firstExpected, event.change.zxid);
+  }
+
+  /** Stops expecting events for the path, because its watches may be gone. */
+  forget(path: string): void {
+    for (const kind of ["data", "children"]) this.expected.delete(`${kind} ${path}`);
+    this.persistentWatches.delete(path);
+  }
+
+  /** Records an event, and removes the one-shot watches that it ends. */
+  receive({ type, path, zxid }: WatchStep, endedKeys: readonly string[]): void {
+    this.endedBoth = endedKeys.filter((key) => this.armed.has(key)).length === 2 ? path : undefined;
+    for (const key of endedKeys) {
+      this.expected.delete(key);
+      this.armed.delete(key);
+    }
+
+    const eventKey = `${type} ${path}`;
+    const zxids = this.received.get(eventKey);
+    if (zxids === undefined) this.received.set(eventKey, [zxid]);
+    else zxids.push(zxid);
+    this.#lastZxids.set(eventKey, zxid > 0 ? zxid : Infinity);
+  }
+
+  /** Drops all expectations up to this zxid, and calls `report` for those whose event has not arrived. */
+  settleUpTo(zxid: Zxid, report: (missed: ExpectedEvent) => void): void {
+    if (this.#firstExpected <= zxid) this.#settleOneShots(zxid, report);
+    for (const watch of this.persistentWatches.values()) {
+      // One event serves all watches of a connection, so each watch consumes its own copies.
+      const unmatched = new Map<string, Zxid[]>();
+      while ((watch.expected[watch.next]?.change.zxid ?? Infinity) <= zxid) {
+        const expected = watch.expected[watch.next++]!;
+        if (!this.#consumeEvent(expected, unmatched)) report(expected);
+      }
+    }
+  }
+
+  #settleOneShots(zxid: Zxid, report: (missed: ExpectedEvent) => void): void {
+    this.#firstExpected = Infinity;
+    for (const [key, expected] of this.expected) {
+      if (expected.change.zxid <= zxid) {
+        this.expected.delete(key);
+        report(expected);
+      } else this.#firstExpected = Math.min(this.#firstExpected, expected.change.zxid);
+    }
+  }
+
+  /** Removes the event of a change from `unmatched`. Returns false if the event was not received. */
+  #consumeEvent({ path, change }: ExpectedEvent, unmatched: Map<string, Zxid[]>): boolean {
+    const key = `${eventByChange[change.type]} ${path}`;
+    // If the change has no exact zxid, any event that is late enough counts.
+    if (change.after !== undefined) return (this.#lastZxids.get(key) ?? 0) > change.after;
+    if (!unmatched.has(key)) unmatched.set(key, [...(this.received.get(key) ?? [])]);
+    const zxids = unmatched.get(key)!;
+    const at = zxids.findIndex((zxid) => zxid === change.zxid || zxid <= 0);
+    if (at === -1) return false;
+    zxids.splice(at, 1);
+    return true;
+  }
+}
+
+/** The kinds of one-shot watches that an event of this type ends. */
+export function kindsEndedBy(type: string): readonly string[] {
+  if (type === "NodeChildrenChanged") return ["children"];
+  if (type === "NodeDeleted") return ["data", "children"];
+  return type === "NodeCreated" || type === "NodeDataChanged" ? ["data"] : [];
+}

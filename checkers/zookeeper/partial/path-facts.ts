@@ -1,0 +1,131 @@
+import type { Stat } from "../../../model/history/index.ts";
+import type { Zxid } from "../../../model/zxid.ts";
+import { firstAtLeast, firstThat } from "../../ascending.ts";
+import { groupBy } from "../../group-by.ts";
+import type { EventReference } from "../../recorded-events.ts";
+import type { Step } from "../history/steps.ts";
+import type { ChangeType } from "../replay/implied-transactions.ts";
+
+/** Something that a transaction did to a znode. */
+export interface KnownChange {
+  readonly zxid: Zxid;
+  readonly type: ChangeType;
+  /**
+   * If only two responses that differ show the change: the zxid of the first. Then `zxid` is that of the
+   * second.
+   */
+  readonly after?: Zxid;
+  /** How often its transaction made it, if all of that transaction is known. A multi can repeat a change. */
+  times?: number | undefined;
+  /** The event that shows it; undefined if only a log does. */
+  readonly shownBy: EventReference | undefined;
+}
+
+/** A response that says whether a znode exists. */
+export interface Presence {
+  readonly zxid: Zxid;
+  readonly exists: boolean;
+  readonly shownBy: EventReference | undefined;
+}
+
+/** A Stat in a response. */
+export interface SeenStat {
+  readonly stat: Stat;
+  readonly step: Step;
+}
+
+/** The zxids at which one znode may have held its path: from `from`, and before `to`. */
+export interface Lifetime {
+  readonly from: Zxid;
+  readonly to: Zxid;
+}
+
+/** All that is known about one path. Each list is in the order of the zxids. */
+export class PathFacts {
+  /** Of the znode itself. */
+  readonly changes: KnownChange[] = [];
+  readonly childChanges: KnownChange[] = [];
+  readonly presences: Presence[] = [];
+  readonly sightings: SeenStat[] = [];
+  /** The responses to getChildren. */
+  readonly lists: Step[] = [];
+  /** The cached results of `undated`. */
+  #undated: { readonly data: readonly KnownChange[]; readonly children: readonly KnownChange[] } | undefined;
+  /** The zxids of the creations and deletions. */
+  #lifetimeBounds: readonly Zxid[] | undefined;
+
+  /** Orders the lists. Call it once, when all facts are collected. */
+  sort(): void {
+    for (const list of [this.changes, this.childChanges, this.presences, this.lists])
+      list.sort((a, b) => a.zxid - b.zxid);
+    this.sightings.sort((a, b) => a.step.zxid - b.step.zxid);
+    addUpTimes(this.changes);
+    addUpTimes(this.childChanges);
+  }
+
+  /** The lifetime of the znode that a change is about. Call it when all facts are collected. */
+  lifetimeAt({ type, zxid, after }: KnownChange): Lifetime {
+    this.#lifetimeBounds ??= this.changes
+      .filter((change) => change.type !== "data")
+      .map((change) => change.zxid);
+    const aliveAt = after ?? (type === "deleted" ? zxid - 1 : zxid);
+    const next = firstAtLeast(this.#lifetimeBounds, aliveAt + 1);
+    return { from: this.#lifetimeBounds[next - 1] ?? 0, to: this.#lifetimeBounds[next] ?? Infinity };
+  }
+
+  /**
+   * The changes that answers show although no zxid is known for them. Call it when all facts are collected.
+   */
+  undated(kind: "data" | "children"): readonly KnownChange[] {
+    if (this.#undated !== undefined) return this.#undated[kind];
+    const { presences, lists } = this;
+    const deletions = this.changes.filter(({ type }) => type === "deleted");
+    const isUndated = (known: readonly KnownChange[], { after = 0, zxid }: KnownChange): boolean =>
+      after < zxid && (changeAfter(known, after)?.zxid ?? Infinity) > zxid;
+    this.#undated = {
+      data: deletionsBetween(presences).filter((change) => isUndated(deletions, change)),
+      children: changesBetween(lists).filter((change) => isUndated(this.childChanges, change)),
+    };
+    return this.#undated[kind];
+  }
+}
+
+/** A znode that is present and then absent was deleted in between. */
+function deletionsBetween(presences: readonly Presence[]): KnownChange[] {
+  return presences.flatMap(({ exists, zxid, shownBy }, index): KnownChange[] => {
+    const previous = presences[index - 1];
+    if (exists || previous?.exists !== true) return [];
+    return [{ type: "deleted", after: previous.zxid, zxid, shownBy }];
+  });
+}
+
+/** If two consecutive lists differ, the children changed in between. */
+function changesBetween(lists: readonly Step[]): KnownChange[] {
+  return lists.flatMap(({ children = [], zxid, reply }, index): KnownChange[] => {
+    const before = new Set(lists[index - 1]?.children ?? children);
+    if (before.size === children.length && children.every((name) => before.has(name))) return [];
+    return [{ type: "children", after: lists[index - 1]!.zxid, zxid, shownBy: reply }];
+  });
+}
+
+/** The first of the changes that come after a zxid. */
+export function changeAfter(changes: readonly KnownChange[], zxid: Zxid): KnownChange | undefined {
+  return changes[firstThat(changes.length, (at) => changes[at]!.zxid > zxid)];
+}
+
+/**
+ * Gives each change the sum of the `times` of all entries with its zxid and type. `changes` are sorted by
+ * zxid.
+ */
+function addUpTimes(changes: readonly KnownChange[]): void {
+  let to = 0;
+  for (let from = 0; from < changes.length; from = to) {
+    to = from + 1;
+    while (changes[to]?.zxid === changes[from]!.zxid) to++;
+    if (to - from === 1) continue;
+    for (const same of groupBy(changes.slice(from, to), ({ type }) => type).values()) {
+      const sum = same.reduce((before, { times = 0 }) => before + times, 0);
+      for (const change of same) change.times = sum;
+    }
+  }
+}
