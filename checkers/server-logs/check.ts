@@ -86,11 +86,11 @@ export function analyzeServerLogs(logs: readonly ReadServerLog[], context: Serve
 function findingsIn(log: ReadServerLog, { events = [], zeroMs }: ServerLogContext): readonly Finding[] {
   const { server } = log;
   const clock = logClock(events, zeroMs ?? 0);
-  const ofEvents = [...symptomEvents].flatMap(([event, symptom]) => {
-    const shown = log.events.filter(({ kind }) => kind === event);
-    return shown
-      .slice(0, 1)
-      .map(({ timeMs }) => ({ ...symptom, timeMs, count: shown.length, issue: undefined }));
+  const ofEvents = [...symptomEvents].flatMap(([eventKind, symptom]) => {
+    const matching = log.events.filter(({ kind }) => kind === eventKind);
+    const [first] = matching;
+    if (first === undefined) return [];
+    return [{ ...symptom, timeMs: first.timeMs, count: matching.length, issue: undefined }];
   });
   return [...log.complaints, ...ofEvents].map(({ kind, severity, quote, issue, count, timeMs }) => {
     const timeNs = clock(server, timeMs);

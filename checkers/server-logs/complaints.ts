@@ -1,9 +1,10 @@
-import { type LogFindingKind, type Severity, counterOf } from "../../model/index.ts";
+import type { LogFindingKind, Severity } from "../../model/index.ts";
 import { complaintsMax } from "../sentences/index.ts";
 import { textOfException, type LogEntry } from "./log-entries.ts";
 import { routineCauses, ordinaryCause, type Cause } from "./ordinary.ts";
 import type { LogPattern } from "./patterns.ts";
 import { preventsStart, signatures } from "./signatures.ts";
+import { SnapshotWarnings, digestMismatch, receivedSnapshot } from "./snapshot-warnings.ts";
 
 /** Something in a server's log that is not an ordinary error. Equal ones are counted together. */
 export interface Complaint {
@@ -28,7 +29,10 @@ const textCharactersMax = 300;
 const reasonLinesMax = 60;
 
 type Classification = Pick<Complaint, "kind" | "severity" | "issue" | "quote">;
-const unlisted: Classification = { kind: "unknown-error", severity: "undecided" };
+
+/** All complaints beyond the limit are counted as this one. */
+const overflow: Classification = { kind: "unknown-error", severity: "undecided" };
+const overflowKey = "";
 
 const severityOfVerdict = { violated: "violation", "known-defect": "anomaly", unknown: "undecided" } as const;
 
@@ -40,25 +44,16 @@ const announcement =
 const endOfProcess =
   /^# A fatal error has been detected by the Java Runtime Environment|^Terminating due to java\.lang\./;
 
-const receivedSnapshot = /^Getting a snapshot from leader 0x([0-9a-f]+)/;
-
-/** Names the transaction after which a server's tree is not the one that the leader had. */
-const digestMismatch =
-  /\bDigests are not matching\b.*\b(?:Value|Last value):(\d+)|^First digest mismatch on txn: -?\d+,-?\d+,(\d+),/;
-
 /** A committed write failed on the server's own tree, so the response has no Stat to serialize. */
 export const responseWithoutStat: RegExp =
   /^java\.lang\.NullPointerException\b.* at (Create2|SetData|SetACL)Response\.serialize\b/;
 const commitFailed: Classification = { kind: "commit-failed", severity: "undecided" };
 
 /**
- * How long after a snapshot a server applies what the leader did while it was sending, and how much that can
- * be.
+ * Sorts what one server has logged into ordinary errors and complaints. For the message of an entry, and for
+ * each of its exceptions, the first match decides: a user's pattern, the signature of a symptom, an ordinary
+ * cause. Any other error is an unknown one.
  */
-const fuzzyMs = 5000;
-const fuzzyTransactionsMax = 1000;
-
-/** Sorts what one server has logged into ordinary errors and complaints. */
 export class Complaints {
   readonly #explains: Explains;
   readonly #patterns: readonly LogPattern[];
@@ -66,15 +61,7 @@ export class Complaints {
   readonly #ordinary = new Map<Cause, number>();
   /** Line of the newest error that can end a process. */
   #reasonLine = Number.NEGATIVE_INFINITY;
-  /** The last transaction in the last snapshot that a leader sent. */
-  #snapshotEnd = Number.NEGATIVE_INFINITY;
-  /** True while the server applies what the leader sends with that snapshot. */
-  #isInSnap = false;
-  #snapshotMs: number | undefined;
-  /** The transaction whose digest is in the last snapshot that the server read from its disk. */
-  #digestInSnapshot: number | undefined;
-  /** The name of the snapshot that the server has begun to write, and not finished. */
-  #unfinishedSnapshot: string | undefined;
+  readonly #snapshotWarnings = new SnapshotWarnings();
   /**
    * True if the server has reported a tree that differs from the leader's, and has received no snapshot
    * since.
@@ -106,16 +93,14 @@ export class Complaints {
   }
 
   take(entry: LogEntry): void {
-    const { level, message, text, exceptions } = entry;
+    const { message, text, exceptions } = entry;
     if (message.startsWith("New election. ")) this.#elections++;
-    this.#trackSnapshots(entry);
-    if (this.#isFromFuzzySnapshot(entry) || this.#isAboutUnfinishedSnapshot(message))
-      return this.#count("fuzzy snapshots");
+    this.#snapshotWarnings.take(entry);
+    if (this.#snapshotWarnings.isHarmless(entry)) return this.#count("fuzzy snapshots");
     if (receivedSnapshot.test(message)) this.#hasDiverged = false;
     else this.#hasDiverged ||= digestMismatch.test(message);
 
-    if (!this.#matchUserPattern(text, entry))
-      this.#classifyMessage(message, level === "ERROR" || level === "FATAL", entry);
+    if (!this.#matchUserPattern(text, entry)) this.#classifyMessage(entry);
     for (const exception of exceptions) {
       const line = textOfException(exception);
       if (!this.#matchUserPattern(line, entry) && !this.#matchSignature(line, entry))
@@ -124,49 +109,10 @@ export class Complaints {
     if (message.startsWith("Failed to process ") && this.#reasonLine === entry.line) this.#dumpsExpected++;
   }
 
-  #trackSnapshots({ message, timeMs }: LogEntry): void {
-    const [, end] = receivedSnapshot.exec(message) ?? [];
-    if (end !== undefined) {
-      this.#snapshotEnd = Number.parseInt(end, 16);
-      this.#snapshotMs = timeMs;
-    }
-    if (message.startsWith("Peer state changed: ")) this.#isInSnap = message.endsWith(" - snap");
-
-    const [, digested] = /^The digest in the snapshot .* with zxid as (0x[0-9a-f]+)/.exec(message) ?? [];
-    if (digested !== undefined) this.#digestInSnapshot = Number(digested);
-
-    const [, begun] = /^Snapshotting: .*\/(snapshot\.\S+)$/.exec(message) ?? [];
-    if (begun !== undefined || message.startsWith("Snapshot taken in ")) this.#unfinishedSnapshot = begun;
-  }
-
-  /**
-   * A serving leader resends transactions that its snapshot already contains. Their digests describe the
-   * earlier tree. The snapshot is fuzzy, so it also contains some that the leader applied while it was
-   * sending. A tree that really differs still shows in the digests on the disks.
-   *
-   * A snapshot on disk can contain a part of the transaction that follows its digest. The server then warns
-   * about that one zxid when it starts. If its tree really differs, it also warns about the next ones.
-   */
-  #isFromFuzzySnapshot({ message, timeMs = Infinity }: LogEntry): boolean {
-    const [, value, zxid = value] = digestMismatch.exec(message) ?? [];
-    if (Number(zxid) === this.#digestInSnapshot) return true;
-    // A new leader's snapshot has a zxid of the old epoch, and can contain the first transactions of the new
-    // one.
-    if (zxid !== undefined && this.#isInSnap && counterOf(Number(zxid)) <= fuzzyTransactionsMax) return true;
-    const isJustAfter = timeMs - (this.#snapshotMs ?? -Infinity) <= fuzzyMs;
-    return zxid !== undefined && Number(zxid) <= this.#snapshotEnd + (isJustAfter ? fuzzyTransactionsMax : 0);
-  }
-
-  /**
-   * A leader looks at its newest snapshot when a learner joins. It skips a compressed one that is still
-   * empty.
-   */
-  #isAboutUnfinishedSnapshot(message: string): boolean {
-    const [, name] = /^Read incorrect number of bytes from (\S+)$/.exec(message) ?? [];
-    return name !== undefined && name === this.#unfinishedSnapshot;
-  }
-
-  #classifyMessage(message: string, isError: boolean, entry: LogEntry): void {
+  /** Skips the messages that only accompany another error, so that one incident counts once. */
+  #classifyMessage(entry: LogEntry): void {
+    const { message, level } = entry;
+    const isError = level === "ERROR" || level === "FATAL";
     if (this.#matchSignature(message, entry)) return;
     if (endOfProcess.test(message)) return this.#classifyError(message, entry);
     if (!isError || entry.exceptions.length > 0 || announcement.test(message)) return;
@@ -223,17 +169,19 @@ export class Complaints {
   /** Complaints with the same key are counted together. */
   #add(wantedKey: string, classification: Classification, text: string, { line, timeMs }: LogEntry): void {
     // A flood of unknown errors must not push out a symptom.
-    const isListed =
-      this.#found.has(wantedKey) ||
-      this.#found.size < complaintsMax * (classification.kind === "unknown-error" ? 1 : 2);
-    const [key, kind] = isListed ? [wantedKey, classification] : ["", unlisted];
+    const sizeMax = classification.kind === "unknown-error" ? complaintsMax : 2 * complaintsMax;
+    const fits = this.#found.has(wantedKey) || this.#found.size < sizeMax;
+    const key = fits ? wantedKey : overflowKey;
     const before = this.#found.get(key);
-    this.#found.set(
-      key,
-      before === undefined
-        ? { ...kind, text: shortened(text), count: 1, line, timeMs }
-        : { ...before, count: before.count + 1 },
-    );
+    if (before !== undefined) this.#found.set(key, { ...before, count: before.count + 1 });
+    else
+      this.#found.set(key, {
+        ...(fits ? classification : overflow),
+        text: shortened(text),
+        count: 1,
+        line,
+        timeMs,
+      });
   }
 }
 

@@ -8,11 +8,12 @@ import type { LoggedTrigger } from "./triggers.ts";
  */
 export class DiffsFromFiles {
   readonly all: LoggedTrigger[] = [];
+  /** The zxid and the time of the last snapshot that this server received. */
   #snapshot: Zxid = 0;
   #snapshotMs: number | undefined;
   /** True if the last synchronization from log files is the last one in `all`. */
   #isNewest = false;
-  /** By myid. */
+  /** The last zxid of each learner, by its myid. */
   readonly #lastZxids = new Map<string, Zxid>();
 
   take({ message, timeMs }: LogEntry): void {

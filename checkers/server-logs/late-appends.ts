@@ -29,6 +29,7 @@ export class LateAppends {
     if (first !== undefined && this.#vote?.zxid === voteOfObserver)
       this.#vote = { ...this.#vote, zxid: Number(first) - 1 };
 
+    // If the next transaction is in the log already, the old thread has appended it after the vote.
     const [, repeated, last] = /^Current zxid (\d+) is <= (\d+)/.exec(message) ?? [];
     if (this.#vote === undefined || Number(repeated) !== this.#vote.zxid + 1) return;
     const zxids = { after: this.#vote.zxid, to: Number(last) };

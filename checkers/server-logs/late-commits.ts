@@ -15,6 +15,7 @@ const afterEndMs = 5000;
  */
 export class LateCommits {
   readonly all: LoggedTrigger[] = [];
+  /** How many CommitProcessor threads have started and not ended. */
   #running = 0;
   /** How many of the running threads belong to an earlier term. */
   #late = 0;

@@ -31,6 +31,7 @@ export class LateProposals {
 
   #endTerm(untilMs: number | undefined): void {
     this.#late = 0;
+    // A trigger that has an end already keeps it.
     for (const [at, trigger] of this.all.entries()) this.all[at] = { untilMs, ...trigger };
   }
 }

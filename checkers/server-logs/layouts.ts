@@ -1,4 +1,4 @@
-import { fieldsOf, type Json } from "../../model/index.ts";
+import { fieldsOf, type Json, type JsonObject } from "../../model/index.ts";
 
 const levels = ["TRACE", "DEBUG", "INFO", "WARN", "ERROR", "FATAL"] as const;
 export type LogLevel = (typeof levels)[number];
@@ -33,8 +33,10 @@ const collectorPrefixes: readonly RegExp[] = [
 
 /** Removes the prefixes of Docker, kubectl and journald, and turns a line of JSON into a plain one. */
 export function unwrap(raw: string): UnwrappedLine {
+  // Remove the escape sequences for colours.
   const text = raw.includes("\u001B") ? raw.replaceAll(/\p{Cc}\[[\d;]*m/gu, "") : raw;
-  const [prefix = "", container, source = container] = sourcePrefix.exec(text) ?? [];
+  const [prefix = "", container, pod] = sourcePrefix.exec(text) ?? [];
+  const source = pod ?? container;
   let line = text.slice(prefix.length);
   for (const collector of collectorPrefixes) {
     const rest = line.replace(collector, "");
@@ -44,43 +46,60 @@ export function unwrap(raw: string): UnwrappedLine {
   return { source, lines: line.startsWith("{") ? parseJsonEntry(line) : [line] };
 }
 
+/** What follows the time in a server's own line: "WARN", "[main] WARN" or "[myid:1] - WARN". */
 const serverLayoutAfterTime = new RegExp(
   String.raw`^(\[(?!\d+[-:]\d)[^\]]*\] +(- )?)?(${levels.join("|")})\b`,
 );
 
+/** Rewrites an entry in JSON as plain lines. Each logging library has its own names for the fields. */
 function parseJsonEntry(line: string): readonly string[] {
-  let fields: ReturnType<typeof fieldsOf>;
+  let fields: JsonObject;
   try {
     fields = fieldsOf(JSON.parse(line) as Json);
   } catch {
     return [line];
   }
-  const first = (...names: readonly string[]): Json | undefined =>
-    names.map((name) => fields[name]).find((value) => value !== undefined);
-  const wrapped = first("log", "MESSAGE");
+  // Docker and journald put the server's whole line into one field.
+  const wrapped = firstField(fields, ["log", "MESSAGE"]);
   if (typeof wrapped === "string") return unwrap(wrapped.trimEnd()).lines;
 
-  const message = first("message", "msg", "formattedMessage");
-  const time =
-    first("@timestamp", "timestamp", "time", "timeMillis", "ts") ??
-    1000 * Number(fieldsOf(fields["instant"])["epochSecond"]);
-  const date = new Date(
-    typeof time === "string" && !/^\d+$/.test(time) ? (parseTime(time)?.timeMs ?? NaN) : Number(time),
-  );
+  const message = firstField(fields, ["message", "msg", "formattedMessage"]);
+  const date = new Date(timeMsIn(fields));
   if (typeof message !== "string" || Number.isNaN(date.getTime())) return [line];
-
-  const thrown = first("stack_trace", "error.stack_trace", "exception", "thrown", "throwable", "stacktrace");
-  const { stacktrace, name, message: why } = fieldsOf(thrown);
-  const trace =
-    typeof thrown === "string"
-      ? thrown
-      : (stacktrace ?? (name === undefined ? "" : `${String(name)}: ${String(why)}`));
-  const level = String(first("level", "log.level", "severity") ?? fieldsOf(fields["log"])["level"] ?? "INFO")
-    .toUpperCase()
-    .replace("WARNING", "WARN");
-  return `${date.toISOString()} ${level} json - ${message}\n${String(trace)}`.trimEnd().split("\n");
+  return `${date.toISOString()} ${levelIn(fields)} json - ${message}\n${stackTraceIn(fields)}`
+    .trimEnd()
+    .split("\n");
 }
 
+function firstField(fields: JsonObject, names: readonly string[]): Json | undefined {
+  return names.map((name) => fields[name]).find((value) => value !== undefined);
+}
+
+/** NaN if the entry has no valid time. */
+function timeMsIn(fields: JsonObject): number {
+  const time = firstField(fields, ["@timestamp", "timestamp", "time", "timeMillis", "ts"]);
+  if (time === undefined || time === null) return 1000 * Number(fieldsOf(fields["instant"])["epochSecond"]);
+  const isDate = typeof time === "string" && !/^\d+$/.test(time);
+  return isDate ? (parseTime(time)?.timeMs ?? NaN) : Number(time);
+}
+
+function levelIn(fields: JsonObject): string {
+  const name = firstField(fields, ["level", "log.level", "severity"]) ?? fieldsOf(fields["log"])["level"];
+  return String(name ?? "INFO")
+    .toUpperCase()
+    .replace("WARNING", "WARN");
+}
+
+function stackTraceIn(fields: JsonObject): string {
+  const names = ["stack_trace", "error.stack_trace", "exception", "thrown", "throwable", "stacktrace"];
+  const thrown = firstField(fields, names);
+  if (typeof thrown === "string") return thrown;
+  const { stacktrace, name, message } = fieldsOf(thrown);
+  const firstLine = name === undefined ? "" : `${String(name)}: ${String(message)}`;
+  return String(stacktrace ?? firstLine);
+}
+
+/** "2024-05-01 12:00:00,123", "[2024-05-01T12:00:00.123+0200]" or "12:00:00". */
 const timeAtStart = /^\[?(?:(\d{4}-\d\d-\d\d)[T ])?(\d\d:\d\d:\d\d)(?:[,.](\d{3})\d*)?(Z|[+-]\d\d:?\d\d)?\]?/;
 
 function parseTime(line: string): { readonly timeMs: number | undefined; readonly rest: string } | undefined {

@@ -37,9 +37,10 @@ const interruptionsMax = 100;
 /** The number of lines that an exception's message may span before its frames. */
 const messageLinesMax = 3;
 
+/** "java.io.IOException: Broken pipe", perhaps after `Exception in thread "main" `. */
 const exceptionLine =
   /^(?:Exception in thread "[^"]*" )?((?:[a-z][\w$]*\.)+[\w$]*(?:Exception|Error|Throwable)\b(?:: .*)?)$/;
-/** With the module before the class, as Java prints it since Java 9. */
+/** "  at java.base/java.net.Socket.connect(...)". The groups are the package, the class and the method. */
 const frameLine = /^\s+at (?:\S+\/)?([\w$.]+)\.([\w$]+)\.([\w$<>]+)\(/;
 
 /**
@@ -80,9 +81,9 @@ export class LogEntries {
    * interrupt a stack trace.
    */
   #takeUntimedLine(line: string): void {
-    if (this.#drafts.at(-1)?.continues(line) === true) return;
+    if (this.#drafts.at(-1)?.tryAppend(line) === true) return;
     const traced = this.#drafts.findLast(({ entry }) => entry.exceptions.length > 0);
-    if (traced?.continues(line) === true) return;
+    if (traced?.tryAppend(line) === true) return;
     if (traced === undefined || this.#drafts.length > interruptionsMax) this.end();
     this.#drafts.push(
       new Draft({ line: this.#line, text: line, level: undefined, message: line, timeMs: this.#timeMs }),
@@ -115,13 +116,13 @@ class Draft {
   }
 
   /** Takes a line that belongs to an exception of this entry. False for any other. */
-  continues(line: string): boolean {
+  tryAppend(line: string): boolean {
     const what = exceptionLine.exec(line)?.[1];
     if (what !== undefined) {
       if (this.#exceptions.length < exceptionsMax) this.#exceptions.push(new Exception(what));
       return true;
     }
-    return this.#exceptions.at(-1)?.continues(line) ?? false;
+    return this.#exceptions.at(-1)?.tryAppend(line) ?? false;
   }
 }
 
@@ -137,7 +138,7 @@ class Exception implements LoggedException {
     this.firstLine = what;
   }
 
-  continues(line: string): boolean {
+  tryAppend(line: string): boolean {
     this.#lines++;
     if (/^\s+(at |\.\.\. \d+ (more|common frames))/.test(line)) {
       this.#hasFrames = true;

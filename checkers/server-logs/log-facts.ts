@@ -27,7 +27,9 @@ export class LogFacts {
   appliedBeforeStart: Zxid = 0;
   /** The setting jute.maxbuffer. */
   maxBufferBytes: number | undefined;
+  /** The newest zxid of which it has taken a snapshot. */
   #applied: Zxid = 0;
+  /** The role that it last announced. `last` has it only once the server serves. */
   #role: LastState["role"];
 
   take(entry: LogEntry): void {

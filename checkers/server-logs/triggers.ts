@@ -1,4 +1,4 @@
-import { type TriggerKind, epochOf, makeZxid } from "../../model/index.ts";
+import { type TriggerKind, type Zxid, epochOf, makeZxid } from "../../model/index.ts";
 import { responseWithoutStat } from "./complaints.ts";
 import { type LogEntry, textOfException } from "./log-entries.ts";
 import { ordinaryCause } from "./ordinary.ts";
@@ -27,10 +27,12 @@ const headerMsMax = 5000;
 
 /**
  * Finds the triggers in a server's terms: crashes, disk errors, and synchronizations that did not end well.
+ * `triggerKinds` in model/defects says what each kind means. A crash leaves no line, so it is recognized at
+ * the next start, by what was still in progress.
  */
 export class TermTriggers {
   #all: LoggedTrigger[] = [];
-  #previous: ServerEvent["kind"] | undefined;
+  #previousEvent: ServerEvent["kind"] | undefined;
   /** The synchronization in progress. */
   #sync: ServerEvent | undefined;
   /** True from the start of a synchronization until the server has written the new epoch. */
@@ -38,8 +40,9 @@ export class TermTriggers {
   /** The DIFFs since its start, and whether the last one began its current term. */
   #diffs: ZxidRange[] = [];
   #isAfterDiff = false;
-  /** A full disk fails many times in a term. */
+  /** The disk errors of this term. A full disk fails many times, and each kind is reported once. */
   readonly #diskErrors = new Set<TriggerKind>();
+  /** When it last created a transaction log. */
   #newLogMs = -Infinity;
 
   get all(): readonly LoggedTrigger[] {
@@ -62,25 +65,30 @@ export class TermTriggers {
     if (hasJoined.test(message) || message.startsWith("Set the current epoch to ")) this.#wroteEpoch(timeMs);
   }
 
-  /** A deleted log swallows the transactions from its name on, until the process begins another one. */
+  /** If the open log is deleted, all transactions from its first zxid on are lost, until a new log begins. */
   #takeLogFile(message: string, timeMs: number | undefined): void {
     const [, verb, hex] = /^(Creating new|Delete empty tail) log file.* log\.([0-9a-f]+)/.exec(message) ?? [];
     if (hex === undefined) return;
     const before = Number.parseInt(hex, 16) - 1;
     if (verb === "Creating new") {
       this.#newLogMs = timeMs ?? -Infinity;
-      const at = this.#all.findLastIndex(({ kind }) => kind === "open-log-deleted" || kind === "restart");
-      const last = this.#all[at];
-      if (last?.zxids?.to === Infinity) this.#all[at] = { ...last, zxids: { ...last.zxids, to: before } };
-    } else if (this.#previous !== "starts" && this.#diskErrors.has("disk-error-in-new-log"))
+      this.#endDeletedRange(before);
+    } else if (this.#previousEvent !== "starts" && this.#diskErrors.has("disk-error-in-new-log"))
       this.#all.push({ kind: "open-log-deleted", timeMs, zxids: { after: before, to: Infinity } });
+  }
+
+  /** Ends the range of the last deleted log, if it is still open and the server has not restarted since. */
+  #endDeletedRange(to: Zxid): void {
+    const at = this.#all.findLastIndex(({ kind }) => kind === "open-log-deleted" || kind === "restart");
+    const last = this.#all[at];
+    if (last?.zxids?.to === Infinity) this.#all[at] = { ...last, zxids: { ...last.zxids, to } };
   }
 
   #takeEvent(event: ServerEvent): void {
     const { kind, timeMs, zxids } = event;
     switch (kind) {
       case "starts":
-        if (this.#previous !== undefined) this.#all.push({ kind: "restart", timeMs });
+        if (this.#previousEvent !== undefined) this.#all.push({ kind: "restart", timeMs });
         if (this.#isEpochUnwritten) this.#all.push({ kind: "crash-before-epoch", timeMs });
         if (this.#isAfterDiff)
           this.#all.push({ kind: "crash-after-diff", timeMs, zxids: this.#diffs.at(-1)! });
@@ -89,7 +97,8 @@ export class TermTriggers {
         this.#sync = undefined;
         break;
       case "looks for a leader":
-        if ((this.#previous ?? "starts") !== "starts") this.#all.push({ kind: "term-ended", timeMs });
+        if (this.#previousEvent !== undefined && this.#previousEvent !== "starts")
+          this.#all.push({ kind: "term-ended", timeMs });
         this.#sync = undefined;
         this.#diskErrors.clear();
         break;
@@ -111,7 +120,7 @@ export class TermTriggers {
         break;
       default:
     }
-    this.#previous = kind;
+    this.#previousEvent = kind;
   }
 
   /** Only the exception proves it, because 3.4 does not log the end of a synchronization. */

@@ -5,11 +5,17 @@ import type { LoggedTrigger } from "./triggers.ts";
 
 /**
  * Finds each TRUNC after which a server's memory, log and snapshots disagree. The patterns come from logs of
- * 3.9.6.
+ * 3.9.6, and `triggerKinds` in model/defects says what each kind means.
+ *
+ * A TRUNC normally logs these steps: the server cuts its log, reloads its database ("Reading snapshot",
+ * "Snapshot loaded"), applies the leader's transactions, writes a snapshot ("Snapshotting", "Snapshot
+ * taken"), sets its current epoch, and receives UPTODATE. The fields say how far it has come.
  */
 export class Truncations {
   readonly all: LoggedTrigger[] = [];
+  /** The time of the current entry. */
   #timeMs: number | undefined;
+  /** The time of the server's last start. */
   #startMs: number | undefined;
   /** Where the log ends after a TRUNC, until the snapshot that completes the synchronization. */
   #truncatedTo: Zxid | undefined;
@@ -43,15 +49,18 @@ export class Truncations {
       this.#snapshotInProgress = undefined;
       this.#startMs = this.#timeMs;
     }
+    // Any event ends the synchronization, so these proposals were not logged again.
     if (this.#openProposals !== undefined) this.#add("open-proposals-truncated", this.#openProposals);
     this.#removed = undefined;
     this.#openProposals = undefined;
     if (kind === "SNAP") this.#received = zxids;
     if (kind !== "TRUNC" || zxids === undefined) return;
     this.#truncatedTo = zxids.to;
+    // The range of a TRUNC runs backwards, from the end of the server's log to the leader's zxid.
     this.#removed = { after: zxids.to, to: zxids.after };
-    if (this.#received !== undefined && this.#received.after < zxids.to && zxids.to < this.#received.to)
-      this.#add("trunc-into-snap");
+    const cutsIntoSnap =
+      this.#received !== undefined && this.#received.after < zxids.to && zxids.to < this.#received.to;
+    if (cutsIntoSnap) this.#add("trunc-into-snap");
   }
 
   #takeSnapshot(message: string): void {
@@ -66,11 +75,11 @@ export class Truncations {
       this.#truncatedTo = undefined;
       this.#snapshotInProgress = undefined;
     }
-    if (
-      message.startsWith("Snapshot loaded in ") &&
-      this.#truncatedTo === undefined &&
-      this.#lastReadSnapshot < (this.#unlogged?.to ?? 0)
-    ) {
+
+    const hasLoadedOutsideTrunc =
+      message.startsWith("Snapshot loaded in ") && this.#truncatedTo === undefined;
+    const lacksUnlogged = this.#unlogged !== undefined && this.#lastReadSnapshot < this.#unlogged.to;
+    if (hasLoadedOutsideTrunc && lacksUnlogged) {
       this.all.push({ kind: "snapshot-lost", timeMs: this.#startMs, zxids: this.#unlogged });
       this.#unlogged = undefined;
     }
@@ -88,6 +97,7 @@ export class Truncations {
     if (message.startsWith("Learner received UPTODATE")) this.#openProposals = undefined;
   }
 
+  /** Looks for signs that the server still has transactions after `end`, where it has cut its log. */
   #takeInSync(message: string, end: Zxid): void {
     const digested = zxidIn(message, /^The digest in the snapshot .* with zxid as 0x([0-9a-f]+)/) ?? 0;
     const loaded = zxidIn(message, /^Snapshot loaded in .* highest zxid is 0x([0-9a-f]+)/);

@@ -18,6 +18,7 @@ export class UnfinishedSyncs {
   #unapplied = 0;
   /** True while the election of the last trigger lasts. */
   #isElecting = false;
+  /** A vote that lacks `count` logged transactions, until a later line shows its epoch. */
   #vote:
     | {
         readonly id: string;

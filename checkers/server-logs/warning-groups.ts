@@ -23,6 +23,7 @@ export interface WarningGroup {
   outages: number;
   /** True if the server has not served since, except for a moment. */
   isUnresolved: boolean;
+  /** True if it was logged since the server's last start. */
   isSinceStart: boolean;
   /** True if the server exited with it. */
   isFatal: boolean;
@@ -52,7 +53,9 @@ export class WarningGroups {
   /** `state` is that of the server after the entry. */
   take(entry: LogEntry, state: LastState["state"]): void {
     const { exceptions, timeMs } = entry;
-    for (const exception of exceptions.length === 0 && isWarning(entry) ? [undefined] : exceptions) {
+    // Each exception counts for its own group, and a warning without one counts once.
+    const isPlainWarning = exceptions.length === 0 && isWarning(entry);
+    for (const exception of isPlainWarning ? [undefined] : exceptions) {
       const group = this.#findOrAddGroup(entry, exception);
       group.count++;
       group.lastMs = timeMs;

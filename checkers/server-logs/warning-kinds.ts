@@ -86,6 +86,7 @@ export function quoteWarning(message: string, exception: LoggedException | undef
   return context === "" ? root : `${root} (${context})`;
 }
 
+/** "java.io.EOFException: null" becomes "EOFException". */
 function withoutPackages(line: string): string {
   return line
     .replaceAll(/\b(?:[a-z]\w*\.)+(?:\w+\$)*(?=\w*(?:Exception|Error)\b)/g, "")
