@@ -3,6 +3,11 @@ import { integerOf } from "../../model/history/index.ts";
 /** A time as a file has it: a number, decimal digits beyond 2^53, or nothing. */
 export type WrittenTime = number | string | undefined;
 
+/** True for a number, or a text of decimal digits. */
+export function isTime(value: unknown): value is number | string {
+  return typeof value === "number" || (typeof value === "string" && /^\d+$/.test(value));
+}
+
 /**
  * Clocks that count from 1970, recognised by the magnitude of a time in this century, with their unit in
  * nanoseconds.
@@ -45,7 +50,7 @@ function unitOf(first: number, gap: number): number | undefined {
   return isRunTime ? undefined : clock?.unitNs;
 }
 
-/** This is exact even if the times themselves are not. */
+/** Returns a function that subtracts `first` from a time. Beyond 2^53 it uses bigints, to stay exact. */
 function elapsedSince(first: number | string): (time: number | string) => number {
   const origin = Number.isSafeInteger(first) ? undefined : integerOf(first);
   return (time) => {

@@ -40,12 +40,14 @@ export function detectFormat(beginning: Uint8Array, file: string): Format {
   const text = new TextDecoder().decode(beginning);
   if (text.trim() === "")
     throw new InputError(`${file}:1: the file is empty; expected a history`, "give a recorded history");
+  // Skip a byte order mark, white space and EDN comments.
   const first = text.replace(/^\uFEFF/, "").replace(/^(\s|;[^\n]*\n)+/, "");
   if (/^\{\s*"format"\s*:/.test(first)) return "zabcheck";
   if (/^\{\s*"ClientId"\s*:/.test(first)) return "etcd-report";
   if (/^\{\s*"(?:@timestamp|message)"/.test(first)) return "jepsen-log";
   // One map for each event, or one list of them.
   if (/^(?:\[\s*)?\{\s*"/.test(first)) return "jepsen-json";
+  // Perhaps in a list: `{:`, a tag such as `#jepsen.history.Op{`, `#_`, metadata, a comment, or the end.
   if (/^(?:[[(]\s*)?(?:\{\s*:|#:?[\w.]+\s*\{|#_|\^|;|[\])]|$)/.test(first)) return "jepsen-edn";
   if (isJepsenLog(text)) return "jepsen-log";
   const what = beginning.includes(0) ? "the file is binary" : "this is not a history of a known format";

@@ -1,6 +1,7 @@
 import { exactInteger } from "../../model/history/index.ts";
 
 /** The patterns of clojure.lang.EdnReader. */
+// Its groups are the sign, then one of 42, 0x2A, 052, or the radix and the digits of 2r101010.
 const integer =
   /^([-+]?)(?:(0|[1-9][0-9]*)|0[xX]([0-9A-Fa-f]+)|0([0-7]+)|([1-9][0-9]?)[rR]([0-9A-Za-z]+))N?$/;
 const ratio = /^([-+]?[0-9]+)\/([0-9]+)$/;

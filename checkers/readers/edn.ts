@@ -82,9 +82,14 @@ const isDelimiter: Uint8Array = Uint8Array.from({ length: 128 }, (_, code) =>
 /** Every integer of this many digits is exact as a number. */
 const exactDigits = 15;
 
+/**
+ * A recursive descent parser. Each method begins at the first character of its form, and leaves `at` behind
+ * the form. `depth` counts the enclosing forms, so that hostile input cannot overflow the stack.
+ */
 class Parser {
   readonly #text: string;
   readonly #texts: StringPool;
+  /** The offset of the next character to read. */
   at: number = 0;
 
   constructor(text: string, texts: StringPool) {
@@ -162,6 +167,7 @@ class Parser {
       const value = this.form(depth + 1);
       if (Object.hasOwn(map, name))
         throw new EdnError(`expected each key of the map once, not ${name} twice`, from);
+      // An assignment to "__proto__" would change the map's prototype.
       if (name !== "__proto__") map[name] = value;
       else Object.defineProperty(map, name, { value, enumerable: true, writable: true, configurable: true });
     }
@@ -180,6 +186,7 @@ class Parser {
     if (next === "^") return this.#withoutMetadata(depth);
     const tag = this.#token();
     if (tag === "") throw new EdnError("expected a tag after #", this.at);
+    // #'name is a variable. Any other tag is dropped from the form that follows it.
     return tag.startsWith("'") ? tag.slice(1) : this.form(depth + 1);
   }
 

@@ -1,7 +1,7 @@
 import { InputError } from "../../model/errors.ts";
 import { parseExactJson } from "../../model/history/index.ts";
 import type { Event, Json } from "../../model/index.ts";
-import { inNanoseconds } from "./clock.ts";
+import { inNanoseconds, isTime } from "./clock.ts";
 import type { ParsedHistory, HistoryReader } from "./history-reader.ts";
 import { Lines } from "./lines.ts";
 
@@ -25,7 +25,7 @@ interface LocatedEvent {
 export class EtcdReportReader implements HistoryReader {
   #file: string;
   #lines: Lines;
-  readonly #placed: LocatedEvent[] = [];
+  readonly #located: LocatedEvent[] = [];
   readonly #files: Set<string> = new Set();
 
   constructor(file: string) {
@@ -46,13 +46,14 @@ export class EtcdReportReader implements HistoryReader {
 
   end(): ParsedHistory {
     this.#lines.end((line) => this.#readLine(line));
-    if (this.#placed.length === 0) throw this.#inputError(1, "there is no operation; expected etcd's report");
-    const times = inNanoseconds(this.#placed.map(({ time }) => time));
-    this.#placed.forEach(({ event }, at) => (event.time = times[at] as number));
-    const placed = this.#placed.sort(inOrder);
+    if (this.#located.length === 0)
+      throw this.#inputError(1, "there is no operation; expected etcd's report");
+    const times = inNanoseconds(this.#located.map(({ time }) => time));
+    this.#located.forEach(({ event }, at) => (event.time = times[at] as number));
+    const located = this.#located.sort(inOrder);
     // Clocks that count from 1970 are shifted to start at the first client's first call.
-    const earliest = Math.min(0, (placed[0] as LocatedEvent).event.time);
-    placed.forEach(({ event }, index) => {
+    const earliest = Math.min(0, (located[0] as LocatedEvent).event.time);
+    located.forEach(({ event }, index) => {
       event.index = index;
       event.time -= earliest;
     });
@@ -62,16 +63,14 @@ export class EtcdReportReader implements HistoryReader {
             `${this.#file}: one file of operations; a report has one for each client, give its directory to check all`,
           ]
         : [];
+    const events = located.map(({ event }) => event);
     return {
       format: "etcd-report",
-      events: placed.map(({ event }) => event),
+      events,
       warnings,
-      isExcerpt: lacksRequests(
-        placed.map(({ event }) => event),
-        this.#files.size > 1,
-      ),
+      isExcerpt: lacksRequests(events, { hasAllClients: this.#files.size > 1 }),
       locate: ({ index }) => {
-        const place = placed[index];
+        const place = located[index];
         return place === undefined ? this.#file : `${place.file}:${place.line}`;
       },
     };
@@ -94,8 +93,10 @@ export class EtcdReportReader implements HistoryReader {
     const request = fields(input);
     const f = request["Type"];
     if (typeof f !== "string") throw this.#inputError(line, "Input.Type is missing");
+    // A request of the type "txn" has its argument in the field "Txn".
     const argument = request[f.charAt(0).toUpperCase() + f.slice(1)] as Json | undefined;
     const response = fields(output);
+    // Without a response, the operation may still take effect.
     const isOpen = end === 0 || textOrNone(response["Error"]) !== "";
     // The server refused the request, so nothing happened.
     if (!isOpen && textOrNone(response["ClientError"]) !== "") return;
@@ -109,7 +110,7 @@ export class EtcdReportReader implements HistoryReader {
 
   #addEvent(process: number, time: number | string, type: "invoke" | "ok", f: string, value: Json): void {
     const event: Unnumbered = { index: 0, time: 0, process, type, f, value };
-    this.#placed.push({ event, time, file: this.#file, line: this.#lines.line });
+    this.#located.push({ event, time, file: this.#file, line: this.#lines.line });
   }
 
   #inputError(line: number, what: string): InputError {
@@ -124,10 +125,6 @@ function fields(value: unknown): { readonly [name: string]: unknown } {
   return typeof value === "object" && value !== null ? (value as { readonly [name: string]: unknown }) : {};
 }
 
-function isTime(value: unknown): value is number | string {
-  return typeof value === "number" || (typeof value === "string" && /^\d+$/.test(value));
-}
-
 function textOrNone(value: unknown): string {
   return typeof value === "string" ? value : "";
 }
@@ -137,17 +134,18 @@ function textOrNone(value: unknown): string {
  * the requests so far can produce. In a whole report, only the first response counts; after that, such a
  * revision is a defect.
  */
-function lacksRequests(events: readonly Event[], isWhole: boolean): boolean {
+function lacksRequests(events: readonly Event[], { hasAllClients }: { hasAllClients: boolean }): boolean {
   let begun = 0;
   for (const { type, value } of events) {
     if (type === "invoke") begun++;
     const revision = type === "ok" ? Number(fields(value)["Revision"] ?? 0) : 0;
     if (revision > 1 + begun) return true;
-    if (revision > 0 && isWhole) return false;
+    if (revision > 0 && hasAllClients) return false;
   }
   return false;
 }
 
+/** By time. At the same time, invocations come first, so that the operations count as concurrent. */
 function inOrder({ event: a }: LocatedEvent, { event: b }: LocatedEvent): number {
   return a.time - b.time || Number(a.type !== "invoke") - Number(b.type !== "invoke");
 }

@@ -39,6 +39,7 @@ const fileOfOneKey = /[/\\]independent[/\\][^/\\]+[/\\]history\.[^/\\]+$/;
 export class EventList {
   readonly #file: string;
   #events: MutableEvent[] = [];
+  /** The place of each event, at the same position. */
   #places: Place[] = [];
 
   constructor(file: string) {
@@ -50,7 +51,7 @@ export class EventList {
   }
 
   add(event: ForeignEvent, place: Place): void {
-    // The array of a set would claim an order.
+    // A drain that returns a set says nothing about the order of the queue, but a plain array would.
     const value = inKeyOrder(
       event.f === "drain" && wasSet(event.value) ? { unordered: event.value } : event.value,
     );
@@ -110,6 +111,7 @@ export class EventList {
     return this.#places.every(({ line }, at) => line !== this.#places[at - 1]?.line);
   }
 
+  /** Gives the events strictly ascending times, and warns if the file's times do not confirm their order. */
   #setTimes(warnings: string[]): void {
     const times = inNanoseconds(this.#places.map(({ time }) => time));
     // The latest time that was read, and the corrected time of the previous event.
@@ -129,7 +131,8 @@ export class EventList {
       if (isTie && event.type === "invoke" && this.#events[at - 1]?.type !== "invoke") ties++;
       latest = Math.max(latest, time);
       // A coarse clock gives several events one time; their lines still give their order.
-      event.time = last = time <= last ? last + 1 : time;
+      last = time <= last ? last + 1 : time;
+      event.time = last;
     });
 
     if (ties > 0) {
@@ -150,25 +153,7 @@ export class EventList {
    * nothing is skipped, because it may report anything.
    */
   #completeOperations(mayBeginLate: boolean, warnings: string[]): number {
-    const open = new Set<number | string>();
-    const seen = new Set<number | string>();
-    const begunBefore = new Set<number>();
-    const stray = new Set<number>();
-    const exampleArguments = new Map<string, Json>();
-    this.#events.forEach(({ process, type, f, value }, at) => {
-      // Named processes may report something that nobody invoked.
-      const isReport = type === "info" && typeof process === "string";
-      if (type !== "invoke" && !open.has(process) && !isReport) {
-        if (mayBeginLate && !seen.has(process)) begunBefore.add(at);
-        else if (type === "info") stray.add(at);
-      }
-      if (type !== "invoke") open.delete(process);
-      else {
-        open.add(process);
-        if (!exampleArguments.has(f)) exampleArguments.set(f, value);
-      }
-      seen.add(process);
-    });
+    const { begunBefore, stray } = findUninvoked(this.#events, mayBeginLate);
     if (stray.size > 0) {
       const problem = `${stray.size} info events that complete no operation were left out`;
       warnings.push(`${this.#file}: ${problem}`);
@@ -181,6 +166,7 @@ export class EventList {
 
     const isKept = (_: unknown, at: number): boolean => !stray.has(at);
     const time = this.#events[0]?.time ?? 0;
+    const exampleArguments = firstArguments(this.#events);
     const invocations = [...begunBefore].map((at) => {
       const completion = this.#events[at] as MutableEvent;
       return invocationOf(completion, exampleArguments.get(completion.f), time);
@@ -196,6 +182,40 @@ export class EventList {
 }
 
 /**
+ * The positions of completions that lack an invocation. If the file may begin late, the first event of a
+ * process was `begunBefore`. Any other `info` is `stray`. The rest are errors, which `HistoryRules` reports.
+ */
+function findUninvoked(
+  events: readonly Event[],
+  mayBeginLate: boolean,
+): { begunBefore: ReadonlySet<number>; stray: ReadonlySet<number> } {
+  const open = new Set<number | string>();
+  const seen = new Set<number | string>();
+  const begunBefore = new Set<number>();
+  const stray = new Set<number>();
+  events.forEach(({ process, type }, at) => {
+    // Named processes may report something that nobody invoked.
+    const isReport = type === "info" && typeof process === "string";
+    if (type !== "invoke" && !open.has(process) && !isReport) {
+      if (mayBeginLate && !seen.has(process)) begunBefore.add(at);
+      else if (type === "info") stray.add(at);
+    }
+    if (type === "invoke") open.add(process);
+    else open.delete(process);
+    seen.add(process);
+  });
+  return { begunBefore, stray };
+}
+
+/** The argument of the first invocation of each function. */
+function firstArguments(events: readonly Event[]): ReadonlyMap<string, Json> {
+  const byFunction = new Map<string, Json>();
+  for (const { type, f, value } of events)
+    if (type === "invoke" && !byFunction.has(f)) byFunction.set(f, value);
+  return byFunction;
+}
+
+/**
  * Builds the missing invocation of a completion, modelled on another invocation's argument. A result, such as
  * the value of a read, is not an argument.
  */
@@ -208,7 +228,9 @@ function invocationOf(
   const isKeyed =
     Array.isArray(example) && example.length === 2 && example[1] === null && Array.isArray(value);
   const asksForValue = example === undefined ? f === "read" : example === null;
-  const argument = isKeyed ? [value[0] as Json, null] : asksForValue ? null : value;
+  let argument = value;
+  if (isKeyed) argument = [value[0] as Json, null];
+  else if (asksForValue) argument = null;
   const error = "not in the file, which begins later";
   return { index: 0, time, process, type: "invoke", f, value: argument, error };
 }

@@ -12,12 +12,21 @@ const prefixed = /^(?:#_|#?\^)/;
 /** Characters that cannot end a form or a text, or hide such an end. */
 const plain = /[^"\\;()[\]{}]*/y;
 
+/** The offset of the next character that is not `plain`. */
+function skipPlain(text: string, from: number): number {
+  plain.lastIndex = from;
+  plain.test(text);
+  return plain.lastIndex;
+}
+
 /**
  * Splits text, line by line, into the maps of a history, which follow each other or are in one vector or
  * list. The text is EDN or JSON: the class knows just enough of both to find where a map ends.
  */
 export class TopForms {
+  /** The text of the current form so far, which may span lines. */
   #form: string = "";
+  /** The number of its brackets that are open. */
   #depth: number = 0;
   #inString: boolean = false;
   #startLine: number = 0;
@@ -46,14 +55,11 @@ export class TopForms {
 
   /** Takes a line and emits the forms that end on it. Returns any error found between them. */
   line(text: string, number: number, take: (form: TopForm) => void): string | undefined {
-    /** Where the current form begins in this line; -1 between forms. */
-    let from = this.#form.length > 0 ? 0 : -1;
+    let isInForm = this.#form.length > 0;
+    // Where the part of the form begins that is not in `#form` yet.
+    let from = 0;
     for (let at = 0; at < text.length; at++) {
-      if (from !== -1) {
-        plain.lastIndex = at;
-        plain.test(text);
-        at = plain.lastIndex;
-      }
+      if (isInForm) at = skipPlain(text, at);
       const c = text.charCodeAt(at);
       if (this.#inString) {
         if (c === ascii.backslash) at++;
@@ -62,14 +68,15 @@ export class TopForms {
       }
       if (c === ascii.semicolon) {
         // A comment inside a form is left out of its text.
-        if (from !== -1) this.#append(`${text.slice(from, at)}\n`);
+        if (isInForm) this.#append(`${text.slice(from, at)}\n`);
         return undefined;
       }
-      if (from === -1) {
+      if (!isInForm) {
         if (isWhitespace(c)) continue;
         const problem = this.#checkBetweenForms(text[at] as string);
         if (problem !== undefined) return problem;
         if (c !== ascii.openBrace && c !== ascii.hash && c !== ascii.caret) continue;
+        isInForm = true;
         from = at;
         this.#startLine = number;
         this.#formSeen = true;
@@ -82,10 +89,11 @@ export class TopForms {
         if (--this.#depth > 0) continue;
         this.#depth = 0;
         this.#append(text.slice(from, at + 1));
-        from = this.#emit(take) ? -1 : at + 1;
+        isInForm = !this.#emit(take);
+        from = at + 1;
       }
     }
-    if (from !== -1) this.#append(`${text.slice(from)}\n`);
+    if (isInForm) this.#append(`${text.slice(from)}\n`);
     return undefined;
   }
 
@@ -103,6 +111,7 @@ export class TopForms {
     this.#form += text;
   }
 
+  /** Tracks the brackets of the outer list. Returns an error if the character may not stand between forms. */
   #checkBetweenForms(c: string): string | undefined {
     if (this.#outerBracket === "closed") return `expected nothing after the list of all events, not '${c}'`;
     if (c === "{" || c === "#" || c === "^") return undefined;

@@ -1,7 +1,10 @@
 /**
  * An operation as Jepsen prints it: process, type, function, value, and perhaps an error. In `history.txt` it
  * has no prefix. In a log, the prefix names a Jepsen logger: `jepsen.util` until March 2026, `jepsen.print`
- * since then.
+ * since then. Its four groups are the process, the type, the function and the rest:
+ *
+ *     3  :ok  :cas  [1 2]
+ *     INFO  jepsen.util - 3  :fail  :read  nil  :timed-out
  */
 export const operation: RegExp =
   /(?:^[\s>]*|\bjepsen\.[\w.$-]+(?:\s+-|:)?\s+(?=[\d:]))(:?[\w.-]+)\s+:(invoke|ok|fail|info)\s+:?([^\s,{}]+)(?:\s+(.*))?$/;

@@ -52,14 +52,14 @@ export class JepsenLogReader implements HistoryReader {
 
   #readLine(coloured: string): void {
     const text = coloured.includes("\u001B") ? stripVTControlCharacters(coloured) : coloured;
-    const match = operation.exec(
-      structured.test(text) ? messageOf(text) : (bracketed.exec(text)?.[1] ?? text),
-    );
+    const message = structured.test(text) ? messageOf(text) : (bracketed.exec(text)?.[1] ?? text);
+    const match = operation.exec(message);
     if (match === null) return;
     const [, name, type, f, rest = ""] = match as unknown as [string, string, EventType, string, string?];
     const process = /^\d+$/.test(name) ? Number(name) : this.#texts.intern(name.replace(/^:/, ""));
-    const needsValue = type === "invoke" || type === "ok";
-    const { value, error } = this.#parseValue(rest, needsValue && typeof process === "number");
+    // Only the arguments and results of clients are checked.
+    const mustBeEdn = (type === "invoke" || type === "ok") && typeof process === "number";
+    const { value, error } = this.#parseValue(rest, mustBeEdn);
     const event = { process, type: this.#texts.intern(type) as EventType, f: this.#texts.intern(f), value };
     this.#list.add(error === "" ? event : { ...event, error }, {
       line: this.#lines.line,
@@ -68,18 +68,15 @@ export class JepsenLogReader implements HistoryReader {
     });
   }
 
-  /**
-   * The first form is the value; what follows it is the error. Only some values matter: others may be any
-   * text.
-   */
-  #parseValue(text: string, matters: boolean): { readonly value: Json; readonly error: string } {
+  /** The first form is the value, and the rest is the error. Invalid EDN stays text, unless `mustBeEdn`. */
+  #parseValue(text: string, mustBeEdn: boolean): { readonly value: Json; readonly error: string } {
     if (text.trim() === "") return { value: null, error: "" };
     try {
       const { value, end } = parseFirstEdn(text, this.#texts);
       return { value, error: end === text.length ? "" : this.#texts.intern(text.slice(end).trim()) };
     } catch (error) {
       if (!(error instanceof EdnError)) throw error;
-      if (!matters) return { value: this.#texts.intern(text), error: "" };
+      if (!mustBeEdn) return { value: this.#texts.intern(text), error: "" };
       throw new InputError(
         `${this.#file}:${this.#lines.line}: the value ${text.slice(0, 60)} is not valid EDN: ${error.message}`,
         "is the log cut off or edited? leave this line out, or repair it",

@@ -2,6 +2,7 @@ import { InputError } from "../../model/errors.ts";
 import { isStat, parseExactJson } from "../../model/history/index.ts";
 import { type EventType, type Evidence, type Json, isRecord } from "../../model/index.ts";
 import { omitUndefined } from "../omit-undefined.ts";
+import { isTime } from "./clock.ts";
 import { EdnError, parseEdn } from "./edn.ts";
 import { EventList } from "./event-list.ts";
 import { TopForms, type TopForm } from "./forms.ts";
@@ -94,26 +95,14 @@ export class JepsenMapsReader implements HistoryReader {
       );
     }
 
-    const type = this.#eventType(map["type"], line);
+    const type = this.#eventType(map, line);
     const process = typeof map["process"] === "number" ? map["process"] : this.#nameOf(map["process"]);
-    if (process === undefined)
-      throw this.#inputError(
-        line,
-        `${this.#fieldName("process")} is ${quoteValue(map["process"])}; expected a number or a name`,
-      );
-
+    if (process === undefined) throw this.#fieldError(map, "process", line, "a number or a name");
     const f = this.#nameOf(map["f"]);
-    if (f === undefined)
-      throw this.#inputError(
-        line,
-        `${this.#fieldName("f")} is ${quoteValue(map["f"])}; expected the operation's name`,
-      );
+    if (f === undefined) throw this.#fieldError(map, "f", line, "the operation's name");
     const time = map["time"] ?? undefined;
-    if (time !== undefined && typeof time !== "number" && !(typeof time === "string" && /^\d+$/.test(time)))
-      throw this.#inputError(
-        line,
-        `${this.#fieldName("time")} is ${quoteValue(time)}; expected a number of nanoseconds`,
-      );
+    if (time !== undefined && !isTime(time))
+      throw this.#fieldError(map, "time", line, "a number of nanoseconds");
 
     const { index, key, value = null } = map;
     this.#list.add(
@@ -133,14 +122,11 @@ export class JepsenMapsReader implements HistoryReader {
     );
   }
 
-  #eventType(value: Json | undefined, line: number): EventType {
-    const written = this.#nameOf(value);
+  #eventType(map: Fields, line: number): EventType {
+    const written = this.#nameOf(map["type"]);
     const type = eventTypes.has(written) ? written : written?.toLowerCase();
     if (eventTypes.has(type)) return type as EventType;
-    throw this.#inputError(
-      line,
-      `${this.#fieldName("type")} is ${quoteValue(value)}; expected invoke, ok, fail or info`,
-    );
+    throw this.#fieldError(map, "type", line, "invoke, ok, fail or info");
   }
 
   /** A keyword or text as a name. */
@@ -149,9 +135,9 @@ export class JepsenMapsReader implements HistoryReader {
     return this.#texts.internSlice(value, value.startsWith(":") ? 1 : 0, value.length);
   }
 
-  /** A field's name as written in the file. */
-  #fieldName(field: string): string {
-    return this.#format === "jepsen-edn" ? `:${field}` : field;
+  #fieldError(map: Fields, field: string, line: number, expected: string): InputError {
+    const nameInFile = this.#format === "jepsen-edn" ? `:${field}` : field;
+    return this.#inputError(line, `${nameInFile} is ${quoteValue(map[field])}; expected ${expected}`);
   }
 
   #expected(): string {

@@ -11,6 +11,7 @@ const lineFeed = 10;
 export class Lines {
   readonly #file: string;
   readonly #decoder = new TextDecoder("utf-8", { fatal: true });
+  /** The pieces of the line that has not ended yet. */
   #rest: string[] = [];
   #restLength: number = 0;
   #line: number = 0;
@@ -78,6 +79,7 @@ export class Lines {
     }
   }
 
+  /** The error for a chunk that is not text. It names the first line with a bad byte. */
   #notText(chunk: Uint8Array, what: string): InputError {
     let line = this.#line + 1;
     for (let from = 0; from <= chunk.length; line++) {

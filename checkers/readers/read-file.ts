@@ -160,6 +160,7 @@ async function peek(path: string): Promise<Uint8Array | undefined> {
   return first;
 }
 
+/** Reads the first chunk. `all` delivers it again, and then the others. */
 async function withFirst(
   chunks: AsyncIterableIterator<Uint8Array>,
 ): Promise<{ readonly first: Uint8Array | undefined; readonly all: AsyncIterable<Uint8Array> }> {
@@ -186,9 +187,9 @@ function isDirectory(path: string): boolean {
 export function* chunksOf(path: string): Generator<Uint8Array, void, undefined> {
   const descriptor = openFile(path);
   try {
-    const buffer = new Uint8Array(
-      Math.min(chunkBytes, Math.max(1, fstatSync(descriptor).size || chunkBytes)),
-    );
+    // A pipe reports the size 0.
+    const { size } = fstatSync(descriptor);
+    const buffer = new Uint8Array(size === 0 ? chunkBytes : Math.min(chunkBytes, size));
     const readNext = (): number => {
       try {
         return readSync(descriptor, buffer);

@@ -13,6 +13,7 @@ const cutByReference = 13;
  */
 export class StringPool {
   readonly #known: Map<string, string> = new Map();
+  /** A cache of recent words. A cheap hash of two characters and the length chooses the slot. */
   readonly #words: string[] = Array.from({ length: slots }, () => "");
 
   /** Like `intern` for a part of a text. A word that was seen lately costs no new string. */
