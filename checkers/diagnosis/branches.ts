@@ -21,6 +21,7 @@ export interface Branch {
   readonly tree: ZnodeTree | undefined;
   /** The zxid of `tree`. It is below `newest` if a log is damaged, or has a hole. */
   readonly zxid: Zxid;
+  /** The newest zxid that its files name. */
   readonly newest: Zxid;
   /** The disk itself shows that the transactions up to this one were committed. */
   readonly committed: Zxid;
@@ -77,6 +78,7 @@ function receivedSnapshots(disk: ServerDisk): readonly SnapshotFile[] {
   );
 }
 
+/** The history that the disk's snapshots and records below `end` describe. */
 function branchBefore(disk: ServerDisk, end: Zxid): Branch {
   const snapshots = validSnapshots(disk).filter(({ zxid }) => zxid < end);
   // Earlier records may belong to another history. A purge can have deleted the snapshot that would show
@@ -89,6 +91,7 @@ function branchBefore(disk: ServerDisk, end: Zxid): Branch {
     .filter(({ header }) => begin <= header.zxid && header.zxid < end);
   const { tree, zxid, files } = replay(disk, snapshots.at(-1), end);
 
+  // One zxid with two different times means that two histories are mixed.
   const times = new Map(transactions.map(({ header }) => [header.zxid, header.timeMs]));
   let isMixed = hasWrongDigest(disk, tree, snapshots.at(-1));
   const oldest = begin < zxid ? first?.readTree?.() : undefined;
@@ -98,6 +101,7 @@ function branchBefore(disk: ServerDisk, end: Zxid): Branch {
   }
 
   const committed = lastCommitted(zxid, snapshots, transactions);
+  // Only a complete log proves that there was no transaction between two epochs.
   const isComplete =
     disk.skimmed === undefined &&
     disk.strange === undefined &&
@@ -156,13 +160,15 @@ function replay(
   if (isSkimmed || lacksBeginning) return { tree: undefined, zxid, files: [] };
   const tree = snapshot === undefined ? new ZnodeTree() : snapshot.readTree?.();
 
-  // Damage or a hole can hide the end of an epoch.
+  // True after damage or a hole. These can hide the end of an epoch, so the next epoch may not follow them.
   let isBroken = false;
   for (const log of logs) {
     for (const { header, body } of log.records.map(({ transaction }) => transaction)) {
       if (header.zxid === zxid) isBroken = false;
       if (header.zxid <= zxid || header.zxid >= end) continue;
-      isBroken = header.zxid !== zxid + 1 && (isBroken || counterOf(header.zxid) !== 1);
+      const isNext = header.zxid === zxid + 1;
+      const beginsNextEpoch: boolean = !isBroken && counterOf(header.zxid) === 1;
+      isBroken = !isNext && !beginsNextEpoch;
       if (isBroken) continue;
       tree?.applyUnasked(header, body);
       zxid = header.zxid;
@@ -176,7 +182,7 @@ function replay(
 /** A leader without a quorum gives up after syncLimit, which is usually 10 s. */
 const uncommittedMsMax = 600_000;
 
-/** A log also has proposals that were never committed, but only at its end. */
+/** The newest zxid that was surely committed. The end of a log may have proposals that never were. */
 function lastCommitted(
   last: Zxid,
   snapshots: readonly SnapshotFile[],

@@ -65,7 +65,7 @@ export interface TimelineEntry {
   readonly text: string;
 }
 
-/** The responses of `zabcheck diagnose`, in their order. */
+/** The results of `zabcheck diagnose`, in the order in which it prints them. */
 export interface Diagnosis {
   /** One sentence that says what is wrong. */
   readonly summary: string;
@@ -99,6 +99,7 @@ export function diagnose(given: readonly GivenServer[], options: DiagnosisOption
   const evidence = { ...run, logs, disks, release: options.release };
   const checks = (hasLostDisks ? found : attribute(found, evidence)).map(storedVerdict);
 
+  // The other servers' znodes are compared with those of the newest server that can start.
   const [reference] = servers
     .filter(({ start }) => start?.starts === "yes")
     .toSorted((a, b) => (b.newest ?? 0) - (a.newest ?? 0));

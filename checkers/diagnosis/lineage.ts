@@ -11,8 +11,8 @@ export interface Lineage {
   /** The paths whose last change, which may be a deletion, is not known to be in the other branch. */
   readonly unmatched: readonly string[];
   /**
-   * Those of them whose last change, or a sibling's, the other branch has provably gone past without making
-   * it.
+   * The unmatched paths that the other branch provably lacks: it has passed the zxid of their last change, or
+   * of a sibling's, without applying it.
    */
   readonly skipped: readonly string[];
   /** True if there is proof that the other branch can replace this one. */
@@ -42,14 +42,18 @@ export function compareBranches(own: Branch, other: Branch): Lineage {
     const counterpart = theirs.node(path);
     const hasAcl = hasAclOf(node, counterpart, isPrefix);
     if (hasAcl && hasContentOf(node, counterpart)) continue;
-    const changed = lastChange(theirs, path);
-    if (hasAcl && node.mzxid <= commonToTrees && changed > commonToTrees) continue;
+    const theirChange = lastChange(theirs, path);
+    const isOverwritten = hasAcl && node.mzxid <= commonToTrees && theirChange > commonToTrees;
+    if (isOverwritten) continue;
+
     unmatched.push(path);
-    const isJumped =
+    const isBetweenTheirEpochs =
       node.mzxid > common && other.jumps.some(({ from, to }) => from < node.mzxid && node.mzxid < to);
-    if (isJumped || (hasAcl && node.mzxid <= other.zxid && changed <= node.mzxid)) skipped.add(path);
+    const isPassedWithoutEffect = hasAcl && node.mzxid <= other.zxid && theirChange <= node.mzxid;
+    if (isBetweenTheirEpochs || isPassedWithoutEffect) skipped.add(path);
   }
 
+  // `other` may have deleted a znode that it lacks, but the parent's Stat limits how many.
   const passed = Math.min(own.committed, other.zxid);
   const absent = unmatched.filter(
     (path) => theirs.node(path) === undefined && ours.node(path)!.czxid <= passed,

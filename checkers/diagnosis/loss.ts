@@ -14,39 +14,30 @@ export function checkNothingForgotten(
   servers: readonly ExaminedServer[],
   voters: number | undefined,
 ): Verdict {
-  const known = servers.flatMap((server) => {
-    const zxids = [server.newest, server.status?.zxid, server.log?.facts?.zxid].filter(
-      (zxid) => zxid !== undefined,
-    );
-    return zxids.length === 0 ? [] : [Math.max(...zxids)];
-  });
-  const newest = Math.max(0, ...known);
-  const claims: { zxid: Zxid; server: string; isClients: boolean }[] = [];
-  for (const { name: server, log } of servers) {
-    const { refused, appliedBeforeStart = 0 } = log?.facts ?? {};
-    if (refused !== undefined) claims.push({ zxid: refused.seen, server, isClients: true });
-    if (appliedBeforeStart !== 0) claims.push({ zxid: appliedBeforeStart, server, isClients: false });
-  }
-
+  const newest = Math.max(0, ...servers.map(newestZxidOf));
+  const claims = servers.flatMap(claimsInLog);
   const [worst] = claims.filter(({ zxid }) => zxid > newest).sort((a, b) => b.zxid - a.zxid);
   const loss = worst && {
     ...violationOn([], { kind: "transactions-forgotten", details: { claim: worst, newest } }),
     zxid: worst.zxid,
   };
-  const verdict = verdictFromFindings(
-    "nothing-forgotten",
-    "No client or log shows a later zxid than the servers have.",
-    loss === undefined ? [] : [loss],
-    { examined: claims.length, skipped: 0 },
-    `no log names a zxid after ${formatLoggedZxid(newest)}`,
-  );
+  const verdict = verdictFromFindings({
+    name: "nothing-forgotten",
+    meaning: "No client or log shows a later zxid than the servers have.",
+    findings: loss === undefined ? [] : [loss],
+    coverage: { examined: claims.length, skipped: 0 },
+    detailIfHolds: `no log names a zxid after ${formatLoggedZxid(newest)}`,
+  });
 
   // A committed transaction is on a majority, so a majority of the servers must show it.
-  const isMajority =
-    servers.filter(({ disk }) => disk !== undefined).length > (voters ?? Math.max(2, servers.length)) / 2;
+  const diskCount = servers.filter(({ disk }) => disk !== undefined).length;
+  const voterCount = voters ?? Math.max(2, servers.length);
+  const isMajority = diskCount > voterCount / 2;
   const doAllRefuse =
     servers.length > 1 && servers.every(({ log }) => log?.facts?.refused?.seen === worst?.zxid);
   if (worst === undefined || isMajority || doAllRefuse) return verdict;
+
+  // A server that was not given may have the transactions, so the loss is not proven.
   const { violation: _, findings = [], ...rest } = verdict;
   return {
     ...rest,
@@ -54,6 +45,26 @@ export function checkNothingForgotten(
     verdict: "unknown",
     detail: `${describeClaim(worst)}, and the given files end at ${formatLoggedZxid(newest)}; another server may have the rest`,
   };
+}
+
+function newestZxidOf({ newest, status, log }: ExaminedServer): Zxid {
+  return Math.max(newest ?? 0, status?.zxid ?? 0, log?.facts?.zxid ?? 0);
+}
+
+/** A server's log says that this zxid once existed. */
+type ZxidClaim = {
+  readonly zxid: Zxid;
+  readonly server: string;
+  /** True if a refused client had seen it; false if the server had applied it before a restart. */
+  readonly isClients: boolean;
+};
+
+function claimsInLog({ name: server, log }: ExaminedServer): readonly ZxidClaim[] {
+  const claims: ZxidClaim[] = [];
+  const { refused, appliedBeforeStart = 0 } = log?.facts ?? {};
+  if (refused !== undefined) claims.push({ zxid: refused.seen, server, isClients: true });
+  if (appliedBeforeStart !== 0) claims.push({ zxid: appliedBeforeStart, server, isClients: false });
+  return claims;
 }
 
 /**

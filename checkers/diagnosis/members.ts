@@ -18,16 +18,25 @@ export function undecidedOn(servers: readonly string[], report: RuleReport): Fin
   return { ...report, severity: "undecided", blame: { all: servers }, events: [] };
 }
 
+interface CheckResult {
+  readonly name: string;
+  readonly meaning: string;
+  readonly findings: readonly Finding[];
+  readonly coverage: CheckCoverage;
+  readonly detailIfHolds: string;
+}
+
 /**
- * A verdict that is violated by a problem, unknown with a doubt, and vacuous if nothing could be examined.
+ * The verdict is unknown if all findings are undecided, and violated if there is any other. Without findings
+ * it holds, vacuously if nothing could be examined.
  */
-export function verdictFromFindings(
-  name: string,
-  meaning: string,
-  findings: readonly Finding[],
-  coverage: CheckCoverage,
-  held: string,
-): Verdict {
+export function verdictFromFindings({
+  name,
+  meaning,
+  findings,
+  coverage,
+  detailIfHolds,
+}: CheckResult): Verdict {
   const common = { name, meaning, findings, coverage };
   const problems = findings.filter(({ severity }) => severity !== "undecided");
   if (problems.length > 0) return { ...common, ...violatedWith(problems.map(describeFinding).join("; ")) };
@@ -35,7 +44,7 @@ export function verdictFromFindings(
     return { ...common, verdict: "unknown", detail: findings.map(describeFinding).join("; ") };
   return coverage.examined === 0
     ? { ...common, verdict: "holds", vacuous: true, detail: "the given files do not show it" }
-    : { ...common, verdict: "holds", detail: held };
+    : { ...common, verdict: "holds", detail: detailIfHolds };
 }
 
 /** This many of the servers were examined. */
@@ -57,13 +66,13 @@ export function checkStarts(servers: readonly ExaminedServer[]): Verdict {
     return file === undefined || failsAt === undefined ? found : { ...found, file, zxid: failsAt };
   });
   const starting = servers.filter(({ start }) => start?.starts === "yes");
-  return verdictFromFindings(
-    "starts",
-    "Every server can start from its disk.",
-    problems,
-    serverCoverage(starting.length + problems.length, servers),
-    `${namesOf(starting)} can load the data; settings, ports and permissions were not examined`,
-  );
+  return verdictFromFindings({
+    name: "starts",
+    meaning: "Every server can start from its disk.",
+    findings: problems,
+    coverage: serverCoverage(starting.length + problems.length, servers),
+    detailIfHolds: `${namesOf(starting)} can load the data; settings, ports and permissions were not examined`,
+  });
 }
 
 /**
@@ -73,11 +82,8 @@ export function checkStarts(servers: readonly ExaminedServer[]): Verdict {
 export function remediesFor(servers: readonly ExaminedServer[]): readonly string[] {
   return servers.flatMap(({ name, start, log, disk }) => {
     const { state, reason = "" } = log?.facts?.last ?? {};
-    if (
-      state === "joins" &&
-      start?.starts !== "no" &&
-      /Leaders epoch, \S+ is less than accepted epoch/.test(reason)
-    )
+    const rejectsLeader = state === "joins" && /Leaders epoch, \S+ is less than accepted epoch/.test(reason);
+    if (rejectsLeader && start?.starts !== "no")
       return [
         `${name}: It has accepted a later epoch than its leader's. The others may have lost their data, so leave its files as they are. If the check one-history holds for all disks, restart the leader.`,
       ];
@@ -110,13 +116,13 @@ export function checkOneEnsemble(servers: readonly ExaminedServer[]): Verdict {
   ];
   const examined =
     servers.length > 1 ? new Set([...numbered, ...leaders, ...configured].map(({ name }) => name)).size : 0;
-  return verdictFromFindings(
-    "one-ensemble",
-    "The servers have different ids, the same members, and one leader.",
-    problems,
-    serverCoverage(examined, servers),
-    `no conflict of ids, members or leaders was found among the ${servers.length} servers`,
-  );
+  return verdictFromFindings({
+    name: "one-ensemble",
+    meaning: "The servers have different ids, the same members, and one leader.",
+    findings: problems,
+    coverage: serverCoverage(examined, servers),
+    detailIfHolds: `no conflict of ids, members or leaders was found among the ${servers.length} servers`,
+  });
 }
 
 function findDuplicateIds(servers: readonly ExaminedServer[]): readonly Finding[] {

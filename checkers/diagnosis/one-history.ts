@@ -11,13 +11,16 @@ const kinds = ["began-again", "stale-quorum", "znodes-lost", "unrelated-disks"] 
 /** Znodes that one disk has, and that other servers have lost, or may have. */
 export interface DiskDivergence {
   readonly kind: (typeof kinds)[number];
+  /** The server whose disk has the znodes. */
   readonly holder: string;
   /** True if the holder has lost them too, and only its older files have them. */
   readonly isReplaced: boolean;
+  /** The holder's files that contain them. */
   readonly files: readonly string[];
   readonly znodes: readonly string[];
   /** The first of them that exists. The holder has deleted the others before it. */
   readonly example: string | undefined;
+  /** The servers that lack them. */
   readonly lacking: readonly string[];
 }
 
@@ -35,6 +38,7 @@ export function findDivergences(replicas: Replicas): readonly DiskDivergence[] {
 }
 
 /**
+ * The gravest way in which other servers lack a part of the branch `own`; empty if there is none.
  * `successor` is the snapshot that has replaced this branch. It shows a loss even if the znode was
  * overwritten since.
  */
@@ -93,7 +97,8 @@ function isStale({ branch: other, epoch }: DiskReplica, own: Branch, replicas: R
     .map(([, timeMs]) => timeMs)
     .toSorted((a, b) => a - b);
   const lagMs = (laterMs.at(-1) ?? 0) - (laterMs[0] ?? 0);
-  return hasMore && (other.newest === 0 || epoch < epochOf(own.newest) || lagMs > copyingMsMax);
+  const isTooFarBehind = other.newest === 0 || epoch < epochOf(own.newest) || lagMs > copyingMsMax;
+  return hasMore && isTooFarBehind;
 }
 
 /** True if `other` has continued without a write that was committed. */
@@ -108,17 +113,17 @@ function hasLost(
     ({ from, to }) =>
       from === common && from < own.committed && own.committed < to && own.times.has(from + 1),
   );
-  const written = (path: string): number => own.tree?.node(path)?.mzxid ?? Infinity;
-  const isCommitted = (path: string): boolean => written(path) <= own.committed;
+  if ((hasConflict || hasJumped) && unmatched.length > 0) return true;
+
+  const mzxidOf = (path: string): number => own.tree?.node(path)?.mzxid ?? Infinity;
+  const isCommitted = (path: string): boolean => mzxidOf(path) <= own.committed;
+  // `other` has entered a later epoch without this write.
   const isLeftBehind = (path: string): boolean =>
-    written(path) > other.newest && epochOf(written(path)) < epoch;
-  return (
-    ((hasConflict || hasJumped) && unmatched.length > 0) ||
-    skipped.some(isCommitted) ||
-    unmatched.filter(isLeftBehind).some(isCommitted)
-  );
+    mzxidOf(path) > other.newest && epochOf(mzxidOf(path)) < epoch;
+  return skipped.some(isCommitted) || unmatched.filter(isLeftBehind).some(isCommitted);
 }
 
+/** True if nothing links the two histories, and `other` is not merely behind. */
 function isUnrelated(other: Branch, own: Branch, replicas: Replicas): boolean {
   const { common, unmatched } = replicas.lineage(own, other);
   return common === 0 && unmatched.length > 0 && other.newest >= own.newest;

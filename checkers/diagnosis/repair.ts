@@ -51,6 +51,10 @@ export function planRepair(replicas: Replicas, evidence: RepairEvidence): readon
   return steps.concat(needed.length > 0 ? { kind: "collect", missing: needed } : repair);
 }
 
+/**
+ * Looks for a *source*, whose disk has everything. The *targets* are the servers that must give up their
+ * disks and copy its data. Without a source, no disk is touched.
+ */
 function chooseRepair(
   replicas: Replicas,
   damaged: readonly DiskReplica[],
@@ -99,7 +103,9 @@ function isSource(
  */
 function canFollow(replica: DiskReplica, source: DiskReplica, replicas: Replicas): boolean {
   const { common, hasConflict } = replicas.lineage(replica.branch, source.branch);
-  return byVote(source, replica) <= 0 && !hasConflict && (common > 0 || replica.branch.times.size === 0);
+  const sourceWinsElection = byVote(source, replica) <= 0;
+  const isEmpty = replica.branch.times.size === 0;
+  return sourceWinsElection && !hasConflict && (common > 0 || isEmpty);
 }
 
 function resynchronize(
@@ -112,14 +118,14 @@ function resynchronize(
   if (serving.length > 0) return [{ kind: "stop", servers: names(serving) }, { kind: "diagnose" }];
 
   const kept = replicas.all.filter((replica) => replica !== source && !targets.includes(replica));
-  const used = targets.filter((replica) => !hasOnlyMyid(replica));
+  const withData = targets.filter((replica) => !hasOnlyMyid(replica));
   // Exactly a quorum starts first, so that no leader is elected without the source.
   const candidates = [source, ...kept, ...targets].filter(({ isVoter }) => isVoter);
   const first = candidates.slice(0, replicas.quorum);
   const later = replicas.all.filter((replica) => !first.includes(replica));
   const steps: readonly (RepairStep & { readonly servers: readonly string[] })[] = [
     { kind: "stop", servers: names(targets) },
-    { kind: "move-aside", servers: names(used), source: source.name },
+    { kind: "move-aside", servers: names(withData), source: source.name },
     { kind: "start", servers: names(first) },
     { kind: "start", servers: names(later) },
   ];

@@ -19,7 +19,9 @@ export class Replicas {
   /** The winner of an election comes first. */
   readonly all: readonly DiskReplica[];
   readonly quorum: number;
+  /** The files that the operator has not given, and that a repair needs. */
   readonly missing: readonly MissingFiles[];
+  /** The cached results of `lineage`. */
   readonly #lineages = new WeakMap<Branch, Map<Branch, Lineage>>();
 
   /** `voters` are their names; by default the newest configuration on the disks decides. */
@@ -79,12 +81,11 @@ function isStandalone([only, ...others]: readonly ExaminedServer[]): boolean {
 /** Such a server starts empty. If its logs were only left out, it refuses to start, which does no harm. */
 export function hasOnlyMyid({ disk, status }: ExaminedServer): boolean {
   if (disk?.id === undefined || status?.zxid !== undefined) return false;
-  return (
-    runsOf(disk).length + disk.snapshots.length === 0 &&
-    (disk.currentEpoch ?? disk.acceptedEpoch) === undefined
-  );
+  const hasData = runsOf(disk).length > 0 || disk.snapshots.length > 0;
+  return !hasData && disk.currentEpoch === undefined && disk.acceptedEpoch === undefined;
 }
 
+/** The folder of a server that seems to have been left out; undefined if its whole disk was given. */
 function missingFilesOf({
   name: server,
   disk,

@@ -48,6 +48,7 @@ export function newestOnDisk(disk: ServerDisk): Zxid {
 
 /** Undefined if the text is none of these responses. */
 export function parseSavedStatus(text: string): SavedStatus | undefined {
+  // Matches "Mode: leader" (srvr, stat), "zk_server_state<tab>leader" (mntr) and "serverId=1" (conf).
   const field = (names: string): string | undefined =>
     new RegExp(`^(?:${names})(?:: *|\\t+| +|=)(\\S+)`, "m").exec(text)?.[1];
   const number = (names: string): number | undefined =>

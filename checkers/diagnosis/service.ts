@@ -28,28 +28,28 @@ function hasFoundLeader({ log }: GivenServer): boolean {
 /** `isOfRun`: the logs may end in the middle of a fault, so only a lasting failure counts. */
 export function checkServes(servers: readonly GivenServer[], isOfRun: boolean): Verdict {
   const serving = servers.filter(isServing);
-  // A server that misses its peers says less than a peer that knows why it is away.
+  // A server that knows why it is away comes before one that only misses its peers.
   const findings = bestFirst(servers, (server) => [
     warningKinds.indexOf(explanationFor(server, servers)?.kind ?? "notice"),
   ])
     .filter((server) => !isServing(server))
     .flatMap((server) => whyNotServing(server, servers) ?? [])
     .filter(({ severity }) => !isOfRun || severity === "violation");
-  return verdictFromFindings(
-    "serves",
-    "Every server serves at the end of its log.",
+  return verdictFromFindings({
+    name: "serves",
+    meaning: "Every server serves at the end of its log.",
     findings,
-    serverCoverage(serving.length + findings.length, servers),
-    `${namesOf(serving)} served when last seen`,
-  );
+    coverage: serverCoverage(serving.length + findings.length, servers),
+    detailIfHolds: `${namesOf(serving)} served when last seen`,
+  });
 }
 
 function whyNotServing(given: GivenServer, all: readonly GivenServer[]): Finding | undefined {
   const { name: server, log, status } = given;
   const { last, failedJoins = 0, lastTimeMs = 0 } = log?.facts ?? {};
-  const best = explanationFor(given, all);
-  const loggedBy = best?.server === server ? undefined : best?.server;
-  const details = { server, reason: best?.quote ?? last?.reason, loggedBy };
+  const explanation = explanationFor(given, all);
+  const loggedBy = explanation?.server === server ? undefined : explanation?.server;
+  const details = { server, reason: explanation?.quote ?? last?.reason, loggedBy };
   const kind = "not-serving";
   if (last?.state === "has failed") return violationOn([given], { kind: "server-down", details });
   if (last?.state === "joins") {
@@ -58,13 +58,9 @@ function whyNotServing(given: GivenServer, all: readonly GivenServer[]): Finding
       return violationOn([given], { kind, details: { ...details, case: "cannot-join", failedJoins } });
     if (forMs > joining.msMax && !hasFoundLeader(given))
       return violationOn([given], { kind, details: { ...details, case: "without-leader", forMs } });
-    if (
-      best?.kind === "unusual" &&
-      best.isOfQuorum &&
-      best.count > joining.failuresMax &&
-      !all.some(isServing)
-    )
-      return violationOn([given], { kind, details });
+    const repeatsQuorumError =
+      explanation?.kind === "unusual" && explanation.isOfQuorum && explanation.count > joining.failuresMax;
+    if (repeatsQuorumError && !all.some(isServing)) return violationOn([given], { kind, details });
   }
   if (status?.role === "none") return violationOn([given], { kind, details });
   // A quiet log needs another server as evidence that the ensemble serves.

@@ -38,6 +38,15 @@ export interface StartConditions {
 
 type Problem = Exclude<StartOutlook, { starts: "yes" }>;
 
+/** The releases, one for each branch, from which a starting server behaves in this way. */
+const since = {
+  requiresSnapshot: ["3.5.3"],
+  readsLastPartOfSnapshot: ["3.9.0"],
+  deletesEmptyLastLog: ["3.9.3"],
+  refusesHole: ["3.9.4"],
+  replaysLikeAclReplay: ["3.8.5", "3.9.4"],
+};
+
 /** Follows QuorumPeerConfig.setupMyId, FileTxnSnapLog.restore and QuorumPeer.start. O(records). */
 export function predictStart(disk: ServerDisk, conditions: StartConditions): StartOutlook {
   const refusal = checkIdentity(disk, conditions);
@@ -91,9 +100,10 @@ function chooseSnapshot(
   release: string,
 ): { readonly snapshot: SnapshotFile | undefined } | Problem {
   const tried = snapshots.filter(({ isSkipped }) => isSkipped !== true);
+  const readsLastPart = includesChange(release, since.readsLastPartOfSnapshot);
   const snapshot = tried.findLast(
     ({ invalid, invalidLastPart }) =>
-      invalid === undefined && (invalidLastPart === undefined || !includesChange(release, ["3.9.0"])),
+      invalid === undefined && (invalidLastPart === undefined || !readsLastPart),
   );
   if (snapshot?.unread !== undefined)
     return { starts: "unknown", reason: `${fileName(snapshot.path)}: ${snapshot.unread}` };
@@ -105,7 +115,7 @@ function chooseSnapshot(
       ? "it has transaction logs and no snapshot"
       : `no snapshot is valid: ${newest.invalid ?? newest.invalidLastPart}`;
   if (tried.length > 0) return refuse("bad-snapshots", newest?.path, reason);
-  if (logs.length > 0 && includesChange(release, ["3.5.3"]))
+  if (logs.length > 0 && includesChange(release, since.requiresSnapshot))
     return refuse("no-snapshot", newest?.path, reason);
   return { snapshot: undefined };
 }
@@ -115,6 +125,7 @@ function checkEpochs(disk: ServerDisk, zxid: Zxid): Problem | undefined {
   const badCurrent = checkFile(disk, "currentEpoch", "epoch");
   if (badCurrent !== undefined) return badCurrent;
   const written = disk.currentEpoch?.epoch ?? epochOf(zxid);
+  // If the file is behind, the server falls back on the epoch that it had begun to write.
   const current = written < epochOf(zxid) ? disk.unfinishedEpoch?.epoch : written;
   if (current === undefined) {
     const reason = `its epoch ${written} is older than its last zxid, ${formatLoggedZxid(zxid)}`;
@@ -171,7 +182,8 @@ function checkAcls(
   release: string,
 ): Problem | undefined {
   const isDecoded = skimmed.every(({ runs }) => runs.every(({ to }) => to <= snapshot.zxid));
-  const acls = isDecoded && includesChange(release, ["3.8.5", "3.9.4"]) ? snapshot.readAcls?.() : undefined;
+  if (!isDecoded || !includesChange(release, since.replaysLikeAclReplay)) return undefined;
+  const acls = snapshot.readAcls?.();
   if (acls === undefined) return undefined;
   const changes = logs
     .flatMap(({ records }) => records)
@@ -216,12 +228,12 @@ function replayLogs(
 
     for (const { from, to } of runs.filter((run) => run.to > after)) {
       const followsHole = last !== undefined && from > last + 1 && epochOf(from) === epochOf(last);
-      if (followsHole && includesChange(release, ["3.9.4"]))
+      if (followsHole && includesChange(release, since.refusesHole))
         return refuse("hole", file, `${formatLoggedZxid(from)} follows ${formatLoggedZxid(last!)}`);
       last = Math.max(last ?? 0, to);
     }
 
-    const deletesIfEmpty = log === logs.at(-1) && includesChange(release, ["3.9.3"]);
+    const deletesIfEmpty = log === logs.at(-1) && includesChange(release, since.deletesEmptyLastLog);
     const problem = checkLogEnd(log, { bytesMax, deletesIfEmpty });
     if (problem !== undefined) return problem;
   }

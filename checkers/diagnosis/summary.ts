@@ -26,14 +26,20 @@ export function summaryOf(checks: readonly Verdict[], servers: readonly GivenSer
   const rank = outcome === "unknown" ? rankOfDoubt : rankOfProblem;
   const [first] = checks.filter(({ verdict }) => verdict === outcome).toSorted((a, b) => rank(a) - rank(b));
   if (first === undefined || outcome === "holds") return describeHealth(checks, servers);
+
   const findings = (first.findings ?? []).filter(({ severity }) => outcomeOfSeverity[severity] === outcome);
-  const lead = leadOf(first, servers.length > 1 && findings.length === servers.length);
-  const sentence = (text: string): string => `${lead}${text}${/[.?]$/.test(text) ? "" : "."}`;
-  const whole = sentence(first.violation?.summary ?? first.detail);
+  const isAboutAll = servers.length > 1 && findings.length === servers.length;
+  const prefix = prefixOf(first, isAboutAll);
+  const sentence = (text: string): string => `${prefix}${text}${/[.?]$/.test(text) ? "" : "."}`;
+  const full = sentence(first.violation?.summary ?? first.detail);
+
   // The server that knows the reason for an outage need not be the one that proves it.
-  const best = (first.name === "serves" ? first.findings?.find(hasReason) : undefined) ?? findings[0];
-  const isWhole = best === undefined || (findings.includes(best) && inTwoLines(whole) === whole);
-  return inTwoLines(isWhole ? whole : sentence(describeBriefly(best)));
+  const withReason = first.name === "serves" ? first.findings?.find(hasReason) : undefined;
+  const mainFinding = withReason ?? findings[0];
+  if (mainFinding === undefined) return inTwoLines(full);
+  // The verdict's full text is better, if it includes the main finding and fits.
+  if (findings.includes(mainFinding) && inTwoLines(full) === full) return full;
+  return inTwoLines(sentence(describeBriefly(mainFinding)));
 }
 
 function hasReason({ details }: Finding): boolean {
@@ -44,19 +50,24 @@ function rankIn(order: readonly string[], name: string): number {
   return order.includes(name) ? order.indexOf(name) : order.length;
 }
 
-/** Servers that each run alone have different data, but that is only the consequence. */
+/** The lowest rank gives the summary. A negative one comes before all of `byWeight`. */
 function rankOfProblem({ name, findings = [] }: Verdict): number {
-  return findings.filter(({ kind }) => kind === "standalone-server").length > 1 ? -1 : rankIn(byWeight, name);
+  // Servers that each run alone have different data, but that is only the consequence.
+  const standaloneCount = findings.filter(({ kind }) => kind === "standalone-server").length;
+  return standaloneCount > 1 ? -1 : rankIn(byWeight, name);
 }
 
-/** What a log says comes before what is missing, so that one more file never hides it. */
+/**
+ * Like `rankOfProblem`, for unknown verdicts. What a log says comes before what is missing, so that one more
+ * file never hides it: first a recognized error, then the reason why a server does not serve.
+ */
 function rankOfDoubt({ name, findings = [] }: Verdict): number {
   if (name === "server-logs" && findings[0]?.kind !== "unknown-error") return -2;
   if (name === "serves") return findings.some(hasReason) ? -1 : Infinity;
   return rankIn(["warnings", "server-logs", "files-read", "logs-readable", ...byWeight], name);
 }
 
-function leadOf({ name, verdict, counts }: Verdict, isAboutAll: boolean): string {
+function prefixOf({ name, verdict, counts }: Verdict, isAboutAll: boolean): string {
   if (verdict === "known-defect") return "A server showed a known defect: ";
   if (name === "serves") return isAboutAll && verdict === "violated" ? "No server serves; " : "";
   if (verdict === "unknown" && name === "server-logs")
@@ -80,8 +91,11 @@ function describeHealth(checks: readonly Verdict[], servers: readonly GivenServe
 
 /** Cuts a text so that it fills at most two lines, if they are broken at spaces. */
 export function inTwoLines(whole: string): string {
+  // A word of 80 characters or more, such as a path, loses its middle.
   const text = whole.replaceAll(/\s+/g, " ").replaceAll(/(\S{30})\S{10,}(\S{40})/g, "$1…$2");
-  const second = text.lastIndexOf(" ", columnsMax) + 1;
-  if (text.length <= second + columnsMax) return text;
-  return `${text.slice(0, text.lastIndexOf(" ", second + columnsMax - 2))} …`;
+  const secondLineStart = text.lastIndexOf(" ", columnsMax) + 1;
+  const lengthMax = secondLineStart + columnsMax;
+  if (text.length <= lengthMax) return text;
+  const ellipsis = " …";
+  return text.slice(0, text.lastIndexOf(" ", lengthMax - ellipsis.length)) + ellipsis;
 }

@@ -17,6 +17,7 @@ export interface EnsembleWarning {
   readonly isAlarming: boolean;
 }
 
+/** A warning that is more frequent than this may precede the outages by chance. */
 const countPerOutageMax = 10;
 /** Each restart of a leader interrupts the others once, and its log may be missing. */
 const unseenStartsMax = 2;
@@ -50,8 +51,10 @@ export function explanationFor(server: GivenServer, all: readonly GivenServer[])
     .filter((other) => other !== server && state === "joins")
     .flatMap(groupsOf)
     .filter(({ kind, isOfQuorum, firstMs = 0 }) => kind === "unusual" && isOfQuorum && firstMs >= sinceMs);
+  // The criteria, from the most important one on.
   return bestFirst([...ofServer, ...ofOthers], (group) => [
     group.isSinceStart,
+    // A fatal exception explains an exit, and a problem of the quorum explains a failure to join.
     state === "has failed" && group.isFatal && group.hasException,
     group.isOfQuorum || state !== "joins",
     warningKinds.indexOf(group.kind),
@@ -112,11 +115,11 @@ export function checkWarnings(warnings: readonly EnsembleWarning[], logs: number
     .map(({ servers, quote, count, outages }) =>
       undecidedOn(servers, { kind: "unusual-warning", details: { servers, quote, count, outages } }),
     );
-  return verdictFromFindings(
-    "warnings",
-    "Servers log no warnings beyond those of a normal restart.",
+  return verdictFromFindings({
+    name: "warnings",
+    meaning: "Servers log no warnings beyond those of a normal restart.",
     findings,
-    { examined: logs, skipped: 0 },
-    "no warning is unusual",
-  );
+    coverage: { examined: logs, skipped: 0 },
+    detailIfHolds: "no warning is unusual",
+  });
 }
