@@ -1,4 +1,4 @@
-import { type KnownIssue, asIssue, isFixedIn } from "../../model/defects/index.ts";
+import { type KnownIssue, type ServerDefect, asIssue, isFixedIn } from "../../model/defects/index.ts";
 import { type Finding, blamedServers } from "../../model/findings/index.ts";
 import { isPossibleIn } from "../known-issues.ts";
 import { ListedEvents } from "../recorded-events.ts";
@@ -40,9 +40,10 @@ export function attribute(verdicts: readonly Verdict[], evidence: CauseEvidence 
   );
 }
 
-function withCauses(given: Finding, causes: readonly string[]): Finding {
-  const { causes: _, ...finding } = given;
-  return causes.length === 0 ? finding : { ...finding, causes: [...new Set(causes)] };
+/** Replaces the causes of a finding. */
+function withCauses(finding: Finding, causes: readonly string[]): Finding {
+  const { causes: _, ...rest } = finding;
+  return causes.length === 0 ? rest : { ...rest, causes: [...new Set(causes)] };
 }
 
 /** How far a line of a server's log and its effect on a client may be apart. */
@@ -84,18 +85,20 @@ class Causes {
     const triggered = findTriggered(finding, this.#triggers, this.#facts);
     return findSuspects(finding).flatMap(({ defect }) => {
       const isTriggered = triggered.some((sighting) => sighting.defect === defect);
-      const issue = asIssue(defect);
-      if (this.#facts.fixed.includes(defect.id))
-        return isTriggered ? { ...issue, because: "--fixed says that this build has its fix" } : [];
-      if (isPossibleIn(releases, defect.id))
-        return {
-          ...issue,
-          because: isTriggered ? "the release is unknown" : `nothing shows its trigger: ${defect.needs}`,
-        };
-      return isTriggered && releases.every((release) => isFixedIn(release, defect))
-        ? { ...issue, because: `${releases.join(", ")} has its fix, so this may be a regression` }
-        : [];
+      const because = this.#whyNotCause(defect, releases, isTriggered);
+      return because === undefined ? [] : { ...asIssue(defect), because };
     });
+  }
+
+  /** Why a defect with the right symptom is not the cause. Undefined if it is not worth a mention. */
+  #whyNotCause(defect: ServerDefect, releases: readonly string[], isTriggered: boolean): string | undefined {
+    if (this.#facts.fixed.includes(defect.id))
+      return isTriggered ? "--fixed says that this build has its fix" : undefined;
+    if (isPossibleIn(releases, defect.id))
+      return isTriggered ? "the release is unknown" : `nothing shows its trigger: ${defect.needs}`;
+    if (isTriggered && releases.every((release) => isFixedIn(release, defect)))
+      return `${releases.join(", ")} has its fix, so this may be a regression`;
+    return undefined;
   }
 
   /** A warning is legal and needs no cause. It counts only if it is its own trigger. */
@@ -103,6 +106,7 @@ class Causes {
     return findSightings(finding, finding.severity === "warning" ? [] : this.#triggers, this.#facts);
   }
 
+  /** The sightings that the finding echoes, and the wrong data that explain it or one of its origins. */
   #asConsequence(finding: Finding): readonly (Sighting | WrongData)[] {
     const echoed = this.#sightings.filter((sighting) => this.#isEcho(finding, sighting));
     if (this.#damage.length === 0) return echoed;
@@ -110,7 +114,10 @@ class Causes {
     return [...echoed, ...this.#damage.filter((damage) => origins.some((origin) => damage.explains(origin)))];
   }
 
-  /** If responses contradict each other, the later one may be the wrong one. */
+  /**
+   * If responses contradict each other, the later one may be the wrong one. Returns a copy of the finding for
+   * each later response, with that response's server and time.
+   */
   #laterResponses(finding: Finding): readonly Finding[] {
     const { blame, events, timeNs = Infinity } = finding;
     if (!("oneOf" in blame) || this.#facts.events.length === 0) return [];
@@ -124,6 +131,7 @@ class Causes {
 
   /**
    * A server sends no response for a write that fails on its own tree, and continues with the next request.
+   * Returns a skipped response restated as each failed commit that its server logged at the same moment.
    */
   #failedCommits(finding: Finding): readonly Finding[] {
     const { kind, blame, timeNs = Infinity } = finding;
@@ -156,6 +164,7 @@ class Causes {
       return isSameServer && staysDown && (isListed || preventsStart(symptom.kind));
     }
 
+    // The finding comes after a record that the same server has logged twice.
     if (finding.details?.["followsRepeat"] === true)
       return isSameServer && symptom.kind === "logged-twice" && symptom.zxid! < finding.zxid!;
     if (!isListed) return false;

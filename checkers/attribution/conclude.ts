@@ -21,38 +21,46 @@ export function concludeVerdict(
   );
   const issues = distinct(explained.flatMap(describeCauses));
   const resembles = distinct(unexplained.flatMap(resembledBy));
-  const { causedBy: _, issues: _before, resembles: _hints, ...rest } = verdict;
+  // A stored verdict may carry the results of an earlier attribution.
+  const { causedBy: _causedBy, issues: _issues, resembles: _resembles, ...unattributed } = verdict;
   const annotated = {
-    ...rest,
+    ...unattributed,
     findings,
     ...(issues.length === 0 ? {} : { issues }),
     ...(resembles.length === 0 ? {} : { resembles }),
   };
-  if (issues.every(({ issue }) => serverDefect(issue)?.isByDesign === true)) return annotated;
+  const hasKnownDefect = issues.some(({ issue }) => serverDefect(issue)?.isByDesign !== true);
+  if (!hasKnownDefect) return annotated;
 
   const newViolations = unexplained.filter(({ severity }) => outcomeOfSeverity[severity] === "violated");
-  if (newViolations[0] !== undefined) {
-    const { messages, ...others } = annotated;
+  const [firstNew] = newViolations;
+  if (firstNew !== undefined) {
+    const { messages, ...withoutMessages } = annotated;
     // The messages belong to the first finding.
-    const shown = messages !== undefined && newViolations[0] === findings[0] ? annotated : others;
+    const keepsMessages = messages !== undefined && firstNew === findings[0];
     return {
-      ...shown,
+      ...(keepsMessages ? annotated : withoutMessages),
       detail: summarizeFindings(newViolations, explained.length),
-      violation: asViolation(newViolations[0], events),
+      violation: asViolation(firstNew, events),
     };
   }
 
-  const broken = explained.find(({ severity }) => severity === "violation");
-  if (broken !== undefined) return { ...annotated, causedBy: broken.causes![0]! };
-  const { violation: _violation, ...mild } = annotated;
-  return unexplained.length > 0
-    ? { ...mild, verdict: "unknown", detail: summarizeFindings(unexplained, explained.length) }
-    : {
-        ...mild,
-        verdict: "known-defect",
-        detail: summarizeFindings(explained, 0),
-        causedBy: issues[0]!.issue,
-      };
+  const knownViolation = explained.find(({ severity }) => severity === "violation");
+  if (knownViolation !== undefined) return { ...annotated, causedBy: knownViolation.causes![0]! };
+
+  const { violation: _violation, ...withoutViolation } = annotated;
+  if (unexplained.length > 0)
+    return {
+      ...withoutViolation,
+      verdict: "unknown",
+      detail: summarizeFindings(unexplained, explained.length),
+    };
+  return {
+    ...withoutViolation,
+    verdict: "known-defect",
+    detail: summarizeFindings(explained, 0),
+    causedBy: issues[0]!.issue,
+  };
 }
 
 /** A cause may also be a name in the user's own tracker. */
@@ -67,9 +75,10 @@ function distinct(issues: readonly KnownIssue[]): readonly KnownIssue[] {
   return [...new Map(issues.map((issue) => [issue.issue, issue])).values()];
 }
 
-function summarizeFindings([first, ...others]: readonly Finding[], explained: number): string {
+function summarizeFindings([first, ...others]: readonly Finding[], explainedCount: number): string {
   const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
-  return `${describeFinding(first!)}${more}${explained === 0 ? "" : `; known defects explain another ${explained}`}`;
+  const explained = explainedCount === 0 ? "" : `; known defects explain another ${explainedCount}`;
+  return `${describeFinding(first!)}${more}${explained}`;
 }
 
 function asViolation(finding: Finding, history: readonly Event[]): Violation {

@@ -28,13 +28,11 @@ export function withConsequences(verdicts: readonly Verdict[]): readonly Verdict
   return verdicts.map((verdict) => {
     const violations = violationsOf(verdict);
     if (violations.length === 0 || roots.includes(verdict)) return verdict;
-    // A new finding must not be hidden behind one that a known defect explains.
     const root = roots.find((candidate) => {
+      // A new finding must not be hidden behind one that a known defect explains.
+      if (candidate.causedBy !== undefined && verdict.causedBy === undefined) return false;
       const causes = violationsOf(candidate);
-      return (
-        (candidate.causedBy === undefined || verdict.causedBy !== undefined) &&
-        violations.every((finding) => causes.some((cause) => followsFrom(finding, cause)))
-      );
+      return violations.every((finding) => causes.some((cause) => followsFrom(finding, cause)));
     });
     return root === undefined ? verdict : { ...verdict, sameCauseAs: root.name };
   });
@@ -44,6 +42,10 @@ function violationsOf({ findings = [] }: Verdict): readonly Finding[] {
   return findings.filter(({ severity }) => severity === "violation");
 }
 
+/**
+ * True if the two share an event. Otherwise they must not blame different servers. Then a wrong log explains
+ * what the disks show from its zxid on, and a lost write explains findings about its znode or the parent.
+ */
 function followsFrom(finding: Finding, cause: Finding): boolean {
   const { kind, blame, path, zxid, events } = finding;
   if (findingKinds[kind] !== "data") return false;

@@ -20,19 +20,27 @@ const kindsWithZxidRange: ReadonlySet<Finding["kind"]> = new Set([
 /** Findings about a write that a quorum had, and no longer has. */
 const quorumLosses: ReadonlySet<Finding["kind"]> = new Set(["write-not-on-quorum", "lost-write"]);
 
-/** The wrong data that a defect has left on a server, and how far they can have spread. */
+/**
+ * The wrong data that a defect has left on a server, and how far they can have spread.
+ *
+ * From the trigger on, the affected servers have them, until their disks are wiped. Once one of these servers
+ * leads, every server may have them. They explain a finding if it concerns the same znodes or transactions,
+ * and blames servers that can have had them at that time.
+ */
 export class WrongData {
   readonly defect: ServerDefect;
+  /** When the trigger happened. */
   readonly #fromNs: number;
   /** The servers that have the wrong data first, and until when. */
   readonly #untilNs: ReadonlyMap<ServerName, number>;
   /** From then on, any server can have them. Infinite if they never spread. */
   readonly #spreadNs: number;
   /** The symptoms that name the transactions. If there are none, it may be any. */
-  readonly #located: readonly Finding[];
+  readonly #symptomsWithZxids: readonly Finding[];
   readonly #events: ListedEvents;
   /** For each client of a recipe: when a server with the wrong data first answered it. */
   readonly #misledNs: ReadonlyMap<Event["process"], number>;
+  /** Whether a znode can be among the wrong data. */
   readonly #isTouched: (path: string) => boolean;
   readonly #concerns: MetTrigger["concerns"];
 
@@ -40,13 +48,12 @@ export class WrongData {
     defect: ServerDefect,
     trigger: MetTrigger,
     symptoms: readonly Finding[],
-    all: readonly Finding[],
+    allFindings: readonly Finding[],
     facts: Facts,
   ) {
     const { server, timeNs } = trigger;
-    const servers = [
-      ...new Set([server, ...symptoms.flatMap(({ blame }) => ("all" in blame ? blame.all : []))]),
-    ];
+    const surelyBlamed = symptoms.flatMap(({ blame }) => ("all" in blame ? blame.all : []));
+    const servers = [...new Set([server, ...surelyBlamed])];
     this.defect = defect;
     this.#fromNs = timeNs;
     this.#concerns = trigger.concerns;
@@ -55,8 +62,13 @@ export class WrongData {
     );
     this.#events = new ListedEvents(facts.events);
     this.#misledNs = this.#findMisled(facts.events);
-    this.#located = symptoms.filter(({ kind, zxid }) => kindsWithZxidRange.has(kind) && zxid !== undefined);
-    this.#isTouched = this.#located.length === 0 ? () => true : touchedZnodes(this.#located, facts.events);
+    this.#symptomsWithZxids = symptoms.filter(
+      ({ kind, zxid }) => kindsWithZxidRange.has(kind) && zxid !== undefined,
+    );
+    this.#isTouched =
+      this.#symptomsWithZxids.length === 0
+        ? () => true
+        : touchedZnodes(this.#symptomsWithZxids, facts.events);
 
     // A server spreads its data when it leads, unless its disk was wiped before.
     const leadingFromNs = servers.map((name) => {
@@ -64,10 +76,10 @@ export class WrongData {
       return ledNs < this.#untilNs.get(name)! ? ledNs : Infinity;
     });
     // A server that has lost a write can also vote for a leader that never had it.
-    const hasVoted = all.some(
+    const hasVoted = allFindings.some(
       (finding) =>
         finding.kind === "write-not-on-quorum" &&
-        this.#located.some((symptom) => rangesOverlap(symptom, finding)),
+        this.#symptomsWithZxids.some((symptom) => rangesOverlap(symptom, finding)),
     );
     this.#spreadNs = hasVoted ? timeNs : Math.min(...leadingFromNs);
   }
@@ -84,8 +96,8 @@ export class WrongData {
     if (this.#concerns?.(finding) === false) return false;
     if (quorumLosses.has(kind) && this.defect.impact === "replicas diverge") return false;
     if (path !== undefined && !this.#isTouched(path)) return false;
-    const hasRanges = kindsWithZxidRange.has(kind) && this.#located.length > 0;
-    return !hasRanges || this.#located.some((symptom) => rangesOverlap(symptom, finding));
+    const hasRanges = kindsWithZxidRange.has(kind) && this.#symptomsWithZxids.length > 0;
+    return !hasRanges || this.#symptomsWithZxids.some((symptom) => rangesOverlap(symptom, finding));
   }
 
   /**
@@ -135,17 +147,20 @@ function rangesOverlap(one: Finding, other: Finding): boolean {
   return one.zxid! <= (other.lastZxid ?? other.zxid!) && other.zxid! <= (one.lastZxid ?? one.zxid!);
 }
 
-/** One for each trigger and defect whose symptoms show wrong data. `all` are the findings of all checks. */
+/** One `WrongData` for each trigger and defect whose symptoms show wrong data. */
 export function findDamage(
   sightings: readonly Sighting[],
-  all: readonly Finding[],
+  allFindings: readonly Finding[],
   facts: Facts,
 ): readonly WrongData[] {
   const harmful = sightings.filter(({ symptom }) => findingKinds[symptom.kind] === "data");
-  return [...groupBy(harmful, ({ trigger }) => trigger)].flatMap(([trigger, ofTrigger]) =>
-    [...groupBy(ofTrigger, ({ defect }) => defect)].flatMap(([defect, ofDefect]) => {
+  const damage: WrongData[] = [];
+  for (const [trigger, ofTrigger] of groupBy(harmful, (sighting) => sighting.trigger)) {
+    if (trigger === undefined) continue;
+    for (const [defect, ofDefect] of groupBy(ofTrigger, (sighting) => sighting.defect)) {
       const symptoms = ofDefect.map(({ symptom }) => symptom);
-      return trigger === undefined ? [] : new WrongData(defect, trigger, symptoms, all, facts);
-    }),
-  );
+      damage.push(new WrongData(defect, trigger, symptoms, allFindings, facts));
+    }
+  }
+  return damage;
 }

@@ -72,8 +72,10 @@ export class Facts {
     const term = roles.findIndex(
       ({ kind }, at) => kind === "leads" && (roles[at + 1]?.timeNs ?? Infinity) > timeNs,
     );
-    // A leader synchronizes its followers before it logs that it has a quorum.
-    return term === -1 ? Infinity : Math.max(timeNs, (roles[term - 1] ?? roles[term]!).timeNs ?? timeNs);
+    if (term === -1) return Infinity;
+    // A leader synchronizes its followers before it logs that it has a quorum, so the previous line counts.
+    const start = roles[term - 1] ?? roles[term]!;
+    return Math.max(timeNs, start.timeNs ?? timeNs);
   }
 
   /** When the server last looked for a leader before `timeNs`; `timeNs` itself if its log does not say. */

@@ -18,49 +18,66 @@ import { unbrokenLog } from "../transaction-logs/index.ts";
 import type { Facts } from "./facts.ts";
 import type { MetTrigger } from "./triggers.ts";
 
+/*
+ * A snapshot is *fuzzy*: the server keeps applying transactions while it writes the file, so the file holds
+ * some changes after its zxid. A *replay* applies those transactions a second time, and several known defects
+ * strike there. A replay happens in a *restore*, which zabcheck has the build perform after a run, and in a
+ * *load*, in which a server starts from a snapshot or receives one from its leader.
+ */
+
+/** The changes that the logs hold without a gap. */
+interface CommittedLog {
+  /** The changes begin after this zxid. */
+  readonly after: Zxid;
+  readonly changes: readonly LoggedChange[];
+}
+
 /** A trigger that a replay may have met, with a test for the findings that it explains. */
 interface Pattern {
   readonly kind: TriggerKind;
   readonly fits: (finding: Finding) => boolean;
 }
 
-/**
- * The triggers in replays over fuzzy snapshots: in ours after the run, and in those of the servers
- * (README.md).
- */
-export function replayTriggers(
-  findings: readonly Finding[],
-  { disks, logs, clock }: Facts,
-): readonly MetTrigger[] {
+/** The triggers in all restores and loads (README.md). */
+export function replayTriggers(findings: readonly Finding[], facts: Facts): readonly MetTrigger[] {
   if (findings.every(({ severity }) => severity === "warning")) return [];
-  const files = new Set(findings.map(({ file }) => file));
-  const { records, after = Infinity } = unbrokenLog(disks);
+  const filesWithFindings = new Set(findings.map(({ file }) => file));
+  const { records, after = Infinity } = unbrokenLog(facts.disks);
   const committed = { after, changes: records.flatMap(({ transaction }) => changesOf(transaction)) };
-  return disks.flatMap((disk) => {
-    const { name: server, snapshots } = disk;
-    const inRestores = planRestores(disk)
-      .filter(({ snapshot }) => files.has(snapshot.path))
-      .flatMap((plan) =>
-        [...restorePatterns(plan), ...stalePzxidPatterns(plan, disk)].map(({ kind, fits }): MetTrigger => {
-          const concerns = (finding: Finding): boolean =>
-            finding.file === plan.snapshot.path && fits(finding);
-          return { kind, server, timeNs: -Infinity, concerns };
-        }),
-      );
-
-    // Without its log, the server may have started from any of them.
-    const loaded =
-      logs.find((log) => log.server === server)?.loaded ??
-      snapshots.map(({ zxid }) => ({ zxid, timeMs: undefined, isReceived: false }));
-    const inServerLoads = loaded.flatMap((load) =>
-      loadPatterns(load, disk, committed).map(({ kind, fits }): MetTrigger => {
-        const concerns = (finding: Finding): boolean =>
-          !isReplayFinding(finding) && (finding.zxid ?? Infinity) > load.zxid && fits(finding);
-        return { kind, server, timeNs: clock(server, load.timeMs) ?? -Infinity, concerns };
-      }),
-    );
-    return [...inRestores, ...inServerLoads];
+  return facts.disks.flatMap((disk) => {
+    const plans = planRestores(disk).filter(({ snapshot }) => filesWithFindings.has(snapshot.path));
+    return [...plans.flatMap((plan) => restoreTriggers(plan, disk)), ...loadTriggers(disk, committed, facts)];
   });
+}
+
+/** A restore explains only findings about its own snapshot, whatever their time. */
+function restoreTriggers(plan: PlannedRestore, disk: ServerDisk): readonly MetTrigger[] {
+  return [...restorePatterns(plan), ...stalePzxidPatterns(plan, disk)].map(({ kind, fits }) => ({
+    kind,
+    server: disk.name,
+    timeNs: -Infinity,
+    concerns: (finding) => finding.file === plan.snapshot.path && fits(finding),
+  }));
+}
+
+/** A load explains what its server did afterwards. */
+function loadTriggers(
+  disk: ServerDisk,
+  committed: CommittedLog,
+  { logs, clock }: Facts,
+): readonly MetTrigger[] {
+  const { name: server, snapshots } = disk;
+  // Without its log, the server may have started from any of its snapshots.
+  const loads =
+    logs.find((log) => log.server === server)?.loaded ??
+    snapshots.map(({ zxid }) => ({ zxid, timeMs: undefined, isReceived: false }));
+  return loads.flatMap((load) =>
+    loadPatterns(load, disk, committed).map(({ kind, fits }): MetTrigger => {
+      const concerns = (finding: Finding): boolean =>
+        !isReplayFinding(finding) && (finding.zxid ?? Infinity) > load.zxid && fits(finding);
+      return { kind, server, timeNs: clock(server, load.timeMs) ?? -Infinity, concerns };
+    }),
+  );
 }
 
 /** These compare two replays of the same files, so nothing that happened earlier explains them. */
@@ -74,6 +91,7 @@ function restorePatterns({ snapshot, transactions }: PlannedRestore): readonly P
   const changes = transactions.flatMap(changesOf);
   const orphans = orphansOf(changes, (path) => acls.idByPath.has(path));
   const { failure, harmed } = new AclReplay(acls, changes);
+  // What is harmed before any change is replayed was already wrong in the file.
   const lacksAcl = new AclReplay(acls, []).harmed.length > 0;
 
   // A lost orphan shows as a missing subtree, or as a difference in its parent.
@@ -107,8 +125,9 @@ function stalePzxidPatterns({ snapshot }: PlannedRestore, { logs }: ServerDisk):
   const missed = (finding: Finding): readonly Transaction[] => {
     const difference = differenceIn(finding);
     if (difference?.field !== "pzxid") return [];
-    const all = logs.flatMap(({ records }) => records.map(({ transaction }) => transaction));
-    return all.filter(({ header: { zxid } }) => zxid > snapshot.zxid && zxid === difference.values[1]);
+    const [, expectedPzxid] = difference.values;
+    const logged = logs.flatMap(({ records }) => records.map(({ transaction }) => transaction));
+    return logged.filter(({ header: { zxid } }) => zxid > snapshot.zxid && zxid === expectedPzxid);
   };
   const deletesAbsent = ({ type, path }: LoggedChange): boolean =>
     type === "delete" && snapshot.readTree?.().node(path) === undefined;
@@ -129,7 +148,7 @@ function stalePzxidPatterns({ snapshot }: PlannedRestore, { logs }: ServerDisk):
 function loadPatterns(
   load: LoadedSnapshot,
   { snapshots }: ServerDisk,
-  committed: { readonly after: Zxid; readonly changes: readonly LoggedChange[] },
+  committed: CommittedLog,
 ): readonly Pattern[] {
   const { zxid, isReceived, finishedAt, lacksAcl } = load;
   // A learner writes what it has received to its disk at once. If that file is lost, the next one bounds the
@@ -143,9 +162,8 @@ function loadPatterns(
   // A snapshot can also hold a part of the transaction after its last one.
   const upTo = (end: Zxid): readonly LoggedChange[] => later.filter((change) => change.zxid <= end + 1);
 
-  const parents = orphansOf(upTo(fuzzyEnd(load, file)), (path) => acls?.idByPath.has(path) ?? true).map(
-    parentPath,
-  );
+  const mayBeInSnapshot = (path: string): boolean => acls?.idByPath.has(path) ?? true;
+  const parents = orphansOf(upTo(fuzzyEnd(load, file)), mayBeInSnapshot).map(parentPath);
   const patterns: Pattern[] = [];
   if (parents.length > 0)
     patterns.push({ kind: "parent-recreated-in-replay", fits: concernsSubtrees(parents) });
@@ -184,14 +202,14 @@ function fuzzyEnd({ zxid, isReceived, finishedAt }: LoadedSnapshot, file: Snapsh
 
 /** If these changes replace the ACL of a znode, any znode to which they give one can lose it. */
 function pathsWithAclAtRisk(changes: readonly LoggedChange[]): readonly string[] {
-  const given = changes.filter((change) => "acl" in change).map(({ path }) => path);
+  const pathsWithAcl = changes.filter((change) => "acl" in change).map(({ path }) => path);
   // A deletion counts if the path is used again later.
   const replaces = changes.some(
     ({ type, path }, at) =>
       type === "setACL" ||
       (type === "delete" && changes.findLastIndex((change) => change.path === path) > at),
   );
-  return replaces ? given : [];
+  return replaces ? pathsWithAcl : [];
 }
 
 /**

@@ -13,6 +13,7 @@ import { groupBy } from "../group-by.ts";
 import type { Facts } from "./facts.ts";
 import { type MetTrigger, isWithin } from "./triggers.ts";
 
+/** A defect, with one way in which it can cause a symptom. */
 interface Suspect {
   readonly defect: ServerDefect;
   readonly mechanism: DefectMechanism;
@@ -45,12 +46,13 @@ export function findTriggered(
   triggers: readonly MetTrigger[],
   facts: Facts,
 ): readonly Sighting[] {
-  return findSuspects(symptom).flatMap(({ defect, mechanism }) => {
+  return findSuspects(symptom).flatMap(({ defect, mechanism }): Sighting[] => {
     const met = triggers.filter(
       (trigger) => trigger.kind === mechanism.trigger && followsTrigger(symptom, trigger, facts),
     );
     const isOwnTrigger = met.length === 0 && mechanism.trigger === symptom.kind;
-    return (isOwnTrigger ? [undefined] : met).map((trigger) => ({ defect, mechanism, symptom, trigger }));
+    if (isOwnTrigger) return [{ defect, mechanism, symptom, trigger: undefined }];
+    return met.map((trigger) => ({ defect, mechanism, symptom, trigger }));
   });
 }
 
@@ -75,7 +77,10 @@ export function findSightings(
   return possible.filter((sighting) => rank(sighting) === best && !facts.fixed.includes(sighting.defect.id));
 }
 
-/** A trigger that is a finding is not in the list, and comes first. */
+/**
+ * Lower is more specific, by the order of `triggerKinds`. A trigger that is itself a finding is not in that
+ * list, so it gets -1 and comes first.
+ */
 function rank({ mechanism }: Sighting): number {
   return (triggerKinds as readonly TriggerKind[]).indexOf(mechanism.trigger);
 }

@@ -13,8 +13,9 @@ export interface MetTrigger {
   readonly timeNs: number;
   /** From then on, it can cause no new symptom. */
   readonly untilNs?: number | undefined;
-  /** Each of these limits the findings that it can explain. */
+  /** It explains only findings about these transactions. */
   readonly zxids?: ZxidRange | undefined;
+  /** It explains only findings about this session. */
   readonly session?: string | undefined;
   /** Limits both its symptoms and their consequences, for example to some znodes. */
   readonly concerns?: (finding: Finding) => boolean;
@@ -38,52 +39,54 @@ function triggersInLog({ server, triggers = [] }: ReadServerLog, facts: Facts): 
   return triggers.flatMap((trigger) => resolveTrigger(trigger, server, facts));
 }
 
-/** Converts a logged trigger to the history's time, and narrows it with the other evidence. */
+/**
+ * Converts a logged trigger to the history's time, and narrows it with the other evidence. The result is
+ * empty if that evidence rules it out. `triggerKinds` in model/defects says what each kind means.
+ */
 function resolveTrigger(
   trigger: NonNullable<ReadServerLog["triggers"]>[number],
   server: ServerName,
   facts: Facts,
-): MetTrigger | MetTrigger[] {
-  const { kind, timeMs, untilMs, zxids, session, learner: id } = trigger;
+): readonly MetTrigger[] {
+  const { kind, timeMs, untilMs, zxids, session, learner: learnerId } = trigger;
   const timeNs = facts.clock(server, timeMs) ?? -Infinity;
   const untilNs = facts.clock(server, untilMs);
+  const met = { kind, server, timeNs };
 
   if (kind === "disk-error" || kind === "disk-error-in-sync")
-    return { kind, server, timeNs, zxids: zxidsAtRisk(server, timeNs, facts) };
+    return [{ ...met, zxids: zxidsAtRisk(server, timeNs, facts) }];
   if (kind === "snapshot-lost" && !followsPowerCut(server, timeNs, facts)) return [];
   if (kind === "commit-outlives-term") {
     // What is found on a disk has no time, so its zxid must show that it came later.
     const { after } = zxidsAtRisk(server, timeNs, facts);
-    return {
-      kind,
-      server,
-      timeNs,
-      untilNs,
-      concerns: (finding: Finding) => finding.timeNs !== undefined || (finding.zxid ?? Infinity) > after,
-    };
+    const concerns = (finding: Finding): boolean =>
+      finding.timeNs !== undefined || (finding.zxid ?? Infinity) > after;
+    return [{ ...met, untilNs, concerns }];
   }
+  // Any server may have received the proposal.
   if (kind === "proposal-outlives-term")
-    return facts.logs.map(({ server: learner }) => ({ kind, server, timeNs, untilNs, learner }));
+    return facts.logs.map((log) => ({ ...met, untilNs, learner: log.server }));
   if (kind === "open-log-deleted") {
     const to = Math.min(zxids!.to, zxidsAtRisk(server, timeNs, facts).to);
-    return { kind, server, timeNs, zxids: { after: zxids!.after, to } };
+    return [{ ...met, zxids: { after: zxids!.after, to } }];
   }
-  if (kind === "leads-after-diff") return { kind, server, timeNs: facts.startOfTerm(server, timeNs), zxids };
+  if (kind === "leads-after-diff") return [{ ...met, timeNs: facts.startOfTerm(server, timeNs), zxids }];
 
-  if (id === undefined) return { kind, server, timeNs, untilNs, zxids };
-  const learner = facts.logs.find((log) => log.facts?.id === id)?.server;
+  if (learnerId === undefined) return [{ ...met, untilNs, zxids }];
+  const learner = facts.logs.find((log) => log.facts?.id === learnerId)?.server;
   if (learner === undefined) return [];
-  // A leader tells its own clients from those of its observers.
+  // A leader can distinguish its own clients from those of its observers, so it is not affected.
   if (kind === "session-relayed" && facts.leadsFrom(learner, timeNs) === timeNs) return [];
-  return { kind, server, timeNs, untilNs, zxids, session, learner };
+  return [{ ...met, untilNs, zxids, session, learner }];
 }
 
 /** How far a server's log and what its clients see may be apart. */
 const loggingLagNs = 10e9;
 
 /**
- * The transactions that a disk error can cost. The server had logged those that it had served well before.
- * After its next start, its memory fits its disk again.
+ * The transactions that a server can lose through a disk error. The range begins after the last zxid that it
+ * served well before the error, because it had logged that one. It ends with the first new zxid after the
+ * server's next start, because its memory then matches its disk again.
  */
 function zxidsAtRisk(server: ServerName, timeNs: number, facts: Facts): ZxidRange {
   const safeAgainNs = facts.next("starts", server, timeNs) + loggingLagNs;
@@ -123,8 +126,8 @@ function tornRecords(logged: readonly MetTrigger[], findings: readonly Finding[]
 }
 
 /**
- * The server's memory stays right, and it does not start from that log. So this explains only what is found
- * on the disks.
+ * A trigger for each log file with padding inside a record. The server's memory stays right, and it does not
+ * start from that log. So this explains only what is found on the disks.
  */
 function paddedRecords({ disks }: Facts): readonly MetTrigger[] {
   return disks.flatMap(({ name: server, logs }) =>
@@ -146,6 +149,8 @@ export function isWithin({ zxid, lastZxid = zxid }: Finding, range: ZxidRange | 
 }
 
 /**
+ * A trigger for each response that a server skipped because the session had moved.
+ *
  * A leader logs an error for a write that comes from another server than the session's owner. That write gets
  * no response. The server must have applied that error before it skipped the response. A client moves its
  * session after any breach, so a later refusal is an effect, and not the cause.
@@ -175,7 +180,10 @@ const triggering: ReadonlySet<TriggerKind> = new Set(
     .map(({ trigger }) => trigger),
 );
 
-/** The faulty code is at work from the change of terms on, and often logs its error last. */
+/**
+ * The findings that act as triggers. Each is dated to the start of its server's term, because the faulty code
+ * is at work from then on, and often logs its error last.
+ */
 function triggersInFindings(findings: readonly Finding[], facts: Facts): readonly MetTrigger[] {
   return findings
     .filter(({ kind }) => triggering.has(kind))
