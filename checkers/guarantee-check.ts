@@ -52,6 +52,7 @@ export class GuaranteeCheck {
     if (times > 0) this.#notChecked.set(why, (this.#notChecked.get(why) ?? 0) + times);
   }
 
+  /** Adds to a statistic in the verdict's `counts`. */
   count(name: string, by = 1): void {
     this.#counts[name] = (this.#counts[name] ?? 0) + by;
   }

@@ -10,8 +10,9 @@ const key = "zabcheck.running-calls";
 const threadsMax = 256;
 const nameMax = 60;
 /**
- * The words of a thread: how often a call has begun or ended, how many have not ended, and the name of the
- * last one.
+ * The layout of a thread's part of the shared memory, as offsets of 32-bit words. `ticks` grows whenever a
+ * call begins or ends, so a thread is stuck if it stands still while `depth`, the number of open calls, is
+ * above 0. `length` and `name` hold the name of the last call. `count` is the size of the part.
  */
 const word = { ticks: 0, depth: 1, length: 2, name: 3, count: 3 + nameMax } as const;
 
@@ -55,6 +56,8 @@ export function watchThreads(): ThreadWatch {
 function nameIn(threadWords: Int32Array): string {
   return String.fromCodePoint(...threadWords.subarray(word.name, word.name + threadWords[word.length]!));
 }
+
+// The rest of this file runs in the watched threads. Without a watcher, it does nothing.
 
 const sharedWords = getEnvironmentData(key) as Int32Array | undefined;
 const first = word.count * (threadId % threadsMax);

@@ -45,6 +45,10 @@ function unknown({ name, meaning }: Guarantee, detail: string): Verdict {
   return { name, meaning, verdict: "unknown", detail, findings: [], coverage: { examined: 0, skipped: 0 } };
 }
 
+/**
+ * Checks that no tenure overlaps the next one. The result is unknown if another session has deleted an
+ * owner's znode, and the traffic does not show how the owner reacted.
+ */
 function checkOwners(
   history: ZookeeperHistory,
   tenures: readonly ImpliedTenure[],
@@ -63,13 +67,14 @@ function checkOwners(
     const newer = tenures[at + 1];
     const overlap = newer && findOverlap(older, newer, history, options);
     if (overlap !== undefined) overlaps.push(overlap);
-    if (overlap === undefined && older.doubtfulZxid >= (newer?.begin.zxid ?? Infinity))
+    const mayOverlap = newer !== undefined && older.doubtfulZxid >= newer.begin.zxid;
+    if (overlap === undefined && mayOverlap)
       guarantee.notChecked("the traffic does not show whether their sessions stepped down");
     else guarantee.checked();
   }
 
   const verdict = checkOverlaps(guarantee, overlaps, []);
-  const eviction = evictionsIn(deletions, history, options).find(isUnchecked(tenures));
+  const eviction = findUncheckedEviction(evictionsIn(deletions, history, options), tenures);
   if (verdict.verdict !== "holds" || eviction === undefined) return verdict;
   const { step, znode } = eviction;
   const detail = `session ${step.session} deleted ${znode} of another session at ${formatZxid(step.zxid)}, and the traffic does not show whether that one stepped down`;
@@ -90,16 +95,19 @@ function evictionsIn(
   });
 }
 
-/**
- * Whether an evicted owner has a successor, and had become the owner unseen, or may have stepped down unseen.
- */
-function isUnchecked(tenures: readonly ImpliedTenure[]): (eviction: OwnerDeletion) => boolean {
+/** The first eviction after which the evicted session may have acted as the owner beside its successor. */
+function findUncheckedEviction(
+  evictions: readonly OwnerDeletion[],
+  tenures: readonly ImpliedTenure[],
+): OwnerDeletion | undefined {
   const byCandidacy = new Map(tenures.map((tenure) => [tenure.candidacy, tenure]));
-  return ({ step, candidacy }) => {
+  return evictions.find(({ step, candidacy }) => {
     const successor = tenures.find(({ begin }) => begin.zxid >= step.zxid);
+    if (successor === undefined) return false;
     const evicted = candidacy && byCandidacy.get(candidacy);
-    return successor !== undefined && (evicted === undefined || evicted.doubtfulZxid >= successor.begin.zxid);
-  };
+    // Without a tenure, the traffic does not even show whether the session knew that it was the owner.
+    return evicted === undefined || evicted.doubtfulZxid >= successor.begin.zxid;
+  });
 }
 
 /**
@@ -163,20 +171,23 @@ export function withImpliedClaims(events: readonly Event[], options: ElectionOpt
   const added: Event[] = [];
   const add = ({ index, time }: Event, draft: ReturnType<typeof claimDraft>): void =>
     void added.push({ ...draft, index, time });
+
+  // Each session becomes a client.
   for (const { sessions, first } of candidacies)
     for (const session of [...sessions].filter((session) => !clients.has(session))) {
       add(first.invocation.read(), clientSessionDraft(clients.size, "session", session));
       clients.set(session, clients.size);
     }
 
-  for (const { first, last, grants } of candidacies.filter((candidacy) =>
-    candidacy.sessions.has(candidacy.first.session),
-  )) {
+  // A client waits from the first sight of its znode until its first grant.
+  for (const { sessions, first, last, grants } of candidacies) {
+    if (!sessions.has(first.session)) continue;
     const wait = { process: clientProcess(clients.get(first.session)!), f: "lead", value: null };
     add(first.invocation.read(), { ...wait, type: "invoke" });
     add((grants[0] ?? last).reply.read(), { ...wait, type: grants.length > 0 ? "ok" : "info" });
   }
 
+  // Each tenure becomes a claim. It ends when the next one begins, unless the traffic shows an overlap.
   const tenures = impliedTenures(history, candidacies, options);
   for (const [at, tenure] of tenures.entries()) {
     const { session, znode, begin, end } = tenure;

@@ -33,12 +33,12 @@ export function checkGuardedWrites(
   const existsAt = existenceTest(history, options);
   const competitors = new Set(candidacies.flatMap(({ sessions }) => [...sessions]));
   for (const write of writes) {
-    const { step, isSetup, lowest, isPlaced, own } = write;
-    const isFirst = own !== undefined && own === lowest;
+    const { step, isSetup, lowest, isPlaced, writerCandidacy } = write;
+    const isFirst = writerCandidacy !== undefined && writerCandidacy === lowest;
     const isBehind = !isFirst && lowest !== undefined && existsAt(lowest, step);
     // If the writer may have unseen candidates, only two different session ids prove a violation.
     const hasOtherOwner = isBehind && ownerId(write) !== undefined && isSessionId(step.session);
-    const isProven = knowsCandidates(step) ? own === undefined || isBehind : hasOtherOwner;
+    const isProven = knowsCandidates(step) ? writerCandidacy === undefined || isBehind : hasOtherOwner;
     const isWriterKnown = isSessionId(step.session) || competitors.has(step.session);
     // If the owner's session or the writer's is unknown, they may be the same.
     const mayOwn = isFirst || lowest?.sessions.size === 0 || !isWriterKnown;
@@ -81,13 +81,13 @@ function preparesLayout(
 }
 
 function reportWrite(write: GuardedWrite, election: string): BrokenGuarantee {
-  const { step, path, lowest, own } = write;
+  const { step, path, lowest, writerCandidacy } = write;
   return {
     kind: "unguarded-write",
     details: { write: referTo(step), session: step.session, guarded: path, election, owner: ownerId(write) },
     path: election,
     at: step.reply,
-    with: [step.invocation, own?.first.reply, lowest?.first.reply, lowest?.last.reply],
+    with: [step.invocation, writerCandidacy?.first.reply, lowest?.first.reply, lowest?.last.reply],
     blame: unknownBlame,
   };
 }

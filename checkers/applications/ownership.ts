@@ -17,16 +17,19 @@ export interface ElectionOptions {
   readonly clockErrorMs?: number | undefined;
 }
 
+/** A response or notification that shows a znode, with the zxid at which it does. */
 type Sighting = Pick<Step, "zxid" | "reply">;
 
 /** One life of an ephemeral znode in an election. */
 export interface SeenCandidacy {
   readonly znode: string;
+  /** Its place in the queue: its sequence number, or 0 if the election is a single znode. */
   readonly number: number;
   /** Undefined if only lists show it. */
   readonly czxid: Zxid | undefined;
   /** The known names of its session: its id, or a connection whose handshake is not in the history. */
   readonly sessions: Set<string>;
+  /** The first operation that shows it. */
   readonly first: Step;
   /** The newest proof that it exists. */
   last: Sighting;
@@ -45,11 +48,12 @@ export interface GuardedWrite {
   readonly path: string;
   /** True if it only creates a znode that `guards` names. */
   readonly isSetup: boolean;
+  /** The lowest candidate of all, which is the presumed owner. */
   readonly lowest: SeenCandidacy | undefined;
   /** True if no unknown candidate can be before `lowest`. */
   readonly isPlaced: boolean;
   /** The lowest candidate of the writer's session. */
-  readonly own: SeenCandidacy | undefined;
+  readonly writerCandidacy: SeenCandidacy | undefined;
 }
 
 /** A request that deleted a candidate with no known one before it. */
@@ -64,8 +68,11 @@ export interface OwnerDeletion {
 const phases = { create: 0, write: 1, delete: 2, read: 3 } as const;
 
 /**
- * Follows the znodes of an election in the order of the zxids, so clocks do not matter. O(n log n + n ·
- * waiters).
+ * Follows the znodes of an election in the order of the zxids, so clocks do not matter.
+ *
+ * A response can reveal something that happened earlier, such as the creation of a znode. So the constructor
+ * works in two passes: the `plan` methods schedule each effect at its zxid, and then the effects are applied
+ * in order. O(n log n + n · waiters).
  */
 export class Ownership {
   readonly candidacies: SeenCandidacy[] = [];
@@ -73,6 +80,7 @@ export class Ownership {
   readonly deletions: OwnerDeletion[] = [];
   readonly #election: string;
   readonly #guards: readonly string[];
+  /** The candidates that are not known to be gone at the current zxid, by path. */
   readonly #live = new Map<string, SeenCandidacy>();
   readonly #agenda: { zxid: Zxid; phase: number; apply: () => void }[] = [];
 
@@ -104,6 +112,7 @@ export class Ownership {
   #planWrite(step: Step): void {
     const { zxid, session } = step;
     const writes = writesOf(step);
+    // A multi may create and delete the same path. Only its last operation on the path has a lasting effect.
     const lastOfEach = new Map(
       writes.filter(({ op }) => op !== "setData").map((write) => [write.path, write]),
     );
@@ -114,14 +123,22 @@ export class Ownership {
       this.#schedule(zxid, "delete", () =>
         this.#candidaciesOf(session).forEach(({ znode }) => this.#live.delete(znode)),
       );
+
     for (const { op, path } of writes) {
       const isGuarded = this.#guards.some((root) => isWithin(path, root));
       if (!isGuarded || this.#queuePosition(path) !== undefined) continue;
       this.#schedule(zxid, "write", () => {
         const lowest = lowestOf(this.#live.values());
-        const own = lowestOf(this.#candidaciesOf(session));
+        const writerCandidacy = lowestOf(this.#candidaciesOf(session));
         const isSetup = op === "create" && this.#guards.includes(path);
-        this.writes.push({ step, path, isSetup, lowest, isPlaced: lowest?.isPlaced === true, own });
+        this.writes.push({
+          step,
+          path,
+          isSetup,
+          lowest,
+          isPlaced: lowest?.isPlaced === true,
+          writerCandidacy,
+        });
       });
     }
   }
@@ -181,6 +198,7 @@ export class Ownership {
     this.#live.delete(znode);
   }
 
+  /** A list of the election's children shows exactly which candidates exist, and who is the owner. */
   #applyList(step: Step, children: readonly string[]): void {
     if (this.#live.has(this.#election)) return;
     const listed = new Set(children.map((name) => childPath(this.#election, name)));

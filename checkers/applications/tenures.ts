@@ -149,10 +149,10 @@ function endsTenure({ znode, czxid }: SeenCandidacy, moment: HistoryMoment, elec
   if ("other" in moment) return false;
   const step = "invoked" in moment ? moment.invoked : moment.answered;
   const { path, error, stat, children } = step;
-  const replaces = ({ op, path: written }: { op: string; path: string }): boolean =>
-    written === znode && (op === "delete" || (op === "create" && step.outcome === "ok"));
-  if (step.op === "closeSession" || writesOf(step).some(replaces)) return true;
-  // That is how a fenced owner finds out.
+  const removesOrRecreates = (write: { op: string; path: string }): boolean =>
+    write.path === znode && (write.op === "delete" || (write.op === "create" && step.outcome === "ok"));
+  if (step.op === "closeSession" || writesOf(step).some(removesOrRecreates)) return true;
+  // An owner that guards its writes with a `check` learns of its loss when that check fails.
   if (step.op === "multi") return error !== undefined && mayHaveFailedCheck(step);
   // Another czxid means that the znode was deleted and created again.
   if (path === znode) return error === "NoNode" || (stat !== undefined && stat.czxid !== czxid);

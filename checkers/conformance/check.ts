@@ -1,5 +1,5 @@
 import { type Finding, type MessageEvent, makeZxid, serverName } from "../../model/index.ts";
-import { describeFinding, completed } from "../sentences/index.ts";
+import { describeFinding, completeReport } from "../sentences/index.ts";
 import { type Verdict, violatedWith } from "../verdict.ts";
 import { nsPerMs } from "../time-units.ts";
 import { checkBroadcast, isBroadcast } from "./broadcast-rules.ts";
@@ -40,27 +40,30 @@ export interface RecordEnd {
 export function checkConformance(events: readonly MessageEvent[], options: ConformanceOptions): Verdict {
   const sorted = withGreetingsInOrder(events.toSorted((one, other) => one.timeMs - other.timeMs));
   const zeroMs = options.zeroMs ?? sorted[0]?.timeMs ?? 0;
-  const end = [findEndOfReliableRecord(sorted), options.end]
+
+  // The model follows the messages up to the earlier of the two ends, or up to its first deviation.
+  const reliableEnd = findEndOfReliableRecord(sorted);
+  const [end] = [reliableEnd, options.end]
     .filter((candidate) => candidate !== undefined)
-    .toSorted((one, other) => one.timeMs - other.timeMs)[0];
-  const checked = end === undefined ? sorted : sorted.filter(({ timeMs }) => timeMs < end.timeMs);
-  const walked = walk(checked, options.voters, options);
+    .toSorted((one, other) => one.timeMs - other.timeMs);
+  const forModel = eventsBefore(sorted, end);
+  const byModel = walk(forModel, options.voters, options);
 
-  const steps = [...walked.taken.values()].reduce((sum, count) => sum + count, 0);
+  // The rules of the broadcast take over from there.
+  const restFrom = byModel.deviation === undefined ? forModel.length : byModel.deviation.at + 1;
+  const reliable = eventsBefore(sorted, reliableEnd);
+  const byRules = restFrom < reliable.length ? checkBroadcast(reliable, restFrom, options.voters) : undefined;
+  const deviations = [byModel.deviation ?? [], byRules?.deviations ?? []].flat();
+
+  const steps = [...byModel.taken.values()].reduce((sum, count) => sum + count, 0);
   const recorded = sorted.filter(({ action }) => action === "pass").length;
-  const reliableUntilMs = findEndOfReliableRecord(sorted)?.timeMs ?? Infinity;
-  const modelled = walked.deviation === undefined ? checked.length : walked.deviation.at + 1;
-  const reliable = sorted.filter(({ timeMs }) => timeMs < reliableUntilMs);
-  const later = modelled < reliable.length ? checkBroadcast(reliable, modelled, options.voters) : undefined;
-  const deviations = [walked.deviation ?? [], later?.deviations ?? []].flat();
-
-  const examined = walked.checked + (later?.checked ?? 0);
+  const examined = byModel.checked + (byRules?.checked ?? 0);
   const coverage = { examined, skipped: recorded - examined };
   const counts = {
-    messages: walked.checked,
+    messages: byModel.checked,
     steps,
-    "choices of DIFF, TRUNC or SNAP": walked.syncModes,
-    ...(later === undefined ? {} : { "by the rules of the broadcast": later.checked }),
+    "choices of DIFF, TRUNC or SNAP": byModel.syncModes,
+    ...(byRules === undefined ? {} : { "by the rules of the broadcast": byRules.checked }),
     "not checked": coverage.skipped,
   };
 
@@ -79,11 +82,15 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
   }
 
   const detail =
-    `${steps} steps of the model explain ${walked.checked} messages between the servers` +
-    `${describeEnd(end, zeroMs)}.${describeRest(later?.checked ?? 0, coverage.skipped)}`;
+    `${steps} steps of the model explain ${byModel.checked} messages between the servers` +
+    `${describeEnd(end, zeroMs)}.${describeRest(byRules?.checked ?? 0, coverage.skipped)}`;
   const verdict: Verdict = { name, verdict: "holds", meaning, detail, coverage, counts };
   if (end?.isUnreadable === true) return { ...verdict, verdict: "unknown" };
   return steps === 0 ? { ...verdict, vacuous: true } : verdict;
+}
+
+function eventsBefore(events: readonly MessageEvent[], end: RecordEnd | undefined): readonly MessageEvent[] {
+  return end === undefined ? events : events.filter(({ timeMs }) => timeMs < end.timeMs);
 }
 
 function describeEnd(end: RecordEnd | undefined, zeroMs: number): string {
@@ -108,7 +115,7 @@ function asFinding({ server, event, wrong }: Deviation, zeroMs: number): Finding
   const isAboutBoth = kind === "sync-omits-transactions" || kind === "sync-keeps-transactions";
   const timeMs = event.timeMs - zeroMs;
   return {
-    ...completed("sender", { server, timeMs }, wrong),
+    ...completeReport("sender", { server, timeMs }, wrong),
     severity: "anomaly",
     blame: isAboutBoth
       ? { oneOf: [serverName(event.from), serverName(event.to)] }

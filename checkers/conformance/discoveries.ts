@@ -24,15 +24,16 @@ export class Discoveries {
     const before = this.#newest.get(leader) ?? { epoch: -1, at: -1 };
     if (epoch <= before.epoch) return;
     this.#newest.set(leader, { epoch, at });
-    if (this.#links.has(link)) return;
+    const goesToVoter = this.#links.has(link);
+    if (goesToVoter) return;
     // A follower counts even if it has left before the response.
+    const isForThisEpoch = (connection: LearnerConnection): boolean =>
+      connection.epoch === undefined ? connection.begin > before.at : connection.epoch === epoch;
     const connected = [...this.#links.values()].filter(
-      (connection) =>
-        connection.leader === leader &&
-        connection.begin < at &&
-        (connection.epoch === undefined ? connection.begin > before.at : connection.epoch === epoch),
+      (connection) => connection.leader === leader && connection.begin < at && isForThisEpoch(connection),
     );
-    if (new Set(connected.map(({ learner }) => learner)).size + 1 < this.#quorum)
+    const votersWithLeader = new Set(connected.map(({ learner }) => learner)).size + 1;
+    if (votersWithLeader < this.#quorum)
       throw new DeviationError(leader, { kind: "observer-in-quorum", details: { epoch, observer: to } });
   }
 }

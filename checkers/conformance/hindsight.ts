@@ -1,7 +1,7 @@
 import type { MessageEvent } from "../../model/index.ts";
 import { isLater, isSameZxid, type ZabZxid } from "../../model/zab/index.ts";
 import type { LearnerConnection } from "./links.ts";
-import { parseZxid } from "./zxids.ts";
+import { epochPart, parseZxid } from "./zxids.ts";
 
 /** The state of a server's disk, according to its vote or ACKEPOCH. */
 export interface DiskReport {
@@ -31,10 +31,13 @@ type DiskMark =
  */
 export class Hindsight {
   readonly #links: readonly LearnerConnection[];
+  /** By leader and epoch. */
   readonly #terms = new Map<string, RecordedTerm>();
-  /** These three are by server. */
+  /** By server, in order: what its messages reveal about its disk. */
   readonly #disks = new Map<number, DiskMark[]>();
+  /** By server, in order: the highest epoch that it can have accepted before each of its handshakes. */
   readonly #accepted = new Map<number, { readonly at: number; readonly epochMax: number }[]>();
+  /** By server: its current epoch, as far as the constructor has read. It exposes stale votes. */
   readonly #currentEpochs = new Map<number, number>();
 
   constructor(
@@ -86,12 +89,13 @@ export class Hindsight {
    */
   mayReportEpochStart(server: number, start: ZabZxid, at: number): boolean {
     return this.#links.some(({ leader, learner, epoch, sync, begin }) => {
-      const hasLed = leader === server && epoch === start[0];
+      const hasLed = leader === server && epoch === epochPart(start);
       const hasReceived = learner === server && sync.mode !== "DIFF" && isSameZxid(sync.zxid, start);
       return begin < at && (hasLed || hasReceived);
     });
   }
 
+  /** Begins a term at its first LEADERINFO, and extends it with each later message. */
   #updateTerm({ type, zxid: hex }: MessageEvent, at: number, link: LearnerConnection): void {
     const { leader, epoch } = link;
     if (epoch === undefined || hex === undefined) return;
@@ -100,8 +104,8 @@ export class Hindsight {
       const zxid = parseZxid(hex);
       term.end = at;
       if (type === "PROPOSAL" && isLater(zxid, term.lastProposed)) term.lastProposed = zxid;
-      if ((type === "COMMIT" || at === link.sync.begin) && isLater(zxid, term.lastCommitted))
-        term.lastCommitted = zxid;
+      const namesCommitted = type === "COMMIT" || at === link.sync.begin;
+      if (namesCommitted && isLater(zxid, term.lastCommitted)) term.lastCommitted = zxid;
     } else if (type === "LEADERINFO") {
       const start: ZabZxid = [epoch, 0];
       this.#terms.set(`${leader} ${epoch}`, {
@@ -127,6 +131,7 @@ export class Hindsight {
 
   #addVote(event: MessageEvent, at: number): void {
     const { from, details } = event;
+    // Only a server's vote for itself describes its own disk.
     if (details?.["state"] !== "LOOKING" || details["leader"] !== String(from)) return;
     const report = parseDiskReport(event);
     const currentEpoch = report.currentEpoch ?? 0;
@@ -137,7 +142,7 @@ export class Hindsight {
   }
 }
 
-/** An ACKEPOCH has the epoch -1 if it is not a guarantee. */
+/** An ACKEPOCH has the epoch -1 if the follower had already accepted the leader's epoch. */
 function parseDiskReport({ zxid = "0", details }: MessageEvent): DiskReport {
   const epoch = Number(details?.["epoch"]);
   return { zxid: parseZxid(zxid), currentEpoch: epoch >= 0 ? epoch : undefined };

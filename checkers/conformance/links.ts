@@ -2,11 +2,16 @@ import type { MessageEvent } from "../../model/index.ts";
 import { isLater, type ZabZxid } from "../../model/zab/index.ts";
 import { quorumPort } from "./deviation.ts";
 import { MessageOrder } from "./in-order.ts";
-import { parseZxid } from "./zxids.ts";
+import { epochPart, isEpochStart, parseZxid, zeroZxid } from "./zxids.ts";
 
-/** One learner's connection to one leader. Moments are positions among the events. */
+/**
+ * One learner's connection to one leader. Moments are positions among the events.
+ *
+ * The handshake is FOLLOWERINFO (the *greeting*), LEADERINFO, ACKEPOCH, then DIFF, TRUNC or SNAP with the
+ * missing transactions, NEWLEADER, ACK and UPTODATE. The broadcast follows.
+ */
 export interface LearnerConnection {
-  // What the whole record shows.
+  // What the whole record shows. `collectLinks` fills these in.
 
   readonly leader: number;
   readonly learner: number;
@@ -15,8 +20,9 @@ export interface LearnerConnection {
   /** The learner's first and last message. */
   readonly begin: number;
   end: number;
-  /** The epoch in its greeting, and the last transaction that it acknowledges. */
+  /** The epoch in its greeting. */
   readonly accepted: number;
+  /** The last transaction that it ever acknowledges. */
   finalAck: ZabZxid;
   /** From LEADERINFO; undefined if the leader never answered. */
   epoch?: number;
@@ -31,6 +37,7 @@ export interface LearnerConnection {
   committedBeforeSync?: ZabZxid;
   /** From NEWLEADER on: the newest transaction that the leader has sent. */
   lastProposal?: ZabZxid;
+  /** The last transaction that it has acknowledged so far. */
   lastAck: ZabZxid;
   /** When an end has closed: what the learner had logged then, and what the leader had committed. */
   loggedAtEnd?: ZabZxid;
@@ -45,14 +52,16 @@ export interface LearnerConnection {
 interface Sync {
   /** Where the learner's log ended before. */
   peerLastZxid: ZabZxid;
-  /** The leader's first packet. */
+  /** The type, position and zxid of the leader's first packet. */
   mode?: "DIFF" | "TRUNC" | "SNAP";
   begin?: number;
   zxid: ZabZxid;
   readonly proposals: ZabZxid[];
   /** The newest transaction that it names as committed. */
   committed: ZabZxid;
+  /** The leader has sent NEWLEADER. */
   isComplete: boolean;
+  /** The learner has acknowledged NEWLEADER. */
   isAcknowledged: boolean;
 }
 
@@ -72,32 +81,31 @@ export function collectLinks(
     const link = links.get(event.link);
     if (link === undefined) continue;
     if (event.from === link.learner) link.end = at;
-    if (type === "ACK" && parseZxid(zxid)[1] > 0) link.finalAck = parseZxid(zxid);
+    if (type === "ACK" && !isEpochStart(parseZxid(zxid))) link.finalAck = parseZxid(zxid);
     if (!link.sync.isAcknowledged) recordHandshake(link, event, at);
   }
   return links;
 }
 
 function newLink({ from, to, link, zxid = "0" }: MessageEvent, begin: number): LearnerConnection {
-  const none: ZabZxid = [0, 0];
   return {
     leader: to,
     learner: from,
     number: Number(link.split(".").at(-1)),
     begin,
     end: begin,
-    accepted: parseZxid(zxid)[0],
-    finalAck: none,
+    accepted: epochPart(parseZxid(zxid)),
+    finalAck: zeroZxid,
     sync: {
-      peerLastZxid: none,
-      zxid: none,
+      peerLastZxid: zeroZxid,
+      zxid: zeroZxid,
       proposals: [],
-      committed: none,
+      committed: zeroZxid,
       isComplete: false,
       isAcknowledged: false,
     },
     order: new MessageOrder(),
-    lastAck: none,
+    lastAck: zeroZxid,
     acknowledged: false,
     upToDate: false,
   };
@@ -108,12 +116,12 @@ function recordHandshake(link: LearnerConnection, { type, zxid: hex = "0" }: Mes
   const zxid = parseZxid(hex);
   if (type === "ACK") sync.isAcknowledged = sync.isComplete;
   if (sync.isComplete) return;
-  if (type === "LEADERINFO") [link.epoch] = zxid;
+  if (type === "LEADERINFO") link.epoch = epochPart(zxid);
   if (type === "ACKEPOCH") sync.peerLastZxid = zxid;
   if (type === "DIFF" || type === "TRUNC" || type === "SNAP")
     Object.assign(sync, { mode: type, begin: at, zxid, committed: zxid });
   // 3.4 repeats the transaction that it is about to apply.
-  if (type === "PROPOSAL" && isLater(zxid, sync.proposals.at(-1) ?? [0, 0])) sync.proposals.push(zxid);
+  if (type === "PROPOSAL" && isLater(zxid, sync.proposals.at(-1) ?? zeroZxid)) sync.proposals.push(zxid);
   if (type === "COMMIT" && isLater(zxid, sync.committed)) sync.committed = zxid;
   if (type === "NEWLEADER") sync.isComplete = true;
 }

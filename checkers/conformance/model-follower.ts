@@ -54,12 +54,14 @@ export function leaveLeader(
   at: number,
 ): void {
   const follower = serverAt(model, link.learner);
-  if (hindsight.acceptedMax(link.learner, at) >= (link.epoch ?? Infinity))
-    model.take("AcceptEpoch", follower);
-  const disk = link.sync.begin === undefined ? undefined : hindsight.diskAfter(link.learner, link.sync.begin);
+  const hasAcceptedEpoch = link.epoch !== undefined && hindsight.acceptedMax(link.learner, at) >= link.epoch;
+  if (hasAcceptedEpoch) model.take("AcceptEpoch", follower);
   // Its last acknowledgements may still be under way.
   if (link.sync.isAcknowledged) model.take("AcceptHistory", follower);
   logUpTo(model, follower, link.finalAck);
+
+  // Its next vote or ACKEPOCH may show that it wrote more than it acknowledged.
+  const disk = link.sync.begin === undefined ? undefined : hindsight.diskAfter(link.learner, link.sync.begin);
   if (disk !== undefined) {
     const hasNewEpoch = disk.currentEpoch === link.epoch && model.state.currentEpoch[follower] !== link.epoch;
     if (hasNewEpoch) model.take("AcceptHistory", follower);
@@ -67,6 +69,7 @@ export function leaveLeader(
       model.take("CrashInSync", follower, lengthUpTo(offeredLog(model.state, follower), disk.zxid));
     logUpTo(model, follower, disk.zxid);
   }
+
   link.loggedAtEnd = lastZxid(model.state.log[follower]);
   checkInvariants(model, follower);
   if (!model.take("LoseLeader", follower)) model.take("Crash", follower);

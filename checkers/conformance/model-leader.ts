@@ -12,6 +12,7 @@ import {
 import type { DiskReport, RecordedTerm } from "./hindsight.ts";
 import type { LearnerConnection } from "./links.ts";
 import { checkInvariants, logUpTo, serverAt } from "./model-follower.ts";
+import { zeroZxid } from "./zxids.ts";
 
 /**
  * The most proposals that are inferred at once. ZooKeeper accepts 1,000 open requests by default. Without a
@@ -22,6 +23,9 @@ const unseenProposalsMax = 20_000;
 /**
  * One term of a leader in the model. It counts a follower's message only after the record has shown it. Its
  * methods take the steps that are possible; the caller compares the result with the record.
+ *
+ * The model uses the message names of the Zab paper: CEPOCH is FOLLOWERINFO, ACK-E is ACKEPOCH, and ACK-LD is
+ * the ACK of NEWLEADER. `model.take` does nothing, and returns false, if a step is not enabled.
  */
 export class ModelLeader {
   /** Known when a follower has connected that the leader will answer. */
@@ -38,6 +42,7 @@ export class ModelLeader {
     this.#server = serverAt(model, server);
   }
 
+  /** The phase of the term, as the type of message of which the leader needs a quorum next. */
   get awaits(): ToLeader["type"] | undefined {
     return this.#model.state.term[this.#server]?.awaits;
   }
@@ -46,7 +51,7 @@ export class ModelLeader {
     return this.#model.state.acceptedEpoch[this.#server];
   }
 
-  /** Its initial history and all its proposals; undefined until a quorum has guaranteed. */
+  /** Its initial history and all its proposals; undefined until a quorum has sent ACK-E. */
   get history(): Log | undefined {
     const term = this.#model.state.term[this.#server];
     if (term?.awaits === "ACK") return term.committed.concat(term.open.map(({ transaction }) => transaction));
@@ -59,15 +64,16 @@ export class ModelLeader {
 
   /**
    * A follower connects. What it sent on its previous connection still counts, as far as the leader will need
-   * it.
+   * it. Returns false if the model does not let it follow.
    */
   accept(link: LearnerConnection): boolean {
     const follower = serverAt(this.#model, link.learner);
     const previous = this.#links.get(follower);
     if (previous !== undefined) {
-      if (link.accepted >= (link.epoch ?? Infinity)) this.countEpochs(link.epoch!);
+      // If the follower has accepted this term's epoch already, the leader chose it before this connection.
+      if (link.epoch !== undefined && link.accepted >= link.epoch) this.countEpochs(link.epoch);
       previous.lastAck = previous.finalAck;
-      this.#countAcks(follower, this.recorded?.lastCommitted ?? [0, 0]);
+      this.#countAcks(follower, this.recorded?.lastCommitted ?? zeroZxid);
       this.#model.take("LoseFollower", this.#server, follower);
     }
     this.#links.set(follower, link);
@@ -106,8 +112,8 @@ export class ModelLeader {
   }
 
   /**
-   * A real leader never takes a follower's history, so one that is ahead is not part of its quorum
-   * (`Leader.waitForEpochAck`).
+   * Counts the ACK-E messages that the record has shown. A real leader never takes a follower's history, so a
+   * follower that is ahead counts only after the others have formed a quorum (`Leader.waitForEpochAck`).
    */
   countPromises(): void {
     const own = candidateOf(this.#model.state, this.#server);
@@ -127,7 +133,7 @@ export class ModelLeader {
     if (this.#model.state.delivered[this.#server] !== null) return true;
     this.#model.take("AcceptHistory", this.#server);
     this.#model.take("CountSynced", this.#server, this.#server);
-    logUpTo(this.#model, this.#server, [0, 0]);
+    logUpTo(this.#model, this.#server, zeroZxid);
     return this.#model.state.delivered[this.#server] !== null;
   }
 
@@ -143,17 +149,19 @@ export class ModelLeader {
 
   /** Commits up to this zxid of its epoch. False if no quorum has acknowledged it. */
   commit(zxid: ZabZxid): boolean {
-    const isCommitted = (): boolean => zxid[0] < this.epoch || this.#counters().committed >= zxid[1];
+    const [epoch, counter] = zxid;
+    const isCommitted = (): boolean => epoch < this.epoch || this.#counters().committed >= counter;
     if (isCommitted()) return true;
     for (const follower of this.#links.keys()) this.#countAcks(follower, zxid);
     // Its followers can be a quorum without it. It may then die before it has logged the transaction.
-    if (!isCommitted() || !isLater(zxid, this.disk?.zxid ?? zxid)) this.#logAndCount(zxid);
+    const mayHaveLogged = this.disk === undefined || !isLater(zxid, this.disk.zxid);
+    if (!isCommitted() || mayHaveLogged) this.#logAndCount(zxid);
     return isCommitted();
   }
 
   /** Takes the steps that it had no time to report, and ends the term. */
   leave(): void {
-    const proposed = this.recorded?.lastProposed ?? [0, 0];
+    const proposed = this.recorded?.lastProposed ?? zeroZxid;
     const logged = this.disk?.zxid ?? proposed;
     this.propose(proposed);
     if (this.disk?.currentEpoch === this.epoch) this.serve();
@@ -164,6 +172,7 @@ export class ModelLeader {
     this.#model.take("Crash", this.#server);
   }
 
+  /** The leader logs its proposals up to this zxid, and counts its own acknowledgements. */
   #logAndCount(zxid: ZabZxid): void {
     logUpTo(this.#model, this.#server, zxid);
     while (this.#model.take("CountAck", this.#server, this.#server));

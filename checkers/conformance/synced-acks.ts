@@ -6,7 +6,7 @@ import { describeFinding, type DetailsOf } from "../sentences/index.ts";
 import { type Verdict, violatedWith } from "../verdict.ts";
 import { nsPerMs } from "../time-units.ts";
 import { messagesAround } from "./deviation.ts";
-import { parseZxid } from "./zxids.ts";
+import { isEpochStart, parseZxid } from "./zxids.ts";
 
 /** Something that a server did to its disk, as `--disk-events` records it. */
 export interface RecordedDiskEvent {
@@ -85,7 +85,7 @@ function asFinding({ from, zxid = "0", timeMs }: MessageEvent, zeroMs: number): 
 
 /** The responses to NEWLEADER and UPTODATE have the counter 0. */
 function acknowledgesProposal({ type, action, zxid }: MessageEvent): boolean {
-  return type === "ACK" && action === "pass" && parseZxid(zxid ?? "0")[1] > 0;
+  return type === "ACK" && action === "pass" && !isEpochStart(parseZxid(zxid ?? "0"));
 }
 
 /** When a transaction was first synced, or when the record of its server ended without a sync. */
@@ -94,9 +94,10 @@ interface Sync {
   readonly isSynced: boolean;
 }
 
-/** By server and zxid. */
+/** The sync of each logged transaction. A key is a server and a zxid: "2 100000002". */
 function findSyncTimes(disks: readonly RecordedDiskEvent[]): ReadonlyMap<string, Sync> {
   const syncs = new Map<string, Sync>();
+  // By server and file ("2 log.1"): the keys of the transactions that wait for a sync.
   const waiting = new Map<string, string[]>();
   const settle = (file: string, sync: Sync): void => {
     for (const key of waiting.get(file) ?? []) if (!syncs.has(key)) syncs.set(key, sync);

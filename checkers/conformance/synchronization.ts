@@ -4,7 +4,7 @@ import { firstSyncPacket } from "../../model/zookeeper/index.ts";
 import { DeviationError, type WrongMessage } from "./deviation.ts";
 import type { Hindsight } from "./hindsight.ts";
 import { type LearnerConnection, lastSyncedZxid } from "./links.ts";
-import { isEpochStart, lengthUpTo } from "./zxids.ts";
+import { epochPart, isEpochStart, lengthUpTo, zeroZxid } from "./zxids.ts";
 
 /**
  * A leader keeps at least its last 500 transactions in memory (`ZKDatabase.commitLogCount`). A learner that
@@ -13,8 +13,8 @@ import { isEpochStart, lengthUpTo } from "./zxids.ts";
 const rememberedMin = 490;
 
 /**
- * The first packet must name a part of the leader's history, and must not truncate its initial history.
- * Undefined if so.
+ * Checks that DIFF, TRUNC or SNAP names a part of the leader's history, and does not truncate its initial
+ * history. Returns what is wrong, if anything.
  */
 export function checkSyncStart(
   history: Log,
@@ -24,15 +24,11 @@ export function checkSyncStart(
   if (!containsZxid(history, zxid))
     return { kind: "sync-keeps-transactions", details: { zxid, learner, mode } };
   const next = history.at(lengthUpTo(history, zxid))?.zxid;
-  const isTruncated =
-    mode === "TRUNC" &&
-    next !== undefined &&
-    next[0] !== epoch &&
-    next[0] === zxid[0] &&
-    !isLater(next, peerLastZxid);
-  return isTruncated
-    ? { kind: "sync-omits-transactions", details: { zxid: next, learner, mode } }
-    : undefined;
+  if (mode !== "TRUNC" || next === undefined) return undefined;
+  const isInitialHistory = epochPart(next) !== epoch;
+  const learnerHadIt = epochPart(next) === epochPart(zxid) && !isLater(next, peerLastZxid);
+  if (!isInitialHistory || !learnerHadIt) return undefined;
+  return { kind: "sync-omits-transactions", details: { zxid: next, learner, mode } };
 }
 
 /** The start of an epoch names all that came before it. */
@@ -41,15 +37,22 @@ function containsZxid(history: Log, zxid: ZabZxid): boolean {
 }
 
 /**
- * A server's log ends with `kept` in place of `known`. Throws DeviationError if that is its last leader's
- * fault: it only lacks proposals which it had acknowledged, and then had to truncate.
+ * A real server's log ends with `kept`, and the model's with `known`. Throws DeviationError if that is the
+ * fault of the leader of its last synchronization: the server only lacks proposals which it had acknowledged,
+ * and then had to truncate.
  */
-export function checkTruncation(last: LearnerConnection | undefined, kept: ZabZxid, known: ZabZxid): void {
-  if (last?.sync.mode !== "TRUNC" || known[0] !== last.epoch || !isLater(known, kept)) return;
-  const { sync, finalAck, leader, learner, committedBeforeSync = sync.committed } = last;
+export function checkTruncation(
+  lastSync: LearnerConnection | undefined,
+  kept: ZabZxid,
+  known: ZabZxid,
+): void {
+  if (lastSync?.sync.mode !== "TRUNC" || epochPart(known) !== lastSync.epoch || !isLater(known, kept)) return;
+  const { sync, finalAck, leader, learner, committedBeforeSync = sync.committed } = lastSync;
   // What follows TRUNC reaches its disk only at NEWLEADER.
   const stored = sync.isAcknowledged ? sync.committed : sync.zxid;
-  if (isLater(stored, kept) || isLater(finalAck, kept) || isLater(known, sync.peerLastZxid)) return;
+  const lacksMoreThanTruncated =
+    isLater(stored, kept) || isLater(finalAck, kept) || isLater(known, sync.peerLastZxid);
+  if (lacksMoreThanTruncated) return;
   const wasCommitted = isLater(committedBeforeSync, kept) || isLater(sync.committed, kept);
   const kind = wasCommitted ? "commit-truncated" : "counted-ack-truncated";
   throw new DeviationError(leader, { kind, details: { zxid: known, learner, kept } });
@@ -60,15 +63,15 @@ export function checkTruncation(last: LearnerConnection | undefined, kept: ZabZx
  * ACKEPOCH, so its vote shows its log.
  */
 export function checkLeaderTruncation(
-  last: LearnerConnection | undefined,
+  lastSync: LearnerConnection | undefined,
   history: Log,
   link: LearnerConnection,
   hindsight: Hindsight,
 ): void {
-  const vote =
-    last?.sync.begin === undefined ? undefined : hindsight.diskAfter(last.learner, last.sync.begin);
+  if (lastSync?.sync.begin === undefined) return;
+  const vote = hindsight.diskAfter(lastSync.learner, lastSync.sync.begin);
   const known = lastZxid(history);
-  if (vote !== undefined && isLater(known, lastSyncedZxid(link))) checkTruncation(last, vote.zxid, known);
+  if (vote !== undefined && isLater(known, lastSyncedZxid(link))) checkTruncation(lastSync, vote.zxid, known);
 }
 
 /**
@@ -77,13 +80,15 @@ export function checkLeaderTruncation(
  */
 export function checkSyncContents(
   history: Log,
-  { learner, sync, epoch = 0, requiredZxid = [0, 0] }: LearnerConnection,
+  { learner, sync, epoch = 0, requiredZxid = zeroZxid }: LearnerConnection,
 ): WrongMessage | undefined {
   const mode = sync.mode!;
   const kept = mode === "DIFF" ? sync.peerLastZxid : sync.zxid;
   let length = lengthUpTo(history, kept);
   if (!containsZxid(history, kept))
     return { kind: "sync-keeps-transactions", details: { zxid: kept, learner, mode } };
+
+  // The proposals must continue the history without a gap.
   for (const zxid of sync.proposals.filter((proposal) => isLater(proposal, kept))) {
     const wanted = history.at(length++)?.zxid;
     if (wanted === undefined || isLater(wanted, zxid))
@@ -91,6 +96,8 @@ export function checkSyncContents(
     if (isLater(zxid, wanted))
       return { kind: "sync-omits-transactions", details: { zxid: wanted, learner, mode } };
   }
+
+  // The first transaction that was not sent must lie beyond all that the learner needs.
   const lacking = history.at(length)?.zxid;
   const ends: readonly ZabZxid[] = [[epoch, 0], requiredZxid, sync.zxid];
   const isDue = lacking !== undefined && ends.some((end) => !isLater(lacking, end));
@@ -117,10 +124,10 @@ export function checkSyncMode(
     const peerLast = makeZxid(...peerLastZxid);
     return releases.flatMap((release) => logs.map((log) => firstSyncPacket(release, log, last, peerLast)));
   });
-  if (
-    choices.some((choice) => choice.type === mode && (mode !== "TRUNC" || choice.zxid === makeZxid(...zxid)))
-  )
-    return undefined;
+  const isExpected = choices.some(
+    (choice) => choice.type === mode && (mode !== "TRUNC" || choice.zxid === makeZxid(...zxid)),
+  );
+  if (isExpected) return undefined;
   return {
     kind: "wrong-sync-mode",
     details: { learner, mode, zxid, peerLastZxid, expected: choices[0]!.type },
@@ -138,6 +145,10 @@ function committedLogs(applied: Log, epoch: number, peerLastZxid: ZabZxid): read
   );
   const whole = positions.map((at) => makeZxid(...applied.at(at)!.zxid));
   const isRecent =
-    peerLastZxid[0] === epoch && peerLastZxid[1] > 0 && applied.length - shared < rememberedMin;
-  return isRecent && applied.at(shared - 1)?.zxid[0] === epoch ? [whole] : [whole, []];
+    epochPart(peerLastZxid) === epoch &&
+    !isEpochStart(peerLastZxid) &&
+    applied.length - shared < rememberedMin;
+  const lastShared = applied.at(shared - 1);
+  const isSurelyInMemory = isRecent && lastShared !== undefined && epochPart(lastShared.zxid) === epoch;
+  return isSurelyInMemory ? [whole] : [whole, []];
 }

@@ -21,7 +21,7 @@ import {
   checkSyncMode,
   checkSyncStart,
 } from "./synchronization.ts";
-import { isEpochStart, parseZxid } from "./zxids.ts";
+import { epochPart, isEpochStart, parseZxid, zeroZxid } from "./zxids.ts";
 
 export interface WalkOptions {
   /** The releases that the servers ran. Without any, the choice of DIFF, TRUNC or SNAP is not checked. */
@@ -58,9 +58,16 @@ export function walk(
 /** Messages whose zxid is an epoch alone. */
 const epochMessages: ReadonlySet<MessageEvent["type"]> = new Set(["FOLLOWERINFO", "LEADERINFO", "NEWLEADER"]);
 
-/** The epoch in an ACKEPOCH that is not a guarantee. */
+/** The epoch in the ACKEPOCH of a follower that had already accepted the leader's epoch. */
 const noPromise = -1;
 
+/**
+ * Handles one message after the other. Each `on` method takes the model's steps that lead to its message, and
+ * throws DeviationError if the model cannot send it. `ModelLeader` explains the model's message names.
+ *
+ * The two ends of a connection close separately, so a message can arrive after its sender or its receiver has
+ * left. `#isFollowing` and `#leaderOf` say which ends are still open.
+ */
 class Walker {
   readonly #events: readonly MessageEvent[];
   readonly #releases: readonly string[];
@@ -71,12 +78,15 @@ class Walker {
   readonly #hindsight: Hindsight;
   readonly #discoveries: Discoveries;
   readonly #contents = new ProposalContents();
-  /** By server: its term, or its connection to a leader. */
+  /** By server: its term, while it leads. */
   readonly #leaders = new Map<number, ModelLeader>();
+  /** By server: its connection to a leader, while it follows. */
   readonly #following = new Map<number, LearnerConnection>();
   /** By follower: the connection of its last synchronization. */
   readonly #lastSync = new Map<number, LearnerConnection>();
-  #lastCommit: ZabZxid = [0, 0];
+  /** The newest COMMIT of any leader. */
+  #lastCommit: ZabZxid = zeroZxid;
+  /** The position of the current event. */
   #position = 0;
   #syncModes = 0;
 
@@ -100,7 +110,8 @@ class Walker {
     try {
       for (const [at, event] of this.#events.entries()) {
         this.#position = at;
-        if (event.port === quorumPort && this.#check(event) && event.action === "pass") checked++;
+        const isCompared = event.port === quorumPort && this.#check(event);
+        if (isCompared && event.action === "pass") checked++;
       }
       for (const server of this.#model.servers) checkInvariants(this.#model, server);
     } catch (error) {
@@ -139,10 +150,10 @@ class Walker {
 
   /** A message can arrive after its sender has left. Then only its receiver takes a step. */
   #checkFollowerMessage({ type, details }: MessageEvent, link: LearnerConnection, zxid: ZabZxid): boolean {
-    if (type === "FOLLOWERINFO") this.#onFollowerInfo(link, zxid[0]);
+    if (type === "FOLLOWERINFO") this.#onFollowerInfo(link, epochPart(zxid));
     else if (type === "ACKEPOCH") this.#onAckEpoch(link, zxid, Number(details?.["epoch"]));
     else if (type !== "ACK") return false;
-    else if (isEpochStart(zxid)) this.#onHandshakeAck(link, zxid[0]);
+    else if (isEpochStart(zxid)) this.#onHandshakeAck(link, epochPart(zxid));
     else this.#onProposalAck(link, zxid);
     return this.#isFollowing(link);
   }
@@ -153,13 +164,13 @@ class Walker {
     if (type === "COMMIT") reject(link.leader, link.order.committed(zxid));
     if (type === "UPTODATE") link.upToDate = true;
     const leader = this.#leaderOf(link);
-    if (type === "COMMIT" && isLater(zxid, link.committedAtEnd ?? zxid))
+    if (type === "COMMIT" && link.committedAtEnd !== undefined && isLater(zxid, link.committedAtEnd))
       reject(link.leader, { kind: "commit-without-quorum", details: { zxid } });
     if (leader === undefined) return false;
 
-    if (type === "LEADERINFO") this.#onLeaderInfo(leader, link, zxid[0]);
+    if (type === "LEADERINFO") this.#onLeaderInfo(leader, link, epochPart(zxid));
     else if (type === "DIFF" || type === "TRUNC" || type === "SNAP") this.#onSyncStart(leader, link, zxid);
-    else if (type === "NEWLEADER") this.#onNewLeader(leader, link, zxid[0]);
+    else if (type === "NEWLEADER") this.#onNewLeader(leader, link, epochPart(zxid));
     else if (type === "UPTODATE") this.#onUpToDate(leader, link);
     else if (type === "PROPOSAL") this.#onProposal(leader, link, event, zxid);
     else if (type === "COMMIT") this.#onCommit(leader, link, zxid);
@@ -182,6 +193,7 @@ class Walker {
     const recorded = this.#hindsight.termOf(link);
     this.#leave(link.learner);
     let leader = this.#leaders.get(link.leader);
+    // A new term begins, unless the leader is still choosing its epoch, or has that of this connection.
     if (leader === undefined || (leader.awaits !== "CEPOCH" && leader.epoch !== link.epoch)) {
       this.#leave(link.leader);
       leader = new ModelLeader(this.#model, link.leader);
@@ -207,13 +219,17 @@ class Walker {
    * roles.
    */
   #isStray(link: LearnerConnection): boolean {
-    const isBusy = (server: number): boolean => {
-      const leader = this.#leaders.get(server);
-      const end = leader?.awaits === "CEPOCH" ? undefined : leader?.recorded?.end;
-      return (end ?? this.#following.get(server)?.end ?? 0) > this.#position;
-    };
-    if (link.epoch === undefined) return isBusy(link.leader) || isBusy(link.learner);
-    return link.end === link.begin && isBusy(link.leader) && isBusy(link.learner);
+    if (link.epoch === undefined) return this.#keepsRole(link.leader) || this.#keepsRole(link.learner);
+    const isOnlyGreeting = link.end === link.begin;
+    return isOnlyGreeting && this.#keepsRole(link.leader) && this.#keepsRole(link.learner);
+  }
+
+  /** True if the record has later messages of the server's current term, or of its connection to a leader. */
+  #keepsRole(server: number): boolean {
+    const leader = this.#leaders.get(server);
+    const termEnd = leader?.awaits === "CEPOCH" ? undefined : leader?.recorded?.end;
+    const roleEnd = termEnd ?? this.#following.get(server)?.end;
+    return roleEnd !== undefined && roleEnd > this.#position;
   }
 
   /** A leader writes its new epoch before it sends it, and its term can end in between. */
@@ -238,7 +254,7 @@ class Walker {
     // there by starting again.
     if (isFirst && this.#hasObserverWith(link.leader, epoch - 1))
       for (let skipped = leader.epoch; skipped < epoch; skipped++) leader.skipEpoch();
-    if ((leader.awaits ?? "CEPOCH") === "CEPOCH") rejectWithoutQuorum(link, "LEADERINFO");
+    if (leader.awaits === undefined || leader.awaits === "CEPOCH") rejectWithoutQuorum(link, "LEADERINFO");
     if (leader.epoch !== epoch)
       reject(link.leader, { kind: "wrong-new-epoch", details: { epoch, expected: leader.epoch } });
   }
@@ -254,7 +270,7 @@ class Walker {
 
   #onAckEpoch(link: LearnerConnection, zxid: ZabZxid, epoch: number): void {
     const leader = this.#leaderOf(link);
-    link.requiredZxid = leader?.history?.at(-1)?.zxid ?? [0, 0];
+    link.requiredZxid = leader?.history?.at(-1)?.zxid ?? zeroZxid;
     if (this.#isFollowing(link)) this.#acceptEpoch(link, zxid, epoch);
     leader?.countPromises();
   }
@@ -346,11 +362,13 @@ class Walker {
     reject(link.leader, this.#contents.compare(event, lastProposal !== undefined));
     // NEWLEADER checks the proposals before it. After a snapshot, a leader repeats some that the snapshot
     // contains.
-    const isInSnapshot = sync.mode === "SNAP" && zxid[0] === leader.epoch && !isLater(zxid, sync.zxid);
+    const isInSnapshot =
+      sync.mode === "SNAP" && epochPart(zxid) === leader.epoch && !isLater(zxid, sync.zxid);
     if (lastProposal === undefined || isInSnapshot) return;
 
-    if (!isLater(zxid, lastProposal) || zxid[0] !== leader.epoch) rejectStep("Propose", link.leader);
-    const next: ZabZxid = [leader.epoch, lastProposal[0] === leader.epoch ? lastProposal[1] + 1 : 1];
+    if (!isLater(zxid, lastProposal) || epochPart(zxid) !== leader.epoch) rejectStep("Propose", link.leader);
+    const [lastEpoch, lastCounter] = lastProposal;
+    const next: ZabZxid = [leader.epoch, lastEpoch === leader.epoch ? lastCounter + 1 : 1];
     if (!isSameZxid(zxid, next))
       reject(link.leader, {
         kind: "sync-omits-transactions",
@@ -378,6 +396,7 @@ class Walker {
     if (isLater(zxid, this.#lastCommit)) this.#lastCommit = zxid;
     if (!link.upToDate || !this.#isFollowing(link)) return;
 
+    // The model's leader must have sent this commit too: it is either in flight, or delivered.
     const follower = this.#followerOf(link);
     const { toFollower, log, delivered } = this.#model.state;
     const inFlight = toFollower[follower].findLast((message) => "zxid" in message)?.zxid;

@@ -6,6 +6,14 @@ export function parseZxid(hex: string): ZabZxid {
   return [Number.parseInt(hex.slice(0, -8) || "0", 16), Number.parseInt(hex.slice(-8), 16)];
 }
 
+/** It comes before every transaction. */
+export const zeroZxid: ZabZxid = [0, 0];
+
+/** The epoch of a zxid of the model, which is a pair. */
+export function epochPart([epoch]: ZabZxid): number {
+  return epoch;
+}
+
 /** A zxid with the counter 0 stands for an epoch, and not for a transaction. */
 export function isEpochStart([, counter]: ZabZxid): boolean {
   return counter === 0;

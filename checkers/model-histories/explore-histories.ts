@@ -115,16 +115,18 @@ async function findExample(
   model: Model<unknown>,
   tally: Tally,
   kind: HistoryExample["kind"],
-  {
+  options: ExplorationOptions,
+): Promise<readonly HistoryExample[]> {
+  // These options belong to the main exploration.
+  const {
     checkpoint: _checkpoint,
     resume: _resume,
     onProgress: _onProgress,
     properties: _properties,
-    ...options
-  }: ExplorationOptions,
-): Promise<readonly HistoryExample[]> {
-  const broken = modelSeeking(model, tally, kind === "violation" ? "violated" : "anomaly");
-  const { counterexample } = await explore(broken, { ...options, deadlock: false });
+    ...searchOptions
+  } = options;
+  const seeking = modelSeeking(model, tally, kind === "violation" ? "violated" : "anomaly");
+  const { counterexample } = await explore(seeking, { ...searchOptions, deadlock: false });
   // None if time ran out before it was found again.
   if (counterexample === null) return [];
   const last = counterexample.steps.at(-1)?.state ?? counterexample.initial;

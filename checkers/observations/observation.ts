@@ -1,3 +1,4 @@
+import { groupBy } from "../group-by.ts";
 import { nsPerMs } from "../time-units.ts";
 
 /** Something that an application did, as a sentence and a table. */
@@ -11,6 +12,14 @@ export interface Observation {
 }
 
 export const rowsMax = 200;
+
+/** Groups items by key, the largest group first. */
+export function largestGroups<Item>(
+  items: readonly Item[],
+  keyOf: (item: Item) => string,
+): [string, Item[]][] {
+  return [...groupBy(items, keyOf)].sort(([, a], [, b]) => b.length - a.length);
+}
 
 /** From ns, with three decimals. */
 export const seconds = (ns: number): number => Math.round(ns / nsPerMs) / 1000;

@@ -1,7 +1,7 @@
 import { groupBy } from "../group-by.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
 import type { WatchStep, ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
-import { type Observation, counted, rowsMax, seconds } from "./observation.ts";
+import { type Observation, counted, largestGroups, rowsMax, seconds } from "./observation.ts";
 
 /** Each session with its servers, and why it ended. */
 export function observeSessions({
@@ -15,6 +15,7 @@ export function observeSessions({
   const expired = new Set(
     sessions.filter(({ event }) => event.f === "session-expired").map(({ event }) => event.session),
   );
+  // An ephemeral znode that disappears without a delete request shows that its session has ended.
   const vanished = new Map(
     watches
       .filter(({ type, path }) => type === "NodeDeleted" && !deletedPaths.has(path))
@@ -59,6 +60,7 @@ export function observeSessions({
 
 /** Events without a zxid belong to one change if they come within this time, and to different sessions. */
 const burstNs = 50e6;
+/** A herd needs at least this many changes, which wake this many clients on average. */
 const herd = { clients: 2, changes: 5 };
 
 /** The paths at which one change wakes several clients. */
@@ -103,40 +105,58 @@ function countChanges(watches: readonly WatchStep[], events: ZookeeperHistory["e
 const busiestMax = 20;
 
 /** The busiest paths and clients, and the latency of each kind of request. */
-export function observeLoad({ steps, answered, events }: ZookeeperHistory): readonly Observation[] {
-  const busiest = (name: string, column: string, keyOf: (step: Step) => string): Observation => {
-    const rows = [...groupBy(steps, keyOf)]
-      .filter(([key]) => key !== "")
-      .sort(([, a], [, b]) => b.length - a.length)
-      .slice(0, busiestMax)
-      .map(([key, group]) => [key, group.length, group.filter(({ isWrite }) => isWrite).length] as const);
-    return {
-      name,
-      summary: `The busiest ${column} is ${rows[0]?.[0]}, with ${rows[0]?.[1]} of ${steps.length} requests.`,
-      columns: [column, "requests", "writes"],
-      rows,
-    };
-  };
-  const latencies = [...groupBy(answered, ({ op }) => op)]
-    .sort(([, a], [, b]) => b.length - a.length)
-    .map(([op, group]) => {
-      const times = Float64Array.from(
-        group,
-        ({ invokedAt, completedAt }) => events.timeAt(completedAt) - events.timeAt(invokedAt),
-      ).sort();
-      const ms = (share: number): number =>
-        Math.round(times[Math.ceil(share * times.length) - 1]! / 1e4) / 100;
-      return [op, group.length, ms(0.5), ms(0.99), ms(1)] as const;
-    });
-  const [commonest, , medianMs, p99Ms] = latencies[0] ?? [];
+export function observeLoad(history: ZookeeperHistory): readonly Observation[] {
+  // The sequential znodes of one parent count as one path: "/locks/lock-0000000007" becomes "/locks/*".
+  const pathOf = ({ path }: Step): string => path.replace(/[^/]*\d{10}$/, "*");
   return [
-    busiest("paths", "path", ({ path }) => path.replace(/[^/]*\d{10}$/, "*")),
-    busiest("clients", "client", ({ session }) => session),
-    {
-      name: "latency",
-      summary: `${commonest} took ${medianMs} ms in the median, and ${p99Ms} ms at the 99th percentile.`,
-      columns: ["request", "responses", "median (ms)", "p99 (ms)", "longest (ms)"],
-      rows: latencies,
-    },
+    observeBusiest(history, "path", pathOf),
+    observeBusiest(history, "client", ({ session }) => session),
+    observeLatency(history),
   ];
+}
+
+function observeBusiest(
+  { steps }: ZookeeperHistory,
+  noun: string,
+  keyOf: (step: Step) => string,
+): Observation {
+  const groups = largestGroups(steps, keyOf)
+    .filter(([key]) => key !== "")
+    .slice(0, busiestMax);
+  const [busiest, requests] = groups[0] ?? [];
+  return {
+    name: `${noun}s`,
+    summary: `The busiest ${noun} is ${busiest}, with ${requests?.length} of ${steps.length} requests.`,
+    columns: [noun, "requests", "writes"],
+    rows: groups.map(([key, group]) => [key, group.length, group.filter(({ isWrite }) => isWrite).length]),
+  };
+}
+
+function observeLatency({ answered, events }: ZookeeperHistory): Observation {
+  const rows = largestGroups(answered, ({ op }) => op).map(([op, group]) => {
+    const sortedNs = Float64Array.from(
+      group,
+      ({ invokedAt, completedAt }) => events.timeAt(completedAt) - events.timeAt(invokedAt),
+    ).sort();
+    return [
+      op,
+      group.length,
+      quantileMs(sortedNs, 0.5),
+      quantileMs(sortedNs, 0.99),
+      quantileMs(sortedNs, 1),
+    ] as const;
+  });
+  const [commonest, , medianMs, p99Ms] = rows[0] ?? [];
+  return {
+    name: "latency",
+    summary: `${commonest} took ${medianMs} ms in the median, and ${p99Ms} ms at the 99th percentile.`,
+    columns: ["request", "responses", "median (ms)", "p99 (ms)", "longest (ms)"],
+    rows,
+  };
+}
+
+/** By nearest rank, with two decimals. */
+function quantileMs(sortedNs: Float64Array, share: number): number {
+  const ns = sortedNs[Math.ceil(share * sortedNs.length) - 1]!;
+  return Math.round(ns / 1e4) / 100;
 }

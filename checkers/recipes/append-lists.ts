@@ -146,29 +146,24 @@ function checkRealTime(
   appends: ReadonlyMap<string, Operation>,
   order: GuaranteeCheck,
 ): void {
+  // Among the appends of the elements so far, the one that began last.
   let latest: Operation | undefined;
   for (const element of elements) {
     const append = appends.get(keyOf(list, element));
     if (append === undefined) continue;
     const { completion, invocation } = append;
-    if (latest !== undefined && completion !== undefined && isOk(completion)) {
-      if (completion.index < latest.invocation.index) {
-        order.broken({
-          kind: "list-against-real-time",
-          details: { element, list, behind: field(latest, "element") },
-          at: latest.completion ?? latest.invocation,
-          with: [invocation, completion, latest.invocation],
-          blame: unknownBlame,
-          path: list,
-        });
-      }
+    if (latest !== undefined && completion?.type === "ok" && completion.index < latest.invocation.index) {
+      order.broken({
+        kind: "list-against-real-time",
+        details: { element, list, behind: field(latest, "element") },
+        at: latest.completion ?? latest.invocation,
+        with: [invocation, completion, latest.invocation],
+        blame: unknownBlame,
+        path: list,
+      });
     }
     if (latest === undefined || invocation.index > latest.invocation.index) latest = append;
   }
-}
-
-function isOk({ type }: Event): boolean {
-  return type === "ok";
 }
 
 function parseListRead(operation: Operation, lists: ReadonlySet<string>): readonly ListRead[] {

@@ -19,9 +19,9 @@ const lateShown = 20;
  *
  * An operation that returns `false` has begun, but did not get through.
  *
- * A barrier may be reused. The operations are then assigned to rounds. When an operation without a round
- * returns, it forms a round with the begun operations that return first, because any others could take their
- * places later.
+ * A barrier may be reused, and the history does not say which operations met. So they are assigned to rounds
+ * of `size`, greedily: an operation that returns without a round takes those begun operations that return
+ * soonest. That is the best choice, because the ones that return later can also fill a later round.
  *
  * Nobody waits for a participant to leave if its `enter` was not answered, or if its process `lost` its
  * session (an event as in `checkLocks`), because its znode may be gone. The same applies if its session
@@ -83,6 +83,7 @@ function checkRounds(
   guarantee.checked();
 
   returned.sort((a, b) => returnIndex(a) - returnIndex(b));
+  // The operations that have begun and have no round yet, by their return.
   const waiting = new MinHeap(returnIndex);
   /** Operations that the others did not wait for. They do not form a round of their own. */
   const excused = new Set<Operation>();
@@ -97,7 +98,7 @@ function checkRounds(
     }
 
     if (excused.has(operation)) continue;
-    // The operation is already in a round if others return before it, or if it was counted as one of them.
+    // If the heap has nothing that returns by now, an earlier round has taken this operation.
     const first = waiting.popUntil(passedAt);
     if (first === undefined) continue;
     let arrived = 1;

@@ -82,6 +82,7 @@ const readFunctions: ReadonlySet<string> = new Set(["getData", "read", "contains
 
 /** Adds the znode to each finding. The leader decides the result of a write, whichever server has sent it. */
 function withZnodePaths(verdict: LinearizabilityVerdict, pathOf: (argument: Json) => string): Verdict {
+  // Each object that is not linearizable has one finding, in the same order.
   const unexplained = verdict.objects.flatMap(({ explanation }) => explanation?.earliest ?? []);
   const findings = verdict.findings.map((finding, at) => {
     const { f, argument } = unexplained[at]!;
@@ -192,15 +193,20 @@ interface DerivedCall {
 /** `add` and `remove` answer whether they changed the set. */
 function asSet(history: readonly Event[], parent: string): readonly DerivedCall[] {
   const elements = new Set<string>();
-  const open = new Map<number | string, "list" | "change">();
-  const relevant = history.filter((event) => {
-    if (event.type !== "invoke") return open.has(event.process);
-    const kind = kindOfSetCall(event, parent);
-    if (kind === undefined) open.delete(event.process);
-    else open.set(event.process, kind);
-    if (kind === "change") elements.add(nodeName(String(fieldsOf(event.value)["path"])));
-    return kind !== undefined;
-  });
+  // The processes whose current operation concerns the set.
+  const open = new Set<number | string>();
+  const relevant: Event[] = [];
+  for (const event of history) {
+    if (event.type === "invoke") {
+      const kind = kindOfSetCall(event, parent);
+      if (kind === undefined) open.delete(event.process);
+      else open.add(event.process);
+      if (kind === "change") elements.add(nodeName(pathIn(event.value)));
+    }
+    if (open.has(event.process)) relevant.push(event);
+  }
+
+  // A list asks about every element, so all of them must be known first.
   return relevant.flatMap((origin): readonly DerivedCall[] => {
     if (origin.f === "sync+getChildren")
       return asContainsCalls(origin, elements).map((call) => ({ call, origin }));

@@ -12,6 +12,7 @@ import { linearizableOperations, operationsOf, type TimedOperation } from "../li
 import type { Verdict } from "../verdict.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
 import { placeOfEvent } from "../event-names.ts";
+import { greatestBefore } from "./greatest-before.ts";
 
 const queueFunctions: ReadonlySet<string> = new Set(["enqueue", "dequeue", "drain"]);
 
@@ -36,7 +37,6 @@ export function checkQueue(events: readonly Event[]): Verdict[] {
       ...order,
       name: "queue-order",
       meaning: "Elements are dequeued in FIFO order.",
-      detail: order.detail,
     },
   ];
 }
@@ -95,10 +95,14 @@ function checkLost(
 ): void {
   const dequeues = operations.filter(({ f }) => f === "dequeue");
   const empty = dequeues.findLast(({ result }) => result === null);
+  // An unanswered dequeue may have taken any element.
   if (empty === undefined || dequeues.some(({ result }) => result === undefined)) return;
   guarantee.checked();
-  for (const { name, enqueues, dequeues } of elements.values()) {
-    const lost = enqueues.filter((operation) => operation.return < empty.call)[dequeues.length];
+  for (const element of elements.values()) {
+    const { name, enqueues } = element;
+    // Each dequeue of this value accounts for one enqueue. One more enqueue was lost.
+    const enqueuedBefore = enqueues.filter((operation) => operation.return < empty.call);
+    const lost = enqueuedBefore[element.dequeues.length];
     if (lost === undefined) continue;
     guarantee.broken({
       kind: "lost-queue-element",
@@ -124,8 +128,7 @@ export interface UniqueIdsOptions {
  */
 export function checkUniqueIds(events: readonly Event[], options: UniqueIdsOptions = {}): Verdict[] {
   const unique = new GuaranteeCheck("unique-ids", "No id is issued twice.");
-  const increasing = new GuaranteeCheck("increasing-ids", "An id that is asked for later is greater.");
-  const given = new Map<string, Operation>();
+  const byId = new Map<string, Operation>();
   const answered = pairOperations(events).filter(
     ({ f, completion }) => f === "generate" && completion?.type === "ok" && completion.value !== null,
   );
@@ -133,7 +136,7 @@ export function checkUniqueIds(events: readonly Event[], options: UniqueIdsOptio
     const completion = operation.completion as Event;
     const id = JSON.stringify(completion.value);
     unique.checked();
-    const other = given.get(id);
+    const other = byId.get(id);
     if (other !== undefined) {
       unique.broken({
         kind: "repeated-id",
@@ -143,49 +146,39 @@ export function checkUniqueIds(events: readonly Event[], options: UniqueIdsOptio
         blame: unknownBlame,
       });
     }
-    given.set(id, operation);
+    byId.set(id, operation);
   }
-  if (options.increasing === true) checkIncreasing(answered, increasing, options.wraps === true);
   const verdicts = [unique.verdict("no id is issued twice", "ids")];
-  if (options.increasing === true) verdicts.push(increasing.verdict("later ids are greater", "ids"));
+  if (options.increasing === true) verdicts.push(checkIncreasing(answered, options));
   return verdicts;
 }
 
-function checkIncreasing(operations: readonly Operation[], guarantee: GuaranteeCheck, wraps: boolean): void {
+function checkIncreasing(operations: readonly Operation[], { wraps }: UniqueIdsOptions): Verdict {
+  const guarantee = new GuaranteeCheck("increasing-ids", "An id that is asked for later is greater.");
   const isGreater = (one: bigint, other: bigint): boolean =>
-    wraps ? BigInt.asIntN(32, one - other) > 0n : one > other;
-  const done = operations.toSorted((a, b) => completionIndex(a) - completionIndex(b));
-  let greatest: { readonly number: bigint; readonly operation: Operation } | undefined;
-  let next = 0;
-  for (const operation of operations) {
-    for (
-      ;
-      next < done.length && completionIndex(done[next] as Operation) < operation.invocation.index;
-      next++
-    ) {
-      const other = done[next] as Operation;
-      const number = numericId(other);
-      if (greatest === undefined || isGreater(number, greatest.number))
-        greatest = { number, operation: other };
-    }
+    wraps === true ? BigInt.asIntN(32, one - other) > 0n : one > other;
+  const issued = operations.map((operation) => ({
+    invocation: operation.invocation,
+    completion: operation.completion,
+    id: numericId(operation),
+  }));
+  const greatest = greatestBefore(issued, (one, other) => isGreater(one.id, other.id));
+  for (const [at, { invocation, completion, id }] of issued.entries()) {
     guarantee.checked();
-    const number = numericId(operation);
-    if (greatest === undefined || isGreater(number, greatest.number)) continue;
-    const other = greatest.operation.completion;
+    const earlier = greatest[at];
+    if (earlier === undefined || isGreater(id, earlier.id)) continue;
     guarantee.broken({
       kind: "falling-id",
-      details: { id: String(number), earlier: String(greatest.number) },
-      at: operation.completion as Event,
-      with: [operation.invocation, other],
+      details: { id: String(id), earlier: String(earlier.id) },
+      at: completion,
+      with: [invocation, earlier.completion],
       blame: unknownBlame,
     });
   }
+  return guarantee.verdict("later ids are greater", "ids");
 }
 
-function completionIndex(operation: Operation): number {
-  return operation.completion?.index ?? Infinity;
-}
-
+/** Reads 7, "-7" and "id-0000000007". In the last one, the hyphen is not a sign. */
 function parseId(value: Json): bigint | undefined {
   if (typeof value === "number") return integerOf(value);
   const digits = typeof value === "string" ? /^-?\d+$|\d+$/.exec(value)?.[0] : undefined;

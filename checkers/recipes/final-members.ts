@@ -1,6 +1,6 @@
 import { type Event, type Json, pairOperations } from "../../model/index.ts";
 import { hindranceOf, isSettling } from "../../model/recipes/index.ts";
-import { hindered } from "../sentences/index.ts";
+import { doubtFromHindrance } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
 
@@ -22,37 +22,40 @@ export function checkFinalMembers(events: readonly Event[]): Verdict {
     "final-members",
     "The final member lists contain exactly the live members.",
   );
-  const begin = events.find((event) => isSettling(event, "settling"));
+  const settling = events.find((event) => isSettling(event, "settling"));
   const hindrance = hindranceOf(events);
+  // The members' states when settling began.
   const before = new Map<string, MemberState>();
-  /** Members with later events. */
+  // Members that may have changed since. They are not checked.
   const changedLater = new Set<string>();
   const recordState = (member: Json, state: MemberState): void => {
-    if (begin === undefined || state.event.index < begin.index) before.set(String(member), state);
+    if (settling === undefined || state.event.index < settling.index) before.set(String(member), state);
     else changedLater.add(String(member));
   };
 
+  // The invocation of each catch-up, by its completion.
   const catchUps = new Map<Event, Event>();
+  // The invocations and the successful completions of joins and leaves.
   const begun = new Set<Event>();
-  const ended = new Map<Event, Event>();
+  const ended = new Set<Event>();
   for (const { f, invocation, completion } of pairOperations(events)) {
     if (f === "catch-up" && completion?.type === "ok") catchUps.set(completion, invocation);
     if (f !== "join" && f !== "leave") continue;
     begun.add(invocation);
-    if (completion?.type === "ok") ended.set(completion, invocation);
+    if (completion?.type === "ok") ended.add(completion);
   }
 
   for (const event of events) {
     const { f, value } = event;
-    if (f === "gone") recordState(value, { belongs: false, event });
-    else if (ended.has(event)) recordState(value, { belongs: f === "join", event });
-    // The member's state is unknown while the operation is in progress.
-    else if (begun.has(event) && begin !== undefined && event.index < begin.index)
-      before.delete(String(value));
-    else if (begun.has(event)) changedLater.add(String(value));
+    if (f === "gone" || ended.has(event)) recordState(value, { belongs: f === "join", event });
+    else if (begun.has(event)) {
+      // The member's state is unknown while the operation is in progress.
+      if (settling !== undefined && event.index < settling.index) before.delete(String(value));
+      else changedLater.add(String(value));
+    }
 
     const invocation = catchUps.get(event);
-    if (invocation === undefined || begin === undefined || event.index < begin.index) continue;
+    if (invocation === undefined || settling === undefined || event.index < settling.index) continue;
     guarantee.checked();
     const listed = new Set((value as readonly Json[]).map(String));
     for (const [member, { belongs, event: since }] of before) {
@@ -62,7 +65,7 @@ export function checkFinalMembers(events: readonly Event[]): Verdict {
         details: { member },
         at: event,
         with: [since, invocation],
-        doubt: hindered(hindrance),
+        doubt: doubtFromHindrance(hindrance),
       });
     }
   }

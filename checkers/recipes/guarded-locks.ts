@@ -1,6 +1,7 @@
 import type { Event } from "../../model/index.ts";
 import { unknownBlame } from "../blame.ts";
 import type { Verdict } from "../verdict.ts";
+import { groupBy } from "../group-by.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
 import { referTo } from "../zookeeper/guarantees/describe.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";
@@ -61,14 +62,10 @@ export function checkGuardReaders(
     "guard-readers",
     "Nobody writes to what a lock guards while others hold the lock for reading.",
   );
-  const reads = new Map<string, Step[]>();
-  for (const step of readEvents(events).answered) {
-    if (step.op !== "getData" || step.stat === undefined) continue;
-    const key = `${step.session} ${step.path}`;
-    const sessionReads = reads.get(key);
-    if (sessionReads === undefined) reads.set(key, [step]);
-    else sessionReads.push(step);
-  }
+  const reads = groupBy(
+    readEvents(events).answered.filter(({ op, stat }) => op === "getData" && stat !== undefined),
+    ({ session, path }) => `${session} ${path}`,
+  );
   for (const { lock, shared, from, until } of certainHolds(events)) {
     const guard = shared ? guardOf(String(JSON.parse(lock))) : undefined;
     const sessionReads = reads.get(`${from.session} ${guard}`) ?? [];

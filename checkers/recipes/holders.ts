@@ -64,19 +64,19 @@ export function checkOverlaps(
   overlaps: Iterable<Overlap>,
   events: readonly Event[],
 ): Verdict {
-  let evaluate: OverlapChecker | undefined;
+  let checker: OverlapChecker | undefined;
   let tolerated = 0;
   let longestMs = 0;
   for (const overlap of overlaps) {
-    evaluate ??= new OverlapChecker(events, guarantee.name === oneLeader.name ? "leader" : "lock");
-    if (evaluate.isHandOver(overlap)) {
+    checker ??= new OverlapChecker(events, guarantee.name === oneLeader.name ? "leader" : "lock");
+    if (checker.isHandOver(overlap)) {
       guarantee.count("brief overlaps with a leaving leader");
       continue;
     }
-    const finding = evaluate.findingFor(overlap);
+    const finding = checker.findingFor(overlap);
     if (finding === undefined) {
       tolerated++;
-      longestMs = Math.max(longestMs, evaluate.durationMs(overlap));
+      longestMs = Math.max(longestMs, checker.durationMs(overlap));
     } else guarantee.broken(finding);
   }
   guarantee.count("tolerated overlaps", tolerated);
@@ -102,12 +102,18 @@ function endIndex({ end }: { readonly end?: Event | undefined }): number {
   return end?.index ?? Infinity;
 }
 
+/**
+ * Decides whether an overlap is tolerated. A *zombie* is a tenure whose session has ended. A *program* is
+ * somebody else's client, which runs as its own process and needs time to react.
+ */
 class OverlapChecker {
   readonly #events: readonly Event[];
   readonly #role: "leader" | "lock";
+  /** Undefined if the clients are a model's, or our own. */
   readonly #program: ProgramStart | undefined;
   /** Undefined for a system without sessions. */
   readonly #ends: SessionEnds | undefined;
+  /** By program: when it was frozen, and when it was cut off from the servers. */
   readonly #frozen: ReturnType<typeof pausesOf>;
   readonly #cut: ReturnType<typeof pausesOf>;
   readonly #leaves: readonly Event[];
@@ -151,8 +157,10 @@ class OverlapChecker {
       const findings = zombies.map(
         (zombie) => this.#checkIgnoredExpiry(overlap, zombie) ?? this.#checkLateStepDown(overlap, zombie),
       );
+      // One zombie that has stepped down in time excuses the overlap.
       return findings.includes(undefined) ? undefined : findings[0];
     }
+
     const details = { case: "live-sessions", overlap: this.#describeOverlap(overlap, older) } as const;
     const finding = withEvidence(overlap, { kind: "two-holders", details });
     const isUnseen =
@@ -196,9 +204,9 @@ class OverlapChecker {
   }
 
   /**
-   * The older holder's lease cannot have expired yet. It was in contact when it got the role. Unless it was
-   * frozen or cut off, it learned that within two thirds of its timeout, after which clients abandon a
-   * connection. So a quarter is left at least.
+   * For a system without sessions: reports a takeover within a quarter of the timeout after the older tenure
+   * began. Its lease cannot have expired by then. Clients abandon a silent connection after two thirds of the
+   * timeout, so the grant was at most that old when it arrived, unless the holder was frozen or cut off.
    */
   #checkEarlyTakeover(overlap: Overlap): BrokenGuarantee | undefined {
     const { older, newer } = overlap;
@@ -218,6 +226,7 @@ class OverlapChecker {
     return withEvidence(overlap, { kind: "two-holders", details });
   }
 
+  /** For how long the tenure's program was not frozen, between `from` (in ns) and the end of the overlap. */
   #awakeMs(overlap: Overlap, { process }: Tenure, from: number): number {
     return awakeFor({ from, to: this.#endNs(overlap) }, this.#frozen.get(process) ?? []) / nsPerMs;
   }

@@ -25,7 +25,15 @@ export interface LeadershipOptions {
  */
 export function checkLeadership(events: readonly Event[], options: LeadershipOptions = {}): Verdict[] {
   const history = readEvents(events);
-  const parent = options.candidates ?? candidatesPath;
+  return [
+    checkLowestCandidate(events, history, options.candidates ?? candidatesPath),
+    checkHolders(events, oneLeader),
+    checkTokens(history, options.guard ?? guardPath),
+  ];
+}
+
+/** One candidate is the lowest, as long as each new one gets a greater number than all before it. */
+function checkLowestCandidate(events: readonly Event[], history: ZookeeperHistory, parent: string): Verdict {
   const { changes } = replayHistory(history, {
     keepsChange: (path) => path === parent || parentPath(path) === parent,
   });
@@ -37,34 +45,26 @@ export function checkLeadership(events: readonly Event[], options: LeadershipOpt
   );
   const created = withAcknowledgedCreates(candidacies, history, parent);
   lowest.checked(created.length);
-  const endings = (changes.get(parent) ?? []).filter(({ type }) => type === "deleted");
-  const falls = findDecreasingNumbers(
-    created,
-    endings.map(({ zxid }) => zxid),
-  );
+  const parentDeletedAt = (changes.get(parent) ?? [])
+    .filter(({ type }) => type === "deleted")
+    .map(({ zxid }) => zxid);
+  const decreases = findDecreasingNumbers(created, parentDeletedAt);
 
-  const firsts = falls.length === 0 ? [] : eventsWithNewZxid(events);
-  const zxids = firsts.map(({ zxid }) => zxid as Zxid);
-  for (const [candidate, earlier] of falls) {
-    const seen = firsts[firstAtLeast(zxids, candidate.createdAt)] ?? events.at(-1);
-    const number = candidate.sequence;
-    const path = candidate.path;
-    const same = number === earlier.sequence && path !== earlier.path;
+  // A create may have no response, so a finding points to the first event that has reached its zxid.
+  const advancing = decreases.length === 0 ? [] : eventsWithNewZxid(events);
+  const zxids = advancing.map(({ zxid }) => zxid as Zxid);
+  for (const [{ path, sequence, createdAt }, earlier] of decreases) {
+    const isRepeated = sequence === earlier.sequence && path !== earlier.path;
     lowest.broken({
-      kind: same ? "repeated-sequence-number" : "falling-sequence-number",
-      details: { case: same ? "equal-candidates" : "falling-candidates", path, earlier: earlier.path },
-      at: seen as Event,
+      kind: isRepeated ? "repeated-sequence-number" : "falling-sequence-number",
+      details: { case: isRepeated ? "equal-candidates" : "falling-candidates", path, earlier: earlier.path },
+      at: advancing[firstAtLeast(zxids, createdAt)] ?? events.at(-1),
       blame: unknownBlame,
       path,
-      zxid: candidate.createdAt,
+      zxid: createdAt,
     });
   }
-
-  return [
-    lowest.verdict("at each zxid one candidate is the lowest", "candidates"),
-    checkHolders(events, oneLeader),
-    checkTokens(history, options.guard ?? guardPath),
-  ];
+  return lowest.verdict("at each zxid one candidate is the lowest", "candidates");
 }
 
 /** The candidacies, including those that were answered although the replay finds them impossible. */
@@ -118,11 +118,11 @@ function checkTokens(history: ZookeeperHistory, guard: string): Verdict {
       continue;
     }
 
-    const falls = tokens.find((token, i) => i > 0 && token <= (tokens[i - 1] ?? 0));
-    if (falls !== undefined) {
+    const outOfOrder = tokens.find((token, i) => i > 0 && token <= (tokens[i - 1] ?? 0));
+    if (outOfOrder !== undefined) {
       guarantee.broken({
         kind: "tokens-out-of-order",
-        details: { operation: referTo(step), token: falls },
+        details: { operation: referTo(step), token: outOfOrder },
         at: completion,
         with: [step.invocation],
         blame: unknownBlame,

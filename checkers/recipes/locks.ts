@@ -15,6 +15,7 @@ import type { Doubt } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
 import { groupBy } from "../group-by.ts";
+import { greatestBefore } from "./greatest-before.ts";
 import { lossAfter, type Losses, lossesOf } from "./losses.ts";
 import { signsOfLife } from "./signs-of-life.ts";
 import { placeOfEvent } from "../event-names.ts";
@@ -77,10 +78,7 @@ export function checkLocks(
   const certain = limitToLiveSessions(believed, events);
   const doubt = valuesName !== "lock" && mayNameLocks(calls, isExcerpt) ? "unclear-values" : undefined;
   for (const holds of groupBy(certain, ({ lock }) => lock).values()) {
-    const doubted = holds
-      .filter(isPartlyReleased)
-      .map((hold) => ({ ...hold, until: Infinity, end: undefined }));
-    sweep(holds.map(certainPart), doubted, guarantee, { valuesName, doubt });
+    sweep(holds, guarantee, { valuesName, doubt });
   }
 
   const kept = new Set(certain);
@@ -111,11 +109,12 @@ function lockOperations(events: readonly Event[]): {
       result: completion?.type === "ok" ? completion.value : undefined,
     })),
   );
-  // This project's own recipes name the lock, and prove the session.
 
+  // This project's own recipes name the lock, and prove the session.
   const hasSessions = events.some(({ f, session }) => session !== undefined && f.startsWith("acquire"));
   const valuesName = hasSessions ? "lock" : valuesNameIn(calls);
 
+  // By process and by session: the owner for which it has acted.
   const owners = new Map<string, string>();
   const operations = pairs.flatMap((pair, at): readonly LockOperation[] => {
     const call = calls[at] as RecordedCall;
@@ -123,15 +122,17 @@ function lockOperations(events: readonly Event[]): {
     if (parsed === undefined) return [];
     const { process, invocation, completion } = pair;
     // After an `info` a process continues under another number, with the same session.
-    const names = [`process ${typeof process} ${process}`, completion?.session ?? invocation.session];
-    const known = names.map((name) => owners.get(name ?? "")).find((owner) => owner !== undefined);
-    const owner = parsed.owner ?? known ?? (names[0] as string);
-    for (const name of names) if (name !== undefined) owners.set(name, owner);
+    const processName = `process ${typeof process} ${process}`;
+    const session = completion?.session ?? invocation.session;
+    const owner = parsed.owner ?? owners.get(processName) ?? owners.get(session ?? "") ?? processName;
+    owners.set(processName, owner);
+    if (session !== undefined) owners.set(session, owner);
     return [{ ...parsed, process, owner, invocation, completion }];
   });
   return { operations, valuesName, calls };
 }
 
+/** Pairs each release with its owner's latest acquire. The result is what the clients believed. */
 function collectHolds(operations: readonly LockOperation[], events: readonly Event[]): Hold[] {
   const holds: Hold[] = [];
   /** By owner and lock: the indexes in `holds` of those that were not released, the latest at the end. */
@@ -148,8 +149,11 @@ function collectHolds(operations: readonly LockOperation[], events: readonly Eve
     }
 
     if (completion?.type === "fail" || isRefused) continue;
-    const modes = mode === undefined ? [false, true] : [mode === "read"];
-    const unreleased = modes.map((shared) => open.get(keyOf(shared)) ?? []).find(({ length }) => length > 0);
+    // A release without a mode undoes an exclusive hold if there is one, and otherwise a shared one.
+    const sharedFlags = mode === undefined ? [false, true] : [mode === "read"];
+    const unreleased = sharedFlags
+      .map((shared) => open.get(keyOf(shared)) ?? [])
+      .find(({ length }) => length > 0);
     const at = unreleased?.pop();
     if (unreleased === undefined || at === undefined) continue;
     holds[at] = { ...(holds[at] as Hold), until: invocation.index, end: invocation };
@@ -174,18 +178,14 @@ function checkFences(operations: readonly LockOperation[]): readonly Verdict[] {
     "A client that asks later for leadership or for the lock gets a greater fencing token.",
   );
   for (const grants of groupBy(granted, ({ lock }) => lock).values()) {
-    const byResponse = grants.toSorted((a, b) => completionIndex(a) - completionIndex(b));
-    let greatest: LockOperation | undefined;
-    let next = 0;
-    for (const operation of grants) {
-      for (; completionIndex(byResponse[next] as LockOperation) < operation.invocation.index; next++) {
-        const other = byResponse[next] as LockOperation;
-        if (greatest === undefined || compareFences(other, greatest) > 0) greatest = other;
-      }
+    const greatestEarlier = greatestBefore(grants, (one, other) => compareFences(one, other) > 0);
+    for (const [at, operation] of grants.entries()) {
       guarantee.checked();
-      const order = greatest === undefined ? 1 : compareFences(operation, greatest);
-      if (order > 0 || greatest === undefined || (order === 0 && operation.owner === greatest.owner))
-        continue;
+      const greatest = greatestEarlier[at];
+      if (greatest === undefined) continue;
+      const order = compareFences(operation, greatest);
+      // An owner that acquires its lock again may keep its token.
+      if (order > 0 || (order === 0 && operation.owner === greatest.owner)) continue;
       guarantee.broken({
         kind: "falling-token",
         details: {
@@ -206,10 +206,6 @@ function checkFences(operations: readonly LockOperation[]): readonly Verdict[] {
 
 function compareFences(one: LockOperation, other: LockOperation): number {
   return compareNumbers(one.fence as number | string, other.fence as number | string);
-}
-
-function completionIndex({ completion }: LockOperation): number {
-  return completion?.index ?? Infinity;
 }
 
 /** The hold, ended by the first loss of its process or session that falls within it. */
@@ -271,23 +267,20 @@ class Holders {
 }
 
 /**
- * `doubted` are the holds that may have lasted longer. `doubt` is a reason that makes every finding
- * uncertain.
+ * Goes through the holds of one lock in the order of their starts, and reports each one that begins while
+ * another owner has the lock. `doubt` is a reason that makes every finding uncertain.
  */
 function sweep(
   holds: readonly Hold[],
-  doubted: readonly Hold[],
   guarantee: GuaranteeCheck,
   { valuesName, doubt }: { readonly valuesName: ValuesName; readonly doubt: Doubt | undefined },
 ): void {
   const certain = new Holders();
+  // A partly released hold may have lasted forever. A conflict with that is undecided.
   const possible = new Holders();
-  const waiting = doubted.toSorted((a, b) => b.from.index - a.from.index);
   for (const hold of holds.toSorted((a, b) => a.from.index - b.from.index)) {
     guarantee.checked();
     const holder = certain.findConflict(hold);
-    for (; (waiting.at(-1)?.from.index ?? Infinity) < hold.from.index; waiting.pop())
-      possible.add(waiting.at(-1) as Hold);
     const other = holder ?? possible.findConflict(hold);
     if (other !== undefined) {
       const evidence = [other.from, other.released, other.end];
@@ -307,6 +300,7 @@ function sweep(
         doubt: holder === undefined ? "partly-released" : doubt,
       });
     }
-    certain.add(hold);
+    certain.add(certainPart(hold));
+    if (isPartlyReleased(hold)) possible.add({ ...hold, end: undefined });
   }
 }

@@ -20,20 +20,25 @@ export interface Absence {
 
 interface SortedOperations {
   readonly leaves: Leaves;
-  /** In order of their zxids, which `joined` repeats. */
+  /** The joins with a known zxid, in the order of these zxids. */
   readonly joins: readonly Operation[];
-  readonly joined: readonly number[];
+  readonly joinZxids: readonly Zxid[];
   /** By join: the time by which it and all earlier joins had certainly happened. */
   readonly doneBy: readonly number[];
 }
 
-/** The operations on one member: joins and leaves that did not fail, added in call order. */
+/**
+ * The joins and leaves of one member that did not fail. All times are indexes of events.
+ *
+ * Use it in three stages: `add` every operation in call order, then `markListed` for every list, then ask
+ * questions. The first question sorts the operations, and later changes would not be seen.
+ */
 export class Member {
-  readonly #begun: number[] = [];
-  /** By join: the time by which it had certainly happened; Infinity if nothing shows it. */
-  readonly #done: number[] = [];
+  /** By join: the time of its invocation. */
+  readonly #joinBegun: number[] = [];
+  readonly #joinDone: number[] = [];
   /** The invocation of the first join whose zxid is unknown. */
-  #withoutZxid = Infinity;
+  #firstJoinWithoutZxid = Infinity;
   readonly #joins: Operation[] = [];
   readonly #joinsByZxid: Operation[] = [];
   readonly #leaves: Operation[] = [];
@@ -53,11 +58,11 @@ export class Member {
     }
     const done = isAnswered ? completion.index : Infinity;
     this.#joins.push(operation);
-    this.#begun.push(invocation.index);
-    this.#done.push(done);
+    this.#joinBegun.push(invocation.index);
+    this.#joinDone.push(done);
     this.joinedAt = Math.min(this.joinedAt, done);
     if (isAnswered && (completion.zxid ?? 0) > 0) this.#joinsByZxid.push(operation);
-    else this.#withoutZxid = Math.min(this.#withoutZxid, invocation.index);
+    else this.#firstJoinWithoutZxid = Math.min(this.#firstJoinWithoutZxid, invocation.index);
   }
 
   /**
@@ -65,26 +70,28 @@ export class Member {
    * happened. Call it after all joins are added.
    */
   markListed(index: number): void {
-    if (this.countJoinsBefore(index) === 1) this.#done[0] = Math.min(this.#done[0] as number, index);
+    if (this.countJoinsBefore(index) === 1) this.#joinDone[0] = Math.min(this.#joinDone[0] as number, index);
   }
 
   /** Joins that had begun before an event. */
   countJoinsBefore(before: number): number {
-    return firstAtLeast(this.#begun, before);
+    return firstAtLeast(this.#joinBegun, before);
   }
 
   get firstBegun(): number {
-    return this.#begun[0] ?? Infinity;
+    return this.#joinBegun[0] ?? Infinity;
   }
 
   /**
-   * Whether a join that had begun before `until` may come after a state in which the member was missing: a
-   * state that shows what was answered before `since`, and the session's own join.
+   * Whether a join that had begun before `until` can have happened after a list that lacked the member. That
+   * list reflects all joins that were done before `since`, and `ownJoin`, so these do not count.
    */
   mayRejoin(since: number, until: number, ownJoin: Operation | undefined): boolean {
     const { doneBy } = this.#inOrder;
-    for (let at = this.countJoinsBefore(until) - 1; at >= 0 && (doneBy[at] as number) >= since; at--)
-      if ((this.#done[at] as number) >= since && this.#joins[at] !== ownJoin) return true;
+    for (let at = this.countJoinsBefore(until) - 1; at >= 0; at--) {
+      if (doneBy[at]! < since) return false;
+      if (this.#joinDone[at]! >= since && this.#joins[at] !== ownJoin) return true;
+    }
     return false;
   }
 
@@ -102,13 +109,15 @@ export class Member {
     for (const leave of [ownLeave, this.#inOrder.leaves.latestBefore(shown.since)]) {
       if (leave !== undefined && done < leave.invocation.index) return { operation: leave, why: "left" };
     }
-    return shown.zxid > 0 && this.#withoutZxid > shown.until ? this.#absentAt(shown.zxid) : undefined;
+    const knowsZxids = shown.zxid > 0 && this.#firstJoinWithoutZxid > shown.until;
+    return knowsZxids ? this.#absentAt(shown.zxid) : undefined;
   }
 
   /** Like `findAbsence`, by zxids, if the zxids of all joins are known. */
   #absentAt(zxid: Zxid): Absence | undefined {
-    const { leaves, joins, joined } = this.#inOrder;
-    const join = joins[firstAtLeast(joined, zxid + 1) - 1];
+    const { leaves, joins, joinZxids } = this.#inOrder;
+    // The last join up to this zxid.
+    const join = joins[firstAtLeast(joinZxids, zxid + 1) - 1];
     if (join === undefined) return joins[0] && { operation: joins[0], why: "joined-by-zxid" };
     const leave = leaves.latestUpTo(zxid);
     if (leave === undefined || zxidOf(leave) < zxidOf(join)) return undefined;
@@ -118,9 +127,10 @@ export class Member {
   get #inOrder(): SortedOperations {
     if (this.#sorted !== undefined) return this.#sorted;
     const joins = this.#joinsByZxid.toSorted((a, b) => zxidOf(a) - zxidOf(b));
-    let latest = -1;
-    const doneBy = this.#done.map((done) => (latest = Math.max(latest, done)));
-    return (this.#sorted = { leaves: new Leaves(this.#leaves), joins, joined: joins.map(zxidOf), doneBy });
+    const doneBy: number[] = [];
+    for (const done of this.#joinDone) doneBy.push(Math.max(done, doneBy.at(-1) ?? done));
+    this.#sorted = { leaves: new Leaves(this.#leaves), joins, joinZxids: joins.map(zxidOf), doneBy };
+    return this.#sorted;
   }
 }
 
@@ -150,47 +160,6 @@ class Leaves {
 
   latestUpTo(zxid: Zxid): Operation | undefined {
     return this.#byZxid[firstAtLeast(this.#zxids, zxid + 1) - 1];
-  }
-}
-
-/**
- * Counts members that a list omits although they joined before it was requested and no removal had begun when
- * it was answered. Lists must be queried in the order of their responses. Uses a tree of partial sums
- * (Fenwick, Software: Practice and Experience 24(3), 1994): O(log n) for a list, and for each member in it.
- */
-export class MissingMembers {
-  readonly #joined: number[];
-  readonly #leaving: readonly Member[];
-  readonly #sums: Int32Array;
-  #left = 0;
-
-  constructor(members: Iterable<Member>) {
-    const joined = [...members].filter(({ joinedAt }) => joinedAt !== Infinity);
-    this.#joined = joined.map(({ joinedAt }) => joinedAt).sort((a, b) => a - b);
-    this.#leaving = joined.sort((a, b) => a.leavesAt - b.leavesAt);
-    this.#sums = new Int32Array(joined.length + 1);
-    for (const member of joined) this.#add(member, 1);
-  }
-
-  countMissing({ invocation, completion }: Operation, listed: readonly Member[]): number {
-    const answered = completion?.index ?? Infinity;
-    for (; this.#left < this.#leaving.length; this.#left++) {
-      const member = this.#leaving[this.#left] as Member;
-      if (member.leavesAt > answered) break;
-      this.#add(member, -1);
-    }
-    let count = 0;
-    for (let at = firstAtLeast(this.#joined, invocation.index); at > 0; at &= at - 1)
-      count += this.#sums[at] as number;
-    for (const { joinedAt, leavesAt } of listed)
-      if (joinedAt < invocation.index && leavesAt > answered) count--;
-    return count;
-  }
-
-  #add(member: Member, by: number): void {
-    const first = firstAtLeast(this.#joined, member.joinedAt) + 1;
-    for (let at = first; at < this.#sums.length; at += at & -at)
-      this.#sums[at] = (this.#sums[at] as number) + by;
   }
 }
 

@@ -2,7 +2,8 @@ import { type Event, EventError, type Json, type Operation, pairOperations } fro
 import type { RuleReport } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
-import { completionOf, Member, MissingMembers } from "./member.ts";
+import { completionOf, Member } from "./member.ts";
+import { MissingMembers } from "./missing-members.ts";
 import { placeOfEvent } from "../event-names.ts";
 
 /**
@@ -25,17 +26,17 @@ export function checkMembership(events: readonly Event[]): Verdict[] {
   return [check.run().verdict("member lists have no client before it joined, or after it left", "lists")];
 }
 
-/** What a session has seen. */
+/** What a session has seen. Times are indexes of events, and -1 means "before the history". */
 interface Session {
   /**
    * The greatest index of an invocation whose write it is known to have seen: it is never shown an older
    * state.
    */
   since: number;
-  /** Lists so far. */
+  /** The number of its lists so far, without those that overlapped another of its requests. */
   lists: number;
-  /** For each member: how often it appeared, and the number of the last list that showed it. */
-  readonly seen: Map<string, { times: number; last: number }>;
+  /** For each member: how often it has newly appeared, and the number of the last list that showed it. */
+  readonly seen: Map<string, { appearances: number; lastList: number }>;
   /** Its own last answered join and leave of each member. */
   readonly joins: Map<string, Operation>;
   readonly leaves: Map<string, Operation>;
@@ -99,6 +100,7 @@ class MembershipCheck {
     const until = completionOf(operation).index;
     // If requests of a session overlap, the order of their responses is unknown.
     const isSequential = session.answered < operation.invocation.index;
+    // The list's state is no older than the first join of any member in it.
     let since = isSequential ? session.since : -1;
     for (const name of listed) {
       const member = this.#members.get(name);
@@ -107,6 +109,7 @@ class MembershipCheck {
       else since = Math.max(since, member.firstBegun);
     }
 
+    // Each member must exist in some state between these bounds.
     const shown = { since, until, zxid: operation.completion?.zxid ?? 0 };
     if (isSequential) session.lists++;
     for (const name of listed) {
@@ -176,14 +179,18 @@ function reappearsIllegally(
   member: Member,
   until: number,
 ): boolean {
-  const known = seen.get(name) ?? { times: 0, last: 0 };
+  const known = seen.get(name) ?? { appearances: 0, lastList: 0 };
   seen.set(name, known);
-  const wasListed = known.last === lists - 1;
-  known.last = lists;
-  if (wasListed && lists > 1) return false;
-  known.times++;
-  if (known.times > member.countJoinsBefore(until)) return true;
+  const isFirstList = lists === 1;
+  const wasInPreviousList = !isFirstList && known.lastList === lists - 1;
+  known.lastList = lists;
+  if (wasInPreviousList) return false;
+
+  // Each new appearance needs a join of its own, and that must come after the previous list.
+  known.appearances++;
+  if (known.appearances > member.countJoinsBefore(until)) return true;
+  if (isFirstList) return false;
   const ownJoin = joins.get(name);
-  const isShown = ownJoin !== undefined && completionOf(ownJoin).index < listedAt;
-  return lists > 1 && !member.mayRejoin(listedSince, until, isShown ? ownJoin : undefined);
+  const precedesPreviousList = ownJoin !== undefined && completionOf(ownJoin).index < listedAt;
+  return !member.mayRejoin(listedSince, until, precedesPreviousList ? ownJoin : undefined);
 }

@@ -1,6 +1,6 @@
 import { type Event, fieldsOf, isFinalRead, pairOperations } from "../../model/index.ts";
 import { hindranceOf } from "../../model/recipes/index.ts";
-import { hindered } from "../sentences/index.ts";
+import { doubtFromHindrance } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { type BrokenGuarantee, GuaranteeCheck } from "../guarantee-check.ts";
 
@@ -25,7 +25,7 @@ export function checkOwnEphemerals(events: readonly Event[], parent: string): Ve
     "ephemerals-go",
     "Ephemeral znodes are gone when their session has ended.",
   );
-  const doubt = hindered(hindranceOf(events));
+  const doubt = doubtFromHindrance(hindranceOf(events));
   for (const { f, invocation, completion } of operations) {
     const path = textField(invocation, "path");
     if (completion === undefined) continue;

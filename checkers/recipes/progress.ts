@@ -20,7 +20,7 @@ import {
 import { unknownBlame } from "../blame.ts";
 import { groupBy } from "../group-by.ts";
 import { GuaranteeCheck } from "../guarantee-check.ts";
-import { hindered, type OwedResponse, type OwnedZnode } from "../sentences/index.ts";
+import { doubtFromHindrance, type OwedResponse, type OwnedZnode } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
 
 /**
@@ -96,7 +96,7 @@ function checkWaits(
       at: end,
       with: [invocation],
       blame: unknownBlame,
-      doubt: hindered(hindrance) ?? late,
+      doubt: doubtFromHindrance(hindrance) ?? late,
     });
   }
   return guarantee.verdict(summary, "operations");

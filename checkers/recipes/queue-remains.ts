@@ -97,6 +97,7 @@ export function resolvedQueue(
   const remaining = new Set(final.flatMap(({ completion }) => childrenIn(completion).map(elementOf)));
   const resolutions = final.length === 0 ? [] : resolveOutcomes(operations, remaining);
 
+  // What each original event becomes. An event without an entry is left out.
   const byOrigin = new Map<Event, Event>();
   for (const { invocation, completion } of operations) {
     byOrigin.set(invocation, invocation);
@@ -129,6 +130,7 @@ interface Resolution {
 
 function resolveOutcomes(operations: readonly Operation[], remaining: ReadonlySet<string>): Resolution[] {
   const { enqueued } = collectElements(operations);
+  // The elements whose fate is known: they remain, or some dequeue has taken them.
   const accountedFor = new Set(remaining);
   for (const { f, completion } of operations)
     if (f === "dequeue" && completion?.type === "ok") accountedFor.add(String(completion.value));

@@ -34,9 +34,11 @@ export class SessionEnds {
    */
   readonly #endedByOthers = new Set<string>();
   readonly #notices = new Map<string | undefined, Event>();
-  /** By session: the index of an event at which it had ended, may have ended, and was still alive. */
+  /** By session: the index of the first event by which it had surely ended. */
   readonly #ended = new Map<string | undefined, number>();
+  /** The same, for evidence that an unanswered delete explains as well. */
   readonly #perhapsEnded = new Map<string | undefined, number>();
+  /** By session: the index of the invocation of its last successful write. */
   readonly #alive = new Map<string | undefined, number>();
   /** The deletes that succeeded or stayed unanswered, by path. */
   readonly #deletes = new Map<string, Step[]>();
@@ -49,6 +51,7 @@ export class SessionEnds {
   constructor(events: readonly Event[]) {
     this.#events = events;
     const { steps } = readEvents(events);
+    // Each pass needs the one before: the requests, the znodes by zxid, and the other events.
     for (const step of steps) this.#noteRequest(step);
     const answered = steps.filter((step) => step.isAnswered && step.zxid > 0);
     // A read with the zxid of a write comes after it.
@@ -110,12 +113,14 @@ export class SessionEnds {
       keepEarliest(this.#ended, znode.session, index);
   }
 
+  /** Updates the ephemeral znodes with what a response shows. */
   #replay(step: Step): void {
     const { path, stat, children } = step;
     if (step.error === "NoNode" && step.op !== "create") this.#noteAbsence(path, step);
     if (step.outcome !== "ok") return;
     for (const { op, path: written, mode } of writesOf(step)) {
       if (op === "delete") this.#present.delete(written);
+      // A successful create shows that an earlier znode with this path was gone.
       if (op === "create") this.#noteAbsence(written, step);
       if (mode.startsWith("ephemeral")) this.#noteOwner(written, step.session, step);
     }
@@ -127,6 +132,7 @@ export class SessionEnds {
   #noteList(paths: ReadonlySet<string>, list: Step): void {
     for (const path of this.#present.keys())
       if (parentPath(path) === list.path && !paths.has(path)) this.#noteAbsence(path, list);
+    // An unknown znode has a known owner if just one session has an unanswered create with its prefix.
     for (const path of paths) {
       const [creator, other] = this.#creators.get(path.slice(0, -sequenceDigits)) ?? [];
       if (!this.#present.has(path) && creator !== undefined && other === undefined)
@@ -140,6 +146,7 @@ export class SessionEnds {
     for (const znodes of [this.#present, this.#everSeen]) znodes.set(path, { path, session, since });
   }
 
+  /** A response shows that a znode is gone. If no request has deleted it, its session has ended. */
   #noteAbsence(path: string, seen: Step): void {
     const znode = this.#present.get(path);
     if (znode === undefined) return;

@@ -53,13 +53,16 @@ export function checkResponses({ events, disks, traits, foreign }: ResponsesInpu
   const [oldest, ...others] = traits;
   const { mismatches, checked, skipped } = replay(log, exchanges, oldest, foreign);
   const keyOf = ({ topic, key }: ResponseMismatch): string => `${topic} ${key}`;
-  const elsewhere = others.map((release) => {
+  const keysInOtherReleases = others.map((release) => {
     // A replay changes its log's tree and its exchanges, so each release gets new ones.
     const result = replay(committedLog(disks)!, collectExchanges(events, clients), release, foreign);
     return new Set(result.mismatches.map(keyOf));
   });
-  const certain = mismatches.filter((mismatch) => elsewhere.every((keys) => keys.has(keyOf(mismatch))));
+  const certain = mismatches.filter((mismatch) =>
+    keysInOtherReleases.every((keys) => keys.has(keyOf(mismatch))),
+  );
 
+  // A read of data that nobody wrote gets a kind of its own.
   // Only the history of our own clients has every request.
   const reads = certain.length > 0 && foreign === undefined ? findUnwrittenData(readEvents(events)) : [];
   const unwritten = new Map(reads.map(({ step, path }) => [step.completedAt, path]));

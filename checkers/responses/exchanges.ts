@@ -26,7 +26,7 @@ export interface ConnectionState {
   isComplete: boolean;
   /** The events that the model has sent since that request, with the transaction that caused each. */
   expectedEvents: { readonly event: WatchEvent; readonly cause: Zxid }[];
-  /** Undefined if no request was answered. */
+  /** Its last answered request, after which the replay closes it. Undefined if there is none. */
   last: Exchange | undefined;
 }
 
@@ -65,46 +65,57 @@ export function collectExchanges(
   events: readonly Event[],
   { isForeign }: { readonly isForeign: boolean } = { isForeign: false },
 ): readonly Exchange[] {
-  const bySession = new Map<string | undefined, OpenConnection>();
-  const open = new Map<Event["process"], readonly [Event, OpenConnection]>();
+  const connections = new Map<string, OpenConnection>();
+  const pending = new Map<Event["process"], { invocation: Event; connection: OpenConnection }>();
   const exchanges: Exchange[] = [];
   for (const event of events) {
     const { process, type, session = "" } = event;
     // Connections of one session may overlap in the traffic of several servers.
     const key = isForeign ? `${session} ${event.server}` : session;
-    const isConnect = process === sessionsProcess && event.f === "connect";
-    if (isForeign && process === sessionsProcess) bySession.delete(key);
-    if (isConnect || (isForeign && !bySession.has(key))) {
-      const identities = isForeign ? superuser : anonymous;
-      bySession.set(key, {
-        connectionState: { session, isComplete: isConnect, identities, expectedEvents: [], last: undefined },
-        identities,
-        events: [],
-      });
-    }
+    const isSessionEvent = process === sessionsProcess;
+    const isConnect = isSessionEvent && event.f === "connect";
+    // Foreign traffic may lack a handshake, so an incomplete connection stands in for whatever comes next.
+    const needsStandIn = isForeign && (isSessionEvent || !connections.has(key));
+    if (isConnect || needsStandIn)
+      connections.set(
+        key,
+        openConnection({ session, isComplete: isConnect, identities: isForeign ? superuser : anonymous }),
+      );
+    const connection = connections.get(key);
 
-    if (process === watchesProcess) bySession.get(key)?.events.push(event);
+    if (process === watchesProcess) connection?.events.push(event);
+    // Only numbered processes send requests.
     if (typeof process !== "number") continue;
     if (type === "invoke") {
-      const current = bySession.get(key);
-      if (current !== undefined) open.set(process, [event, current]);
+      if (connection !== undefined) pending.set(process, { invocation: event, connection });
       continue;
     }
 
-    const [invocation, invokedOn] = open.get(process) ?? [];
+    const request = pending.get(process);
+    pending.delete(process);
+    if (request === undefined || event.xid === undefined) continue;
     // A request that was sent before the reply to its handshake does not name its session yet.
     const isEarly =
-      isForeign &&
-      invokedOn !== undefined &&
-      !hasSessionId(invokedOn.connectionState) &&
-      session.startsWith("0x");
-    const current = isEarly ? bySession.get(key) : invokedOn;
-    open.delete(process);
-    if (invocation === undefined || current === undefined || event.xid === undefined) continue;
-    const exchange = completeExchange(current, invocation, event, isForeign);
+      isForeign && !hasSessionId(request.connection.connectionState) && hasSessionId({ session });
+    const exchange = completeExchange(
+      isEarly ? connection! : request.connection,
+      request.invocation,
+      event,
+      isForeign,
+    );
     if (exchange !== undefined) exchanges.push(exchange);
   }
   return exchanges;
+}
+
+function openConnection(
+  start: Pick<ConnectionState, "session" | "isComplete" | "identities">,
+): OpenConnection {
+  return {
+    connectionState: { ...start, expectedEvents: [], last: undefined },
+    identities: start.identities,
+    events: [],
+  };
 }
 
 /** Updates the connection with the outcome of a request. Undefined if the request cannot be replayed. */
@@ -179,6 +190,6 @@ export function writesByZxid(
 }
 
 /** False if the history has only the addresses of the connection. */
-export function hasSessionId({ session }: ConnectionState): boolean {
+export function hasSessionId({ session }: Pick<ConnectionState, "session">): boolean {
   return session.startsWith("0x");
 }

@@ -1,9 +1,9 @@
-import { type Event, isResponse } from "../../model/history/index.ts";
+import { isResponse } from "../../model/history/index.ts";
 import { fieldsOf } from "../../model/json.ts";
 import {
   type ClientRequest,
   type ServerTraits,
-  type WatchEvent,
+  type Transaction,
   type ZnodeResponse,
   type ZnodeResult,
   ZnodeServer,
@@ -14,9 +14,8 @@ import {
 import type { LoggedTransaction } from "../../model/server-disk.ts";
 import { type Zxid, counterOf } from "../../model/zxid.ts";
 import { unknownBlame } from "../blame.ts";
-import { groupBy } from "../group-by.ts";
 import type { BrokenGuarantee } from "../guarantee-check.ts";
-import { noticeOf, type ValueDifference, type ReportWithout, completed } from "../sentences/index.ts";
+import { noticeOf, type ValueDifference, type ReportWithout, completeReport } from "../sentences/index.ts";
 import type { CommittedLog } from "../transaction-logs/index.ts";
 import { findDifference } from "./difference.ts";
 import {
@@ -32,6 +31,7 @@ import {
 import { type ForeignClients, RestrictedPaths, circumstantialErrors, comparable } from "./foreign-clients.ts";
 import { Quotas } from "./quotas.ts";
 import { TransactionChecker, sessionErrors } from "./transactions.ts";
+import { differOnlyInDeletions, differenceOfEvents } from "./watch-events.ts";
 
 export type Topic = "transactions" | "responses" | "watch-events";
 
@@ -64,6 +64,13 @@ export function replay(
   return new LogReplay(log, traits, foreign).run(exchanges);
 }
 
+/**
+ * Runs the znode model through the log. Each transaction is first compared with the one that the model would
+ * prepare, and then applied. The responses with its zxid follow: a write must have the result of that
+ * transaction, and a read what the model now answers. Each response also ends a batch of watch events.
+ *
+ * After a purge, the log starts at a fuzzy snapshot. Nothing is compared until the tree has a logged digest.
+ */
 class LogReplay implements LogReplayResult {
   readonly mismatches: ResponseMismatch[] = [];
   readonly checked = { transactions: 0, responses: 0, "watch-events": 0 };
@@ -129,40 +136,48 @@ class LogReplay implements LogReplayResult {
 
   #apply({ transaction, digest }: LoggedTransaction, exchange: Exchange | undefined): void {
     const { header, body } = transaction;
-    const analysis = this.#transactions.evaluate(transaction, exchange);
-    if (!this.#isExact) this.#skip("transactions", purged);
-    else if (analysis === "undecided")
-      this.#skip(
-        "transactions",
-        "the leader may not have applied a change of an ACL, a quota or a session yet",
-      );
-    else if (analysis !== undefined) this.checked.transactions++;
-    if (this.#isExact && typeof analysis === "object") {
-      const cause = exchange === undefined ? body.type : referTo(exchange);
-      this.mismatches.push({
-        topic: "transactions",
-        key: header.zxid,
-        ...completed("logged", { cause, zxid: header.zxid }, analysis),
-        at: exchange?.completion,
-        with: [exchange?.invocation],
-        blame: unknownBlame,
-        path: pathOf(exchange?.request ?? body),
-        zxid: header.zxid,
-      });
-    }
+    this.#checkTransaction(transaction, exchange);
 
     this.#restricted?.note(body);
     this.#cause = header.zxid;
     const response = this.#server.apply(header, body);
-    this.#applied = { exchange, result: this.#isExact ? response : undefined };
     this.#cause = -1;
+    this.#applied = { exchange, result: this.#isExact ? response : undefined };
+    this.#isExact ||= this.#treeMatches(digest);
+  }
 
+  #treeMatches(digest: LoggedTransaction["digest"]): boolean {
     const { tree } = this.#server;
+    if (digest?.version !== digestVersion || Number(digest.value) !== tree.digest) return false;
     // The digest does not cover ACLs, and the snapshot may be that of a server which has lost one.
-    this.#isExact ||=
-      digest?.version === digestVersion &&
-      Number(digest.value) === tree.digest &&
-      [...tree.entries()].every(([, { acl }]) => acl.length > 0);
+    return [...tree.entries()].every(([, { acl }]) => acl.length > 0);
+  }
+
+  #checkTransaction(transaction: Transaction, exchange: Exchange | undefined): void {
+    // The checker tracks sessions, so it must also see the transactions that are skipped.
+    const fit = this.#transactions.evaluate(transaction, exchange);
+    if (!this.#isExact) return this.#skip("transactions", purged);
+    if (fit === "undecided")
+      return this.#skip(
+        "transactions",
+        "the leader may not have applied a change of an ACL, a quota or a session yet",
+      );
+    if (fit === undefined) return;
+    this.checked.transactions++;
+    if (fit === "right") return;
+
+    const { header, body } = transaction;
+    const cause = exchange === undefined ? body.type : referTo(exchange);
+    this.mismatches.push({
+      topic: "transactions",
+      key: header.zxid,
+      ...completeReport("logged", { cause, zxid: header.zxid }, fit),
+      at: exchange?.completion,
+      with: [exchange?.invocation],
+      blame: unknownBlame,
+      path: pathOf(exchange?.request ?? body),
+      zxid: header.zxid,
+    });
   }
 
   #checkExchange(exchange: Exchange): void {
@@ -170,13 +185,14 @@ class LogReplay implements LogReplayResult {
     connectionState.identities = exchange.identities;
     const isResultUnknown = this.#applied?.exchange === exchange && this.#applied.result === undefined;
     if (this.#isExact && !isResultUnknown) {
-      const quirk = this.#findImitatedDefect(exchange);
-      const deviation = this.#findDeviation(exchange) ?? quirk;
+      // This must come first, because `#findDeviation` lets the model execute the request.
+      const imitatedDefect = this.#findImitatedDefect(exchange);
+      const deviation = this.#findDeviation(exchange) ?? imitatedDefect;
       if (deviation !== undefined)
         this.mismatches.push({
           topic: "responses",
           key: completion.index,
-          ...completed("answered", referTo(exchange), deviation),
+          ...completeReport("answered", referTo(exchange), deviation),
           at: completion,
           with: [invocation],
           path: pathOf(exchange.request),
@@ -200,19 +216,14 @@ class LogReplay implements LogReplayResult {
   #findImitatedDefect({ request, completion, connectionState }: Exchange): WrongResponse | undefined {
     const { eventsNeedRead, watchModesCoexist } = this.#traits.features;
     if (completion.type !== "ok") return undefined;
-    if (
-      request.op === "exists" &&
-      !eventsNeedRead &&
-      this.#server.respond({ op: "getData", path: request.path }, connectionState).error === "NoAuth"
-    )
-      return { kind: "exists-without-permission", details: {} };
-    if (
-      request.op === "removeWatches" &&
-      request.kind !== "any" &&
-      !watchModesCoexist &&
-      this.#server.hasPersistentWatch(request.path, connectionState)
-    )
-      return { kind: "half-removed-watch", details: { removed: request.kind } };
+    if (request.op === "exists" && !eventsNeedRead) {
+      const { error } = this.#server.respond({ op: "getData", path: request.path }, connectionState);
+      if (error === "NoAuth") return { kind: "exists-without-permission", details: {} };
+    }
+    if (request.op === "removeWatches" && request.kind !== "any" && !watchModesCoexist) {
+      const isPersistent = this.#server.hasPersistentWatch(request.path, connectionState);
+      if (isPersistent) return { kind: "half-removed-watch", details: { removed: request.kind } };
+    }
     return undefined;
   }
 
@@ -239,7 +250,8 @@ class LogReplay implements LogReplayResult {
     if (counterOf(zxid) > 0 && zxid !== this.#server.tree.lastProcessedZxid)
       return { kind: "uncommitted-zxid", details: {} };
     if (completion.f === "ping") return undefined;
-    if (/^(check|remove)Watches$/.test(request.op) && !connectionState.isComplete) return undefined;
+    const dependsOnWatches = request.op === "checkWatches" || request.op === "removeWatches";
+    if (dependsOnWatches && !connectionState.isComplete) return undefined;
 
     const logged = this.#applied?.exchange === exchange ? this.#applied.result : undefined;
     const expected = isWrite(request) ? logged : this.#server.respond(request, connectionState);
@@ -271,14 +283,12 @@ class LogReplay implements LogReplayResult {
     }
     const wrong = findDifference(expectedResult, withoutAddresses(found));
     if (wrong === undefined || request.op !== "multi") return deviation(wrong);
-    return (
-      deviation(findDifference(withStatsOf(expectedResult, found), found)) ?? {
-        kind: "multi-without-stat",
-        details: { difference: wrong },
-      }
-    );
+    // A multi that only lacks the Stats of its creates gets a kind of its own.
+    const apartFromStats = findDifference(withStatsOf(expectedResult, found), found);
+    return deviation(apartFromStats) ?? { kind: "multi-without-stat", details: { difference: wrong } };
   }
 
+  /** Checks a read of a quota's counters, whose data begin like "count=3,bytes=17". */
   #differenceOfCounters({ request, completion }: Exchange): ValueDifference | undefined {
     const isCounted =
       request.op === "getData" && completion.type === "ok" && this.#traits.quotas !== "ignored";
@@ -314,12 +324,7 @@ class LogReplay implements LogReplayResult {
     const difference = differenceOfEvents(expectedEvents, events);
     if (difference === undefined) return;
 
-    const isAboutDeletions =
-      this.#traits.optimizedWatches &&
-      differenceOfEvents(
-        expectedEvents.filter(({ event }) => event.type !== "NodeDeleted"),
-        events.filter(({ f }) => f !== "NodeDeleted"),
-      ) === undefined;
+    const isAboutDeletions = this.#traits.optimizedWatches && differOnlyInDeletions(expectedEvents, events);
     const { missed, sent } = difference;
     const kind = missed === undefined ? "unexpected-watch-event" : "missed-watch-event";
     this.mismatches.push({
@@ -344,28 +349,7 @@ class LogReplay implements LogReplayResult {
   }
 }
 
-/** What a server did instead of sending the due events. Those of one transaction may come in any order. */
-function differenceOfEvents(
-  expectedEvents: ConnectionState["expectedEvents"],
-  events: readonly Event[],
-):
-  | { readonly missed?: WatchEvent; readonly sent: (WatchEvent & { readonly event: Event }) | undefined }
-  | undefined {
-  const unmatched = events.map((event) => ({ ...parseWatchEvent(event)!, event }));
-  for (const group of groupBy(expectedEvents, ({ cause }) => String(cause)).values()) {
-    const sent = unmatched.splice(0, group.length);
-    for (const { event } of group) {
-      const at = sent.findIndex(
-        ({ type, path, zxid }) => type === event.type && path === event.path && zxid === event.zxid,
-      );
-      if (at === -1) return { missed: event, sent: sent[0] };
-      sent.splice(at, 1);
-    }
-  }
-  const [surplus] = unmatched;
-  return surplus && { sent: surplus };
-}
-
+/** The history does not have the clients' addresses, so only the digest identities of whoAmI are compared. */
 function withoutAddresses(result: object): object {
   const { identities } = result as ZnodeResult;
   return identities === undefined

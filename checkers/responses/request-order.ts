@@ -30,7 +30,8 @@ export function checkRequestOrder(
     "The log has the writes of each session in the order in which it sent them.",
   );
   const requestOf = writesByHeader(exchanges);
-  const newest = new Map<string, { readonly exchange: Exchange; readonly zxid: Zxid }>();
+  // By session: of its logged writes so far, the one that it sent last.
+  const newest = new Map<string, Exchange>();
   const late: LateWrite[] = [];
   const endOfSession = new Map<string, Zxid>();
   for (const { header, body } of records.map(({ transaction }) => transaction)) {
@@ -40,9 +41,9 @@ export function checkRequestOrder(
     if (exchange === undefined || refusalIn(body) !== undefined || body.type === "closeSession") continue;
     const before = newest.get(header.session);
     if (before !== undefined) guarantee.checked();
-    if (before !== undefined && before.exchange.invocation.index >= exchange.invocation.index)
-      late.push({ exchange, zxid: header.zxid, after: before.exchange });
-    else newest.set(header.session, { exchange, zxid: header.zxid });
+    if (before !== undefined && before.invocation.index >= exchange.invocation.index)
+      late.push({ exchange, zxid: header.zxid, after: before });
+    else newest.set(header.session, exchange);
   }
 
   for (const write of late) {
@@ -107,12 +108,8 @@ function hasReturned(
   for (let at = completion.index; at < events.length; at++) {
     const event = events[at]!;
     if (event.session !== connectionState.session) continue;
-    if (
-      event.process === sessionsProcess &&
-      event.f.startsWith("connect") &&
-      event.server === completion.server
-    )
-      return true;
+    const isConnect = event.process === sessionsProcess && event.f.startsWith("connect");
+    if (isConnect && event.server === completion.server) return true;
     // The session has been served elsewhere since that transaction.
     if ((event.zxid ?? 0) >= zxid) return false;
   }

@@ -92,15 +92,13 @@ export class TransactionChecker {
     const error = refusal?.error;
     if (foreign !== undefined && circumstantialErrors.has(error)) return "undecided";
 
+    // A server must make a local session global before it creates an ephemeral znode.
     const isStillLocal =
       this.#traits.localSessions &&
       this.#opened?.has(header.session) === false &&
       isResponse(exchange.completion);
-    if (
-      isStillLocal &&
-      createsEphemeral(request) &&
-      (error === "SessionExpired" || error === "UnknownSession")
-    )
+    const isSessionRejected = error === "SessionExpired" || error === "UnknownSession";
+    if (isStillLocal && createsEphemeral(request) && isSessionRejected)
       return { details: { error }, kind: "session-not-upgraded" };
     if (request.op === "reconfig" || request.op === "closeSession" || sessionErrors.has(error))
       return undefined;
@@ -142,6 +140,7 @@ export class TransactionChecker {
     return { kind: "wrong-transaction", details: { difference } };
   }
 
+  /** The result, if a hard quota decides it. Undefined if the transaction must be compared with the model. */
   #checkQuota(
     parts: readonly (SubRequest | { readonly op: "setACL" })[],
     refusal: RefusedPart | undefined,

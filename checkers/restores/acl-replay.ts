@@ -37,16 +37,32 @@ export class AclReplay {
   }
 
   #apply(change: LoggedChange): void {
-    const { type, path, zxid } = change;
+    const { path, zxid } = change;
     const id = this.#idByPath.get(path);
     const parent = parentPath(path);
-    if (type !== "create" && id === undefined) return;
-    if ((type === "create" || type === "delete") && !this.#idByPath.has(parent)) return;
-    if (type === "delete" || type === "setData") this.#lookUp(path, zxid);
-    if ((type === "delete" || type === "setACL") && this.#counts.has(id!)) this.#count(id!, -1);
-    if (type === "delete" || type === "create") this.#lookUp(parent, zxid);
-    if (type === "delete") this.#idByPath.delete(path);
-    if ("acl" in change) this.#idByPath.set(path, this.#acquire(change.acl));
+    const hasParent = this.#idByPath.has(parent);
+    // A replay ignores a change whose znode or parent is missing.
+    switch (change.type) {
+      case "create":
+        if (!hasParent) return;
+        this.#lookUp(parent, zxid);
+        this.#idByPath.set(path, this.#acquire(change.acl));
+        return;
+      case "delete":
+        if (id === undefined || !hasParent) return;
+        this.#lookUp(path, zxid);
+        this.#count(id, -1);
+        this.#lookUp(parent, zxid);
+        this.#idByPath.delete(path);
+        return;
+      case "setACL":
+        if (id === undefined) return;
+        this.#count(id, -1);
+        this.#idByPath.set(path, this.#acquire(change.acl));
+        return;
+      case "setData":
+        if (id !== undefined) this.#lookUp(path, zxid);
+    }
   }
 
   #lacksAcl(path: string): boolean {
@@ -69,6 +85,7 @@ export class AclReplay {
     return id;
   }
 
+  /** Changes a reference count. An id without references leaves the table, or stays out of it. */
   #count(id: number, change: number): void {
     const count = (this.#counts.get(id) ?? 0) + change;
     if (count > 0) this.#counts.set(id, count);

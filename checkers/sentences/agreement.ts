@@ -11,6 +11,7 @@ import {
   zxidRange,
 } from "./words.ts";
 
+/** Transactions that `server` lacks, and that `loggers` have logged. */
 type MissingRange = {
   server: string;
   range: Pair<Zxid>;

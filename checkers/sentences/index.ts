@@ -4,10 +4,16 @@ export { type NamedOverlap, type OwedResponse, type OwnedZnode } from "./coordin
 export { describeBriefly, describeFinding, storedFinding } from "./describe.ts";
 export { type ChangeReference } from "./facts.ts";
 export { type Divergence, type ResponsePart, type StatMisfit } from "./reads.ts";
-export { describeDoubt, describeExample, hindered, type Doubt, type RangeExample } from "./remarks.ts";
+export {
+  describeDoubt,
+  describeExample,
+  doubtFromHindrance,
+  type Doubt,
+  type RangeExample,
+} from "./remarks.ts";
 export {
   asKind,
-  completed,
+  completeReport,
   type DetailsOf,
   type KindWith,
   type ReportWithout,

@@ -49,7 +49,7 @@ const doubts: { readonly [doubt in PlainDoubt]: string } = {
 };
 
 /** The doubt that follows from what has hindered a run, if anything has. */
-export function hindered(hindrance: string | undefined): Doubt | undefined {
+export function doubtFromHindrance(hindrance: string | undefined): Doubt | undefined {
   return hindrance === undefined ? undefined : { hindrance };
 }
 

@@ -39,15 +39,22 @@ export type KindWith<Details> = {
   [kind in FindingKind]: [Details, AllDetails[kind]] extends [AllDetails[kind], Details] ? kind : never;
 }[FindingKind];
 
+// In the next three types, `Later` names a detail that is left out. `Names extends ...` makes each type a
+// union with one member for each name.
+
+/** A report whose kind selects its sentence: `{ kind: "herd", details: { path, sessions } }`. */
 type ByKind<Names extends Name, Later extends string> = Names extends FindingKind
   ? {
       readonly kind: KindWith<AllDetails[Names]>;
       readonly details: Omit<DetailsOf<Names>, Later> & { readonly case?: never };
     }
   : never;
+
+/** Details that select their sentence themselves: `{ case: "gives-unknown", zxid, ... }`. */
 type ByCase<Names extends Name, Later extends string> = Names extends Name
   ? Omit<DetailsOf<Names>, Later> & { readonly case: Names }
   : never;
+
 type Reports<Names extends Name, Later extends string> =
   | ByKind<Names, Later>
   | { readonly kind: FindingKind; readonly details: ByCase<Names, Later> };
@@ -55,6 +62,7 @@ type Reports<Names extends Name, Later extends string> =
 /** What a rule reports: a kind with its details. `details.case` can choose another sentence. */
 export type RuleReport = Reports<FindingKind | Name, never>;
 
+/** The kinds and cases whose details have this field. */
 type Having<Field extends string> = {
   [name in Name]: Field extends keyof AllDetails[name] ? name : never;
 }[Name];
@@ -62,14 +70,14 @@ type Having<Field extends string> = {
 /** A report that lacks one detail, because only the rule's caller knows it. */
 export type ReportWithout<Field extends string> = Reports<Having<Field>, Field>;
 
-/** Adds the detail that a report lacks. */
-export function completed<Field extends string, Kind extends FindingKind>(
+/** Adds the detail that a report lacks: `completeReport("sender", sender, report)`. */
+export function completeReport<Field extends string, Kind extends FindingKind>(
   field: Field,
   value: Extract<AllDetails[Name], Record<Field, unknown>>[Field],
   report: NoInfer<ReportWithout<Field>> & { readonly kind: Kind; readonly details: object },
 ): RuleReport & { readonly kind: Kind };
 // With the exact types in the body, the compiler would take 18 s to compare every pair of reports.
-export function completed(field: string, value: unknown, report: unknown): unknown {
+export function completeReport(field: string, value: unknown, report: unknown): unknown {
   const { kind, details } = report as Pick<Finding, "kind" | "details">;
   return { kind, details: { [field]: value, ...details } };
 }

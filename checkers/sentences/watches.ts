@@ -43,17 +43,17 @@ export const watchSentences: Sentences<WatchDetails> = {
   "missed-change-on-reconnect": ({ setBy, list, path, since }) =>
     `${nameOf(setBy)} set the ${list === "children" ? "children" : "data"} watch on ${path} again, ` +
     `but got no event for the change since zxid ${formatZxid(since)}`,
-  "unexpected-watch-event": wasTold(
+  "unexpected-watch-event": describeWrongEvent(
     "for which it had no watch: it was never set, had already fired, or had to fire for an earlier change",
   ),
-  "watch-event-without-change": wasTold("but that transaction made no such change"),
-  "repeated-watch-event": wasTold("which duplicates an earlier event"),
-  "watch-event-without-zxid": wasTold(
+  "watch-event-without-change": describeWrongEvent("but that transaction made no such change"),
+  "repeated-watch-event": describeWrongEvent("which duplicates an earlier event"),
+  "watch-event-without-zxid": describeWrongEvent(
     "although its server sends zxids, and no setWatches explains the event",
   ),
 };
 
-function wasTold(why: string): (details: WrongNotice) => string {
+function describeWrongEvent(why: string): (details: WrongNotice) => string {
   return ({ session, event }) => `session ${session} got the watch event ${nameOfEvent(event)}, ${why}`;
 }
 

@@ -89,17 +89,8 @@ export const writeSentences: Sentences<WriteDetails> = {
   "lost-write": describeLosses,
   "missing-write": describeLosses,
   "lost-observed-write": describeLosses,
-  "not-linearizable": ({ earliest, others, states }) => {
-    const shown = others.slice(-shownMax).map(nameOfCall);
-    const more = others.length > shownMax ? ` and ${String(others.length - shownMax)} more` : "";
-    const beside =
-      others.length === 0 ? "whatever else happened" : `together with ${shown.join("; ")}${more}`;
-    const from =
-      states.length === 0
-        ? ""
-        : `, starting from ${states.slice(0, shownMax).join(" or ")}${states.length > shownMax ? " or others" : ""}`;
-    return `${nameOfCall(earliest)} can't be explained ${beside}${from}`;
-  },
+  "not-linearizable": ({ earliest, others, states }) =>
+    `${nameOfCall(earliest)} can't be explained ${describeOtherCalls(others)}${describeStartStates(states)}`,
   "write-behind-read": ({ read, write }) =>
     `${nameOf(read)} was answered at zxid ${formatZxid(read.zxid)} before ${nameOf(write)} began, ` +
     `which got zxid ${formatZxid(write.zxid)}`,
@@ -116,7 +107,10 @@ function lateWrite({ write, zxid, after }: LateWrite): string {
 /** The number of lost writes in the sentence. The evidence lists more of them. */
 const namedMax = 3;
 
-/** One loss in full, and the names of those like it. `partly` counts further ones on only some servers. */
+/**
+ * One loss in full, and the names of those like it. `partly` counts further ones on only some servers.
+ * "1 acknowledged write was lost: create /a, acknowledged by s1 at 1.2 s, missing everywhere from 3.4 s on".
+ */
 export function describeLosses(
   first: WriteLoss,
   others: readonly WriteLoss[] = [],
@@ -128,11 +122,13 @@ export function describeLosses(
   const [were, are] = all.length === 1 ? ["was", "is"] : ["were", "are"];
   const where = missingOn === "all" ? "everywhere" : `on ${missingOn.join(" and ") || "a server"}`;
   const fate = missingOn === "all" ? `${were} lost` : `${isHealed ? were : are} missing ${where}`;
+
   const time = (ns: number): string => `${(ns / 1e9).toFixed(ns < 1e9 ? 3 : 1)} s`;
   const known = first.isAcknowledged
     ? `acknowledged${server === "" ? "" : ` by ${server}`} at ${time(first.knownNs)}`
     : `sent at ${time(first.sentNs)} and seen at ${time(first.knownNs)}`;
   const when = isHealed ? `at ${time(first.missingNs)}` : `from ${time(first.missingNs)} on`;
+
   const names = others.map((each) => describeWrite(each.write));
   const rest = others.length === 0 ? "" : `; also ${firstOf(names, namedMax)}`;
   const elsewhere =
@@ -150,6 +146,18 @@ export function describeWrite({ kind, path, data }: WriteLoss["write"]): string 
 }
 
 const shownMax = 8;
+
+function describeOtherCalls(calls: readonly NamedCall[]): string {
+  if (calls.length === 0) return "whatever else happened";
+  const more = calls.length > shownMax ? ` and ${calls.length - shownMax} more` : "";
+  return `together with ${calls.slice(-shownMax).map(nameOfCall).join("; ")}${more}`;
+}
+
+function describeStartStates(states: readonly string[]): string {
+  if (states.length === 0) return "";
+  const more = states.length > shownMax ? " or others" : "";
+  return `, starting from ${states.slice(0, shownMax).join(" or ")}${more}`;
+}
 
 function nameOfCall({ call, process, invocation, completion }: NamedCall): string {
   const words =

@@ -2,7 +2,7 @@ import { type Severity, type Zxid, epochOf } from "../../model/index.ts";
 import { firstAtLeast } from "../ascending.ts";
 import type { RangeExample, DetailsOf } from "../sentences/index.ts";
 import { type LoggedEnsemble, type ZxidHolders, loggedAnywhere } from "./ensemble.ts";
-import { recordLocation, type DiskFinding, referToRecord } from "./findings.ts";
+import { recordLocation, type DiskFinding, type LoggedRecord, referToRecord } from "./findings.ts";
 import { TransactionRanges } from "./ranges.ts";
 import { classifyAbsence, reachedZxid, type ServerLog } from "./server-log.ts";
 import { counterGaps } from "./single-server.ts";
@@ -45,27 +45,36 @@ function checkSameTransaction(
     return [];
   const logged = entries.map((entry, index) => ({ entry, server: holders[index] as ServerLog }));
   const retaining = logged.filter(({ server }) => isRetained(server, zxid, ensemble));
-  const differing = (among: typeof logged): typeof logged => {
-    const other = among.find(({ entry }) => entry.record.content !== among[0]?.entry.record.content);
-    return other === undefined ? [] : [among[0] as typeof other, other];
-  };
-  const legal = differing(retaining).length === 0;
-  const [one, other] = differing(legal ? logged : retaining);
-  if (one === undefined || other === undefined) return [];
+  // A conflict is legal if it needs a record that its server has not kept.
+  const retainedConflict = findConflict(retaining);
+  const isReplaced = retainedConflict === undefined;
+  const [one, other] = retainedConflict ?? findConflict(logged)!;
   return [
     {
       kind: "conflicting-transactions",
-      severity: legal ? "warning" : "violation",
+      severity: isReplaced ? "warning" : "violation",
       ...recordLocation(other.server.name, other.entry),
       otherServer: one.server.name,
       details: {
         servers: [one.server.name, other.server.name],
         one: referToRecord(one.entry),
         other: referToRecord(other.entry),
-        isReplaced: legal,
+        isReplaced,
       },
     },
   ];
+}
+
+interface ServerRecord {
+  readonly server: ServerLog;
+  readonly entry: LoggedRecord;
+}
+
+/** The first record, and the first one with another content. */
+function findConflict([first, ...others]: readonly ServerRecord[]): [ServerRecord, ServerRecord] | undefined {
+  if (first === undefined) return undefined;
+  const other = others.find(({ entry }) => entry.record.content !== first.entry.record.content);
+  return other && [first, other];
 }
 
 type MissingReason = DetailsOf<"hole-in-log">["why"];
@@ -116,6 +125,7 @@ function checkMissingOrKept(
   const skipping = lost.filter(hasLater);
   if (skipping.length > 0) return skipping.forEach((server) => reportMissing(server, "skipped"));
 
+  // Some servers entered a later epoch with it, and some without. Who is wrong depends on the quorum.
   const keepers = retaining.filter((server) => epochOf(server.last) > epochOf(zxid));
   if (keepers.length === 0 || lost.length === 0) return;
   // Servers that have the transaction only in a snapshot may complete a quorum.

@@ -7,7 +7,8 @@ import { analyzeHistory } from "./joined.ts";
 import { indexServerLog, type ServerLog } from "./server-log.ts";
 import { checkEpochFiles, checkZxidOrder, checkReadability } from "./single-server.ts";
 import { checkSkimmedLogs, countOfRecords } from "./skimmed.ts";
-import { compareTrees, type RebuiltTree } from "./trees.ts";
+import type { RebuiltTree } from "./rebuilt-tree.ts";
+import { compareTrees } from "./trees.ts";
 
 export interface TransactionLogOptions {
   /** The clients' history of the same run, in znode form; adds the checks that join it with the logs. */
@@ -103,7 +104,7 @@ function readabilityVerdict(
   const files = servers.reduce((sum, { disk }) => sum + disk.logs.length + disk.snapshots.length, 0);
   const unread = findings.filter(({ kind }) => kind === "unread-log").length;
   const readable = buildVerdict("logs-readable", findings, {
-    held: `${records} records of ${serverCount} were read to the ends of their logs`,
+    detailIfHolds: `${records} records of ${serverCount} were read to the ends of their logs`,
     coverage: { examined: files - unread, skipped: unread },
     counts: { records, files },
   });
@@ -122,13 +123,13 @@ function orderVerdicts(
   );
   return [
     buildVerdict("epochs", findings, {
-      held: `no epoch file of ${withEpochs.length} servers contradicts the logs`,
+      detailIfHolds: `no epoch file of ${withEpochs.length} servers contradicts the logs`,
       coverage: { examined: withEpochs.length, skipped: servers.length - withEpochs.length },
       counts: { servers: withEpochs.length },
       isVacuous: withEpochs.length === 0,
     }),
     buildVerdict("zxid-order", findings, {
-      held: `zxids increase within every log of ${serverCount}`,
+      detailIfHolds: `zxids increase within every log of ${serverCount}`,
       coverage: { examined: records, skipped: 0 },
       counts: { records },
       isVacuous: records < 2,
@@ -143,13 +144,13 @@ function agreementVerdicts(totals: Totals, findings: readonly DiskFinding[]): Ve
   const caveat = isSkimmed ? "; of the older logs, only the headers of the transactions were compared" : "";
   return [
     buildVerdict("same-transaction", findings, {
-      held: `${shared} zxids that several servers logged name equal transactions${caveat}`,
+      detailIfHolds: `${shared} zxids that several servers logged name equal transactions${caveat}`,
       coverage,
       counts: { transactions, shared },
       isVacuous: isAlone,
     }),
     buildVerdict("prefixes-agree", findings, {
-      held: `the logs of ${serverCount} agree up to what they share`,
+      detailIfHolds: `the logs of ${serverCount} agree up to what they share`,
       coverage,
       counts: { transactions, shared },
       isVacuous: isAlone,
@@ -164,7 +165,7 @@ function nothingMissingVerdict(
 ): Verdict {
   const { servers, voters, quorum, logged, transactions, withLogs, isAlone } = totals;
   const missing = buildVerdict("nothing-missing", findings, {
-    held: `no server lacks one of ${transactions} transactions that a quorum (${quorum} of ${voters.size}) logged`,
+    detailIfHolds: `no server lacks one of ${transactions} transactions that a quorum (${quorum} of ${voters.size}) logged`,
     coverage: { examined: transactions, skipped: 0 },
     counts: { transactions, missing: countViolations(findings, "nothing-missing") },
   });
@@ -179,7 +180,7 @@ function nothingMissingVerdict(
 
 function nothingKeptVerdict({ transactions, isAlone }: Totals, findings: readonly DiskFinding[]): Verdict {
   return buildVerdict("nothing-kept", findings, {
-    held: `no server keeps one of ${transactions} transactions that a later epoch skipped`,
+    detailIfHolds: `no server keeps one of ${transactions} transactions that a later epoch skipped`,
     coverage: isAlone ? { examined: 0, skipped: transactions } : { examined: transactions, skipped: 0 },
     counts: { transactions },
     isVacuous: isAlone,
@@ -194,7 +195,7 @@ function digestsVerdict(
   const replayed = trees.reduce((sum, { compared }) => sum + compared, 0);
   const rebuilt = trees.filter(({ tree }) => tree !== undefined).length;
   return buildVerdict("digests", findings, {
-    held: `the logs and snapshots of ${rebuilt} servers build the same znodes, as do ${replayed} digests that leaders logged`,
+    detailIfHolds: `the logs and snapshots of ${rebuilt} servers build the same znodes, as do ${replayed} digests that leaders logged`,
     coverage: { examined: rebuilt, skipped: servers.length - rebuilt },
     counts: { trees: rebuilt, replayed },
     isVacuous: rebuilt < 2 && replayed === 0,

@@ -61,6 +61,7 @@ function endOfPreviousEpoch(first: Zxid, servers: readonly ServerLog[]): Zxid | 
       const logged = zxids[firstAtLeast(zxids, first) - 1] ?? 0;
       return { logged, received: snapshots.findLast(({ zxid }) => logged < zxid && zxid < first)?.zxid };
     });
+  // The best witness logged both epochs without a snapshot in between. Next is a snapshot of a transaction.
   return (
     witnesses.find(({ received }) => received === undefined)?.logged ??
     witnesses.find(({ received = 0 }) => counterOf(received) > 0)?.received ??

@@ -122,7 +122,7 @@ const shownMax = 4;
 /** What one check has compared. */
 export interface CheckSummary {
   /** The sentence for the case that nothing is wrong. */
-  readonly held: string;
+  readonly detailIfHolds: string;
   readonly coverage: CheckCoverage;
   readonly counts: { readonly [name: string]: number };
   readonly isVacuous?: boolean;
@@ -130,7 +130,7 @@ export interface CheckSummary {
 
 /** Builds one check's verdict from the findings of all checks. */
 export function buildVerdict(name: LogCheck, all: readonly DiskFinding[], compared: CheckSummary): Verdict {
-  const { held, coverage, counts, isVacuous = false } = compared;
+  const { detailIfHolds, coverage, counts, isVacuous = false } = compared;
   const findings = all.filter(({ kind }) => checkOfKind[kind] === name);
   const withSeverity = (severity: Severity): readonly DiskFinding[] =>
     findings.filter((finding) => finding.severity === severity);
@@ -138,7 +138,7 @@ export function buildVerdict(name: LogCheck, all: readonly DiskFinding[], compar
   const outcome = outcomeOfSeverity[worst];
   const warnings = withSeverity("warning");
   const found = outcome === "holds" ? [] : withSeverity(worst);
-  const summary = outcome === "holds" ? held : describeFindings(found, shownMax);
+  const summary = outcome === "holds" ? detailIfHolds : describeFindings(found, shownMax);
   const example = describeExample(found[0]?.details ?? {});
   const warned = warnings.length === 0 ? "" : `; warning: ${describeFindings(warnings, 1)}`;
   return {

@@ -4,7 +4,6 @@ import {
   fieldsOf,
   isSynced,
   type Json,
-  type JsonObject,
   type LoggedTransaction,
   type Operation,
   pairOperations,
@@ -18,7 +17,7 @@ import type { Verdict } from "../verdict.ts";
 import type { LoggedEnsemble } from "./ensemble.ts";
 import { type CheckSummary, type LogCheck, logChecks, type LoggedRecord, referToRecord } from "./findings.ts";
 import { classifyAbsence, reachedZxid, type ServerLog } from "./server-log.ts";
-import type { RebuiltTree } from "./trees.ts";
+import type { RebuiltTree } from "./rebuilt-tree.ts";
 import { findMissingEffects } from "./written-effects.ts";
 import { names } from "../names-of.ts";
 
@@ -87,6 +86,7 @@ function requestIndex(servers: readonly ServerLog[]): ReadonlyMap<string, Logged
   return index;
 }
 
+/** Finds the record of a write: by its zxid if it was acknowledged, and otherwise by its session and xid. */
 function join(
   operation: Operation,
   servers: readonly ServerLog[],
@@ -139,16 +139,12 @@ function matchesRequest(operation: Operation, record: LoggedTransaction): boolea
   const { body } = record.transaction;
   if (body.type === "error") return true;
   if (bodyTypes[operation.f]?.includes(body.type) !== true) return false;
-  const value = operation.invocation.value as JsonObject | null;
-  const path = value?.["path"];
+  const { path, mode, data } = fieldsOf(operation.invocation.value);
   if (typeof path !== "string" || !("path" in body) || operation.f === "reconfig") return true;
-  const mode = value?.["mode"];
-  const samePath =
-    typeof mode === "string" && mode.includes("sequential") ? body.path.startsWith(path) : body.path === path;
-  const data = value?.["data"];
-  return (
-    samePath && (data === undefined || !("data" in body) || record.binary === true || body.data === data)
-  );
+  const isSequential = typeof mode === "string" && mode.includes("sequential");
+  const isSamePath = isSequential ? body.path.startsWith(path) : body.path === path;
+  const canCompareData = data !== undefined && "data" in body && record.binary !== true;
+  return isSamePath && (!canCompareData || body.data === data);
 }
 
 /** Readable in the log, or covered by a snapshot. */
@@ -179,7 +175,7 @@ function checkAcknowledged(
   }
 
   const total = counts.acknowledged;
-  const held =
+  const detailIfHolds =
     `${total - counts.withoutZxid} of ${total} acknowledged writes are on a quorum (${quorum} of ${voters.size})` +
     (counts.inSnapshotsOnly > 0 ? `, ${counts.inSnapshotsOnly} of them in snapshots only` : "");
   const coverage = { examined: total - counts.withoutZxid, skipped: counts.withoutZxid };
@@ -187,7 +183,7 @@ function checkAcknowledged(
     const detail = `${counts.withoutZxid} of ${total} acknowledged writes have neither a zxid nor a session and xid to find them by`;
     return { name: "acknowledged-on-disk", verdict: "unknown", detail, coverage, counts };
   }
-  return writesVerdict("acknowledged-on-disk", broken, { held, coverage, counts });
+  return writesVerdict("acknowledged-on-disk", broken, { detailIfHolds, coverage, counts });
 }
 
 /** The first rule that an acknowledged write breaks on the disks, if any. */
@@ -255,9 +251,9 @@ function checkFailed(joined: readonly JoinedWrite[]): Verdict {
     };
     broken.push({ kind: "failed-write-logged", zxid: entry.zxid, operation, details });
   }
-  const held = `none of ${counts.failed} writes that a server refused has an effect in a log`;
+  const detailIfHolds = `none of ${counts.failed} writes that a server refused has an effect in a log`;
   return writesVerdict("failed-writes", broken, {
-    held,
+    detailIfHolds,
     coverage: { examined: counts.failed, skipped: 0 },
     counts,
   });
@@ -284,12 +280,12 @@ function resolveUnanswered(joined: readonly JoinedWrite[], servers: readonly Ser
     else became = refusalIn(entry.record.transaction.body) === undefined ? "happened" : "refused";
     counts[became] += 1;
     if (resolutions.length >= resolvedMax) continue;
-    const zxid = entry === undefined ? {} : { zxid: hexZxid(entry.zxid) };
-    const holders =
-      entry === undefined
-        ? {}
-        : { servers: servers.filter(({ byZxid }) => byZxid.has(entry.zxid)).map(({ name }) => name) };
-    resolutions.push({ event: operation.invocation.index, f: operation.f, became, ...zxid, ...holders });
+    const resolution = { event: operation.invocation.index, f: operation.f, became };
+    if (entry === undefined) resolutions.push(resolution);
+    else {
+      const holders = servers.filter(({ byZxid }) => byZxid.has(entry.zxid));
+      resolutions.push({ ...resolution, zxid: hexZxid(entry.zxid), servers: names(holders) });
+    }
   }
 
   const detail =
@@ -318,13 +314,13 @@ function startsLate(server: ServerLog): boolean {
 function writesVerdict(
   name: LogCheck,
   broken: readonly WriteViolation[],
-  { held, coverage, counts }: CheckSummary,
+  { detailIfHolds, coverage, counts }: CheckSummary,
 ): Verdict {
   const [first] = broken;
   const common = { name, meaning: logChecks[name], findings: broken.map(asFinding), coverage };
   const vacuous = coverage.examined === 0;
   if (first === undefined)
-    return { ...common, verdict: "holds", detail: held, ...(vacuous ? { vacuous } : {}), counts };
+    return { ...common, verdict: "holds", detail: detailIfHolds, ...(vacuous ? { vacuous } : {}), counts };
   const more = broken.length > 1 ? ` (and ${broken.length - 1} more)` : "";
   const { invocation, completion } = first.operation;
   const earliest = completion ?? invocation;

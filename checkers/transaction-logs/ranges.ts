@@ -1,5 +1,5 @@
 import type { Zxid } from "../../model/index.ts";
-import { type RangeExample, type ReportWithout, completed, withRemarks } from "../sentences/index.ts";
+import { type RangeExample, type ReportWithout, completeReport, withRemarks } from "../sentences/index.ts";
 import { type DiskFinding, type LoggedRecord, referToRecord } from "./findings.ts";
 
 /** Something that is wrong with one transaction on one server. */
@@ -58,7 +58,7 @@ export class TransactionRanges {
   findings(): DiskFinding[] {
     return this.#ranges.map(({ first, to, count }): DiskFinding => {
       const { report, example, behindEnd, ...fields } = first;
-      const found = { ...fields, ...completed("range", [first.zxid, to], report), to, count };
+      const found = { ...fields, ...completeReport("range", [first.zxid, to], report), to, count };
       if (example === undefined) return found;
       return {
         ...withRemarks(found, { example: { record: referToRecord(example), count, behindEnd } }),

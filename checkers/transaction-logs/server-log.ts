@@ -83,11 +83,12 @@ const keptSnapshotsMin = 3;
 function purgedUpTo(disk: ServerDisk, snapshots: readonly SnapshotFile[]): Zxid {
   const [oldest] = snapshots;
   const firstLogged = disk.logs[0]?.firstZxid ?? 0;
+  // A purge deletes the snapshots before the oldest remaining one.
+  const mayBePurged = oldest !== undefined && snapshots.length >= keptSnapshotsMin;
+  if (mayBePurged) return oldest.zxid;
   // Servers up to 3.4 write no snapshot before their first transaction.
-  if (oldest === undefined || oldest.zxid >= firstLogged) {
-    return snapshots.length < keptSnapshotsMin ? firstLogged : Math.max(firstLogged, oldest?.zxid ?? 0);
-  }
-  return snapshots.length < keptSnapshotsMin ? 0 : oldest.zxid;
+  const beginsWithSnapshot = oldest !== undefined && oldest.zxid < firstLogged;
+  return beginsWithSnapshot ? 0 : firstLogged;
 }
 
 /** The newest snapshot; undefined if there is none. */
@@ -120,9 +121,14 @@ export function classifyAbsence(server: ServerLog, zxid: Zxid): AbsenceFromLog {
   if (next <= server.purgedTo) return "legal";
   if (server.snapshots.some((snapshot) => zxid <= snapshot.zxid && snapshot.zxid < next)) return "legal";
   if (mayBeUnread(server, zxid)) return "unknown";
-  const previous = server.zxids[firstAtLeast(server.zxids, zxid) - 1] ?? 0;
+  const previous = lastLoggedBefore(server, zxid);
   const isShort = epochOf(previous) === epochOf(next) && next - previous <= sentByDiffMax;
   return server.hasDataFolder || isShort ? "lost" : "unknown";
+}
+
+/** 0 if the server has logged nothing before that zxid. */
+function lastLoggedBefore({ zxids }: ServerLog, zxid: Zxid): Zxid {
+  return zxids[firstAtLeast(zxids, zxid) - 1] ?? 0;
 }
 
 /**
@@ -148,10 +154,10 @@ export function replacedTo(server: ServerLog): Zxid {
   const [oldest] = server.snapshots;
   // Older snapshots, which may have done so, may have been deleted.
   const mayBePurged = oldest !== undefined && server.snapshots.length >= keptSnapshotsMin;
-  let replaced = mayBePurged ? (server.zxids[firstAtLeast(server.zxids, oldest.zxid) - 1] ?? 0) : 0;
+  let replaced = mayBePurged ? lastLoggedBefore(server, oldest.zxid) : 0;
   for (const { zxid } of server.snapshots) {
-    const previous = server.zxids[firstAtLeast(server.zxids, zxid + 1) - 1] ?? 0;
-    if (previous < zxid) replaced = Math.max(replaced, previous);
+    const isReceived = !server.byZxid.has(zxid);
+    if (isReceived) replaced = Math.max(replaced, lastLoggedBefore(server, zxid));
   }
   return replaced;
 }

@@ -59,7 +59,7 @@ function checkRecordsBehindEnd(server: ServerLog, file: LogFile): DiskFinding[] 
   if (first === undefined) return [{ ...found, severity: "warning" }];
   // The server had written the damaged record completely, so that one is lost, too.
   const isAfterDamage = file.end.kind === "damaged" && file.end.isPadded === true && first === records[0];
-  const zxid = first.transaction.header.zxid - Number(isAfterDamage);
+  const zxid = first.transaction.header.zxid - (isAfterDamage ? 1 : 0);
   const to = Math.max(...records.map(({ transaction }) => transaction.header.zxid));
   return [{ ...found, severity: "violation", zxid, to, offset: first.offset }];
 }
@@ -94,7 +94,8 @@ export function checkEpochFiles(server: ServerLog): DiskFinding[] {
 export function checkZxidOrder(server: ServerLog, replaced: Zxid): DiskFinding[] {
   const findings: DiskFinding[] = [];
   const { name } = server;
-  let highest = server.entries[0];
+  let highest: LoggedRecord | undefined;
+  // The current run of exact copies. It becomes one finding when it ends.
   let repeated: LoggedRecord[] = [];
   for (const entry of server.entries) {
     const first = server.byZxid.get(entry.zxid) as LoggedRecord;
@@ -104,10 +105,12 @@ export function checkZxidOrder(server: ServerLog, replaced: Zxid): DiskFinding[]
     }
     findings.push(...reportRepeated(server, repeated));
     repeated = [];
-    if (highest === undefined || entry.zxid > highest.zxid || entry === highest) {
+    if (highest === undefined || entry.zxid > highest.zxid) {
       highest = entry;
       continue;
     }
+
+    // The zxid does not increase: it is either new and late, or known with another content.
     const record = referToRecord(entry);
     if (first === entry) {
       const details = { server: name, record, behind: referToRecord(highest) };

@@ -9,6 +9,11 @@ import {
 } from "../../model/index.ts";
 import type { DiskFinding } from "./findings.ts";
 
+/*
+ * On a large disk, the older logs are only *skimmed*: their records are not decoded. What remains of such a
+ * log are its *runs*, ranges of consecutive zxids, each with a checksum of the headers.
+ */
+
 /** A log as the zxids in it. */
 export type LogRuns = Omit<SkimmedLog, "runs"> & { readonly runs: readonly Omit<ZxidRun, "sum">[] };
 
@@ -70,6 +75,7 @@ function findHoles(disk: ServerDisk): readonly DiskFinding[] {
   const findings: DiskFinding[] = [];
   let highest = 0;
   for (const { from, to } of runs) {
+    // The decoded logs begin here, and the other checks cover them.
     if (from > (logs[0]?.firstZxid ?? Infinity)) break;
     const expected = epochOf(from) === epochOf(highest) ? highest + 1 : from - counterOf(from) + 1;
     // A leader's snapshot may stand in for them. After a purge, that snapshot may be gone.

@@ -1,0 +1,193 @@
+import {
+  digestVersion,
+  type SnapshotFile,
+  ZnodeTree,
+  type Zxid,
+  counterOf,
+  epochOf,
+} from "../../model/index.ts";
+import type { DiskFinding, LoggedRecord } from "./findings.ts";
+import { fuzzyEnds, lastShown } from "./fuzzy-range.ts";
+import { reachedZxid, type ServerLog } from "./server-log.ts";
+import { stateDifferences } from "./tree-difference.ts";
+
+/** The znodes that result from a server's log and snapshots. */
+export interface RebuiltTree {
+  readonly server: ServerLog;
+  /** The tree after the newest transaction; undefined if the beginning is missing. */
+  readonly tree: ZnodeTree | undefined;
+  /** Digests of the tree at the requested zxids. */
+  readonly digests: ReadonlyMap<Zxid, number>;
+  /** How many digests that the leader logged were compared. */
+  readonly compared: number;
+  /** The first record whose digest is not that of the tree. */
+  readonly mismatch: LoggedRecord | undefined;
+  /** How snapshots differ from the tree that the log builds, at the ends of their fuzzy ranges. */
+  readonly wrongSnapshots: readonly DiskFinding[];
+}
+
+/** Larger sums of nodes' digests are not exact. */
+const nodesMax = 2 ** 20;
+
+/**
+ * Applies a server's log to its initial tree. If a gap in the log contains a snapshot, the snapshot's tree
+ * takes over, as it did on the server.
+ *
+ * Snapshots are fuzzy: they are written while transactions are applied, and may hold some effects of later
+ * ones. Applying those again corrects that. So a snapshot's tree is trusted once a digest agrees. Every other
+ * snapshot must have the log's tree at the end of its fuzzy range, even if a later one is right: a server
+ * could have started from it.
+ */
+class Rebuilder {
+  /** The tree that the log has built so far; undefined without a starting point, or if it is too large. */
+  #tree: ZnodeTree | undefined;
+  /** False after a snapshot took over, until a digest agrees. */
+  #isVerified = true;
+  /** The first wrong digest since a snapshot took over. It is reported unless a later digest agrees. */
+  #unverifiedMismatch: LoggedRecord | undefined;
+  /** The newest transaction that shows in the snapshot that took over. */
+  #fuzzyTo: Zxid = 0;
+  /** The trees of the snapshots whose fuzzy ranges are being applied. */
+  readonly #fuzzy = new Map<SnapshotFile, ZnodeTree>();
+  /** Where the fuzzy range of each snapshot ends. */
+  readonly #ends: ReadonlyMap<SnapshotFile, Zxid>;
+  readonly #wrongSnapshots: DiskFinding[] = [];
+  readonly #name: string;
+  #compared = 0;
+  #mismatch: LoggedRecord | undefined;
+
+  constructor(server: ServerLog) {
+    this.#name = server.name;
+    this.#ends = fuzzyEnds(server);
+    const first = server.zxids[0] ?? 0;
+    const isEnsemblesFirst = epochOf(first) <= 1 && counterOf(first) === 1;
+    // Servers up to 3.4 begin without a snapshot.
+    const beginsWithLog = (server.snapshots[0]?.zxid ?? first) >= first;
+    if (isEnsemblesFirst && beginsWithLog && server.purgedTo <= first) {
+      this.#tree = new ZnodeTree({ digests: true });
+    }
+  }
+
+  /** The digest of the tree after `zxid`; undefined if the tree may hold effects of later transactions. */
+  digest(zxid: Zxid): number | undefined {
+    return zxid < this.#fuzzyTo ? undefined : this.#tree?.digest;
+  }
+
+  /** A snapshot that was written when `previous` was the newest record in the log. */
+  addSnapshot(snapshot: SnapshotFile, previous: Zxid): void {
+    const tree = snapshot.readTree?.();
+    const hasSameDigest = this.#tree !== undefined && snapshot.treeDigest === this.#tree.digest;
+    // The server's own snapshot is replayed beside the log, unless it equals the log's tree already.
+    if (this.#tree !== undefined && snapshot.zxid === previous) {
+      if (tree !== undefined) this.#fuzzy.set(snapshot, tree);
+      if (hasSameDigest && this.#compare(snapshot).length === 0) this.#fuzzy.delete(snapshot);
+      return;
+    }
+
+    // Any other snapshot takes over.
+    this.#fuzzy.clear();
+    if (hasSameDigest) {
+      // The digest does not cover sessions.
+      this.#tree = tree ?? this.#tree;
+      return;
+    }
+    this.#tree = tree;
+    this.#isVerified = snapshot.newestZxid === 0;
+    this.#fuzzyTo = snapshot.newestZxid;
+    this.#unverifiedMismatch = undefined;
+  }
+
+  #compare(snapshot: SnapshotFile): readonly DiskFinding[] {
+    const tree = this.#fuzzy.get(snapshot);
+    if (tree === undefined || this.#tree === undefined) return [];
+    const server = this.#name;
+    const { path: file, zxid, digest } = snapshot;
+    const differences = stateDifferences({ name: "snapshot", tree }, { name: "log", tree: this.#tree });
+    // Before 3.6, which brought digests, a server enters a session into its table before that is committed.
+    return differences
+      .filter(({ field }) => field !== "session" || digest !== undefined)
+      .map((difference) => ({
+        kind: "snapshot-differs-from-log",
+        severity: "violation",
+        server,
+        file,
+        zxid,
+        details: { server, file, difference },
+      }));
+  }
+
+  /** Applies a record to all trees, and checks the snapshots whose fuzzy ranges end with it. */
+  apply(entry: LoggedRecord): void {
+    const { transaction } = entry.record;
+    this.#tree?.applyUnasked(transaction.header, transaction.body);
+    for (const [snapshot, tree] of this.#fuzzy) {
+      tree.applyUnasked(transaction.header, transaction.body);
+      if (entry.zxid < this.#ends.get(snapshot)!) continue;
+      this.#wrongSnapshots.push(...this.#compare(snapshot));
+      this.#fuzzy.delete(snapshot);
+    }
+  }
+
+  /** Compares the tree with the digest in the record that was applied last, up to the first mismatch. */
+  checkDigest(entry: LoggedRecord): void {
+    const { digest } = entry.record;
+    if (this.#tree === undefined || digest?.version !== digestVersion) return;
+    if (this.#mismatch !== undefined) return;
+    if (this.#tree.size > nodesMax) {
+      this.#tree = undefined;
+      return;
+    }
+    this.#compared += 1;
+    if (Number(digest.value) === this.#tree.digest) {
+      this.#isVerified = true;
+      this.#unverifiedMismatch = undefined;
+    } else if (this.#isVerified) this.#mismatch = entry;
+    else this.#unverifiedMismatch ??= entry;
+  }
+
+  result(server: ServerLog, digests: ReadonlyMap<Zxid, number>): RebuiltTree {
+    // A follower can apply a transaction before it logs it.
+    const last = [...this.#fuzzy.keys()].filter((snapshot) => lastShown(snapshot) <= server.last);
+    return {
+      server,
+      tree: this.#tree,
+      digests,
+      compared: this.#compared,
+      mismatch: this.#mismatch ?? this.#unverifiedMismatch,
+      wrongSnapshots: [...this.#wrongSnapshots, ...last.flatMap((snapshot) => this.#compare(snapshot))],
+    };
+  }
+}
+
+/** Rebuilds a server's tree, and notes its digest after each transaction in `marks`. */
+export function rebuild(server: ServerLog, marks: ReadonlySet<Zxid>): RebuiltTree {
+  const snapshots = server.snapshots.filter(({ unread }) => unread === undefined);
+  const rebuilder = new Rebuilder(server);
+  const digests = new Map<Zxid, number>();
+  const recordDigest = (zxid: Zxid): void => {
+    const digest = marks.has(zxid) ? rebuilder.digest(zxid) : undefined;
+    if (digest !== undefined) digests.set(zxid, digest);
+  };
+
+  let previous = 0;
+  let nextSnapshot = 0;
+  const addSnapshotsBefore = (next: Zxid): void => {
+    for (; (snapshots[nextSnapshot]?.zxid ?? Infinity) < next; nextSnapshot += 1) {
+      const snapshot = snapshots[nextSnapshot] as SnapshotFile;
+      if (snapshot.zxid >= previous) rebuilder.addSnapshot(snapshot, previous);
+    }
+  };
+
+  for (const entry of server.entries) {
+    addSnapshotsBefore(entry.zxid);
+    rebuilder.apply(entry);
+    const isOutOfOrder = entry.zxid < previous;
+    if (isOutOfOrder) continue;
+    rebuilder.checkDigest(entry);
+    recordDigest(entry.zxid);
+    previous = entry.zxid;
+  }
+  addSnapshotsBefore(Infinity);
+  recordDigest(reachedZxid(server));
+  return rebuilder.result(server, digests);
+}
