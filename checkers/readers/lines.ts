@@ -49,8 +49,8 @@ export class Lines {
   }
 
   #emit(line: string, take: (line: string) => void): void {
-    this.#line++;
     this.#refuseEndless(line.length);
+    this.#line++;
     take(line.endsWith("\r") ? line.slice(0, -1) : line);
   }
 

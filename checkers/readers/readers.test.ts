@@ -182,3 +182,8 @@ test.each(["jepsen-edn", "jepsen-log", "etcd-report", "zabcheck"] as const)(
 test("a file that does not exist is an error that says so", async () => {
   await expect(readHistory("/nowhere/history.edn")).rejects.toThrow("there is no such file");
 });
+
+test("a line that becomes too long in its last chunk is named by its own number", () => {
+  const line = Buffer.from(`${"a".repeat(33 << 20)}\n`);
+  expect(() => readerFor("jepsen-log").write(line)).toThrow(/file:1: the line is longer/);
+});
