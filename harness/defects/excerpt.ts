@@ -20,7 +20,7 @@ const messagesMax = 100;
 const entriesMax = 150;
 const quorumPort = 2888;
 
-/** The part of a run on ZooKeeper's servers that a report quotes. */
+/** The part of a run that a report quotes. `on` names the release or the setting that it ran on. */
 export async function excerptOf(
   { directory, history, manifest }: RunResult,
   on: string,
@@ -50,14 +50,15 @@ export async function excerptOf(
   };
 }
 
-/** The steps that did something. The messages show what the others waited for. */
+/** The steps of the schedule, without those waits that the messages show anyway. */
 function stepsIn(events: readonly Event[]): readonly ExcerptEntry[] {
   const begun = new Set<number>();
   return faultEvents(events).flatMap(({ id, plan, time }) => {
     const text = plan?.["step"];
     if (typeof text !== "string" || begun.has(id)) return [];
     begun.add(id);
-    if (/^wait (?!for answer|for break)/.test(text)) return [];
+    const isPlainWait = text.startsWith("wait ") && !/^wait for (answer|break)/.test(text);
+    if (isPlainWait) return [];
     return [{ seconds: time / 1e9, text }];
   });
 }
@@ -104,23 +105,26 @@ export function timelineOf(
     text: describeMessage(message),
   }));
 
+  const merged = mergeByLink([...steps, ...entries].toSorted((one, other) => one.seconds - other.seconds));
+
+  const notes: string[] = [];
+  if (shown.length < quorumMessages.length)
+    notes.push(`${quorumMessages.length - shown.length} messages of the broadcast`);
+  if (merged.length > entriesMax) notes.push(`${merged.length - entriesMax} later entries`);
+  const kept = merged.slice(0, entriesMax);
+  const seconds = kept.at(-1)?.seconds ?? 0;
+  return notes.length === 0 ? kept : [...kept, { seconds, text: `(left out: ${notes.join(", and ")})` }];
+}
+
+function mergeByLink(entries: readonly ExcerptEntry[]): readonly ExcerptEntry[] {
   const merged: ExcerptEntry[] = [];
-  for (const entry of [...steps, ...entries].toSorted((one, other) => one.seconds - other.seconds)) {
+  for (const entry of entries) {
     const last = merged.at(-1);
     if (last?.link !== undefined && last.link === entry.link)
       merged[merged.length - 1] = { ...last, text: `${last.text}, ${entry.text}` };
     else merged.push({ ...entry, seconds: Math.round(entry.seconds * 100) / 100 });
   }
-
-  const notes = [
-    ...(shown.length < quorumMessages.length
-      ? [`${quorumMessages.length - shown.length} messages of the broadcast`]
-      : []),
-    ...(merged.length > entriesMax ? [`${merged.length - entriesMax} later entries`] : []),
-  ];
-  const kept = merged.slice(0, entriesMax);
-  const seconds = kept.at(-1)?.seconds ?? 0;
-  return notes.length === 0 ? kept : [...kept, { seconds, text: `(left out: ${notes.join(", and ")})` }];
+  return merged;
 }
 
 /** True for the messages of ordinary writes. */
@@ -152,14 +156,14 @@ function finalDisk(disk: ServerDisk, letter: string | undefined): FinalDisk {
 
 /** "1:1 to 1:7, 1:9, 2:1 to 2:3". Exported for tests. */
 export function rangesOf(zxids: readonly Zxid[]): string {
-  const ranges: [first: Zxid, last: Zxid][] = [];
+  const ranges: { readonly first: Zxid; last: Zxid }[] = [];
   for (const zxid of zxids) {
     const range = ranges.at(-1);
-    if (range?.[1] === zxid - 1) range[1] = zxid;
-    else ranges.push([zxid, zxid]);
+    if (range?.last === zxid - 1) range.last = zxid;
+    else ranges.push({ first: zxid, last: zxid });
   }
   return ranges
-    .map(([first, last]) =>
+    .map(({ first, last }) =>
       first === last ? formatZxid(first) : `${formatZxid(first)} to ${formatZxid(last)}`,
     )
     .join(", ");

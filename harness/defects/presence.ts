@@ -72,7 +72,7 @@ export function isClean({ verdicts }: AnalyzedRun): boolean {
   return verdicts.some(({ name }) => name === "run-coverage") && verdicts.every(hasPassed);
 }
 
-/** Another known defect may show in something that is legal. */
+/** The verdict `known-defect` passes if all its findings are only warnings. */
 function hasPassed({ verdict, findings }: Verdict): boolean {
   const isLegal = findings?.every(({ severity }) => severity === "warning") === true;
   return verdict === "holds" || (verdict === "known-defect" && isLegal);
@@ -84,8 +84,9 @@ function violationsIn(runs: readonly AnalyzedRun[]): readonly Verdict[] {
 }
 
 /**
- * `attribute` needs a build's version number, and its wording of a trigger. Here the steps are the trigger,
- * so a symptom is enough.
+ * Blames the defect for each finding that is one of its symptoms and has no cause yet. `attribute` may miss
+ * these, because it relies on a build's version number and on the wording of its logs. Here the steps of the
+ * reproduction are the trigger, so a symptom is enough.
  */
 function blamedOn(defect: ServerDefect, { directory, verdicts }: AnalyzedRun): AnalyzedRun {
   const kinds = symptomsOf(defect);

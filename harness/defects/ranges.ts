@@ -31,15 +31,22 @@ export function describeRanges(
   defect: ServerDefect,
   tallies: readonly RunTally[] = talliesOfDefect(defect),
 ): string {
-  const ends = (direction: -1 | 1): readonly string[] =>
-    releases.flatMap((release, i) => {
-      const beyond = releases[i + direction];
-      if (!hasDefect(release, defect) || (beyond !== undefined && hasDefect(beyond, defect))) return [];
-      const sides = [release, beyond ?? release].filter((each) => releaseLine(each) === releaseLine(release));
-      return `${release} (${sides.every((each) => isMeasuredOn(each, defect, tallies)) ? "measured" : "inferred"})`;
-    });
-  const lasts = ends(1);
-  return ends(-1)
-    .map((first, i) => (first === lasts[i] ? first : `${first} to ${lasts[i]}`))
-    .join(", ");
+  const describeEnd = (release: string, beyond: string | undefined): string => {
+    const sides = [release, beyond ?? release].filter((each) => releaseLine(each) === releaseLine(release));
+    return `${release} (${sides.every((each) => isMeasuredOn(each, defect, tallies)) ? "measured" : "inferred"})`;
+  };
+  const isAffected = (release: string | undefined): boolean =>
+    release !== undefined && hasDefect(release, defect);
+
+  const ranges: string[] = [];
+  let first: string | undefined;
+  for (const [i, release] of releases.entries()) {
+    if (!isAffected(release)) continue;
+    first ??= describeEnd(release, releases[i - 1]);
+    if (isAffected(releases[i + 1])) continue;
+    const last = describeEnd(release, releases[i + 1]);
+    ranges.push(first === last ? first : `${first} to ${last}`);
+    first = undefined;
+  }
+  return ranges.join(", ");
 }

@@ -19,11 +19,14 @@ import { describeTally, readTrackRecord, talliesOf } from "./track-record.ts";
 
 export const findings: readonly DefectFinding[] = Object.values(written);
 
-/** How the runs of one side went. */
+/** How the runs on one side of a comparison went: with the defect, with its fix, or as a control. */
 export interface SideResult {
+  /** The release or the setting. */
   readonly on: string;
+  /** True for runs without the decisive steps. */
   readonly isControl: boolean;
   readonly runs: number;
+  /** Runs with the symptom. */
   readonly shown: number;
   /** Runs that prove nothing. */
   readonly unfinished: number;
@@ -61,12 +64,7 @@ export interface ReproductionSeen extends Pick<DefectReport, "headline" | "comma
 export function reportOf({ defect, reproduction }: NamedReproduction, seen: ReproductionSeen): DefectReport {
   const { headline, command, measured, excerpt } = seen;
   const finding = findings.find(({ id }) => id === defect.id);
-  const steps =
-    typeof reproduction.steps === "object"
-      ? reproduction.steps.flatMap((step) =>
-          typeof step === "string" ? [step] : step.decisive.map((each) => `${each}  (decisive)`),
-        )
-      : (seen.steps ?? []);
+  const steps = markedSteps(reproduction, seen);
   const facts = [...defectFacts(defect, reproduction.impact, finding), ...setupFacts(reproduction, steps)];
   return {
     id: defect.id,
@@ -75,21 +73,37 @@ export function reportOf({ defect, reproduction }: NamedReproduction, seen: Repr
     facts,
     command,
     measured,
-    steps,
+    steps: steps.map(({ text, isDecisive }) => (isDecisive ? `${text}  (decisive)` : text)),
     ...(finding === undefined ? {} : { finding }),
     ...(excerpt === undefined ? {} : { excerpt }),
   };
 }
 
+interface MarkedStep {
+  readonly text: string;
+  readonly isDecisive: boolean;
+}
+
+/** The steps that the record lists, or else those that the model has chosen. */
+function markedSteps(
+  { steps }: NamedReproduction["reproduction"],
+  seen: ReproductionSeen,
+): readonly MarkedStep[] {
+  const listed = typeof steps === "object" ? steps : (seen.steps ?? []);
+  return listed.flatMap((step): readonly MarkedStep[] =>
+    typeof step === "string"
+      ? [{ text: step, isDecisive: false }]
+      : step.decisive.map((text) => ({ text, isDecisive: true })),
+  );
+}
+
 /** How the reproduction differs from a plain run: injected failures and options. */
 function setupFacts(
   { run, decisiveOptions }: NamedReproduction["reproduction"],
-  steps: readonly string[],
+  steps: readonly MarkedStep[],
 ): DefectReport["facts"] {
   const facts: [label: string, text: string][] = [];
-  const injected = steps
-    .filter((step) => /^(break|fail) /.test(step))
-    .map((step) => `\`${step.replace("  (decisive)", "")}\``);
+  const injected = steps.filter(({ text }) => /^(break|fail) /.test(text)).map(({ text }) => `\`${text}\``);
   if (injected.length > 0)
     facts.push([
       "Injected",

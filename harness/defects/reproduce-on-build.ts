@@ -82,6 +82,7 @@ export async function reproduceOnBuild(
   return { defect: defect.id, ...measured, verdicts, directory: path };
 }
 
+/** The runs end when one shows the defect, when `cleanMin` have passed, or when as many have not. */
 function hasEnoughRuns(chosen: ServerReproduction, runs: readonly AnalyzedRun[], cleanMin: number): boolean {
   const clean = runs.filter(isClean).length;
   return (

@@ -32,6 +32,7 @@ import { type Series, type TrackRecorder, recipeOf } from "./track-record.ts";
 
 /** One side of the comparison. */
 interface Side {
+  /** The release or the setting. */
   readonly on: string;
   /** True if its runs should show the defect. */
   readonly isAffected: boolean;
@@ -91,8 +92,8 @@ export async function reproduce(
   const results: ReproductionResult[] = [];
   for (const side of sides) {
     if (options.signal.aborted) break;
-    const own = side.isControl ? await stepsOf(chosen, options.progress, true) : steps;
-    const result = await runSide(chosen, side, own, options);
+    const sideSteps = side.isControl ? await stepsOf(chosen, options.progress, side.isControl) : steps;
+    const result = await runSide(chosen, side, sideSteps, options);
     if (result.runs === 0) break;
     results.push(result);
     options.onResult(describeResult(chosen, result), result.excerpt?.symptom ?? []);
@@ -158,10 +159,8 @@ function headlineOfResults(chosen: NamedReproduction, results: readonly Reproduc
     const isInconclusive = result.isAffected
       ? result.shown === 0 && (result.otherViolations ?? []).length > 0
       : result.shown > 0;
-    return {
-      ...result,
-      ...(isInconclusive ? { shown: 0, unfinished: result.runs } : { unfinished: result.unfinished.length }),
-    };
+    if (isInconclusive) return { ...result, shown: 0, unfinished: result.runs };
+    return { ...result, unfinished: result.unfinished.length };
   });
   return headlineOfSides(chosen, sides);
 }
@@ -179,9 +178,11 @@ function chooseSides(
     throw new InputError(`--control: ${chosen.name} has no decisive step`, "leave the option out");
   if (isControl) return (only ?? [affected[0]]).map(control);
   if (only !== undefined) return only.map(plain);
-  const others =
-    unaffected.length === 0 && hasControl ? [control(affected[0])] : unaffected.slice(0, 1).map(plain);
-  return [plain(affected[0]), ...others];
+  const [fixed] = unaffected;
+  const sides = [plain(affected[0])];
+  if (fixed !== undefined) sides.push(plain(fixed));
+  else if (hasControl) sides.push(control(affected[0]));
+  return sides;
 }
 
 function isAffectedChoice(

@@ -110,13 +110,7 @@ export function variantOf(
   { compares, run, application, decisiveOptions, steps }: Reproduction,
   isControl: boolean,
 ): Variant {
-  const taken =
-    typeof steps === "object"
-      ? steps.flatMap((step) => {
-          if (typeof step === "string") return [step];
-          return isControl ? (step.otherwise ?? []) : step.decisive;
-        })
-      : steps;
+  const taken = stepsOfVariant(steps, isControl);
   return {
     ...(compares === undefined ? {} : { compares }),
     run: {
@@ -126,6 +120,14 @@ export function variantOf(
     },
     ...(taken === undefined ? {} : { steps: taken }),
   };
+}
+
+function stepsOfVariant(steps: Reproduction["steps"], isControl: boolean): Variant["steps"] {
+  if (steps === undefined || steps === "from the model") return steps;
+  return steps.flatMap((step) => {
+    if (typeof step === "string") return [step];
+    return isControl ? (step.otherwise ?? []) : step.decisive;
+  });
 }
 
 /** What the control run lacks: "the step 'reset A'". Undefined if the reproduction has no control run. */
@@ -140,8 +142,9 @@ export function describeDecisive({ steps, decisiveOptions = {} }: Reproduction):
 }
 
 /**
- * The run of a reproduction with one release or setting. Throws OperationError if a library cannot be
- * installed.
+ * The run of one side of a reproduction. What `choice` is depends on `compares`: a release of ZooKeeper by
+ * default, "name=value" for an option, and otherwise what `libraryPrograms` takes. Throws OperationError if a
+ * library cannot be installed.
  */
 export async function specOfReproduction(
   { compares, run = {} }: Variant,

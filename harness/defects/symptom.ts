@@ -72,11 +72,9 @@ const quotedCharactersMax = 240;
 function lineIn(folder: string, pattern: RegExp): string | undefined {
   for (const server of existsSync(folder) ? readdirSync(folder).toSorted() : []) {
     const path = join(folder, server, "server.log");
-    const line = existsSync(path)
-      ? readFileSync(path, "utf8")
-          .split("\n")
-          .find((each) => pattern.test(each))
-      : undefined;
+    if (!existsSync(path)) continue;
+    const lines = readFileSync(path, "utf8").split("\n");
+    const line = lines.find((each) => pattern.test(each));
     if (line !== undefined)
       return `${server} logged: ${line.slice(line.search(pattern)).slice(0, quotedCharactersMax).trim()}`;
   }

@@ -11,7 +11,7 @@ export function releaseLines(release: string, rows: readonly DefectRow[]): reado
     ...section(`Defects of ${release}`, rows, "defect"),
     ...section(`Harmless behaviour of ${release}, which is not counted`, rows, "harmless"),
     ...section(`Unconfirmed defects of ${release}, which no command reproduces`, rows, "unconfirmed"),
-    `${release} has ${measured(rows).length} reproduced defects. ${worstOf(rows)}`,
+    `${release} has ${reproduced(rows).length} reproduced defects. ${worstOf(rows)}`,
     ...inferenceLines(rows, [release]),
     "",
   ];
@@ -24,9 +24,9 @@ export function upgradeLines(from: string, to: string, upgrade: Upgrade): readon
     [`new in ${to}`, upgrade.new],
     [`in both releases`, upgrade.remaining],
   ] as const;
-  const [fixed, added, remaining] = parts.map(([, rows]) => measured(rows).length);
+  const [fixed, added, remaining] = parts.map(([, rows]) => reproduced(rows).length);
   const [lossesGone, lossesNew, lossesLeft] = parts.map(
-    ([, rows]) => measured(rows).filter(({ impact }) => impact === "lost writes").length,
+    ([, rows]) => reproduced(rows).filter(({ impact }) => impact === "lost writes").length,
   );
   return [
     ...parts.flatMap(([where, rows]) => section(`Defects ${where}`, rows, "defect")),
@@ -46,12 +46,12 @@ export function upgradeLines(from: string, to: string, upgrade: Upgrade): readon
   ];
 }
 
-function measured(rows: readonly DefectRow[]): readonly DefectRow[] {
+function reproduced(rows: readonly DefectRow[]): readonly DefectRow[] {
   return rowsOf("defect", rows);
 }
 
 function inferenceLines(rows: readonly DefectRow[], releases: readonly string[]): readonly string[] {
-  const all = measured(rows);
+  const all = reproduced(rows);
   const { length } = all.filter(({ issue }) =>
     releases.every((each) => isMeasuredOn(each, serverDefect(issue)!)),
   );
@@ -63,9 +63,9 @@ function inferenceLines(rows: readonly DefectRow[], releases: readonly string[])
 }
 
 function worstOf(rows: readonly DefectRow[]): string {
-  const [worst] = measured(rows);
+  const [worst] = reproduced(rows);
   if (worst === undefined) return "";
-  const count = measured(rows).filter(({ impact }) => impact === worst.impact).length;
+  const count = reproduced(rows).filter(({ impact }) => impact === worst.impact).length;
   return `The worst impact, of ${count} of them: ${worst.impact}.`;
 }
 
@@ -92,6 +92,7 @@ function linesOfRow(cells: readonly string[]): readonly string[] {
   );
 }
 
+/** Each line is the longest text that fits and ends before a space, or else one word that is too long. */
 function wrap(text: string, width: number): readonly string[] {
   return text.match(new RegExp(`\\S.{0,${width - 1}}(?= |$)|\\S+`, "g")) ?? [];
 }

@@ -33,10 +33,7 @@ export interface DefectRow extends Pick<
   readonly suspectedFrom?: "its fix" | "a single run" | "the model" | "its issue";
 }
 
-/**
- * The row of a defect. Among measurements of the same loss, it prefers one on this release, and then the
- * newest release.
- */
+/** The row of a defect, with the measurement that says most about `release`. */
 export function rowOf(defect: ServerDefect, release?: string): DefectRow {
   const { id, summary, impact, needs, fixedIn, isByDesign, harmless } = defect;
   const facts = {
@@ -48,25 +45,7 @@ export function rowOf(defect: ServerDefect, release?: string): DefectRow {
     ...(isByDesign === undefined ? {} : { isByDesign }),
     ...(harmless === undefined ? {} : { harmless }),
   };
-  const [best] = reproductions
-    .filter((each) => each.defect === defect)
-    .flatMap((each) =>
-      talliesOf(each)
-        .filter(({ on, isControl, shown }) => !isControl && shown > 0 && hasDefect(on, defect))
-        .map(({ on, shown, runs }) => ({
-          name: each.name,
-          on,
-          shown,
-          runs,
-          lost: each.reproduction.impact ?? impact,
-        })),
-    )
-    .toSorted(
-      (one, other) =>
-        impacts.indexOf(one.lost) - impacts.indexOf(other.lost) ||
-        Number(other.on === release) - Number(one.on === release) ||
-        compareReleases(other.on, one.on),
-    );
+  const best = bestMeasurement(defect, release);
   if (best === undefined) return { ...facts, isConfirmed: false, suspectedFrom: sourceOfSuspicion(defect) };
   const { lost, ...confirmed } = best;
   return {
@@ -76,6 +55,27 @@ export function rowOf(defect: ServerDefect, release?: string): DefectRow {
     isConfirmed: true,
     confirmed,
   };
+}
+
+/** Runs that have shown a defect, and their impact. */
+type Measurement = NonNullable<DefectRow["confirmed"]> & { readonly lost: Impact };
+
+/** Prefers the worst impact, then a measurement on this release, and then the newest release. */
+function bestMeasurement(defect: ServerDefect, release: string | undefined): Measurement | undefined {
+  const measurements: Measurement[] = [];
+  for (const named of reproductions.filter((each) => each.defect === defect)) {
+    const lost = named.reproduction.impact ?? defect.impact;
+    for (const { on, isControl, shown, runs } of talliesOf(named))
+      if (!isControl && shown > 0 && hasDefect(on, defect))
+        measurements.push({ name: named.name, on, shown, runs, lost });
+  }
+  const [best] = measurements.toSorted(
+    (one, other) =>
+      impacts.indexOf(one.lost) - impacts.indexOf(other.lost) ||
+      Number(other.on === release) - Number(one.on === release) ||
+      compareReleases(other.on, one.on),
+  );
+  return best;
 }
 
 function sourceOfSuspicion({
@@ -94,9 +94,12 @@ export type DefectCategory = "defect" | "harmless" | "unconfirmed";
 
 /** The rows of one list. */
 export function rowsOf(category: DefectCategory, rows: readonly DefectRow[]): readonly DefectRow[] {
-  return rows.filter(({ isConfirmed, harmless }) =>
-    isConfirmed ? category === (harmless === undefined ? "defect" : "harmless") : category === "unconfirmed",
-  );
+  return rows.filter((row) => categoryOf(row) === category);
+}
+
+function categoryOf({ isConfirmed, harmless }: DefectRow): DefectCategory {
+  if (!isConfirmed) return "unconfirmed";
+  return harmless === undefined ? "defect" : "harmless";
 }
 
 /** Measured rows before unconfirmed defects; then the worst loss first. */

@@ -22,12 +22,11 @@ export interface Series {
   readonly date: string;
   /** zabcheck's commit. It ends in "+" if there were changes on top of it. */
   readonly commit: string;
+  /** The release or the setting. */
   readonly on: string;
   /** True for runs without the decisive steps. */
   readonly isControl?: true;
-  /**
-   * Identifies the steps, the options and the symptom. A change of any of them makes earlier series history.
-   */
+  /** A hash of the steps, the options and the symptom. After a change, earlier series no longer count. */
   readonly recipe: string;
   /** The recipe at the time of the measurement, if its symptom was still described by our sentences. */
   readonly formerRecipe?: string;

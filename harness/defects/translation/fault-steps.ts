@@ -1,15 +1,114 @@
-import type { Server } from "../../../model/index.ts";
+import type { Breakpoint, Server } from "../../../model/index.ts";
 import { breakpoints } from "../../../model/zookeeper/index.ts";
 import * as step from "../../faults/build-steps.ts";
-import { type PathTransition, Obstacle, serversIn, waitsForQuorum } from "./moments.ts";
-import type { ScheduleWriter } from "./schedule-writer.ts";
+import {
+  type ActionTranslations,
+  type LocatedTransition,
+  type TranslationContext,
+  awaitState,
+  externalActions,
+} from "./context.ts";
+import {
+  type PathTransition,
+  Obstacle,
+  hasNewEpoch,
+  isLooking,
+  serversIn,
+  waitsForQuorum,
+} from "./transitions.ts";
+import { stopInNewLeader } from "./protocol-steps.ts";
+import { keepFromLogging } from "./thread-steps.ts";
+
+/** How a server leaves its term. */
+type Removal = "kill" | "power-cut" | "disconnect";
+
+const tornWrite: Breakpoint = { method: "FileTxnLog.commit", fails: "after a short write" };
+
+/** The actions in which a process, a link or a disk fails. */
+export const faultActions: ActionTranslations = {
+  Crash: (context, transition) => awaitAndRemove(context, transition, "kill"),
+  PowerCut: (context, transition) => awaitAndRemove(context, transition, "power-cut"),
+  Depart: (context, transition) => awaitAndRemove(context, transition, "disconnect"),
+  NoticeLostQuorum: (context, transition) => awaitAndRemove(context, transition, "disconnect"),
+  Upgrade(context, transition) {
+    awaitAndRemove(context, transition, "kill");
+    context.out.emit(step.fault("upgrade", context.out.name(transition.actor)));
+  },
+  Depose: depose,
+  CrashInNewLeader: killInNewLeader,
+  CrashInLoadData: killElected,
+  CrashInDiscovery: killElected,
+  DiskError: failLog,
+  DiskErrorInGetEpochToPropose: failEpoch,
+  DiskErrorInNewLeader(context, transition) {
+    stopInNewLeader(context, transition);
+    removeServer(context, transition, "disconnect");
+  },
+};
+
+/**
+ * Puts a leader behind a partition. Differs: its followers are killed, because they would take as long as
+ * their leader to notice the partition.
+ */
+function depose(context: TranslationContext, transition: LocatedTransition): void {
+  const { out, deposed } = context;
+  awaitState(context, transition.before);
+  out.emit(step.fault("partition", out.name(transition.actor)));
+  deposed.add(transition.actor);
+  for (const server of newlyLooking(transition)) out.kill(server);
+}
+
+/** A follower dies while it handles NEWLEADER, before or after it has written the new epoch. */
+function killInNewLeader(context: TranslationContext, transition: LocatedTransition): void {
+  const { out } = context;
+  if (hasNewEpoch(transition.after, transition.actor)) {
+    const follower = out.name(transition.actor);
+    const leader = out.name(transition.partner);
+    keepFromLogging(context, transition);
+    out.emit(step.pass("NEWLEADER", leader, follower), step.awaitMessage(["ACK"], follower, leader));
+  } else {
+    // Differs: the real server has written all files but the epoch, and the model's may have written fewer.
+    stopInNewLeader(context, transition);
+  }
+  removeServer(context, transition, "kill");
+}
+
+/** A server is elected, and killed before it has synchronized its follower. */
+function killElected({ out }: TranslationContext, transition: LocatedTransition): void {
+  const { action, servers, actor: leader, partner: follower } = transition;
+  const [, , isAccepted] = transition.parameters;
+  const from = out.name(leader);
+  const to = out.name(follower);
+  // Without a breakpoint, the leader is stopped by holding this message.
+  const last =
+    isAccepted === true
+      ? ({ types: ["ACKEPOCH"], from: to, to: from } as const)
+      : ({ types: ["LEADERINFO"], from, to } as const);
+  const breakpoint = breakpoints[action];
+  out.emit(breakpoint === undefined ? { do: "hold", ...last } : step.breakAt(breakpoint, from));
+  for (const server of servers) out.restore(server);
+  out.emit(breakpoint === undefined ? { do: "await message", ...last } : step.awaitBreak(from));
+  out.kill(leader);
+  out.cut(follower);
+  if (breakpoint === undefined) out.emit({ do: "release", ...last });
+}
+
+/** The log thread waits with a transaction (`keepFromLogging`), and now fails to write it. */
+function failLog(context: TranslationContext, transition: LocatedTransition): void {
+  const { out } = context;
+  const [, leaves] = transition.parameters;
+  const name = out.name(transition.actor);
+  out.emit(step.awaitBreak(name));
+  awaitState(context, transition.before);
+  const failure = leaves === "nothing" ? breakpoints["DiskError"]! : tornWrite;
+  out.emit(step.breakAt(failure, name), step.continueOn(name), step.awaitBreak(name));
+  removeServer(context, transition, "disconnect");
+}
 
 /** The third server's handler completes the quorum for the new epoch, and fails to write it. */
-export function failEpoch(
-  out: ScheduleWriter,
-  { action, before }: PathTransition,
-  leader: Server,
-  follower: Server,
+function failEpoch(
+  { out }: TranslationContext,
+  { action, before, actor: leader, partner: follower }: LocatedTransition,
 ): void {
   const third: Server = serversIn(before).find((server) => ![leader, follower].includes(server))!;
   if (before.peer[third].state !== "LOOKING")
@@ -28,44 +127,47 @@ export function failEpoch(
   out.meet(leader, follower, []);
 }
 
-/** A follower gets NEWLEADER, and comes as far as the action's breakpoint. */
-export function stopInNewLeader(
-  out: ScheduleWriter,
-  { action, servers: [follower, leader] }: PathTransition,
-): void {
-  const from = out.name(leader!);
-  const to = out.name(follower!);
-  out.dropPasses(from, to);
-  out.emit(step.breakAt(breakpoints[action]!, to), step.pass("NEWLEADER", from, to), step.awaitBreak(to));
+function awaitAndRemove(context: TranslationContext, transition: LocatedTransition, removal: Removal): void {
+  awaitState(context, transition.before);
+  removeServer(context, transition, removal);
 }
 
-/** A server is elected, and killed before it has synchronized its follower. */
-export function killElected(
-  out: ScheduleWriter,
-  { action, servers, parameters: [, , isAccepted] }: PathTransition,
-): void {
-  const [leader, follower] = servers as readonly [Server, Server];
-  const from = out.name(leader);
-  const to = out.name(follower);
-  const last =
-    isAccepted === true
-      ? ({ types: ["ACKEPOCH"], from: to, to: from } as const)
-      : ({ types: ["LEADERINFO"], from, to } as const);
-  const breakpoint = breakpoints[action];
-  out.emit(breakpoint === undefined ? { do: "hold", ...last } : step.breakAt(breakpoint, from));
-  for (const server of servers) out.restore(server);
-  out.emit(breakpoint === undefined ? { do: "await message", ...last } : step.awaitBreak(from));
-  out.kill(leader);
-  out.cut(follower);
-  if (breakpoint === undefined) out.emit({ do: "release", ...last });
+/**
+ * Ends the term of the acting server. Others may lose their leader or their quorum with it. They must not
+ * hold an election that the model lacks, so they are cut off, unless they take part in the model's next one.
+ */
+function removeServer(context: TranslationContext, transition: LocatedTransition, removal: Removal): void {
+  const { out, transitions, busy, deposed } = context;
+  const { index, actor, before, after } = transition;
+  busy.clear();
+
+  const later = transitions.slice(index + 1);
+  const crashesNext = later[0]?.action === "Crash" ? later[0].servers[0] : undefined;
+  const others = newlyLooking(transition).filter((server) => server !== actor && server !== crashesNext);
+  const nextExternal = later.find(({ action }) => externalActions.has(action));
+  const nextElectors = nextExternal?.action === "Elect" ? nextExternal.servers : [];
+  const staying = others.filter((server) => nextElectors.includes(server) && !waitsForQuorum(before, server));
+  const toDisconnect = others.filter((server) => !staying.includes(server));
+
+  // One server stays connected until the actor is hit, so that a leader does not lose its quorum too early.
+  const isOneLeft = staying.length > 0 || crashesNext !== undefined;
+  const disconnectedLast = isOneLeft ? undefined : toDisconnect.shift();
+
+  for (const server of toDisconnect) disconnect(context, transition, server);
+  if (removal === "disconnect") disconnect(context, transition, actor);
+  else out.kill(actor, removal);
+  if (deposed.delete(actor)) out.emit(step.undo("partition", out.name(actor)));
+  if (disconnectedLast !== undefined) disconnect(context, transition, disconnectedLast);
+  for (const server of staying)
+    out.emit(...out.threads.endTerm(server, after), step.awaitRole(out.name(server), "is down"));
 }
 
-/** Makes a server lose its connections. */
-export function disconnectServer(
-  out: ScheduleWriter,
-  { before, after }: PathTransition,
-  server: Server,
-): void {
+/** The servers whose term ends in this transition. */
+function newlyLooking({ before, after }: PathTransition): readonly Server[] {
+  return serversIn(after).filter((server) => isLooking(after, server) && !isLooking(before, server));
+}
+
+function disconnect({ out }: TranslationContext, { before, after }: PathTransition, server: Server): void {
   if (waitsForQuorum(before, server))
     throw new Obstacle("a leader that waits for a quorum does not notice that its follower is gone");
   out.cut(server, out.threads.endTerm(server, after));

@@ -1,6 +1,6 @@
 import type { Counterexample } from "../../../checkers/exploration/index.ts";
 import type { Server, Parameters } from "../../../model/index.ts";
-import { elections, serversIn, type PathTransition, momentsOf, Obstacle } from "./moments.ts";
+import { elections, serversIn, type PathTransition, performablePath, Obstacle } from "./transitions.ts";
 
 /** Maps the model's servers to the letters of a schedule. The model's first leader comes first. */
 export type Letters = ReadonlyMap<Server, string>;
@@ -16,20 +16,24 @@ const orders = ["LAB", "LBA", "BAL", "BLA", "ABL", "ALB"];
  * higher number wins: B's is higher than A's, and L's is almost always the highest. An observer is C.
  * Undefined if no names fit.
  */
-function lettersFor(moments: readonly PathTransition[]): Letters | undefined {
-  const initial = moments[0]!.before;
-  const rank = (server: Server): number =>
-    initial.isObserver[server] ? 2 : Number(initial.peer[server].state !== "LEADING");
-  const all = serversIn(initial).toSorted((one, other) => rank(one) - rank(other));
-  const ties = moments.filter(({ action }) => elections.has(action)).filter(isTie);
-  return orders
-    .map((order): Letters => {
-      const [first, ...others] = all.map((server, at) => [server, order[at] ?? "C"] as const);
-      return new Map([first!, ...others.toSorted(([, one], [, other]) => one.localeCompare(other))]);
-    })
-    .find((letters) =>
-      ties.every(({ servers: [winner, loser] }) => letters.get(winner!)! > letters.get(loser!)!),
-    );
+function lettersFor(transitions: readonly PathTransition[]): Letters | undefined {
+  const initial = transitions[0]!.before;
+  const rank = (server: Server): number => {
+    if (initial.isObserver[server]) return 2;
+    return initial.peer[server].state === "LEADING" ? 0 : 1;
+  };
+  const servers = serversIn(initial).toSorted((one, other) => rank(one) - rank(other));
+  const ties = transitions.filter(({ action }) => elections.has(action)).filter(isTie);
+  // The alphabet has the letters in the order of the servers' numbers.
+  const winsAllTies = (letters: Letters): boolean =>
+    ties.every(({ servers: [winner, loser] }) => letters.get(winner!)! > letters.get(loser!)!);
+  return orders.map((order) => assignLetters(servers, order)).find(winsAllTies);
+}
+
+/** `servers` has the leader, its followers, and then the observer. The result sorts all but the leader. */
+function assignLetters(servers: readonly Server[], order: string): Letters {
+  const [leader, ...others] = servers.map((server, at) => [server, order[at] ?? "C"] as const);
+  return new Map([leader!, ...others.toSorted(([, one], [, other]) => one.localeCompare(other))]);
 }
 
 /**
@@ -39,13 +43,13 @@ function lettersFor(moments: readonly PathTransition[]): Letters | undefined {
 export function castOf(
   parameters: Parameters,
   counterexample: Counterexample,
-): { readonly moments: readonly PathTransition[]; readonly letters: Letters } {
-  const moments = momentsOf(parameters, counterexample, (some) => lettersFor(some) !== undefined);
-  if (moments.length === 0) throw new Obstacle("nothing happens");
-  const letters = lettersFor(moments);
+): { readonly transitions: readonly PathTransition[]; readonly letters: Letters } {
+  const transitions = performablePath(parameters, counterexample, (some) => lettersFor(some) !== undefined);
+  if (transitions.length === 0) throw new Obstacle("nothing happens");
+  const letters = lettersFor(transitions);
   if (letters === undefined)
     throw new Obstacle("of two equal servers, the one with the lower number would have to be elected");
-  return { moments, letters };
+  return { transitions, letters };
 }
 
 /** Whether both servers have the same epoch and history, so that only their numbers decide. */

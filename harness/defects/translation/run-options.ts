@@ -1,12 +1,12 @@
 import { type JsonObject, type Parameters, isRecord } from "../../../model/index.ts";
 import { flagOf } from "../../terminal/command-line.ts";
 import { commandOf } from "../../terminal/summary.ts";
-import type { PathTransition } from "./moments.ts";
+import { type PathTransition, hasAction } from "./transitions.ts";
 
 /** The options of `zabcheck run`, as in a plan, without which stock servers cannot take these steps. */
-export function runOptionsFor(parameters: Parameters, moments: readonly PathTransition[]): JsonObject {
-  const has = (name: string): boolean => moments.some(({ action }) => action === name);
-  const sendsSnapshot = moments.some(
+export function runOptionsFor(parameters: Parameters, transitions: readonly PathTransition[]): JsonObject {
+  const has = (action: string): boolean => hasAction(transitions, action);
+  const sendsSnapshot = transitions.some(
     ({ action, before, servers: [follower, leader] }) =>
       action === "SyncWithLeader" && before.msgs[leader!][follower!][0]!.type === "SNAP",
   );

@@ -28,6 +28,7 @@ export class ScheduleWriter {
     this.steps.push(...steps);
   }
 
+  /** The server's letter in the schedule. */
   name(server: Server): string {
     return this.#letters.get(server)!;
   }
@@ -37,7 +38,10 @@ export class ScheduleWriter {
     return [{ do: what, server }, step.awaitResponse(++this.operations, orMs)];
   }
 
-  /** Passing NEWLEADER releases everything before it. A release with the fix may send different messages. */
+  /**
+   * Removes the `pass` steps of this link from the end of the schedule. Call it before NEWLEADER passes,
+   * which releases all earlier messages anyway. A release with the fix may send different ones.
+   */
   dropPasses(from: string, to: string): void {
     const isPassed = (last: ScheduleStep): boolean =>
       last.do === "pass" && last.from === from && last.to === to;
@@ -62,6 +66,7 @@ export class ScheduleWriter {
     this.#dead.add(server);
   }
 
+  /** Cuts a server off, and waits until it has stopped serving. */
   cut(server: Server, meanwhile: readonly ScheduleStep[] = []): void {
     this.emit(
       step.fault("reset", this.name(server)),

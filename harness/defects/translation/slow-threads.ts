@@ -3,7 +3,7 @@ import { breakpoints, type ZooKeeperState } from "../../../model/zookeeper/index
 import * as step from "../../faults/build-steps.ts";
 import type { ScheduleStep } from "../../faults/step.ts";
 import type { Letters } from "./letters.ts";
-import type { PathTransition } from "./moments.ts";
+import type { PathTransition } from "./transitions.ts";
 
 /** The wait for something that a server does without sending a message. */
 export const shortPause: ScheduleStep = step.sleep(500);
@@ -47,12 +47,14 @@ export class SlowThreads {
   ): readonly ScheduleStep[] {
     // The threads of a follower that synchronizes do not exist yet.
     if (server === undefined || action === "SyncWithLeader" || this.#waiting.has(server)) return [];
-    const [thread] =
-      Object.entries(queues).find(
-        ([, work]) => work(before.peer[server]) === 0 && work(after.peer[server]) > 0,
-      ) ?? [];
-    const isNext = next?.action === thread && next?.servers[0] === server;
-    return thread === undefined || isNext ? [] : [this.stop(server, thread)];
+    const getsWork = (thread: string): boolean => {
+      const workOf = queues[thread]!;
+      return workOf(before.peer[server]) === 0 && workOf(after.peer[server]) > 0;
+    };
+    const thread = Object.keys(queues).find(getsWork);
+    if (thread === undefined) return [];
+    const isNext = next?.action === thread && next.servers[0] === server;
+    return isNext ? [] : [this.stop(server, thread)];
   }
 
   waits(server: Server, action: string): boolean {
@@ -68,7 +70,8 @@ export class SlowThreads {
   }
 
   /**
-   * A server that ends its term waits for these threads, or drops their work. The others outlive the term.
+   * Lets the server's thread continue if it cannot outlive the term. A server that ends its term waits for
+   * the threads in `queues`, or drops their work.
    */
   endTerm(server: Server, { orphanedCommit }: ZooKeeperState): readonly ScheduleStep[] {
     const outlives = (action: string): boolean =>

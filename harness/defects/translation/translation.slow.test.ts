@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { largeTest, sampled } from "../../../model/testing/index.ts";
 import {
@@ -16,7 +15,7 @@ import { noProgress } from "../../terminal/progress.ts";
 import { reproductions, stepsOf } from "../reproductions.ts";
 import { scheduleNear } from "./performable.ts";
 import { performingCommand } from "./run-options.ts";
-import { translate, type Translation, type TranslatedSchedule } from "./translation.ts";
+import { translate, translations, type Translation, type TranslatedSchedule } from "./translation.ts";
 
 async function translationOf(id: string): Promise<Translation> {
   const given = parametersOfExploration(id, serverDefect(id)!.explorations![0]!);
@@ -58,11 +57,10 @@ test.each(
 });
 
 test("every action of the model has a translation", () => {
-  const source = readFileSync(new URL("translation.ts", import.meta.url), "utf8");
   const names = [{ connections: 1 }, { rounds: 1 }].flatMap((parameters) =>
     buildModel(zookeeperModel, { parameters }).actions.map(({ name }) => name),
   );
-  expect(names.filter((name) => !source.includes(`"${name}"`))).toEqual([]);
+  expect(names.filter((name) => !(name in translations))).toEqual([]);
 });
 
 largeTest("finds a schedule with simple faults for the defect of a walk with a slow disk", async () => {

@@ -37,35 +37,41 @@ export const elections: ReadonlySet<string> = new Set([
 type Step = Pick<PathTransition, "action" | "parameters">;
 
 /** The replacement for a step that stock servers cannot take; undefined if they can take it as it is. */
-type Rewrite = (moments: readonly PathTransition[], at: number) => readonly Step[] | undefined;
+type Rewrite = (transitions: readonly PathTransition[], at: number) => readonly Step[] | undefined;
 
 const rewrites: readonly Rewrite[] = [
   /** A leader that is alone keeps waiting for a quorum for half a minute. So it is killed instead. */
-  function killAbandonedLeader(moments, at) {
-    const { action, servers, before, after } = moments[at]!;
+  function killAbandonedLeader(transitions, at) {
+    const { action, servers, before, after } = transitions[at]!;
     const abandoned = serversIn(before).find(
       (server) => waitsForQuorum(before, server) && isLooking(after, server),
     );
-    const isOwn = servers[0] === abandoned;
-    if (abandoned === undefined || (isOwn && action === "Crash")) return undefined;
-    return isOwn ? [crashOf(abandoned)] : [moments[at]!, crashOf(abandoned)];
+    if (abandoned === undefined) return undefined;
+    if (servers[0] !== abandoned) return [transitions[at]!, crashOf(abandoned)];
+    return action === "Crash" ? undefined : [crashOf(abandoned)];
   },
 
   /** Only a process that has not logged anything yet can be kept from writing to its log. */
-  function restartBeforeSynchronization(moments, at) {
-    const { action, servers } = moments[at]!;
-    if (action !== "Elect" && action !== "FollowLeader") return undefined;
-    const meetsAgain = (server: Server, { action: later, servers: involved }: PathTransition): boolean =>
-      involved.includes(server) && (later === "Elect" || later === "FollowLeader");
-    const late = servers.find((server) => {
-      const rest = moments.slice(at + 1);
-      const next = rest.findIndex((moment) => meetsAgain(server, moment));
-      const term = next < 0 ? rest : rest.slice(0, next);
-      return term.some((moment) => endsUnlogged(moment, server)) && !isFresh(moments.slice(0, at), server);
-    });
-    return late === undefined ? undefined : [crashOf(late), moments[at]!];
+  function restartBeforeSynchronization(transitions, at) {
+    const { action, servers } = transitions[at]!;
+    if (!beginsTerm(action)) return undefined;
+    const needsRestart = (server: Server): boolean =>
+      restOfTerm(transitions.slice(at + 1), server).some((transition) => endsUnlogged(transition, server)) &&
+      !isFresh(transitions.slice(0, at), server);
+    const server = servers.find(needsRestart);
+    return server === undefined ? undefined : [crashOf(server), transitions[at]!];
   },
 ];
+
+function beginsTerm(action: string): boolean {
+  return action === "Elect" || action === "FollowLeader";
+}
+
+/** The steps until the server takes part in another election or synchronization. */
+function restOfTerm(later: readonly PathTransition[], server: Server): readonly PathTransition[] {
+  const end = later.findIndex(({ action, servers }) => beginsTerm(action) && servers.includes(server));
+  return end === -1 ? later : later.slice(0, end);
+}
 
 function crashOf(server: Server): Step {
   return { action: "Crash", parameters: [server] };
@@ -87,8 +93,8 @@ export function hasNewEpoch({ disk }: ZooKeeperState, server: Server): boolean {
 }
 
 /** Whether a server was started, and has not met a leader since. */
-function isFresh(moments: readonly PathTransition[], server: Server): boolean {
-  const last = moments.findLast(({ servers }) => servers.includes(server));
+function isFresh(transitions: readonly PathTransition[], server: Server): boolean {
+  const last = transitions.findLast(({ servers }) => servers.includes(server));
   return last?.action === "Crash" || last?.action === "CrashInNewLeader";
 }
 
@@ -99,69 +105,73 @@ export class Obstacle extends Error {}
  * The steps of a counterexample, changed so that stock servers can take them, as long as the property is
  * still broken. `canBeElected` tells whether real servers would have the winners of a path's elections.
  */
-export function momentsOf(
+export function performablePath(
   parameters: Parameters,
   { initial, steps, property }: Counterexample,
-  canBeElected: (moments: readonly PathTransition[]) => boolean,
+  canBeElected: (transitions: readonly PathTransition[]) => boolean,
 ): readonly PathTransition[] {
   // Crashes that replace another step are not counted.
   const { maximum } = zookeeperModel.parameters["crashes"] as { readonly maximum: number };
   const model = zookeeperModel.build({ ...parameters, crashes: maximum });
   const stock = zookeeperModel.build({ ...parameters, with: "", crashes: maximum });
-  const first = decodeValue(initial) as unknown as ZooKeeperState;
-  const given = steps.map(({ action, parameters: list }): Step => ({
+  const initialState = decodeValue(initial) as unknown as ZooKeeperState;
+  const originalPath = steps.map(({ action, parameters: list }): Step => ({
     action,
     parameters: list.map(decodeValue),
   }));
   const replayIfViolating = (path: readonly Step[], code = model): readonly PathTransition[] | undefined => {
-    const walked = replayPath(code, first, path);
-    return walked && isBroken(code, property, walked.at(-1)?.after ?? first) ? walked : undefined;
+    const walked = replayPath(code, initialState, path);
+    return walked && isBroken(code, property, walked.at(-1)?.after ?? initialState) ? walked : undefined;
   };
 
   // Stock servers also have the defects that the exploration has repaired. What they keep in memory from an
   // earlier term can then lead elsewhere. One more restart, as late as possible, clears that.
-  const restarted = given.flatMap((_, at) =>
-    serversIn(first).map((each) => given.toSpliced(at, 0, crashOf(each))),
+  const restarted = originalPath.flatMap((_, at) =>
+    serversIn(initialState).map((each) => originalPath.toSpliced(at, 0, crashOf(each))),
   );
-  const path = [given, ...restarted.toReversed()].find(
+  const path = [originalPath, ...restarted.toReversed()].find(
     (each) => replayIfViolating(each, stock) && replayIfViolating(each),
   );
 
-  let moments = replayPath(model, first, path ?? given)!;
+  let transitions = replayPath(model, initialState, path ?? originalPath)!;
   for (const rewrite of rewrites) {
-    for (let at = 0; at < moments.length; at++) {
-      const changed = rewrite(moments, at);
+    for (let at = 0; at < transitions.length; at++) {
+      const changed = rewrite(transitions, at);
       if (changed === undefined) continue;
-      moments = replayIfViolating([...moments.slice(0, at), ...changed, ...moments.slice(at + 1)]) ?? moments;
+      transitions =
+        replayIfViolating([...transitions.slice(0, at), ...changed, ...transitions.slice(at + 1)]) ??
+        transitions;
     }
   }
 
-  if (moments.length === 0 || canBeElected(moments)) return moments;
-  const alternatives = withSwappedWinners(moments).map((swapped) => replayIfViolating(swapped));
-  return alternatives.find((other) => other !== undefined && canBeElected(other)) ?? moments;
+  if (transitions.length === 0 || canBeElected(transitions)) return transitions;
+  const alternatives = withSwappedWinners(transitions).map((swapped) => replayIfViolating(swapped));
+  return alternatives.find((other) => other !== undefined && canBeElected(other)) ?? transitions;
 }
 
 /** For each election: the path in which the loser wins, and takes the winner's part from then on. */
-function withSwappedWinners(moments: readonly PathTransition[]): readonly (readonly Step[])[] {
-  return moments.flatMap(({ action, servers: [winner, loser] }, at) => {
+function withSwappedWinners(transitions: readonly PathTransition[]): readonly (readonly Step[])[] {
+  return transitions.flatMap(({ action, servers: [winner, loser] }, at) => {
     if (action !== "Elect") return [];
     const swap = (value: Value): Value => {
       if (value === winner) return loser!;
       return value === loser ? winner! : value;
     };
-    const rest = moments.slice(at).map((moment) => ({ ...moment, parameters: moment.parameters.map(swap) }));
-    return [[...moments.slice(0, at), ...rest]];
+    const rest = transitions
+      .slice(at)
+      .map((transition) => ({ ...transition, parameters: transition.parameters.map(swap) }));
+    return [[...transitions.slice(0, at), ...rest]];
   });
 }
 
 /** Undefined if a step cannot be taken. */
 function replayPath(
   { actions }: Model<unknown>,
-  first: ZooKeeperState,
+  initialState: ZooKeeperState,
   steps: readonly Step[],
 ): readonly PathTransition[] | undefined {
-  const moments: PathTransition[] = [];
-  let before = first;
+  const transitions: PathTransition[] = [];
+  let before = initialState;
   for (const { action, parameters } of steps) {
     const after = take(
       actions.find(({ name }) => name === action)!,
@@ -170,15 +180,19 @@ function replayPath(
     );
     if (after === undefined) return undefined;
     const servers = parameters.filter((value): value is Server => isIdentity(value));
-    moments.push({ action, servers, parameters, before, after: after as ZooKeeperState });
+    transitions.push({ action, servers, parameters, before, after: after as ZooKeeperState });
     before = after as ZooKeeperState;
   }
-  return moments;
+  return transitions;
 }
 
 function isBroken(model: Model<unknown>, property: string, state: ZooKeeperState): boolean {
   const invariant = model.invariants?.find(({ name }) => name === property);
   return invariant !== undefined && evaluateInvariant(invariant, state) === false;
+}
+
+export function hasAction(transitions: readonly PathTransition[], name: string): boolean {
+  return transitions.some(({ action }) => action === name);
 }
 
 export function serversIn(state: ZooKeeperState): readonly Server[] {

@@ -1,0 +1,58 @@
+import * as step from "../../faults/build-steps.ts";
+import type { ActionTranslations, LocatedTransition, TranslationContext } from "./context.ts";
+import { hasAction } from "./transitions.ts";
+import { shortPause } from "./slow-threads.ts";
+
+/** How long a schedule waits for a response that may come only after later steps. */
+const responseWaitMs = 500;
+
+/** The actions of clients, and of servers on their behalf. */
+export const clientActions: ActionTranslations = {
+  Propose: write,
+  ProcessConnectRequest({ out }, { actor }) {
+    // A follower's response comes later.
+    out.emit(...out.requestSteps("connect", out.name(actor), responseWaitMs));
+  },
+  SubmitRequest({ out }, { actor }) {
+    out.emit(...out.requestSteps("send", out.name(actor), responseWaitMs));
+  },
+  RevalidateSession: passRevalidate,
+  Revalidate: passRevalidate,
+  SubmitLearnerRequest({ out }, { actor, partner }) {
+    out.emit(step.pass("REQUEST", out.name(partner), out.name(actor)));
+  },
+  ReadWithoutLeader({ out }, { actor }) {
+    out.emit(...out.requestSteps("read", out.name(actor)));
+  },
+};
+
+function write(
+  { out, transitions, writes, busy }: TranslationContext,
+  { index, actor, after }: LocatedTransition,
+): void {
+  // Two clients would race for the earlier zxid.
+  if (transitions[index - 1]?.action === "Propose") out.emit(shortPause);
+  // A write that is applied late only shows if another one has changed the same znode.
+  const overwrites = writes.size > 0 && hasAction(transitions, "OrphanedCommitProcessor");
+  out.emit({ do: overwrites ? "overwrite" : "write", server: out.name(actor) });
+  const peer = after.peer[actor];
+  if (peer.state === "LEADING") writes.set(peer.lastProposed, ++out.operations);
+  busy.add(actor);
+}
+
+function passRevalidate({ out }: TranslationContext, { actor, partner }: LocatedTransition): void {
+  out.emit(step.pass("REVALIDATE", out.name(partner), out.name(actor)), shortPause);
+}
+
+/** Waits for the clients whose writes this transition of a leader commits. */
+export function awaitResponses(
+  { out, writes, busy }: TranslationContext,
+  { actor: leader, before, after }: LocatedTransition,
+): void {
+  for (const zxid of after.acknowledged) {
+    const operation = writes.get(zxid);
+    if (operation === undefined || before.acknowledged.includes(zxid)) continue;
+    out.emit(step.awaitResponse(operation));
+    busy.delete(leader);
+  }
+}

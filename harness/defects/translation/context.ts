@@ -1,0 +1,79 @@
+import type { Server } from "../../../model/index.ts";
+import type { ZooKeeperState } from "../../../model/zookeeper/index.ts";
+import * as step from "../../faults/build-steps.ts";
+import { type PathTransition, elections } from "./transitions.ts";
+import type { ScheduleWriter } from "./schedule-writer.ts";
+import { shortPause } from "./slow-threads.ts";
+
+/** What the translation of one path remembers between its transitions. */
+export interface TranslationContext {
+  readonly out: ScheduleWriter;
+  /** The whole path. */
+  readonly transitions: readonly PathTransition[];
+  /** The first leader comes first. */
+  readonly servers: readonly Server[];
+  /** Servers that got work, and have not shown by a message or a response that it is done. */
+  readonly busy: Set<Server>;
+  /** By zxid: the number of the client operation that writes it. */
+  readonly writes: Map<number, number>;
+  /** Leaders behind a partition, who still believe that they lead. */
+  readonly deposed: Set<Server>;
+  joining: PendingJoin | undefined;
+}
+
+/** A follower whose leader has yet to queue NEWLEADER. */
+interface PendingJoin {
+  readonly leader: Server;
+  readonly follower: Server;
+  /** The transitions that the follower has taken meanwhile. They are translated later. */
+  readonly postponed: LocatedTransition[];
+}
+
+/** A transition with its place in the path, and names for its servers. */
+export interface LocatedTransition extends PathTransition {
+  readonly index: number;
+  /** The action's first server. */
+  readonly actor: Server;
+  /** Its second server. Only an action with two may read it. */
+  readonly partner: Server;
+}
+
+/** By the name of the model's action: the function that emits the steps for it. */
+export interface ActionTranslations {
+  readonly [action: string]: (context: TranslationContext, transition: LocatedTransition) => void;
+}
+
+/** The translation of an action that real servers take by themselves. */
+export function noSteps(): void {}
+
+/** The actions that a schedule must cause, because servers do not take them on their own. */
+export const externalActions: ReadonlySet<string> = new Set([
+  ...elections,
+  "FollowLeader",
+  "Crash",
+  "CrashInNewLeader",
+  "Depart",
+  "DiskError",
+  "DiskErrorInNewLeader",
+  "Upgrade",
+  "PowerCut",
+  "Depose",
+  "NoticeLostQuorum",
+]);
+
+/** Waits until the real servers have caught up with this state of the model. */
+export function awaitState(
+  { out, servers, busy, joining }: TranslationContext,
+  { msgs }: ZooKeeperState,
+): void {
+  for (const from of servers) {
+    for (const to of servers) {
+      const packet = from === to ? undefined : msgs[from][to][0];
+      if (packet === undefined || to === joining?.follower) continue;
+      out.emit(step.awaitMessage([packet.type], out.name(from), out.name(to)));
+      if (packet.type === "ACK") busy.delete(from);
+    }
+  }
+  if (busy.size > 0) out.emit(shortPause);
+  busy.clear();
+}

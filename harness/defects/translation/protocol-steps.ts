@@ -1,0 +1,130 @@
+import { breakpoints } from "../../../model/zookeeper/index.ts";
+import * as step from "../../faults/build-steps.ts";
+import type { ScheduleStep } from "../../faults/step.ts";
+import { awaitResponses } from "./client-steps.ts";
+import {
+  type ActionTranslations,
+  type LocatedTransition,
+  type TranslationContext,
+  noSteps,
+} from "./context.ts";
+import { serves } from "./transitions.ts";
+import { keepFromLogging, lateMs } from "./thread-steps.ts";
+
+/** The actions of election, synchronization and broadcast. */
+export const protocolActions: ActionTranslations = {
+  // Real servers exchange their votes by themselves, once they can reach each other.
+  LookForLeader: noSteps,
+  ReceiveNotmsg: noSteps,
+  NotmsgTimeout: noSteps,
+  HandleNotmsg: noSteps,
+  WaitNewNotmsg: noSteps,
+
+  Elect({ out }, { actor: leader, partner: follower }) {
+    out.meet(leader, follower, [leader, follower]);
+  },
+  FollowLeader: beginJoin,
+  // `completeJoin` has emitted its steps.
+  QueueNewLeader: noSteps,
+  SyncWithLeader: passToFollower,
+  ProcessPacket: passToFollower,
+  ProcessAck: passAck,
+  ProposeInStartZkServer({ out }, { actor: leader }) {
+    // `passAck` has stopped the leader's main thread. It waits until an expired session causes a proposal.
+    const name = out.name(leader);
+    out.emit(step.breakAt({ method: "Leader.propose" }, name), step.awaitBreak(name));
+    out.emit(...out.threads.resume(leader), step.awaitRole(name, "leads"));
+  },
+  AckProposalBeforeNewLeader(context, transition) {
+    const { out } = context;
+    const follower = out.name(transition.actor);
+    stopInNewLeader(context, transition);
+    // A release with the fix acknowledges nothing before that line.
+    out.emit(step.awaitMessage(["ACK"], follower, out.name(transition.partner), lateMs));
+    out.emit(step.continueOn(follower));
+  },
+};
+
+/** A server joins a leader. Its handler there may wait before it queues NEWLEADER. */
+function beginJoin(
+  context: TranslationContext,
+  { actor: leader, partner: follower, after }: LocatedTransition,
+): void {
+  const { out } = context;
+  const peer = after.peer[leader];
+  const isHandlerSlow = peer.state === "LEADING" && peer.withoutNewLeader.has(follower);
+  if (!isHandlerSlow) return out.meet(leader, follower, [follower]);
+  out.emit(out.threads.stop(leader, "QueueNewLeader"));
+  out.restore(follower);
+  out.emit(step.awaitBreak(out.name(leader)));
+  context.joining = { leader, follower, postponed: [] };
+}
+
+/**
+ * Releases the handler that `beginJoin` has stopped, if any. A real handler sends nothing before it has
+ * queued NEWLEADER, so its follower takes its steps only now.
+ */
+export function completeJoin(context: TranslationContext): void {
+  const { out, joining } = context;
+  if (joining === undefined) return;
+  context.joining = undefined;
+  out.emit(...out.threads.resume(joining.leader));
+  out.meet(joining.leader, joining.follower, []);
+  for (const transition of joining.postponed) passToFollower(context, transition);
+}
+
+/** Lets the leader's next message pass. */
+function passToFollower(context: TranslationContext, transition: LocatedTransition): void {
+  const { out, busy } = context;
+  const { actor: follower, partner: leader, before, after } = transition;
+  keepFromLogging(context, transition);
+
+  const { type } = before.msgs[leader][follower][0]!;
+  const from = out.name(leader);
+  const to = out.name(follower);
+  const peer = after.peer[follower];
+  if (type === "UPTODATE" && peer.state === "FOLLOWING" && peer.committedRequests.length > 0) {
+    // Old releases lack the breakpoint's method. An observer's thread cannot be held in time.
+    const stop: ScheduleStep = after.isObserver[follower]
+      ? out.threads.stop(follower, "CommitProcessor")
+      : { do: "hold thread", thread: "CommitProcessor", server: to };
+    out.emit(step.awaitMessage(["UPTODATE"], from, to), stop);
+  }
+  if (type === "NEWLEADER") out.dropPasses(from, to);
+  out.emit(step.pass(type, from, to));
+  busy.add(follower);
+  // The follower acknowledges it once more. The leader ignores that, and the model leaves it out.
+  if (type === "UPTODATE") out.emit(step.pass("ACK", to, from));
+}
+
+/** Lets a follower's next ACK pass. It may commit writes, or complete the quorum of a new leader. */
+function passAck(context: TranslationContext, transition: LocatedTransition): void {
+  const { out, transitions, busy } = context;
+  const { index, actor: leader, partner: follower, before, after } = transition;
+  const name = out.name(leader);
+  const beginsToServe = !serves(before, leader) && serves(after, leader);
+  const nextOfLeader = transitions
+    .slice(index + 1)
+    .find(({ action, servers }) => servers[0] === leader && action !== "ProcessAck");
+  const pausesInStart = beginsToServe && nextOfLeader?.action === "ProposeInStartZkServer";
+
+  if (pausesInStart) out.emit(out.threads.stop(leader, nextOfLeader.action));
+  out.emit(step.pass("ACK", out.name(follower), name));
+  busy.delete(follower);
+  awaitResponses(context, transition);
+  if (!beginsToServe) return;
+  if (pausesInStart) return out.emit(step.awaitBreak(name));
+  out.emit(step.awaitRole(name, "leads"));
+  if (after.read.length > before.read.length) out.emit(...out.requestSteps("read", name));
+}
+
+/** A follower gets NEWLEADER, and comes as far as the action's breakpoint. */
+export function stopInNewLeader(
+  { out }: TranslationContext,
+  { action, actor: follower, partner: leader }: LocatedTransition,
+): void {
+  const from = out.name(leader);
+  const to = out.name(follower);
+  out.dropPasses(from, to);
+  out.emit(step.breakAt(breakpoints[action]!, to), step.pass("NEWLEADER", from, to), step.awaitBreak(to));
+}

@@ -1,0 +1,110 @@
+import type { Server } from "../../../model/index.ts";
+import { type ZooKeeperState, breakpoints } from "../../../model/zookeeper/index.ts";
+import * as step from "../../faults/build-steps.ts";
+import { awaitResponses } from "./client-steps.ts";
+import {
+  type ActionTranslations,
+  type LocatedTransition,
+  type TranslationContext,
+  awaitState,
+  noSteps,
+} from "./context.ts";
+import { Obstacle, endsUnlogged, isLooking, serversIn, serves } from "./transitions.ts";
+import { shortPause } from "./slow-threads.ts";
+
+const logThread = "SyncThread";
+
+/**
+ * Long enough to kill a server before it writes. A server that correctly waits for its disk continues after
+ * twice this time.
+ */
+export const lateMs = 10_000;
+
+/** The actions of a server's threads. Most of them release a thread that an earlier step has stopped. */
+export const threadActions: ActionTranslations = {
+  SyncRequestProcessor: noSteps,
+  OrphanedSyncRequestProcessor({ out }, { actor }) {
+    out.emit({ do: "release thread", thread: logThread, server: out.name(actor) }, shortPause);
+  },
+  StartSnapshotThread({ out }, { action, actor }) {
+    if (!out.threads.waits(actor, action))
+      throw new Obstacle("a server cannot be made to take a snapshot after its restart");
+  },
+  FinishSnapshotThread: noSteps,
+  LeaderCommitProcessor: resumeLeaderThread,
+  LeaderSyncRequestProcessor: resumeLeaderThread,
+  CommitProcessor: resumeCommitProcessor,
+  OrphanedCommitProcessor: resumeCommitProcessor,
+  FollowerRequestProcessor: resumeThread,
+  PrepRequestProcessor: resumeThread,
+};
+
+function resumeThread({ out }: TranslationContext, { action, actor }: LocatedTransition): void {
+  out.emit(...out.threads.resume(actor, action), shortPause);
+}
+
+function resumeLeaderThread(context: TranslationContext, transition: LocatedTransition): void {
+  const { out, busy } = context;
+  out.emit(...out.threads.resume(transition.actor, transition.action));
+  busy.add(transition.actor);
+  awaitResponses(context, transition);
+}
+
+/** The thread may be held, or wait at a breakpoint. */
+function resumeCommitProcessor({ out }: TranslationContext, { actor }: LocatedTransition): void {
+  out.emit({ do: "release thread", thread: "CommitProcessor", server: out.name(actor) });
+  out.emit(...out.threads.resume(actor, "CommitProcessor"), shortPause);
+}
+
+/** Releases the thread of each snapshot that reaches the disk in this transition. */
+export function finishSnapshots(
+  { out }: TranslationContext,
+  { action, before, after }: LocatedTransition,
+): void {
+  if (action === "Crash") return;
+  for (const server of serversIn(before)) {
+    const hasEnded = before.snapshotThread[server] !== null && after.snapshotThread[server] === null;
+    if (hasEnded && after.disk[server] !== before.disk[server])
+      out.emit(...out.threads.resume(server, "StartSnapshotThread"), shortPause);
+  }
+}
+
+/** Stops a follower's log thread, if the model's follower never logs what it receives in this transition. */
+export function keepFromLogging(context: TranslationContext, transition: LocatedTransition): void {
+  const { out, transitions } = context;
+  const { action, index, actor: follower, before, after } = transition;
+  const crashesAtOnce = action === "CrashInNewLeader";
+  const receivesTransaction = crashesAtOnce || queued(after, follower) > queued(before, follower);
+  if (!receivesTransaction) return;
+
+  // What comes first: does the follower log, or does its term end?
+  const next = transitions.slice(crashesAtOnce ? index : index + 1).find((later) => {
+    const logs = later.action === "SyncRequestProcessor" && later.servers[0] === follower;
+    return logs || isLooking(later.after, follower);
+  });
+  if (next === undefined || next.action === "SyncRequestProcessor") return;
+  // A server that ends its term in an orderly way logs what is left.
+  const logsAtEnd = next.after.disk[follower].log.length > next.before.disk[follower].log.length;
+  if (logsAtEnd && next.action !== "CrashInNewLeader") return;
+
+  const name = out.name(follower);
+  if (next.action === "DiskError" && next.servers[0] === follower) {
+    // A thread that waits with an earlier transaction does not get to this one.
+    if (queued(before, follower) > 0) return;
+    awaitState(context, before);
+    out.emit(step.breakAt(breakpoints["SyncRequestProcessor"]!, name));
+  } else if (serves(before, follower)) {
+    awaitState(context, before);
+    out.emit({ do: "hold thread", thread: logThread, server: name });
+  } else if (endsUnlogged(next, follower)) {
+    // Its log thread does not exist yet.
+    out.emit(step.fault("slow-disk", name, lateMs));
+    out.slow.add(follower);
+  }
+}
+
+/** How many transactions a follower has yet to log. */
+function queued(state: ZooKeeperState, server: Server): number {
+  const peer = state.peer[server];
+  return peer.state === "FOLLOWING" ? peer.queuedRequests.length : 0;
+}
