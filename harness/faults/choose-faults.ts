@@ -35,7 +35,8 @@ const groups: ReadonlyMap<string, readonly Family[]> = new Map<string, readonly 
  */
 export function chooseFaults(list: string): ChosenFaults {
   const names = new Set(list.split(",").map((name) => name.trim()));
-  const ofClients = clientFaults.filter((name) => list === "all" || names.delete(name));
+  const ofClients = clientFaults.filter((name) => list === "all" || names.has(name));
+  for (const name of ofClients) names.delete(name);
   const word = [...groups.keys()].find((name) => names.has(name));
   if (names.has(failpointFamily.name) && list !== failpointFamily.name)
     throw new InputError("failpoints cannot be part of a list", "use --faults failpoints alone");

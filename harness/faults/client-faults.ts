@@ -44,15 +44,18 @@ export function isClientFault(name: string): name is ClientFault {
   return clientFaults.some((each) => each === name);
 }
 
+/** The options of a run that decide its client faults. Times are in ms. */
+interface ClientFaultBounds {
+  readonly seed: number;
+  readonly clients: number;
+  readonly time: number;
+  readonly sessionTimeout: number;
+}
+
 /** The faults of a run's clients, for a seed. */
 export function drawClientFaults(
   among: readonly ClientFault[],
-  {
-    seed,
-    clients,
-    time,
-    sessionTimeout,
-  }: { readonly [name in "seed" | "clients" | "time" | "sessionTimeout"]: number },
+  { seed, clients, time, sessionTimeout }: ClientFaultBounds,
 ): readonly TimedClientFault[] {
   const draw = (stream: readonly ClientFault[], target: string | undefined): readonly TimedClientFault[] => {
     const chosen = stream.filter((name) => among.includes(name));
@@ -67,8 +70,8 @@ export function drawClientFaults(
 }
 
 /**
- * A client mostly waits for something that it holds or will hold, so its next request would rarely be a
- * create.
+ * The kinds of request whose reply is lost. Without this choice it would rarely be a create, because a client
+ * mostly waits for something that it holds or will hold.
  */
 const lostRequests = ["create", "create", "read", "other"] as const;
 

@@ -74,7 +74,7 @@ function placeInTime(
   const schedule: TimedFault[] = [];
   let endMs = 0;
   for (const [i, { gapMs, holdMs: drawnMs }] of timing.entries()) {
-    const startMs = Math.max(0, endMs + (i === 0 ? Math.abs(gapMs) : gapMs));
+    const startMs = startAfter(endMs, gapMs, i);
     const fault = faults[i];
     if (fault === undefined || startMs + drawnMs > durationMs) break;
     const holdMs = drawnMs + (targetedFamily(fault.family)?.lastsMs ?? 0);
@@ -84,6 +84,11 @@ function placeInTime(
     endMs = startMs + holdMs;
   }
   return schedule;
+}
+
+/** The first fault has nothing to overlap with, so its gap counts as positive. */
+function startAfter(previousEndMs: number, gapMs: number, index: number): number {
+  return Math.max(0, previousEndMs + (index === 0 ? Math.abs(gapMs) : gapMs));
 }
 
 interface Timing {
@@ -97,12 +102,13 @@ function fitFirstRound(
   count: number,
   { durationMs, holdMs: [holdMin], gapMs: [gapMin] }: ScheduleBounds,
 ): readonly Timing[] {
-  const between = (least: number, drawn: number, share: number): number =>
+  const interpolate = (least: number, drawn: number, share: number): number =>
     Math.floor(least + (drawn - least) * share);
+  // A share of 0 gives the minima, and a share of 1 what was drawn.
   const tightened = (share: number): readonly Timing[] =>
     timing.slice(0, count).map(({ gapMs, holdMs }) => ({
-      gapMs: gapMs < gapMin ? gapMs : between(gapMin, gapMs, share),
-      holdMs: between(holdMin, holdMs, share),
+      gapMs: gapMs < gapMin ? gapMs : interpolate(gapMin, gapMs, share),
+      holdMs: interpolate(holdMin, holdMs, share),
     }));
   const longest = endOf(tightened(1));
   const shortest = endOf(tightened(0));
@@ -113,8 +119,7 @@ function fitFirstRound(
 
 function endOf(timing: readonly Timing[]): number {
   let end = 0;
-  for (const [i, { gapMs, holdMs }] of timing.entries())
-    end = Math.max(0, end + (i === 0 ? Math.abs(gapMs) : gapMs)) + holdMs;
+  for (const [i, { gapMs, holdMs }] of timing.entries()) end = startAfter(end, gapMs, i) + holdMs;
   return end;
 }
 

@@ -1,4 +1,9 @@
-import type { Link, ServerName } from "../../model/index.ts";
+import { type Link, type MessageEvent, type ServerName, serverName } from "../../model/index.ts";
+
+/** True if the message travels on one of these links. */
+export function isSentOn(links: readonly Link[], event: MessageEvent): boolean {
+  return links.some(([from, to]) => from === serverName(event.from) && to === serverName(event.to));
+}
 
 /** Both directions between some servers and all others. */
 export function between(side: readonly ServerName[], servers: readonly ServerName[]): readonly Link[] {

@@ -14,6 +14,7 @@ export function findMutants(list: string | undefined): readonly string[] {
       .toSorted()
       .map((name) => resolve(folder, name));
   const builtIn = rulesIn(packagePath("harness/nightly/mutants/rules"));
+  // Without a list, the empty prefix selects all built-in mutants.
   const files = (list?.split(",") ?? [""]).flatMap((word) => {
     const given = statSync(word, { throwIfNoEntry: false });
     let found: readonly string[];

@@ -25,9 +25,9 @@ export class RequestedFaults {
   readonly #cluster: ServedCluster;
   readonly #script: Script;
   readonly #inForce = new Map<number, AppliedFault>();
-  #steps = 0;
+  #nextStepId = 0;
   #stopping = false;
-  #last: Promise<unknown> = Promise.resolve();
+  #queueTail: Promise<unknown> = Promise.resolve();
 
   constructor(cluster: ServedCluster, seen: SeenMessages) {
     this.#cluster = cluster;
@@ -68,9 +68,9 @@ export class RequestedFaults {
     );
     if (impossible !== undefined)
       throw new InputError(`the step '${formatStep(impossible)}' is only for a run`, "leave it out");
-    return this.#inTurn(async () => {
-      const firstId = this.#steps;
-      this.#steps += steps.length;
+    return this.#enqueue(async () => {
+      const firstId = this.#nextStepId;
+      this.#nextStepId += steps.length;
       const stop = await this.#script.run(steps, firstId);
       if (stop !== undefined) throw new OperationError("step", stop.reason, "");
     });
@@ -78,7 +78,7 @@ export class RequestedFaults {
 
   /** Undoes everything, and waits until the servers serve again. */
   heal(): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#enqueue(async () => {
       await this.#script.heal();
       await this.#cluster.awaitQuorum(30_000);
     });
@@ -103,9 +103,9 @@ export class RequestedFaults {
     this.#stopping = true;
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const turn = this.#last.then(work);
-    this.#last = turn.catch(() => undefined);
+  #enqueue<T>(work: () => Promise<T>): Promise<T> {
+    const turn = this.#queueTail.then(work);
+    this.#queueTail = turn.catch(() => undefined);
     return turn;
   }
 }

@@ -74,8 +74,9 @@ export function needsMessages({ faults, steps }: Schedule): boolean {
  */
 export function scriptedClientsIn({ steps }: Schedule): number {
   const writes = steps.filter((step) => step.do === "write" || step.do === "overwrite").length;
-  const writers = writes + Number(steps.some((step) => step.do === "connect" || step.do === "send"));
-  return writers > 0 || steps.some((step) => step.do === "read") ? 1 + writers : 0;
+  const movers = steps.some((step) => step.do === "connect" || step.do === "send") ? 1 : 0;
+  const isScripted = writes + movers > 0 || steps.some((step) => step.do === "read");
+  return isScripted ? 1 + writes + movers : 0;
 }
 
 /** The family with this name, if its plans are scripts. */
@@ -108,7 +109,8 @@ export const scheduleForm: string =
 export function parseSchedule(written: unknown, where: string): Schedule {
   const parsed = scheduleSchema.safeParse(written);
   if (!parsed.success) throw new InputError(`${where}: schedule: ${firstIssue(parsed.error)}`, scheduleForm);
-  const [faults, steps]: [TimedFault[], ScheduleStep[]] = [[], []];
+  const faults: TimedFault[] = [];
+  const steps: ScheduleStep[] = [];
   for (const [i, entry] of parsed.data.entries()) {
     if (typeof entry === "string")
       steps.push(locatingErrors(`${where}: step ${i + 1}`, () => validateStepOrder(steps, parseStep(entry))));
@@ -136,6 +138,7 @@ function validateStepOrder(earlier: readonly ScheduleStep[], step: ScheduleStep)
   );
 }
 
+/** Each of these calls throws InputError for a name or a plan that it cannot read. */
 function validateFault(fault: TimedFault): TimedFault {
   if (!isClientFault(fault.family)) named("fault", fault.family, allFamilies);
   targetedFamily(fault.family)?.steps(fault.plan);

@@ -7,11 +7,10 @@ import {
   type ServerName,
   assert,
   placeOf,
-  serverName,
 } from "../../model/index.ts";
 import type { FaultContext } from "../clients/run-context.ts";
 import type { ScriptedOperations } from "../clients/scripted-operations.ts";
-import { linksBetween } from "./links.ts";
+import { isSentOn, linksBetween } from "./links.ts";
 import type { MessageLog, SeenMessages } from "./seen-messages.ts";
 import {
   faultOfStep,
@@ -33,6 +32,23 @@ const pollMs = { messages: 1, roles: 20 };
  * reported yet.
  */
 const quietMs = 100;
+
+/** After these steps, `wait for` accepts only a message that is still held, or that comes later. */
+const resetsMessageLog: ReadonlySet<ScheduleStep["do"]> = new Set([
+  "fault",
+  "undo",
+  "hold",
+  "hold thread",
+  "break",
+  "write",
+  "overwrite",
+  "connect",
+  "send",
+  "read",
+]);
+
+/** Resolves to false or undefined until the awaited thing has happened. */
+type Probe<T> = () => Promise<T | false | undefined>;
 
 /** The parts of a run that a script uses. */
 export interface ScriptContext {
@@ -68,8 +84,9 @@ export interface ScriptStop {
 /** Takes the steps of a schedule, one after the other. Later steps can undo the steps of an earlier `run`. */
 export class Script {
   readonly #context: ScriptContext;
-  readonly #names = new Map<string, ServerName>();
-  #seen: MessageLog = { events: [] };
+  readonly #letters = new Map<string, ServerName>();
+  /** The recent messages for which one of the steps may wait. */
+  #messageLog: MessageLog = { events: [] };
   #activeFaults: ActiveFault[] = [];
 
   constructor(context: ScriptContext) {
@@ -82,12 +99,12 @@ export class Script {
   async run(steps: readonly ScheduleStep[], firstId: number = 0): Promise<ScriptStop | undefined> {
     let id = firstId;
     const awaited = steps.filter((step) => step.do === "await message");
-    this.#seen = this.#context.seen.begin((event) => awaited.some((step) => isSelected(step, event)));
+    this.#messageLog = this.#context.seen.begin((event) => awaited.some((step) => isSelected(step, event)));
     try {
       if (steps.some(namesLetter)) await this.#nameServers();
       const { scripted } = this.#context;
       if (scripted !== undefined)
-        await this.#poll("a session of every client", async () => scripted.areReady || undefined);
+        await this.#poll("a session of every client", async () => scripted.areReady);
       for (const step of steps) {
         if (this.#context.isOver?.() === true) return { stoppedAt: id, reason: "its time was up" };
         await this.#takeStep(id, step);
@@ -101,7 +118,7 @@ export class Script {
       if (steps.some((step) => step.do === "end")) this.#context.run.stop();
       return { stoppedAt: id, reason: error.message };
     } finally {
-      this.#context.seen.end(this.#seen);
+      this.#context.seen.end(this.#messageLog);
     }
   }
 
@@ -112,41 +129,38 @@ export class Script {
 
   /** The server that each letter stands for, once the script has begun. */
   get letters(): ReadonlyMap<string, ServerName> {
-    return this.#names;
+    return this.#letters;
   }
 
   /** L is the leader, and A, B, ... are the others. */
   async #nameServers(): Promise<void> {
     const { cluster } = this.#context.run;
     const leader = await this.#poll("a leader", () => this.#leader());
-    this.#names.set("L", leader);
+    this.#letters.set("L", leader);
     const others = cluster.servers.filter((server) => server !== leader);
     for (const [i, server] of others.entries())
-      this.#names.set(String.fromCodePoint("A".codePointAt(0)! + i), server);
+      this.#letters.set(String.fromCodePoint("A".codePointAt(0)! + i), server);
   }
 
   /** Throws OperationError for a step that could not be taken in time, or that names no server. */
   async #takeStep(id: number, step: ScheduleStep): Promise<void> {
     const { run } = this.#context;
+    if (resetsMessageLog.has(step.do)) this.#messageLog.events = [];
     switch (step.do) {
       case "fault": {
-        this.#seen.events = [];
-        const targets = await this.#servers(step.server);
+        const targets = await this.#resolveServers(step.server);
         return this.#apply(id, faultOfStep(step, targets, run.cluster), targets);
       }
       case "hold": {
-        this.#seen.events = [];
         const { do: kind, from: _from, to: _to, ...which } = step;
-        return this.#apply(id, { kind, links: await this.#links(step), ...which });
+        return this.#apply(id, { kind, links: await this.#resolveLinks(step), ...which });
       }
       case "hold thread": {
-        this.#seen.events = [];
-        const servers = await this.#servers(step.server);
+        const servers = await this.#resolveServers(step.server);
         return this.#apply(id, { kind: "hold-thread", servers, thread: step.thread });
       }
       case "break": {
-        this.#seen.events = [];
-        const servers = await this.#servers(step.server);
+        const servers = await this.#resolveServers(step.server);
         return this.#apply(id, { kind: "breakpoint", servers, ...step.breakpoint }, servers);
       }
       case "program":
@@ -162,8 +176,7 @@ export class Script {
       case "connect":
       case "send":
       case "read":
-        this.#seen.events = [];
-        this.#context.scripted?.give({ do: step.do, server: await this.#server(step.server) });
+        this.#context.scripted?.give({ do: step.do, server: await this.#resolveServer(step.server) });
         return;
       case "heal":
         return this.heal();
@@ -171,16 +184,21 @@ export class Script {
         return run.sleep(step.ms);
       case "end":
         return run.stop();
+      case "await break":
+      case "await answer":
+      case "await quiet":
+      case "await message":
+      case "await role":
+        return this.#waitFor(step);
       default:
-        return step.do.startsWith("await") ? this.#waitFor(step) : this.#endFaults(step);
+        return this.#endFaults(step);
     }
   }
 
   async #endFaults(step: ScheduleStep): Promise<void> {
     switch (step.do) {
       case "undo": {
-        this.#seen.events = [];
-        const named = await this.#servers(step.server);
+        const named = await this.#resolveServers(step.server);
         const ending = this.#activeFaults.filter(
           ({ fault, targets }) =>
             step.kinds.some((kind) => kind === fault.kind) &&
@@ -195,7 +213,7 @@ export class Script {
         return this.#undo((each) => ending.includes(each));
       }
       case "release": {
-        const links = JSON.stringify(await this.#links(step));
+        const links = JSON.stringify(await this.#resolveLinks(step));
         return this.#undo(
           ({ fault }) =>
             fault.kind === "hold" &&
@@ -205,7 +223,7 @@ export class Script {
         );
       }
       case "release thread": {
-        const named = await this.#servers(step.server);
+        const named = await this.#resolveServers(step.server);
         return this.#undo(
           ({ fault }) =>
             fault.kind === "hold-thread" &&
@@ -214,7 +232,7 @@ export class Script {
         );
       }
       case "continue": {
-        const named = await this.#servers(step.server);
+        const named = await this.#resolveServers(step.server);
         return this.#undo(
           ({ fault, targets }) =>
             fault.kind === "breakpoint" &&
@@ -233,18 +251,17 @@ export class Script {
       case "await break":
         return this.#awaitBreak(step);
       case "await answer": {
-        const isDone = async (): Promise<true | undefined> =>
-          this.#context.scripted?.isDone(step.number) === true || undefined;
+        const isDone = async (): Promise<boolean> => this.#context.scripted?.isDone(step.number) === true;
         await this.#poll(`answer ${step.number}`, isDone, pollMs.messages, step.orMs);
         return;
       }
       case "await quiet": {
         const { seen } = this.#context;
-        const isQuiet = async (): Promise<true | undefined> => {
-          const { writes } = seen;
-          if (!seen.isQuiet) return undefined;
+        const isQuiet = async (): Promise<boolean> => {
+          const writesBefore = seen.writes;
+          if (!seen.isQuiet) return false;
           await run.sleep(quietMs);
-          return (seen.isQuiet && seen.writes === writes) || undefined;
+          return seen.isQuiet && seen.writes === writesBefore;
         };
         await this.#poll("the end of all writes", isQuiet, pollMs.messages, step.orMs);
         return;
@@ -252,10 +269,10 @@ export class Script {
       case "await message":
         return this.#awaitMessage(step);
       case "await role": {
-        const named = await this.#servers(step.server);
-        const hasRole = async (): Promise<true | undefined> => {
+        const named = await this.#resolveServers(step.server);
+        const hasRole = async (): Promise<boolean> => {
           const roles = await run.cluster.roles();
-          return named.every((server) => matchesRole(step.role, roles.get(server) ?? "none")) || undefined;
+          return named.every((server) => matchesRole(step.role, roles.get(server) ?? "none"));
         };
         await this.#poll(`${named.join(", ")} ${step.role}`, hasRole, pollMs.roles, step.orMs);
         return;
@@ -264,29 +281,27 @@ export class Script {
   }
 
   async #awaitMessage(step: Extract<ScheduleStep, { do: "await message" }>): Promise<void> {
-    const links = new Set((await this.#links(step)).map(([from, to]) => `${from} ${to}`));
+    const links = await this.#resolveLinks(step);
     const matches = (event: MessageEvent): boolean => {
-      const { action, from, to } = event;
-      const link = [serverName(from), serverName(to)] as const;
-      if (!isSelected(step, event) || !links.has(link.join(" "))) return false;
+      if (!isSelected(step, event) || !isSentOn(links, event)) return false;
       // The script is not waiting for messages that passed just before the hold took effect.
-      return action !== "pass" || !this.#isHeld(link, event);
+      return event.action !== "pass" || !this.#hasHoldFor(event);
     };
     const what = `${step.types.join(" or ")} from ${step.from} to ${step.to}`;
-    const isHeldNow = (link: string): boolean => {
-      const event = this.#context.seen.held(link.split(" ") as unknown as Link);
+    const isHeldNow = (link: Link): boolean => {
+      const event = this.#context.seen.held(link);
       return event !== undefined && matches(event);
     };
-    const hasCome = async (): Promise<true | undefined> =>
-      this.#seen.events.some(matches) || [...links].some(isHeldNow) || undefined;
+    const hasCome = async (): Promise<boolean> =>
+      this.#messageLog.events.some(matches) || links.some(isHeldNow);
     await this.#poll(what, hasCome, pollMs.messages, step.orMs);
-    this.#seen.events = [];
+    this.#messageLog.events = [];
   }
 
   /** Waits until a thread has got to the newest breakpoint of these servers. */
   async #awaitBreak({ server, orMs }: Extract<ScheduleStep, { do: "await break" }>): Promise<void> {
     const { cluster } = this.#context.run;
-    const named = await this.#servers(server);
+    const named = await this.#resolveServers(server);
     const isNamed = (each: ServerName): boolean => named.includes(each);
     const newest = this.#activeFaults.findLast(
       ({ fault, targets }) => fault.kind === "breakpoint" && targets.some(isNamed),
@@ -294,9 +309,9 @@ export class Script {
     if (newest?.fault.kind !== "breakpoint")
       throw new OperationError("step", `no breakpoint is set on ${server}`, "set one with 'break at'");
     const { fault, targets } = newest;
-    const isReached = async (): Promise<true | undefined> => {
+    const isReached = async (): Promise<boolean> => {
       for (const each of targets.filter(isNamed)) if (await cluster.hasReached?.(each, fault)) return true;
-      return undefined;
+      return false;
     };
     await this.#poll(`the break at ${placeOf(fault)}`, isReached, pollMs.roles, orMs);
   }
@@ -305,33 +320,31 @@ export class Script {
   async #pass(selection: MessageSelection): Promise<void> {
     const { types, from, to } = selection;
     const { run, seen } = this.#context;
-    const links = await this.#links(selection);
+    const links = await this.#resolveLinks(selection);
     const what = `${types.join(" or ")} from ${from} to ${to}`;
-    for (let isLast = false; !isLast;) {
-      const [link, event] = await this.#poll(
-        what,
-        async () =>
-          links.map((each) => [each, seen.held(each)] as const).find(([, held]) => held !== undefined),
-        pollMs.messages,
-      );
-      isLast = isSelected(selection, event!);
+    const findHeld: Probe<{ link: Link; event: MessageEvent }> = async () => {
+      for (const link of links) {
+        const event = seen.held(link);
+        if (event !== undefined) return { link, event };
+      }
+      return undefined;
+    };
+    for (;;) {
+      const { link, event } = await this.#poll(what, findHeld, pollMs.messages);
       run.cluster.letPass?.(link);
-      const hasPassed = async (): Promise<true | undefined> => seen.held(link) !== event || undefined;
-      await this.#poll(`the passing of ${what}`, hasPassed, pollMs.messages);
+      await this.#poll(`the passing of ${what}`, async () => seen.held(link) !== event, pollMs.messages);
+      if (isSelected(selection, event)) return;
     }
   }
 
-  #isHeld([from, to]: Link, event: MessageEvent): boolean {
+  #hasHoldFor(event: MessageEvent): boolean {
     return this.#activeFaults.some(
-      ({ fault }) =>
-        fault.kind === "hold" &&
-        isSelected(fault, event) &&
-        fault.links.some((link) => link[0] === from && link[1] === to),
+      ({ fault }) => fault.kind === "hold" && isSelected(fault, event) && isSentOn(fault.links, event),
     );
   }
 
   async #apply(id: number, fault: Fault, targets: readonly ServerName[] = []): Promise<void> {
-    if (await this.#context.apply(id, fault, this.#names.get("L")))
+    if (await this.#context.apply(id, fault, this.#letters.get("L")))
       this.#activeFaults.push({ id, fault, targets });
   }
 
@@ -341,21 +354,21 @@ export class Script {
     for (const { id } of ending.toReversed()) await this.#context.undo(id);
   }
 
-  async #server(name: string): Promise<ServerName> {
+  async #resolveServer(name: string): Promise<ServerName> {
     if (name === "leader") return await this.#poll("a leader", () => this.#leader());
-    const server = this.#names.get(name) ?? name;
+    const server = this.#letters.get(name) ?? name;
     const { servers, spares } = this.#context.run.cluster;
     if (servers.includes(server) || spares.includes(server)) return server;
-    const letters = [...this.#names].map(([letter, each]) => `${letter} (${each})`).join(", ");
+    const letters = [...this.#letters].map(([letter, each]) => `${letter} (${each})`).join(", ");
     throw new OperationError("step", `there is no server ${name}`, `there are ${letters}`);
   }
 
-  async #servers(name: string): Promise<readonly ServerName[]> {
-    return name === "all" ? this.#context.run.cluster.servers : [await this.#server(name)];
+  async #resolveServers(name: string): Promise<readonly ServerName[]> {
+    return name === "all" ? this.#context.run.cluster.servers : [await this.#resolveServer(name)];
   }
 
-  async #links({ from, to }: MessageSelection): Promise<readonly Link[]> {
-    return linksBetween(await this.#servers(from), await this.#servers(to));
+  async #resolveLinks({ from, to }: MessageSelection): Promise<readonly Link[]> {
+    return linksBetween(await this.#resolveServers(from), await this.#resolveServers(to));
   }
 
   #hitClients({ do: what, session: wanted }: Extract<ScheduleStep, { session: string }>): void {
@@ -376,17 +389,18 @@ export class Script {
     return [...roles].find(([, role]) => matchesRole("leads", role))?.[0];
   }
 
-  async #poll<T>(what: string, probe: () => Promise<T | undefined>, everyMs?: number): Promise<T>;
+  /** Repeats a probe until it finds something. Throws OperationError after a timeout, or at the run's end. */
+  async #poll<T>(what: string, probe: Probe<T>, everyMs?: number): Promise<T>;
   /** Resolves to undefined if it does not happen within `orMs`. */
   async #poll<T>(
     what: string,
-    probe: () => Promise<T | undefined>,
+    probe: Probe<T>,
     everyMs: number,
     orMs: number | undefined,
   ): Promise<T | undefined>;
   async #poll<T>(
     what: string,
-    probe: () => Promise<T | undefined>,
+    probe: Probe<T>,
     everyMs = pollMs.roles,
     orMs?: number,
   ): Promise<T | undefined> {
@@ -394,7 +408,7 @@ export class Script {
     const untilNs = run.cluster.clock.now() + (orMs ?? stepTimeoutMs) * 1e6;
     for (;;) {
       const found = await probe();
-      if (found !== undefined) return found;
+      if (found !== undefined && found !== false) return found;
       if (run.stopping || this.#context.isOver?.() === true)
         throw new OperationError("step", `the run ended while waiting for ${what}`, "");
       if (run.cluster.clock.now() >= untilNs) {

@@ -7,7 +7,10 @@ export interface MessageLog {
   readonly wants?: (event: MessageEvent) => boolean;
 }
 
-/** The newest zxid of each kind on a connection between a leader and a follower. */
+/**
+ * The newest zxid of each kind on a connection between a leader and a follower. Each has 16 hex digits, so
+ * they can be compared as text.
+ */
 interface Progress {
   readonly proposed?: string;
   readonly acknowledged?: string;
@@ -34,6 +37,7 @@ export class SeenMessages {
     cluster.watchMessages((event) => this.#see(event));
   }
 
+  /** Returns a log that collects the wanted messages, until `end` is called with it. */
   begin(wants: (event: MessageEvent) => boolean): MessageLog {
     const log = { events: [], wants };
     this.#logs.add(log);
@@ -73,6 +77,7 @@ export class SeenMessages {
   #see(event: MessageEvent): void {
     const { action, link, from, to, type, zxid } = event;
     if (type === undefined) {
+      // This event is about the connection itself, so what we knew of it is outdated.
       for (const way of [`${from}>${to}`, `${to}>${from}`]) this.#held.delete(`${link} ${way}`);
       this.#progress.delete(link);
       return;

@@ -1,4 +1,4 @@
-import * as step from "./build-steps.ts";
+import * as build from "./build-steps.ts";
 import {
   type Breakpoint,
   type DiskFailure,
@@ -40,109 +40,115 @@ const argumentsOfFaults: {
   "corrupt-log": { modes: ["torn", "flipped"], example: "flipped" },
 };
 
-const faults = `(${faultKinds.filter((kind) => !["hold", "hold-thread", "breakpoint"].includes(kind)).join("|")})`;
+const stepFaults = faultKinds.filter((kind) => !["hold", "hold-thread", "breakpoint"].includes(kind));
+
+// Pieces of the patterns below. Each has one capturing group, except `messages`, which has three.
+const faults = `(${stepFaults.join("|")})`;
 const server = String.raw`(s\d+|leader|all|[A-Z])`;
 const messages = String.raw`([A-Z,]+(?: \d{1,6}:\d{1,9})?) from ${server} to ${server}`;
 const method = String.raw`([A-Z][\w$]*\.\w+)`;
 const orTime = String.raw`(?: or (\S+))?`;
 
+/** The groups that a pattern has captured. An optional group is undefined, whatever its type says. */
 type Parts = readonly [string, string, string, string | undefined];
 
-/** Each form of a step: an example for hints, its pattern, and its meaning. */
-const forms: readonly (readonly [example: string, pattern: string, parse: (parts: Parts) => ScheduleStep])[] =
-  [
-    [
-      "kill leader",
-      `${faults} ${server}(?: (.+))?`,
-      ([kind, target, rest]) => parseFault(kind as StepFault, target, rest),
-    ],
-    ["command", "command", () => step.fault("command", "all")],
-    ["start s1", `start ${server}`, ([target]) => step.start(target)],
-    ["resume A", `resume ${server}`, ([target]) => step.undo("pause", target)],
-    [
-      "undo partition L",
-      `undo ${faults} ${server}`,
-      ([kind, target]) => step.undo(kind as StepFault, target),
-    ],
-    ["hold ACK from A to L", `hold ${messages}`, (parts) => ({ do: "hold", ...selection(parts) })],
-    [
-      "drop ACK from A to L",
-      `drop ${messages}`,
-      (parts) => ({ do: "hold", instead: "drop", ...selection(parts) }),
-    ],
-    [
-      "cut at ACK 1:5 from A to L",
-      `cut at ${messages}`,
-      (parts) => ({ do: "hold", instead: "cut", ...selection(parts) }),
-    ],
-    ["release ACK from A to L", `release ${messages}`, (parts) => ({ do: "release", ...selection(parts) })],
-    ["pass ACK from A to L", `pass ${messages}`, (parts) => ({ do: "pass", ...selection(parts) })],
-    ["release all", "release all", () => step.releaseAll],
-    [
-      "hold thread SyncThread of A",
-      `hold thread ([A-Za-z]+) of ${server}`,
-      ([thread, target]) => ({ do: "hold thread", thread, server: target }),
-    ],
-    [
-      "release thread SyncThread of A",
-      `release thread ([A-Za-z]+) of ${server}`,
-      ([thread, target]) => ({ do: "release thread", thread, server: target }),
-    ],
-    [
-      "break at Learner.syncWithLeader after setCurrentEpoch on A",
-      String.raw`break at ${method}(?: ((?:before|after) \w+|line \d{1,5}))? on ${server}`,
-      ([name, at, target]) => step.breakAt({ method: name, ...(at === undefined ? {} : { at }) }, target),
-    ],
-    [
-      "fail FileTxnLog.commit on A with IOException",
-      String.raw`fail ${method}(?: (before \w+))? on ${server} with IOException(?: (after a short write))?`,
-      ([name, at, target, how]) =>
-        step.breakAt(
-          parseFailure(
-            { method: name, ...(at === undefined ? {} : { at }) },
-            (how ?? "at once") as DiskFailure,
-          ),
-          target,
+/** One form of a step. */
+interface StepForm {
+  /** For hints. */
+  readonly example: string;
+  readonly pattern: string;
+  readonly parse: (parts: Parts) => ScheduleStep;
+}
+
+function form(example: string, pattern: string, parse: StepForm["parse"]): StepForm {
+  return { example, pattern, parse };
+}
+
+/** The first form that matches a whole text decides. */
+const forms: readonly StepForm[] = [
+  form("kill leader", `${faults} ${server}(?: (.+))?`, ([kind, target, rest]) =>
+    parseFault(kind as StepFault, target, rest),
+  ),
+  form("command", "command", () => build.fault("command", "all")),
+  form("start s1", `start ${server}`, ([target]) => build.start(target)),
+  form("resume A", `resume ${server}`, ([target]) => build.undo("pause", target)),
+  form("undo partition L", `undo ${faults} ${server}`, ([kind, target]) =>
+    build.undo(kind as StepFault, target),
+  ),
+  form("hold ACK from A to L", `hold ${messages}`, (parts) => ({ do: "hold", ...selection(parts) })),
+  form("drop ACK from A to L", `drop ${messages}`, (parts) => ({
+    do: "hold",
+    instead: "drop",
+    ...selection(parts),
+  })),
+  form("cut at ACK 1:5 from A to L", `cut at ${messages}`, (parts) => ({
+    do: "hold",
+    instead: "cut",
+    ...selection(parts),
+  })),
+  form("release ACK from A to L", `release ${messages}`, (parts) => ({ do: "release", ...selection(parts) })),
+  form("pass ACK from A to L", `pass ${messages}`, (parts) => ({ do: "pass", ...selection(parts) })),
+  form("release all", "release all", () => build.releaseAll),
+  form("hold thread SyncThread of A", `hold thread ([A-Za-z]+) of ${server}`, ([thread, target]) => ({
+    do: "hold thread",
+    thread,
+    server: target,
+  })),
+  form("release thread SyncThread of A", `release thread ([A-Za-z]+) of ${server}`, ([thread, target]) => ({
+    do: "release thread",
+    thread,
+    server: target,
+  })),
+  form(
+    "break at Learner.syncWithLeader after setCurrentEpoch on A",
+    String.raw`break at ${method}(?: ((?:before|after) \w+|line \d{1,5}))? on ${server}`,
+    ([name, at, target]) => build.breakAt({ method: name, ...(at === undefined ? {} : { at }) }, target),
+  ),
+  form(
+    "fail FileTxnLog.commit on A with IOException",
+    String.raw`fail ${method}(?: (before \w+))? on ${server} with IOException(?: (after a short write))?`,
+    ([name, at, target, how]) =>
+      build.breakAt(
+        parseFailure(
+          { method: name, ...(at === undefined ? {} : { at }) },
+          (how ?? "at once") as DiskFailure,
         ),
-    ],
-    [
-      "wait for break on A",
-      `wait for break(?: on ${server})?${orTime}`,
-      ([target, time]) => step.awaitBreak(target ?? "all", optionalTime(time)),
-    ],
-    ["continue A", `continue(?: ${server})?`, ([target]) => step.continueOn(target ?? "all")],
-    [
-      "wait for ACK from A to L or 5s",
-      `wait for ${messages}${orTime}`,
-      (parts) => ({ do: "await message", ...selection(parts), ...step.waitLimit(optionalTime(parts[3])) }),
-    ],
-    [
-      "wait until A serves",
-      `wait until ${server} (leads|follows|serves|is down)${orTime}`,
-      ([target, role, time]) => step.awaitRole(target, role as AwaitedRole, optionalTime(time)),
-    ],
-    [
-      "wait for answer 1",
-      String.raw`wait for answer (\d+)${orTime}`,
-      ([number, time]) => step.awaitResponse(Number(number), optionalTime(time)),
-    ],
-    [
-      "wait until quiet",
-      `wait until quiet${orTime}`,
-      ([time]) => ({ do: "await quiet", ...step.waitLimit(optionalTime(time)) }),
-    ],
-    ["wait 200ms", String.raw`wait (\S+)`, ([time]) => step.sleep(parseTime(time))],
-    ["write at A", `write at ${server}`, ([target]) => ({ do: "write", server: target })],
-    ["overwrite at A", `overwrite at ${server}`, ([target]) => ({ do: "overwrite", server: target })],
-    ["read at A", `read at ${server}`, ([target]) => ({ do: "read", server: target })],
-    ["connect at A", `connect at ${server}`, ([target]) => ({ do: "connect", server: target })],
-    ["send at A", `send at ${server}`, ([target]) => ({ do: "send", server: target })],
-    ["expire all", "expire (all|0x[0-9a-f]{1,16})", ([session]) => ({ do: "expire", session })],
-    ["disconnect all", "disconnect (all|0x[0-9a-f]{1,16})", ([session]) => ({ do: "disconnect", session })],
-    ["lose-reply all", "lose-reply (all|0x[0-9a-f]{1,16})", ([session]) => ({ do: "lose-reply", session })],
-    ["heal", "heal", () => ({ do: "heal" })],
-    ["end", "end", () => step.end],
-  ];
+        target,
+      ),
+  ),
+  form("wait for break on A", `wait for break(?: on ${server})?${orTime}`, ([target, time]) =>
+    build.awaitBreak(target ?? "all", optionalTime(time)),
+  ),
+  form("continue A", `continue(?: ${server})?`, ([target]) => build.continueOn(target ?? "all")),
+  form("wait for ACK from A to L or 5s", `wait for ${messages}${orTime}`, (parts) => ({
+    do: "await message",
+    ...selection(parts),
+    ...build.waitLimit(optionalTime(parts[3])),
+  })),
+  form(
+    "wait until A serves",
+    `wait until ${server} (leads|follows|serves|is down)${orTime}`,
+    ([target, role, time]) => build.awaitRole(target, role as AwaitedRole, optionalTime(time)),
+  ),
+  form("wait for answer 1", String.raw`wait for answer (\d+)${orTime}`, ([number, time]) =>
+    build.awaitResponse(Number(number), optionalTime(time)),
+  ),
+  form("wait until quiet", `wait until quiet${orTime}`, ([time]) => ({
+    do: "await quiet",
+    ...build.waitLimit(optionalTime(time)),
+  })),
+  form("wait 200ms", String.raw`wait (\S+)`, ([time]) => build.sleep(parseTime(time))),
+  form("write at A", `write at ${server}`, ([target]) => ({ do: "write", server: target })),
+  form("overwrite at A", `overwrite at ${server}`, ([target]) => ({ do: "overwrite", server: target })),
+  form("read at A", `read at ${server}`, ([target]) => ({ do: "read", server: target })),
+  form("connect at A", `connect at ${server}`, ([target]) => ({ do: "connect", server: target })),
+  form("send at A", `send at ${server}`, ([target]) => ({ do: "send", server: target })),
+  form("expire all", "expire (all|0x[0-9a-f]{1,16})", ([session]) => ({ do: "expire", session })),
+  form("disconnect all", "disconnect (all|0x[0-9a-f]{1,16})", ([session]) => ({ do: "disconnect", session })),
+  form("lose-reply all", "lose-reply (all|0x[0-9a-f]{1,16})", ([session]) => ({ do: "lose-reply", session })),
+  form("heal", "heal", () => ({ do: "heal" })),
+  form("end", "end", () => build.end),
+];
 
 /** The actions of the model of Zab, and the message that makes a server take each. */
 const triggers: ReadonlyMap<string, MessageType> = new Map([
@@ -164,96 +170,102 @@ const triggers: ReadonlyMap<string, MessageType> = new Map([
 export function parseStep(text: string): ScheduleStep {
   const ofProgram = parseProgramStep(text.trim());
   if (ofProgram !== undefined) return ofProgram;
-  const inMessages = text
-    .trim()
-    // Older schedules say "server-1".
-    .replaceAll(/\bserver-(?=\d)/g, "s")
-    .replaceAll(/(\w+) at /g, (words, action: string) =>
-      triggers.has(action) ? `${triggers.get(action)} from all to ` : words,
-    );
-  for (const [, pattern, parse] of forms) {
-    const match = new RegExp(`^${pattern}$`).exec(inMessages);
+  const normalized = replaceAliases(text.trim());
+  for (const { pattern, parse } of forms) {
+    const match = new RegExp(`^${pattern}$`).exec(normalized);
     if (match !== null) return parse(match.slice(1) as unknown as Parts);
   }
-  const firstWord = (words: string): string => words.split(" ")[0]!;
-  const others = faults
-    .slice(1, -1)
-    .split("|")
-    .map((kind) => `${kind} leader`);
-  const examples = [...new Set([...forms.map(([example]) => example), ...others])];
-  const word = nearest(firstWord(inMessages), examples.map(firstWord));
-  const alike =
-    word === undefined
-      ? ["kill leader", "wait 2s", "heal"]
-      : examples.filter((each) => firstWord(each) === word);
+  const alike = similarExamples(normalized);
   throw new InputError(
     `'${text}' is not a step`,
     `expected a step such as '${alike.join("' or '")}'; see docs/schedules.md`,
   );
 }
 
+function replaceAliases(text: string): string {
+  return (
+    text
+      // Older schedules say "server-1".
+      .replaceAll(/\bserver-(?=\d)/g, "s")
+      // "hold AcceptEpoch at A" means "hold LEADERINFO from all to A".
+      .replaceAll(/(\w+) at /g, (words, action: string) =>
+        triggers.has(action) ? `${triggers.get(action)} from all to ` : words,
+      )
+  );
+}
+
+/** The examples whose first word is closest to that of the text. */
+function similarExamples(text: string): readonly string[] {
+  const firstWord = (words: string): string => words.split(" ")[0]!;
+  const ofFaults = stepFaults.map((kind) => `${kind} leader`);
+  const examples = [...new Set([...forms.map(({ example }) => example), ...ofFaults])];
+  const word = nearest(firstWord(text), examples.map(firstWord));
+  if (word === undefined) return ["kill leader", "wait 2s", "heal"];
+  return examples.filter((each) => firstWord(each) === word);
+}
+
 /** The inverse of `parseStep`. */
-export function formatStep(given: ScheduleStep): string {
-  const or = "orMs" in given ? ` or ${formatDuration(given.orMs)}` : "";
-  switch (given.do) {
+export function formatStep(step: ScheduleStep): string {
+  const or = "orMs" in step ? ` or ${formatDuration(step.orMs)}` : "";
+  switch (step.do) {
     case "program":
-      return formatProgramStep(given);
+      return formatProgramStep(step);
     case "fault":
-      return formatFault(given);
+      return formatFault(step);
     case "undo":
-      if (given.kinds.length > 1) return `start ${given.server}`;
-      return `${given.kinds[0] === "pause" ? "resume" : `undo ${given.kinds.join()}`} ${given.server}`;
+      if (step.kinds.length > 1) return `start ${step.server}`;
+      return `${step.kinds[0] === "pause" ? "resume" : `undo ${step.kinds.join()}`} ${step.server}`;
     case "hold":
-      return `${given.instead === "cut" ? "cut at" : (given.instead ?? "hold")} ${formatSelection(given)}`;
+      return `${step.instead === "cut" ? "cut at" : (step.instead ?? "hold")} ${formatSelection(step)}`;
     case "release":
     case "pass":
-      return `${given.do} ${formatSelection(given)}`;
+      return `${step.do} ${formatSelection(step)}`;
     case "await message":
-      return `wait for ${formatSelection(given)}${or}`;
+      return `wait for ${formatSelection(step)}${or}`;
     case "hold thread":
     case "release thread":
-      return `${given.do} ${given.thread} of ${given.server}`;
+      return `${step.do} ${step.thread} of ${step.server}`;
     case "break":
-      return formatBreakpoint(given.breakpoint, given.server);
+      return formatBreakpoint(step.breakpoint, step.server);
     case "await break":
-      return `wait for break${given.server === "all" ? "" : ` on ${given.server}`}${or}`;
+      return `wait for break${step.server === "all" ? "" : ` on ${step.server}`}${or}`;
     case "continue":
-      return given.server === "all" ? "continue" : `continue ${given.server}`;
+      return step.server === "all" ? "continue" : `continue ${step.server}`;
     case "await role":
-      return `wait until ${given.server} ${given.role}${or}`;
+      return `wait until ${step.server} ${step.role}${or}`;
     case "write":
     case "overwrite":
     case "connect":
     case "send":
     case "read":
-      return `${given.do} at ${given.server}`;
+      return `${step.do} at ${step.server}`;
     case "await answer":
-      return `wait for answer ${given.number}${or}`;
+      return `wait for answer ${step.number}${or}`;
     case "await quiet":
       return `wait until quiet${or}`;
     case "expire":
     case "disconnect":
     case "lose-reply":
-      return `${given.do} ${given.session}`;
+      return `${step.do} ${step.session}`;
     case "sleep":
-      return `wait ${formatDuration(given.ms)}`;
+      return `wait ${formatDuration(step.ms)}`;
     default:
-      return given.do;
+      return step.do;
   }
 }
 
 function parseFault(kind: StepFault, target: string, rest: string | undefined): ScheduleStep {
-  if (rest === undefined) return step.fault(kind, target);
+  if (rest === undefined) return build.fault(kind, target);
   const { word, percent, modes = [], example } = argumentsOfFaults[kind] ?? {};
   if (modes.includes(rest)) return { do: "fault", kind, server: target, mode: rest };
   const [, amount] = new RegExp(String.raw`^${word} (\S+)$`).exec(rest) ?? [];
   if (word !== undefined && amount !== undefined) {
     if (percent === undefined) {
       const isBack = kind === "clock" && amount.startsWith("-");
-      return step.fault(kind, target, isBack ? -parseTime(amount.slice(1)) : parseTime(amount));
+      return build.fault(kind, target, isBack ? -parseTime(amount.slice(1)) : parseTime(amount));
     }
     const share = Number(/^(\d+)%$/.exec(amount)?.[1]);
-    if (share >= percent[0] && share <= percent[1]) return step.fault(kind, target, share);
+    if (share >= percent[0] && share <= percent[1]) return build.fault(kind, target, share);
   }
   const expected = example === undefined ? "nothing" : `words such as '${example}'`;
   throw new InputError(`'${kind} ${target} ${rest}' is not a step`, `expected ${expected} after the server`);
@@ -262,9 +274,9 @@ function parseFault(kind: StepFault, target: string, rest: string | undefined): 
 function formatFault({ kind, server: target, amount, mode }: FaultStep): string {
   if (kind === "command") return kind;
   const { word, percent } = argumentsOfFaults[kind] ?? {};
-  const how =
-    amount === undefined ? mode : `${word} ${percent === undefined ? formatDuration(amount) : `${amount}%`}`;
-  return how === undefined ? `${kind} ${target}` : `${kind} ${target} ${how}`;
+  const head = `${kind} ${target}`;
+  if (amount === undefined) return mode === undefined ? head : `${head} ${mode}`;
+  return `${head} ${word} ${percent === undefined ? formatDuration(amount) : `${amount}%`}`;
 }
 
 function parseFailure(place: Breakpoint, fails: DiskFailure): Breakpoint {

@@ -1,6 +1,7 @@
 import type { Cluster } from "../../clusters/index.ts";
 import type { FaultOf } from "../../model/fault.ts";
-import { type Fault, OperationError, type ServerName, placeOf, serverName } from "../../model/index.ts";
+import { type Fault, OperationError, type ServerName, placeOf } from "../../model/index.ts";
+import { isSentOn } from "./links.ts";
 import type { SeenMessages } from "./seen-messages.ts";
 import { isSelected } from "./step.ts";
 
@@ -66,7 +67,7 @@ function watchMessages(fault: FaultOf<"hold">, cluster: Cluster, seen: SeenMessa
   const stop = seen.listen((event) => {
     hasFired ||=
       event.action === (fault.instead ?? "hold") &&
-      fault.links.some(([from, to]) => from === serverName(event.from) && to === serverName(event.to)) &&
+      isSentOn(fault.links, event) &&
       // One embedded message can stand for several real ones, and its event names only the last.
       (cluster.kind === "embedded" || isSelected(fault, event));
   });

@@ -18,7 +18,7 @@ export function keyOf({ at, stack, role }: StrikePoint): string {
 export class StrikeCounts {
   readonly #path: string;
   readonly #earlier: ReadonlyMap<string, number>;
-  readonly #own = new Map<string, number>();
+  readonly #ofThisRun = new Map<string, number>();
 
   constructor(path: string) {
     this.#path = path;
@@ -27,25 +27,25 @@ export class StrikeCounts {
 
   of(action: StrikeAction, point: StrikePoint): number {
     const key = `${action} ${keyOf(point)}`;
-    return (this.#earlier.get(key) ?? 0) + (this.#own.get(key) ?? 0);
+    return (this.#earlier.get(key) ?? 0) + (this.#ofThisRun.get(key) ?? 0);
   }
 
   add(action: StrikeAction, point: StrikePoint, strikes: number): void {
     const key = `${action} ${keyOf(point)}`;
-    this.#own.set(key, (this.#own.get(key) ?? 0) + strikes);
+    this.#ofThisRun.set(key, (this.#ofThisRun.get(key) ?? 0) + strikes);
   }
 
   /** Adds this run's counts to the file, which other runs may have changed in the meantime. Call it once. */
   save(): FailpointCoverage {
     const all = readCounts(this.#path);
-    for (const [key, strikes] of this.#own) all.set(key, (all.get(key) ?? 0) + strikes);
+    for (const [key, strikes] of this.#ofThisRun) all.set(key, (all.get(key) ?? 0) + strikes);
     try {
       mkdirSync(dirname(this.#path), { recursive: true });
       writeAtomically(this.#path, JSON.stringify(Object.fromEntries(all), null, 1));
     } catch {
       // A full or read-only cache must not cost a finished run its verdict.
     }
-    return { run: coverageOf(this.#own), build: coverageOf(all) };
+    return { run: coverageOf(this.#ofThisRun), build: coverageOf(all) };
   }
 }
 

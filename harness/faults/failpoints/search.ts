@@ -38,18 +38,24 @@ const calm = { ms: 1500, share: 0.2 };
 const waitMsMax = 10_000;
 /** A server may take this long to show that it was struck. */
 const noticedMs = 1000;
-/**
- * A strike lets at most this share of the known points pass. Rare points may not come again, so the share
- * halves as it waits. Delays are cheap, and the least choosy.
- */
-const skipping = {
+
+/** How choosy a strike is. */
+interface Skipping {
+  /** It lets at most this share of the known points pass, by weight. */
+  readonly share: number;
+  /** Rare points may not come again, so the share halves each time that the strike has waited this long. */
+  readonly halvesMs: number;
+}
+
+/** Delays are cheap, and the least choosy. */
+const skipping: Readonly<Record<"delay" | "first" | "followUp", Skipping>> = {
   delay: { share: 0.01, halvesMs: 200 },
   first: { share: 0.3, halvesMs: 300 },
   followUp: { share: 0.7, halvesMs: 2000 },
 };
 /**
- * Before its first recovery, a run knows none of its points, and would always strike the first. Few points
- * can break a disk.
+ * The sampler assumes at least this many points. Before its first recovery, a run knows none, and would
+ * always strike the first. That does not apply to actions that break a disk, which really have few points.
  */
 const candidatesMin = 15;
 
@@ -84,6 +90,7 @@ export class FailpointSearch {
   readonly #background = new BackgroundThreads();
   /** The classes in which a background thread takes locks. */
   readonly #contested = new Set<string>();
+  /** False from the first strike of an episode until the episode ends. */
   #isCalm = true;
 
   constructor(input: SearchInput) {
@@ -95,8 +102,8 @@ export class FailpointSearch {
   /** Resolves when the run has ended, and every strike is undone. */
   async run(): Promise<void> {
     const { actions } = this.#input;
-    const lanes = actions.includes("delay") ? [this.#delays(), this.#backgroundDelays()] : [];
-    if (actions.some((action) => action !== "delay")) lanes.push(this.#episodes());
+    const lanes = actions.includes("delay") ? [this.#delayForeground(), this.#delayBackground()] : [];
+    if (actions.some((action) => action !== "delay")) lanes.push(this.#runEpisodes());
     await Promise.all(lanes);
   }
 
@@ -105,7 +112,7 @@ export class FailpointSearch {
     this.#background.see(arrival);
     if (site.kind === "lock" && this.#background.has(arrival)) {
       this.#contested.add(site.className);
-      if (this.#delaysBackground(arrival)) arrival.recall();
+      if (this.#isBackgroundTurn(arrival)) arrival.recall();
     }
     const { counts, striker, actions } = this.#input;
     const key = keyOf(point);
@@ -123,29 +130,29 @@ export class FailpointSearch {
    * A race needs one thread to overtake another. So on each server, the background and the other threads take
    * turns at being slow.
    */
-  #delaysBackground({ server }: Arrival): boolean {
+  #isBackgroundTurn({ server }: Arrival): boolean {
     const { actions, context } = this.#input;
     const turn = Math.floor(this.#nowMs() / background.turnMs) + context.cluster.servers.indexOf(server);
     return actions.includes("delay") && turn % 2 === 1;
   }
 
-  async #delays(): Promise<void> {
+  async #delayForeground(): Promise<void> {
     const { context, striker } = this.#input;
     while (!context.stopping) {
       const isSampled = this.#weightedSampler("delay", skipping.delay, ({ point }) => point.role !== "none");
       const isWanted = (arrival: Arrival): boolean =>
-        !this.#delaysBackground(arrival) && !this.#background.has(arrival) && isSampled(arrival);
+        !this.#isBackgroundTurn(arrival) && !this.#background.has(arrival) && isSampled(arrival);
       const arrival = await striker.next("delay", isWanted, () => false);
       if (arrival !== undefined) await this.#strike("delay", arrival, this.#nowMs());
     }
   }
 
-  async #backgroundDelays(): Promise<void> {
+  async #delayBackground(): Promise<void> {
     const { context, striker, random } = this.#input;
-    const lane = async (own: ServerName): Promise<void> => {
+    const lane = async (server: ServerName): Promise<void> => {
       const isWanted = (arrival: Arrival): boolean =>
-        arrival.server === own &&
-        this.#delaysBackground(arrival) &&
+        arrival.server === server &&
+        this.#isBackgroundTurn(arrival) &&
         this.#background.has(arrival) &&
         random.chance(background.share);
       while (!context.stopping) {
@@ -156,9 +163,10 @@ export class FailpointSearch {
     await Promise.all(context.cluster.servers.map(lane));
   }
 
-  async #episodes(): Promise<void> {
+  async #runEpisodes(): Promise<void> {
     const { context, striker } = this.#input;
-    for (let struckMs = 0; !context.stopping;) {
+    let struckMs = 0;
+    while (!context.stopping) {
       this.#isCalm = true;
       await striker.rest(calm.ms + calm.share * (this.#nowMs() - struckMs));
       const action = this.#drawAction();
@@ -168,13 +176,16 @@ export class FailpointSearch {
       if (arrival === undefined) continue;
       this.#isCalm = false;
       await this.#followUp(this.#strike(action, arrival, this.#nowMs()), followUpsMax);
-      for (
-        const isOver = this.#deadlineIn(waitMsMax);
-        !striker.isHealthy && !isOver() && !context.stopping;
-      ) {
-        await striker.repair();
-        await context.sleep(noticedMs / 2);
-      }
+      await this.#repairUntilHealthy();
+    }
+  }
+
+  async #repairUntilHealthy(): Promise<void> {
+    const { context, striker } = this.#input;
+    const isOver = this.#deadlineIn(waitMsMax);
+    while (!striker.isHealthy && !isOver() && !context.stopping) {
+      await striker.repair();
+      await context.sleep(noticedMs / 2);
     }
   }
 
@@ -202,7 +213,7 @@ export class FailpointSearch {
    */
   #weightedSampler(
     action: StrikeAction,
-    { share, halvesMs }: typeof skipping.first,
+    { share, halvesMs }: Skipping,
     isCandidate: (seen: KnownPoint) => boolean,
   ): (arrival: Arrival) => boolean {
     const { counts, random } = this.#input;
@@ -214,11 +225,8 @@ export class FailpointSearch {
       (seen) => isCandidate(seen) && fits(action, seen.site),
     );
     const beganMs = this.#nowMs();
-    const unseen = Math.max(0, candidatesMin - candidates.length);
-    const totalWeight = candidates.reduce(
-      (sum, seen) => sum + weightOf(seen),
-      breaksDisk(action) ? 0 : unseen,
-    );
+    const unseenWeight = breaksDisk(action) ? 0 : Math.max(0, candidatesMin - candidates.length);
+    const totalWeight = candidates.reduce((sum, seen) => sum + weightOf(seen), unseenWeight);
 
     let budget = share * random.fraction() * totalWeight;
     return ({ point }) => {

@@ -52,7 +52,10 @@ export function isAwaited(strike: Strike, { at, stack, role }: StrikePoint): boo
   return strike.at === at && hasStack && (strike.role === "none" || strike.role === role);
 }
 
-/** A crash at a lock leaves the same disk and the same messages as one at the thread's next write. */
+/**
+ * True if the action makes sense at this site. Crashes happen only at I/O, because a crash at a lock leaves
+ * the same disk and the same messages as one at the thread's next write.
+ */
 export function fits(action: StrikeAction, site: FailpointSite): boolean {
   switch (action) {
     case "delay":

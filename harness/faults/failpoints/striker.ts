@@ -103,7 +103,8 @@ export class Striker {
   }
 
   #mayStrike(action: StrikeAction, { site, server }: Arrival): boolean {
-    if (breaksDisk(action) && server !== (this.#failedDisk ?? server)) return false;
+    const hasOtherFailedDisk = this.#failedDisk !== undefined && this.#failedDisk !== server;
+    if (breaksDisk(action) && hasOtherFailedDisk) return false;
     return fits(action, site) && !(action === "reset" && this.#disrupted.has(server));
   }
 

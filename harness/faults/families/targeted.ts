@@ -7,7 +7,9 @@ import { numberOf, type TargetedFamily, type FaultPlan } from "./fault-family.ts
 /**
  * Families that aim at a specific moment in the protocol. Each is a few kills at random intervals, in an
  * order in which ZooKeeper defects have been seen to lose data. Their waits time out, because other faults
- * may overlap.
+ * may overlap: the last argument of an `await...` step is its limit in ms.
+ *
+ * L is the leader when the steps begin, and A and B are two of its followers.
  */
 export const targetedFamilies: readonly TargetedFamily[] = [
   {
@@ -16,7 +18,7 @@ export const targetedFamilies: readonly TargetedFamily[] = [
     // Scripts see the messages between the servers.
     needs: "hold",
     lastsMs: 8000,
-    plans: ofThree({
+    plans: plansForThreeOrMore({
       aloneMs: fc.integer({ min: 50, max: 1500 }),
       deathMs: fc.integer({ min: 50, max: 600 }),
       restMs: fc.integer({ min: 0, max: 1500 }),
@@ -43,7 +45,7 @@ export const targetedFamilies: readonly TargetedFamily[] = [
     summary: "hits the leader or a server that joins it, between two messages of the synchronization",
     needs: "hold",
     lastsMs: 8000,
-    plans: ofThree({
+    plans: plansForThreeOrMore({
       at: fc.constantFrom("LEADERINFO", "DIFF,TRUNC,SNAP", "NEWLEADER", "ACK", "UPTODATE"),
       strike: fc.constantFrom("kill L", "kill L", "reset L", "kill joining", "kill all"),
       awayMs: fc.integer({ min: 50, max: 1500 }),
@@ -77,7 +79,7 @@ export const targetedFamilies: readonly TargetedFamily[] = [
       "has the leader log writes alone; all die, it returns with one other, and both die while that one joins",
     needs: "hold",
     lastsMs: 12_000,
-    plans: ofThree({
+    plans: plansForThreeOrMore({
       at: fc.constantFrom("DIFF,TRUNC,SNAP", "LEADERINFO", "UPTODATE", "UPTODATE"),
       servesMs: fc.integer({ min: 0, max: 1000 }),
       restMs: fc.integer({ min: 0, max: 1000 }),
@@ -114,7 +116,7 @@ export const targetedFamilies: readonly TargetedFamily[] = [
       "deposes a leader with writes that only it has, and lets it join the next one in the same process",
     needs: "hold",
     lastsMs: 8000,
-    plans: ofThree({
+    plans: plansForThreeOrMore({
       awayMs: fc.integer({ min: 500, max: 2000 }),
       restMs: fc.integer({ min: 0, max: 1000 }),
     }),
@@ -142,7 +144,7 @@ export const targetedFamilies: readonly TargetedFamily[] = [
     summary: "has the leader log writes alone, and lets it join the next one before that commits any",
     needs: "hold",
     lastsMs: 6000,
-    plans: ofThree({ restarts: fc.boolean(), restMs: fc.integer({ min: 200, max: 1000 }) }),
+    plans: plansForThreeOrMore({ restarts: fc.boolean(), restMs: fc.integer({ min: 200, max: 1000 }) }),
     steps(plan) {
       // A leader that has committed a transaction of its own epoch sends a snapshot instead.
       return [
@@ -166,7 +168,7 @@ export const targetedFamilies: readonly TargetedFamily[] = [
     summary: "kills all servers under load, twice, so that each must rebuild its tree from its own disk",
     needs: "hold",
     lastsMs: 8000,
-    plans: ofThree({ restMs: fc.integer({ min: 300, max: 1500 }) }),
+    plans: plansForThreeOrMore({ restMs: fc.integer({ min: 300, max: 1500 }) }),
     steps(plan) {
       const once = [
         step.kill("all"),
@@ -183,7 +185,7 @@ export const targetedFamilies: readonly TargetedFamily[] = [
     needs: "hold",
     alsoNeeds: ["slow-disk", "power-cut"],
     lastsMs: 8000,
-    plans: ofThree({
+    plans: plansForThreeOrMore({
       delayMs: fc.integer({ min: 200, max: 900 }),
       slowMs: fc.integer({ min: 1000, max: 2500 }),
     }),
@@ -203,7 +205,7 @@ export const targetedFamilies: readonly TargetedFamily[] = [
     summary: "delays the requests that a follower forwards, while its clients move to other servers",
     needs: "hold",
     lastsMs: 5000,
-    plans: ofThree({
+    plans: plansForThreeOrMore({
       firstMs: fc.integer({ min: 1400, max: 1900 }),
       secondMs: fc.integer({ min: 1400, max: 2400 }),
     }),
@@ -222,7 +224,7 @@ export const targetedFamilies: readonly TargetedFamily[] = [
 ];
 
 /** With fewer than three servers there are not enough left to continue. */
-function ofThree(
+function plansForThreeOrMore(
   parts: Readonly<Record<string, Arbitrary<string | number | boolean>>>,
 ): (voters: number) => Arbitrary<FaultPlan> | undefined {
   return (voters) => (voters < 3 ? undefined : fc.record({ ...parts, swapped: fc.boolean() }));

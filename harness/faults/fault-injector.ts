@@ -1,0 +1,124 @@
+import type { AppliedFault } from "../../clusters/index.ts";
+import {
+  OperationError,
+  type Fault,
+  type ServerName,
+  type FaultEvent,
+  faultEventDraft,
+} from "../../model/index.ts";
+import type { FaultContext } from "../clients/run-context.ts";
+import type { TimedFault } from "./schedule.ts";
+
+/** The longest sleep without a check whether the run has ended. */
+export const sliceMs = 200;
+
+/**
+ * How long to wait while the cluster refuses a fault. This is longer than other faults last, plus the time
+ * that servers need to serve again on a busy machine.
+ */
+export const refusedMsMax = 20_000;
+
+/** What the history says about a fault. All events of one fault have the same id. */
+export interface NumberedPlan extends Pick<TimedFault, "family" | "plan"> {
+  readonly id: number;
+}
+
+/** What a plan means at the moment when it is applied, and who led then. */
+export interface ResolvedFault {
+  readonly fault: Fault;
+  readonly leader?: ServerName | undefined;
+}
+
+/**
+ * Applies and undoes single faults, and writes each stage to the history: "apply", "applied", "undo" and
+ * "undone". An OperationError of the cluster is recorded as "skipped" or "failed", and is not thrown.
+ */
+export class FaultInjector {
+  /** The number of faults that took effect. Callers add to it, because one fault can have several parts. */
+  applied = 0;
+  /** The number of faults that could not be applied or undone. */
+  failed = 0;
+  readonly #context: FaultContext;
+  /** The number of the cluster's repairs that are in the history. */
+  #recordedRepairs = 0;
+
+  constructor(context: FaultContext) {
+    this.#context = context;
+  }
+
+  /** Undefined if the fault could not be applied. With `inForce`, the fault is only recorded. */
+  async apply(
+    entry: NumberedPlan,
+    resolved: ResolvedFault,
+    inForce?: AppliedFault,
+  ): Promise<AppliedFault | undefined> {
+    const { family, id, plan } = entry;
+    const { fault, leader = null } = resolved;
+    this.record({ family, id, action: "apply", plan, fault, leader });
+    const handle = inForce ?? (await this.#recordingErrors(entry, () => this.#applyWithRetry(fault)));
+    if (handle !== undefined) this.record({ family, id, action: "applied" });
+    return handle;
+  }
+
+  /** Also records the repairs that the cluster has made since the last undo. */
+  async undo(entry: NumberedPlan, handle: AppliedFault): Promise<void> {
+    const { family, id } = entry;
+    this.record({ family, id, action: "undo" });
+    const isUndone = await this.#recordingErrors(entry, async () => {
+      await handle.undo();
+      return true;
+    });
+    for (const repair of this.#context.cluster.repairs.slice(this.#recordedRepairs)) {
+      this.#recordedRepairs++;
+      this.record({ family, id, action: "finding", repair });
+    }
+    if (isUndone === true) this.record({ family, id, action: "undone" });
+  }
+
+  recordSkipped({ family, id, plan }: NumberedPlan, reason: string): void {
+    this.record({ family, id, action: "skipped", plan, error: reason });
+  }
+
+  /** Records that an applied fault had no effect, and no longer counts it. */
+  recordUnfired({ family, id }: NumberedPlan, reason: string): void {
+    this.applied--;
+    this.record({ family, id, action: "unfired", error: reason });
+  }
+
+  record(event: FaultEvent): void {
+    this.#context.record(faultEventDraft(event));
+  }
+
+  /**
+   * Applies a fault. If the cluster refuses it in its current state, for example because of another fault, it
+   * waits a little.
+   */
+  async #applyWithRetry(fault: Fault): Promise<AppliedFault> {
+    const { cluster } = this.#context;
+    const untilNs = cluster.clock.now() + refusedMsMax * 1e6;
+    for (;;) {
+      try {
+        return await cluster.apply(fault);
+      } catch (error) {
+        const isRefused = error instanceof OperationError && error.code === "fault";
+        if (!isRefused || this.#context.stopping || cluster.clock.now() >= untilNs) throw error;
+      }
+      await this.#context.sleep(sliceMs);
+    }
+  }
+
+  async #recordingErrors<T>(entry: NumberedPlan, step: () => Promise<T>): Promise<T | undefined> {
+    try {
+      return await step();
+    } catch (error) {
+      if (!(error instanceof OperationError)) throw error;
+      // A fault that does not fit the current state of the ensemble has done nothing.
+      if (error.code === "fault") this.recordSkipped(entry, error.message);
+      else {
+        this.failed++;
+        this.record({ family: entry.family, id: entry.id, action: "failed", error: error.message });
+      }
+      return undefined;
+    }
+  }
+}
