@@ -39,10 +39,9 @@ function plainDisplay(total: number, endedEarlier: number, write: (line: string)
 
 /** "holds     register-embedded-kill-7, 4.2 s". */
 export function lineOf(job: Job, { verdict, seconds, status, detail }: JobResult): string {
-  const mark = verdictMarks[verdict];
-  const more =
-    status === "done" ? "" : `: ${status}${detail === "" || detail === status ? "" : `, ${detail}`}`;
-  return `${mark}  ${job.id}, ${duration(1000 * seconds)}${more}`;
+  const line = `${verdictMarks[verdict]}  ${job.id}, ${duration(1000 * seconds)}`;
+  if (status === "done") return line;
+  return detail === "" || detail === status ? `${line}: ${status}` : `${line}: ${status}, ${detail}`;
 }
 
 const frameMs = 500;
@@ -63,7 +62,7 @@ const barStyle = {
 /** "5 of 20, 4 holds, 1 violated, about 3 min 10 s left" */
 function describeProgress(
   countsByVerdict: Record<string, number>,
-  { total, already: endedEarlier, ended }: Record<"total" | "already" | "ended", number>,
+  { total, endedEarlier, ended }: Record<"total" | "endedEarlier" | "ended", number>,
   elapsedMs: number,
 ): string {
   const parts = [`${ended} of ${total}`];
@@ -90,7 +89,7 @@ async function barDisplay(total: number, endedEarlier: number, stream: NodeJS.Wr
       bar.update(Math.round(1000 * share), { text: `${job.id}  ${duration(now - since)}` });
     }
     totalBar.update(ended, {
-      text: describeProgress(counts, { total, already: endedEarlier, ended }, now - startMs),
+      text: describeProgress(counts, { total, endedEarlier, ended }, now - startMs),
     });
   };
   const timer = setInterval(draw, frameMs);

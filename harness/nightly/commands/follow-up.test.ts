@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseRunSpec } from "../../run/parse-spec.ts";
-import { runJob } from "../plan/jobs-of-plan.ts";
+import { runJob } from "../plan/make-job.ts";
 import { notRun } from "../scheduler/job-result.ts";
 import { compareWithBaseline } from "./follow-up.ts";
 

@@ -5,7 +5,8 @@ import { secretOptions } from "../../run/stored-spec.ts";
 import { formatDuration, quoted } from "../../terminal/command-line.ts";
 import { ownCommand } from "../../terminal/own-command.ts";
 import type { Job } from "../plan/job.ts";
-import { jobId, runJob, specOfJob } from "../plan/jobs-of-plan.ts";
+import { specOfJob } from "../plan/jobs-of-plan.ts";
+import { jobId, runJob } from "../plan/make-job.ts";
 import { doJob } from "../scheduler/do-job.ts";
 import { newestRun } from "../scheduler/job-result.ts";
 import type { NightlyRun } from "../scheduler/nightly.ts";
@@ -25,6 +26,16 @@ const baselineRuns = 3;
 const shrinkingMsMin = 180_000;
 const shrinkingMsMax = 1_800_000;
 
+type FollowUp = Pick<FailureGroup, "baseline" | "shrunk">;
+
+/** A run that has violated a property. */
+interface Violation {
+  readonly job: Job;
+  readonly spec: RunSpec;
+  readonly directory: string;
+  readonly property: string;
+}
+
 /**
  * Repeats the first job of each violation on a stock release, and shrinks it if time remains. Only the
  * summary changes.
@@ -34,43 +45,60 @@ export async function followUp(
   failures: readonly FailureGroup[],
   options: FollowUpOptions,
 ): Promise<readonly FailureGroup[]> {
-  const { baseline, stop, note } = options;
   const deadlineMs = performance.now() + options.leftMs;
   const followed: FailureGroup[] = [];
   /** A job that broke several properties is followed up once. */
-  const followUpsByJob = new Map<string, Pick<FailureGroup, "baseline" | "shrunk">>();
+  const followUpsByJob = new Map<string, FollowUp>();
   for (const group of failures) {
-    const job = nightlyRun.jobs.find(({ id }) => id === group.jobs[0]?.id);
-    const run =
-      job?.topic.kind === "run" && group.verdict === "violated"
-        ? newestRun(nightlyRun.directory, job)
-        : undefined;
-    if (job === undefined || run?.manifest.kind !== "run" || stop.aborted) {
+    const violation = firstViolation(nightlyRun, group);
+    if (violation === undefined || options.stop.aborted) {
       followed.push(group);
       continue;
     }
-
-    const spec = specOfJob(nightlyRun.plan, job);
-    if (spec !== undefined && !followUpsByJob.has(job.id)) {
-      const perform = async (other: Job): Promise<JobResult> => {
-        note(`${group.property} in ${job.id}: ${other.id.split("-")[0]}`);
-        return (await doJob(other, { directory: nightlyRun.directory, command: ownCommand() }, stop)).result;
-      };
-      const isCompared = baseline !== undefined && clusterKindOf(spec) === "docker";
-      const compared = isCompared
-        ? { baseline: await compareWithBaseline(job, spec, baseline, group.property, perform) }
-        : {};
-
-      const leftMs = Math.floor(deadlineMs - performance.now() - job.expectedMs);
-      const shrunk =
-        leftMs < shrinkingMsMin
-          ? undefined
-          : await shrink(job, spec, run.directory, group.property, leftMs, nightlyRun, perform);
-      followUpsByJob.set(job.id, { ...compared, ...(shrunk === undefined ? {} : { shrunk }) });
-    }
-    followed.push({ ...group, ...followUpsByJob.get(job.id) });
+    const { id } = violation.job;
+    if (!followUpsByJob.has(id))
+      followUpsByJob.set(id, await investigate(violation, nightlyRun, deadlineMs, options));
+    followed.push({ ...group, ...followUpsByJob.get(id) });
   }
   return followed;
+}
+
+/** Undefined unless the group is a violation, and its first job is a run that was stored. */
+function firstViolation(nightlyRun: NightlyRun, group: FailureGroup): Violation | undefined {
+  const job = nightlyRun.jobs.find(({ id }) => id === group.jobs[0]?.id);
+  if (job?.topic.kind !== "run" || group.verdict !== "violated") return undefined;
+  const run = newestRun(nightlyRun.directory, job);
+  if (run?.manifest.kind !== "run") return undefined;
+  const spec = specOfJob(nightlyRun.plan, job);
+  return spec && { job, spec, directory: run.directory, property: group.property };
+}
+
+async function investigate(
+  violation: Violation,
+  nightlyRun: NightlyRun,
+  deadlineMs: number,
+  { baseline, stop, note }: FollowUpOptions,
+): Promise<FollowUp> {
+  const { job, spec, property } = violation;
+  const perform = async (purpose: "baseline" | "shrink", other: Job): Promise<JobResult> => {
+    note(`${property} in ${job.id}: ${purpose}`);
+    return (await doJob(other, { directory: nightlyRun.directory, command: ownCommand() }, stop)).result;
+  };
+
+  const found: { baseline?: string; shrunk?: string } = {};
+  if (baseline !== undefined && clusterKindOf(spec) === "docker")
+    found.baseline = await compareWithBaseline(job, spec, baseline, property, (stock) =>
+      perform("baseline", stock),
+    );
+
+  const leftMs = Math.floor(deadlineMs - performance.now() - job.expectedMs);
+  if (leftMs < shrinkingMsMin) return found;
+  const search = shrinkJob(violation, Math.min(leftMs, shrinkingMsMax));
+  await perform("shrink", search);
+  const smallest = newestRun(nightlyRun.directory, search);
+  if (smallest?.manifest.outcome === "violated")
+    found.shrunk = `zabcheck replay ${quoted(smallest.directory)}`;
+  return found;
 }
 
 /** The sentence that says whether the property also breaks on the stock release. */
@@ -101,24 +129,9 @@ export async function compareWithBaseline(
   return `Only your build fails: ${release} does not violate it in ${baselineRuns} runs of the same job.`;
 }
 
-/** The command of the smallest run that was found; undefined if none failed again. */
-async function shrink(
-  job: Job,
-  spec: RunSpec,
-  directory: string,
-  property: string,
-  leftMs: number,
-  nightlyRun: NightlyRun,
-  perform: (job: Job) => Promise<JobResult>,
-): Promise<string | undefined> {
-  const timeMs = Math.min(leftMs, shrinkingMsMax);
+function shrinkJob({ job, spec, directory, property }: Violation, timeMs: number): Job {
   const words = ["shrink", directory, "--property", property, "--time", formatDuration(timeMs)];
   // We stored this run ourselves, so it needs no consent. Its secrets come from the plan.
   words.push("--yes", ...flagsOfRun(spec, secretOptions));
-  const search = { ...job, id: jobId("shrink", job.id), words, limitMs: timeMs + job.limitMs };
-  await perform(search);
-  const smallest = newestRun(nightlyRun.directory, search);
-  return smallest?.manifest.outcome === "violated"
-    ? `zabcheck replay ${quoted(smallest.directory)}`
-    : undefined;
+  return { ...job, id: jobId("shrink", job.id), words, limitMs: timeMs + job.limitMs };
 }

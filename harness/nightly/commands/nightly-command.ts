@@ -1,30 +1,17 @@
 import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { machineMemory } from "../../../checkers/machine-memory.ts";
-import {
-  InputError,
-  type Json,
-  type JsonObject,
-  defaultRelease,
-  fieldsOf,
-  plural,
-  redact,
-  redactData,
-} from "../../../model/index.ts";
+import { InputError, plural, redact, redactData } from "../../../model/index.ts";
 import { verdictsOf, type NightlySummary } from "../../../results/nightly/index.ts";
-import { reproductionsForBuilds } from "../../defects/reproductions.ts";
-import { readLogPatterns } from "../../analysis/log-patterns.ts";
 import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
 import { print, printJson, printNote } from "../../terminal/command-line.ts";
 import type { GivenOptions } from "../../terminal/given-options.ts";
 import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
 import type { KnownDefects } from "../../terminal/known-defects.ts";
-import { hintOfNames } from "../../terminal/names.ts";
 import { ownCommand } from "../../terminal/own-command.ts";
 import { commandOf, printSummary, type Verbosity } from "../../terminal/summary.ts";
-import { parsePlan, formatPlan, readPlan, type NightlyPlan, type WrittenPlan } from "../plan/plan.ts";
-import { shippedPlans } from "../plan/shipped.ts";
+import { parsePlan, formatPlan, type NightlyPlan } from "../plan/plan.ts";
 import type { QueueAddress } from "../queue/address.ts";
 import { localExecutor, type JobExecutor } from "../scheduler/job-executor.ts";
 import { runJobs } from "../scheduler/job-scheduler.ts";
@@ -34,26 +21,21 @@ import { retain } from "../scheduler/retention.ts";
 import { earlierSummaries } from "../summary/earlier-runs.ts";
 import { nightlyTerminalSummary } from "../summary/text.ts";
 import { writeSummary } from "../summary/write-summary.ts";
+import { type PlanFlags, choosePlan } from "./choose-plan.ts";
 import { makeDisplay, type Display } from "./display.ts";
 import { followUp } from "./follow-up.ts";
 import { requirePartitions } from "./require-partitions.ts";
 import { decidingOutcome, summarize } from "./summarize.ts";
 
 /** The options of `zabcheck nightly`. */
-export interface NightlyFlags extends Verbosity {
+export interface NightlyFlags extends PlanFlags, Verbosity {
   readonly print?: boolean;
-  readonly time?: number;
-  /** The releases for the plan `docker`, separated by commas. */
-  readonly release?: string;
   readonly memory?: number;
-  readonly processors?: number;
   readonly seed?: number;
   readonly fresh?: boolean;
-  readonly record?: boolean;
   readonly queue?: QueueAddress;
   readonly baseline?: string;
   readonly mutants?: string;
-  readonly logPatterns?: string;
   readonly knownDefects?: KnownDefects;
   readonly results: string;
   readonly json?: boolean;
@@ -83,11 +65,7 @@ export async function nightlyCommand(
   if (flags.mutants !== undefined)
     throw new InputError("--mutants needs the plan 'mutants'", "use: zabcheck nightly mutants");
 
-  const { name, written: plan } = withBuild(
-    withPatterns(await loadPlan(planName, flags, build), flags),
-    build,
-  );
-  const written = flags.record === true ? { ...plan, record: true } : plan;
+  const { name, written } = await choosePlan(planName, flags, build);
   const parsed = await parsePlan(written, name);
   refuseIgnored(given, parsed, name);
   if (flags.print === true) {
@@ -161,91 +139,15 @@ function refuseIgnored(
       `the reproductions of the plan '${name}', which have their own settings`,
       "use a plan without them",
     );
-  if (
-    !runs.some(({ combinations }) => combinations.some(({ options }) => clusterKindOf(options) === "docker"))
-  )
+  const hasDockerRuns = runs
+    .flatMap(({ combinations }) => combinations)
+    .some(({ options }) => clusterKindOf(options) === "docker");
+  if (!hasDockerRuns)
     given.refuse(
       [...buildFlags, ...settingFlags, "--baseline", "--log-patterns"],
       `the plan '${name}', which has no runs on ZooKeeper in Docker`,
       "use the plan docker",
     );
-}
-
-interface NamedPlan {
-  readonly name: string;
-  readonly written: WrittenPlan;
-}
-
-/**
- * Gives the user's build and settings to all runs on ZooKeeper in Docker, and the build to the reproductions.
- */
-function withBuild({ name, written }: NamedPlan, build: RunOptions): NamedPlan {
-  if (Object.keys(build).length === 0) return { name, written };
-  const runs = Array.isArray(written["runs"]) ? written["runs"].map(fieldsOf) : [];
-  const isInDocker = (run: RunOptions): boolean => clusterKindOf(run) === "docker";
-  const replaced =
-    (build.image ?? build.distribution) === undefined ? [] : ["release", "releases", "image", "distribution"];
-  const changed = (run: JsonObject): JsonObject => ({
-    ...Object.fromEntries(Object.entries(run).filter(([key]) => !replaced.includes(key))),
-    ...(build as JsonObject),
-    // These add to those of the plan.
-    ...(build.set === undefined ? {} : { set: { ...fieldsOf(run["set"]), ...fieldsOf(build.set) } }),
-    ...(build.jvm === undefined ? {} : { jvm: [run["jvm"] ?? [], build.jvm as Json].flat() }),
-  });
-  const plan = { ...written, runs: runs.map((run) => (isInDocker(run) ? changed(run) : run)) };
-
-  const reproduceOn = Object.fromEntries(
-    Object.entries(build as JsonObject).filter(([key]) => ["distribution", "image", "fixed"].includes(key)),
-  );
-  const hasReproductions = [written["reproductions"] ?? []].flat().length > 0;
-  return { name, written: hasReproductions && replaced.length > 0 ? { ...plan, reproduceOn } : plan };
-}
-
-/** The patterns become part of the plan, so that a resumed nightly run uses the same ones. */
-function withPatterns({ name, written }: NamedPlan, { logPatterns }: NightlyFlags): NamedPlan {
-  if (logPatterns === undefined) return { name, written };
-  const patterns = readLogPatterns(logPatterns) as unknown as readonly Json[];
-  return { name, written: { ...written, logPatterns: patterns } };
-}
-
-/** A built-in plan depends on `--time` and on how many jobs the machine can run at once. */
-async function loadPlan(
-  planName: string,
-  flags: NightlyFlags,
-  { image, distribution }: RunOptions,
-): Promise<NamedPlan> {
-  const make = existsSync(planName) ? undefined : shippedPlans[planName];
-  if (make === undefined && /^[\w-]+$/.test(planName) && !existsSync(planName)) {
-    const names = [...Object.keys(shippedPlans), "mutants"];
-    throw new InputError(
-      `unknown plan '${planName}'`,
-      `${hintOfNames(planName, names)}; or a file: ./my-plan.json`,
-    );
-  }
-  const releases = flags.release?.split(",").map((each) => each.trim());
-  if (releases !== undefined && (make === undefined || planName !== "docker"))
-    throw new InputError(
-      `--release: the plan '${planName}' has releases of its own`,
-      "use it with the plan docker",
-    );
-  const isOwnBuild = (image ?? distribution) !== undefined;
-  if (isOwnBuild && releases !== undefined)
-    throw new InputError("--release excludes --image and --distribution", "give one of them");
-  if (make === undefined) return readPlan(planName);
-  const { processors } = capacityOf({}, flags);
-  const written = await make(
-    flags.time,
-    Math.max(1, Math.floor(processors / 2)),
-    isOwnBuild ? [defaultRelease] : releases,
-  );
-  // The defects of other products say nothing about a build.
-  const isNarrowed = isOwnBuild && planName === "defects";
-  return {
-    name: planName,
-    written: isNarrowed
-      ? { ...written, reproductions: reproductionsForBuilds.map(({ name }) => name) }
-      : written,
-  };
 }
 
 async function executePlan(

@@ -60,16 +60,24 @@ interface RunningJob {
   isLost: boolean;
 }
 
+/**
+ * This machine as a worker. BullMQ hands it entries of the queue, each with a token that proves that it holds
+ * the entry's lock. The host runs the job and returns its results, or puts the entry back if it has no room,
+ * has another version, or is interrupted.
+ */
 class Host {
   readonly #redis: Redis;
   readonly #worker: Worker;
   readonly #capacity: Capacity;
   readonly #results: string;
   readonly #log: (line: string) => void;
+  /** By the id of the queue's entry. */
   readonly #running = new Map<string, RunningJob>();
+  /** Set when a plan has another version. The worker then takes no more jobs, and ends with this error. */
   #refusal: OperationError | undefined;
+  /** Makes `serve` close the worker. */
   #shutDown: () => void = () => undefined;
-  #done = 0;
+  #deliveredJobs = 0;
 
   constructor(redis: Redis, flags: WorkerFlags, log: (line: string) => void) {
     this.#redis = redis;
@@ -119,7 +127,7 @@ class Host {
       interruption.removeEventListener("abort", end);
     }
     if (this.#refusal !== undefined) throw this.#refusal;
-    this.#log(`${this.#done} jobs ran here`);
+    this.#log(`${this.#deliveredJobs} jobs ran here`);
   }
 
   async #process(entry: Entry, token: string, signal?: AbortSignal): Promise<JobDelivery> {
@@ -133,7 +141,8 @@ class Host {
     const running = [...this.#running.values()].map(({ order: { job: each } }) => each);
     if (nextJob([job], running, this.#capacity) === undefined) {
       // Another host may have room for it. This one takes no job until one of its own has ended.
-      await this.#worker.pause(true);
+      const doNotWaitForActive = true;
+      await this.#worker.pause(doNotWaitForActive);
       return requeue(entry, token);
     }
     const active: RunningJob = { order, stop: new AbortController(), isStoppedByPlan: false, isLost: false };
@@ -164,7 +173,7 @@ class Host {
         return await requeue(entry, token);
       }
       const delivery = await this.#deliver(order, outcome, directory, token);
-      this.#done++;
+      this.#deliveredJobs++;
       this.#log(lineOf(job, delivery.outcome.result));
       return delivery;
     } finally {

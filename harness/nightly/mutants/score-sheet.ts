@@ -58,12 +58,11 @@ export function openScoreSheet(request: NightlyRequest, rules: readonly string[]
     .digest("hex");
   const last = fresh ? undefined : nightlyFolderOf(results, name).at(-1);
   const begun = last === undefined ? undefined : readStored(last);
-  if (
-    last !== undefined &&
-    begun?.inputs === inputs &&
-    begun.seed === (request.seed ?? begun.seed) &&
-    begun.scores.length < rules.length
-  ) {
+  const canContinue = (stored: Stored): boolean => {
+    const hasSameSeed = request.seed === undefined || request.seed === stored.seed;
+    return stored.inputs === inputs && hasSameSeed && stored.scores.length < rules.length;
+  };
+  if (last !== undefined && begun !== undefined && canContinue(begun)) {
     refuseIfAlive({ directory: last, name }, begun);
     return sheetIn(last, begun);
   }

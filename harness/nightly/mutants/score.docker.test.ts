@@ -7,7 +7,7 @@ import { dockerForTests } from "../../../clusters/testing/index.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import type { RunOptions } from "../../run/spec.ts";
 import { installed } from "../../testing/index.ts";
-import { runJob } from "../plan/jobs-of-plan.ts";
+import { runJob } from "../plan/make-job.ts";
 import { doJob } from "../scheduler/do-job.ts";
 import { findMutants } from "../../faults/mutant-files.ts";
 import { type MutantScore, scoreMutants } from "./score.ts";

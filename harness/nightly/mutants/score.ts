@@ -77,8 +77,11 @@ export async function scoreMutants(
     const { settled, again } = splitGroup(group, trial, (file) => survivors.get(file)!.tookEffect);
     for (const file of settled) {
       const score = withTrial(survivors.get(file)!, trial, trial.fired.includes(file));
-      survivors.set(file, score);
-      if (score.caughtBy.length > 0 && survivors.delete(file)) onScore(score);
+      if (score.caughtBy.length === 0) survivors.set(file, score);
+      else {
+        survivors.delete(file);
+        onScore(score);
+      }
     }
     return again.map((part) => ({ job: trial.replay ?? job, group: part }));
   };

@@ -6,7 +6,7 @@ import { OperationError } from "../../../model/index.ts";
 import { writeAtomically } from "../../../results/index.ts";
 import { parseSchedule } from "../../faults/schedule.ts";
 import type { Job } from "../plan/job.ts";
-import { jobId } from "../plan/jobs-of-plan.ts";
+import { jobId } from "../plan/make-job.ts";
 import { type JobEnvironment, doJob } from "../scheduler/do-job.ts";
 import { type KeptRun, newestRun } from "../scheduler/job-result.ts";
 import { mutantName } from "../../faults/mutant-files.ts";
@@ -78,6 +78,7 @@ function writeGroup(mutants: readonly string[], directory: string): string {
   return path;
 }
 
+/** A mutant's rules print "MUTANT name fired" when they take effect, so rules and logs have the same text. */
 function markersIn(path: string): readonly string[] {
   return readFileSync(path, "latin1").match(/MUTANT \S+ fired/g) ?? [];
 }

@@ -79,22 +79,14 @@ export interface PlannedExploration {
 
 const time = parsedText(parseDurationMs);
 const size = parsedText(parseSizeBytes);
-const seeds = z.union(
-  [
-    z.int().min(1).max(1000),
-    z
-      .array(
-        z
-          .int()
-          .min(0)
-          .max(2 ** 32 - 1),
-      )
-      .min(1),
-  ],
-  {
-    error: "expected a number of new seeds for each nightly run, or a list of seeds",
-  },
-);
+const seedCount = z.int().min(1).max(1000);
+const seedValue = z
+  .int()
+  .min(0)
+  .max(2 ** 32 - 1);
+const seeds = z.union([seedCount, z.array(seedValue).min(1)], {
+  error: "expected a number of new seeds for each nightly run, or a list of seeds",
+});
 
 function jsonSchemaOf(schema: z.ZodType): object {
   const { $schema: _, ...rest } = z.toJSONSchema(schema, { io: "input" });
@@ -192,12 +184,13 @@ export async function readPlan(
 ): Promise<{ readonly name: string; readonly written: WrittenPlan }> {
   const written = withPathsFrom(dirname(path), readJsonFile(path, hint));
   const plan = await parsePlan(written, path);
-  const name =
-    plan.name ??
-    basename(path)
-      .replace(/\.json$/, "")
-      .replaceAll(/[^\w.-]+/g, "-");
-  return { name: name.replace(/^[^a-z0-9]+/i, "") || "plan", written: written as WrittenPlan };
+  return { name: plan.name ?? nameFromPath(path), written: written as WrittenPlan };
+}
+
+/** "my-plan" for "plans/_my plan.json". */
+function nameFromPath(path: string): string {
+  const stem = basename(path).replace(/\.json$/, "");
+  return stem.replaceAll(/[^\w.-]+/g, "-").replace(/^[^a-z0-9]+/i, "") || "plan";
 }
 
 /**
@@ -215,7 +208,8 @@ function withPathsFrom(folder: string, written: unknown, key: string = ""): unkn
     ? isModule(written)
     : ["distribution", "config", "schedule", "credentials", "mutant"].includes(key);
   if (!isPath) return written;
-  return existsSync(resolve(folder, written.replace(/#.*/, ""))) ? resolve(folder, written) : written;
+  const file = written.replace(/#.*/, ""); // "./models.js#lock" names one export of a file.
+  return existsSync(resolve(folder, file)) ? resolve(folder, written) : written;
 }
 
 /** Checks a plan. Throws InputError if it is not valid. `where` names its file. */
@@ -256,6 +250,7 @@ async function parseMatrix(
   matrix: z.infer<typeof runMatrix> & Omit<RunOptions, "faults">,
   logPatterns: readonly WrittenLogPattern[] | undefined,
 ): Promise<RunMatrix> {
+  // A singular key is a list of one. An undefined entry leaves the option at its default.
   const {
     workload,
     workloads = workload,
@@ -263,11 +258,11 @@ async function parseMatrix(
     releases: releaseList = [release],
     faults = [undefined],
     seed,
+    seeds: seedList = seed === undefined ? 1 : [seed],
     limit,
     runsMax,
-    ...rest
+    ...shared
   } = matrix;
-  const { seeds: seedList = seed === undefined ? 1 : [seed], ...shared } = rest;
 
   for (const key of ["workload", "release", "seed"] as const) {
     if (matrix[key] !== undefined && matrix[`${key}s`] !== undefined)
@@ -275,11 +270,8 @@ async function parseMatrix(
   }
   if (workloads === undefined)
     throw new InputError("workloads: expected a list of workloads", 'such as ["register"], or "all"');
-  if (
-    shared.upgradeTo !== undefined &&
-    shared.schedule === undefined &&
-    !faults.some((list) => /all|all-but-disk|upgrade/.test(list ?? ""))
-  )
+  const hasUpgrade = faults.some((list) => /all|all-but-disk|upgrade/.test(list ?? ""));
+  if (shared.upgradeTo !== undefined && shared.schedule === undefined && !hasUpgrade)
     throw new InputError('upgradeTo: needs the fault "upgrade"', "add it to faults");
   const patterns = clusterKindOf(shared) === "docker" ? { logPatterns } : {};
 
@@ -297,7 +289,11 @@ async function parseMatrix(
           upgradeTo: mayHaveFault("upgrade", list, shared) ? shared.upgradeTo : undefined,
           faultCommand: mayHaveFault("command", list, shared) ? shared.faultCommand : undefined,
         };
-        prepareClients(parseRunSpec(given, { ...options, seed: seed ?? 0 }, String), loaded);
+        // This only validates the run. Its errors name options by their keys, not by their flags.
+        prepareClients(
+          parseRunSpec(given, { ...options, seed: seed ?? 0 }, (key) => key),
+          loaded,
+        );
         combinations.push({ workload: given, name: loaded.name, options });
       }
     }

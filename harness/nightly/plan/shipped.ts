@@ -4,7 +4,7 @@ import { reproductions } from "../../defects/reproductions.ts";
 import { families } from "../../faults/families/index.ts";
 import { formatDuration } from "../../terminal/command-line.ts";
 import { workloadNames } from "../../workloads/index.ts";
-import { dockerOverheadMs } from "./jobs-of-plan.ts";
+import { dockerOverheadMs } from "./make-job.ts";
 import type { WrittenPlan } from "./plan.ts";
 import { explorationsWithin } from "./shipped-explorations.ts";
 
@@ -49,8 +49,8 @@ async function embeddedPlan(timeMs: number | undefined): Promise<WrittenPlan> {
 
 /** This run's kinds of faults. Each run begins at a different kind, and each round has a different order. */
 function kindsOf(known: readonly string[], run: number): readonly string[] {
-  const around = Math.floor((run * kindsTogether) / known.length);
-  const first = run * kindsTogether + around;
+  const round = Math.floor((run * kindsTogether) / known.length);
+  const first = run * kindsTogether + round;
   const count = Math.min(kindsTogether, known.length);
   return [...new Set(Array.from({ length: count }, (_, k) => known[(first + k) % known.length]!))];
 }
@@ -62,6 +62,7 @@ const dockerTimeMs = 3_600_000;
 const runMs = 40_000;
 /** Long enough that each targeted fault has its turn, and that failpoints strike in several recoveries. */
 const longerMs: { readonly [faults: string]: number } = { targeted: 90_000, failpoints: 60_000 };
+/** The length of a quiet run, which is one without faults. */
 const quietMs = 6000;
 /** The share of the time for runs without faults. */
 const quietShare = 0.2;

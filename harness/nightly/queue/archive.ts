@@ -39,16 +39,7 @@ export async function sendFolder(
   const filled = fill(archive, folder).catch((error: unknown) => archive.destroy(error as Error));
   try {
     await pipeline(archive, createGzip({ level: 3 }), async (source: AsyncIterable<Buffer>) => {
-      let pieces: Buffer[] = [];
-      let length = 0;
-      for await (const piece of source) {
-        pieces.push(piece);
-        length += piece.length;
-        if (length < chunkBytes) continue;
-        await push(Buffer.concat(pieces));
-        [pieces, length] = [[], 0];
-      }
-      if (length > 0) await push(Buffer.concat(pieces));
+      for await (const chunk of inChunks(source)) await push(chunk);
     });
     await filled;
     return { key, chunks };
@@ -57,6 +48,21 @@ export async function sendFolder(
     // The two streams end each other, and either can report its error first.
     throw isTooLarge ? new ArchiveTooLarge() : error;
   }
+}
+
+/** Joins small pieces to chunks of at least `chunkBytes`. The last one may be smaller. */
+async function* inChunks(source: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  let pieces: Buffer[] = [];
+  let length = 0;
+  for await (const piece of source) {
+    pieces.push(piece);
+    length += piece.length;
+    if (length < chunkBytes) continue;
+    yield Buffer.concat(pieces);
+    pieces = [];
+    length = 0;
+  }
+  if (length > 0) yield Buffer.concat(pieces);
 }
 
 async function fill(archive: Pack, folder: string): Promise<void> {

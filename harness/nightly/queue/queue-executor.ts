@@ -51,6 +51,7 @@ class QueueExecutor implements JobExecutor {
   readonly #id: string;
   readonly #queue: Queue;
   readonly #events: QueueEvents;
+  /** The jobs whose outcome is awaited, by the id of their entry in the queue. */
   readonly #waiting = new Map<string, Waiting>();
   readonly #log: (line: string) => void;
   readonly #timer: NodeJS.Timeout;
@@ -170,6 +171,7 @@ class QueueExecutor implements JobExecutor {
       result: { ...notRun(job, detail), status: "crashed" },
     });
     if (entry.failedReason) {
+      // BullMQ gives this reason when a job has stalled too often.
       const isLost = entry.failedReason.includes("stalled more than");
       return crashed(
         isLost ? `${entry.stalledCounter} workers were lost while they ran it` : entry.failedReason,
@@ -197,7 +199,9 @@ class QueueExecutor implements JobExecutor {
     const deadlineMs = performance.now() + waiting.job.graceMs + sendMs;
     // Repeated, because its worker may be gone.
     while (this.#waiting.get(id) === waiting && performance.now() < deadlineMs) {
-      if ((await withTimeout(this.#withdraw(id))) !== false) break;
+      const isWithdrawn = await withTimeout(this.#withdraw(id));
+      // Without a response from Redis, there is nothing to wait for.
+      if (isWithdrawn === undefined || isWithdrawn) break;
       await sleep(pollMs, undefined, { ref: false });
     }
     waiting.resolve(undefined);

@@ -1,4 +1,5 @@
 import { spawn, type ChildProcess } from "node:child_process";
+import { once } from "node:events";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { devNull } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -21,7 +22,7 @@ export interface ChildOptions {
   readonly onStart?: (pid: number) => void;
 }
 
-/** Why a child ended; "by itself" by default. */
+/** Why a child ended. */
 export type ChildEnding = "by itself" | "its limit" | "its memory" | "the supervisor";
 
 export interface ChildEnd {
@@ -115,8 +116,7 @@ async function enforceLimits(
   await pause(ending === "its memory" ? 0 : graceMs);
   if (exited.aborted) return { ending, killed: false };
   killGroup(child.pid ?? 0);
-  // The child's exit ends this pause.
-  await pause(2 ** 30);
+  await once(exited, "abort");
   return { ending, killed: true };
 }
 
@@ -134,6 +134,7 @@ function aborted(signal: AbortSignal, exited: AbortSignal): Promise<void> {
 
 /** Kills a process and everything that it started. Does nothing if the process has already ended. */
 export function killGroup(pid: number): void {
+  // As groups, 0 and -1 would mean our own group and every process.
   if (pid <= 1) return;
   for (const target of [-pid, pid]) {
     try {

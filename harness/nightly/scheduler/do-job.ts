@@ -49,6 +49,7 @@ function withHeap([program = "", ...words]: readonly string[], { processBytes }:
   return [program, `--max-old-space-size=${Math.round(processBytes / 2 ** 20)}`, ...words];
 }
 
+/** True if the job had no chance to clean up. An exit code above 128 stands for a signal. */
 function diedBadly({ killed, signal, code }: ChildEnd): boolean {
   return killed || signal !== null || code === null || code > 128;
 }

@@ -44,7 +44,10 @@ export function resultOfOrphan(job: Job, nightlyRun: string): JobResult | undefi
 /** The result of a job that never started. */
 export function notRun(job: Job, reason: string): JobResult {
   return {
-    ...nothing,
+    held: [],
+    vacuous: [],
+    operations: 0,
+    evidence: null,
     status: "not run",
     verdict: "unknown",
     detail: reason,
@@ -55,9 +58,7 @@ export function notRun(job: Job, reason: string): JobResult {
   };
 }
 
-const nothing = { held: [], vacuous: [], operations: 0, evidence: null } as const;
-
-/** A run relative to the nightly run's directory. */
+/** A run that a job has stored. */
 export interface KeptRun {
   readonly directory: string;
   readonly manifest: Manifest;
@@ -80,14 +81,17 @@ function classifyExit(job: Job, end: ChildEnd, run: KeptRun | undefined, lastOut
   if (ending === "the supervisor") return { status: "ended early", detail: "the plan was ended" };
   if (manifest?.status === "interrupted") return { status: "ended early", detail: "it was interrupted" };
 
-  const expected =
-    manifest?.kind === "run" && manifest.outcome !== null ? exitOutcome(manifest) : manifest?.outcome;
-  if (manifest?.status === "complete" && expected && code === exitCodeOf(expected))
-    return { status: "done", detail: "" };
+  if (manifest !== undefined && hasEndedNormally(manifest, code)) return { status: "done", detail: "" };
   if (code === exitCodes.usage) return { status: "refused", detail: lastOutput };
   const how = signal === null ? `exit code ${code ?? "unknown"}` : `killed by ${signal}`;
   const detail = lastOutput === "" ? how : `${how}: ${lastOutput}`;
   return { status: run !== undefined && hasBegun(run) ? "crashed" : "could not start", detail };
+}
+
+/** True if the stored result is complete, and the exit code agrees with it. */
+function hasEndedNormally(manifest: Manifest, code: number | null): boolean {
+  if (manifest.status !== "complete" || manifest.outcome === null) return false;
+  return code === exitCodeOf(manifest.kind === "run" ? exitOutcome(manifest) : manifest.outcome);
 }
 
 /** True if anything was recorded. The manifest counts operations only after their end. */

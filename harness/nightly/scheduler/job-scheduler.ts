@@ -67,12 +67,15 @@ class JobScheduler {
   readonly #options: JobSchedulerOptions;
   readonly #journal: Journal;
   readonly #reserve: Reserve;
+  // These three are by job id, and include the earlier sessions of a resumed nightly run.
   readonly #results: Map<string, JobResult>;
   readonly #starts: Map<string, number>;
+  /** How often a job could not start. */
   readonly #postponed: Map<string, number>;
   readonly #running = new Map<Job, Promise<void>>();
   readonly #stop = new AbortController();
   #waiting: { readonly job: Job; readonly notBeforeMs: number }[] = [];
+  /** Why the run ends before all jobs are done. No job starts after this is set. */
   #ending: NightlyEnding | undefined;
   #deadlineMs = Number.POSITIVE_INFINITY;
 
@@ -87,20 +90,14 @@ class JobScheduler {
   }
 
   async run(): Promise<NightlyRunOutcome> {
-    const { nightlyRun, state, interruption, budgetMs } = this.#options;
+    const { nightlyRun, state, interruption } = this.#options;
     this.#write({ event: "session", at: now(), owner: thisOwner() });
     this.#reserve.take();
     const interrupted = (): void => this.#end("ended early");
     interruption.addEventListener("abort", interrupted);
     if (interruption.aborted) interrupted();
 
-    const leftMs = budgetMs === undefined ? undefined : Math.max(0, budgetMs - (state?.activeMs ?? 0));
-    if (leftMs !== undefined) this.#deadlineMs = performance.now() + leftMs;
-    const timer =
-      // A job that only fills the time may run over, because half a run proves nothing.
-      leftMs === undefined || nightlyRun.plan.fillsTime === true
-        ? undefined
-        : setTimeout(() => this.#end("out of time"), Math.min(timerMsMax, leftMs));
+    const timer = this.#setDeadline();
     try {
       await this.#adoptOrphans(state);
       this.#waiting = nightlyRun.jobs
@@ -114,6 +111,17 @@ class JobScheduler {
       this.#reserve.release();
       this.#journal.close();
     }
+  }
+
+  /** Returns the timer that ends the running jobs at the deadline, if they must end there. */
+  #setDeadline(): NodeJS.Timeout | undefined {
+    const { nightlyRun, state, budgetMs } = this.#options;
+    if (budgetMs === undefined) return undefined;
+    const leftMs = Math.max(0, budgetMs - (state?.activeMs ?? 0));
+    this.#deadlineMs = performance.now() + leftMs;
+    // A job that only fills the time may run over, because half a run proves nothing.
+    if (nightlyRun.plan.fillsTime === true) return undefined;
+    return setTimeout(() => this.#end("out of time"), Math.min(timerMsMax, leftMs));
   }
 
   /** Ends the processes that an earlier session left running, and uses their results. */
@@ -133,7 +141,7 @@ class JobScheduler {
 
   async #work(): Promise<void> {
     for (;;) {
-      while (this.#ending === undefined && this.#startNext());
+      while (this.#ending === undefined) if (!this.#startNext()) break;
       const waits = this.#waiting.length > 0 && this.#ending === undefined;
       if (this.#running.size === 0 && !waits) return;
       await Promise.race([...this.#running.values(), ...(waits ? [sleep(idleMs)] : [])]);
@@ -161,7 +169,8 @@ class JobScheduler {
   /** How many times longer than expected the jobs so far have taken; at least 1. */
   #slowness(): number {
     const { jobs, plan } = this.#options.nightlyRun;
-    const done = plan.fillsTime === true ? jobs.filter(({ id }) => this.#results.has(id)) : [];
+    if (plan.fillsTime !== true) return 1;
+    const done = jobs.filter(({ id }) => this.#results.has(id));
     const tookMs = done.reduce((sum, { id }) => sum + 1000 * this.#results.get(id)!.seconds, 0);
     const plannedMs = done.reduce((sum, { expectedMs }) => sum + expectedMs, 0);
     return Math.max(1, tookMs / Math.max(1, plannedMs));
@@ -201,9 +210,12 @@ class JobScheduler {
   #handleOutcome(job: Job, outcome: JobOutcome): void {
     const { nightlyRun, observer, backoffMs = defaultBackoffMs } = this.#options;
     const { kind, result } = outcome;
-    // A failure on a full disk does not count. The job runs again when there is space.
-    if (result.status !== "done" && result.verdict !== "violated" && !this.#ensureDiskSpace()) return;
-    if (result.status === "ended early" && result.verdict !== "violated" && this.#isResumable()) return;
+    if (result.status !== "done" && result.verdict !== "violated") {
+      // Without a recorded result, the job runs again when the nightly run is resumed.
+      const isDiskFull = !this.#ensureDiskSpace();
+      const wasInterrupted = result.status === "ended early" && this.#isResumable();
+      if (isDiskFull || wasInterrupted) return;
+    }
     if (kind === "ended") return this.#record(job, result);
 
     const failures = (this.#postponed.get(job.id) ?? 0) + 1;
@@ -226,6 +238,7 @@ class JobScheduler {
     return this.#ending === "ended early" || this.#ending === "the disk is full";
   }
 
+  /** Deletes old runs if space is short. If that does not help, it ends the nightly run and returns false. */
   #ensureDiskSpace(): boolean {
     const { nightlyRun, makeRoom, free = freeBytes, freeBytesMin: min = freeBytesMin } = this.#options;
     if (free(nightlyRun.directory) >= min) return true;
@@ -248,11 +261,8 @@ class JobScheduler {
     if (!this.#isResumable()) this.#write({ event: "finished", at: now() });
     const results = new Map(this.#results);
     const reason = ending === "out of time" ? "there was no time left" : ending;
-    if (
-      ending === "out of time" &&
-      nightlyRun.plan.fillsTime === true &&
-      2 * results.size >= nightlyRun.jobs.length
-    ) {
+    const hasDoneHalf = 2 * results.size >= nightlyRun.jobs.length;
+    if (ending === "out of time" && nightlyRun.plan.fillsTime === true && hasDoneHalf) {
       this.#options.observer.note(
         `this machine had time for ${results.size} of ${nightlyRun.jobs.length} jobs`,
       );
@@ -278,9 +288,10 @@ const pollMs = 200;
  * certainly the same process.
  */
 async function endOrphan(owner: Owner, graceMs: number): Promise<void> {
-  const isOurs = owner.start !== "";
+  // Without its start time, the pid may belong to another process by now.
+  if (owner.start === "") return;
   const deadline = performance.now() + graceMs;
-  while (isOurs && livenessOf(owner) === "alive") {
+  while (livenessOf(owner) === "alive") {
     if (performance.now() > deadline) {
       killGroup(owner.pid);
       return;

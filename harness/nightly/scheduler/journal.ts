@@ -52,10 +52,7 @@ const lineSchema: z.ZodType<OwnedJournalLine> = z.discriminatedUnion("event", [
   z.object({ event: z.literal("finished"), at }),
 ]);
 
-/**
- * Appends to a nightly run's journal. It reserves space for the last lines, so that they can be written when
- * the disk is full.
- */
+/** Appends to a nightly run's journal. Each line is synced to disk before `write` returns. */
 export class Journal {
   readonly #path: string;
   readonly #descriptor: number;

@@ -91,7 +91,10 @@ export async function openNightlyRun(
   return { nightlyRun: makeNightlyRun(request, plan), state: undefined };
 }
 
-/** A job whose secrets the plan does not have any more keeps its marks, and refuses to run. */
+/**
+ * Puts the plan's secrets back into a stored job. If the plan no longer has them, the job stays redacted and
+ * refuses to run.
+ */
 function withSecrets(job: Job, plan: NightlyPlan): Job {
   const spec = job.words.some((word) => word.includes(redactionMark)) ? specOfJob(plan, job) : undefined;
   return spec === undefined ? job : { ...job, words: wordsOfRun(spec) };

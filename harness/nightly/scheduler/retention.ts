@@ -50,6 +50,7 @@ export function retain(
 
 /** The runs of a nightly run that have verdicts and hold. */
 function passedRuns(nightlyRun: string): readonly PassedRun[] {
+  // runs/JOB/WORKLOAD/RUN
   return subfolders(join(nightlyRun, nightlyFiles.runs))
     .flatMap(subfolders)
     .flatMap(subfolders)

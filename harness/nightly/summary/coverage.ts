@@ -35,10 +35,10 @@ export function coverageOf(
   const cells = cellsOf(runs);
   const figures = figuresOf(runs);
   const planned = jobs.filter(({ topic }) => topic.kind === "run").map(plannedBy);
-  const own = { cells, figures, ...ofRealServers(runs) };
-  const seen = [own, ...earlier.map(({ coverage }) => coverage)];
+  const ofThisRun = { cells, figures, ...ofRealServers(runs) };
+  const seen = [ofThisRun, ...earlier.map(({ coverage }) => coverage)];
   const never = [...(jobs.some(isVaried) ? neverVaried(seen) : []), ...neverSeen(planned, seen)];
-  return { ...own, never, unplanned: unplanned(planned) };
+  return { ...ofThisRun, never, unplanned: unplanned(planned) };
 }
 
 function isVaried({ words }: Job): boolean {
@@ -57,7 +57,8 @@ function ofRealServers(
       isVaried(job) && result.evidence?.faults.some(({ effects }) => "restarts" in effects),
   );
   return {
-    failpoints: unique(
+    // The counts of a build only grow, so this keeps its latest.
+    failpoints: lastOfEach(
       totals.toSorted((a, b) => a.struck - b.struck),
       ({ where }) => where,
     ),
@@ -66,18 +67,18 @@ function ofRealServers(
   };
 }
 
-/** What drawn settings should have led to. */
-function neverVaried(seen: readonly Seen[]): readonly string[] {
+/** The milestones and the pairs of settings that runs with `--vary` have not reached yet. */
+function neverVaried(seen: readonly RecordedCoverage[]): readonly string[] {
   const reached = new Set(seen.flatMap((each) => each.milestones ?? []));
   const covered = new Set(seen.flatMap(({ restartedWith = [] }) => restartedWith.flatMap(pairsOf)));
   const pairs = pairsOf(settingNames);
   const uncovered = pairs.filter((pair) => !covered.has(pair));
-  return [
-    ...[...milestones.keys()].filter((name) => !reached.has(name)),
-    ...(uncovered.length === 0
-      ? []
-      : [`a restart with ${uncovered.length} of ${pairs.length} pairs of settings, such as ${uncovered[0]}`]),
-  ];
+  const gaps = [...milestones.keys()].filter((name) => !reached.has(name));
+  if (uncovered.length > 0)
+    gaps.push(
+      `a restart with ${uncovered.length} of ${pairs.length} pairs of settings, such as ${uncovered[0]}`,
+    );
+  return gaps;
 }
 
 /** The share of a job's faults that had an effect on its workload in these nightly runs. */
@@ -109,6 +110,7 @@ function faultsOf(list: string): readonly string[] {
   return list === "schedule" ? [] : chooseFaults(list).families.map(({ name }) => name);
 }
 
+/** One cell for each workload and family of faults. */
 function cellsOf(runs: readonly DoneRun[]): readonly CoverageCell[] {
   const cells = new Map<string, { -readonly [K in keyof CoverageCell]: CoverageCell[K] }>();
   for (const { job, result } of runs) {
@@ -129,6 +131,7 @@ function cellsOf(runs: readonly DoneRun[]): readonly CoverageCell[] {
   );
 }
 
+/** The sums for each workload and kind of server. */
 function figuresOf(runs: readonly DoneRun[]): readonly CoverageFigures[] {
   const groups = new Map<string, DoneRun[]>();
   for (const run of runs) {
@@ -193,16 +196,16 @@ const coverageGoals: readonly {
   { words: "a watch pending at a fault", seen: ({ watchesPending }) => watchesPending > 0 },
 ];
 
-type Seen = Pick<NightlyCoverage, "cells" | "figures" | "milestones" | "restartedWith">;
+type RecordedCoverage = Pick<NightlyCoverage, "cells" | "figures" | "milestones" | "restartedWith">;
 
 /**
  * What the plan asks for and no nightly run has shown: faults that had no effect yet on a workload, and
  * events that a kind of server has not gone through.
  */
-function neverSeen(planned: readonly Planned[], seen: readonly Seen[]): readonly string[] {
+function neverSeen(planned: readonly Planned[], seen: readonly RecordedCoverage[]): readonly string[] {
   const cells = seen.flatMap((each) => each.cells);
   const figures = seen.flatMap((each) => each.figures);
-  const pairs = unique(
+  const pairs = lastOfEach(
     planned.flatMap(({ workload, faults }) => faults.map((fault) => ({ workload, fault }))),
     ({ workload, fault }) => `${workload} ${fault}`,
   );
@@ -238,6 +241,7 @@ function neverExercised(figures: readonly CoverageFigures[]): readonly string[] 
   return names.map((name) => `the property ${name}`);
 }
 
+/** The workloads and faults that the plan leaves out. */
 function unplanned(planned: readonly Planned[]): readonly string[] {
   const usedWorkloads = new Set(planned.map(({ workload }) => workload));
   const usedFaults = new Set(planned.flatMap(({ faults }) => faults));
@@ -248,6 +252,6 @@ function unplanned(planned: readonly Planned[]): readonly string[] {
   ];
 }
 
-function unique<T>(items: readonly T[], keyOf: (item: T) => string): readonly T[] {
+function lastOfEach<T>(items: readonly T[], keyOf: (item: T) => string): readonly T[] {
   return [...new Map(items.map((item) => [keyOf(item), item])).values()];
 }

@@ -23,13 +23,9 @@ export function junitOf(summary: NightlySummary): string {
     const suite = `${each.job.topic.name} on ${each.job.topic.where}`;
     suites.set(suite, [...(suites.get(suite) ?? []), each]);
   }
-  const document = xml`<testsuites name="zabcheck nightly ${plan}" ${totals(jobs)} time="${total(jobs)}">
-${[...suites].map(
-  ([name, cases]) =>
-    xml`  <testsuite name="${name}" ${totals(cases)} time="${total(cases)}" timestamp="${startedAt.slice(0, 19)}">
-${cases.map((each) => testcase(each, name))}  </testsuite>
-`,
-)}  <system-out>${[headline(summary), ...describeMachineLimits(summary.jobs)].join("\n")}</system-out>
+  const output = [headline(summary), ...describeMachineLimits(summary.jobs)].join("\n");
+  const document = xml`<testsuites name="zabcheck nightly ${plan}" ${countAttributes(jobs)} time="${totalSeconds(jobs)}">
+${[...suites].map(([name, cases]) => testsuite(name, cases, startedAt))}  <system-out>${output}</system-out>
 </testsuites>`;
   return `<?xml version="1.0" encoding="UTF-8"?>\n${replaceInvalidCharacters(document.text)}\n`;
 }
@@ -50,13 +46,20 @@ function resultOf({ status, verdict, failed }: JobSummary, knownDefects: "fail" 
   return isOpen ? "error" : "passed";
 }
 
-function totals(cases: readonly Case[]): Html {
+function countAttributes(cases: readonly Case[]): Html {
   const count = (wanted: Result): number => cases.filter(({ result }) => result === wanted).length;
   return xml`tests="${cases.length}" failures="${count("failure")}" errors="${count("error")}" skipped="${count("skipped")}"`;
 }
 
-function total(cases: readonly Case[]): string {
+function totalSeconds(cases: readonly Case[]): string {
   return cases.reduce((sum, { job }) => sum + job.seconds, 0).toFixed(3);
+}
+
+function testsuite(name: string, cases: readonly Case[], startedAt: string): Html {
+  const timestamp = startedAt.slice(0, "YYYY-MM-DDThh:mm:ss".length);
+  return xml`  <testsuite name="${name}" ${countAttributes(cases)} time="${totalSeconds(cases)}" timestamp="${timestamp}">
+${cases.map((each) => testcase(each, name))}  </testsuite>
+`;
 }
 
 function testcase({ job, result }: Case, suite: string): Html {

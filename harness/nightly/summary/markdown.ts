@@ -20,16 +20,17 @@ export function markdownOf(summary: NightlySummary): string {
     `${headline(summary)}${endingSentence(summary)}`,
     ...describeMachineLimits(summary.jobs).map((sentence) => `⚠️ ${escapeMarkdown(sentence)}`),
     ...failures.map(failure),
-    ...(gone.length === 0
-      ? []
-      : [
-          `**Gone:** ${gone.map(({ property, where }) => `${escapeMarkdown(property)} (${escapeMarkdown(where)})`).join(", ")}`,
-        ]),
+    ...goneList(gone),
     ...coverageTable(summary),
     ...notCoveredList(notCovered(coverage)),
     `<sub>${startedAt}, seed ${seed}, ${countsOf(summary)}. Reproduce: ${code(summary.command)}</sub>`,
     "",
   ].join("\n\n");
+}
+
+function goneList(gone: NightlySummary["gone"]): readonly string[] {
+  const items = gone.map(({ property, where }) => `${escapeMarkdown(property)} (${escapeMarkdown(where)})`);
+  return items.length === 0 ? [] : [`**Gone:** ${items.join(", ")}`];
 }
 
 function notCoveredList(cases: readonly string[]): readonly string[] {

@@ -3,7 +3,7 @@ import type { JobResult } from "../../../results/nightly/index.ts";
 import { runEvidence } from "../../analysis/run-evidence.ts";
 import { settingsOf } from "../../run/drawn-settings.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
-import { runJob } from "../plan/jobs-of-plan.ts";
+import { runJob } from "../plan/make-job.ts";
 import { pairsOf } from "../plan/pairwise.ts";
 import { notRun } from "../scheduler/job-result.ts";
 import { coverageOf } from "./coverage.ts";

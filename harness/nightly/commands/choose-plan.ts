@@ -1,0 +1,100 @@
+import { existsSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import { InputError, type Json, type JsonObject, defaultRelease, fieldsOf } from "../../../model/index.ts";
+import { reproductionsForBuilds } from "../../defects/reproductions.ts";
+import { readLogPatterns } from "../../analysis/log-patterns.ts";
+import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
+import { hintOfNames } from "../../terminal/names.ts";
+import { readPlan, type WrittenPlan } from "../plan/plan.ts";
+import { shippedPlans } from "../plan/shipped.ts";
+
+/** The options of `zabcheck nightly` that shape its plan. */
+export interface PlanFlags {
+  readonly time?: number;
+  /** The releases for the plan `docker`, separated by commas. */
+  readonly release?: string;
+  readonly processors?: number;
+  readonly record?: boolean;
+  readonly logPatterns?: string;
+}
+
+interface NamedPlan {
+  readonly name: string;
+  readonly written: WrittenPlan;
+}
+
+/**
+ * Loads a plan from a file or by its name, and writes the options into it, so that a resumed nightly run uses
+ * the same ones. Throws InputError.
+ */
+export async function choosePlan(planName: string, flags: PlanFlags, build: RunOptions): Promise<NamedPlan> {
+  const loaded = await loadPlan(planName, flags, build);
+  let { written } = loaded;
+  if (flags.logPatterns !== undefined)
+    written = { ...written, logPatterns: readLogPatterns(flags.logPatterns) as unknown as readonly Json[] };
+  if (Object.keys(build).length > 0) written = withBuild(written, build);
+  if (flags.record === true) written = { ...written, record: true };
+  return { name: loaded.name, written };
+}
+
+/** A built-in plan depends on `--time` and on how many jobs the machine can run at once. */
+async function loadPlan(planName: string, flags: PlanFlags, build: RunOptions): Promise<NamedPlan> {
+  const isFile = existsSync(planName);
+  const makeBuiltIn = isFile ? undefined : shippedPlans[planName];
+  const isBareName = /^[\w-]+$/.test(planName);
+  if (!isFile && makeBuiltIn === undefined && isBareName) {
+    const names = [...Object.keys(shippedPlans), "mutants"];
+    throw new InputError(
+      `unknown plan '${planName}'`,
+      `${hintOfNames(planName, names)}; or a file: ./my-plan.json`,
+    );
+  }
+  const releases = flags.release?.split(",").map((each) => each.trim());
+  if (releases !== undefined && (isFile || planName !== "docker"))
+    throw new InputError(
+      `--release: the plan '${planName}' has releases of its own`,
+      "use it with the plan docker",
+    );
+  if (isOwnBuild(build) && releases !== undefined)
+    throw new InputError("--release excludes --image and --distribution", "give one of them");
+  if (makeBuiltIn === undefined) return readPlan(planName);
+
+  // A job on real servers takes two processors.
+  const parallelJobs = Math.max(1, Math.floor((flags.processors ?? availableParallelism()) / 2));
+  let written = await makeBuiltIn(flags.time, parallelJobs, isOwnBuild(build) ? [defaultRelease] : releases);
+  // The defects of other products say nothing about a build.
+  if (isOwnBuild(build) && planName === "defects")
+    written = { ...written, reproductions: reproductionsForBuilds.map(({ name }) => name) };
+  return { name: planName, written };
+}
+
+function isOwnBuild({ image, distribution }: RunOptions): boolean {
+  return image !== undefined || distribution !== undefined;
+}
+
+/**
+ * Gives the user's build and settings to all runs on ZooKeeper in Docker, and the build to the reproductions.
+ */
+function withBuild(written: WrittenPlan, build: RunOptions): WrittenPlan {
+  const runs = Array.isArray(written["runs"]) ? written["runs"].map(fieldsOf) : [];
+  const isInDocker = (run: RunOptions): boolean => clusterKindOf(run) === "docker";
+  const plan = { ...written, runs: runs.map((run) => (isInDocker(run) ? runWithBuild(run, build) : run)) };
+
+  const hasReproductions = [written["reproductions"] ?? []].flat().length > 0;
+  if (!hasReproductions || !isOwnBuild(build)) return plan;
+  const reproduceOn = Object.fromEntries(
+    Object.entries(build as JsonObject).filter(([key]) => ["distribution", "image", "fixed"].includes(key)),
+  );
+  return { ...plan, reproduceOn };
+}
+
+function runWithBuild(run: JsonObject, build: RunOptions): JsonObject {
+  const replaced = isOwnBuild(build) ? ["release", "releases", "image", "distribution"] : [];
+  return {
+    ...Object.fromEntries(Object.entries(run).filter(([key]) => !replaced.includes(key))),
+    ...(build as JsonObject),
+    // These add to those of the plan.
+    ...(build.set === undefined ? {} : { set: { ...fieldsOf(run["set"]), ...fieldsOf(build.set) } }),
+    ...(build.jvm === undefined ? {} : { jvm: [run["jvm"] ?? [], build.jvm as Json].flat() }),
+  };
+}
