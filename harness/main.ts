@@ -147,7 +147,9 @@ Exit codes: 0 all hold, 1 violated, 2 unknown, 3 a known defect of the servers,
   for (const [heading, rows] of Object.entries(commands)) {
     for (const [name, summary, load] of rows) {
       const command = throwsWrongUsage(program.command(name).description(summary).helpGroup(heading));
-      if (loaded.includes(name)) await (await load())(command, isHelp);
+      if (!loaded.includes(name)) continue;
+      const define = await load();
+      await define(command, isHelp);
     }
   }
   return throwsWrongUsage(program);

@@ -31,19 +31,7 @@ export function defineDefects(command: Command): void {
 /** Throws InputError for a text that is not a release, and for a release before those of the table. */
 function defectsCommand(given: readonly string[], flags: DefectsFlags): void {
   const asked = given.flatMap((list) => list.split(","));
-  const unknown = asked.find((release) => knownRelease(release) === undefined);
-  if (unknown !== undefined) {
-    if (serverDefectNamed(unknown) !== undefined)
-      throw new InputError(
-        `'${unknown}' is a defect, not a release`,
-        `did you mean: zabcheck reproduce ${unknown}?`,
-      );
-    const inLine = releases.filter((release) => releaseLine(release) === releaseLine(unknown));
-    throw new InputError(
-      `unknown release '${unknown}'`,
-      hintOfNames(unknown, inLine.length > 0 ? inLine : releases),
-    );
-  }
+  for (const release of asked) requireKnownRelease(release);
   for (const line of asked.flatMap((release) => describeSubstitution(release) ?? []))
     process.stderr.write(`${line}\n`);
   const shown = (asked.length === 0 ? [defaultRelease] : asked).map((release) => ({
@@ -61,4 +49,12 @@ function defectsCommand(given: readonly string[], flags: DefectsFlags): void {
   for (const line of lines) print(line);
   print("on real servers: zabcheck reproduce DEFECT");
   print("in the model:    zabcheck explore zookeeper --defect DEFECT");
+}
+
+function requireKnownRelease(name: string): void {
+  if (knownRelease(name) !== undefined) return;
+  if (serverDefectNamed(name) !== undefined)
+    throw new InputError(`'${name}' is a defect, not a release`, `did you mean: zabcheck reproduce ${name}?`);
+  const inLine = releases.filter((release) => releaseLine(release) === releaseLine(name));
+  throw new InputError(`unknown release '${name}'`, hintOfNames(name, inLine.length > 0 ? inLine : releases));
 }

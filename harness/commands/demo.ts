@@ -47,11 +47,19 @@ export function defineDemo(command: Command): void {
   addVerbosity(command).action((flags: DemoFlags) => demoCommand({ ...flags, servers: given() }));
 }
 
+/** What all parts of the demonstration share. */
+interface Demo {
+  readonly flags: DemoFlags;
+  readonly progress: Progress;
+  readonly interruption: AbortSignal;
+}
+
 /** One part of the demonstration, and whether it had the expected result. */
 interface Part {
   readonly name: string;
   /** `holds` if the result was as expected, for example if a seeded defect was found. */
   readonly verdict: Outcome;
+  /** The verdicts that count for the exit code. An expected violation is not among them. */
   readonly checks: readonly Verdict[];
   /** What it showed, in a line or two. */
   readonly lines: readonly string[];
@@ -80,15 +88,11 @@ async function demoCommand(flags: DemoFlags): Promise<void> {
   const progress = await makeProgress(flags);
   const parts: Part[] = [];
   const endedEarly = await withInterruption(async (interruption) => {
-    for (const part of partsOf(flags, progress, interruption)) {
-      if (interruption.aborted) break;
-      const done = await part();
+    for await (const part of performParts({ flags, progress, interruption })) {
       progress.done();
-      parts.push(done);
-      if (flags.json === true || flags.quiet === true) continue;
-      const title = `${parts.length}. ${done.name[0]!.toUpperCase()}${done.name.slice(1)}`;
-      for (const line of [title, ...(flags.verbose === true ? allVerdictLines(done.details) : done.lines)])
-        print(line);
+      parts.push(part);
+      if (flags.json !== true && flags.quiet !== true) printPart(parts.length, part, flags);
+      if (interruption.aborted) break;
     }
     return interruption.aborted;
   }, progress.note);
@@ -125,28 +129,20 @@ async function demoCommand(flags: DemoFlags): Promise<void> {
   exitWith(worst(counted(counting, flags.knownDefects)));
 }
 
-function partsOf(
-  flags: DemoFlags,
-  progress: Progress,
-  interruption: AbortSignal,
-): readonly (() => Promise<Part>)[] {
-  const ensemble = flags.servers.cluster === "docker" ? "real servers" : "an embedded ensemble";
-  let found: Awaited<ReturnType<typeof exploreElection>>;
-  return [
-    async () => (found = await exploreElection(progress)),
-    () => replayCounterexample(`the same steps on ${ensemble}`, found.trace, flags, progress, interruption),
-    () =>
-      runUnderFaults(
-        `the correct election on ${ensemble} under faults`,
-        "leader-election",
-        flags,
-        progress,
-        interruption,
-      ),
-    () => exploreZab(progress),
-    () => runUnderFaults(`registers on ${ensemble} under faults`, "register", flags, progress, interruption),
-    () => runWithSeededBug(flags, progress, interruption),
-  ];
+function printPart(number: number, { name, lines, details }: Part, { verbose }: DemoFlags): void {
+  print(`${number}. ${name[0]!.toUpperCase()}${name.slice(1)}`);
+  for (const line of verbose === true ? allVerdictLines(details) : lines) print(line);
+}
+
+async function* performParts(demo: Demo): AsyncGenerator<Part> {
+  const ensemble = demo.flags.servers.cluster === "docker" ? "real servers" : "an embedded ensemble";
+  const election = await exploreElection(demo.progress);
+  yield election;
+  yield await replayCounterexample(`the same steps on ${ensemble}`, election.trace, demo);
+  yield await runUnderFaults(`the correct election on ${ensemble} under faults`, "leader-election", demo);
+  yield await exploreZab(demo.progress);
+  yield await runUnderFaults(`registers on ${ensemble} under faults`, "register", demo);
+  yield await runWithSeededBug(demo);
 }
 
 /** The counterexample to a common mistake in the election recipe. */
@@ -179,16 +175,11 @@ async function exploreElection(progress: Progress): Promise<Part & { readonly tr
  * The ensemble must give the model's history, and the checker must find the model's violation in it, and no
  * other.
  */
-async function replayCounterexample(
-  name: string,
-  trace: Trace,
-  flags: DemoFlags,
-  progress: Progress,
-  interruption: AbortSignal,
-): Promise<Part> {
+async function replayCounterexample(name: string, trace: Trace, demo: Demo): Promise<Part> {
+  const { flags, progress } = demo;
   progress.stage("replaying the counterexample");
   const options = { ...flags.servers, seed: flags.seed };
-  const { manifest, directory } = await runTrace(trace, options, environment(flags, progress, interruption));
+  const { manifest, directory } = await runTrace(trace, options, environment(demo));
   const { verdicts } = manifest;
   const found = verdicts.find(
     (each) => each.name === trace.counterexample.property && each.verdict === "violated",
@@ -219,14 +210,8 @@ async function exploreZab(progress: Progress): Promise<Part> {
   };
 }
 
-async function runUnderFaults(
-  name: string,
-  workload: string,
-  flags: DemoFlags,
-  progress: Progress,
-  interruption: AbortSignal,
-): Promise<Part> {
-  const { servers, seed } = flags;
+async function runUnderFaults(name: string, workload: string, demo: Demo): Promise<Part> {
+  const { servers, seed } = demo.flags;
   // Faults that every ensemble supports without preparation.
   const options = {
     ...servers,
@@ -236,7 +221,7 @@ async function runUnderFaults(
     clients: 5,
     rate: 1000,
   };
-  const { manifest, directory } = await perform(workload, options, flags, progress, interruption);
+  const { manifest, directory } = await perform(workload, options, demo);
   const verdict = manifest.outcome ?? "unknown";
   const faults = manifest.evidence?.faults.filter(({ outcome }) => outcome === "applied").length ?? 0;
   return {
@@ -253,28 +238,24 @@ async function runUnderFaults(
 }
 
 /** A run of an ensemble with a defect. A checker that cannot fail would be exposed here. */
-async function runWithSeededBug(
-  flags: DemoFlags,
-  progress: Progress,
-  interruption: AbortSignal,
-): Promise<Part> {
-  const { seed } = flags;
+async function runWithSeededBug(demo: Demo): Promise<Part> {
+  const { flags, interruption } = demo;
   // A fault and a rate with which the bug shows for any seed.
   const options = {
     servers: flags.servers.servers,
-    seed,
+    seed: flags.seed,
     variant,
     faults: "partition",
     time: time.embedded,
     clients: 4,
     rate: 100,
   };
-  const { manifest, directory } = await perform("register", options, flags, progress, interruption);
-  const found = manifest.verdicts.filter(({ verdict }) => verdict === "violated");
-  const [first] = found;
+  const { manifest, directory } = await perform("register", options, demo);
+  const first = manifest.verdicts.find(({ verdict }) => verdict === "violated");
+  const verdictIfMissed = interruption.aborted ? "unknown" : "violated";
   return {
     name: `an embedded ensemble with a seeded bug: ${variant}`,
-    verdict: first !== undefined ? "holds" : interruption.aborted ? "unknown" : "violated",
+    verdict: first === undefined ? verdictIfMissed : "holds",
     checks: [],
     lines:
       first === undefined
@@ -295,20 +276,15 @@ function linesOf(verdicts: readonly Verdict[], where: string): readonly string[]
   ];
 }
 
-async function perform(
-  workload: string,
-  options: RunOptions,
-  flags: DemoFlags,
-  whole: Progress,
-  signal: AbortSignal,
-): Promise<RunResult> {
-  whole.stage(`running ${workload}`);
-  const shared = environment(flags, whole, signal);
+async function perform(workload: string, options: RunOptions, demo: Demo): Promise<RunResult> {
+  demo.progress.stage(`running ${workload}`);
+  const shared = environment(demo);
   return performRun(await prepareRun(parseRunSpec(workload, options), shared.progress), shared);
 }
 
 /** The stages of a run share one line of progress, so that the whole demonstration fits on a screen. */
-function environment({ results, seed }: DemoFlags, whole: Progress, signal: AbortSignal): RunEnvironment {
+function environment({ flags, progress: whole, interruption: signal }: Demo): RunEnvironment {
+  const { results, seed } = flags;
   const progress: Progress = {
     ...whole,
     stage: (text) => whole.update(null, text),

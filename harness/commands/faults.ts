@@ -25,12 +25,10 @@ export function defineFaults(command: Command): void {
       try {
         const tried = await tryFamilies(cluster, allFamilies);
         const faults = tried.map(({ family: { name, summary }, support }) => ({ name, summary, ...support }));
-        if (json === true) printJson({ cluster: cluster.version, faults });
-        else {
-          for (const fault of faults)
-            print(
-              `${fault.name}: ${fault.summary}\n    ${fault.supported ? `works here: ${fault.how}` : `not here: ${fault.reason}`}`,
-            );
+        if (json === true) return printJson({ cluster: cluster.version, faults });
+        for (const fault of faults) {
+          const support = fault.supported ? `works here: ${fault.how}` : `not here: ${fault.reason}`;
+          print(`${fault.name}: ${fault.summary}\n    ${support}`);
         }
       } finally {
         await cluster.stop();

@@ -75,7 +75,7 @@ async function reproduceCommand(
   const isJson = flags.json === true;
   if (name === undefined) {
     given.allowOnly(["--json", "--results"], "the list of defects", "name a defect");
-    if (isJson) printJson({ reproductions: reproductions.map(described) });
+    if (isJson) printJson({ reproductions: reproductions.map(reproductionAsJson) });
     else for (const line of listLines()) print(line);
     return;
   }
@@ -118,7 +118,7 @@ async function compareReleases(chosen: NamedReproduction, flags: ReproduceFlags)
     printJson({
       verdict: manifest.outcome,
       checks: manifest.verdicts,
-      ...described(chosen),
+      ...reproductionAsJson(chosen),
       headline: manifest.report?.headline,
       results,
       directory,
@@ -131,7 +131,7 @@ async function compareReleases(chosen: NamedReproduction, flags: ReproduceFlags)
   exitWith(manifest.outcome ?? "unknown");
 }
 
-function described(chosen: NamedReproduction): object {
+function reproductionAsJson(chosen: NamedReproduction): object {
   const { name, defect, reproduction } = chosen;
   const { affected, unaffected } = reproduction;
   return {

@@ -18,6 +18,7 @@ import { GivenOptions } from "../terminal/given-options.ts";
 import { withInterruption } from "../terminal/interruption.ts";
 import { unusablePort } from "../terminal/ports.ts";
 import { version } from "../terminal/version.ts";
+
 /** The options of `zabcheck serve`. */
 interface ServeFlags {
   readonly results: string;

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { worst } from "../../checkers/index.ts";
-import { InputError } from "../../model/index.ts";
+import { InputError, plural } from "../../model/index.ts";
 import { type RunManifest, findRun, readRunManifest, renderRun } from "../../results/index.ts";
 import { scheduleOfRun } from "../faults/schedule.ts";
 import type { RunOptions } from "../run/spec.ts";
@@ -60,6 +60,9 @@ export function defineShrink(command: Command): void {
 /** How often a candidate runs on real servers before it counts as passing. */
 const dockerRepeats = 3;
 
+/** Node fires a timer with a longer delay at once. */
+const timerMaxMs = 2 ** 31 - 1;
+
 /** Why a search ended. */
 type Ending = "nothing smaller fails" | "the time is up" | "ended early" | "it did not fail again";
 
@@ -85,7 +88,7 @@ async function shrinkCommand(name: string, flags: ShrinkFlags, supplied: RunOpti
   const property = propertyOf(manifest, directory, flags.property);
   const progress = await makeProgress();
   const deadline = new AbortController();
-  const timer = setTimeout(() => deadline.abort(), Math.min(flags.time, 2 ** 31 - 1));
+  const timer = setTimeout(() => deadline.abort(), Math.min(flags.time, timerMaxMs));
   try {
     const outcome = await withInterruption(async (interruption) => {
       const over = AbortSignal.any([interruption, deadline.signal]);
@@ -125,6 +128,7 @@ function propertyOf({ verdicts }: RunManifest, directory: string, wanted: string
   throw new InputError(`${directory}: '${wanted}' did not fail in it`, hintOfNames(wanted, names));
 }
 
+/** Leaves the smallest failing run in `trials`. Returns an ending only if the original run did not fail. */
 async function search(
   trials: Trials,
   original: Candidate,
@@ -189,7 +193,7 @@ async function report(
     });
   } else if (found === undefined) {
     const why = ending === "it did not fail again" ? "" : `; ${ending}`;
-    print(`unknown: ${property} did not fail again in ${runs} ${runs === 1 ? "run" : "runs"}${why}`);
+    print(`unknown: ${property} did not fail again in ${plural(runs, "run")}${why}`);
   } else {
     for (const line of briefVerdictLines(verdicts)) print(line);
     print("");

@@ -7,6 +7,9 @@ import { verdictMarks } from "./verdicts.ts";
 
 /** The number of reasons that are spelled out for each outcome. Further properties are only named. */
 const reasonsMax = 3;
+/** The columns of the word that begins a line, and of the names that share a reason. */
+const markColumns = 8;
+const namesColumns = 40;
 
 /**
  * Verdicts in a few lines: what holds, what was not tested or not decided, and last the gravest violation.
@@ -25,11 +28,12 @@ export function briefVerdictLines(
   const worst = gravest(violated);
   const failed = [worst ?? [], violated, defects, having("unknown")].flat();
   const resembled = failed.flatMap(({ resembles = [] }) => resembles.map(({ issue }) => issue));
+
+  // A failure gets the room, so milder outcomes show fewer reasons. A pass shows all that are partial.
+  const partial = having("holds").filter(isPartial);
+  const holding = [...partial, ...having("holds").filter((each) => !isPartial(each))];
   return [
-    ...byReason(
-      having("holds").toSorted((one, other) => Number(isPartial(other)) - Number(isPartial(one))),
-      isFailure ? 0 : Math.max(reasonsMax, having("holds").filter(isPartial).length),
-    ),
+    ...byReason(holding, isFailure ? 0 : Math.max(reasonsMax, partial.length)),
     ...namesLine("skipped", "not exercised: ", untested),
     ...byReason(having("unknown"), isFailure ? 1 : reasonsMax),
     ...byReason(defects, violated.length > 0 ? 1 : reasonsMax),
@@ -56,7 +60,7 @@ function isPartial({ name, counts = {} }: Verdict): boolean {
 
 /** A text after a word in the first column: "skipped   not exercised: multi". */
 export function marked(mark: string, text: string, linesMax: number = 3): readonly string[] {
-  return wrap(`${mark.padEnd(8)}  `, text, linesMax);
+  return wrap(`${mark.padEnd(markColumns)}  `, text, linesMax);
 }
 
 /** As many names as fit into one line, and the number of the others. Nothing if there are none. */
@@ -65,7 +69,7 @@ export function namesLine(
   before: string,
   all: readonly { readonly name: string }[],
 ): readonly string[] {
-  const room = columnsMax - Math.max(8, mark.length) - 2 - before.length;
+  const room = columnsMax - Math.max(markColumns, mark.length) - "  ".length - before.length;
   return all.length === 0 ? [] : marked(mark, before + namesWithin(all, room));
 }
 
@@ -97,7 +101,7 @@ function byReason(verdicts: readonly Verdict[], shownMax: number): readonly stri
   const names = reasons.map((reason) =>
     namesWithin(
       verdicts.filter(({ detail }) => detail === reason),
-      40,
+      namesColumns,
     ),
   );
   const width = Math.max(0, ...names.map(({ length }) => length));

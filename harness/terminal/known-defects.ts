@@ -28,26 +28,26 @@ export function counted(outcomes: readonly Outcome[], how: KnownDefects = "fail"
  * known defect become one verdict with the defect's name. A finding without a known cause keeps its verdict.
  */
 export function collapseKnownDefects(verdicts: readonly Verdict[]): readonly Verdict[] {
-  const renamed = verdicts.flatMap((verdict): readonly Verdict[] => {
-    const { name, causedBy, findings = [] } = verdict;
-    if (verdict.verdict === "holds") return [verdict];
-    const defects = findings.flatMap((finding) =>
-      (finding.causes ?? [])
-        .slice(0, 1)
-        .map((id): Verdict => ({ name: id, verdict: "known-defect", detail: describeFinding(finding) })),
-    );
-    if (causedBy === undefined || defects.length === 0) return [verdict, ...defects];
-    const undecided = findings.find(
-      ({ severity, causes }) => severity === "undecided" && causes === undefined,
-    );
-    return undecided === undefined
-      ? defects
-      : [...defects, { name, verdict: "unknown", detail: describeFinding(undecided) }];
+  const all = verdicts.flatMap(splitByDefect);
+  const isFirstOfItsName = (verdict: Verdict): boolean =>
+    all.find(({ name }) => name === verdict.name) === verdict;
+  return all.filter((verdict) => verdict.verdict !== "known-defect" || isFirstOfItsName(verdict));
+}
+
+/** One verdict for each finding with a known cause, and what remains of the verdict itself. */
+function splitByDefect(verdict: Verdict): readonly Verdict[] {
+  const { name, causedBy, findings = [] } = verdict;
+  if (verdict.verdict === "holds") return [verdict];
+  const defects = findings.flatMap((finding): readonly Verdict[] => {
+    const id = finding.causes?.[0];
+    return id === undefined ? [] : [{ name: id, verdict: "known-defect", detail: describeFinding(finding) }];
   });
-  return renamed.filter(
-    (verdict) =>
-      verdict.verdict !== "known-defect" || renamed.find(({ name }) => name === verdict.name) === verdict,
-  );
+  const isExplained = causedBy !== undefined && defects.length > 0;
+  if (!isExplained) return [verdict, ...defects];
+  const undecided = findings.find(({ severity, causes }) => severity === "undecided" && causes === undefined);
+  return undecided === undefined
+    ? defects
+    : [...defects, { name, verdict: "unknown", detail: describeFinding(undecided) }];
 }
 
 /**

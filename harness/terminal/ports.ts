@@ -5,7 +5,8 @@ import { OperationError } from "../../model/errors.ts";
  */
 export function unusablePort(port: number, option: string, error: unknown): OperationError {
   const { code, message } = error as NodeJS.ErrnoException;
-  const reason = code === "EADDRINUSE" ? "is in use" : code === "EACCES" ? "is not allowed" : message;
+  const reasons: Readonly<Record<string, string>> = { EADDRINUSE: "is in use", EACCES: "is not allowed" };
+  const reason = reasons[code ?? ""] ?? message;
   return new OperationError(
     "port-in-use",
     `port ${port} ${reason}`,

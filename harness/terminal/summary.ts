@@ -51,10 +51,17 @@ export const columnsMax = 100;
  */
 export function wrap(head: string, text: string, linesMax: number = Infinity): readonly string[] {
   const room = columnsMax - head.length;
-  const words = text.trim().replaceAll(/[^\P{Cc}\s]/gu, "?");
-  const lines = fill(words.replaceAll(/[^\S ]/g, " ").split(" "), room).map((line) => line.trim());
+  const printable = text
+    .trim()
+    .replaceAll(/\s/g, " ")
+    .replaceAll(/\p{Cc}/gu, "?");
+  const lines = fill(printable.split(" "), room).map((line) => line.trim());
   const kept = lines.slice(0, linesMax);
-  if (lines.length > linesMax) kept.push(`${fill(kept.pop()!.split(" "), room - 2)[0]} …`);
+  if (lines.length > linesMax) {
+    const ellipsis = " …";
+    const [shortened] = fill(kept.pop()!.split(" "), room - ellipsis.length);
+    kept.push(`${shortened}${ellipsis}`);
+  }
   return kept.map((line, index) => (index === 0 ? head : " ".repeat(head.length)) + line);
 }
 
@@ -65,6 +72,7 @@ export function wrapList(head: string, list: string): readonly string[] {
   );
 }
 
+/** Puts as many words on each line as fit into `room` columns. */
 function fill(words: readonly string[], room: number): readonly string[] {
   const lines: string[] = [];
   for (const word of words) {
@@ -78,7 +86,8 @@ function fill(words: readonly string[], room: number): readonly string[] {
 /** A path as short as it can be typed here. */
 export function shortPath(path: string): string {
   const inside = relative(".", path);
-  return inside === "" ? "." : inside.startsWith("..") ? resolve(path) : inside;
+  if (inside === "") return ".";
+  return inside.startsWith("..") ? resolve(path) : inside;
 }
 
 /** "report: zabcheck-results/…/report.html" */
@@ -94,15 +103,25 @@ export function commandOf(...words: readonly string[]): string {
 /** A command after `head`. A long one is continued with backslashes, so that it can still be pasted. */
 export function commandLines(command: string, head: string = "next:   "): readonly string[] {
   if (head.length + command.length <= columnsMax) return [head + command];
-  const words = command.match(/(?:'[^']*'|\\.|\S)+/g) ?? [];
-  // An option stays beside its value.
-  const parts = words.flatMap((word, at) => {
-    const takesValue = (index: number): boolean =>
-      words[index]?.startsWith("-") === true && words[index + 1]?.startsWith("-") === false;
-    return takesValue(at - 1) ? [] : [takesValue(at) ? `${word} ${words[at + 1]}` : word];
+  const indent = `${" ".repeat(head.length)}  `;
+  const continuation = " \\";
+  const lines = fill(unbreakableParts(command), columnsMax - indent.length - continuation.length);
+  return lines.map((line, index) => {
+    const isLast = index === lines.length - 1;
+    return (index === 0 ? head : indent) + line + (isLast ? "" : continuation);
   });
-  return fill(parts, columnsMax - head.length - 4).map(
-    (line, index, all) =>
-      `${index === 0 ? head : " ".repeat(head.length + 2)}${line}${index + 1 < all.length ? " \\" : ""}`,
-  );
+}
+
+/** A word for the shell. A space in single quotes, or after a backslash, does not end it. */
+const shellWord = /(?:'[^']*'|\\.|\S)+/g;
+
+/** The words of a command, in which each option is joined with its value. */
+function unbreakableParts(command: string): readonly string[] {
+  const words = command.match(shellWord) ?? [];
+  const parts: string[] = [];
+  for (const [at, word] of words.entries()) {
+    const isValue = words[at - 1]?.startsWith("-") === true && !word.startsWith("-");
+    parts.push(isValue ? `${parts.pop()} ${word}` : word);
+  }
+  return parts;
 }

@@ -14,7 +14,9 @@ import {
 import { type Event, InputError } from "../../../model/index.ts";
 
 interface InputOptions {
+  /** Hides the data of znodes. */
   readonly disguise: Disguise | undefined;
+  /** Hides the names in their paths. */
   readonly disguiseName: Disguise | undefined;
   readonly servers: readonly string[] | undefined;
 }
@@ -63,6 +65,7 @@ export class CaptureInput {
     const shared: SeenBytes | undefined = captures.length === 1 ? undefined : new Map();
     const common = { ...options, shared, account: this.account, legs: new ProxyLegs() };
     this.#sources = captures.map((files, first) => {
+      // The captures take turns with the process numbers, so that none is used twice.
       const processes = { first, step: captures.length };
       return { files, reader: new CaptureReader({ ...common, file: files[0]!, processes }) };
     });
@@ -76,6 +79,7 @@ export class CaptureInput {
       // Newest first, so that `pop` returns the next event.
       waiting: [] as CapturedEvent[],
     }));
+    // An event can be passed on only when every capture has one waiting to compare it with.
     while (sources.length > 0) {
       const empty = sources.find(({ waiting }) => waiting.length === 0);
       if (empty === undefined) {
@@ -117,9 +121,10 @@ export class CaptureInput {
       for await (const chunk of readChunks(file, this.warnings)) {
         const isCutShort = this.#isStopped && !isPipe(file);
         if (!isCutShort) yield reader.write(chunk);
-        if (!isCutShort && !reader.isBroken) continue;
-        this.unfinished.push(file);
-        break;
+        if (isCutShort || reader.isBroken) {
+          this.unfinished.push(file);
+          break;
+        }
       }
       for (const warning of reader.endFile()) this.warnings.push(`${file}: ${warning}`);
     }

@@ -49,11 +49,8 @@ export async function checkCaptures(files: readonly string[], flags: CheckFlags)
 
   try {
     history?.append(encodeHeader({ hasOneClock }));
-    await readUntilStopped(
-      input,
-      isLive ? check : undefined,
-      flags.given.has("--time") ? began + flags.time : Infinity,
-    );
+    const deadlineMs = flags.given.has("--time") ? began + flags.time : Infinity;
+    await readUntilStopped(input, isLive ? check : undefined, deadlineMs);
     if (!hasResponses && input.account.unansweredHandshakes === 0) throw noTrafficError(file, input);
     history?.complete();
   } finally {
@@ -76,7 +73,10 @@ function refuseOptions(files: readonly string[], flags: CheckFlags): void {
   if (needsAllEvents(flags)) flags.given.refuse(["--window"], "--logs or --election, which need all events");
 }
 
-const printLine = (line: string): void => void process.stderr.write(`${line.replaceAll(/\p{Cc}/gu, "?")}\n`);
+/** Replaces control characters, because the line may quote captured data. */
+function printLine(line: string): void {
+  process.stderr.write(`${line.replaceAll(/\p{Cc}/gu, "?")}\n`);
+}
 
 function announce(check: string, finding: Finding): void {
   printLine(`${new Date().toISOString()}  VIOLATED  ${check}  ${describeFinding(finding)}`);

@@ -27,24 +27,23 @@ export async function checkFiles(
   if (flags.guards !== undefined && flags.election === undefined)
     throw new InputError("--guards needs --election", "name the znode of the election or lock, too");
   const files = await Promise.all(names.map((name) => resolvePath(name, flags.results)));
-  const code = await withLargerHeap(await heldInMemory(files, flags));
-  if (code !== undefined) {
-    process.exitCode = code;
+  const childExitCode = await withLargerHeap(await heldInMemory(files, flags));
+  if (childExitCode !== undefined) {
+    process.exitCode = childExitCode;
     return;
   }
 
   const checked: FileOutcome[] = [];
   let failureCode: number | undefined;
   const captures = await capturesAmong(files, flags);
-  // The captures of an ensemble make one history.
+  // The captures of an ensemble make one history, so the first one stands for all.
   const inputs = files.filter((file) => !captures.slice(1).includes(file));
   for (const file of inputs) {
     try {
-      checked.push(
-        await (captures.includes(file)
-          ? (await import("./check-captures.ts")).checkCaptures(captures, flags)
-          : checkFile(file, flags)),
-      );
+      if (captures.includes(file)) {
+        const { checkCaptures } = await import("./check-captures.ts");
+        checked.push(await checkCaptures(captures, flags));
+      } else checked.push(await checkFile(file, flags));
     } catch (error) {
       const isExpected = error instanceof InputError || error instanceof OperationError;
       if (!isExpected || inputs.length === 1) throw error;
@@ -131,28 +130,29 @@ async function checkFile(file: string, flags: CheckFlags): Promise<FileOutcome> 
       "give the directory of a run, without --as",
     );
 
-  const isInPlace =
-    zookeeperNames.has(flags.as) &&
-    (flags.report ?? flags.initial ?? flags.logs ?? flags.clockError) === undefined;
-  return isInPlace && isWholeHistory(file, flags.format as Format | "auto")
-    ? checkInPlace(file, flags)
+  const needsEvents = [flags.report, flags.initial, flags.logs, flags.clockError].some(
+    (flag) => flag !== undefined,
+  );
+  const canStream = zookeeperNames.has(flags.as) && !needsEvents;
+  return canStream && isWholeHistory(file, flags.format as Format | "auto")
+    ? checkStreaming(file, flags)
     : (await import("./check-in-memory.ts")).checkInMemory(file, flags);
 }
 
-async function checkInPlace(file: string, flags: CheckFlags): Promise<FileOutcome> {
+async function checkStreaming(file: string, flags: CheckFlags): Promise<FileOutcome> {
   flags.given.refuse(searchOptions, "a history of the type zookeeper");
   const { analyzeZookeeper, readZookeeperFile } = await import("../../../checkers/zookeeper/index.ts");
-  const began = performance.now();
+  const readStartMs = performance.now();
   const { history, operations, warnings: found, partial } = readZookeeperFile(file);
   if (partial === undefined) flags.given.refuse(electionOptions, "a history that is not a capture");
   const warnings = [...found, ...notChecked(file, history.others)];
-  const start = performance.now();
+  const checkStartMs = performance.now();
   const { verdicts, observations } =
     partial === undefined
       ? { verdicts: analyzeZookeeper(history), observations: undefined }
-      : (await import("./check-partial.ts")).checkWithFacts({ ...partial, steps: history }, flags);
-  const seconds = (performance.now() - start) / 1000;
-  const readSeconds = (start - began) / 1000;
+      : (await import("./check-partial.ts")).checkPartialHistory({ ...partial, steps: history }, flags);
+  const seconds = (performance.now() - checkStartMs) / 1000;
+  const readSeconds = (checkStartMs - readStartMs) / 1000;
   return {
     file,
     format: "zabcheck",

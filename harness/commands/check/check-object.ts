@@ -1,5 +1,4 @@
-import { eventNames } from "../../../checkers/event-names.ts";
-import type { FileHistory, Verdict, Observation, LinearizabilityVerdict } from "../../../checkers/index.ts";
+import type { FileHistory, Verdict, Observation } from "../../../checkers/index.ts";
 import {
   type LinearizabilityOptions,
   linearizable,
@@ -15,9 +14,9 @@ import {
   unclearValues,
   withNullAtFirst,
   withUnknownValue,
-  type PerhapsKnown,
 } from "../../../model/sequential/data-types/index.ts";
 import { decideRegister, withoutUnclear } from "./excerpts.ts";
+import { withFailedWrite } from "./failed-write.ts";
 import type { CheckFlags } from "./flags.ts";
 import { type InitialValue, parseInitial } from "./initial-value.ts";
 import { downgradeForExcerpt, downgradeToUnknown } from "./uncertain.ts";
@@ -43,38 +42,30 @@ export async function checkObject(
   name: string,
   flags: CheckFlags,
 ): Promise<HistoryAnalysis> {
-  const given = flags.initial === undefined ? undefined : await parseInitial(flags.initial);
-  const specification = specificationNamed(name, given);
+  const givenInitial = flags.initial === undefined ? undefined : await parseInitial(flags.initial);
+  const specification = specificationNamed(name, givenInitial);
   const { history, warnings } = withoutUnclear(
     whole,
     ({ f, value }) => specification.refuse?.({ f, argument: value, result: undefined }) !== undefined,
   );
-  const assumed = namedSpecifications.find((each) => each.name === name)?.initial?.assumed;
   const options = {
     timeMs: flags.time,
     memoryBytes: flags.memory,
     allKeys: flags.allKeys === true,
+    // With `true`, the checker splits the history by keys only if its values look like [key value].
     independentKeys: flags.independentKeys === true ? ("always" as const) : true,
     locate: (event: Event): string => history.locate(event),
   };
 
-  const lenient = lenientRegister(history, name, given);
-  if (lenient !== undefined && given !== undefined) {
-    const verdict = withFailedWrite(linearizable(history.events, lenient, options), history.events);
-    return {
-      verdicts: [verdict],
-      initial: { isAssumed: false, value: given, isNullAtFirst: true },
-      warnings,
-    };
+  const makeRegister = registers[name];
+  if (makeRegister !== undefined && givenInitial !== undefined && mayReadNullAtFirst(history, givenInitial)) {
+    const verdict = linearizable(history.events, withNullAtFirst(makeRegister(givenInitial)), options);
+    const initial = { isAssumed: false, value: givenInitial, isNullAtFirst: true };
+    return { verdicts: [withFailedWrite(verdict, history.events)], initial, warnings };
   }
-  if (lenient !== undefined) {
-    const verdict = decideRegister(history, lenient, options);
-    const doubt = verdict.verdict === "holds" ? readOfFailedWrite(history.events, name, options) : undefined;
-    return {
-      verdicts: [doubt ?? withFailedWrite(verdict, history.events)],
-      initial: { isAssumed: false },
-      warnings,
-    };
+  if (makeRegister !== undefined && givenInitial === undefined && history.isExcerpt) {
+    const verdict = checkRegisterExcerpt(history, makeRegister(null), options);
+    return { verdicts: [verdict], initial: { isAssumed: false }, warnings };
   }
 
   // The specification of zookeeper-register remembers the calls that it has seen, so another thread cannot
@@ -82,13 +73,14 @@ export async function checkObject(
   const found =
     name === "zookeeper-register"
       ? linearizable(history.events, specification, options)
-      : await linearizableInParallel(history.events, specification, { name, initial: given }, options);
+      : await linearizableInParallel(history.events, specification, { name, initial: givenInitial }, options);
   const verdict = withFailedWrite(found, history.events);
-  const value = given ?? assumed;
+  const assumed = namedSpecifications.find((each) => each.name === name)?.initial?.assumed;
+  const value = givenInitial ?? assumed;
   return {
-    verdicts: [downgradeIfUncertain(verdict, history, name, given)],
+    verdicts: [downgradeIfUncertain(verdict, history, name, givenInitial)],
     warnings,
-    ...(value === undefined ? {} : { initial: { value, isAssumed: given === undefined } }),
+    ...(value === undefined ? {} : { initial: { value, isAssumed: givenInitial === undefined } }),
   };
 }
 
@@ -110,21 +102,24 @@ function downgradeIfUncertain(
   return mayNameLocks(invocationsOf(history.events)) ? downgradeToUnknown(verdict, unclearValues) : verdict;
 }
 
-/**
- * The file of one Jepsen key looks like an excerpt. A guessed initial value must not hide that a failed write
- * was read.
- */
-function readOfFailedWrite(
-  events: readonly Event[],
-  name: string,
+/** Checks a register whose initial value is unknown. `emptyRegister` begins with null. */
+function checkRegisterExcerpt(
+  history: FileHistory,
+  emptyRegister: SequentialSpecification<Json>,
   options: LinearizabilityOptions,
-): Verdict | undefined {
-  if (!events.some(({ type }) => type === "fail")) return undefined;
-  const fromNull = linearizable(events, registers[name]!(null), options);
-  const explained = withFailedWrite(fromNull, events);
-  return explained === fromNull
-    ? undefined
-    : downgradeToUnknown(explained, "only an initial value that is not known can explain it");
+): Verdict {
+  const { events } = history;
+  const verdict = decideRegister(history, withUnknownValue(emptyRegister), options);
+  if (verdict.verdict === "holds" && events.some(({ type }) => type === "fail")) {
+    // The file of one Jepsen key looks like an excerpt. A guessed initial value must not hide that a failed
+    // write was read.
+    const fromNull = linearizable(events, emptyRegister, options);
+    const explained = withFailedWrite(fromNull, events);
+    const readsFailedWrite = explained !== fromNull;
+    if (readsFailedWrite)
+      return downgradeToUnknown(explained, "only an initial value that is not known can explain it");
+  }
+  return withFailedWrite(verdict, events);
 }
 
 function invocationsOf(events: readonly Event[]): readonly RecordedCall[] {
@@ -133,64 +128,12 @@ function invocationsOf(events: readonly Event[]): readonly RecordedCall[] {
     .map(({ process, f, value }) => ({ process, f, argument: value, result: undefined }));
 }
 
-/**
- * The specification of a register whose initial value is unknown, or that may read as null until its first
- * write, as in Jepsen. Undefined for any other object.
- */
-function lenientRegister(
-  { isExcerpt, format, events }: FileHistory,
-  name: string,
-  initial: Json | undefined,
-): SequentialSpecification<PerhapsKnown> | undefined {
-  const make = registers[name];
-  if (make === undefined) return undefined;
-  if (initial === undefined) return isExcerpt ? withUnknownValue(make(null)) : undefined;
+/** In Jepsen's histories, a register may read as null until its first write, whatever its initial value. */
+function mayReadNullAtFirst({ format, events }: FileHistory, initial: Json): boolean {
   const isJepsen = format === "jepsen-edn" || format === "jepsen-log";
   const readsNull = events.some(
     ({ type, f, value }) =>
       type === "ok" && f === "read" && (value === null || (Array.isArray(value) && value[1] === null)),
   );
-  return isJepsen && initial !== null && readsNull ? withNullAtFirst(make(initial)) : undefined;
-}
-
-/**
- * If the unexplained response shows what a failed operation would have written, that operation belongs to the
- * evidence.
- */
-function withFailedWrite(verdict: Verdict, events: readonly Event[]): Verdict {
-  const { violation } = verdict;
-  const response = violation?.earliest;
-  if (violation === undefined || response === undefined || response.value === null) return verdict;
-
-  const elements =
-    Array.isArray(response.value) && response.f !== "cas" && !isKeyed(verdict) ? response.value : [];
-  const observedValues = new Set([response.value, ...elements].map((value) => JSON.stringify(value)));
-  const written = ({ f, value }: Event): Json => {
-    if (f !== "cas" || !Array.isArray(value)) return value;
-    return isKeyed(verdict) ? [value[0], value[1]?.[1]] : value[1];
-  };
-  const failure = events.findLast(
-    (event) =>
-      event.type === "fail" &&
-      event.index < response.index &&
-      event.f !== response.f &&
-      observedValues.has(JSON.stringify(written(event))),
-  );
-  const invocation =
-    failure && events.findLast(({ index, process }) => index < failure.index && process === failure.process);
-  if (failure === undefined || invocation === undefined) return verdict;
-
-  const summary = `${violation.summary}; the ${failure.f} of that value (process ${failure.process}, ${eventNames(invocation, failure)}) has failed, so it must not take effect`;
-  return {
-    ...verdict,
-    violation: {
-      ...violation,
-      summary,
-      events: [invocation, failure, ...violation.events].sort((a, b) => a.index - b.index),
-    },
-  };
-}
-
-function isKeyed(verdict: Verdict): boolean {
-  return (verdict as Partial<LinearizabilityVerdict>).objects?.[0]?.isIndependent === true;
+  return isJepsen && initial !== null && readsNull;
 }

@@ -24,6 +24,11 @@ import {
 import type { CheckFlags } from "./flags.ts";
 import type { HistoryAnalysis } from "./check-object.ts";
 
+/** A name in a path that `--hash-paths` has replaced: `/#`, a hash of 16 characters, and `#`. */
+const hashedName = /\/#[\w-]{16}#/;
+/** The JSON of data that was replaced by `#` and a hash of 16 characters. */
+const hashedData = /"data":"#[\w-]{16}"/;
+
 /** A history that may lack writes. Only `--logs` needs its events. */
 export interface PartialHistory extends Partiality {
   readonly steps: ZookeeperHistory;
@@ -36,37 +41,35 @@ export interface PartialFlags extends Pick<CheckFlags, "election" | "guards" | "
   readonly disguise?: ((data: string) => string) | undefined;
 }
 
-/** Like `verdictsByFacts`, with observations. */
-export function checkWithFacts(history: PartialHistory, flags: PartialFlags): HistoryAnalysis {
-  return { verdicts: verdictsByFacts(history, flags), observations: observe(history.steps, flags.election) };
+/** Like `partialVerdicts`, with observations. */
+export function checkPartialHistory(history: PartialHistory, flags: PartialFlags): HistoryAnalysis {
+  return { verdicts: partialVerdicts(history, flags), observations: observe(history.steps, flags.election) };
 }
 
 /**
- * Checks a partial history by its facts. With `--logs`, the znode model also answers each request. Throws
- * InputError.
+ * Checks what a history shows even if writes are missing from it. With `--logs`, it also compares each
+ * response with that of the znode model. Throws InputError.
  */
-export function verdictsByFacts(
+export function partialVerdicts(
   { steps, events = [], hasOneClock }: PartialHistory,
   { logs, clockError, disguise, election, guards }: PartialFlags,
 ): readonly Verdict[] {
-  if (logs !== undefined && events.some(({ value }) => /\/#[\w-]{16}#/.test(JSON.stringify(value))))
+  if (logs !== undefined && events.some(({ value }) => hashedName.test(JSON.stringify(value))))
     throw new InputError("--logs: hashed paths do not match a log", "check the capture without --hash-paths");
   const disks = logs === undefined ? undefined : readServerDisks(logs);
   const logged = disks && committedTransactions(steps, disks, logs!.join(", "));
-  return [
-    ...(election === undefined
-      ? []
-      : checkElection(steps, { election, guards, clockErrorMs: hasOneClock ? 0 : clockError })),
+
+  const verdicts: Verdict[] = [];
+  if (election !== undefined)
+    verdicts.push(...checkElection(steps, { election, guards, clockErrorMs: hasOneClock ? 0 : clockError }));
+  verdicts.push(
     ...analyzePartial(steps, { hasOneClock, logged, clockErrorMs: clockError, reportsSuspicions: true }),
-    ...(disks === undefined
-      ? []
-      : checkResponses({
-          events,
-          disks,
-          traits: likelyTraits(steps),
-          foreign: { disguise: disguise ?? lostDisguise(events) },
-        })),
-  ];
+  );
+  if (disks !== undefined) {
+    const foreign = { disguise: disguise ?? lostDisguise(events) };
+    verdicts.push(...checkResponses({ events, disks, traits: likelyTraits(steps), foreign }));
+  }
+  return verdicts;
 }
 
 /** The log up to the last zxid in it that a client has seen. What follows may never have been committed. */
@@ -81,18 +84,18 @@ function committedTransactions(
       `--logs: ${folders} has no transactions`,
       "give the dataLogDir of a server, which holds version-2/log.*",
     );
-  const sessions = new Map(transactions.map(({ header }) => [header.zxid, header.session]));
+  const sessionByZxid = new Map(transactions.map(({ header }) => [header.zxid, header.session]));
   const lastSeenZxid = answered.reduce(
-    (most, { zxid }) => (sessions.has(zxid) ? Math.max(most, zxid) : most),
+    (most, { zxid }) => (sessionByZxid.has(zxid) ? Math.max(most, zxid) : most),
     0,
   );
   const loggedWrites = positioned.filter(
-    ({ zxid, session }) => session.startsWith("0x") && sessions.has(zxid),
+    ({ zxid, session }) => session.startsWith("0x") && sessionByZxid.has(zxid),
   );
-  if (
-    lastSeenZxid === 0 ||
-    (loggedWrites.length > 1 && loggedWrites.every(({ zxid, session }) => sessions.get(zxid) !== session))
-  )
+  // Another ensemble can have the same zxids, but they belong to other sessions.
+  const isOtherEnsemble =
+    loggedWrites.length > 1 && loggedWrites.every(({ zxid, session }) => sessionByZxid.get(zxid) !== session);
+  if (lastSeenZxid === 0 || isOtherEnsemble)
     throw new InputError(
       `--logs: ${folders} has none of the history's transactions`,
       "copy the data of a server of this ensemble after the capture has ended",
@@ -113,7 +116,5 @@ function likelyTraits({ watches }: ZookeeperHistory): readonly [ServerTraits, ..
 
 /** A history file does not have the key of its hashes. */
 function lostDisguise(events: readonly Event[]): ForeignClients["disguise"] {
-  return events.some(({ value }) => /"data":"#[\w-]{16}"/.test(JSON.stringify(fieldsOf(value))))
-    ? "unknown"
-    : undefined;
+  return events.some(({ value }) => hashedData.test(JSON.stringify(fieldsOf(value)))) ? "unknown" : undefined;
 }

@@ -14,27 +14,21 @@ export async function checkRun(directory: string, flags: CheckFlags): Promise<Fi
   const run = RunDirectory.open(directory);
   if (run.manifest.spec.workload !== "app") flags.given.refuse(electionOptions, "a run without --app");
   if (flags.save === true) flags.given.refuse(electionOptions, "--save, which keeps the run's own options");
-  const writer = ownerSchema.safeParse(run.manifest.writer).data;
-  if (
-    flags.save === true &&
-    run.manifest.outcome === null &&
-    writer !== undefined &&
-    livenessOf(writer) === "alive"
-  )
+  if (flags.save === true && isInProgress(run))
     throw new InputError(
       `${directory}: the run is still in progress`,
       "wait for its end, or leave --save out",
     );
   const workload = flags.workload === undefined ? undefined : await loadWorkload(flags.workload);
-  const began = performance.now();
+  const readStartMs = performance.now();
   const history = await readHistory(run.file("history"), "zabcheck");
-  const start = performance.now();
+  const checkStartMs = performance.now();
   const { election, guards } = flags;
   const analysis = await analyzeRun(directory, { events: history.events, workload, election, guards });
   const { outcome: verdict, verdicts: checks, operations, observations } = analysis;
   const warnings = [...history.warnings, ...analysis.warnings];
-  const readSeconds = (start - began) / 1000;
-  const seconds = (performance.now() - start) / 1000;
+  const readSeconds = (checkStartMs - readStartMs) / 1000;
+  const seconds = (performance.now() - checkStartMs) / 1000;
   if (flags.save === true) {
     saveAnalysis(run, analysis);
     await renderRun(directory);
@@ -53,4 +47,9 @@ export async function checkRun(directory: string, flags: CheckFlags): Promise<Fi
     checks,
     observations,
   };
+}
+
+function isInProgress({ manifest }: RunDirectory): boolean {
+  const writer = ownerSchema.safeParse(manifest.writer).data;
+  return manifest.outcome === null && writer !== undefined && livenessOf(writer) === "alive";
 }

@@ -83,10 +83,10 @@ async function analyzePartial(
       "use --as zookeeper",
     );
   const { readEvents } = await import("../../../checkers/index.ts");
-  const { checkWithFacts } = await import("./check-partial.ts");
+  const { checkPartialHistory } = await import("./check-partial.ts");
   const steps = await withFileLocation(history, () => readEvents(history.events));
   return {
-    ...checkWithFacts({ ...partial, steps, events: history.events }, flags),
+    ...checkPartialHistory({ ...partial, steps, events: history.events }, flags),
     warnings: notChecked(history.file, steps.others),
   };
 }
@@ -103,8 +103,8 @@ interface Checks extends Pick<NamedCheck, "covers"> {
  */
 async function findChecks(name: string, events: readonly Event[]): Promise<Checks | undefined> {
   if (name === "election") return workloadChecks("leader-election", events);
-  if (workloadNames.includes(name) && events.some(({ f }) => zookeeperOperations.has(f) || f === "program"))
-    return workloadChecks(name, events);
+  const isFromRun = events.some(({ f }) => zookeeperOperations.has(f) || f === "program");
+  if (workloadNames.includes(name) && isFromRun) return workloadChecks(name, events);
   const { namedSpecifications } = await import("../../../model/sequential/data-types/index.ts");
   const isObject = namedSpecifications.some((each) => each.name === name);
   if (isObject) return undefined;

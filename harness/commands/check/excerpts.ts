@@ -18,11 +18,12 @@ export function withoutUnclear(
 ): { readonly history: FileHistory; readonly warnings: readonly string[] } {
   const unclear = new Set(history.events.slice(0, history.begunBefore ?? 0).filter(refuses));
   if (unclear.size === 0) return { history, warnings: [] };
-  const processes = new Set([...unclear].map(({ process }) => process));
+  // Each unclear invocation is dropped with the next event of its process, which is its response.
+  const openProcesses = new Set([...unclear].map(({ process }) => process));
   const events = history.events.filter((event) => {
-    if (!processes.has(event.process)) return true;
-    if (!unclear.has(event)) processes.delete(event.process);
-    return false;
+    if (unclear.has(event)) return false;
+    const isUnclearResponse = openProcesses.delete(event.process);
+    return !isUnclearResponse;
   });
   const what = `the responses of ${unclear.size} operations that began earlier do not show what was requested`;
   return { history: { ...history, events }, warnings: [`${history.file}: ${what}; they were left out`] };
@@ -61,6 +62,7 @@ function isHandPicked(events: readonly Event[]): boolean {
   return invoked.length === answered.length && invoked.length <= pickedMax;
 }
 
+/** Invents writes of each observed value that begin before the first event and never end. */
 function lateWrites(events: readonly Event[]): readonly Event[] {
   const seen = new Map<string, Json>();
   for (const { type, f, value } of events) {

@@ -5,19 +5,13 @@ import type { Event } from "../../../model/index.ts";
 
 type ShownHistory = Pick<FileHistory, "file" | "format" | "events" | "lineOf">;
 
-const drawnNs = 1e6;
+/** The distance at which events are drawn if the history has no clock. */
+const spacingNs = 1e6;
+/** Times that never advance by more than this only count events. */
+const counterStepMaxNs = 1000;
 
-/** Events with times that can be drawn. The times of a history without a clock only count its events. */
-function drawable(events: readonly Event[]): {
-  readonly events: readonly Event[];
-  readonly clock: readonly string[];
-} {
-  if (events.some(({ time }, at) => at > 0 && time - (events[at - 1] as Event).time > drawnNs / 1000))
-    return { events, clock: [] };
-  return {
-    events: events.map((event, at) => ({ ...event, time: at * drawnNs })),
-    clock: ["The history has no clock, so events are drawn one millisecond apart"],
-  };
+function hasClock(events: readonly Event[]): boolean {
+  return events.some(({ time }, at) => at > 0 && time - events[at - 1]!.time > counterStepMaxNs);
 }
 
 /** The line numbers of events, if they are complete. In an excerpt, missing invocations have no line. */
@@ -35,17 +29,17 @@ export async function writeHistoryPage(
   observations?: readonly Observation[],
 ): Promise<void> {
   const { renderHistory } = await import("../../../results/index.ts");
-  const { events, clock } = drawable(history.events);
+  let { events } = history;
+  const facts = [`${events.length} events, ${history.format}`, ...notes];
+  if (!hasClock(events)) {
+    events = events.map((event, at) => ({ ...event, time: at * spacingNs }));
+    facts.push("The history has no clock, so events are drawn one millisecond apart");
+  }
   const lineOf = lineNumbers(history);
+  if (lineOf !== undefined) facts.push("Events are numbered by their lines");
   const byLine = <Item extends Event>(event: Item): Item =>
     lineOf === undefined ? event : { ...event, index: lineOf(event.index) };
-  const numbers = lineOf === undefined ? [] : ["Events are numbered by their lines"];
-  const facts = [
-    `${String(history.events.length)} events, ${history.format}`,
-    ...notes,
-    ...clock,
-    ...numbers,
-  ];
+
   const page = renderHistory({
     title: history.file,
     observations,

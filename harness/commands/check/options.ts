@@ -138,10 +138,12 @@ Examples:
   zabcheck check store/etcd/latest --as cas-register
   zabcheck check zk1.pcap zk2.pcap zk3.pcap --logs zk1-data`;
 
+/** An IPv4 address, or an IPv6 address with all eight groups, and a port. */
+const addressWithPort = /^(?:(?:\d+\.){3}\d+|\[(?:[\da-f]+:){7}[\da-f]+\]):\d+$/;
+
 function parseServers(text: string): readonly string[] {
   const servers = text.split(",");
-  if (servers.every((each) => /^(?:(?:\d+\.){3}\d+|\[(?:[\da-f]+:){7}[\da-f]+\]):\d+$/.test(each)))
-    return servers;
+  if (servers.every((server) => addressWithPort.test(server))) return servers;
   throw new InvalidArgumentError(
     "expected addresses with ports, such as 10.0.0.1:2181 or [0:0:0:0:0:0:0:1]:2181",
   );

@@ -10,7 +10,7 @@ import {
 import type { Event, Finding, Partiality } from "../../../model/index.ts";
 import { plural } from "../../../model/plural.ts";
 import type { CheckFlags } from "./flags.ts";
-import { type PartialFlags, verdictsByFacts } from "./check-partial.ts";
+import { type PartialFlags, partialVerdicts } from "./check-partial.ts";
 import { notChecked } from "./not-checked.ts";
 
 interface WindowOptions extends Partiality, PartialFlags, Pick<CheckFlags, "servers" | "window"> {
@@ -32,8 +32,11 @@ const previewTimeShare = 0.2;
 const isViolated = ({ verdict }: Verdict): boolean => verdict === "violated";
 
 /**
- * Checks a partial history of any length, each time that its window is full. Each check keeps its worst
- * verdict.
+ * Checks a partial history of any length in bounded memory. It keeps the newest events in a window, and
+ * checks the window each time that it is full. Each check keeps its worst verdict.
+ *
+ * A capture can contain several ensembles, whose zxids contradict each other. If the servers fall into
+ * unrelated groups that are each consistent, the verdict is `unknown` instead of `violated`.
  */
 export class WindowCheck {
   operations = 0;
@@ -42,11 +45,13 @@ export class WindowCheck {
   readonly #options: WindowOptions;
   readonly #window: HistoryWindow;
   readonly #servers = new ServerGroups();
+  /** By the name of a check. */
   readonly #worst = new Map<string, Verdict>();
   /** By check: the last event of a violation that was announced. */
   readonly #announced = new Map<string, number>();
+  /** The first window that had a violation. */
   #violatingEvents: readonly Event[] | undefined;
-  #windows = 0;
+  #closedWindows = 0;
   #hasNewEvents = false;
   #nextPreviewMs = 0;
 
@@ -78,9 +83,9 @@ export class WindowCheck {
     const warnings = [...notChecked(file, steps.others)];
     if (this.#violatingEvents !== undefined && this.#mayBeSeveralEnsembles) warnings.push(this.#groupsHint);
     const { operations, watches } = this.#window.forgotten;
-    if (this.#windows > 1)
+    if (this.#closedWindows > 1)
       warnings.push(
-        `checked in ${this.#windows} windows: ${plural(operations, "operation")} were forgotten after their window, ${watches} of them with ` +
+        `checked in ${this.#closedWindows} windows: ${plural(operations, "operation")} were forgotten after their window, ${watches} of them with ` +
           "watches that could still fire. Each verdict has the counts of one window. A larger --window forgets less",
       );
     return {
@@ -93,7 +98,7 @@ export class WindowCheck {
 
   #closeWindow(): ZookeeperHistory {
     const { steps, verdicts } = this.#evaluate();
-    this.#windows++;
+    this.#closedWindows++;
     if (verdicts.some(isViolated)) this.#violatingEvents ??= this.#window.events;
     for (const verdict of verdicts) {
       const before = this.#worst.get(verdict.name);
@@ -121,7 +126,7 @@ export class WindowCheck {
   }
 
   #verdictsOf(events: readonly Event[], steps = readEvents(events)): readonly Verdict[] {
-    return verdictsByFacts({ hasOneClock: this.#options.hasOneClock, steps, events }, this.#options);
+    return partialVerdicts({ hasOneClock: this.#options.hasOneClock, steps, events }, this.#options);
   }
 
   #announce({ name, findings = [] }: Verdict): void {
@@ -146,12 +151,14 @@ export class WindowCheck {
 
   /** True if unrelated servers number their writes independently, and each group is consistent in itself. */
   #holdsOnlyPerGroup(verdicts: readonly Verdict[]): boolean {
-    if (!this.#mayBeSeveralEnsembles || (this.#options.logs ?? this.#options.election) !== undefined)
-      return false;
+    const { logs, election } = this.#options;
+    if (!this.#mayBeSeveralEnsembles || logs !== undefined || election !== undefined) return false;
     if (!verdicts.some((each) => each.name === "writes-linearizable" && isViolated(each))) return false;
     return this.#servers.groups.every((group) => {
-      const own = this.#window.events.filter(({ server }) => server === undefined || group.includes(server));
-      return !this.#verdictsOf(own).some(isViolated);
+      const groupEvents = this.#window.events.filter(
+        ({ server }) => server === undefined || group.includes(server),
+      );
+      return !this.#verdictsOf(groupEvents).some(isViolated);
     });
   }
 

@@ -43,7 +43,7 @@ export function defineDiagnose(command: Command): void {
     .option(
       "--release <version>",
       "the release that the servers will run (default: the last one in their logs, or the newest)",
-      (given) => (parseRelease(given) === undefined ? oneOf("release", releases)(given) : given),
+      parseReleaseOption,
     )
     .option("--restore", "let a real server of that release restore a copy of every snapshot (needs Docker)")
     .option("--timeline", "like --verbose, with every event of the logs")
@@ -84,28 +84,41 @@ Examples:
     .action(diagnoseCommand);
 }
 
+/** Accepts any version number. For other text, the error suggests the known releases. */
+function parseReleaseOption(text: string): string {
+  return parseRelease(text) === undefined ? oneOf("release", releases)(text) : text;
+}
+
 async function diagnoseCommand(
   paths: readonly string[],
-  asked: DiagnoseFlags,
+  parsedFlags: DiagnoseFlags,
   command: Command,
 ): Promise<void> {
-  const typed = new GivenOptions(command);
-  if (asked.quiet === true) typed.refuse(["--timeline"], "--quiet");
-  const [only = ""] = paths;
+  const givenOptions = new GivenOptions(command);
+  if (parsedFlags.quiet === true) givenOptions.refuse(["--timeline"], "--quiet");
+  const [firstPath = ""] = paths;
   // The directory of a run has the disks of all its servers, and its history.
-  const run = paths.length === 1 && isRun(only, asked.results) ? findRun(only, asked.results) : undefined;
-  const given = run === undefined ? paths : [join(run, runFiles.servers)];
-  const flags = run === undefined ? asked : { history: join(run, runFiles.history), ...asked };
-  const manifest = manifestOfRun(given);
+  const run =
+    paths.length === 1 && isRun(firstPath, parsedFlags.results)
+      ? findRun(firstPath, parsedFlags.results)
+      : undefined;
+  const inputs = run === undefined ? paths : [join(run, runFiles.servers)];
+  const flags = run === undefined ? parsedFlags : { history: join(run, runFiles.history), ...parsedFlags };
+  const manifest = manifestOfRun(inputs);
   if (manifest?.cluster.kind === "embedded")
     throw new InputError(
-      `${only}: the servers of this run were simulated, so they left no snapshots or logs to diagnose`,
+      `${firstPath}: the servers of this run were simulated, so they left no snapshots or logs to diagnose`,
       "use zabcheck check on the run, or repeat it with --cluster docker",
     );
   const progress = await makeProgress(flags);
   const scratch = mkdtempSync(join(tmpdir(), "zabcheck-diagnose-"));
   try {
-    const { diagnosis, files } = await diagnoseFiles(given, flags, { typed, manifest, scratch, progress });
+    const { diagnosis, files } = await diagnoseFiles(inputs, flags, {
+      givenOptions,
+      manifest,
+      scratch,
+      progress,
+    });
     const outcomes = diagnosis.checks.map((check) => check.verdict);
     progress.done();
     printDiagnosis(diagnosis, files, flags);
@@ -121,28 +134,28 @@ async function diagnoseCommand(
 }
 
 interface DiagnosisContext {
-  readonly typed: GivenOptions;
+  readonly givenOptions: GivenOptions;
   readonly manifest: RunManifest | undefined;
   readonly scratch: string;
   readonly progress: Progress;
 }
 
 async function diagnoseFiles(
-  given: readonly string[],
+  inputs: readonly string[],
   flags: DiagnoseFlags,
-  { typed, manifest, scratch, progress }: DiagnosisContext,
+  { givenOptions, manifest, scratch, progress }: DiagnosisContext,
 ): Promise<{ readonly diagnosis: Diagnosis; readonly files: GivenFiles }> {
   const patterns = flags.logPatterns === undefined ? [] : compilePatterns(readLogPatterns(flags.logPatterns));
   const history = flags.history === undefined ? undefined : (await readHistory(flags.history)).events;
   // Only a fault that was recorded explains an error.
   const hasFaults = faultEvents(history ?? []).length > 0;
-  const files = await gather([...given, ...(flags.serverLog ?? [])], {
+  const files = await gather([...inputs, ...(flags.serverLog ?? [])], {
     scratch,
     progress,
     patterns,
     explains: () => hasFaults,
   });
-  refuseUnused(files, flags, typed);
+  refuseUnused(files, flags, givenOptions);
   const voters = flags.voters ?? manifest?.cluster.voters;
   const restores =
     flags.restore === true ? await restoreCopies(files.servers, flags.release, scratch, progress) : undefined;
@@ -162,11 +175,11 @@ async function diagnoseFiles(
 }
 
 /** Throws InputError for an option that does not fit the given files. */
-function refuseUnused(files: GivenFiles, flags: DiagnoseFlags, typed: GivenOptions): void {
+function refuseUnused(files: GivenFiles, flags: DiagnoseFlags, givenOptions: GivenOptions): void {
   if (files.servers.every(({ disk }) => disk === undefined))
-    typed.refuse(["--history", "--restore"], "servers without disks", "add their data directories");
+    givenOptions.refuse(["--history", "--restore"], "servers without disks", "add their data directories");
   if (files.servers.every(({ log }) => log === undefined))
-    typed.refuse(["--log-patterns"], "servers without logs", "add them with --server-log");
+    givenOptions.refuse(["--log-patterns"], "servers without logs", "add them with --server-log");
   const servers = files.servers.map(({ name }) => name);
   const unknown = flags.voters?.find((name) => !servers.includes(name));
   if (unknown !== undefined)

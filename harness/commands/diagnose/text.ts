@@ -1,4 +1,4 @@
-import { basename } from "node:path";
+import { basename, dirname } from "node:path";
 import type { Diagnosis } from "../../../checkers/index.ts";
 import { isDiskFile } from "../../../clusters/index.ts";
 import { formatLoggedZxid, parseZxid } from "../../../model/index.ts";
@@ -60,43 +60,50 @@ export function diagnosisLines(
   { files, unread }: GivenFiles,
   isWhole: boolean,
 ): readonly string[] {
-  const { summary, remedies, checks, differences, timeline } = diagnosis;
-  const indented = (title: string, lines: readonly string[]): readonly string[] =>
-    section(
-      title,
-      lines.map((line) => `  ${line}`),
-    );
-  const recent = isWhole ? timeline : timeline.slice(-timelineMax);
-  const warnings = isWhole ? diagnosis.warnings : diagnosis.warnings.slice(0, warningsMax);
+  const { summary, remedies, checks, differences, timeline, warnings } = diagnosis;
 
   return [
     summary,
     "",
     ...table(serverTable(diagnosis)),
-    ...indented("Before you change anything", cautions(diagnosis)),
+    ...indentedSection("Before you change anything", cautions(diagnosis)),
     ...stepLines(diagnosis),
-    ...indented("Remedies", remedies),
+    ...indentedSection("Remedies", remedies),
     "",
     ...allVerdictLines(checks),
-    ...indented("Znodes that differ", differences),
-    ...indented(
-      warnings.length < diagnosis.warnings.length
-        ? `${warnings.length} of ${diagnosis.warnings.length} groups of warnings (--timeline shows all)`
-        : "Warnings",
-      warnings.length === 0 ? [] : table([warningColumns, ...warningRows(warnings)]),
-    ),
-    ...indented(
-      recent.length < timeline.length
-        ? `The last ${recent.length} of ${timeline.length} events (--timeline shows all)`
-        : "Timeline",
-      table(timelineRows(recent)),
-    ),
-    ...indented("Files", table([...files].map(([name, paths]) => [name, describeFiles(paths)]))),
-    ...indented(
+    ...indentedSection("Znodes that differ", differences),
+    ...warningsSection(warnings, isWhole ? Infinity : warningsMax),
+    ...timelineSection(timeline, isWhole ? Infinity : timelineMax),
+    ...indentedSection("Files", table([...files].map(([name, paths]) => [name, describeFiles(paths)]))),
+    ...indentedSection(
       "Not read",
       unread.map(({ file, reason }) => `${file}: ${reason}`),
     ),
   ];
+}
+
+function indentedSection(title: string, lines: readonly string[]): readonly string[] {
+  return section(
+    title,
+    lines.map((line) => `  ${line}`),
+  );
+}
+
+function warningsSection(warnings: Diagnosis["warnings"], rowsMax: number): readonly string[] {
+  if (warnings.length === 0) return [];
+  const title =
+    warnings.length > rowsMax
+      ? `${rowsMax} of ${warnings.length} groups of warnings (--timeline shows all)`
+      : "Warnings";
+  return indentedSection(title, table([warningColumns, ...warningRows(warnings.slice(0, rowsMax))]));
+}
+
+function timelineSection(timeline: Diagnosis["timeline"], rowsMax: number): readonly string[] {
+  const title =
+    timeline.length > rowsMax
+      ? `The last ${rowsMax} of ${timeline.length} events (--timeline shows all)`
+      : "Timeline";
+  return indentedSection(title, table(timelineRows(timeline.slice(-rowsMax))));
 }
 
 /** Counts the files of a disk, and names the others. */
@@ -104,7 +111,7 @@ function describeFiles(paths: readonly string[]): string {
   const ofDisk = paths.filter((path) => isDiskFile(path) || basename(path) === "myid");
   const others = paths.filter((path) => !ofDisk.includes(path));
   if (ofDisk.length === 0) return others.join(", ");
-  const folders = new Set(ofDisk.filter(isDiskFile).map((path) => path.replace(/\/?[^/]*$/, "") || "."));
+  const folders = new Set(ofDisk.filter(isDiskFile).map((path) => dirname(path)));
   return [`${ofDisk.length} files in ${[...folders].join(" and ")}`, ...others].join(", ");
 }
 

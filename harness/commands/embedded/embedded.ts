@@ -23,23 +23,27 @@ interface EmbeddedFlags {
   readonly json?: true;
 }
 
+const portMax = 65_535;
+const votersMax = 9;
+const observersMax = 9;
+
 /** `zabcheck embedded`: a ZooKeeper ensemble for the tests of applications. */
 export function defineEmbedded(command: Command): void {
   command
     .option(
       "--port <number>",
       "port of the first server on the loopback interface; the others use the following ports; 0 picks free ports",
-      integerBetween(0, 65_535 - 18),
+      integerBetween(0, portMax - votersMax - observersMax),
       2181,
     )
     .option(
       "--control <number>",
       "port for faults over HTTP; 0 takes a free one",
-      integerBetween(0, 65_535),
+      integerBetween(0, portMax),
       0,
     )
-    .option("--servers <number>", "number of voting servers", integerBetween(1, 9), 3)
-    .option("--observers <number>", "number of observers", integerBetween(0, 9), 0)
+    .option("--servers <number>", "number of voting servers", integerBetween(1, votersMax), 3)
+    .option("--observers <number>", "number of observers", integerBetween(0, observersMax), 0)
     .option(
       "--faults <list>",
       "apply random faults, such as partition,kill,lose-reply (see zabcheck faults --cluster embedded)",
@@ -76,7 +80,7 @@ async function embeddedCommand(flags: EmbeddedFlags): Promise<void> {
   await withPortError("--port", port, () => cluster.start());
   const faults = new RequestedFaults(cluster, seen);
   try {
-    const random = await randomFaults(flags, seed, cluster, faults);
+    const applyRandomFaults = await randomFaults(flags, seed, cluster, faults);
     const control = await withPortError("--control", flags.control, () =>
       serveControl(faults, flags.control),
     );
@@ -85,7 +89,7 @@ async function embeddedCommand(flags: EmbeddedFlags): Promise<void> {
         (interruption) => {
           // A caller may stop the command as soon as it has read the addresses.
           printAddresses(cluster, control, flags);
-          return Promise.race([untilAborted(interruption), random()]);
+          return Promise.race([untilAborted(interruption), applyRandomFaults()]);
         },
         () => undefined,
       );
@@ -103,15 +107,17 @@ async function recorderFor(file: string | undefined): Promise<HistoryRecorder | 
   if (file === undefined) return undefined;
   if (existsSync(file))
     throw new InputError(`--record: ${file} exists already`, "delete it, or choose another name");
-  return new (await import("../../../results/index.ts")).HistoryRecorder(file, true);
+  const results = await import("../../../results/index.ts");
+  const writesAtOnce = true;
+  return new results.HistoryRecorder(file, writesAtOnce);
 }
 
 async function withPortError<T>(option: string, port: number, listen: () => Promise<T>): Promise<T> {
   try {
     return await listen();
   } catch (error) {
-    // The port in use may be one of the later ones.
     if ((error as NodeJS.ErrnoException).syscall !== "listen") throw error;
+    // The port in use may be one of the later ones.
     throw unusablePort((error as { readonly port?: number }).port ?? port, option, error);
   }
 }

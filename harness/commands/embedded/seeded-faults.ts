@@ -36,6 +36,7 @@ export interface SeededFaults {
 export async function seededFaults(options: SeededFaults): Promise<() => Promise<void>> {
   const { cluster, seed, log } = options;
   const names = options.list.split(",").map((name) => name.trim());
+  // `lose-reply` acts on clients, so it is not a family of a schedule.
   const chosen = names.filter((name) => name !== "lose-reply").map((name) => named("fault", name, families));
   for (const { family, support } of await tryFamilies(cluster, chosen)) {
     if (!support.supported)

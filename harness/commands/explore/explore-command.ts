@@ -33,8 +33,10 @@ import { writeFiles, writeTests } from "./written-files.ts";
 /** Runs `zabcheck explore` with its own arguments. Throws InputError. */
 export async function exploreCommand(words: readonly string[]): Promise<void> {
   const [name, ...rest] = words;
-  if (name === undefined || words.join() === "--json") return listModels(name !== undefined);
+  const wantsJsonList = name === "--json" && rest.length === 0;
+  if (name === undefined || wantsJsonList) return listModels(wantsJsonList);
   if (name.startsWith("-")) {
+    // This only handles --help.
     generalCommand().parse(words, { from: "user" });
     throw new InputError(`expected a model before '${name}'`, "such as: zabcheck explore zab --servers 3");
   }

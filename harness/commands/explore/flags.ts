@@ -69,6 +69,7 @@ export function commandFor(name: string, definition: ModelDefinition): Command {
       full: variants,
     });
   } catch (error) {
+    // Commander throws a plain Error if an option is defined twice.
     const [, option] = /conflicting flag '(.*?)'/.exec(String(error)) ?? [];
     if (option === undefined) throw error;
     throw new InputError(
@@ -164,7 +165,7 @@ function addModelOptions(command: Command, definition: ModelDefinition): void {
       "check temporal properties (eventually, leads to) even if there are more than a million states",
     )
     .option("--no-liveness", "do not check them")
-    .option("--property <names>", "check only these properties: A,B", namesIn)
+    .option("--property <names>", "check only these properties: A,B", appendNames)
     .option(
       "--continue",
       definition.defects === undefined
@@ -213,11 +214,11 @@ function addOutputOptions(command: Command): void {
   command
     .optionsGroup("What to print and to write:")
     .option("--changes", "show what each step changes, even if the model describes its steps")
-    .option("--hide <variables>", "leave variables out of what steps change: a,b", namesIn)
+    .option("--hide <variables>", "leave variables out of what steps change: a,b", appendNames)
     .option(
       "--watch <expression>",
       "show its value in every state: 'now.log[s1].length'; can be repeated",
-      oneMore,
+      appendValue,
     )
     .option(
       "--tests <n>",
@@ -242,11 +243,11 @@ function addOutputOptions(command: Command): void {
     .option("--json", "print one JSON object");
 }
 
-function oneMore(text: string, before: readonly string[] = []): readonly string[] {
+function appendValue(text: string, before: readonly string[] = []): readonly string[] {
   return [...before, text];
 }
 
-function namesIn(text: string, before: readonly string[] = []): readonly string[] {
+function appendNames(text: string, before: readonly string[] = []): readonly string[] {
   return [...before, ...text.split(",").map((name) => name.trim())];
 }
 

@@ -37,26 +37,24 @@ export async function exploreInThread(words: readonly string[]): Promise<number>
 
   let endAtMs = performance.now() + parseTimeLimit(words);
   let watchdog: NodeJS.Timeout | undefined;
+  const supervise = (interruption: AbortSignal): Promise<number> => {
+    interruption.addEventListener("abort", () => {
+      thread.postMessage("SIGINT");
+      threads.end();
+      endAtMs = Math.min(endAtMs, performance.now());
+    });
+    const stuck = new Promise<never>((_resolve, reject) => {
+      watchdog = setInterval(() => {
+        const call = threads.running(performance.now());
+        if (call === undefined || performance.now() < Math.max(endAtMs, call.sinceMs) + graceMs) return;
+        reject(new InputError(`${words[0]}: ${call.name} does not return`, "look for an endless loop in it"));
+      }, pollMs);
+    });
+    return Promise.race([relayOutput(thread, words[0]!), stuck]);
+  };
+
   try {
-    return await withInterruption(
-      (interruption) =>
-        new Promise<number>((resolve, reject) => {
-          interruption.addEventListener("abort", () => {
-            thread.postMessage("SIGINT");
-            threads.end();
-            endAtMs = Math.min(endAtMs, performance.now());
-          });
-          watchdog = setInterval(() => {
-            const call = threads.running(performance.now());
-            if (call === undefined || performance.now() < Math.max(endAtMs, call.sinceMs) + graceMs) return;
-            reject(
-              new InputError(`${words[0]}: ${call.name} does not return`, "look for an endless loop in it"),
-            );
-          }, pollMs);
-          relayOutput(thread, words[0]!).then(resolve, reject);
-        }),
-      () => undefined,
-    );
+    return await withInterruption(supervise, () => undefined);
   } catch (error) {
     // A timer or a promise of the model can throw where nothing in the thread catches it.
     const { blameModel } = await import("../../../checkers/exploration/index.ts");

@@ -56,8 +56,9 @@ async function keep(
   const checking = await withItsGuarantees(model);
   const trace = counterexample === null ? null : traceOf(checking, module, counterexample);
   const described = counterexample === null ? undefined : describePath(checking, counterexample);
-  const isUneventful = flags.simulate === true && counterexample === null;
-  const others = (isUneventful ? sampleWalk(model, flags) : (result.counterexamples ?? []))
+  // A simulation that broke nothing shows one of its walks instead.
+  const showsWalk = flags.simulate === true && counterexample === null;
+  const others = (showsWalk ? sampleWalk(model, flags) : (result.counterexamples ?? []))
     .filter((each) => each.property !== counterexample?.property)
     .map((each) => describePath(checking, each));
   const host = { zabcheck: version(), host: hostOf(), seed: flags.seed };

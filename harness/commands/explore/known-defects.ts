@@ -29,7 +29,8 @@ export async function withKnownDefects(
 ): Promise<ShownExploration> {
   const { counterexample, seconds } = explored.result;
   if (counterexample === null || counterexample.issues !== undefined) return explored;
-  const timeMs = Math.max(timeMinMs, 2000 * seconds);
+  const explorationMs = 1000 * seconds;
+  const timeMs = Math.max(timeMinMs, 2 * explorationMs);
   const { result } = await withDefects(definition, explored.result, { timeMs });
   return { ...explored, result };
 }
@@ -43,7 +44,10 @@ export interface DefectChoice {
   readonly chosen?: ServerDefect;
 }
 
-/** The parameters that say which code runs. All others are bounds. */
+/**
+ * The parameters that say which code runs: the release, the fixes that are added to it (`with`), and those
+ * that are taken out (`without`). All others are bounds.
+ */
 const codeParameters: readonly string[] = ["release", "with", "without"];
 
 /**
@@ -58,41 +62,43 @@ export function chooseDefect(
 ): DefectChoice | undefined {
   if (!hasKnownDefects(definition)) return undefined;
   const asked = flags.defect === undefined ? undefined : findModelledDefect(flags.defect);
-  const isOlder = asked !== undefined && !hasDefect(defaultRelease, asked);
-  const release = String(given["release"] ?? (isOlder ? asked.explorations![0]!.release : defaultRelease));
-  const isListedIn = (
-    list: string,
-    { id, explorations }: Pick<ServerDefect, "id" | "explorations">,
-  ): boolean =>
-    String(given[list] ?? "")
-      .split(",")
-      .some((name) => name === shortId(id) || (name === "all" && explorations !== undefined));
+  const needsOlderRelease = asked !== undefined && !hasDefect(defaultRelease, asked);
+  const release = String(
+    given["release"] ?? (needsOlderRelease ? asked.explorations![0]!.release : defaultRelease),
+  );
+  const isFixAdded = (defect: ServerDefect): boolean => isListed(defect, given["with"]);
+  const isFixRemoved = (defect: ServerDefect): boolean => isListed(defect, given["without"]);
   const present = serverDefects
-    .filter(
-      (defect) =>
-        isListedIn("without", defect) || (hasDefect(release, defect) && !isListedIn("with", defect)),
-    )
+    .filter((defect) => isFixRemoved(defect) || (hasDefect(release, defect) && !isFixAdded(defect)))
     .toSorted((one, other) => compareDefects(one, other, release));
 
-  const hasOwnQuery =
-    Object.keys(given).some((name) => !codeParameters.includes(name)) ||
-    [flags.property, flags.show, flags.continue, flags.simulate, flags.tests].some(
-      (each) => each !== undefined,
-    );
+  const hasOwnBounds = Object.keys(given).some((name) => !codeParameters.includes(name));
+  const hasOwnQuestion = [flags.property, flags.show, flags.continue, flags.simulate, flags.tests].some(
+    (flag) => flag !== undefined,
+  );
   const candidates = present.filter(({ explorations }) => explorations !== undefined);
-  const chosen =
-    asked ??
-    (hasOwnQuery ? undefined : (candidates.find((each) => isListedIn("without", each)) ?? candidates[0]));
+  let chosen = asked;
+  if (!hasOwnBounds && !hasOwnQuestion) chosen ??= candidates.find(isFixRemoved) ?? candidates[0];
   if (chosen === undefined) return { parameters: given, present };
 
+  // Repair all defects except the chosen one, those beside it, and those that the user has put back.
   const { bounds, beside = [] } = explorationOn(chosen, release);
   const kept = present.includes(chosen) ? [chosen.id, ...beside] : [];
   const code = { release, upgradeTo: "none", with: given["with"] ?? "", without: given["without"] ?? "" };
   const repaired = definition.defects!(code)
     .map(({ issue }) => issue)
-    .filter((id) => !kept.includes(id) && !isListedIn("without", { id }));
+    .filter((id) => !kept.includes(id) && !isListed({ id }, given["without"]));
   const fixes = [String(code.with), ...repaired.map(shortId)].filter((each) => each !== "");
   return { parameters: { ...bounds, ...given, release, with: fixes.join(",") }, present, chosen };
+}
+
+/** `list` is "4712,4925", or "all" for the defects that have explorations. */
+function isListed(
+  { id, explorations }: Pick<ServerDefect, "id" | "explorations">,
+  list: Parameters[string] | undefined,
+): boolean {
+  const names = String(list ?? "").split(",");
+  return names.includes(shortId(id)) || (names.includes("all") && explorations !== undefined);
 }
 
 function findModelledDefect(name: string): ServerDefect {
@@ -147,41 +153,40 @@ export function defectLines(
   result: ExplorationResult,
   isBrief: boolean,
 ): readonly string[] {
-  const { chosen, present } = choice;
   const release = String(result.parameters["release"]);
   const others = otherDefects(choice, result);
   const namesOf = (defects: readonly ServerDefect[]): string =>
     defects.map(({ id }) => shortId(id)).join(", ");
   const inModel = others.filter(({ explorations }) => explorations !== undefined);
   const outside = others.filter((defect) => !inModel.includes(defect));
-  const command = (head: string): readonly string[] =>
-    inModel
-      .slice(0, 1)
-      .flatMap(({ id }) =>
-        commandLines(`zabcheck explore zookeeper --release ${release} --defect ${shortId(id)}`, head),
-      );
+  const command = (head: string): readonly string[] => {
+    const [worst] = inModel;
+    if (worst === undefined) return [];
+    return commandLines(
+      `zabcheck explore zookeeper --release ${release} --defect ${shortId(worst.id)}`,
+      head,
+    );
+  };
   // A counterexample fills the screen. A pass must name all that it did not look for.
   if (isBrief && result.counterexample !== null && inModel.length > 0)
     return command(`${plural(others.length, "more defect")}, such as: `);
 
-  const about =
-    chosen === undefined
-      ? ""
-      : `These are the bounds of ${chosen.id}${present.includes(chosen) ? "" : ", which these servers do not have"}. All other defects were repaired. `;
   const lead =
     result.counterexample === null
       ? "These known defects lie outside what was explored, by impact:"
       : `${release} has more known defects, by impact:`;
-  return [
-    "",
-    ...wrap("", `${about}${others.length === 0 ? "" : lead}`),
-    ...impacts.flatMap((kind) => {
-      const names = namesOf(inModel.filter(({ impact }) => impact === kind));
-      return names === "" ? [] : wrapList(`  ${kind}: `, names);
-    }),
-    ...(outside.length === 0
-      ? []
-      : wrapList("  without --defect (see zabcheck defects): ", namesOf(outside))),
-    ...command("  for each, as in: "),
-  ];
+  const lines = ["", ...wrap("", describeChoice(choice) + (others.length === 0 ? "" : lead))];
+  for (const impact of impacts) {
+    const defects = inModel.filter((defect) => defect.impact === impact);
+    if (defects.length > 0) lines.push(...wrapList(`  ${impact}: `, namesOf(defects)));
+  }
+  if (outside.length > 0)
+    lines.push(...wrapList("  without --defect (see zabcheck defects): ", namesOf(outside)));
+  return [...lines, ...command("  for each, as in: ")];
+}
+
+function describeChoice({ chosen, present }: DefectChoice): string {
+  if (chosen === undefined) return "";
+  const remark = present.includes(chosen) ? "" : ", which these servers do not have";
+  return `These are the bounds of ${chosen.id}${remark}. All other defects were repaired. `;
 }

@@ -62,17 +62,20 @@ function optionsOf(name: string, declaration: ParameterDeclaration): readonly Op
     default: {
       const text = `${summary} (default: ${declaration.default})`;
       const option = new Option(`--${words} <choice>`, text).choices(declaration.choices);
-      if (!declaration.choices.includes(defaultRelease)) return [option];
-      const parseChoice = option.parseArg!;
-      return [
-        option.argParser((given) => {
-          const note = describeSubstitution(given);
-          if (note !== undefined) process.stderr.write(`${note}\n`);
-          return parseChoice(knownRelease(given) ?? given, undefined);
-        }),
-      ];
+      const isRelease = declaration.choices.includes(defaultRelease);
+      return [isRelease ? withReleaseSubstitution(option) : option];
     }
   }
+}
+
+/** Lets an option accept a release for which a known one stands in, and tells the user which. */
+function withReleaseSubstitution(option: Option): Option {
+  const parseChoice = option.parseArg!;
+  return option.argParser((given) => {
+    const note = describeSubstitution(given);
+    if (note !== undefined) process.stderr.write(`${note}\n`);
+    return parseChoice(knownRelease(given) ?? given, undefined);
+  });
 }
 
 /** Reads "4712,4925". A repeated option adds to the list. */

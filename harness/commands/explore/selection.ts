@@ -74,8 +74,9 @@ async function exploreChecked(
       flags.continue === true ? (_, all) => exploreEach(definition, all) : explore,
     );
   }
+  if (flags.continue !== true) return withoutHistories(await explore(definition, options));
   const exploreAll = definition.defects === undefined ? exploreEach : exploreEachDefect;
-  return withoutHistories(await (flags.continue === true ? exploreAll : explore)(definition, options));
+  return withoutHistories(await exploreAll(definition, options));
 }
 
 function requireKnownNames(what: string, names: readonly string[], known: readonly string[]): void {

@@ -25,6 +25,9 @@ import { joinSteps } from "./joined-steps.ts";
 import { type DefectChoice, defectLines } from "./known-defects.ts";
 import { counterexamplesOf, linesOf, pathHeading, type ShownDetails, whyLines } from "./text.ts";
 
+/** Longer remarks are cut, so that the summary fits on a screen. */
+const remarkLinesMax = 2;
+
 /** An exploration, with everything that its terminal summary needs. */
 export interface ExplorationView {
   readonly definition: ModelDefinition;
@@ -83,7 +86,7 @@ function briefLines(view: ExplorationView): readonly string[] {
   // Bounds limit a pass, but say little about a counterexample.
   const head = `${result.model}: `;
   const lines = [...(paths.length === 0 ? wrapList(head, boundsOf(view)) : wrap(head, boundsOf(view), 1))];
-  if (variant !== undefined) lines.push(...wrap(`variant ${result.variant}: `, variant, 2));
+  if (variant !== undefined) lines.push(...wrap(`variant ${result.variant}: `, variant, remarkLinesMax));
 
   for (const [index, path] of paths.entries()) {
     if (index > 0) lines.push("");
@@ -113,7 +116,10 @@ function verdictLines(view: ExplorationView): readonly string[] {
     // Models that have sentences for their steps need no expressions.
     const { step, explanation } = view.model.presentation ?? {};
     if (path === undefined || (step ?? explanation) !== undefined) return [];
-    return whyLines(view.shown.whyOf(path)).flatMap((line) => wrap(`     ${/^ */.exec(line)![0]}`, line, 2));
+    return whyLines(view.shown.whyOf(path)).flatMap((line) => {
+      const indent = /^ */.exec(line)![0];
+      return wrap(`     ${indent}`, line, remarkLinesMax);
+    });
   };
   return [...othersLine(verdicts, result), ...briefVerdictLines(violated, explainViolation)];
 }
@@ -123,12 +129,13 @@ function othersLine(verdicts: readonly Verdict[], { ending }: ExplorationResult)
   const count = (outcome: Outcome): number => verdicts.filter(({ verdict }) => verdict === outcome).length;
   const { untested } = groupByCause(verdicts);
   const holding = count("holds") - untested.filter(({ verdict }) => verdict === "holds").length;
-  const parts = [
-    [holding, holding === 1 ? "holds" : "hold"],
-    [untested.length, "not exercised"],
-    [count("unknown"), `not decided${ending === "violation" ? "; --continue checks them" : ""}`],
-  ].filter(([number]) => number !== 0);
-  return parts.length === 0 ? [] : marked("others", parts.map((part) => part.join(" ")).join(", "));
+  const undecided = count("unknown");
+  const parts: string[] = [];
+  if (holding > 0) parts.push(`${holding} ${holding === 1 ? "holds" : "hold"}`);
+  if (untested.length > 0) parts.push(`${untested.length} not exercised`);
+  if (undecided > 0)
+    parts.push(`${undecided} not decided${ending === "violation" ? "; --continue checks them" : ""}`);
+  return parts.length === 0 ? [] : marked("others", parts.join(", "));
 }
 
 /** The bounds, without the switches that are off as usual. The variant has a line of its own. */
@@ -180,12 +187,15 @@ function briefPath(path: Counterexample, { model, shown, wantsValues }: Explorat
   const details = detailsOf(model, path);
   const sentences = details.steps.map(({ explanation }, index) => explanation ?? words[index] ?? null);
   const all = pathRows(path, sentences, { ...shown, isCompact: !wantsValues }, shown.departureOf(path));
-  // An explanation is a full sentence, and a step without words has its changes beside it.
-  const actorOf = (step: number): string | undefined =>
-    wantsValues || details.steps[step - 1]?.explanation !== null || sentences[step - 1] === null
-      ? undefined
-      : JSON.stringify(path.steps[step - 1]!.parameters[0]);
+  const actorOf = (step: number): string | undefined => {
+    const index = step - 1;
+    // An explanation is a full sentence, and a step without words has its changes beside it.
+    const needsOwnLine =
+      wantsValues || details.steps[index]?.explanation !== null || sentences[index] === null;
+    // The first parameter of a step is taken as its actor.
+    return needsOwnLine ? undefined : JSON.stringify(path.steps[index]!.parameters[0]);
+  };
   // The changes that stand in for a missing sentence can fill a screen.
-  const linesMax = wantsValues || sentences.every((each) => each !== null) ? Infinity : 2;
+  const linesMax = wantsValues || sentences.every((each) => each !== null) ? Infinity : remarkLinesMax;
   return joinSteps(all, actorOf).flatMap(([head, text]) => wrap(head, text, linesMax));
 }

@@ -32,26 +32,32 @@ export function linesOf(
 ): readonly string[] {
   const { result, examples } = explored;
   const { counterexample } = result;
+  // `exampleLines` shows the counterexample of a history.
   const isOfHistory = examples.some((example) => example.counterexample === counterexample);
+  const paths = isOfHistory ? [] : counterexamplesOf(result);
   return [
     `${result.model}: ${describeBounds(result)}`,
     ...(shown.variant === undefined ? [] : [`variant ${result.variant}: ${shown.variant}`]),
-    `${formatCount(result.generated)} generated, ${formatCount(result.distinct)} distinct, up to ${plural(Math.max(0, result.depth - 1), "step")} deep; ` +
-      `${result.seconds.toFixed(1)} s, ${formatCount(Math.round(result.generatedPerSecond))} states/s` +
-      (result.unexpanded > 0 ? `; ${formatCount(result.unexpanded)} left unexplored` : ""),
+    statisticsLine(result),
     "",
     ...actionLines(result),
     "",
     ...witnessLines(result, shown),
     ...verdictLinesOf(result.verdicts),
     ...notCheckedLines(result),
-    ...(isOfHistory ? [] : counterexamplesOf(result)).flatMap((each) =>
-      counterexampleLines(each, result.mode, shown),
-    ),
+    ...paths.flatMap((path) => counterexampleLines(path, result.mode, shown)),
     ...exampleLines(explored, shown, directory),
     "",
     `probability that a state was missed (a collision of fingerprints): below ${result.collisionProbability.toExponential(1)}`,
   ];
+}
+
+function statisticsLine(result: ExplorationResult): string {
+  const states = `${formatCount(result.generated)} generated, ${formatCount(result.distinct)} distinct`;
+  const depth = `up to ${plural(Math.max(0, result.depth - 1), "step")} deep`;
+  const speed = `${result.seconds.toFixed(1)} s, ${formatCount(Math.round(result.generatedPerSecond))} states/s`;
+  const rest = result.unexpanded > 0 ? `; ${formatCount(result.unexpanded)} left unexplored` : "";
+  return `${states}, ${depth}; ${speed}${rest}`;
 }
 
 /** One path for each property that is broken. */
@@ -67,7 +73,7 @@ function witnessLines(
   { witnesses, ending, view }: ExplorationResult,
   { measures }: ShownDetails,
 ): readonly string[] {
-  const others = witnesses.filter(({ name }) => !measures.some((measure) => isMeasuring([measure], name)));
+  const others = witnesses.filter(({ name }) => !isMeasuring(measures, name));
   const extent = ending === "complete" && view.length === 0 ? "" : " in what was explored";
   return [
     ...others.map(({ name, meaning, seen }) =>
@@ -82,7 +88,7 @@ function witnessLines(
 /** Properties that are undecided for the same reason share a line. */
 function verdictLinesOf(verdicts: readonly Verdict[]): readonly string[] {
   const open = verdicts.filter(({ verdict }) => verdict === "unknown");
-  const shared = namesBy(open, ({ detail }) => detail).filter(([, names]) => names.length > 1);
+  const shared = groupNamesBy(open, ({ detail }) => detail).filter(([, names]) => names.length > 1);
   const alone = verdicts.filter((each) => !shared.some(([, names]) => names.includes(each.name)));
   return [
     ...allVerdictLines(alone),
@@ -91,12 +97,12 @@ function verdictLinesOf(verdicts: readonly Verdict[]): readonly string[] {
 }
 
 function notCheckedLines({ notChecked }: ExplorationResult): readonly string[] {
-  return namesBy(notChecked, ({ reason }) => reason).map(
+  return groupNamesBy(notChecked, ({ reason }) => reason).map(
     ([reason, names]) => `not checked  ${names.join(", ")}: ${reason}`,
   );
 }
 
-function namesBy<T extends { readonly name: string }>(
+function groupNamesBy<T extends { readonly name: string }>(
   all: readonly T[],
   keyOf: (each: T) => string,
 ): (readonly [string, string[]])[] {

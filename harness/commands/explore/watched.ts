@@ -13,9 +13,8 @@ import { equal, InputError, nameOf, type Model, type Value, messageOf } from "..
  */
 export function watchOf(model: Model<unknown>, expressions: readonly string[]): ShownExpressions {
   const variables = Object.keys(model.initial[0] as object).filter((name) => name !== "now");
-  const bare = expressions.find((expression) =>
-    variables.includes(/^\s*([\w$]+)/.exec(expression)?.[1] ?? ""),
-  );
+  const leadingName = (expression: string): string => /^\s*([\w$]+)/.exec(expression)?.[1] ?? "";
+  const bare = expressions.find((expression) => variables.includes(leadingName(expression)));
   if (bare !== undefined)
     throw new InputError(`--watch '${bare}': a variable needs the prefix now.`, `write now.${bare.trim()}`);
   const identities = model.identities.flatMap(({ members }) => members);
@@ -38,11 +37,11 @@ export function watchOf(model: Model<unknown>, expressions: readonly string[]): 
   return (state) =>
     functions.map(
       (evaluate, index) =>
-        `${expressions[index]} = ${result(() => evaluate(decodeValue(state), equal, ...values))}`,
+        `${expressions[index]} = ${showResult(() => evaluate(decodeValue(state), equal, ...values))}`,
     );
 }
 
-function result(evaluate: () => Value): string {
+function showResult(evaluate: () => Value): string {
   try {
     return showValue(encodeValue(evaluate()));
   } catch (error) {

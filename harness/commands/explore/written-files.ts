@@ -97,6 +97,8 @@ async function writeSchedule(result: ExplorationResult, path: string): Promise<r
   const obstacle =
     "obstacle" in translation ? `stock servers cannot do this, as ${translation.obstacle}` : undefined;
   let schedule = "steps" in translation ? translation : undefined;
+  // A random walk may contain steps that stock servers cannot take, while another path to its defect does
+  // not.
   if (mode === "simulation") schedule ??= await scheduleNear(result, counterexample);
   if (schedule === undefined) return [`no schedule was written to ${path}: ${obstacle}`];
 

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 export type HistoryComparison =
   | { readonly same: true; readonly events: number }
   /**
-   * `events` is the number of equal events at the beginning. `ended` is true if one history is a prefix of
+   * `events` is the number of equal events at the beginning. `ended` names the history that is a prefix of
    * the other.
    */
   | { readonly same: false; readonly events: number; readonly ended: "first" | "second" | "neither" };
@@ -15,8 +15,9 @@ export function compareHistories(first: string, second: string): HistoryComparis
   const b = wholeLines(second);
   if (a.equals(b)) return { same: true, events: eventsIn(a) };
   const common = commonLines(a, b);
-  const ended = common === a.length ? "first" : common === b.length ? "second" : "neither";
-  return { same: false, events: eventsIn(a.subarray(0, common)), ended };
+  const events = eventsIn(a.subarray(0, common));
+  if (common === a.length) return { same: false, events, ended: "first" };
+  return { same: false, events, ended: common === b.length ? "second" : "neither" };
 }
 
 const lineFeed = 10;

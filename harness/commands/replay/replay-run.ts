@@ -29,8 +29,9 @@ export interface ReplayFlags extends Verbosity {
 export interface Repetition {
   /** For the embedded ensemble. Null for real servers, whose histories always differ. */
   readonly history: HistoryComparison | null;
-  readonly before: readonly Verdict[];
-  readonly now: readonly Verdict[];
+  /** The original run. */
+  readonly before: RunManifest;
+  readonly now: RunManifest;
   /** The names of verdicts that have changed. */
   readonly changed: readonly string[];
 }
@@ -60,62 +61,45 @@ export async function replayRun(directory: string, flags: ReplayFlags, supplied:
     progress.note,
   );
   const repetition = compareRuns(directory, before, result);
-  printRepetition(directory, before, result, repetition, flags);
-  exitWith(
-    worst([
-      exitOutcome(result.manifest, knownDefects),
-      ...unknownIfDiverged(repetition, before, result.manifest),
-    ]),
-  );
+  printRepetition(directory, result, repetition, flags);
+  exitWith(unknownIfDiverged(exitOutcome(result.manifest, knownDefects), repetition));
 }
 
 function printRepetition(
   directory: string,
-  before: RunManifest,
   result: RunResult,
   repetition: Repetition,
   flags: ReplayFlags,
 ): void {
-  const lines = linesOf(repetition, before, result.manifest);
+  const { history, changed, now } = repetition;
+  const outcome = unknownIfDiverged(now.outcome ?? "unknown", repetition);
+  const lines = [...historyLines(repetition), ...verdictLines(repetition)];
   if (flags.json === true) {
-    const { history, changed } = repetition;
-    const sameHistory = history === null ? null : isExpected(history, before, result.manifest);
-    printJson({
-      ...runOutputOf(result),
-      verdict: outcomeOf(repetition, before, result.manifest),
-      replay: {
-        of: directory,
-        sameHistory,
-        commonEvents: history?.events ?? null,
-        changed,
-        detail: lines.join("; "),
-      },
-    });
-  } else {
-    const summary = runTerminalSummary(result);
-    const outcome = outcomeOf(repetition, before, result.manifest);
-    printSummary(
-      {
-        ...summary,
-        outcome,
-        brief: () => [...summary.brief(), ...lines],
-        full: () => [...summary.full(), ...lines],
-      },
-      flags,
-    );
+    const replay = {
+      of: directory,
+      sameHistory: history === null ? null : !hasDiverged(repetition),
+      commonEvents: history?.events ?? null,
+      changed,
+      detail: lines.join("; "),
+    };
+    return printJson({ ...runOutputOf(result), verdict: outcome, replay });
   }
+  const summary = runTerminalSummary(result);
+  const brief = (): readonly string[] => [...summary.brief(), ...lines];
+  const full = (): readonly string[] => [...summary.full(), ...lines];
+  printSummary({ ...summary, outcome, brief, full }, flags);
 }
 
 function compareRuns(directory: string, before: RunManifest, result: RunResult): Repetition {
-  const now = result.manifest.verdicts;
+  const now = result.manifest;
   // Programs run in real time.
-  const embedded =
+  const isDeterministic =
     before.cluster.kind === "embedded" && (before.spec["program"] ?? before.spec["app"]) === undefined;
   return {
-    history: embedded ? compareHistories(join(directory, runFiles.history), result.history) : null,
-    before: before.verdicts,
+    history: isDeterministic ? compareHistories(join(directory, runFiles.history), result.history) : null,
+    before,
     now,
-    changed: changedVerdicts(before.verdicts, now),
+    changed: changedVerdicts(before.verdicts, now.verdicts),
   };
 }
 
@@ -127,61 +111,52 @@ export function changedVerdicts(before: readonly Verdict[], now: readonly Verdic
   return [...names].filter((name) => outcomes.get(name) !== later.get(name));
 }
 
-/** A killed run left only the beginning of its history. One that ended early differs after that point. */
-function isExpected(history: HistoryComparison, before: RunManifest, now: RunManifest): boolean {
-  if (history.same) return true;
-  const cutOff = before.status === "running" || before.status === "checking";
-  return (cutOff && history.ended === "first") || isEndedEarly(before) || isEndedEarly(now);
+/**
+ * True if the histories differ without a reason. A killed run left only the beginning of its history, and one
+ * that ended early differs after that point.
+ */
+function hasDiverged({ history, before, now }: Repetition): boolean {
+  if (history === null || history.same) return false;
+  const wasKilled = before.status === "running" || before.status === "checking";
+  if (wasKilled && history.ended === "first") return false;
+  return !isEndedEarly(before) && !isEndedEarly(now);
 }
 
 function isEndedEarly({ status }: RunManifest): boolean {
   return status === "interrupted" || status === "failed";
 }
 
-function outcomeOf(repetition: Repetition, before: RunManifest, now: RunManifest): Outcome {
-  return worst([now.outcome ?? "unknown", ...unknownIfDiverged(repetition, before, now)]);
-}
-
 /** An embedded run with a different history is not a repetition. */
-function unknownIfDiverged(
-  { history }: Repetition,
-  before: RunManifest,
-  now: RunManifest,
-): readonly Outcome[] {
-  return history !== null && !isExpected(history, before, now) ? ["unknown"] : [];
+function unknownIfDiverged(outcome: Outcome, repetition: Repetition): Outcome {
+  return hasDiverged(repetition) ? worst([outcome, "unknown"]) : outcome;
 }
 
-function linesOf(repetition: Repetition, before: RunManifest, now: RunManifest): readonly string[] {
-  const { history, changed } = repetition;
-  return [
-    ...(history === null ? [] : [historyLine(history, before, now)]),
-    ...(before.verdicts.length === 0
-      ? ["the original run was not checked"]
-      : verdictLines(repetition, changed)),
-  ];
-}
-
-function historyLine(history: HistoryComparison, before: RunManifest, now: RunManifest): string {
+function historyLines(repetition: Repetition): readonly string[] {
+  const { history, before, now } = repetition;
+  if (history === null) return [];
   const { events } = history;
-  if (history.same) return `the same history, byte for byte: ${events} events`;
+  if (history.same) return [`the same history, byte for byte: ${events} events`];
   if (before.status === "running" && history.ended === "first")
-    return `the same history up to where the original run was killed, byte for byte: ${events} events`;
-  if (isExpected(history, before, now))
-    return `the same history up to event ${events}, about where one of them was ended early`;
+    return [`the same history up to where the original run was killed, byte for byte: ${events} events`];
+  if (!hasDiverged(repetition))
+    return [`the same history up to event ${events}, about where one of them was ended early`];
   const versions = [
     ...differing("zabcheck", before.zabcheck, now.zabcheck),
     ...differing("Node", before.host.node, now.host.node),
   ];
-  return `A DIFFERENT HISTORY from event ${events} on${versions.length === 0 ? "" : `: ${versions.join(", ")}`}`;
+  return [
+    `A DIFFERENT HISTORY from event ${events} on${versions.length === 0 ? "" : `: ${versions.join(", ")}`}`,
+  ];
 }
 
 function differing(what: string, before: string, now: string): readonly string[] {
   return before === now ? [] : [`${what} was ${before} and is ${now}`];
 }
 
-function verdictLines({ before, now }: Repetition, changed: readonly string[]): readonly string[] {
-  if (changed.length === 0) return [`the same verdicts: ${now.length}`];
-  const outcomeIn = (verdicts: readonly Verdict[], name: string): string =>
+function verdictLines({ before, now, changed }: Repetition): readonly string[] {
+  if (before.verdicts.length === 0) return ["the original run was not checked"];
+  if (changed.length === 0) return [`the same verdicts: ${now.verdicts.length}`];
+  const outcomeIn = ({ verdicts }: RunManifest, name: string): string =>
     verdicts.find((verdict) => verdict.name === name)?.verdict ?? "absent";
   return changed.map((name) => `${name}: ${outcomeIn(before, name)} then, ${outcomeIn(now, name)} now`);
 }

@@ -14,10 +14,10 @@ import type { ReplayFlags } from "./replay-run.ts";
  * `zabcheck replay RUN|TRACE`: repeats a run with its seed and schedule, or a counterexample step by step.
  */
 export function defineReplay(command: Command): void {
-  const servers = addRunFlags(command, serverOptions);
+  const givenServerOptions = addRunFlags(command, serverOptions);
   command.options.find(({ long }) => long === "--cluster")!.description =
     "perform a recipe's trace on an ensemble: embedded or docker";
-  const supplied = addRunFlags(command, secretOptions);
+  const givenSecrets = addRunFlags(command, secretOptions);
   command
     .argument("<run|trace>", "latest, the directory of a run, or a file of zabcheck explore --trace FILE")
     .addOption(resultsOption())
@@ -39,23 +39,24 @@ The options of a run, such as --set, supply the secrets that its manifest lacks.
 A trace is replayed in its model. With --cluster, an ensemble performs the trace of a recipe, such as
 leader-election or lock, and its history is compared with the model's (docs/traces.md).`,
     )
-    .action(async (what: string, flags: ReplayFlags) => {
+    .action(async (runOrTrace: string, flags: ReplayFlags) => {
       const given = new GivenOptions(command);
-      const directory = isRun(what, flags.results) ? findRun(what, flags.results) : undefined;
+      const directory = isRun(runOrTrace, flags.results) ? findRun(runOrTrace, flags.results) : undefined;
       const trace = directory === undefined ? undefined : explorationTrace(directory);
       if (directory !== undefined && trace === undefined) {
         given.refuse(["--changes", ...serverOptions.map(flagOfOption)], "a run");
         const { replayRun } = await import("./replay-run.ts");
-        return replayRun(directory, flags, supplied());
+        return replayRun(directory, flags, givenSecrets());
       }
       given.refuse(secretOptions.map(flagOfOption), "a counterexample");
-      if (Object.keys(servers()).length > 0) {
+      if (Object.keys(givenServerOptions()).length > 0) {
         given.refuse(["--changes"], "a counterexample on an ensemble");
         const { replayOnCluster } = await import("./replay-on-cluster.ts");
-        return replayOnCluster(trace ?? what, servers(), flags);
+        // Options for the servers, such as --cluster, ask for an ensemble.
+        return replayOnCluster(trace ?? runOrTrace, givenServerOptions(), flags);
       }
       given.refuse(["--known-defects", "--quiet"], "a counterexample");
       const { replayCommand } = await import("./replay-trace.ts");
-      return replayCommand(trace ?? what, flags);
+      return replayCommand(trace ?? runOrTrace, flags);
     });
 }

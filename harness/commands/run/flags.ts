@@ -10,20 +10,17 @@ import type { RunOptionName, RunOptions } from "../../run/spec.ts";
 export function addRunFlags(command: Command, only?: readonly RunOptionName[]): () => RunOptions {
   const flags = runOptions
     .filter(([name]) => only?.includes(name) ?? true)
-    .map(([name, option]) => [name, flagFor(name, option)] as const);
-  for (const [name, flag] of flags) {
-    const { group } = runOptions.find(([each]) => each === name)![1];
+    .map(([name, option]) => ({ name, group: option.group, flag: flagFor(name, option) }));
+  for (const { name, group, flag } of flags) {
     command.addOption(only === undefined ? flag.helpGroup(`${group}:`) : flag);
     if (name === "program" || name === "programImage") addFormerName(command, flag);
   }
-  return () =>
-    Object.fromEntries(
-      flags.flatMap(([name, flag]) =>
-        command.getOptionValueSource(flag.attributeName()) === "cli"
-          ? [[name, command.getOptionValue(flag.attributeName())]]
-          : [],
-      ),
+  return () => {
+    const given = flags.filter(({ flag }) => command.getOptionValueSource(flag.attributeName()) === "cli");
+    return Object.fromEntries(
+      given.map(({ name, flag }) => [name, command.getOptionValue(flag.attributeName())]),
     );
+  };
 }
 
 /** `--program` was called `--subject`. */
@@ -35,12 +32,13 @@ function addFormerName(command: Command, flag: Option): void {
 }
 
 function flagFor(name: RunOptionName, option: AnyRunOption): Option {
-  const { placeholder, help, default: usual, schema } = option;
+  const { placeholder, help, schema } = option;
   const flag = flagOfOption(name);
-  if (placeholder === undefined) return new Option(usual === true ? flag.replace("--", "--no-") : flag, help);
-  const described = isDerived(usual) ? usual.described : typeof usual === "object" ? undefined : usual;
-  const description = described === undefined ? help : `${help} (default: ${String(described)})`;
-  return new Option(`${name === "options" ? "-o, " : ""}${flag} <${placeholder}>`, description).argParser(
+  if (placeholder === undefined)
+    return new Option(option.default === true ? flag.replace("--", "--no-") : flag, help);
+
+  const shortFlag = name === "options" ? "-o, " : "";
+  return new Option(`${shortFlag}${flag} <${placeholder}>`, helpWithDefault(option)).argParser(
     (given, before) => {
       const written = option.fromText?.(given, before) ?? given;
       // Only lists and assignments add up. Any other value would replace the first one.
@@ -52,6 +50,11 @@ function flagFor(name: RunOptionName, option: AnyRunOption): Option {
       return written;
     },
   );
+}
+
+function helpWithDefault({ help, default: value }: AnyRunOption): string {
+  if (isDerived(value)) return `${help} (default: ${value.described})`;
+  return value === undefined || typeof value === "object" ? help : `${help} (default: ${String(value)})`;
 }
 
 /** The options with which a command that is not `run` chooses its servers. */

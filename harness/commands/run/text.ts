@@ -1,4 +1,4 @@
-import { type Verdict, worst } from "../../../checkers/index.ts";
+import { type Outcome, type Verdict, worst } from "../../../checkers/index.ts";
 import { plural } from "../../../model/index.ts";
 import {
   notApplied,
@@ -84,53 +84,73 @@ const missedBugHint =
   "hint:   this run did not expose the seeded bug; try other seeds, more --time or other --faults";
 
 /** What a run prints at its end. */
-export function runTerminalSummary({ manifest, directory }: RunResult): TerminalSummary {
-  const { verdicts, observations, seed, status, evidence, command, cluster, search } = manifest;
+export function runTerminalSummary(result: RunResult): TerminalSummary {
+  const { manifest } = result;
+  const { verdicts, seed, status, search } = manifest;
   const outcome = worst(verdicts.map(({ verdict }) => verdict));
-  const folder = shortPath(directory);
-  const module = isModule(manifest.spec.workload) ? ["--workload", shortPath(manifest.spec.workload)] : [];
-  const canShrink = (outcome === "violated" || outcome === "known-defect") && cluster.kind !== "connected";
-  const election = manifest.spec["election"] === undefined ? suggestedElection(observations) : undefined;
+  const scope = search === undefined ? `seed ${seed}` : describeSearch(search);
+  return {
+    brief: () => briefLines(manifest, outcome),
+    full: () => fullLines(manifest),
+    outcome,
+    about: `${titleOf(manifest)}, ${scope}${status === "interrupted" ? "; ended early" : ""}`,
+    next: nextLines(result, outcome),
+  };
+}
+
+function briefLines(manifest: RunManifest, outcome: Outcome): readonly string[] {
+  const { verdicts, observations, evidence } = manifest;
+  const sentences = [workSentence(manifest), ...faultSentences(evidence), ...effectSentences(evidence)];
+  const ordered = outcome === "holds" ? workloadFirst(verdicts) : verdicts;
+  return [
+    ...(searchLines(manifest) ?? wrap("", sentences.join(" "))),
+    "",
+    ...describeMachineLimits([manifest]).flatMap((sentence) => marked("skipped", sentence)),
+    ...briefObservationLines(observations),
+    ...briefVerdictLines(ordered, (violated) => faultBefore(violated, evidence)),
+  ];
+}
+
+/** Moves the verdicts about the run itself to the end. */
+function workloadFirst(verdicts: readonly Verdict[]): readonly Verdict[] {
+  const isAboutRun = ({ name }: Verdict): boolean => name === "run-coverage" || name === "recovery";
+  return [...verdicts.filter((verdict) => !isAboutRun(verdict)), ...verdicts.filter(isAboutRun)];
+}
+
+function fullLines(manifest: RunManifest): readonly string[] {
+  const { verdicts, observations, evidence, command } = manifest;
+  return [
+    ...observationLines(observations),
+    ...allVerdictLines(verdicts),
+    "",
+    ...(searchLines(manifest) ?? []),
+    workSentence(manifest),
+    ...(evidence === undefined ? [] : evidenceLines(evidence)),
+    ...(command === null ? [] : [`again:  ${command}`]),
+  ];
+}
+
+function nextLines({ manifest, directory }: RunResult, outcome: Outcome): readonly string[] {
   const missedSeededBug =
     outcome === "holds" && (manifest.spec["variant"] ?? manifest.spec["mutant"]) !== undefined;
-  // What the workload is about comes first.
-  const isOfRun = ({ name }: Verdict): number => Number(name === "run-coverage" || name === "recovery");
-  return {
-    brief: () => [
-      ...(searchLines(manifest) ??
-        wrap(
-          "",
-          [workSentence(manifest), ...faultSentences(evidence), ...effectSentences(evidence)].join(" "),
-        )),
-      "",
-      ...describeMachineLimits([manifest]).flatMap((sentence) => marked("skipped", sentence)),
-      ...briefObservationLines(observations),
-      ...briefVerdictLines(
-        verdicts.toSorted((one, other) => (outcome === "holds" ? isOfRun(one) - isOfRun(other) : 0)),
-        (violated) => faultBefore(violated, evidence),
-      ),
-    ],
-    full: () => [
-      ...observationLines(observations),
-      ...allVerdictLines(verdicts),
-      "",
-      ...(searchLines(manifest) ?? []),
-      workSentence(manifest),
-      ...(evidence === undefined ? [] : evidenceLines(evidence)),
-      ...(command === null ? [] : [`again:  ${command}`]),
-    ],
-    outcome,
-    about: `${titleOf(manifest)}, ${search === undefined ? `seed ${seed}` : describeSearch(search)}${status === "interrupted" ? "; ended early" : ""}`,
-    next: [
-      ...(missedSeededBug ? [missedBugHint] : []),
-      fileLine("report", `${directory}/report.html`),
-      ...commandLines(
-        canShrink
-          ? commandOf(search === undefined ? "shrink" : "replay", folder)
-          : commandOf("check", folder, ...module, ...(election ?? ["--verbose"])),
-      ),
-    ],
-  };
+  return [
+    ...(missedSeededBug ? [missedBugHint] : []),
+    fileLine("report", `${directory}/report.html`),
+    ...commandLines(nextCommand(manifest, shortPath(directory), outcome)),
+  ];
+}
+
+function nextCommand(
+  { spec, cluster, search, observations }: RunManifest,
+  folder: string,
+  outcome: Outcome,
+): string {
+  const hasFailed = outcome === "violated" || outcome === "known-defect";
+  if (hasFailed && cluster.kind !== "connected")
+    return commandOf(search === undefined ? "shrink" : "replay", folder);
+  const module = isModule(spec.workload) ? ["--workload", shortPath(spec.workload)] : [];
+  const election = spec["election"] === undefined ? suggestedElection(observations) : undefined;
+  return commandOf("check", folder, ...module, ...(election ?? ["--verbose"]));
 }
 
 const shownStepsMax = 20;
@@ -152,16 +172,14 @@ function searchLines({ search, schedule, outcome }: RunManifest): readonly strin
           : schedule.filter((step) => typeof step === "string").join(", "),
       ),
     ];
-  const sentences = [
-    `The program passed ${describeSearch(search)}.`,
-    ...(missed === 0
-      ? []
-      : [`In ${plural(missed, "other trial")}, the program did not send the packet that the fault targets.`]),
-    ...(pairs.tried === 0 && singles.tried + missed < singles.of
-      ? ["Increase --time to try every single fault."]
-      : []),
-    `The report and the figures below show one scenario: ${scenario}.`,
-  ];
+  const sentences = [`The program passed ${describeSearch(search)}.`];
+  if (missed > 0)
+    sentences.push(
+      `In ${plural(missed, "other trial")}, the program did not send the packet that the fault targets.`,
+    );
+  const hasUntriedSingles = pairs.tried === 0 && singles.tried + missed < singles.of;
+  if (hasUntriedSingles) sentences.push("Increase --time to try every single fault.");
+  sentences.push(`The report and the figures below show one scenario: ${scenario}.`);
   return wrap("", sentences.join(" "));
 }
 
@@ -211,8 +229,9 @@ function effectSentences(evidence: RunEvidence | undefined): readonly string[] {
 
 /** The last fault before the first event that cannot be explained. It need not be the cause. */
 function faultBefore({ violation }: Verdict, evidence: RunEvidence | undefined): readonly string[] {
-  const atMs = (violation?.earliest?.time ?? -Infinity) / 1e6;
-  const [last] = (evidence?.faults ?? [])
+  if (violation?.earliest === undefined || evidence === undefined) return [];
+  const atMs = violation.earliest.time / 1e6;
+  const [last] = evidence.faults
     .filter(({ outcome, fromMs = Infinity }) => outcome === "applied" && fromMs <= atMs)
     .toSorted((one, other) => other.fromMs! - one.fromMs!);
   return last === undefined

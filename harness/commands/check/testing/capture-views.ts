@@ -8,7 +8,7 @@ import {
   pcapOf,
 } from "../../../../clusters/capture/testing/index.ts";
 import { type Event, InputError, Random, fieldsOf } from "../../../../model/index.ts";
-import { checkWithFacts } from "../check-partial.ts";
+import { checkPartialHistory } from "../check-partial.ts";
 
 /** Those of the recorded captures. */
 const elections = [
@@ -21,7 +21,7 @@ export function violationsIn(events: readonly Event[], logs?: string): readonly 
   const flags = logs === undefined ? {} : { logs: [logs] };
   const steps = readEvents(events);
   return sentences([
-    ...checkWithFacts({ hasOneClock: true, steps, events }, flags).verdicts,
+    ...checkPartialHistory({ hasOneClock: true, steps, events }, flags).verdicts,
     ...elections.flatMap((each) => checkElection(steps, { ...each, clockErrorMs: 0 })),
   ]);
 }

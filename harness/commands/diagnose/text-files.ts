@@ -1,0 +1,129 @@
+import { statSync } from "node:fs";
+import { basename, dirname } from "node:path";
+import {
+  type ServerLogOptions,
+  parseEntryHead,
+  parseSavedStatus,
+  readServerLines,
+  unpackedChunksOf,
+  unwrap,
+} from "../../../checkers/index.ts";
+import { placeOfServer } from "../../../clusters/index.ts";
+import { messageOf } from "../../../model/index.ts";
+import type { Progress } from "../../terminal/progress.ts";
+import { type CollectedServers, placeOfText } from "./collected-servers.ts";
+
+export interface TextOptions extends Pick<ServerLogOptions, "patterns" | "explains"> {
+  readonly progress: Progress;
+}
+
+/** A file that the diagnosis does not use. */
+export interface UnreadFile {
+  readonly file: string;
+  readonly reason: string;
+  /** True if its name suggests a server's log or a part of its disk. */
+  readonly couldMatter: boolean;
+}
+
+/** The reason for not reading a link, a pipe or a device. */
+export const notRegular = "it is not a regular file";
+
+/** A file without a log entry in this many characters is not a log. */
+const beginningCharacters = 1 << 18;
+
+/** One file of a server's rotated log. */
+interface LogPart {
+  readonly path: string;
+  /** The container whose lines to take, if the file mixes several. */
+  readonly source: string | undefined;
+  /** The time of its first entry. */
+  readonly timeMs: number;
+}
+
+/** Reads logs and saved responses into `servers`, and returns the other files. */
+export async function readTexts(
+  paths: readonly string[],
+  servers: CollectedServers,
+  options: TextOptions,
+): Promise<readonly UnreadFile[]> {
+  const unread: UnreadFile[] = [];
+  const partsByPlace = new Map<string, LogPart[]>();
+  for (const path of paths) {
+    const couldMatter = isNamedLikeServerLog(path);
+    try {
+      if (!statSync(path).isFile()) throw new Error(notRegular);
+      const { sources, beginning } = await sourcesIn(path);
+      for (const [container, timeMs] of sources) {
+        const source = sources.size === 1 ? undefined : container;
+        const place = source === undefined ? placeOfText(path) : `${placeOfServer(dirname(path))}/${source}`;
+        partsByPlace.set(place, [...(partsByPlace.get(place) ?? []), { path, source, timeMs }]);
+      }
+      if (sources.size > 0) continue;
+
+      const status = parseSavedStatus(beginning);
+      if (status !== undefined) {
+        const server = servers.findOrAdd(placeOfText(path), status.id);
+        server.status = { ...server.status, ...status };
+        server.files.push(path);
+      } else if (beginning === "") unread.push({ file: path, reason: "it is empty", couldMatter: false });
+      else unread.push({ file: path, reason: "no line in it has a time and a level", couldMatter });
+    } catch (error) {
+      unread.push({ file: path, reason: messageOf(error), couldMatter });
+    }
+  }
+
+  options.progress.stage("reading the logs");
+  for (const [place, parts] of partsByPlace) {
+    const inOrder = parts.toSorted((a, b) => a.timeMs - b.timeMs);
+    const log = (await readServerLines(concatenateParts(inOrder), { ...options, server: place }))!;
+    const server = servers.findOrAdd(place, log.facts?.id, (each) => each.log === undefined);
+    server.log = log;
+    server.files.push(...inOrder.map(({ path }) => path));
+  }
+  return unread;
+}
+
+/** True for `zk1.out`; false for `gc.log` and `zookeeper_audit.log`. */
+function isNamedLikeServerLog(path: string): boolean {
+  const name = basename(path);
+  const isOtherLog = /\b(gc|audit|messages|disks|app)\b|\.jsonl$/.test(name.replaceAll("_", "-"));
+  return /\.(log|out)\b/.test(name) && !isOtherLog;
+}
+
+async function* concatenateParts(parts: readonly LogPart[]): AsyncGenerator<string> {
+  for (const { path, source } of parts)
+    for await (const line of readLines(path))
+      if (source === undefined || unwrap(line).source === source) yield line;
+}
+
+interface ScannedText {
+  /** By container: the time of its first log entry. Entries that name no container have the key undefined. */
+  readonly sources: ReadonlyMap<string | undefined, number>;
+  /** The text before the first log entry. */
+  readonly beginning: string;
+}
+
+/** Finds out whose log a file is. Only a file that names containers is read to its end. */
+async function sourcesIn(path: string): Promise<ScannedText> {
+  const sources = new Map<string | undefined, number>();
+  let beginning = "";
+  for await (const line of readLines(path)) {
+    const { source, lines } = unwrap(line);
+    const head = sources.has(source) ? undefined : parseEntryHead(lines[0] ?? "");
+    if (head?.level !== undefined) sources.set(source, head.timeMs ?? statSync(path).mtimeMs);
+    if (sources.size === 0) beginning += `${line}\n`;
+    if (sources.has(undefined) || beginning.length > beginningCharacters) break;
+  }
+  return { sources, beginning: beginning.trim() };
+}
+
+async function* readLines(path: string): AsyncGenerator<string> {
+  const decoder = new TextDecoder();
+  let rest = "";
+  for await (const chunk of unpackedChunksOf(path)) {
+    const lines = (rest + decoder.decode(chunk, { stream: true })).split(/\r?\n/);
+    rest = lines.pop()!.slice(0, beginningCharacters);
+    yield* lines;
+  }
+  if (rest !== "") yield rest;
+}
