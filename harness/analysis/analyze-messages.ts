@@ -45,12 +45,10 @@ export function analyzeMessages(input: MessageInput): readonly Verdict[] {
       ...emptied.flatMap((server) => endByWipedDisk(server, messages)),
     ];
     const [end] = ends.toSorted((one, other) => one.timeMs - other.timeMs);
-    return [
-      checkConformance(messages, { voters, zeroMs, releases, ...(end === undefined ? {} : { end }) }),
-      ...(disks !== undefined && existsSync(disks)
-        ? [checkSyncedAcks(messages, readDiskRecord(disks), zeroMs)]
-        : []),
-    ];
+    const verdicts = [checkConformance(messages, { voters, zeroMs, releases, ...(end && { end }) })];
+    if (disks !== undefined && existsSync(disks))
+      verdicts.push(checkSyncedAcks(messages, readDiskRecord(disks), zeroMs));
+    return verdicts;
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     return [{ name: "follows-zab", verdict: "unknown", detail: `${path}: ${error.message}` }];
@@ -65,6 +63,7 @@ function withLeaderPosition(message: MessageEvent, firstId: number): MessageEven
     : { ...message, details: { ...details, leader: String(Number(details["leader"]) - firstId + 1) } };
 }
 
+/** Each line has a time in ms, a server and an event, separated by spaces. */
 function readDiskRecord(path: string): readonly RecordedDiskEvent[] {
   return [...readFileSync(path, "utf8").matchAll(/^([\d.]+) (\S+) (.+)$/gm)].map(
     ([, timeMs, server = "", what = ""]) => ({
@@ -85,8 +84,8 @@ const beyondModel: { readonly [kind in Fault["kind"]]?: string } = {
 const repairReason = "a server was repaired after a fault of its disk";
 
 /**
- * The first message of a server after its disk was emptied: it has accepted an epoch before, and now votes
- * with nothing. The history lacks a repair that no timed fault follows, such as one in the final healing.
+ * Finds the first message of a server after its disk was emptied: it has accepted an epoch before, and now
+ * reports zxid 0. We search the messages, because the history has a repair only if a timed fault follows it.
  */
 function endByWipedDisk(server: string, messages: readonly MessageEvent[]): readonly RecordEnd[] {
   const position = positionOf(server);
@@ -101,8 +100,9 @@ function endByWipedDisk(server: string, messages: readonly MessageEvent[]): read
 
 /** The times at which a fault or a repair took the ensemble outside the model of Zab. */
 function endsByFaults(events: readonly Event[], zeroMs: number): readonly RecordEnd[] {
+  /** By the id of a fault: when its servers began to come back. */
   const undoTimesMs = new Map<number, number>();
-  /** By server: the last fault that could harm its disk. */
+  /** By server: the id of the last fault that could harm its disk. */
   const lastDiskFaults = new Map<string, number>();
   const ends: RecordEnd[] = [];
   for (const { id, action, fault, repair, time } of faultEvents(events)) {
@@ -114,15 +114,19 @@ function endsByFaults(events: readonly Event[], zeroMs: number): readonly Record
     const reason = fault === undefined ? undefined : beyondModel[fault.kind];
     if (action === "apply" && reason !== undefined) ends.push({ timeMs, reason });
 
-    if (fault !== undefined && /^disk-|^power-cut$/.test(fault.kind))
+    if (fault !== undefined && canHarmDisk(fault))
       for (const server of serversOf(fault)) lastDiskFaults.set(server, id);
-    if (action !== "finding") continue;
-    // A finding is recorded with whichever fault ends next. The repair began when the fault that caused it
-    // ended.
-    const begins = [id, lastDiskFaults.get(repair?.server ?? "") ?? id].map(
-      (each) => undoTimesMs.get(each) ?? timeMs,
-    );
-    ends.push({ timeMs: Math.min(...begins), reason: repairReason });
+
+    if (action === "finding") {
+      // A repair is recorded with whichever fault ends next, but it began when the disk fault was undone.
+      const diskFaultId = (repair && lastDiskFaults.get(repair.server)) ?? id;
+      const repairMs = Math.min(undoTimesMs.get(id) ?? timeMs, undoTimesMs.get(diskFaultId) ?? timeMs);
+      ends.push({ timeMs: repairMs, reason: repairReason });
+    }
   }
   return ends;
+}
+
+function canHarmDisk({ kind }: Fault): boolean {
+  return kind.startsWith("disk-") || kind === "power-cut";
 }

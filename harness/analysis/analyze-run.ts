@@ -89,7 +89,7 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
 
   progress.stage(`checking ${operations} operations`);
   const byCheck = await runChecks(checksFor(evidence), events, progress);
-  const fresh = [checkTested(run, evidence, byCheck), ...[...byCheck.values()].flat()];
+  const fresh = [coverageVerdict(run, evidence, byCheck), ...[...byCheck.values()].flat()];
   const kept = problem === undefined ? [] : keptVerdicts(manifest, fresh, problem);
   const causes = {
     ...causeEvidenceIn(manifest),
@@ -100,29 +100,21 @@ export async function analyzeRun(directory: string, options: CheckingOptions = {
   const verdicts = [...attribute(fresh, causes).map(storedVerdict), ...kept];
 
   if (disks !== undefined) options.onDisks?.(disks.disks, verdicts);
-  const zeroMs = manifest.logsZeroMs ?? 0;
+  const { logsZeroMs: zeroMs = 0, failpoints } = manifest;
+  const observations = evidence.application && observe(readEvents(events), election?.election);
+  const exercised = logs && runEvidence({ events, schedule, verdicts, logs, zeroMs, stoppedNs, failpoints });
   return {
     outcome: worst(verdicts.map(({ verdict }) => verdict)),
     verdicts,
     operations,
-    ...(evidence.application && { observations: observe(readEvents(events), election?.election) }),
-    ...(logs && {
-      evidence: runEvidence({
-        events,
-        schedule,
-        verdicts,
-        logs,
-        zeroMs,
-        stoppedNs,
-        failpoints: manifest.failpoints,
-      }),
-    }),
-    warnings: problem === undefined ? [] : [`${notRunAgain}: ${problem}`],
+    ...(observations && { observations }),
+    ...(exercised && { evidence: exercised }),
+    warnings: problem === undefined ? [] : [`the workload's own checks did not run again: ${problem}`],
   };
 }
 
-function electionOf({ spec }: RunManifest, given: CheckingOptions): ElectionOptions | undefined {
-  const { election, guards } = given.election === undefined ? spec : given;
+function electionOf({ spec }: RunManifest, options: CheckingOptions): ElectionOptions | undefined {
+  const { election, guards } = options.election === undefined ? spec : options;
   if (typeof election !== "string") return undefined;
   return {
     election,
@@ -131,8 +123,6 @@ function electionOf({ spec }: RunManifest, given: CheckingOptions): ElectionOpti
     clockErrorMs: 0,
   };
 }
-
-const notRunAgain = "the workload's own checks did not run again";
 
 /**
  * Stores the verdicts in the run's manifest. A run that never reached its end counts as interrupted from now
@@ -151,9 +141,9 @@ export function saveAnalysis(directory: RunDirectory, analysis: RunAnalysis): vo
   });
 }
 
-async function readRun(directory: string, given: readonly Event[] | undefined): Promise<StoredRun> {
+async function readRun(directory: string, preloaded: readonly Event[] | undefined): Promise<StoredRun> {
   const manifest = readRunManifest(directory);
-  const events = given ?? (await readHistory(join(directory, runFiles.history), "zabcheck")).events;
+  const events = preloaded ?? (await readHistory(join(directory, runFiles.history), "zabcheck")).events;
   const stoppedNs = manifest.stoppedNs ?? events.at(-1)?.time ?? 0;
   return { directory, manifest, events, schedule: scheduleOfRun(manifest, directory), stoppedNs };
 }
@@ -161,18 +151,18 @@ async function readRun(directory: string, given: readonly Event[] | undefined): 
 /** The run's workload, or why it cannot be loaded. */
 async function findWorkload(
   { directory, manifest: { spec, origin } }: StoredRun,
-  given: Workload | undefined,
+  preloaded: Workload | undefined,
 ): Promise<{ readonly workload?: Workload; readonly problem?: string }> {
-  if (given === undefined && isModule(spec.workload))
+  if (preloaded === undefined && isModule(spec.workload))
     return {
       problem: `they would execute the module ${spec.workload}; if you trust it, give it with --workload`,
     };
   try {
-    if (given === undefined && origin?.kind === "trace") {
+    if (preloaded === undefined && origin?.kind === "trace") {
       const { readTrace, traceWorkload } = await import("../traces/trace-workload.ts");
       return { workload: await traceWorkload(readTrace(join(directory, runFiles.trace))) };
     }
-    return { workload: given ?? (await loadWorkload(spec.workload)) };
+    return { workload: preloaded ?? (await loadWorkload(spec.workload)) };
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     return { problem: error.message };
@@ -200,17 +190,22 @@ async function runChecks(
   return found;
 }
 
-function checkTested(run: StoredRun, evidence: AvailableEvidence, byCheck: VerdictsByCheck): Verdict {
+/** The verdicts of the check that the workload exists for. The run must have exercised one of them. */
+function primaryVerdicts(evidence: AvailableEvidence, byCheck: VerdictsByCheck): readonly Verdict[] {
+  // A workload with opaque writes and an application have no checks of their own: they test ZooKeeper's
+  // responses.
+  if (evidence.opaqueWrites !== undefined || evidence.application !== undefined) {
+    const name = present(evidence.commonLog) === undefined ? "zookeeper" : "responses";
+    return [...byCheck].filter(([check]) => check.name === name).flatMap(([, verdicts]) => verdicts);
+  }
+  const firstCheck = present(evidence.workload)?.[0];
+  return (firstCheck && byCheck.get(firstCheck)) ?? [];
+}
+
+function coverageVerdict(run: StoredRun, evidence: AvailableEvidence, byCheck: VerdictsByCheck): Verdict {
   const { manifest, events, schedule, stoppedNs } = run;
   const { clients, requestedFaults, machineLimits, durationMs } = manifest;
   const isSteady = evidence.steadyWrites !== undefined && schedule.steps.length === 0;
-  // A workload with opaque writes and an application have no checks of their own: they test ZooKeeper's
-  // responses.
-  const isAboutResponses = (evidence.opaqueWrites ?? evidence.application) !== undefined;
-  const isOwn = (check: Check): boolean =>
-    isAboutResponses
-      ? check.name === (present(evidence.commonLog) === undefined ? "zookeeper" : "responses")
-      : check === present(evidence.workload)?.[0];
   return checkRunCoverage({
     events,
     clients,
@@ -223,7 +218,7 @@ function checkTested(run: StoredRun, evidence: AvailableEvidence, byCheck: Verdi
     workedMs: stoppedNs / 1e6,
     interrupted: manifest.status === "interrupted" || manifest.recovery === undefined,
     longestOutage: isSteady ? longestOutage(events, stoppedNs) : undefined,
-    own: [...byCheck].flatMap(([check, verdicts]) => (isOwn(check) ? verdicts : [])),
+    own: primaryVerdicts(evidence, byCheck),
   });
 }
 
@@ -244,8 +239,7 @@ function keptVerdicts(
 
 /** The requests of programs are not visible, so their operations count instead. */
 function countOperations(events: readonly Event[]): number {
-  const hasPrograms = programOf(events) !== undefined;
-  return events.filter(
-    ({ type, process }) => type === "invoke" && typeof process === (hasPrograms ? "string" : "number"),
-  ).length;
+  // The process of an operation has a name, and that of a request has a number.
+  const processType = programOf(events) === undefined ? "number" : "string";
+  return events.filter(({ type, process }) => type === "invoke" && typeof process === processType).length;
 }

@@ -50,19 +50,18 @@ function row<Needed extends Kind>(name: string, needs: readonly Needed[], evalua
 const busyMachineMs = 10_000;
 
 /**
- * Every check of a run besides its workload's own, with the evidence that it needs. There are three checkers
- * of responses: by a replay of the history, by the servers' log, and by the facts that any part of a history
- * shows. The last one needs the least.
+ * Every check of a run besides its workload's own, with the evidence that it needs. Three rows are named
+ * `zookeeper`. At most one applies, depending on how much the history shows of the writes.
  */
 const table: readonly Row[] = [
   row("OneLeader", ["election"], (events, { election }) => checkElection(readEvents(events), election)),
   row("zookeeper", ["inferableWrites"], (events) => checkZookeeper(events)),
   {
     ...row("zookeeper", ["opaqueWrites", "commonLog"], (events) => checkOrderOfReplies(events)),
-    otherwise: (events) => [...checkByFacts(events), checkWrittenData(readEvents(events))],
+    otherwise: (events) => [...checkPartialHistory(events), checkWrittenData(readEvents(events))],
   },
   // An application that learns the servers' own addresses can bypass the recording.
-  row("zookeeper", ["application"], checkByFacts),
+  row("zookeeper", ["application"], checkPartialHistory),
   row("application", ["application"], checkApplication),
   row("live-sessions", ["allFaults"], checkLiveSessions),
   row("read-only-mode", ["allFaults"], checkReadOnlyMode),
@@ -80,7 +79,7 @@ const table: readonly Row[] = [
     ...row("responses", ["requests", "commonLog"], (events, { commonLog }) =>
       checkResponses({ events, ...commonLog }),
     ),
-    otherwise: leftToHistory,
+    otherwise: responsesWithoutLog,
   },
   row("watch-leaks", ["watchLists"], (events, { watchLists: { folder, servers } }) =>
     checkWatchLists(folder, servers, events),
@@ -95,12 +94,12 @@ const recovery = row("recovery", ["recovery"], (_, evidence) => evidence.recover
 
 /** The checks that apply to this evidence, in the order in which people read their verdicts. */
 export function checksFor(evidence: AvailableEvidence): readonly Check[] {
-  const own = present(evidence.workload) ?? [];
+  const workloadChecks = present(evidence.workload) ?? [];
   return [
     ...asCheck(recovery, evidence),
-    ...own.filter(({ isCrossCheck }) => isCrossCheck !== true),
+    ...workloadChecks.filter(({ isCrossCheck }) => isCrossCheck !== true),
     ...table.flatMap((each) => asCheck(each, evidence)),
-    ...own.filter(({ isCrossCheck }) => isCrossCheck === true),
+    ...workloadChecks.filter(({ isCrossCheck }) => isCrossCheck === true),
   ];
 }
 
@@ -110,9 +109,9 @@ export function checksFor(evidence: AvailableEvidence): readonly Check[] {
  */
 function asCheck({ name, needs, evaluate, otherwise }: Row, evidence: AvailableEvidence): readonly Check[] {
   if (hasAll(evidence, needs)) return [{ name, run: (events) => evaluate(events, evidence) }];
-  const given = needs.map((kind) => evidence[kind]);
-  const missing = given.find((each) => each instanceof Missing);
-  if (missing === undefined || given.includes(undefined)) return [];
+  const needed = needs.map((kind) => evidence[kind]);
+  const missing = needed.find((each) => each instanceof Missing);
+  if (missing === undefined || needed.includes(undefined)) return [];
   const unknown: Verdict = { name, verdict: "unknown", detail: missing.reason };
   return [{ name, run: (events) => otherwise?.(events, missing) ?? unknown }];
 }
@@ -124,7 +123,8 @@ function hasAll<Needed extends Kind>(
   return needs.every((kind) => present<unknown>(evidence[kind]) !== undefined);
 }
 
-function checkByFacts(events: readonly Event[]): readonly Verdict[] {
+/** Checks only what any part of a history can show, so writes may be missing from it. */
+function checkPartialHistory(events: readonly Event[]): readonly Verdict[] {
   return checkPartial(events, { hasOneClock: true });
 }
 
@@ -132,7 +132,7 @@ function checkByFacts(events: readonly Event[]): readonly Verdict[] {
  * The verdict `responses` without a common log. It need not be `unknown`, because one of the `zookeeper` rows
  * checks every history with requests.
  */
-function leftToHistory(events: readonly Event[], { reason }: Missing): Verdict {
+function responsesWithoutLog(events: readonly Event[], { reason }: Missing): Verdict {
   return {
     name: "responses",
     meaning: "Transactions, responses and watch events are those of the znode model.",

@@ -80,29 +80,28 @@ export function evidenceInHistory(
   events: readonly Event[],
   workload: Workload | undefined,
 ): AvailableEvidence {
-  const own = { events, workload: workload && findCheckers(workload, events).checks };
-  if (programOf(events) !== undefined) return own;
-  if (workload?.needsLogs !== true) return { ...own, requests: true, inferableWrites: true };
+  const base = { events, workload: workload && findCheckers(workload, events).checks };
+  if (programOf(events) !== undefined) return base;
+  if (workload?.needsLogs !== true) return { ...base, requests: true, inferableWrites: true };
   const commonLog = new Missing("The servers' transaction logs were not given.");
   return workload.isForeign === true
-    ? { ...own, requests: true, application: true, commonLog }
-    : { ...own, requests: true, opaqueWrites: true, commonLog };
+    ? { ...base, requests: true, application: true, commonLog }
+    : { ...base, requests: true, opaqueWrites: true, commonLog };
 }
 
-/**
- * What each kind of cluster lets a run collect. With `control`, the servers are ZooKeeper's own, and only we
- * disturb them.
- */
-const evidenceByCluster: {
-  readonly [kind in RunManifest["cluster"]["kind"]]: {
-    readonly disks?: true;
-    readonly wire?: true;
-    readonly control?: true;
-    readonly logs?: "embedded" | "zookeeper";
-  };
-} = {
+/** What a kind of cluster lets a run collect. Flags are `true` or absent, like the evidence itself. */
+interface ClusterEvidence {
+  readonly disks?: true;
+  readonly wire?: true;
+  /** The servers are real ZooKeeper servers, and only we disturb them. */
+  readonly isControlled?: true;
+  /** The format of the servers' text logs. */
+  readonly logs?: "embedded" | "zookeeper";
+}
+
+const evidenceByCluster: Readonly<Record<RunManifest["cluster"]["kind"], ClusterEvidence>> = {
   embedded: { disks: true, logs: "embedded" },
-  docker: { disks: true, wire: true, control: true, logs: "zookeeper" },
+  docker: { disks: true, wire: true, isControlled: true, logs: "zookeeper" },
   connected: { wire: true, logs: "zookeeper" },
   system: {},
 };
@@ -126,10 +125,8 @@ export async function readLogsOfRun({
   const { cluster, spec, logsZeroMs: zeroMs = 0 } = manifest;
   const kind = evidenceByCluster[cluster.kind].logs;
   const patterns = compilePatterns(readLogPatterns(spec["logPatterns"] ?? []));
-  return (
-    kind &&
-    (await readServerLogs({ folder: join(directory, runFiles.servers), kind, events, zeroMs, patterns }))
-  );
+  if (kind === undefined) return undefined;
+  return await readServerLogs({ folder: join(directory, runFiles.servers), kind, events, zeroMs, patterns });
 }
 
 /** Collects the evidence in a run's directory. Reads and compares the disks. */
@@ -139,33 +136,44 @@ export function evidenceInRun(
   logs: readonly ReadServerLog[],
 ): AvailableEvidence {
   const { directory, manifest, events } = run;
-  const { cluster, build, logsZeroMs: zeroMs = 0 } = manifest;
-  const { disks: hasDisks, wire, control } = evidenceByCluster[cluster.kind];
+  const { cluster, logsZeroMs: zeroMs = 0 } = manifest;
+  const { disks: hasDisks, wire, isControlled } = evidenceByCluster[cluster.kind];
   const folder = join(directory, runFiles.servers);
   const restores = join(directory, runFiles.restores);
   const history = evidenceInHistory(events, workload);
   const disks = hasDisks && compareDisks({ folder, events, voters: cluster.voters });
-  // Embedded servers are made of the znode model, so a comparison with it tells little.
-  const isCompared = history.requests !== undefined && (control ?? history.commonLog) !== undefined;
-  const foreign = history.application && ({ isRelayed: true } as const);
   const unread = cluster.servers.filter((name) => !logs.some(({ server }) => server === name)).length;
   return {
     ...history,
     wire,
-    allFaults: control,
-    steadyWrites: workload?.isScripted ? undefined : control && steadyWrites(run),
+    allFaults: isControlled,
+    steadyWrites: workload?.isScripted ? undefined : isControlled && steadyWrites(run),
     recovery: manifest.recovery ?? neverEnded(manifest),
     repairs: manifest.repairs ?? faultEvents(events).flatMap(({ repair }) => repair ?? []),
     disks,
     restores: existsSync(restores) ? restores : undefined,
-    commonLog:
-      disks !== undefined && isCompared
-        ? withCommonLog(disks, { traits: ensembleTraits(cluster.version, build), foreign })
-        : history.commonLog,
-    watchLists: control && { folder, servers: cluster.servers },
+    commonLog: commonLogOf(manifest, history, disks),
+    watchLists: isControlled && { folder, servers: cluster.servers },
     messages: recordedMessages(run, logs),
-    serverLogs: control && { logs, zeroMs, unread },
+    serverLogs: isControlled && { logs, zeroMs, unread },
   };
+}
+
+/** The log by which responses are checked. Without one, the evidence of the history stays as it is. */
+function commonLogOf(
+  { cluster, build }: RunManifest,
+  history: AvailableEvidence,
+  disks: AvailableEvidence["disks"],
+): AvailableEvidence["commonLog"] {
+  if (disks === undefined || history.requests === undefined) return history.commonLog;
+  // Embedded servers are made of the znode model, so a comparison with it tells little.
+  const hasRealServers = evidenceByCluster[cluster.kind].isControlled;
+  const workloadNeedsLog = history.commonLog !== undefined;
+  if (!hasRealServers && !workloadNeedsLog) return undefined;
+  return withCommonLog(disks, {
+    traits: ensembleTraits(cluster.version, build),
+    foreign: history.application && { isRelayed: true },
+  });
 }
 
 function steadyWrites({

@@ -38,6 +38,7 @@ const aftermathNs = 2e9;
 const slowFactor = 3;
 const slowQuantile = 0.9;
 
+/** The time during which events count as effects of one fault, and their counts. */
 interface Window {
   readonly interval: FaultInterval;
   readonly endNs: number;
@@ -123,6 +124,7 @@ function countHistoryEvents(windows: ReadonlyMap<number, Window>, events: readon
   }
 }
 
+/** True if the event ends a request with an unknown outcome. Only requests have numbered processes. */
 export function isUnanswered({ process, type }: Event): boolean {
   return typeof process === "number" && type === "info";
 }
@@ -215,6 +217,7 @@ function pendingAtFaults(
  * expires.
  */
 class PendingWatches {
+  /** A watch is stored as its kind and its path: `data /a` or `children /a`. */
   readonly #bySession = new Map<string, Set<string>>();
 
   get size(): number {

@@ -21,12 +21,24 @@ import { fromTheWorst, lettersIn, type MarkedPicture, type ModelPicture } from "
 const columnsMax = 6;
 const writes: ReadonlySet<string> = new Set(["create", "setData", "setACL", "delete", "multi"]);
 
+/** Both ends are included. */
+interface ZxidRange {
+  readonly from: Zxid;
+  readonly to: Zxid;
+}
+
 /** Transactions that each server either has or lacks as a whole. */
 interface Column {
   readonly from: Zxid;
   to: Zxid;
-  /** For each server. */
+  /** For each server; undefined if it lacks the transactions without having lost them. */
   readonly states: readonly ("on disk" | "lost" | undefined)[];
+}
+
+/** The zxids on one server's disk. */
+interface StoredZxids {
+  readonly logged: readonly ZxidRange[];
+  readonly snapshots: readonly Zxid[];
 }
 
 /**
@@ -40,17 +52,11 @@ export function pictureOfLogs(
   verdicts: readonly Verdict[] = [],
 ): MarkedPicture {
   const allColumns = splitIntoColumns(disks, events);
-  const firstLost = allColumns.findIndex(({ states }) => states.includes("lost"));
   const [violation] = fromTheWorst(verdicts).flatMap(diskViolationsOf);
-  const violatingZxid = violation?.zxid;
-  const blamed = violation === undefined ? [] : blamedServers(violation.blame);
-  const focus =
-    firstLost === -1
-      ? allColumns.findIndex(({ from, to }) => from <= Number(violatingZxid) && Number(violatingZxid) <= to)
-      : firstLost;
+  const firstLost = allColumns.find(({ states }) => states.includes("lost"));
+  const violating = allColumns.find((column) => contains(column, Number(violation?.zxid)));
 
-  const start = Math.max(0, Math.min(allColumns.length - columnsMax, focus === -1 ? Infinity : focus - 1));
-  const columns = allColumns.slice(start, start + columnsMax);
+  const columns = columnsAround(allColumns, firstLost ?? violating);
   const isCut = columns.length < allColumns.length;
   const label = isCut ? "part of log" : "log";
   const picture = disks.map((disk, server) => {
@@ -61,10 +67,18 @@ export function pictureOfLogs(
     return drawServer(disk, label, items);
   });
 
-  if (focus !== firstLost) return { picture, marked: [formatColumn(allColumns[focus]!), ...blamed] };
+  if (firstLost === undefined && violation !== undefined && violating !== undefined)
+    return { picture, marked: [formatColumn(violating), ...blamedServers(violation.blame)] };
   const lost = columns.filter(({ states }) => states.includes("lost"));
   const losers = disks.filter((_, server) => lost.some(({ states }) => states[server] === "lost"));
   return { picture, marked: [...lost.map(formatColumn), ...losers.map(({ name }) => name)] };
+}
+
+/** As many columns as fit, beginning one before `focus`. Without a focus, the last ones. */
+function columnsAround(columns: readonly Column[], focus: Column | undefined): readonly Column[] {
+  if (focus === undefined) return columns.slice(-columnsMax);
+  const start = Math.max(0, Math.min(columns.length - columnsMax, columns.indexOf(focus) - 1));
+  return columns.slice(start, start + columnsMax);
 }
 
 function drawServer(disk: ServerDisk, label: string, items: readonly PictureItem[]): PicturePart {
@@ -105,38 +119,40 @@ export function withRealNames(
   };
 }
 
+function contains({ from, to }: ZxidRange, zxid: Zxid): boolean {
+  return from <= zxid && zxid <= to;
+}
+
+function hasLogged({ logged }: StoredZxids, zxid: Zxid): boolean {
+  return logged.some((range) => contains(range, zxid));
+}
+
+/** True if the zxid falls into a gap of the server's log that no snapshot covers. */
+function hasSkipped(server: StoredZxids, zxid: Zxid): boolean {
+  if (hasLogged(server, zxid)) return false;
+  const starts = server.logged.map(({ from }) => from);
+  // Before its first log, a server may have purged both the logs and their snapshots.
+  if (!starts.some((start) => start < zxid)) return false;
+  const [gapEnd] = starts.filter((start) => start > zxid).toSorted((a, b) => a - b);
+  return gapEnd !== undefined && !server.snapshots.some((snapshot) => zxid <= snapshot && snapshot < gapEnd);
+}
+
 function splitIntoColumns(disks: readonly ServerDisk[], events: readonly Event[]): readonly Column[] {
-  const logs = disks.map((disk) => runsOf(disk).flatMap(({ runs }) => runs));
-  const has = (server: number, zxid: Zxid): boolean =>
-    logs[server]!.some(({ from, to }) => from <= zxid && zxid <= to);
-  const hasLost = (server: number, zxid: Zxid): boolean => {
-    const next = logs[server]!.reduce(
-      (first, { from }) => (from > zxid ? Math.min(first, from) : first),
-      Infinity,
-    );
-    // Before its first log, a server may have purged both the logs and their snapshots.
-    const isAfterStart = logs[server]!.some(({ from }) => from < zxid);
-    return (
-      isAfterStart &&
-      next < Infinity &&
-      !disks[server]!.snapshots.some((each) => zxid <= each.zxid && each.zxid < next)
-    );
-  };
-
+  const servers = disks.map((disk): StoredZxids => ({
+    logged: runsOf(disk).flatMap(({ runs }) => runs),
+    snapshots: disk.snapshots.map(({ zxid }) => zxid),
+  }));
   const known = new Set(events.flatMap(writesKnownBy));
-  const lost = new Set(
-    [...known].filter((zxid) => disks.some((_, server) => !has(server, zxid) && hasLost(server, zxid))),
-  );
+  const lost = new Set([...known].filter((zxid) => servers.some((server) => hasSkipped(server, zxid))));
 
-  const edges = [...logs.flat(), ...[...lost].map((zxid) => ({ from: zxid, to: zxid }))].flatMap(
-    ({ from, to }) => [from, to + 1],
-  );
-  const boundaries = [...new Set(edges)].toSorted((a, b) => a - b);
+  const logEdges = servers.flatMap(({ logged }) => logged).flatMap(({ from, to }) => [from, to + 1]);
+  const lossEdges = [...lost].flatMap((zxid) => [zxid, zxid + 1]);
+  const boundaries = [...new Set([...logEdges, ...lossEdges])].toSorted((a, b) => a - b);
   const columns: Column[] = [];
   for (const [at, from] of boundaries.slice(0, -1).entries()) {
-    const states = disks.map((_, server) => {
-      if (has(server, from)) return "on disk";
-      return lost.has(from) && hasLost(server, from) ? "lost" : undefined;
+    const states = servers.map((server) => {
+      if (hasLogged(server, from)) return "on disk";
+      return lost.has(from) && hasSkipped(server, from) ? "lost" : undefined;
     });
     if (states.every((state) => state === undefined)) continue;
     const last = columns.at(-1);

@@ -27,6 +27,7 @@ function unbrokenLog({ logs, snapshots }: ServerDisk): readonly Transaction[] {
     const before = all[at - 1]?.header.zxid ?? 0;
     if (zxid === before + 1) return false;
     const beginsEpoch = zxid > before && counterOf(zxid) === 1;
+    // A new epoch makes zxids jump. That is a gap only if a snapshot shows transactions in between.
     return !beginsEpoch || snapshots.some(({ newestZxid }) => newestZxid > before && newestZxid < zxid - 1);
   });
   return gap === -1 ? all : all.slice(0, gap);

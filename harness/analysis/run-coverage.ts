@@ -45,6 +45,7 @@ export function checkRunCoverage(run: RunCoverageInput): Verdict {
   const faults = faultOutcomes(run.events);
   const planned = faultsIn(run.schedule);
   const applied = planned.filter(({ id }) => faults.get(id)?.outcome === "applied").length;
+  // Each `missing...` function returns a sentence for each shortcoming that it finds.
   const reasons = [
     ...missingResponses(operations),
     ...missingWork(run),
@@ -77,8 +78,8 @@ export function checkRunCoverage(run: RunCoverageInput): Verdict {
 }
 
 /**
- * The first single faults of a search are those that differ most. With a smaller share, whole kinds are
- * missing.
+ * The share of its single faults that a search must try. It begins with those that differ most, so a smaller
+ * share leaves out whole kinds of faults.
  */
 const singlesShareMin = 0.2;
 
@@ -148,7 +149,7 @@ function missingByMachine({ machineLimits = [] }: RunCoverageInput): readonly st
 }
 
 function missingFaults(run: RunCoverageInput, faults: ReadonlyMap<number, FaultResult>): readonly string[] {
-  const { requestedFaults, interrupted, durationMs } = run;
+  const { requestedFaults, interrupted } = run;
   const { faults: timed, steps } = run.schedule;
   const stepReasons = missingSteps(run.schedule, faults);
   if (stepReasons.length > 0) return stepReasons;
@@ -159,21 +160,12 @@ function missingFaults(run: RunCoverageInput, faults: ReadonlyMap<number, FaultR
     ...timed.flatMap(({ family }, id) => (faults.get(id)?.outcome === "applied" ? [family] : [])),
     ...steps.map(() => stepFamily),
   ]);
-  if (!wantsFaults || (appliedFamilies.size > 0 && wanted.every((family) => appliedFamilies.has(family))))
-    return [];
+  const hasAppliedAll = appliedFamilies.size > 0 && wanted.every((family) => appliedFamilies.has(family));
+  if (!wantsFaults || hasAppliedAll) return [];
 
   if (appliedFamilies.size === 0 && interrupted && faults.size === 0)
     return ["The run was interrupted before its first fault: repeat it."];
-  if (timed.length === 0 && run.machineLimits !== undefined)
-    return ["None of the requested faults works on this machine: see zabcheck faults."];
-  if (timed.length === 0 && wanted.includes(failpointFamily.name))
-    return [
-      "No thread of the servers reported a failpoint: Byteman may not work with their JVM. Try another --image.",
-    ];
-  if (timed.length === 0)
-    return [
-      `No fault that works here fits into ${duration(durationMs)}: increase --time, or see zabcheck faults.`,
-    ];
+  if (timed.length === 0) return [explainEmptySchedule(run, wanted)];
   if (wanted.length === 0 && appliedFamilies.size === 0)
     return [`No fault took effect: ${explainNoEffect([...timed.keys()], faults)}`];
   return wanted
@@ -184,6 +176,17 @@ function missingFaults(run: RunCoverageInput, faults: ReadonlyMap<number, FaultR
         ? `${family} was requested but did not fit into the run: increase --time.`
         : `${family} was requested but never took effect: ${explainNoEffect(ids, faults)}`;
     });
+}
+
+function explainEmptySchedule(
+  { machineLimits, durationMs }: RunCoverageInput,
+  wanted: readonly string[],
+): string {
+  if (machineLimits !== undefined)
+    return "None of the requested faults works on this machine: see zabcheck faults.";
+  if (wanted.includes(failpointFamily.name))
+    return "No thread of the servers reported a failpoint: Byteman may not work with their JVM. Try another --image.";
+  return `No fault that works here fits into ${duration(durationMs)}: increase --time, or see zabcheck faults.`;
 }
 
 /** A schedule may hold only because no thread came to one of its failpoints. */
@@ -205,6 +208,7 @@ function missingSteps(
   faults: ReadonlyMap<number, FaultResult>,
 ): readonly string[] {
   const isApplied = (id: number): boolean => faults.get(id)?.outcome === "applied";
+  // The ids of the steps follow those of the timed faults.
   const hasAppliedFault =
     timed.some((_, id) => isApplied(id)) ||
     steps.some((step, i) => kindOfStep(step) !== undefined && isApplied(timed.length + i));

@@ -58,8 +58,10 @@ function onHistoryClock(
 ): PlacedServerEvent[] {
   const endMs = (events.at(-1)?.time ?? 0) / 1e6;
   return serverEvents.flatMap(({ kind, timeMs }) => {
-    const ms = timeMs === undefined ? Number.NaN : timeMs - zeroMs;
-    return ms >= -clockSkewMaxMs && ms <= endMs + clockSkewMaxMs ? [{ kind, timeNs: ms * 1e6 }] : [];
+    if (timeMs === undefined) return [];
+    const ms = timeMs - zeroMs;
+    const isPlausible = ms >= -clockSkewMaxMs && ms <= endMs + clockSkewMaxMs;
+    return isPlausible ? [{ kind, timeNs: ms * 1e6 }] : [];
   });
 }
 

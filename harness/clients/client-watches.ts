@@ -12,6 +12,7 @@ export class ClientWatches {
     persistentRecursive: new Set<string>(),
   };
 
+  /** Adds or removes the watch of a request that got its response. */
   answered(request: ClientRequest, { error }: ZnodeResponse): void {
     const { data, exists, children, persistent, persistentRecursive } = this.#paths;
     if (request.op === "addWatch" && error === null) {
@@ -25,6 +26,7 @@ export class ClientWatches {
     }
   }
 
+  /** Removes the one-shot watches that an event has triggered. */
   fired({ type, path }: WatchEvent): void {
     const { data, exists, children } = this.#paths;
     if (type !== "NodeChildrenChanged") for (const paths of [data, exists]) paths.delete(path);

@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { leakedSessions } from "../../checkers/index.ts";
-import { type Endpoint, askServer } from "../../clusters/index.ts";
+import { type Cluster, type Endpoint, askServer } from "../../clusters/index.ts";
 import type { ServerName } from "../../model/index.ts";
 import { writeAtomically } from "../../results/index.ts";
 import type { RunContext } from "./run-context.ts";
@@ -53,21 +53,35 @@ export async function saveWatchLists({ cluster, traits, tally }: RunContext, fol
   // The optimized manager drops watches lazily, and `cons` lists only the connections of its own port.
   if (traits.optimizedWatches || cluster.build?.settings["secureClientPort"] !== undefined) return;
   if (!tally.hasWatchEvents) return;
-  const save = async ([server, endpoint]: readonly [ServerName, Endpoint]): Promise<void> => {
-    for (let attempt = 1; attempt <= attemptsMax; attempt++) {
-      const cons = await askServer("cons", endpoint);
-      const wchc = await askServer("wchc", endpoint);
-      if (cons.answered && wchc.answered && cons.text.includes("queued=")) {
-        const lists = { cons: cons.text, wchc: wchc.text };
-        if (attempt === attemptsMax || leakedSessions({ server, ...lists }).length === 0) {
-          mkdirSync(join(folder, server), { recursive: true });
-          for (const [word, text] of Object.entries(lists))
-            writeAtomically(join(folder, server, `${word}.txt`), text);
-          return;
-        }
-      }
-      await cluster.clock.sleep(restMs);
+  const endpoints = [...(cluster.endpoints?.() ?? [])];
+  await Promise.all(
+    endpoints.map(async ([server, endpoint]) => {
+      const lists = await askForWatchLists(cluster, server, endpoint);
+      if (lists === undefined) return;
+      mkdirSync(join(folder, server), { recursive: true });
+      writeAtomically(join(folder, server, "cons.txt"), lists.cons);
+      writeAtomically(join(folder, server, "wchc.txt"), lists.wchc);
+    }),
+  );
+}
+
+/**
+ * Asks until the lists show no leak, or the attempts are used up. Undefined if the last one gave no lists.
+ */
+async function askForWatchLists(
+  { clock }: Cluster,
+  server: ServerName,
+  endpoint: Endpoint,
+): Promise<{ readonly cons: string; readonly wchc: string } | undefined> {
+  for (let attempt = 1; attempt <= attemptsMax; attempt++) {
+    const cons = await askServer("cons", endpoint);
+    const wchc = await askServer("wchc", endpoint);
+    // The line of each connection has "queued=", which tells a list from an error message.
+    if (cons.answered && wchc.answered && cons.text.includes("queued=")) {
+      const lists = { cons: cons.text, wchc: wchc.text };
+      if (attempt === attemptsMax || leakedSessions({ server, ...lists }).length === 0) return lists;
     }
-  };
-  await Promise.all([...(cluster.endpoints?.() ?? [])].map(save));
+    await clock.sleep(restMs);
+  }
+  return undefined;
 }

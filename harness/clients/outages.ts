@@ -24,7 +24,13 @@ interface Period {
   readonly untilNs: number;
 }
 
-/** Measures outages in events that arrive one by one. Its memory does not grow with the history. */
+/**
+ * Measures outages in events that arrive one by one. Its memory does not grow with the history.
+ *
+ * A reconnection ends an outage only tentatively. Take a client that is disconnected at 1 s, reconnects at
+ * 3 s and sends a write at 8 s. If the write completes at 9 s, the outages are 1–3 s and 8–9 s. If it gets no
+ * response, the outage that began at 1 s continues.
+ */
 export class OutageMeter {
   readonly #writingProcesses = new Set<number>();
   #hasWrites = false;
@@ -107,6 +113,7 @@ export class OutageMeter {
     this.#retriedNs = undefined;
   }
 
+  /** Records the current outage up to now, without the idle time between a reconnection and its retry. */
   #measureUntil(nowNs: number): void {
     if (this.#waitingSinceNs === undefined) return;
     this.#record({ fromNs: this.#waitingSinceNs, untilNs: this.#reconnectedNs ?? nowNs });

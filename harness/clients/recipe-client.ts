@@ -60,18 +60,19 @@ export class RecipeClient<State extends Value, Command extends string> {
   readonly #worker: Worker;
   readonly #options: RecipeClientOptions<State, Command>;
   #state: State;
+  /** The request that the last decision has asked for. `run` sends it. */
   #request: RecipeRequest | null = null;
   #isInFlight = false;
   /** True if the session's end was noticed while a request is in flight. */
-  #isExpired = false;
+  #expiredInFlight = false;
   /** Ends the wait for an event. */
   #wake: () => void = () => {};
   /** True if the client disconnects itself. Then the end of its connection is not an event. */
   #isLeaving = false;
   /** Watch events that wait until the current request is answered. */
-  #events: WatchEvent[] = [];
-  /** The session and the claim that were last recorded in the history. */
-  #recorded: { readonly session?: string | undefined; readonly claims: boolean } = { claims: false };
+  #pendingEvents: WatchEvent[] = [];
+  /** The session that was last recorded in the history, and whether a claim is open there. */
+  #recorded: { readonly session?: string | undefined; readonly hasClaim: boolean } = { hasClaim: false };
 
   constructor(worker: Worker, options: RecipeClientOptions<State, Command>) {
     this.#worker = worker;
@@ -82,7 +83,7 @@ export class RecipeClient<State extends Value, Command extends string> {
       ...(options.process === undefined ? {} : { process: options.process }),
       onWatch: (event) => {
         if (this.#isLeaving) return;
-        this.#events.push(event);
+        this.#pendingEvents.push(event);
         this.#deliverWatchEvents();
       },
       onDisconnected: () => {
@@ -90,8 +91,8 @@ export class RecipeClient<State extends Value, Command extends string> {
         if (!this.#isInFlight && !this.#isLeaving) this.#dispatch({ type: "disconnected" });
       },
       onExpired: () => {
-        this.#events = [];
-        if (this.#isInFlight) this.#isExpired = true;
+        this.#pendingEvents = [];
+        if (this.#isInFlight) this.#expiredInFlight = true;
         else if (!this.#isLeaving) this.#dispatch({ type: "expired" });
       },
     });
@@ -137,6 +138,11 @@ export class RecipeClient<State extends Value, Command extends string> {
     return true;
   }
 
+  /** Lets the recipe react to events for this time, or until the run ends. */
+  runFor(ms: number): Promise<unknown> {
+    return this.run(() => false, ms);
+  }
+
   /** Waits for an event, or until the time is up. */
   #awaitEventOr(time: Promise<void>): Promise<void> {
     const nextEvent = new Promise<void>((resolve) => (this.#wake = resolve));
@@ -159,7 +165,7 @@ export class RecipeClient<State extends Value, Command extends string> {
 
   #leave(): void {
     this.#isLeaving = true;
-    this.#events = [];
+    this.#pendingEvents = [];
     this.#request = null;
     this.#state = this.#options.decisions.start;
     this.#recordClaim();
@@ -170,16 +176,16 @@ export class RecipeClient<State extends Value, Command extends string> {
     const { context, number } = this.#worker;
     const claim = this.#options.claimIn(this.#state);
     const session = this.session.id;
-    const claims = claim !== undefined;
+    const hasClaim = claim !== undefined;
     if (session !== undefined && session !== this.#recorded.session)
       context.record(clientSessionDraft(number, "session", session));
-    if (claims !== this.#recorded.claims) context.record(claimDraft(number, claim));
-    this.#recorded = { session, claims };
+    if (hasClaim !== this.#recorded.hasClaim) context.record(claimDraft(number, claim));
+    this.#recorded = { session, hasClaim };
   }
 
   async #send(request: RecipeRequest): Promise<void> {
     this.#isInFlight = true;
-    this.#isExpired = false;
+    this.#expiredInFlight = false;
     let performed: Performed;
     try {
       performed = await this.session.perform(znodeRequest(request), {
@@ -188,15 +194,17 @@ export class RecipeClient<State extends Value, Command extends string> {
     } finally {
       this.#isInFlight = false;
     }
-    if (this.#isExpired) return this.#dispatch({ type: "expired" });
+    if (this.#expiredInFlight) return this.#dispatch({ type: "expired" });
     if (performed.type === "none") return;
     const response = responseOf(performed);
     if (response !== undefined) return this.#dispatch({ type: "response", request, response });
+    // A failure that left the connection open is an error that the recipe does not expect.
     if (performed.type === "fail" && this.session.connectedTo !== undefined)
       throw refused(request, performed.error);
     this.#dispatch({ type: "disconnected" });
   }
 
+  /** Lets the recipe decide on an event, and takes over its new state and its next request. */
   #dispatch(event: RecipeEvent<Command>): void {
     const before = this.#state;
     const { state, request } = this.#options.decisions.decide(before, event);
@@ -211,7 +219,7 @@ export class RecipeClient<State extends Value, Command extends string> {
   /** Delivers events one by one while no request is in flight. */
   #deliverWatchEvents(): void {
     if (this.#request !== null || this.#isInFlight) return;
-    const event = this.#events.shift();
+    const event = this.#pendingEvents.shift();
     if (event === undefined) return;
     const { type, path } = event;
     if (isOneShot(type)) this.#dispatch({ type: "event", event: { type, path } });

@@ -27,8 +27,8 @@ export interface RunContextOptions {
 export type FaultContext = Pick<RunContext, "cluster" | "stopping" | "stop" | "sleep" | "now" | "record">;
 
 /**
- * Shared by everything in a run: the ensemble, its clock, the history, the seed, and whether the run
- * continues.
+ * Shared by everything in a run: the ensemble, its clock, the history, the seed, and the run's phase. Clients
+ * work until `stop`, and may finish what they began between `settle` and `settled`. `close` ends the history.
  */
 export class RunContext {
   readonly cluster: Cluster;
@@ -37,10 +37,9 @@ export class RunContext {
   readonly options: RunContextOptions;
   /** What all servers can do. In a mixed ensemble, that is what the oldest can. */
   readonly traits: ServerTraits;
-  /**
-   * The history's time 0 on the cluster's clock and on the clocks that the servers' logs and messages use.
-   */
+  /** The history's time 0 on the cluster's clock. */
   readonly startNs: number;
+  /** The same moment on the clocks that the servers' logs and messages use. */
   readonly startedAt: ClockReading;
   #stopping = false;
   #isClosed = false;
@@ -84,7 +83,7 @@ export class RunContext {
     this.record(settlingDraft("settling"));
   }
 
-  /** With `hindrance`, this is the reason if clients have not finished. */
+  /** Ends the phase that `settle` began. `hindrance` says what may have kept clients from finishing. */
   settled(hindrance?: string): void {
     this.#settlingUntilNs = -Infinity;
     this.record(settlingDraft("settled", hindrance));
@@ -130,8 +129,9 @@ export class RunContext {
     // Notes and failures of programs and faults quote commands. Checks need the other events as they are.
     const mayQuote = typeof event.process === "string" && (event.type === "info" || event.type === "fail");
     this.tally.add(this.recorder.append({ time: this.now(), ...(mayQuote ? redactData(event) : event) }));
-    if ((typeof event.process === "number") === (this.options.hasPrograms === true)) return;
-    if (event.type === "invoke") this.#operations++;
+    const isRequest = typeof event.process === "number";
+    const isCounted = this.options.hasPrograms === true ? !isRequest : isRequest;
+    if (isCounted && event.type === "invoke") this.#operations++;
   }
 
   /**

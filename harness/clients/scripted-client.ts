@@ -1,4 +1,4 @@
-import { type ScriptedOperation, ScriptedOperations } from "./scripted-operations.ts";
+import { type ScriptedOperation, type ScriptedOperations, readingClient } from "./scripted-operations.ts";
 import { Session } from "./session.ts";
 import type { Worker } from "./worker.ts";
 
@@ -9,6 +9,7 @@ const handshakeMs = 4000;
 /**
  * The work of a client that does only what a step of the schedule asks for. It never closes its session,
  * because that would be a transaction, too. With `readOnly`, the reader accepts a server without a leader.
+ * `ScriptedOperations` describes the roles of the clients. Client n owns the znode `pathOf(n)`.
  */
 export async function performScripted(
   { number, context, session: open }: Worker,
@@ -17,26 +18,24 @@ export async function performScripted(
   readOnly: boolean,
 ): Promise<void> {
   if (number >= scripted.clients) return;
-  const session = open({ readOnly: readOnly && number === 0 });
+  const session = open({ readOnly: readOnly && number === readingClient });
   if (!(await session.connect())) return;
   scripted.ready();
 
-  const perform = async (operation: ScriptedOperation): Promise<void> => {
-    const paths =
-      operation.do === "read"
-        ? Array.from({ length: scripted.clients - 1 }, (_, i) => pathOf(i + 1))
-        : [pathOf(operation.do === "write" ? number : number - 1)];
-    const isDone = await (operation.do === "read" ? read(session, paths) : write(session, paths));
+  const allPaths = Array.from({ length: scripted.clients - 1 }, (_, i) => pathOf(i + 1));
+  const readOrWrite = async (operation: ScriptedOperation): Promise<void> => {
+    const owner = operation.do === "overwrite" ? number - 1 : number;
+    const isDone = await (operation.do === "read" ? read(session, allPaths) : write(session, pathOf(owner)));
     if (isDone) scripted.done(operation);
   };
 
-  /** The moving client waits for no earlier response. */
-  const performAtOnce = async (operation: ScriptedOperation, count: number): Promise<void> => {
-    const request = { op: "setData", path: pathOf(number), data: `sent as ${count}`, version: -1 } as const;
+  /** These operations of the moving client do not wait for earlier responses. */
+  const connectOrSend = async (operation: ScriptedOperation, count: number): Promise<void> => {
     if (operation.do === "connect") {
       if (await session.connectOnce(operation.server, handshakeMs)) scripted.done(operation);
       return;
     }
+    const request = { op: "setData", path: pathOf(number), data: `sent as ${count}`, version: -1 } as const;
     const [written] = await Promise.all([
       session.post(request),
       session.post({ op: "exists", path: request.path }),
@@ -47,15 +46,15 @@ export async function performScripted(
   let taken = 0;
   let inProgress: Promise<unknown> = Promise.resolve();
   while (!context.stopping) {
-    for (const operation of scripted.of(number).slice(taken)) {
+    for (const operation of scripted.assignedTo(number).slice(taken)) {
       taken++;
       if (operation.do === "connect" || operation.do === "send") {
-        inProgress = Promise.all([inProgress, performAtOnce(operation, taken)]);
+        inProgress = Promise.all([inProgress, connectOrSend(operation, taken)]);
         continue;
       }
       // This also ends operations that get no response.
       session.moveTo(operation.server);
-      inProgress = inProgress.then(() => perform(operation));
+      inProgress = inProgress.then(() => readOrWrite(operation));
     }
     await context.sleep(pollMs);
   }
@@ -65,7 +64,7 @@ export async function performScripted(
   session.move();
 }
 
-async function write(session: Session, [path = ""]: readonly string[]): Promise<boolean> {
+async function write(session: Session, path: string): Promise<boolean> {
   const data = `written by ${session.process}`;
   return (await session.perform({ op: "setData", path, data, version: -1 })).type === "ok";
 }

@@ -10,16 +10,17 @@ export interface ScriptedOperation {
   readonly server: ServerName;
 }
 
-/** The client that does all reads. The last one may move. Each of the others does one write. */
-const reader = 0;
+/** The number of the client that does all reads. */
+export const readingClient = 0;
 
 /**
- * What the steps of a schedule ask clients to do. Each client has a session when the first step begins. So
- * the servers have no transactions but those of the schedule.
+ * Hands the operations of a schedule's steps to clients. The first client does all reads, and the last one
+ * `connect` and `send`. The n-th write goes to client n. Each client has a session when the first step
+ * begins, so the servers have no transactions but those of the schedule.
  */
 export class ScriptedOperations {
   readonly clients: number;
-  readonly #given: { readonly operation: ScriptedOperation; readonly client: number }[] = [];
+  readonly #assignments: { readonly operation: ScriptedOperation; readonly client: number }[] = [];
   readonly #done = new Set<ScriptedOperation>();
   #ready = 0;
 
@@ -37,16 +38,19 @@ export class ScriptedOperations {
   }
 
   give(operation: ScriptedOperation): void {
-    const writes = this.#given.filter((each) => each.operation.do.endsWith("write")).length;
-    let client = this.clients - 1;
-    if (operation.do === "read") client = reader;
-    else if (operation.do.endsWith("write")) client = 1 + writes;
-    this.#given.push({ operation, client });
+    this.#assignments.push({ operation, client: this.#clientFor(operation) });
+  }
+
+  #clientFor(operation: ScriptedOperation): number {
+    if (operation.do === "read") return readingClient;
+    if (!isWrite(operation)) return this.clients - 1;
+    const earlierWrites = this.#assignments.filter((each) => isWrite(each.operation)).length;
+    return earlierWrites + 1;
   }
 
   /** What steps have asked of a client so far. */
-  of(client: number): readonly ScriptedOperation[] {
-    return this.#given.filter((each) => each.client === client).map(({ operation }) => operation);
+  assignedTo(client: number): readonly ScriptedOperation[] {
+    return this.#assignments.filter((each) => each.client === client).map(({ operation }) => operation);
   }
 
   done(operation: ScriptedOperation): void {
@@ -55,7 +59,11 @@ export class ScriptedOperations {
 
   /** `number`: counted from 1, in the order of the steps. */
   isDone(number: number): boolean {
-    const given = this.#given[number - 1];
+    const given = this.#assignments[number - 1];
     return given !== undefined && this.#done.has(given.operation);
   }
+}
+
+function isWrite(operation: ScriptedOperation): boolean {
+  return operation.do === "write" || operation.do === "overwrite";
 }

@@ -1,4 +1,9 @@
-import type { ClusterClient, RequestOutcome, SessionCredentials } from "../../clusters/index.ts";
+import type {
+  ClusterClient,
+  ConnectResult,
+  RequestOutcome,
+  SessionCredentials,
+} from "../../clusters/index.ts";
 import {
   sessionEventDraft,
   watchEventDraft,
@@ -75,6 +80,11 @@ const uncertainErrors: ReadonlySet<string> = new Set([
   "RequestTimeout",
 ]);
 
+type HandshakeFailure = Extract<ConnectResult, { connected: false }>["failure"];
+
+/** The lane of `perform`. Only pipelined requests use others. */
+const mainLane = 0;
+
 interface Connection {
   readonly client: ClusterClient;
   /** False once its end was recorded. Later messages are ignored. */
@@ -85,16 +95,19 @@ interface Connection {
  * A client's session across its connections. It records each operation before it is sent and after it is
  * answered. After a disconnection, the session moves to another server with its credentials. It authenticates
  * and sets its watches again, like ZooKeeper's own client.
+ *
+ * A process of the history has one open operation at most. So each request in flight takes its own lane, and
+ * each lane has its own process number.
  */
 export class Session {
   readonly #context: RunContext;
   readonly #options: SessionOptions;
-  /** One for each request in flight. Without pipelining, only the first is used. */
+  /** The current process of each lane. */
   readonly #processes: [number, ...number[]];
   #connection: Connection | undefined;
   #credentials: SessionCredentials | undefined;
   #lastServer: ServerName | undefined;
-  #only: ServerName | undefined;
+  #pinnedServer: ServerName | undefined;
   readonly #watches = new ClientWatches();
   /** True while only the server that opened the session knows it. */
   #isLocal = false;
@@ -104,12 +117,12 @@ export class Session {
     this.#context = context;
     this.#options = options;
     this.#processes = [options.process];
-    this.#only = options.only;
+    this.#pinnedServer = options.only;
   }
 
   /** Changes after each operation that ended with `info`: as in Jepsen, that process has no more events. */
   get process(): number {
-    return this.#processes[0];
+    return this.#processes[mainLane];
   }
 
   /** In hex; undefined before the first connection and after an expiry. */
@@ -169,9 +182,9 @@ export class Session {
    * Leaves its server, and sends one handshake to this one. Returns false if that is not accepted in time.
    */
   async connectOnce(server: ServerName, timeoutMs: number): Promise<boolean> {
-    this.#only = server;
+    this.#pinnedServer = server;
     this.move();
-    return (await this.#connect(server, this.#credentials, timeoutMs)) === undefined;
+    return (await this.#handshake(server, this.#credentials, timeoutMs)) === "connected";
   }
 
   /** Leaves the server. The next operation moves the session to another one. */
@@ -210,7 +223,7 @@ export class Session {
 
   /** Connects only to this server from now on. */
   moveTo(server: ServerName): void {
-    this.#only = server;
+    this.#pinnedServer = server;
     if (this.connectedTo !== server) this.move();
   }
 
@@ -221,7 +234,7 @@ export class Session {
   crash(): void {
     this.#disconnect(departures.crash);
     this.#forget();
-    this.#renewProcess(0);
+    this.#renewProcess(mainLane);
   }
 
   /** Closes the session if there is a connection, then the connection. */
@@ -236,19 +249,19 @@ export class Session {
     connection: Connection,
     request: ClientRequest,
     options: InvocationOptions,
-    lane: number = 0,
+    lane: number = mainLane,
   ): Promise<Performed> {
     const process = this.#processes[lane]!;
     const { client } = connection;
     const where = { server: client.server, session: client.credentials.session };
-    const shown = withoutPasswords(request);
-    this.#context.record({ ...znodeInvocation(process, shown, options), ...where });
+    const redacted = withoutPasswords(request);
+    this.#context.record({ ...znodeInvocation(process, redacted, options), ...where });
     let outcome = withUncertainAsUnknown(await send(client, request, options));
-    // Only the logs show whether a failed request has made the session global, and so its close a
-    // transaction.
+    // A failed request may have made a local session global, and its close a transaction. Only the servers'
+    // logs show that, so the close is recorded as unknown.
     if (request.op === "closeSession" && this.#isLocal && outcome.outcome === "answered")
       outcome = { outcome: "unknown", reason: departures.closed, xid: outcome.xid };
-    const completion = znodeCompletion(process, shown, outcome, where, options);
+    const completion = znodeCompletion(process, redacted, outcome, where, options);
     this.#context.record(completion);
 
     if (outcome.outcome === "unknown") {
@@ -286,13 +299,13 @@ export class Session {
       this.#disconnect("the connection was lost");
       if (this.#givesUp()) return undefined;
       const resume = this.#credentials;
-      // No other server knows a local session, and its own forgets it with its leader.
+      // Only its own server knows a local session, and forgets it when it loses its leader.
       const isLost = resume !== undefined && this.#isLocal;
-      const failure = isLost ? "expired" : await this.#connect(this.#nextServer(), resume);
-      if (failure === undefined) {
-        const connection = this.#connection as Connection | undefined;
+      const result = isLost ? "expired" : await this.#handshake(this.#nextServer(), resume);
+      if (result === "connected") {
+        const connection = this.#connection;
         if (connection !== undefined && (await this.#restore(connection, resume))) return connection;
-      } else if (failure === "expired") {
+      } else if (result === "expired") {
         this.#onExpired();
         if (this.#options.pausesAtExpiry === true) return undefined;
       } else {
@@ -303,18 +316,18 @@ export class Session {
     return undefined;
   }
 
-  /** Connects. Resolves to the reason if that fails, and to undefined if it succeeds. */
-  async #connect(
+  /** Makes one attempt to open a session, or to resume one. A success sets `#connection`. */
+  async #handshake(
     server: ServerName,
     resume: SessionCredentials | undefined,
     connectTimeoutMs: number = handshakeMs,
-  ): Promise<string | undefined> {
+  ): Promise<"connected" | HandshakeFailure> {
     const { sessionTimeoutMs, requestTimeoutMs } = this.#context.options;
     let connection: Connection | undefined;
     const earlyEvents: WatchEvent[] = [];
     this.#lastServer = server;
     // The client offers to accept a read-only server, to test that such a server refuses a global session.
-    const isGlobal =
+    const probesReadOnly =
       resume !== undefined && this.#context.cluster.kind === "docker" && !this.#context.traits.localSessions;
     const result = await this.#context.cluster.connect({
       server,
@@ -322,7 +335,7 @@ export class Session {
       connectTimeoutMs,
       requestTimeoutMs,
       ...(resume === undefined ? {} : { resume }),
-      ...(this.#options.readOnly === true || isGlobal ? { readOnly: true } : {}),
+      ...(this.#options.readOnly === true || probesReadOnly ? { readOnly: true } : {}),
       onEvent: (event) => {
         if (connection === undefined) earlyEvents.push(event);
         else this.#watchFired(connection, event);
@@ -348,14 +361,14 @@ export class Session {
     this.#connection = connection;
     this.#context.connections.add(this.#hangUp);
     this.#credentials = client.credentials;
-    const withoutLeader = isGlobal && client.isReadOnly === true;
+    const withoutLeader = probesReadOnly && client.isReadOnly === true;
     this.#recordConnect(client, resume, withoutLeader);
     if (withoutLeader) {
       this.move();
       return "refused";
     }
     for (const event of earlyEvents) this.#watchFired(connection, event);
-    return undefined;
+    return "connected";
   }
 
   #recordConnect(
@@ -384,14 +397,14 @@ export class Session {
 
   #nextServer(): ServerName {
     const { first, random } = this.#options;
-    if (this.#only !== undefined) return this.#only;
+    if (this.#pinnedServer !== undefined) return this.#pinnedServer;
     if (first !== undefined && this.#lastServer === undefined) return first;
     const { servers } = this.#context.cluster;
     const others = servers.filter((server) => server !== this.#lastServer);
     return random.pick(others.length === 0 ? servers : others);
   }
 
-  /** Returns false if the connection was lost in the meantime. */
+  /** Authenticates a new connection and sets the watches again. Returns false if one of these fails. */
   async #restore(connection: Connection, resume: SessionCredentials | undefined): Promise<boolean> {
     const { digest } = this.#options;
     const requests = [
@@ -420,7 +433,7 @@ export class Session {
     }
     this.#disconnect("the session expired");
     this.#forget();
-    this.#renewProcess(0);
+    this.#renewProcess(mainLane);
     this.#options.onExpired?.();
   }
 

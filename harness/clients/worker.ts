@@ -17,6 +17,8 @@ export interface Worker {
 
 /** The longest pause between two operations, so that a slow rate does not delay the run's end. */
 const pauseMsMax = 500;
+/** A worker does not sleep for less than this. */
+const pauseMsMin = 0.05;
 
 /**
  * Creates the i-th worker. Its operations come at random intervals around the rate, independently of the
@@ -28,6 +30,7 @@ export function makeWorker(context: RunContext, number: number, variant?: string
   const meanMs = rate === 0 ? 0 : (1000 * workers) / rate;
   const { servers, clock } = context.cluster;
   let dueNs = clock.now();
+  const remainingMs = (): number => (dueNs - clock.now()) / 1e6;
   let sessions = 0;
   return {
     number,
@@ -49,7 +52,7 @@ export function makeWorker(context: RunContext, number: number, variant?: string
       // Uniform between 0 and twice the mean. A worker that fell behind during an outage does not catch up in
       // a burst.
       dueNs = Math.max(dueNs, clock.now()) + 2e6 * meanMs * random.fraction();
-      for (let leftMs = (dueNs - clock.now()) / 1e6; leftMs > 0.05; leftMs = (dueNs - clock.now()) / 1e6) {
+      for (let leftMs = remainingMs(); leftMs > pauseMsMin; leftMs = remainingMs()) {
         await context.sleep(Math.min(pauseMsMax, leftMs));
         if (context.stopping) return false;
       }

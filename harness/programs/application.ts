@@ -31,6 +31,7 @@ export class Application {
   #network: ClientNetwork | undefined;
   #process: ProcessHandle | undefined;
   #hasResponses = false;
+  /** Set only when its log is complete, so that an error can quote the last line. */
   #exitReason: string | undefined;
   #isStopped = false;
 
@@ -54,11 +55,8 @@ export class Application {
       (server) => new ConnectionDecoder(recording, "the application", server, true),
     );
     const environment = { ZABCHECK_SERVERS: this.#network.addresses, ZABCHECK_FOLDER: dirname(this.#log) };
-    const child = (this.#process = await launchProgram({
-      ...this.#program,
-      environment,
-      ports: this.#network.ports,
-    }));
+    const child = await launchProgram({ ...this.#program, environment, ports: this.#network.ports });
+    this.#process = child;
     const log = createWriteStream(this.#log).on("error", () => undefined);
     for (const output of [child.stdout, child.stderr])
       readWholeLines(output, (lines) => log.write(redact(lines)));
@@ -75,20 +73,23 @@ export class Application {
     for (let waitedMs = 0; !this.#hasResponses && !this.#context.stopping; waitedMs += pollMs) {
       // A script may leave its programs running, and end.
       const hasFailed = this.#exitReason !== undefined && this.#exitReason !== "exit code 0";
-      if (hasFailed || waitedMs > (this.#exitReason === undefined ? startMs : shutdownGraceMs)) {
-        const last = readFileSync(this.#log, "utf8").trim().split("\n").at(-1)!.slice(0, 200);
-        const what =
-          this.#exitReason === undefined
-            ? `got no response in ${startMs / 1000} s`
-            : `ended with ${this.#exitReason} before it got a response`;
-        throw new OperationError(
-          "program",
-          `'${this.#program.command}' ${what}${last === "" ? "" : `; it last wrote ${JSON.stringify(last)}`}`,
-          `let it connect to $ZABCHECK_SERVERS; all that it wrote is in ${this.#log}`,
-        );
-      }
+      const limitMs = this.#exitReason === undefined ? startMs : shutdownGraceMs;
+      if (hasFailed || waitedMs > limitMs) throw this.#startError();
       await this.#context.sleep(pollMs);
     }
+  }
+
+  #startError(): OperationError {
+    const last = readFileSync(this.#log, "utf8").trim().split("\n").at(-1)!.slice(0, 200);
+    const what =
+      this.#exitReason === undefined
+        ? `got no response in ${startMs / 1000} s`
+        : `ended with ${this.#exitReason} before it got a response`;
+    return new OperationError(
+      "program",
+      `'${this.#program.command}' ${what}${last === "" ? "" : `; it last wrote ${JSON.stringify(last)}`}`,
+      `let it connect to $ZABCHECK_SERVERS; all that it wrote is in ${this.#log}`,
+    );
   }
 
   /**

@@ -21,6 +21,7 @@ interface Link {
   readonly splitter: PacketSplitter | undefined;
   /** By sender: a delayed packet, and all that came after it. */
   readonly held: { readonly [from in Side]: Piece[] };
+  /** "new" until the server has answered the handshake. */
   state: "new" | "in session" | "without session";
 }
 
@@ -32,6 +33,9 @@ export type PacketAction = "pass" | "lose" | "delay";
 /**
  * The network of one client. The client connects to one loopback port per server, and its bytes are forwarded
  * to that server. This cuts off one client, without privileges, and leaves the others connected.
+ *
+ * There are three kinds of faults. `cut` stalls all bytes until `mend`. `disconnect` closes and refuses
+ * connections until `resume`. An interceptor loses a single packet, or delays it until `resume`.
  */
 export class ClientNetwork {
   readonly #listeners: Server[] = [];
@@ -148,6 +152,7 @@ export class ClientNetwork {
       });
       from.on("error", () => from.destroy());
       from.on("close", () => {
+        // During a cut, the other end learns of the close only in `mend`.
         if (this.#isCut) decoder?.end(closed);
         else this.#end(link);
       });
@@ -172,7 +177,9 @@ export class ClientNetwork {
       if (granted !== undefined) this.onSession?.(granted.session);
     }
     if (from === "server") link.decoder?.fromServer(bytes);
-    if (!link[from === "client" ? "server" : "client"].write(bytes)) link[from].pause();
+    const receiver = from === "client" ? link.server : link.client;
+    const hasRoom = receiver.write(bytes);
+    if (!hasRoom) link[from].pause();
   }
 
   #end(link: Link): void {

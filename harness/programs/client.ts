@@ -43,6 +43,10 @@ export interface Done {
 /**
  * One client of a run, played by a copy of the program under test. After its program has died, another one
  * takes its place.
+ *
+ * The client has at most one open operation. `perform` begins it, and `finish` records its end. If the run
+ * stops in between, the operation stays open until `finish` is called again. A copy is started on demand, by
+ * the operation `start`.
  */
 export class ProgramClient {
   readonly #worker: Worker;
@@ -66,9 +70,11 @@ export class ProgramClient {
   #counted = 0;
   #copy = 0;
   #completedOperations = 0;
+  /** True once any copy has started. From then on, the exit of a copy is no longer an error. */
   #hasStarted = false;
   /** When the first start must have succeeded, in ns of the run. */
   #startDueNs: number | undefined;
+  /** Set when the program breaks its contract. The next operation throws it. */
   #failure: OperationError | undefined;
 
   private constructor(worker: Worker, options: ProgramClientOptions, network: ClientNetwork) {
@@ -153,14 +159,12 @@ export class ProgramClient {
    * operation begins until then.
    */
   perform(op: string, value: Json = null, shape?: ResponseShape): Promise<Done | undefined> {
-    return this.#perform(op, value, shape, (program) =>
-      op === "lead"
-        ? this.#lead(program, () => false)
-        : program.request(op, value, ({ ok, token }) => {
-            if (op === "acquire" && ok === true) this.#claim.report(true, token);
-            if (op === "leave") this.#claim.endLeaving();
-          }),
-    );
+    if (op === "lead") return this.#perform(op, value, shape, (program) => this.#lead(program, () => false));
+    const updateClaim = ({ ok, token }: ProgramResponse): void => {
+      if (op === "acquire" && ok === true) this.#claim.report(true, token);
+      if (op === "leave") this.#claim.endLeaving();
+    };
+    return this.#perform(op, value, shape, (program) => program.request(op, value, updateClaim));
   }
 
   /** Takes part in an election, and leaves it if it `givesUp` before it leads. */
@@ -193,13 +197,8 @@ export class ProgramClient {
     if (response === "over") return undefined;
     this.#response = undefined;
     if (response?.ok === true) {
-      const value = parseResponseValue(
-        this.#options.command,
-        this.#operations.open ?? "",
-        response,
-        this.#shape,
-      );
-      const op = this.#operations.open;
+      const op = this.#operations.open ?? "";
+      const value = parseResponseValue(this.#options.command, op, response, this.#shape);
       if (op === "acquire" || op === "release") this.#hasAcquired = op === "acquire" && this.isRunning;
       if (op === "lead" || op === "leave") this.#isCandidate = op === "lead" && this.isRunning;
       this.#operations.ok(this.#nextSession(), value);
@@ -240,12 +239,11 @@ export class ProgramClient {
   async pause(ms: number, isOver: () => boolean = () => false): Promise<void> {
     const { context } = this.#worker;
     const untilNs = context.cluster.clock.now() + ms * 1e6;
-    for (
-      let leftMs = ms;
-      leftMs > 0 && !context.stopping && !isOver();
-      leftMs = (untilNs - context.cluster.clock.now()) / 1e6
-    )
+    let leftMs = ms;
+    while (leftMs > 0 && !context.stopping && !isOver()) {
       await context.sleep(Math.min(leftMs, 100));
+      leftMs = (untilNs - context.cluster.clock.now()) / 1e6;
+    }
   }
 
   /** Releases the lock, or leaves the election. Returns what `perform` does. */
@@ -307,13 +305,29 @@ export class ProgramClient {
       return this.#handleFailedStart();
     if (this.#program !== undefined) return this.#program;
 
+    const program = await this.#launch();
+    const { command, system } = this.#options;
+    const sessionMs = this.#worker.context.options.sessionTimeoutMs;
+    this.#program = program;
+    this.recordEvent("program", {
+      command,
+      sessionMs,
+      ...(system === undefined ? {} : { system: system.name }),
+    });
+    this.#shape = undefined;
+    const response = this.#hasStarted ? program.request("start") : this.#firstResponse(program);
+    return (await this.#begin("start", null, response)) === undefined ? this.#handleFailedStart() : program;
+  }
+
+  #launch(): Promise<ProgramProcess> {
     const { context, number } = this.#worker;
     const { command, image, path, system, endpoints } = this.#options;
     const addresses = [...endpoints.values()].map(({ host, address = host }) => address);
-    const own = system === undefined ? {} : { ZABCHECK_SYSTEM: JSON.stringify({ ...system, addresses }) };
+    const systemVariable =
+      system === undefined ? {} : { ZABCHECK_SYSTEM: JSON.stringify({ ...system, addresses }) };
     const sessionMs = context.options.sessionTimeoutMs;
     const copy = this.#copy;
-    const program = await ProgramProcess.start({
+    return ProgramProcess.start({
       command,
       ...(image === undefined ? {} : { image, ports: this.network.ports }),
       environment: {
@@ -321,7 +335,7 @@ export class ProgramClient {
         ZABCHECK_PATH: path,
         ZABCHECK_CLIENT: nameOfClient(number),
         ZABCHECK_SESSION_MS: String(sessionMs),
-        ...own,
+        ...systemVariable,
       },
       transcript: join(dirname(context.recorder.path), `${nameOfClient(number)}.txt`),
       now: () => context.now(),
@@ -332,16 +346,6 @@ export class ProgramClient {
         if (this.#copy === copy) this.#onProgramExit();
       },
     });
-
-    this.#program = program;
-    this.recordEvent("program", {
-      command,
-      sessionMs,
-      ...(system === undefined ? {} : { system: system.name }),
-    });
-    this.#shape = undefined;
-    const response = this.#hasStarted ? program.request("start") : this.#firstResponse(program);
-    return (await this.#begin("start", null, response)) === undefined ? this.#handleFailedStart() : program;
   }
 
   /** A copy that could not start is replaced later. One that is still starting gets more time. */
@@ -380,7 +384,10 @@ export class ProgramClient {
     return this.finish();
   }
 
-  /** A candidate joins immediately. It leads once it says so. */
+  /**
+   * Programs have no request `lead`. This sends `join`, and waits until the program claims the role. The
+   * responses with the id 0 are made up here.
+   */
   async #lead(program: ProgramProcess, givesUp: () => boolean): Promise<ProgramResponse | undefined> {
     const joined = this.#isCandidate ? { id: 0, ok: true } : await program.request("join");
     if (joined?.ok !== true) return joined;

@@ -15,8 +15,8 @@ const longHoldTimeouts = 6;
 const impatientShare = 0.7;
 
 /**
- * The pace alternates, in session timeouts. Some defects need a long hold, and others a fault in the middle
- * of a request.
+ * Each period begins slowly and ends fast; both numbers are session timeouts. Some defects need a long hold,
+ * and others a fault in the middle of a request.
  */
 const phases = { slow: 7, period: 11 };
 
@@ -25,7 +25,8 @@ export function oneAtATime(take: "acquire" | "lead", give: "release" | "leave"):
   return {
     turns: { take, give },
     async turn(client, { random, context }) {
-      const isFast = (context.now() / 1e6 / context.options.sessionTimeoutMs) % phases.period >= phases.slow;
+      const elapsedTimeouts = context.now() / 1e6 / context.options.sessionTimeoutMs;
+      const isFast = elapsedTimeouts % phases.period >= phases.slow;
       if (!isFast) await context.sleep(random.between(0, turnRestMs));
       const longMs = longHoldTimeouts * context.options.sessionTimeoutMs;
       const drawHoldMs = (): number =>

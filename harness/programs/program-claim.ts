@@ -13,7 +13,9 @@ export class ProgramClaim {
   #isHeld = false;
   /** Undefined unless the program is leaving. A leader is expected to report that it has stepped down. */
   #leaving: "report pending" | "no report pending" | undefined;
+  /** True if the program has ever reported the loss of its role while it left. */
   #hasSteppedDown = false;
+  /** True if it has ever left as the leader without that report. */
   #hasLeftSilently = false;
 
   constructor(record: RecordClaim) {
@@ -41,7 +43,8 @@ export class ProgramClaim {
   /** The program is asked to leave the election. */
   beginLeaving(): void {
     this.#leaving = this.#isHeld ? "report pending" : "no report pending";
-    if (!this.#hasSteppedDown || this.#hasLeftSilently) this.#set(false);
+    const reportsReliably = this.#hasSteppedDown && !this.#hasLeftSilently;
+    if (!reportsReliably) this.#set(false);
   }
 
   /** The program has responded to the request to leave. */

@@ -40,13 +40,14 @@ export class ProgramProcess {
   readonly #options: ProgramProcessOptions;
   readonly #process: ProcessHandle;
   readonly #ended: Promise<void>;
+  /** The requests without a response, by id. */
   readonly #waiting = new Map<
     number,
     { readonly line: string; resolve(response: ProgramResponse | undefined): void }
   >();
   #requests = 0;
   #partialLine = "";
-  #logged = 0;
+  #stderrCharacters = 0;
   /** The end of its standard error. */
   #stderrTail = "";
   #rateWindow = { begunMs: 0, lines: 0 };
@@ -61,8 +62,8 @@ export class ProgramProcess {
     readWholeLines(child.stderr, (lines) => {
       const text = redact(lines);
       this.#stderrTail = (this.#stderrTail + text).slice(-shownMax);
-      this.#logged += text.length;
-      if (this.#logged <= transcriptMebibytesMax * 2 ** 20) return this.#appendToTranscript(text);
+      this.#stderrCharacters += text.length;
+      if (this.#stderrCharacters <= transcriptMebibytesMax * 2 ** 20) return this.#appendToTranscript(text);
       this.#fail(
         `it logged more than ${transcriptMebibytesMax} MiB${this.#describeLastError()}`,
         "let it log less",
@@ -78,8 +79,8 @@ export class ProgramProcess {
   }
 
   /**
-   * Resolves to undefined if the program ends before it answers, or if `isOver` becomes true. `onResponse`
-   * gets the response before any later line of the program takes effect.
+   * Resolves to undefined if the program ends before it answers. `onResponse` gets the response before any
+   * later line of the program takes effect.
    */
   async request(
     op: string,

@@ -41,8 +41,9 @@ export function failpointsOf(
   if (faults !== failpointFamily.name) return undefined;
   const random = new Random(seed).fork("failpoint sites");
   const actions = drawActions(seed, servers);
-  const share =
-    actions.length === 1 ? 1 : threadSitesShare[actions.includes("delay") ? "withDelays" : "without"];
+  let share = actions.includes("delay") ? threadSitesShare.withDelays : threadSitesShare.without;
+  const onlyDelays = actions.length === 1;
+  if (onlyDelays) share = 1;
   return {
     isWanted: (site) => isInputOutput(site) || random.chance(share),
     periodMs: (site) => (isInputOutput(site) ? periodMs.inputOutput : periodMs.threads),

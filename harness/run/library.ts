@@ -49,11 +49,12 @@ export async function run({
   signal = new AbortController().signal,
   ...options
 }: RunRequest): Promise<RunReport> {
-  const [name, overrides] =
-    typeof workload === "string" ? [workload, {}] : [validWorkload(workload, "workload").name, { workload }];
-  if (typeof workload !== "string" && workloadNames.includes(name))
+  const isOwn = typeof workload !== "string";
+  const name = isOwn ? validWorkload(workload, "workload").name : workload;
+  if (isOwn && workloadNames.includes(name))
     throw new InputError(`a built-in workload is named '${name}'`, "give yours another name");
-  const prepared = await prepareRun(parseRunSpec(name, options, String), noProgress, overrides);
+  const spec = parseRunSpec(name, options, (key) => key);
+  const prepared = await prepareRun(spec, noProgress, isOwn ? { workload } : {});
   return runOutputOf(await runOrSearch(prepared, { results, progress: noProgress, signal }));
 }
 

@@ -52,11 +52,11 @@ export function requireMemory(spec: RunSpec, schedule: Schedule | undefined): vo
     operations * fileBytesPerOperation * heapPerByte(connect === undefined ? servers + observers : 0);
   if (neededBytes <= availableHeapBytes()) return;
 
+  // The share of this run that would fit.
   const share =
     availableHeapBytes() / neededBytes / (plainWorkloads.includes(spec.workload) ? 1 : recipeFactor);
-  const [needed, available] = [neededBytes, availableHeapBytes()].map((bytes) =>
-    Math.ceil((bytes + baseBytes) / mebibyte),
-  );
+  const needed = Math.ceil((neededBytes + baseBytes) / mebibyte);
+  const available = Math.ceil((availableHeapBytes() + baseBytes) / mebibyte);
   const remedies: string[] = [];
   if (share * time >= 1000)
     remedies.push(`--time ${formatDuration(1000 * Math.floor((share * time) / 1000))}`);

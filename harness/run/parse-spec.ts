@@ -83,13 +83,13 @@ function refuseConflicts(spec: RunSpec, spell: (name: string) => string): RunSpe
   );
   if (build !== undefined && otherBuild !== undefined) throw exclude(build, otherBuild);
 
-  if ((spec.app !== undefined) !== (spec.workload === "app"))
-    throw spec.app === undefined
-      ? new InputError("the workload app needs a command", `give it with ${spell("app")}`)
-      : new InputError(
-          `${spell("app")} replaces the workload ${spec.workload}`,
-          "leave the workload out, or name it app",
-        );
+  if (spec.workload === "app" && spec.app === undefined)
+    throw new InputError("the workload app needs a command", `give it with ${spell("app")}`);
+  if (spec.workload !== "app" && spec.app !== undefined)
+    throw new InputError(
+      `${spell("app")} replaces the workload ${spec.workload}`,
+      "leave the workload out, or name it app",
+    );
   if (spec.app !== undefined && spec.program !== undefined) throw exclude("app", "program");
   if (spec.app !== undefined && spec.clients !== 1) throw exclude("app", "clients");
   for (const [option, needed] of [
@@ -168,14 +168,22 @@ export function flagsOfRun(spec: RunSpec, only?: readonly RunOptionName[]): read
   return runOptions.flatMap(([name, { default: defaultValue, placeholder }]) => {
     const flag = flagOfOption(name);
     const value = written[name];
-    if (only?.includes(name) === false) return [];
+    if (value === undefined || only?.includes(name) === false) return [];
     // Switches and observers are left out while they have their default.
-    if (value === undefined || (value === defaultValue && placeholder === undefined)) return [];
+    const isSwitch = placeholder === undefined;
+    if (isSwitch && value === defaultValue) return [];
     if (name === "observers" && value === 0 && !spec.vary) return [];
-    if (typeof value === "boolean") return [value ? flag : flag.replace("--", "--no-")];
-    if (isRecord(value))
-      return Object.entries(value).flatMap(([key, each]) => [flag, `${key}=${String(each)}`]);
-    if (Array.isArray(value) && placeholder !== "file") return value.map((each) => `${flag}=${String(each)}`);
-    return [flag, typeof value === "object" ? JSON.stringify(value) : String(value)];
+    // A list that stands for a file is one argument.
+    if (placeholder === "file" && Array.isArray(value)) return [flag, JSON.stringify(value)];
+    return argumentsOf(flag, value);
   });
+}
+
+/** Lists and assignments repeat their flag. */
+function argumentsOf(flag: string, value: unknown): readonly string[] {
+  if (typeof value === "boolean") return [value ? flag : flag.replace("--", "--no-")];
+  if (isRecord(value))
+    return Object.entries(value).flatMap(([key, each]) => [flag, `${key}=${String(each)}`]);
+  if (Array.isArray(value)) return value.map((each) => `${flag}=${String(each)}`);
+  return [flag, String(value)];
 }

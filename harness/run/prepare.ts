@@ -1,19 +1,13 @@
-import type { Cluster, Support } from "../../clusters/cluster.ts";
-import { ServedCluster, prepareProgramImage, serverVariants, systems } from "../../clusters/index.ts";
+import type { Cluster } from "../../clusters/cluster.ts";
+import { prepareProgramImage, serverVariants, systems } from "../../clusters/index.ts";
 import { InputError, Random } from "../../model/index.ts";
 import type { MachineLimit, RunManifest } from "../../results/index.ts";
-import { drawTargetedPace, drawTargetedSchedule } from "../faults/targeted-schedule.ts";
-import { chooseFaults, tryFamilies } from "../faults/choose-faults.ts";
+import { drawTargetedPace } from "../faults/targeted-schedule.ts";
+import { chooseFaults } from "../faults/choose-faults.ts";
 import { drawClientFaults } from "../faults/client-faults.ts";
-import { drawSchedule } from "../faults/draw-schedule.ts";
-import { type StrikeAction, parseStrike } from "../faults/failpoints/strike.ts";
-import { failpointFamily } from "../faults/families/failpoints.ts";
-import { type Family, kindsOf } from "../faults/families/fault-family.ts";
-import { allFamilies } from "../faults/families/index.ts";
-import { type Schedule, kindsOfFaults, scriptedClientsIn } from "../faults/schedule.ts";
+import type { StrikeAction } from "../faults/failpoints/strike.ts";
+import { type Schedule, scriptedClientsIn } from "../faults/schedule.ts";
 import { copiesIn } from "../faults/program-steps.ts";
-import { formatStep } from "../faults/step-text.ts";
-import { type ScheduleStep, needsInterposer } from "../faults/step.ts";
 import { named } from "../terminal/named.ts";
 import { hintOfNames } from "../terminal/names.ts";
 import { type Progress, duration } from "../terminal/progress.ts";
@@ -23,9 +17,10 @@ import { withApplication } from "../workloads/with-application.ts";
 import { withPrograms } from "../workloads/with-programs.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { isServerVariant, makeCluster, withReadyUpgrade } from "./clusters.ts";
-import { drawActions, failpointsOf } from "./failpoints.ts";
+import { failpointsOf } from "./failpoints.ts";
 import { requireMemory } from "./memory.ts";
 import { hasPrograms } from "./parse-spec.ts";
+import { type LeaveOut, type ServerFaults, drawServerFaults, prepareSchedule } from "./server-faults.ts";
 import { type RunSpec, clusterKindOf } from "./spec.ts";
 
 /** A run that can begin. Its cluster exists, but has not started. */
@@ -51,18 +46,6 @@ export interface Overrides {
   readonly workload?: Workload;
 }
 
-/**
- * How long faults last, and how long the ensemble has to recover before the next. Virtual time is cheap and
- * can be full of faults. Real servers take seconds to recover, and a run without operations proves nothing.
- */
-const pace = {
-  embedded: { holdMs: [1_500, 6_000], gapMs: [1_000, 5_000] },
-  docker: { holdMs: [500, 4_000], gapMs: [2_000, 8_000] },
-  connected: { holdMs: [500, 4_000], gapMs: [2_000, 8_000] },
-  /** Some systems take seconds to replace a leader. */
-  system: { holdMs: [5_000, 10_000], gapMs: [3_000, 6_000] },
-} as const;
-
 /** The share of runs with all faults that upgrade their servers. The others test their release to the end. */
 const upgradeShare = 0.25;
 
@@ -82,23 +65,27 @@ export async function prepareRun(
   overrides: Overrides = {},
 ): Promise<PreparedRun> {
   const workload = overrides.workload ?? (await loadWorkload(requested.workload));
-  const given = overrides.schedule ?? requested.schedule;
-  const copies = copiesIn(given?.steps.filter((step) => step.do === "program") ?? []);
+  const fixedSchedule = overrides.schedule ?? requested.schedule;
+  const copies = copiesIn(fixedSchedule?.steps.filter((step) => step.do === "program") ?? []);
   const fitted =
-    given === undefined ? await withDrawnOptions(requested, workload) : withScriptedClients(requested, given);
+    fixedSchedule === undefined
+      ? await withDrawnOptions(requested, workload)
+      : withScriptedClients(requested, fixedSchedule);
   const spec = {
     ...fitted,
-    schedule: requested.schedule && given,
+    // A spec with drawn faults stays without a schedule, even if an override replaces them.
+    schedule: requested.schedule && fixedSchedule,
     clients: Math.max(fitted.clients, copies),
   };
-  const clients = prepareClients(spec, workload, copies > 0);
-  if (copies > 0 || spec.faults === "systematic") requireScenarios(spec, workload);
-  requireMemory(spec, given);
+  const hasProgramSteps = copies > 0;
+  const clients = prepareClients(spec, workload, hasProgramSteps);
+  if (hasProgramSteps || spec.faults === "systematic") requireScenarios(spec, workload);
+  requireMemory(spec, fixedSchedule);
   const choice = chooseFaults(spec.faults);
 
   if (spec.programImage !== undefined) await prepareProgramImage(spec.programImage, progress.note);
-  const breakpoints = given?.steps.flatMap((step) => (step.do === "break" ? [step.breakpoint] : []));
-  const cluster = await makeCluster(spec, progress.note, breakpoints, failpointsOf(spec, given));
+  const breakpoints = fixedSchedule?.steps.flatMap((step) => (step.do === "break" ? [step.breakpoint] : []));
+  const cluster = await makeCluster(spec, progress.note, breakpoints, failpointsOf(spec, fixedSchedule));
   progress.note(`seed ${spec.seed}`);
   const machineLimits: MachineLimit[] = [];
   const leaveOut: LeaveOut = (name, { reason, isMachineLimit }) => {
@@ -106,9 +93,9 @@ export async function prepareRun(
     if (isMachineLimit === true) machineLimits.push({ name, reason });
   };
   try {
-    const serverFaults = await (given === undefined
+    const serverFaults = await (fixedSchedule === undefined
       ? drawServerFaults(cluster, spec, leaveOut)
-      : prepareSchedule(cluster, given));
+      : prepareSchedule(cluster, fixedSchedule));
     const granted = withGrantedSessionTimeout(spec, cluster, progress);
     // A run that is repeated has the clients' faults in its schedule.
     const clientFaults = hasPrograms(spec) && overrides.schedule === undefined ? choice.clientFaults : [];
@@ -130,43 +117,6 @@ async function withDrawnOptions(requested: RunSpec, workload: Workload): Promise
   return drawsUpgrade ? withReadyUpgrade(spec) : spec;
 }
 
-/** The faults of a run that hit its servers. */
-interface ServerFaults extends Pick<PreparedRun, "schedule" | "searchActions"> {
-  /** The families that the run must try. */
-  readonly families: readonly Family[];
-}
-
-async function drawServerFaults(cluster: Cluster, spec: RunSpec, leaveOut: LeaveOut): Promise<ServerFaults> {
-  const { families, isOpen } = chooseFaults(spec.faults);
-  const usable = await prepareFaults(cluster, families, isOpen ? leaveOut : refuse);
-  const isSearch = usable.includes(failpointFamily);
-  const searchActions = await prepareActions(
-    cluster,
-    isSearch ? drawActions(spec.seed, spec.servers) : [],
-    leaveOut,
-  );
-  const bounds = {
-    durationMs: spec.time,
-    servers: cluster.voters.length,
-    observers: cluster.servers.length - cluster.voters.length,
-    wholeRound: !isOpen,
-    ...paceOf(cluster),
-  };
-  const draw = spec.faults === "targeted" ? drawTargetedSchedule : drawSchedule;
-  return { families, searchActions, schedule: draw(spec.seed, isSearch ? [] : usable, bounds) };
-}
-
-/** Throws InputError unless the cluster supports every fault and step of the schedule. */
-async function prepareSchedule(cluster: Cluster, schedule: Schedule): Promise<ServerFaults> {
-  const families = allFamilies.filter(({ name }) => schedule.faults.some(({ family }) => family === name));
-  await prepareFaults(cluster, families, refuse);
-  await prepareSteps(cluster, schedule.steps);
-  const failpoints = schedule.faults.filter(({ family }) => family === failpointFamily.name);
-  const actions = failpoints.map(({ plan }) => parseStrike(plan).action);
-  await prepareActions(cluster, actions, refuse);
-  return { families, schedule, searchActions: [] };
-}
-
 function withClientFaults(
   { families, schedule, searchActions }: ServerFaults,
   { clientFaults, isOpen }: ReturnType<typeof chooseFaults>,
@@ -185,11 +135,8 @@ function withClientFaults(
 }
 
 function requireScenarios(spec: RunSpec, { programs }: Workload): void {
-  if (
-    spec.program === undefined ||
-    programs?.task.turns === undefined ||
-    (spec.system ?? spec.connect) !== undefined
-  )
+  const hasTurns = spec.program !== undefined && programs?.task.turns !== undefined;
+  if (!hasTurns || spec.system !== undefined || spec.connect !== undefined)
     throw new InputError(
       "systematic faults, and steps such as 'c0 joins', are for programs in an election or at a lock",
       "run leader-election or lock with --program, and without --system and --connect",
@@ -208,12 +155,12 @@ export function prepareClients(
   isDirected: boolean = false,
 ): PreparedWorkload {
   const { variant, options } = spec;
-  const own = hasPrograms(spec) ? [] : (workload.variants ?? []);
-  if (variant !== undefined && !own.includes(variant)) {
+  const clientVariants = hasPrograms(spec) ? [] : (workload.variants ?? []);
+  if (variant !== undefined && !clientVariants.includes(variant)) {
     if (!isServerVariant(variant))
       throw new InputError(
         `unknown variant '${variant}'`,
-        hintOfNames(variant, [...own, ...Object.keys(serverVariants)]),
+        hintOfNames(variant, [...clientVariants, ...Object.keys(serverVariants)]),
       );
     if (clusterKindOf(spec) !== "embedded")
       throw new InputError(
@@ -229,7 +176,10 @@ export function prepareClients(
   if (spec.app !== undefined)
     return withApplication({ command: spec.app, image: spec.programImage }, options);
   if (!hasPrograms(spec))
-    return { ...prepareWorkload(workload, options), variant: own.find((name) => name === variant) };
+    return {
+      ...prepareWorkload(workload, options),
+      variant: clientVariants.find((name) => name === variant),
+    };
   const system = spec.system === undefined ? undefined : named("system", spec.system, systems);
   if (system?.workloads.includes(workload.name) === false)
     throw new InputError(
@@ -243,22 +193,6 @@ export function prepareClients(
     isDirected,
     options,
   });
-}
-
-/** The servers for which `pace` was chosen give up on each other after this time. */
-const usualDetectionMs = 2000;
-
-/** Slower servers need longer faults to notice them, and longer to recover. */
-function paceOf({ kind, timing }: Cluster): {
-  readonly [part in "holdMs" | "gapMs"]: readonly [number, number];
-} {
-  const factor = Math.max(1, (timing?.detectionMs ?? 0) / usualDetectionMs);
-  const scaled = ([min, max]: readonly [number, number], by: number): readonly [number, number] => [
-    Math.round(min * by),
-    Math.round(max * by),
-  ];
-  // An election and a synchronization take no longer with a longer tick, so the gaps grow less.
-  return { holdMs: scaled(pace[kind].holdMs, factor), gapMs: scaled(pace[kind].gapMs, Math.sqrt(factor)) };
 }
 
 /** Clients must use the timeout that the servers grant. */
@@ -288,13 +222,6 @@ function withScriptedClients(spec: RunSpec, schedule: Schedule): RunSpec {
   return { ...spec, clients, sessionTimeout, options: { ...spec.options, keys: String(clients) } };
 }
 
-/** What to do about a fault or a check that the cluster does not support. */
-type LeaveOut = (name: string, support: Extract<Support, { supported: false }>) => void;
-
-const refuse: LeaveOut = (name, { reason }) => {
-  throw new InputError(`the fault ${name} cannot be injected: ${reason}`, "leave it out of --faults");
-};
-
 /** A machine that cannot show the messages between servers can still run them. */
 async function canRecordMessages(cluster: Cluster, leaveOut: LeaveOut): Promise<boolean> {
   if (cluster.recordMessages === undefined || cluster.kind === "system") return false;
@@ -302,59 +229,4 @@ async function canRecordMessages(cluster: Cluster, leaveOut: LeaveOut): Promise<
   const support = await cluster.supports("hold");
   if (!support.supported) leaveOut("follows-zab", support);
   return support.supported;
-}
-
-/** Throws InputError if a step cannot be taken here. */
-async function prepareSteps(cluster: Cluster, steps: readonly ScheduleStep[]): Promise<void> {
-  for (const kind of kindsOfFaults({ faults: [], steps })) {
-    const support = await cluster.supports(kind);
-    if (!support.supported)
-      throw new InputError(
-        `the fault ${kind} cannot be injected: ${support.reason}`,
-        "leave its steps out of the schedule",
-      );
-    await cluster.prepare([kind]);
-  }
-  for (const step of steps) {
-    if (needsInterposer(step) && cluster.letPass === undefined)
-      throw new InputError(`the step '${formatStep(step)}' needs real servers`, "use --cluster docker");
-    if ("session" in step && !(cluster instanceof ServedCluster))
-      throw new InputError(
-        `the step '${formatStep(step)}' is for programs on the embedded ensemble`,
-        "use --program, without --cluster docker",
-      );
-  }
-}
-
-/** Prepares the cluster for the families that it supports, and returns them. */
-async function prepareFaults(
-  cluster: Cluster,
-  chosen: readonly Family[],
-  leaveOut: LeaveOut,
-): Promise<readonly Family[]> {
-  const usable: Family[] = [];
-  for (const { family, support } of await tryFamilies(cluster, chosen)) {
-    if (support.supported) usable.push(family);
-    else leaveOut(family.name, support);
-  }
-  await cluster.prepare([...new Set(usable.flatMap(kindsOf))]);
-  return usable;
-}
-
-/**
- * The same for the actions at failpoints. Some of them are families too, but the family `delay` slows links,
- * not threads.
- */
-async function prepareActions(
-  cluster: Cluster,
-  actions: readonly StrikeAction[],
-  leaveOut: LeaveOut,
-): Promise<readonly StrikeAction[]> {
-  const needed = allFamilies.filter(
-    ({ name }) => name !== "delay" && actions.some((action) => action === name),
-  );
-  const usable = await prepareFaults(cluster, needed, leaveOut);
-  return actions.filter((action) =>
-    needed.every((family) => family.name !== action || usable.includes(family)),
-  );
 }

@@ -140,9 +140,10 @@ async function notRecovered(
   error: OperationError,
   timeNs: number,
 ): Promise<readonly Finding[]> {
-  const finding = (blame: Finding["blame"], isDown: boolean, reason: string): Finding => {
+  const finding = (blame: Finding["blame"], kind: "server-down" | "not-serving", reason: string): Finding => {
+    const isDown = kind === "server-down";
     const report: RuleReport = {
-      kind: isDown ? "server-down" : "not-serving",
+      kind,
       details: { case: "no-recovery", isDown, waited: duration(recoveryMs), error: reason, hint: error.hint },
     };
     return { ...report, severity: "violation", blame, timeNs, events: [] };
@@ -151,13 +152,13 @@ async function notRecovered(
   const { exited, stuck } = hasDied ? await awaitSurvivors(cluster) : { exited: [], stuck: [] };
   if (exited.length > 0) {
     return [
-      ...exited.map((server) => finding({ all: [server] }, true, error.message)),
-      ...stuck.map((server) => finding({ all: [server] }, false, `${server} runs, but has no role`)),
+      ...exited.map((server) => finding({ all: [server] }, "server-down", error.message)),
+      ...stuck.map((server) => finding({ all: [server] }, "not-serving", `${server} runs, but has no role`)),
     ];
   }
   const silent = await withoutRole(cluster);
   const blames = silent.length === 0 ? [{ oneOf: [] }] : silent.map((server) => ({ all: [server] }));
-  return blames.map((blame) => finding(blame, hasDied, error.message));
+  return blames.map((blame) => finding(blame, hasDied ? "server-down" : "not-serving", error.message));
 }
 
 /**

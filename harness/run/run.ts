@@ -116,16 +116,18 @@ export async function performRun(
 /** A longer command has a schedule or patterns in it, and nobody would read it. */
 const commandCharactersMax = 400;
 
+/** Null for a workload that a program has passed as an object, because no command can name it. */
 function repeatingCommand(spec: RunSpec, { path, manifest: { origin } }: RunDirectory): string | null {
+  const replay = `zabcheck replay ${quoted(path)}`;
   // What a search for failpoints strikes depends on earlier runs and on timing, so its seed does not repeat
   // it.
-  if (origin?.kind === "trace" || spec.faults === "failpoints") return `zabcheck replay ${quoted(path)}`;
-  if (!workloadNames.includes(spec.workload) && !isModule(spec.workload) && spec.app === undefined)
-    return null;
+  if (origin?.kind === "trace" || spec.faults === "failpoints") return replay;
+  const hasNamedWorkload =
+    workloadNames.includes(spec.workload) || isModule(spec.workload) || spec.app !== undefined;
+  if (!hasNamedWorkload) return null;
+  if (origin?.kind === "replay" || origin?.kind === "shrink") return replay;
   const command = ["zabcheck", ...wordsOfRun(spec).map(redact)].map(quoted).join(" ");
-  const isReplaced =
-    origin?.kind === "replay" || origin?.kind === "shrink" || command.length > commandCharactersMax;
-  return isReplaced ? `zabcheck replay ${quoted(path)}` : command;
+  return command.length > commandCharactersMax ? replay : command;
 }
 
 /** Starts the ensemble. If that fails, nothing is left behind. */
@@ -144,10 +146,8 @@ async function startCluster(
     // For a cluster with a given image, the release is only known now.
     directory.update({ cluster: { ...directory.manifest.cluster, version: cluster.version } });
 
-    const recorder = new HistoryRecorder(
-      directory.file("history"),
-      cluster.kind !== "embedded" || spec.app !== undefined,
-    );
+    const writesAtOnce = cluster.kind !== "embedded" || spec.app !== undefined;
+    const recorder = new HistoryRecorder(directory.file("history"), writesAtOnce);
     const scriptedClients = scriptedClientsIn(request.schedule);
     const context = new RunContext({
       cluster,
@@ -230,6 +230,9 @@ async function setUp(request: PreparedRun, context: RunContext): Promise<void> {
   await session.close();
 }
 
+/** `server.log` or `zookeeper.out.1`, but not the transaction log `log.100000001`. */
+const textLogName = /\.(?:log|out)\b[\d.-]*$/;
+
 /** Logs are evidence, but a run is useful without them. */
 async function collect(cluster: Cluster, directory: RunDirectory): Promise<void> {
   const folder = directory.file("servers");
@@ -241,7 +244,7 @@ async function collect(cluster: Cluster, directory: RunDirectory): Promise<void>
   }
   // Servers log their settings. Their disks must stay as they are.
   for (const path of existsSync(folder) ? filesBelow(folder) : [])
-    if (/\.(?:log|out)\b[\d.-]*$/.test(path)) writeAtomically(path, redact(readFileSync(path, "utf8")));
+    if (textLogName.test(path)) writeAtomically(path, redact(readFileSync(path, "utf8")));
 }
 
 function initialManifest({

@@ -59,6 +59,7 @@ export class Lane {
   readonly #recorder: TrialRecorder;
   readonly #context: RunContext;
   readonly #clients: ProgramClient[] = [];
+  /** Set by `start`, which must be called first. */
   #stage!: Stage;
 
   constructor(run: PreparedRun, parent: string, number: number) {
@@ -67,14 +68,17 @@ export class Lane {
     this.#path = `${root}/programs-${number}`;
     this.folder = join(parent, String(number));
     mkdirSync(this.folder);
-    const recorder = (this.#recorder = new TrialRecorder(join(this.folder, runFiles.history), false));
+    const writesAtOnce = false;
+    const recorder = new TrialRecorder(join(this.folder, runFiles.history), writesAtOnce);
+    this.#recorder = recorder;
     const times = { sessionTimeoutMs: sessionTimeout, requestTimeoutMs: sessionTimeout };
     this.#context = new RunContext({ cluster: run.cluster, recorder, seed, workers, rate, ...times });
   }
 
   /** Throws OperationError if the program does not start. */
   async start(): Promise<void> {
-    const [{ spec, cluster, workload }, context] = [this.#run, this.#context];
+    const { spec, cluster, workload } = this.#run;
+    const context = this.#context;
     const session = new Session(context, {
       process: spec.clients,
       random: context.random("setup"),
@@ -99,17 +103,17 @@ export class Lane {
     this.#recorder.beginTrial();
     this.recent = [...this.recent, steps].slice(-recentMax);
     const places: FaultPlace[] = [];
-    const waiting = new Set(faults);
+    const pendingFaults = new Set(faults);
     for (const [at, step] of steps.entries()) {
       const counts = new Map<string, number>();
       this.#stage.onPacket = (client, packet) => {
         const nth = (counts.get(client + packet) ?? 0) + 1;
         counts.set(client + packet, nth);
-        if (waiting.size === 0) places.push({ at, client, packet, nth });
+        if (pendingFaults.size === 0) places.push({ at, client, packet, nth });
       };
-      await this.#stage.take(step, () => waiting.delete(step));
+      await this.#stage.take(step, () => pendingFaults.delete(step));
     }
-    return { outcome: (await this.#failure()) ?? (waiting.size === 0 ? "passed" : "missed"), places };
+    return { outcome: (await this.#failure()) ?? (pendingFaults.size === 0 ? "passed" : "missed"), places };
   }
 
   /** Gives the copies more time, and returns true if the last trial has then ended well. */

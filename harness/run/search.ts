@@ -7,6 +7,7 @@ import { type ProgramStep, copiesIn, formatProgramStep } from "../faults/program
 import {
   type FaultTrial,
   TrialQueue,
+  noMoreFaults,
   scenariosFor,
   takeTurns,
   withOneMoreFault,
@@ -27,6 +28,10 @@ const growth = { freeBytesMin: 2 ** 30, share: 0.7 };
  * every trial look stuck.
  */
 const lagMs = { full: 40, overloaded: 150 };
+/** This many lanes continue however late timers are. */
+const lanesMin = 2;
+/** The weight of the newest sample in the average lag. */
+const lagSmoothing = 0.1;
 const pollMs = 50;
 /** Up to this much of the time for confirmations is not taken from the search. */
 const pausedMsMax = 20_000;
@@ -38,7 +43,7 @@ const warmUp: FaultTrial = {
   scenario: "all join at once",
   steps: [takeTurns],
   faults: [],
-  from: Infinity,
+  from: noMoreFaults,
   key: "",
 };
 
@@ -49,8 +54,8 @@ const raceRounds = 12;
  * The schedules that may show a lane's failure again, the shortest first. It may need used copies, or luck.
  */
 function repetitionsOf({ steps, from }: FaultTrial, { recent }: Lane): readonly (readonly ProgramStep[])[] {
-  const rounds = Array.from({ length: from === Infinity ? 2 : raceRounds }, () => steps);
-  return [steps, ...[[steps], recent, rounds].map((trials) => [takeTurns, ...trials.flat()])];
+  const rounds = Array.from({ length: from === noMoreFaults ? 2 : raceRounds }, () => steps);
+  return [steps, [takeTurns, ...steps], [takeTurns, ...recent.flat()], [takeTurns, ...rounds.flat()]];
 }
 
 /**
@@ -70,6 +75,9 @@ export async function runOrSearch(run: PreparedRun, environment: RunEnvironment)
  * Runs trials in parallel lanes, which reuse their copies of the program. A failure in a lane is only a
  * suspicion, and is confirmed by an ordinary run with fresh programs and servers. The result is the first
  * such run that fails, or else a run of the first scenario.
+ *
+ * A trial is a scenario with no, one or two faults. Each trial that passes adds those with one more fault to
+ * the queue (../scenarios/trials.ts).
  */
 class Search {
   readonly #run: PreparedRun;
@@ -77,9 +85,11 @@ class Search {
   readonly #folder = mkdtempSync(join(tmpdir(), "zabcheck-search-"));
   readonly #queue = new TrialQueue();
   readonly #lanes: Lane[] = [];
-  /** By the number of faults. */
+  /** How many trials have passed, by their number of faults. */
   readonly #tried = [0, 0, 0];
+  /** Lanes whose failure no fresh run has repeated. */
   readonly #unconfirmed: Lane[] = [];
+  /** Trials in which the targeted packet never came. */
   #missed = 0;
   #activeTrials = 0;
   #activeLanes = 0;
@@ -88,6 +98,7 @@ class Search {
   #startMs = Infinity;
   /** While a suspicion is examined, no trial begins. */
   #isConfirming = false;
+  /** The time for confirmations that does not count as the search's. */
   #pausedMs = 0;
   /** A moving average of how late timers are. */
   #lagMs = 0;
@@ -140,13 +151,7 @@ class Search {
    */
   async #runLanes(): Promise<void> {
     while (!this.#isOver || this.#activeLanes > 0) {
-      const hasRoom =
-        this.#activeLanes < lanesMax &&
-        this.#lagMs < lagMs.full &&
-        this.#elapsed < growth.share &&
-        freemem() > growth.freeBytesMin;
-      if (!this.#isOver && !this.#isStarting && !this.#isConfirming && (hasRoom || this.#activeLanes === 0))
-        this.#addLane();
+      if (this.#shouldAddLane()) this.#addLane();
       if (this.#isAborted) for (const lane of this.#lanes) lane.stop();
       this.#environment.progress.update(
         Math.min(1, this.#elapsed),
@@ -154,9 +159,23 @@ class Search {
       );
       const dueMs = performance.now() + pollMs;
       await this.#run.cluster.clock.sleep(pollMs);
-      this.#lagMs += (performance.now() - dueMs - this.#lagMs) / 10;
+      this.#lagMs += lagSmoothing * (performance.now() - dueMs - this.#lagMs);
       if (this.#isConfirming && !this.#isOver && this.#pausedMs < pausedMsMax) this.#pausedMs += pollMs;
     }
+  }
+
+  #shouldAddLane(): boolean {
+    if (this.#isOver || this.#isStarting || this.#isConfirming) return false;
+    const hasRoom =
+      this.#activeLanes < lanesMax &&
+      this.#lagMs < lagMs.full &&
+      this.#elapsed < growth.share &&
+      freemem() > growth.freeBytesMin;
+    return hasRoom || this.#activeLanes === 0;
+  }
+
+  get #hasTooManyLanes(): boolean {
+    return this.#lagMs >= lagMs.overloaded && this.#activeLanes > lanesMin;
   }
 
   #addLane(): void {
@@ -179,13 +198,14 @@ class Search {
     this.#startMs = Math.min(this.#startMs, performance.now());
     this.#isStarting = false;
     let isUsable = await this.#passes(lane, warmUp, await lane.play(warmUp));
-    while (isUsable && !this.#isOver && (this.#lagMs < lagMs.overloaded || this.#activeLanes <= 2)) {
+    while (isUsable && !this.#isOver && !this.#hasTooManyLanes) {
       const trial = this.#isConfirming ? undefined : this.#queue.take();
       if (trial === undefined) await this.#run.cluster.clock.sleep(pollMs);
       else isUsable = await this.#runTrial(lane, trial);
     }
   }
 
+  /** Returns false if the lane cannot be used any more. */
   async #runTrial(lane: Lane, trial: FaultTrial): Promise<boolean> {
     this.#activeTrials++;
     let played = await lane.play(trial);
@@ -200,13 +220,17 @@ class Search {
     return passes;
   }
 
-  /** Examines a suspicion, if there is one. Copies that were only slow have finished in the meantime. */
+  /**
+   * Returns true if the trial has ended well. A failed one is repeated in fresh runs until one of them fails.
+   * Stuck copies get more time in between, because they may only be slow.
+   */
   async #passes(lane: Lane, trial: FaultTrial, { outcome }: Played): Promise<boolean> {
     if (outcome === "passed" || outcome === "missed") return !this.#isAborted;
     const { cluster, spec } = this.#run;
     const recovers = async (): Promise<boolean> =>
       outcome === "stuck" && (await lane.recovers(spec.sessionTimeout));
     for (const steps of repetitionsOf(trial, lane)) {
+      // Only one lane confirms at a time.
       do {
         if (await recovers()) return !this.#isAborted;
         await cluster.clock.sleep(pollMs);
@@ -225,7 +249,8 @@ class Search {
     this.#environment.progress.note(
       `repeating a suspicious trial with fresh processes of the program: ${what}`,
     );
-    const tried = this.#tried.map((count, faults) => count + Number(faults === trial.faults.length));
+    // If this run becomes the result, its own trial counts as tried.
+    const tried = this.#tried.with(trial.faults.length, this.#tried[trial.faults.length]! + 1);
     const result = await this.#runAfresh(trial, steps, tried);
     if (result.manifest.outcome === "violated") this.#found = result;
     else RunDirectory.open(result.directory).discard();

@@ -108,8 +108,10 @@ export class RunOptionTable {
     // Each copy of a program needs memory.
     default: {
       described: "10; 3 programs",
-      derive: (spec) =>
-        spec["app"] !== undefined ? 1 : (spec.program ?? spec.system) === undefined ? 10 : 3,
+      derive({ app, program, system }) {
+        if (app !== undefined) return 1;
+        return program === undefined && system === undefined ? 10 : 3;
+      },
     },
   };
   readonly rate: RunOption<number> = {
@@ -213,7 +215,7 @@ export class RunOptionTable {
     },
   };
   readonly firstId: RunOption<number | undefined> = {
-    // With TTL znodes, ZooKeeper allows ids up to 254.
+    // With TTL znodes, ZooKeeper allows ids up to 254. That leaves room for 9 voters and 9 observers.
     ...whole(1, 236),
     group: "Servers",
     help: "the myid of s1; the other servers get the following ids",

@@ -21,7 +21,8 @@ export async function specOfRun(
   directory: string,
   given: RunOptions = {},
 ): Promise<RunSpec> {
-  // The question is redacted like all output. What it would hide must not run.
+  // The question for consent is redacted like all output. So the options are redacted first: the user must
+  // not agree to a part that the question has hidden.
   const { workload, yes: _, ...stored } = redactData(manifest.spec);
   if (stored["faults"] === undefined)
     throw new InputError(

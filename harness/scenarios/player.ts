@@ -21,7 +21,9 @@ export class Player {
   readonly #turns: Turns;
   readonly #context: RunContext;
   #wantsRole = false;
+  /** True while an operation that `advance` has begun is in progress. */
   #isBusy = false;
+  /** True from a request that sets a watch until the next watch event. */
   #isWatching = false;
   #lastActivityNs = 0;
   #refusals = 0;
@@ -62,17 +64,16 @@ export class Player {
 
   /**
    * Guesses whether the copy has finished reacting. A wrong guess changes the order of events in a trial, but
-   * not how they are checked.
+   * not how they are checked. It also updates what it knows from the state of the network.
    */
-  get isIdle(): boolean {
+  pollIdle(): boolean {
     const { network } = this.client;
     if (network.hasActiveFault) return true;
     if (!network.isConnected) this.#isWatching = false;
     if (network.isWaiting && !this.isOut) this.#lastActivityNs = this.#context.now();
     const hasSign = this.isOut || this.hasTurn || (this.#wantsRole && this.#isWatching);
-    return (
-      this.#context.now() - this.#lastActivityNs >= 1e6 * silenceMs[hasSign ? "withSign" : "withoutSign"]
-    );
+    const neededMs = hasSign ? silenceMs.withSign : silenceMs.withoutSign;
+    return this.#context.now() - this.#lastActivityNs >= 1e6 * neededMs;
   }
 
   /** Begins the next operation, if one is due. Throws if the program has broken its contract. */
@@ -87,6 +88,7 @@ export class Player {
       .finally(() => (this.#isBusy = false));
   }
 
+  /** The operation that brings the copy closer to its goal; undefined if there is nothing to do now. */
   #nextOperation(): (() => Promise<unknown>) | undefined {
     const { client } = this;
     if (client.operation !== undefined) return () => client.finish();

@@ -52,12 +52,10 @@ async function withSession(
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
     const server = cluster.servers[attempt % cluster.servers.length]!;
     const result = await cluster.connect({ server, resume, sessionTimeoutMs: resume.timeoutMs });
-    if (
-      result.connected
-        ? await use(result.client).finally(() => result.client.disconnect())
-        : result.failure === "expired"
-    )
-      return;
+    if (result.connected) {
+      const isDone = await use(result.client).finally(() => result.client.disconnect());
+      if (isDone) return;
+    } else if (result.failure === "expired") return;
     await context.sleep(pauseMs);
   }
   throw new OperationError(

@@ -10,11 +10,19 @@ import { expireSession, keepSession } from "./sessions.ts";
 const pollMs = 5;
 /** How long a copy may take to start again. */
 const startMs = 60_000;
-/**
- * Times in session timeouts. `overlap` exceeds the time that the checker gives a holder to notice the end of
- * its session.
- */
-const timeouts = { rest: 0.5, reconnect: 3, turn: 3, overlap: 2.5, passing: 2, outage: 2 };
+/** How long the stage waits, in session timeouts. */
+const timeouts = {
+  /** For the copies to become idle. */
+  rest: 0.5,
+  reconnect: 3,
+  /** For the next copy to get the role. */
+  turn: 3,
+  /** For two claims to end. The checker gives a holder less time to notice the end of its session. */
+  overlap: 2.5,
+  /** In the step `time passes`, and for a stall to end. */
+  passing: 2,
+  outage: 2,
+};
 
 /** A fault that waits for the nth matching packet. */
 interface ArmedFault {
@@ -147,20 +155,18 @@ export class Stage {
 
   /** Waits until the copies have reacted to the last step, reconnected and restarted. */
   async #awaitQuiescence(): Promise<void> {
-    const all = (test: (client: ProgramClient) => boolean) => (): boolean =>
+    const allWithoutFault = (test: (client: ProgramClient) => boolean): boolean =>
       this.#players.every(({ client }) => client.network.hasActiveFault || test(client));
-    const isQuiet = (): boolean => this.#players.filter(({ isIdle }) => !isIdle).length === 0;
+    const areConnected = (): boolean => allWithoutFault(({ network }) => network.isConnected);
+    const areReady = (): boolean => allWithoutFault(({ isReady }) => isReady);
+    // Each player must be polled, so this does not stop at the first busy one.
+    const isQuiet = (): boolean => this.#players.map((player) => player.pollIdle()).every(Boolean);
+
     await this.#context.sleep(pollMs);
     await this.#runUntil(isQuiet, this.#timeoutMs("rest"));
     await Promise.all(this.#expiries.splice(0));
-    await this.#runUntil(
-      () => isQuiet() || all(({ network }) => network.isConnected)(),
-      this.#timeoutMs("reconnect"),
-    );
-    await this.#runUntil(
-      all(({ isReady }) => isReady),
-      startMs,
-    );
+    await this.#runUntil(() => isQuiet() || areConnected(), this.#timeoutMs("reconnect"));
+    await this.#runUntil(areReady, startMs);
     await this.#runUntil(isQuiet, this.#timeoutMs("rest"));
     // The next step could end an overlap that the program itself would never end.
     this.#hasPersistentOverlap ||= !(await this.#runUntil(() => !this.#overlaps, this.#timeoutMs("overlap")));

@@ -20,6 +20,9 @@ export interface FaultTrial {
   readonly key: string;
 }
 
+/** The `from` of a scenario that is too slow for further faults. */
+export const noMoreFaults: number = Infinity;
+
 /** A packet that was seen during the step `at`. */
 export interface FaultPlace extends Omit<PacketFault, "act"> {
   readonly at: number;
@@ -51,7 +54,7 @@ export function scenariosFor({ take }: Turns, copies: number): readonly FaultTri
     ["all servers are down, with two waiters", `${three}, outage, time passes`],
   ];
   return table
-    .map(([scenario, texts, from = Infinity]) => {
+    .map(([scenario, texts, from = noMoreFaults]) => {
       const steps = [...texts.split(", ").map((text) => parseProgramStep(text)!), takeTurns];
       return { scenario, steps, faults: [], from, key: "" };
     })
@@ -76,17 +79,23 @@ export function withOneMoreFault(trial: FaultTrial, places: readonly FaultPlace[
       ];
     });
 
-  const whileIdle = [...trial.steps.keys()]
+  const betweenSteps = [...trial.steps.keys()]
     .filter((at) => at > trial.from)
-    .flatMap((at) =>
-      Array.from({ length: copiesIn(trial.steps.slice(0, at)) }, (_, client) => [
-        insertFault(trial, at, { do: "program", act: "expire", client }),
-        ...(trial.steps[at] === takeTurns ? [0] : [0, 1]).map((span) =>
-          insertFault(trial, at, { do: "program", act: "disconnect", client }, span),
-        ),
-      ]).flat(),
-    );
-  return [...atPackets, ...whileIdle];
+    .flatMap((at) => withFaultBefore(trial, at));
+  return [...atPackets, ...betweenSteps];
+}
+
+/** Each copy that has appeared so far loses its session, or its connection for no step or for one. */
+function withFaultBefore(trial: FaultTrial, at: number): readonly FaultTrial[] {
+  const spans = trial.steps[at] === takeTurns ? [0] : [0, 1];
+  const copies = copiesIn(trial.steps.slice(0, at));
+  const trials: FaultTrial[] = [];
+  for (let client = 0; client < copies; client++) {
+    trials.push(insertFault(trial, at, { do: "program", act: "expire", client }));
+    for (const span of spans)
+      trials.push(insertFault(trial, at, { do: "program", act: "disconnect", client }, span));
+  }
+  return trials;
 }
 
 /** Inserts a fault before the step `at`. With `span`, the fault is undone after that many steps. */
@@ -100,10 +109,20 @@ function insertFault(trial: FaultTrial, at: number, fault: ProgramStep, span?: n
     });
   steps.splice(at, 0, fault);
 
-  const where =
-    "packet" in fault ? [fault.packet, trial.steps[at]!.act, losesWrite(fault) && fault.nth] : [span, at > 1];
-  const key = [trial.key, fault.act, ...where, "client" in fault && fault.client > 0].join();
+  const key = `${trial.key},${similarityKey(trial, at, fault, span)}`;
   return { ...trial, steps, faults: [...trial.faults, fault], from: "packet" in fault ? at + 1 : at, key };
+}
+
+/** The features in which two faults must differ to count as dissimilar. */
+function similarityKey(trial: FaultTrial, at: number, fault: ProgramStep, span: number | undefined): string {
+  const hitsLaterCopy = "client" in fault && fault.client > 0;
+  if (!("packet" in fault)) {
+    const isAfterSecondStep = at > 1;
+    return [fault.act, span, isAfterSecondStep, hitsLaterCopy].join();
+  }
+  // Only lost writes are told apart by their number.
+  const nth = losesWrite(fault) && fault.nth;
+  return [fault.act, fault.packet, trial.steps[at]!.act, nth, hitsLaterCopy].join();
 }
 
 /** The client cannot know whether its write has happened, which is the hardest case to handle. */
@@ -130,6 +149,7 @@ export class TrialQueue {
   readonly totals: number[] = [0, 0, 0];
   #turn = 0;
   readonly #countsByKey = new Map<string, number>();
+  /** By the number of faults. */
   readonly #waiting: { readonly trial: FaultTrial; readonly rank: number }[][] = [[], [], []];
 
   add(trials: readonly FaultTrial[]): void {
@@ -151,8 +171,8 @@ export class TrialQueue {
   take(): FaultTrial | undefined {
     const [scenarios = [], singles = []] = this.#waiting;
     // The slow scenarios must not use up a short search.
-    const prefersSingleFault =
-      scenarios[0]?.trial.from === Infinity && singles.length > 0 && ++this.#turn % slowScenarioPeriod !== 0;
+    const isNextSlow = scenarios[0]?.trial.from === noMoreFaults;
+    const prefersSingleFault = isNextSlow && singles.length > 0 && ++this.#turn % slowScenarioPeriod !== 0;
     const waiting = prefersSingleFault ? singles : this.#waiting.find(({ length }) => length > 0);
     return waiting?.sort((one, other) => one.rank - other.rank).shift()?.trial;
   }

@@ -25,6 +25,7 @@ export async function ddmin<T>(
       granularity = 2;
       continue;
     }
+    // With two parts, each is the complement of the other.
     const complements =
       granularity === 2 ? [] : parts.map((part) => failing.filter((item) => !part.includes(item)));
     const complement = await firstFailing(complements, fails, isOver);
@@ -98,9 +99,10 @@ export async function shrinkByDeltaDebugging(
     return true;
   };
   /** Shortens a duration by binary search. `changed` returns the smallest candidate with another duration. */
-  const shorten = async (ms: number, min: number, changed: (ms: number) => Candidate): Promise<void> => {
+  const shorten = async (ms: number, minMs: number, changed: (ms: number) => Candidate): Promise<void> => {
     const steps = Math.ceil(ms / stepMs);
-    await smallestFailing(Math.min(min, steps), steps, (count) => attempt(changed(count * stepMs)), isOver);
+    const stepsMin = Math.min(minMs / stepMs, steps);
+    await smallestFailing(stepsMin, steps, (count) => attempt(changed(count * stepMs)), isOver);
   };
   await ddmin(failing.faults, (faults) => attempt({ ...smallest, faults }), isOver);
   await ddmin(failing.steps, (steps) => attempt({ ...smallest, steps }), isOver);
@@ -110,10 +112,10 @@ export async function shrinkByDeltaDebugging(
     const earliestMs = position === 0 ? 0 : smallest.faults[position - 1]!.startMs;
     await shorten(startMs - earliestMs, 0, (gapMs) => sooner(smallest, position, earliestMs + gapMs));
   }
-  await shorten(smallest.durationMs, 1, (durationMs) => ({ ...smallest, durationMs }));
+  await shorten(smallest.durationMs, stepMs, (durationMs) => ({ ...smallest, durationMs }));
   for (const position of smallest.faults.keys()) {
     const fault = smallest.faults[position]!;
-    await shorten(fault.holdMs, 1, (holdMs) => ({
+    await shorten(fault.holdMs, stepMs, (holdMs) => ({
       ...smallest,
       faults: smallest.faults.with(position, { ...fault, holdMs }),
     }));

@@ -11,6 +11,7 @@ import { noProgress } from "../terminal/progress.ts";
 import { effective, sizeOf, type Candidate } from "./candidate.ts";
 
 export interface TrialOptions {
+  /** The options of the original run. */
   readonly of: RunSpec;
   /** The directory of the original run. */
   readonly original: string;

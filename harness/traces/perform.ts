@@ -53,6 +53,7 @@ export async function performScript(script: TraceScript, stage: TraceStage): Pro
   }
 }
 
+/** Gives each move of a script to the player of its client, and holds what the players share. */
 class ScriptRunner implements PlayerContext {
   readonly stage: TraceStage;
   readonly role: PlayerContext["role"];
@@ -63,6 +64,7 @@ class ScriptRunner implements PlayerContext {
   readonly #setupSession: SteppedSession;
   /** How many process numbers each worker has used. */
   readonly #processes: number[];
+  /** The fencing tokens that the guarded resource has accepted, in order. */
   readonly #tokens: number[] = [];
 
   constructor(script: TraceScript, stage: TraceStage) {
@@ -83,8 +85,12 @@ class ScriptRunner implements PlayerContext {
 
   newSession(worker: number): SteppedSession {
     const { servers } = this.stage;
-    const nextProcess = (): number => worker + (this.#processes.length + 1) * this.#processes[worker]!++;
-    const session = new SteppedSession(this.stage, servers.at((worker - 1) % servers.length)!, nextProcess);
+    // As in `RunContext.successor`, the remainder of a process number is its worker.
+    const stride = workersOf(this.#script) + 1;
+    const nextProcess = (): number => worker + stride * this.#processes[worker]!++;
+    // c1 uses s1, and so on. c0 gets the last server.
+    const server = servers.at((worker - 1) % servers.length)!;
+    const session = new SteppedSession(this.stage, server, nextProcess);
     this.#sessions.push(session);
     return session;
   }

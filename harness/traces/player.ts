@@ -107,6 +107,7 @@ export class TracePlayer {
     if (reply.error === null && expected.error === null) {
       const real = resultOf(reply.result);
       if (this.#request?.op === "multi") return real;
+      // An empty path and the version -1 mean that the model's response has no such field.
       const agrees =
         (expected.path === "" || real.path === this.#context.realPath(expected.path)) &&
         (expected.version === -1 || real.version === expected.version) &&
@@ -121,6 +122,13 @@ export class TracePlayer {
   #decide(event: RecipeEvent): void {
     const before = this.#state;
     ({ state: this.#state, request: this.#request } = this.#decisions.decide(before, event));
+    this.#recordRoleChange(before);
+  }
+
+  /**
+   * Records a changed claim, and the wait for the role as an operation, which succeeds if a claim ends it.
+   */
+  #recordRoleChange(before: Value): void {
     const { role, stage } = this.#context;
     if (role === undefined) return;
     const waited = role.waiting(before);

@@ -31,8 +31,8 @@ export function compareWithModel(model: readonly Event[], real: readonly Event[]
 }
 
 /**
- * Times, servers, positions in a log that has other transactions too, and the length of data that may contain
- * ids.
+ * The fields that may differ from the model's: times, servers, positions in a log that has other transactions
+ * too, and the length of data that may contain ids.
  */
 const ignored: ReadonlySet<string> = new Set([
   "ctime",
@@ -54,6 +54,7 @@ function normalForm(events: readonly Event[]): readonly string[] {
     return numbers.get(id)!;
   };
   const lines = events.map(({ process, type, f, value, session, error }) => {
+    // A replacer for JSON.stringify, which passes the whole value with the key "".
     const normal = (key: string, field: Json): unknown => {
       if (ignored.has(key)) return undefined;
       if (Array.isArray(field)) return key === "children" ? (field as string[]).toSorted() : field;

@@ -35,6 +35,10 @@ const firedBy: { readonly [type: string]: readonly Watch["kind"][] } = {
 /**
  * A session that does nothing by itself. Unlike `Session`, it lets its caller decide when a reply or a watch
  * event is delivered or lost, and when it connects again. It records the same events.
+ *
+ * A request has three stages: `send` records its invocation, `serve` gets the server's reply, and `takeReply`
+ * records its completion. A watch event is in transit until the next `serve` or `catchUp` records it, and has
+ * then arrived until `takeEvent`. `disconnect` can come between any two stages.
  */
 export class SteppedSession {
   readonly #stage: TraceStage;
@@ -43,6 +47,7 @@ export class SteppedSession {
   #process: number;
   #connection: ClusterClient | undefined;
   #credentials: SessionCredentials | undefined;
+  /** The open request. It has a reply once it was served. */
   #pending: { readonly request: ZnodeRequest; readonly synced: boolean; reply?: RequestOutcome } | undefined;
   #isEnded = false;
   #watches: Watch[] = [];
@@ -71,7 +76,9 @@ export class SteppedSession {
   async connect(): Promise<void> {
     if (this.#connection !== undefined) return;
     const resume = this.#credentials;
-    const inTransit: WatchEvent[] = (this.#inTransit = []);
+    // Each connection has its own list, so that late events of an earlier one are lost.
+    const inTransit: WatchEvent[] = [];
+    this.#inTransit = inTransit;
     const onEvent = (event: WatchEvent): void => void inTransit.push(event);
     const result = await this.#stage.connect({
       server: this.#server,
@@ -88,6 +95,8 @@ export class SteppedSession {
       lastZxidSeen: resume?.lastZxidSeen ?? 0,
     };
     this.#stage.record(sessionEventDraft({ f: "connect", ...this.#origin, ...handshake }));
+
+    // Each watch has its own zxid, so it needs its own request. No event can use it up before that.
     const none = { data: [], exists: [], children: [], persistent: [], persistentRecursive: [] };
     for (const watch of this.#watches.splice(0)) {
       this.#watches.push(watch);
@@ -150,6 +159,7 @@ export class SteppedSession {
 
   /** Loses the connection, with the open request or its reply, and with the events that were not taken. */
   disconnect(reason: string): void {
+    // The client has not seen these events, so it still has their watches.
     this.#watches.unshift(...this.#arrived.splice(0).flatMap(({ watches }) => watches));
     this.#closeConnection(reason);
   }

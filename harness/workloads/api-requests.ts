@@ -82,10 +82,12 @@ export class ApiRequests {
   readonly #traits: ServerTraits;
   readonly #name: string;
   readonly #largeBytes: number;
+  /** The last version that this client has seen, by path. */
   readonly #versions = new Map<string, number>();
+  /** The paths of its znodes below `places.queue` and `places.leases`, the oldest first. */
   readonly #items: string[] = [];
   readonly #leases: string[] = [];
-  #made = 0;
+  #uniqueCount = 0;
 
   constructor(random: Random, traits: ServerTraits, name: string, largeBytes: number) {
     this.#random = random;
@@ -113,7 +115,7 @@ export class ApiRequests {
           op: "multi",
           operations: Array.from({ length: random.between(1, 4) }, () => this.#drawSubRequest()),
         };
-      case "sureMulti": {
+      case "succeedingMulti": {
         // Most random multis with several parts fail, and so change nothing.
         const change = { op: "setData", path: places.tree, data: this.#unique(), version: -1 } as const;
         return {
@@ -161,7 +163,7 @@ export class ApiRequests {
     return this.#random.weighted({
       write: 300,
       multi: 60,
-      sureMulti: 20,
+      succeedingMulti: 20,
       read: 300,
       sync: 80,
       getACL: 20,
@@ -295,6 +297,6 @@ export class ApiRequests {
   }
 
   #unique(): string {
-    return `${this.#name}.${this.#made++}`;
+    return `${this.#name}.${this.#uniqueCount++}`;
   }
 }

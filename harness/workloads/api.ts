@@ -169,17 +169,16 @@ async function awaitCollection(worker: Worker, session: Session): Promise<void> 
     waitsFor: "the servers to delete empty containers, expired TTL znodes and the znodes of ended sessions",
   });
   const expiring = [`${places.queue}/${ephemeralPrefix}`, ...(await createExpiringZnodes(worker, session))];
+  const isExpiring = (path: string): boolean => expiring.some((prefix) => path.startsWith(prefix));
   while (!context.stopping) {
     const parents = [places.queue, places.leases];
     const lists = await session.pipeline(parents.map((path) => ({ op: "getChildren", path })));
-    const isLeft = lists.some(
-      (list, i) =>
-        list.type !== "ok" ||
-        list.response.result.children?.some((name) =>
-          expiring.some((path) => `${parents[i]}/${name}`.startsWith(path)),
-        ),
-    );
-    if (!isLeft) {
+    const isCollected = lists.every((list, i) => {
+      if (list.type !== "ok") return false;
+      const { children = [] } = list.response.result;
+      return !children.some((name) => isExpiring(`${parents[i]}/${name}`));
+    });
+    if (isCollected) {
       operations.ok(session.id, "deleted");
       break;
     }

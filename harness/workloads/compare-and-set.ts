@@ -79,7 +79,8 @@ export const compareAndSet: Workload<CompareAndSetOptions> = {
     const session = worker.session();
     const operations = new ClientOperations(worker);
     const known = new Map<string, Known>();
-    for (let written = 0; await worker.pace();) {
+    let written = 0;
+    while (await worker.pace()) {
       const path = pathOf(worker.random.below(keys));
       const kind = worker.random.weighted(weights);
       const old = known.get(path);
@@ -109,7 +110,7 @@ export const compareAndSet: Workload<CompareAndSetOptions> = {
     writesLinearizable((path) => path.startsWith(casPrefix)),
     { ...exchangesLinearizable, isCrossCheck: true },
   ],
-  programs: { task: task, functions: ["read", "cas"], check: { name: "linearizable", run: checkRegister } },
+  programs: { task, functions: ["read", "cas"], check: { name: "linearizable", run: checkRegister } },
   hasManyKeys: true,
 };
 

@@ -34,6 +34,10 @@ const configurationSeen: Check = {
 };
 
 const pollMs = 50;
+/** The pause between two looks of a reader in the final phase. */
+const catchUpPauseMs = 100;
+/** The version and the number of a configuration that was never written. */
+const unwritten = -1;
 
 /**
  * The value that was written, in the form that `checkConfiguration` expects. Programs need not show the
@@ -42,7 +46,7 @@ const pollMs = 50;
 const written: ResponseShape = {
   expected: 'the number that was written last, such as {"value": 7}, or null if there is none',
   accepts: (value) => value === null || typeof value === "number",
-  read: (value) => ({ version: Number(value ?? -1), number: Number(value ?? -1) }),
+  read: (value) => ({ version: Number(value ?? unwritten), number: Number(value ?? unwritten) }),
 };
 
 /** The first client writes increasing numbers, and all others follow. */
@@ -53,16 +57,17 @@ const task: ProgramTask = {
     else await client.perform("read", null, written);
   },
   async settle(client, { number, context }) {
-    const last = context.shared("configuration", () => ({ number: -1 }));
+    // The writer makes one last write, and the readers must catch up with it.
+    const last = context.shared<{ number?: number }>("configuration", () => ({}));
     await client.finish();
     if (number === 0) {
-      while (last.number === -1 && !context.stopping) {
+      while (last.number === undefined && !context.stopping) {
         const next = client.count();
         if ((await client.perform("write", next)) !== undefined) last.number = next;
       }
       return;
     }
-    while (last.number === -1 && !context.stopping) await context.sleep(pollMs);
+    while (last.number === undefined && !context.stopping) await context.sleep(pollMs);
     await client.catchUp("read", written, (value) => (value as { number: number }).number === last.number);
   },
 };
@@ -86,7 +91,7 @@ export const configuration: Workload<ConfigurationOptions> = {
 
   work(worker, options) {
     const writing = worker.context.shared("configuration", () => ({ isOver: false }));
-    return worker.number === 0 ? write(worker, options, writing) : read(worker, writing);
+    return worker.number === 0 ? runWriter(worker, options, writing) : runReader(worker, writing);
   },
 
   async read(session) {
@@ -96,17 +101,18 @@ export const configuration: Workload<ConfigurationOptions> = {
   functions: ["write", "read", "catch-up"],
   checks: [configurationSeen, progress],
   programs: {
-    task: task,
+    task,
     functions: ["write", "read", "catch-up"],
     check: { name: "configuration", run: checkConfiguration },
   },
 };
 
+/** Tells the readers when the writer has made its last update. */
 interface Writing {
   isOver: boolean;
 }
 
-async function write(worker: Worker, options: ConfigurationOptions, writing: Writing): Promise<Settle> {
+async function runWriter(worker: Worker, options: ConfigurationOptions, writing: Writing): Promise<Settle> {
   const { random, context } = worker;
   const operations = new ClientOperations(worker);
   const client = new RecipeClient(worker, {
@@ -129,6 +135,7 @@ async function write(worker: Worker, options: ConfigurationOptions, writing: Wri
     await context.sleep(random.between(0, options.restMs));
   }
   return async () => {
+    // The first call may only finish an update that has begun.
     await update();
     await update();
     writing.isOver = true;
@@ -141,7 +148,7 @@ function applyVariant(recipe: ReaderDecisions, name: string | undefined): Reader
   return name === "watch-lost-with-session" ? configurationMistakes.forgetsWatch(recipe) : recipe;
 }
 
-async function read(worker: Worker, writing: Writing): Promise<Settle> {
+async function runReader(worker: Worker, writing: Writing): Promise<Settle> {
   const { context } = worker;
   const operations = new ClientOperations(worker);
   let isCatchingUp = false;
@@ -155,14 +162,14 @@ async function read(worker: Worker, writing: Writing): Promise<Settle> {
     },
   });
   client.command("read", "");
-  while (!context.stopping) await client.run(() => false);
+  while (!context.stopping) await client.runFor(Infinity);
   return async () => {
-    while (!writing.isOver && !context.stopping) await client.run(() => false, 100);
+    while (!writing.isOver && !context.stopping) await client.runFor(catchUpPauseMs);
     await client.run(({ phase }) => phase === "settled");
     if (operations.open !== undefined) operations.info("time is up");
     isCatchingUp = true;
     operations.invoke("catch-up");
-    while (!context.stopping && !(await hasLatestVersion(client))) await client.run(() => false, 100);
+    while (!context.stopping && !(await hasLatestVersion(client))) await client.runFor(catchUpPauseMs);
     const { state } = client;
     if (!context.stopping && state.phase === "settled") operations.ok(client.session.id, valueOf(state));
     await client.close();
@@ -173,7 +180,7 @@ function valueOf({ version, data }: Extract<ReaderState, { phase: "settled" }>):
   readonly version: number;
   readonly number: number;
 } {
-  return { version, number: version === -1 ? -1 : Number.parseInt(data, 10) };
+  return { version, number: version === unwritten ? unwritten : Number.parseInt(data, 10) };
 }
 
 /** True if a synced read shows what the reader has. */
@@ -182,6 +189,6 @@ async function hasLatestVersion(client: RecipeClient<ReaderState, "read">): Prom
   const read = await client.session.perform({ op: "exists", path: configurationPath }, { synced: true });
   const { state } = client;
   if (state.phase !== "settled") return false;
-  if (read.type === "fail") return read.error === "NoNode" && state.version === -1;
+  if (read.type === "fail") return read.error === "NoNode" && state.version === unwritten;
   return read.type === "ok" && read.response.result.stat?.version === state.version;
 }

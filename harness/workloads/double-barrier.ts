@@ -11,10 +11,8 @@ import {
 import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { RecipeClient } from "../clients/recipe-client.ts";
-import { RunContext } from "../clients/run-context.ts";
 import type { Worker } from "../clients/worker.ts";
-import { ProgramClient } from "../programs/client.ts";
-import { type ProgramTask, turnRestMs } from "../programs/task.ts";
+import { barrierTask } from "../programs/barrier-task.ts";
 import { progress } from "./checks.ts";
 import { count, milliseconds, probability } from "./options.ts";
 import { type Workload, root, type Check } from "./workload.ts";
@@ -40,73 +38,6 @@ const mistakes: { readonly [name: string]: (recipe: ParticipantDecisions) => Par
 
 const barriers: Check = { name: "double-barrier", run: (history) => checkBarriers(history) };
 
-const pollMs = 50;
-
-interface Rounds {
-  /** The round that each client is in. */
-  readonly current: Map<ProgramClient, number>;
-  /** The rounds that a client left early. Nobody can count on getting through them. */
-  readonly brokenRounds: Set<number>;
-  /** The last round that all clients go through once the run ends. */
-  last: number | undefined;
-}
-
-function roundsOf(context: RunContext): Rounds {
-  return context.shared("rounds", () => ({ current: new Map(), brokenRounds: new Set(), last: undefined }));
-}
-
-/** How long clients may wait at a broken barrier before they are terminated, in session timeouts. */
-const patienceTimeouts = 2;
-
-/** Goes through the barrier of its current round, and moves to the next round. */
-async function passBarrier(client: ProgramClient, context: RunContext, workMs: number): Promise<void> {
-  const { current, brokenRounds } = roundsOf(context);
-  const round = current.get(client) ?? 0;
-  current.set(client, round);
-  const barrier = { barrier: `${round}`, size: context.options.workers };
-  const waiting = { isOver: false };
-  const supervised = restartIfBroken(client, context, round, waiting);
-
-  let isThrough = false;
-  if (client.operation === undefined) isThrough = (await client.perform("enter", barrier)) !== undefined;
-  else if (client.operation === "enter") isThrough = (await client.finish()) !== undefined;
-  if (isThrough) {
-    await client.pause(workMs);
-    isThrough = (await client.perform("leave", barrier)) !== undefined;
-  } else if (client.operation === "leave") isThrough = (await client.finish()) !== undefined;
-  waiting.isOver = true;
-  await supervised;
-
-  if (client.operation !== undefined) return;
-  if (!isThrough) brokenRounds.add(round);
-  current.set(client, round + 1);
-}
-
-async function restartIfBroken(
-  client: ProgramClient,
-  context: RunContext,
-  round: number,
-  waiting: { isOver: boolean },
-): Promise<void> {
-  const { brokenRounds } = roundsOf(context);
-  const patience = patienceTimeouts * context.options.sessionTimeoutMs;
-  for (let waitedMs = 0; !waiting.isOver && !context.stopping; await context.sleep(pollMs)) {
-    if (brokenRounds.has(round)) waitedMs += pollMs;
-    if (waitedMs > patience) return client.restart();
-  }
-}
-
-/** All clients meet at one barrier after the other. */
-const task: ProgramTask = {
-  turn: (client, { random, context }) => passBarrier(client, context, random.between(0, turnRestMs)),
-  async settle(client, { context }) {
-    const rounds = roundsOf(context);
-    rounds.last ??= Math.max(...rounds.current.values()) + 1;
-    while ((rounds.current.get(client) ?? 0) <= rounds.last && !context.stopping)
-      await passBarrier(client, context, 1);
-  },
-};
-
 /**
  * Double barriers, one after the other: all clients of a group enter, work and leave. A client that loses its
  * session after others have begun, or that crashes while it works, continues with the next barrier. The
@@ -129,6 +60,7 @@ export const doubleBarrier: Workload<DoubleBarrierOptions> = {
   async work(worker, options) {
     const { workers } = worker.context.options;
     const group = worker.number % options.keys;
+    // The number of workers whose remainder is `group`.
     const size = Math.floor((workers - 1 - group) / options.keys) + 1;
     const rounds = worker.context.shared(`rounds ${group}`, () => new Map<number, number>());
     const participant = new Participant(worker, options, { name: `${barrierPrefix}${group}`, size, rounds });
@@ -147,7 +79,7 @@ export const doubleBarrier: Workload<DoubleBarrierOptions> = {
   functions: ["enter", "leave"],
   checks: [barriers, progress],
   programs: {
-    task: task,
+    task: barrierTask,
     functions: ["enter", "leave"],
     check: { name: "double-barrier", run: (history) => checkBarriers(byCopy(history)) },
   },

@@ -165,7 +165,7 @@ class Candidate {
   async #stall(write: GuardedWrite | undefined): Promise<void> {
     const { context } = this.#worker;
     this.#client.crash();
-    await this.#client.run(() => false, stallTimeouts * context.options.sessionTimeoutMs);
+    await this.#client.runFor(stallTimeouts * context.options.sessionTimeoutMs);
     if (write !== undefined) await this.#write({ ...write, version: write.version + 1 });
   }
 

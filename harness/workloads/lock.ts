@@ -205,6 +205,7 @@ class Locker {
     while (await this.#untilSettled()) {
       const { state } = this.#client;
       if (state.phase !== "holding") return;
+      // If its state changes meanwhile, the client no longer believes that it holds the lock.
       await this.#use(state as Holding);
       if (this.#client.state !== state) continue;
       if (!context.stopping && random.chance(crash)) {
@@ -231,8 +232,9 @@ class Locker {
     const { random, context } = this.#worker;
     const { session } = this.#client;
     const path = guardOfLock(this.#name);
-    const own = await session.perform({ op: "exists", path: `${lockPath(this.#name)}/${holding.node}` });
-    const token = own.type === "ok" ? own.response.result.stat?.czxid : undefined;
+    // The fencing token is the czxid of the client's znode in the queue.
+    const ownZnode = await session.perform({ op: "exists", path: `${lockPath(this.#name)}/${holding.node}` });
+    const token = ownZnode.type === "ok" ? ownZnode.response.result.stat?.czxid : undefined;
     for (let use = 0; use < usesPerHold && this.#client.state === holding; use++) {
       if (holding.mode === "read") await session.perform({ op: "getData", path });
       else if (token !== undefined)

@@ -19,11 +19,8 @@ import {
 import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { RecipeClient } from "../clients/recipe-client.ts";
-import { RunContext } from "../clients/run-context.ts";
 import type { Worker } from "../clients/worker.ts";
-import { ProgramClient } from "../programs/client.ts";
-import type { ResponseShape } from "../programs/lines.ts";
-import { type ProgramTask, turnRestMs } from "../programs/task.ts";
+import { membershipTask } from "../programs/membership-task.ts";
 import { progress } from "./checks.ts";
 import { count, milliseconds, probability } from "./options.ts";
 import { type Settle, type Workload, root, type Check } from "./workload.ts";
@@ -46,73 +43,10 @@ const members: Check = {
   run: (history) => [...checkMembership(history), checkFinalMembers(history)],
 };
 
-/** The longest stay of a program in the group, and how often it checks on the others, in ms. */
-const stayMs = 500;
-const pollMs = 50;
+/** The pause between two looks of a client in the final phase. */
+const catchUpPauseMs = 100;
 
-const names: ResponseShape = {
-  expected: 'a list of names, such as {"value": ["1.0", "2.0"]}',
-  accepts: (value) => Array.isArray(value) && value.every((each) => typeof each === "string"),
-};
-
-interface ProgramMember {
-  readonly name: string;
-  readonly client: ProgramClient;
-  /** It belongs to the group for as long as this copy of its program lives. */
-  readonly copy: number;
-}
-
-/** The member that each client is, if any. */
-function groupOf(context: RunContext): Map<ProgramClient, ProgramMember> {
-  return context.shared("group", () => new Map());
-}
-
-function matchesGroup(listed: Json, group: ReadonlyMap<ProgramClient, ProgramMember>): boolean {
-  const members = [...group.values()]
-    .filter(({ client, copy }) => client.copy === copy)
-    .map(({ name }) => name);
-  return members.toSorted().join() === (listed as readonly string[]).toSorted().join();
-}
-
-/**
- * Members come and go, and ask for the member list. A member that cannot be sure that it has left is
- * terminated.
- */
-const task: ProgramTask = {
-  async turn(client, { random, context }) {
-    const group = groupOf(context);
-    await context.sleep(random.between(0, turnRestMs));
-    await client.perform("members", null, names);
-    if (context.stopping) return;
-    const name = client.uniqueName();
-    const hasJoined = await client.perform("join", name);
-    if (context.stopping && client.operation !== undefined) return;
-    if (hasJoined !== undefined) {
-      group.set(client, { name, client, copy: client.copy });
-      let leftMs = client.keepMs;
-      do {
-        const pauseMs = random.between(1, stayMs);
-        await client.pause(pauseMs);
-        if (context.stopping) return;
-        await client.perform("members", null, names);
-        if (context.stopping) return;
-        leftMs -= pauseMs;
-      } while (leftMs > 0);
-      group.delete(client);
-      if ((await client.perform("leave", name)) !== undefined || client.operation !== undefined) return;
-    }
-    await client.restart();
-  },
-  async settle(client, { context }) {
-    await client.finish();
-    const settled = context.shared("settled members", () => new Set<ProgramClient>());
-    settled.add(client);
-    while (settled.size < context.options.workers && !context.stopping) await context.sleep(pollMs);
-    await client.catchUp("members", names, (listed) => matchesGroup(listed, groupOf(context)));
-  },
-};
-
-function checkGroup(events: readonly Event[]): readonly Verdict[] {
+function checkPrograms(events: readonly Event[]): readonly Verdict[] {
   const { system, sessionMs = 0 } = programOf(events) ?? {};
   // Our clients ask a server for each list. Other programs may keep a copy, which can be stale.
   const current = system === undefined ? [] : [checkCurrentMembers(events, sessionMs)];
@@ -166,9 +100,9 @@ export const membership: Workload<MembershipOptions> = {
   functions: ["join", "leave", "members", "catch-up"],
   checks: [members, progress],
   programs: {
-    task: task,
+    task: membershipTask,
     functions: ["join", "leave", "members", "catch-up"],
-    check: { name: "membership", run: checkGroup },
+    check: { name: "membership", run: checkPrograms },
   },
 };
 
@@ -214,7 +148,7 @@ class Member {
   /** Does not change while a consumer has an old list. */
   async settle(isSomebodyBehind: () => boolean): Promise<void> {
     await this.#untilSettled();
-    while (isSomebodyBehind() && !this.#worker.context.stopping) await this.#client.run(() => false, 100);
+    while (isSomebodyBehind() && !this.#worker.context.stopping) await this.#client.runFor(catchUpPauseMs);
     this.#operations.tell("gone", this.#name);
     await this.#client.close();
   }
@@ -273,7 +207,7 @@ async function consume(
     },
   });
   client.command("read", "");
-  while (!worker.context.stopping) await client.run(() => false);
+  while (!worker.context.stopping) await client.runFor(Infinity);
   laggingConsumers.add(worker.number);
   return async () => {
     const { context } = worker;
@@ -287,7 +221,7 @@ async function consume(
     while (!context.stopping) {
       known = await confirmedMembers(client);
       if (known?.some((member) => crashed.has(member)) === false) break;
-      await client.run(() => false, 100);
+      await client.runFor(catchUpPauseMs);
     }
     if (known !== undefined) operations.ok(client.session.id, known);
     laggingConsumers.delete(worker.number);

@@ -1,3 +1,4 @@
+import type { z } from "zod";
 import { InputError, type ServerName } from "../../model/index.ts";
 import { RunContext } from "../clients/run-context.ts";
 import { Session } from "../clients/session.ts";
@@ -41,10 +42,7 @@ export function prepareWorkload<Options extends object>(
     const available = known === "" ? "it has no options" : `its options are: ${known}`;
     // Seeded bugs are not options of a workload.
     const hint = "mistake" in given ? "use --variant" : available;
-    const problem = firstIssue(parsed.error)
-      .replace(/^unknown key (.*?);.*/, "unknown option $1")
-      .replace(/^(\w+): /, "option '$1': ");
-    throw new InputError(`workload ${name}: ${problem}`, hint);
+    throw new InputError(`workload ${name}: ${describeProblem(parsed.error)}`, hint);
   }
   const options = parsed.data as Options;
   return {
@@ -57,4 +55,12 @@ export function prepareWorkload<Options extends object>(
       await session.perform({ op: "exists", path: "/" }, { synced: true });
     },
   };
+}
+
+function describeProblem(error: z.ZodError): string {
+  const [issue] = error.issues;
+  if (issue?.code === "unrecognized_keys" && issue.path.length === 0)
+    return `unknown option '${issue.keys[0]}'`;
+  if (issue?.path.length === 1) return `option '${String(issue.path[0])}': ${issue.message}`;
+  return firstIssue(error);
 }

@@ -105,7 +105,7 @@ export const queue: Workload<QueueOptions> = {
   async work(worker, { put, take, ...options }) {
     const consumer = new Consumer(worker, options.delivery);
     while (await worker.pace()) {
-      if (worker.random.weighted({ put, take }) === "put" && consumer.seen < options.length)
+      if (worker.random.weighted({ put, take }) === "put" && consumer.lastLength < options.length)
         await consumer.put();
       else await consumer.take();
     }
@@ -118,7 +118,7 @@ export const queue: Workload<QueueOptions> = {
 
   functions: ["enqueue", "dequeue"],
   checks: [queueElements, queueRemains, progress],
-  programs: { task: task, functions: ["enqueue", "dequeue"], check: { name: "queue", run: checkQueue } },
+  programs: { task, functions: ["enqueue", "dequeue"], check: { name: "queue", run: checkQueue } },
 };
 
 /** One client of the queue. */
@@ -128,7 +128,7 @@ class Consumer {
   readonly #client: RecipeClient<ConsumerState, ConsumerCommand>;
   #puts = 0;
   /** The number of elements in the last list. */
-  seen = 0;
+  lastLength = 0;
 
   constructor(worker: Worker, delivery: Delivery) {
     this.#worker = worker;
@@ -158,7 +158,7 @@ class Consumer {
     await this.#untilIdle();
     if (this.#client.commands.includes("put")) await this.put();
     do await this.take();
-    while (this.seen > 0 && !this.#worker.context.stopping);
+    while (this.lastLength > 0 && !this.#worker.context.stopping);
     await this.#client.close();
   }
 
@@ -175,7 +175,7 @@ class Consumer {
     const isAnswered = event.type === "response";
     const isDone = event.type === "response" && event.response.error === null;
     if (before.phase === "listing" && event.type === "response" && event.response.error === null)
-      this.seen = event.response.children.length;
+      this.lastLength = event.response.children.length;
     switch (before.phase) {
       case "putting":
         if (isDone) operations.ok(session);

@@ -77,26 +77,26 @@ class Owner {
   readonly #ephemeral: boolean;
   readonly #session: Session;
   /** The znodes that its current session has created. */
-  #own: string[] = [];
-  #made = 0;
+  #ownPaths: string[] = [];
+  #createdCount = 0;
 
   constructor(worker: Worker, keys: number, ephemeral: boolean) {
     this.#worker = worker;
     this.#keys = keys;
     this.#ephemeral = ephemeral;
-    this.#session = worker.session({ onExpired: () => (this.#own = []) });
+    this.#session = worker.session({ onExpired: () => (this.#ownPaths = []) });
   }
 
   async act(act: Act): Promise<void> {
     const session = this.#session;
-    const ownPath = this.#own.length === 0 ? undefined : this.#worker.random.pick(this.#own);
+    const ownPath = this.#ownPaths.length === 0 ? undefined : this.#worker.random.pick(this.#ownPaths);
     switch (act) {
       case "create":
-        if (this.#own.length < this.#keys) await this.#create();
+        if (this.#ownPaths.length < this.#keys) await this.#create();
         return;
       case "remove":
         if (ownPath === undefined) return;
-        this.#own = this.#own.filter((path) => path !== ownPath);
+        this.#ownPaths = this.#ownPaths.filter((path) => path !== ownPath);
         await session.perform({ op: "delete", path: ownPath, version: -1 });
         return;
       case "look":
@@ -107,10 +107,10 @@ class Owner {
       case "move":
         return session.move();
       case "crash":
-        this.#own = [];
+        this.#ownPaths = [];
         return session.crash();
       case "close":
-        this.#own = [];
+        this.#ownPaths = [];
         return session.close();
     }
   }
@@ -133,12 +133,12 @@ class Owner {
   }
 
   async #create(): Promise<void> {
-    const path = `${sessionsPath}/${this.#worker.number}.${this.#made++}`;
+    const path = `${sessionsPath}/${this.#worker.number}.${this.#createdCount++}`;
     const mode = this.#ephemeral ? "ephemeral" : "persistent";
     const before = this.#session.id;
     const created = await this.#session.perform({ op: "create", path, data: "", mode });
-    // A client without a session has one now.
-    if (created.type === "ok" && (before === undefined || before === this.#session.id)) this.#own.push(path);
+    const isSameSession = before === undefined || before === this.#session.id;
+    if (created.type === "ok" && isSameSession) this.#ownPaths.push(path);
   }
 
   /** Watches the list and one of its znodes. */

@@ -45,7 +45,8 @@ export const set: Workload<SetOptions> = {
 
   async work(worker, { keys, size, ...weights }) {
     const session = worker.session();
-    for (let adds = 0; await worker.pace();) {
+    let adds = 0;
+    while (await worker.pace()) {
       const path = `${setPath}/${worker.random.below(keys)}`;
       switch (worker.random.weighted(weights)) {
         case "add": {

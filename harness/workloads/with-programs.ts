@@ -56,8 +56,10 @@ export function withPrograms({ name, programs }: Workload, given: ProgramClients
     );
   const { task } = programs;
   const clients: ProgramClient[] = [];
+  // Directed copies do not perform the task. A stage drives them, which exists once all have begun.
   const turns = given.isDirected === true ? task.turns : undefined;
   let stage: Stage | undefined;
+  /** The stage's final phase. The first client begins it, and all wait for it. */
   let draining: Promise<void> | undefined;
 
   const workload: Workload<ProgramOptions> = {
@@ -70,7 +72,11 @@ export function withPrograms({ name, programs }: Workload, given: ProgramClients
       if (turns !== undefined) await client.start();
       else while (!worker.context.stopping) await task.turn(client, worker);
       return async () => {
-        await (turns === undefined ? task.settle(client, worker) : (draining ??= stage?.takeTurns(Infinity)));
+        if (turns === undefined) await task.settle(client, worker);
+        else {
+          draining ??= stage?.takeTurns(Infinity);
+          await draining;
+        }
         client.noteUnanswered();
       };
     },
@@ -128,8 +134,8 @@ async function createFolder(session: Session): Promise<void> {
   await createIfAbsent(session, path, "");
 }
 
+/** Lists the programs' znodes, breadth first. A verdict about clients that wait forever shows them. */
 async function listZnodes(session: Session): Promise<void> {
-  // A verdict about clients that wait forever shows these znodes.
   const paths = [path];
   for (const each of paths) {
     const list = await session.perform({ op: "getChildren", path: each }, { synced: each === path });

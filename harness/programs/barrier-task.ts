@@ -1,0 +1,84 @@
+import type { RunContext } from "../clients/run-context.ts";
+import type { ProgramClient } from "./client.ts";
+import { type ProgramTask, turnRestMs } from "./task.ts";
+
+const pollMs = 50;
+
+interface Rounds {
+  /** The round that each client is in. */
+  readonly current: Map<ProgramClient, number>;
+  /** The rounds that a client left early. Nobody can count on getting through them. */
+  readonly brokenRounds: Set<number>;
+  /** The last round that all clients go through once the run ends. */
+  last: number | undefined;
+}
+
+function roundsOf(context: RunContext): Rounds {
+  return context.shared("rounds", () => ({ current: new Map(), brokenRounds: new Set(), last: undefined }));
+}
+
+/** How long clients may wait at a broken barrier before they are terminated, in session timeouts. */
+const patienceTimeouts = 2;
+
+/** What programs do in the workload `double-barrier`: all meet at one barrier after the other. */
+export const barrierTask: ProgramTask = {
+  turn: (client, { random, context }) => passBarrier(client, context, random.between(0, turnRestMs)),
+  async settle(client, { context }) {
+    const rounds = roundsOf(context);
+    rounds.last ??= Math.max(...rounds.current.values()) + 1;
+    while ((rounds.current.get(client) ?? 0) <= rounds.last && !context.stopping)
+      await passBarrier(client, context, 1);
+  },
+};
+
+/** Goes through the barrier of its current round, and moves to the next round. */
+async function passBarrier(client: ProgramClient, context: RunContext, workMs: number): Promise<void> {
+  const { current, brokenRounds } = roundsOf(context);
+  const round = current.get(client) ?? 0;
+  current.set(client, round);
+
+  let isWaiting = true;
+  const supervised = restartIfBroken(client, context, round, () => isWaiting);
+  const isThrough = await enterAndLeave(
+    client,
+    { barrier: `${round}`, size: context.options.workers },
+    workMs,
+  );
+  isWaiting = false;
+  await supervised;
+
+  // The run has stopped during an operation. The final phase continues this round.
+  if (client.operation !== undefined) return;
+  if (!isThrough) brokenRounds.add(round);
+  current.set(client, round + 1);
+}
+
+/** Continues an operation that is still open. Returns true if the client has left the barrier. */
+async function enterAndLeave(
+  client: ProgramClient,
+  barrier: { readonly barrier: string; readonly size: number },
+  workMs: number,
+): Promise<boolean> {
+  if (client.operation === "leave") return (await client.finish()) !== undefined;
+  const entered = await (client.operation === "enter" ? client.finish() : client.perform("enter", barrier));
+  if (entered === undefined) return false;
+  await client.pause(workMs);
+  return (await client.perform("leave", barrier)) !== undefined;
+}
+
+/** Restarts a program that waits too long at a broken barrier. */
+async function restartIfBroken(
+  client: ProgramClient,
+  context: RunContext,
+  round: number,
+  isWaiting: () => boolean,
+): Promise<void> {
+  const { brokenRounds } = roundsOf(context);
+  const patienceMs = patienceTimeouts * context.options.sessionTimeoutMs;
+  let waitedMs = 0;
+  while (isWaiting() && !context.stopping) {
+    if (brokenRounds.has(round)) waitedMs += pollMs;
+    if (waitedMs > patienceMs) return client.restart();
+    await context.sleep(pollMs);
+  }
+}

@@ -1,0 +1,81 @@
+import type { Json } from "../../model/index.ts";
+import type { RunContext } from "../clients/run-context.ts";
+import type { Worker } from "../clients/worker.ts";
+import type { ProgramClient } from "./client.ts";
+import type { ResponseShape } from "./lines.ts";
+import { type ProgramTask, turnRestMs } from "./task.ts";
+
+/** The longest stay of a program in the group, and how often it checks on the others, in ms. */
+const stayMs = 500;
+const pollMs = 50;
+
+const names: ResponseShape = {
+  expected: 'a list of names, such as {"value": ["1.0", "2.0"]}',
+  accepts: (value) => Array.isArray(value) && value.every((each) => typeof each === "string"),
+};
+
+interface ProgramMember {
+  readonly name: string;
+  readonly client: ProgramClient;
+  /** It belongs to the group for as long as this copy of its program lives. */
+  readonly copy: number;
+}
+
+/** The member that each client is, if any. */
+function groupOf(context: RunContext): Map<ProgramClient, ProgramMember> {
+  return context.shared("group", () => new Map());
+}
+
+function matchesGroup(listed: Json, group: ReadonlyMap<ProgramClient, ProgramMember>): boolean {
+  const members = [...group.values()]
+    .filter(({ client, copy }) => client.copy === copy)
+    .map(({ name }) => name);
+  return members.toSorted().join() === (listed as readonly string[]).toSorted().join();
+}
+
+/**
+ * What programs do in the workload `membership`: they join, ask for the list of members, and leave. A program
+ * is restarted if it is unknown whether it is a member.
+ */
+export const membershipTask: ProgramTask = {
+  async turn(client, worker) {
+    const { random, context } = worker;
+    const group = groupOf(context);
+    await context.sleep(random.between(0, turnRestMs));
+    await client.perform("members", null, names);
+    if (context.stopping) return;
+
+    const name = client.uniqueName();
+    const joined = await client.perform("join", name);
+    if (context.stopping && client.operation !== undefined) return;
+    if (joined === undefined) return client.restart();
+
+    group.set(client, { name, client, copy: client.copy });
+    await stay(client, worker);
+    if (context.stopping) return;
+    group.delete(client);
+
+    const left = await client.perform("leave", name);
+    if (left === undefined && client.operation === undefined) await client.restart();
+  },
+  async settle(client, { context }) {
+    await client.finish();
+    const settled = context.shared("settled members", () => new Set<ProgramClient>());
+    settled.add(client);
+    while (settled.size < context.options.workers && !context.stopping) await context.sleep(pollMs);
+    await client.catchUp("members", names, (listed) => matchesGroup(listed, groupOf(context)));
+  },
+};
+
+/** Asks for the members now and then: at least once, and for at least `keepMs`. */
+async function stay(client: ProgramClient, { random, context }: Worker): Promise<void> {
+  let leftMs = client.keepMs;
+  do {
+    const pauseMs = random.between(1, stayMs);
+    await client.pause(pauseMs);
+    if (context.stopping) return;
+    await client.perform("members", null, names);
+    if (context.stopping) return;
+    leftMs -= pauseMs;
+  } while (leftMs > 0);
+}

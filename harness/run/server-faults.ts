@@ -1,0 +1,150 @@
+/* Chooses the faults of a run's servers, and prepares the cluster for them before it starts. */
+import type { Cluster, Support } from "../../clusters/cluster.ts";
+import { ServedCluster } from "../../clusters/index.ts";
+import { InputError } from "../../model/index.ts";
+import { chooseFaults, tryFamilies } from "../faults/choose-faults.ts";
+import { drawSchedule } from "../faults/draw-schedule.ts";
+import { type StrikeAction, parseStrike } from "../faults/failpoints/strike.ts";
+import { failpointFamily } from "../faults/families/failpoints.ts";
+import { type Family, kindsOf } from "../faults/families/fault-family.ts";
+import { allFamilies } from "../faults/families/index.ts";
+import { type Schedule, kindsOfFaults } from "../faults/schedule.ts";
+import { formatStep } from "../faults/step-text.ts";
+import { type ScheduleStep, needsInterposer } from "../faults/step.ts";
+import { drawTargetedSchedule } from "../faults/targeted-schedule.ts";
+import { drawActions } from "./failpoints.ts";
+import type { RunSpec } from "./spec.ts";
+
+/** The faults of a run that hit its servers. */
+export interface ServerFaults {
+  readonly schedule: Schedule;
+  /** What a search for failpoints may do. Empty if the run has no such search. */
+  readonly searchActions: readonly StrikeAction[];
+  /** The families that the run must try. */
+  readonly families: readonly Family[];
+}
+
+/** What to do about a fault or a check that the cluster does not support. */
+export type LeaveOut = (name: string, support: Extract<Support, { supported: false }>) => void;
+
+const refuse: LeaveOut = (name, { reason }) => {
+  throw new InputError(`the fault ${name} cannot be injected: ${reason}`, "leave it out of --faults");
+};
+
+/** Draws a schedule from the seed. Throws InputError if a fault that was chosen by name is not supported. */
+export async function drawServerFaults(
+  cluster: Cluster,
+  spec: RunSpec,
+  leaveOut: LeaveOut,
+): Promise<ServerFaults> {
+  const { families, isOpen } = chooseFaults(spec.faults);
+  const usable = await prepareFaults(cluster, families, isOpen ? leaveOut : refuse);
+  const isSearch = usable.includes(failpointFamily);
+  const searchActions = await prepareActions(
+    cluster,
+    isSearch ? drawActions(spec.seed, spec.servers) : [],
+    leaveOut,
+  );
+  const bounds = {
+    durationMs: spec.time,
+    servers: cluster.voters.length,
+    observers: cluster.servers.length - cluster.voters.length,
+    wholeRound: !isOpen,
+    ...paceOf(cluster),
+  };
+  const draw = spec.faults === "targeted" ? drawTargetedSchedule : drawSchedule;
+  return { families, searchActions, schedule: draw(spec.seed, isSearch ? [] : usable, bounds) };
+}
+
+/** Throws InputError unless the cluster supports every fault and step of the schedule. */
+export async function prepareSchedule(cluster: Cluster, schedule: Schedule): Promise<ServerFaults> {
+  const families = allFamilies.filter(({ name }) => schedule.faults.some(({ family }) => family === name));
+  await prepareFaults(cluster, families, refuse);
+  await prepareSteps(cluster, schedule.steps);
+  const failpoints = schedule.faults.filter(({ family }) => family === failpointFamily.name);
+  const actions = failpoints.map(({ plan }) => parseStrike(plan).action);
+  await prepareActions(cluster, actions, refuse);
+  return { families, schedule, searchActions: [] };
+}
+
+/**
+ * How long faults last, and how long the ensemble has to recover before the next. Virtual time is cheap and
+ * can be full of faults. Real servers take seconds to recover, and a run without operations proves nothing.
+ */
+const pace = {
+  embedded: { holdMs: [1_500, 6_000], gapMs: [1_000, 5_000] },
+  docker: { holdMs: [500, 4_000], gapMs: [2_000, 8_000] },
+  connected: { holdMs: [500, 4_000], gapMs: [2_000, 8_000] },
+  /** Some systems take seconds to replace a leader. */
+  system: { holdMs: [5_000, 10_000], gapMs: [3_000, 6_000] },
+} as const;
+
+/** The servers for which `pace` was chosen give up on each other after this time. */
+const usualDetectionMs = 2000;
+
+/** Slower servers need longer faults to notice them, and longer to recover. */
+function paceOf({ kind, timing }: Cluster): {
+  readonly [part in "holdMs" | "gapMs"]: readonly [number, number];
+} {
+  const factor = Math.max(1, (timing?.detectionMs ?? 0) / usualDetectionMs);
+  const scaled = ([min, max]: readonly [number, number], by: number): readonly [number, number] => [
+    Math.round(min * by),
+    Math.round(max * by),
+  ];
+  // An election and a synchronization take no longer with a longer tick, so the gaps grow less.
+  return { holdMs: scaled(pace[kind].holdMs, factor), gapMs: scaled(pace[kind].gapMs, Math.sqrt(factor)) };
+}
+
+/** Throws InputError if a step cannot be taken here. */
+async function prepareSteps(cluster: Cluster, steps: readonly ScheduleStep[]): Promise<void> {
+  for (const kind of kindsOfFaults({ faults: [], steps })) {
+    const support = await cluster.supports(kind);
+    if (!support.supported)
+      throw new InputError(
+        `the fault ${kind} cannot be injected: ${support.reason}`,
+        "leave its steps out of the schedule",
+      );
+    await cluster.prepare([kind]);
+  }
+  for (const step of steps) {
+    if (needsInterposer(step) && cluster.letPass === undefined)
+      throw new InputError(`the step '${formatStep(step)}' needs real servers`, "use --cluster docker");
+    if ("session" in step && !(cluster instanceof ServedCluster))
+      throw new InputError(
+        `the step '${formatStep(step)}' is for programs on the embedded ensemble`,
+        "use --program, without --cluster docker",
+      );
+  }
+}
+
+/** Prepares the cluster for the families that it supports, and returns them. */
+async function prepareFaults(
+  cluster: Cluster,
+  chosen: readonly Family[],
+  leaveOut: LeaveOut,
+): Promise<readonly Family[]> {
+  const usable: Family[] = [];
+  for (const { family, support } of await tryFamilies(cluster, chosen)) {
+    if (support.supported) usable.push(family);
+    else leaveOut(family.name, support);
+  }
+  await cluster.prepare([...new Set(usable.flatMap(kindsOf))]);
+  return usable;
+}
+
+/**
+ * The same for the actions at failpoints. Some of them are families too, but the family `delay` slows links,
+ * not threads.
+ */
+async function prepareActions(
+  cluster: Cluster,
+  actions: readonly StrikeAction[],
+  leaveOut: LeaveOut,
+): Promise<readonly StrikeAction[]> {
+  const needed = allFamilies.filter(
+    ({ name }) => name !== "delay" && actions.some((action) => action === name),
+  );
+  const usable = await prepareFaults(cluster, needed, leaveOut);
+  const unsupported = needed.filter((family) => !usable.includes(family)).map(({ name }) => name);
+  return actions.filter((action) => !unsupported.includes(action));
+}
