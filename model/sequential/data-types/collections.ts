@@ -112,7 +112,8 @@ function compareValues(a: Json, b: Json): number {
   if (isNumber(b)) return 1;
   const left = textOf(a);
   const right = textOf(b);
-  return left < right ? -1 : left > right ? 1 : 0;
+  if (left === right) return 0;
+  return left < right ? -1 : 1;
 }
 
 function isNumber(value: Json): value is number | string {

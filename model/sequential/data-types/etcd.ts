@@ -123,10 +123,10 @@ function applyTransaction(
   for (const operation of asList(request[hasFailed ? "OperationsOnFailure" : "OperationsOnSuccess"])) {
     if (operation["Type"] === "put-operation") {
       next = applyPut(next, asFields(operation["Put"]), state.revision + 1);
-      results.push(resultText("", 0));
+      results.push(resultText(nothingRead, 0));
     } else if (operation["Type"] === "delete-operation") {
       const key = asText(asFields(operation["Delete"])["Key"]);
-      results.push(resultText("", Object.hasOwn(next.keys, key) ? 1 : 0));
+      results.push(resultText(nothingRead, Object.hasOwn(next.keys, key) ? 1 : 0));
       const { [key]: _deleted, ...keys } = next.keys;
       next = { ...next, keys };
     } else results.push(resultText(readRange(next, asFields(operation["Range"])), 0));
@@ -177,8 +177,9 @@ function rangeText(entries: readonly (readonly [string, string, number])[], coun
 
 const nothingRead = rangeText([], 0);
 
+/** The canonical text of one operation in a transaction: what it has read, and how many keys it deleted. */
 function resultText(range: string, deleted: number): string {
-  return `${range === "" ? nothingRead : range}-${String(deleted)}`;
+  return `${range}-${String(deleted)}`;
 }
 
 function recordedRange(response: Fields): string {

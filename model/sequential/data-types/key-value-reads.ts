@@ -32,7 +32,9 @@ const stepsMax = 5_000_000;
 /**
  * One key's strings, as far as these calls can distinguish them. Undefined if the calls concern several keys.
  */
-export function readsOnly(calls: readonly StringCall[]): SequentialSpecification<unknown> | undefined {
+export function restrictedToReads(
+  calls: readonly StringCall[],
+): SequentialSpecification<unknown> | undefined {
   const key = calls[0]?.key;
   if (calls.some((call) => call.key !== key)) return undefined;
   const reads = [
@@ -40,17 +42,16 @@ export function readsOnly(calls: readonly StringCall[]): SequentialSpecification
   ].sort();
   const { requiredState, pinnedStates } = findCompositions(calls, reads);
   const stateOf = (text: string): string => (isPrefixOfRead(text, reads) ? stateWithText(text) : unread);
-  const writeFreely = (state: string, next: string, answered: boolean): readonly string[] =>
-    pinnedStates.has(state) || (next === unread && !answered) ? [] : [next];
+  /** A write that no read places. If it is unanswered and nobody reads its result, it need not happen. */
+  const writeFreely = (state: string, next: string, answered: boolean): readonly string[] => {
+    const isUseless = next === unread && !answered;
+    return pinnedStates.has(state) || isUseless ? [] : [next];
+  };
 
   const step = (state: string, call: Call): readonly string[] => {
-    const value = call.argument as { readonly value?: string };
-    const text = value.value ?? "";
+    const text = textIn(call.argument);
     const answered = call.result !== undefined;
-    if (call.f === "get")
-      return !answered || state === stateWithText((call.result as { readonly value: string }).value)
-        ? [state]
-        : [];
+    if (call.f === "get") return !answered || state === stateWithText(textIn(call.result)) ? [state] : [];
     if (call.f === "put") return writeFreely(state, stateOf(text), answered);
     const required = requiredState.get(text);
     if (required !== undefined) return state === required ? [stateOf(textOfState(state) + text)] : [];
@@ -64,6 +65,10 @@ export function readsOnly(calls: readonly StringCall[]): SequentialSpecification
     step,
   };
   return specification as SequentialSpecification<unknown>;
+}
+
+function textIn(entry: Call["result"]): string {
+  return (entry as { readonly value?: string }).value ?? "";
 }
 
 /** Whether a value that was read begins with the text; `reads` must be sorted. */
@@ -90,6 +95,7 @@ function findCompositions(calls: readonly StringCall[], reads: readonly string[]
   const pinnedStates = new Set<string>();
   const appends = countByText(calls, "append");
   const puts = countByText(calls, "put");
+  // A write of the empty string leaves no trace in a read, so it could be anywhere.
   if (appends.has("") || puts.has("")) return { requiredState, pinnedStates };
   // The initial value counts as one put of the empty string.
   puts.set("", 1);

@@ -1,6 +1,6 @@
 import type { Json } from "../../json.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
-import { readsOnly } from "./key-value-reads.ts";
+import { restrictedToReads } from "./key-value-reads.ts";
 import { refusal } from "./refusal.ts";
 
 type Store = Readonly<Record<string, string>>;
@@ -32,8 +32,11 @@ export function keyValue(initial: Store = {}): SequentialSpecification<Store> {
     },
     partition: (call) => entryOf(call.argument).key,
     readOnly: (call) => call.f === "get",
-    effect: (call) => (call.f === "put" ? "overwrites" : call.f === "append" ? "total" : undefined),
-    restrictedTo: (calls) => (beginsEmpty ? readsOnly(calls.map(stringCall)) : undefined),
+    effect: ({ f }) => {
+      if (f === "put") return "overwrites";
+      return f === "append" ? "total" : undefined;
+    },
+    restrictedTo: (calls) => (beginsEmpty ? restrictedToReads(calls.map(stringCall)) : undefined),
     describeState: (state) => JSON.stringify(state),
     describeCall,
   };

@@ -26,6 +26,7 @@ export interface LockCall {
 /** What the plain values of a history's calls name: the locks, the callers, or the individual calls. */
 export type ValuesName = "lock" | "owner" | "call";
 
+/** "acquire", "tryLock", "unlock-read". The groups are the verb and the mode. */
 const lockNames = /^(?:try-?)?(acquire|lock|release|unlock)(?:-(read|write))?$/i;
 const refusals =
   /^:?(?:false|fail(?:ed|ure)?|timed?-?out|busy|denied|refused|rejected|unavailable|in-use|already-(?:held|taken|locked)|not-(?:acquired|held|owner))$/i;
@@ -115,6 +116,7 @@ export function withPlainRefusals<Recorded extends RecordedCall>(
   if (responses.has(1)) refused.add(0);
   return calls.map((call) => {
     const { f, argument, result = true } = call;
+    // A response that repeats its argument is only an echo, as in `acquire 0` -> 0.
     const isRefused = refused.has(result) && (result === null || argument !== result);
     return isRefused && lockFunction(f)?.action === "acquire" ? { ...call, result: false } : call;
   });
@@ -126,32 +128,34 @@ export function withPlainRefusals<Recorded extends RecordedCall>(
  * calls if no release has the value of an acquire. Otherwise they name the locks.
  */
 export function valuesNameIn(calls: readonly RecordedCall[]): ValuesName {
-  /** The value that each process uses; undefined if it uses several. */
-  const valueByProcess = new Map<number | string, string | undefined>();
-  /** For each value: the positions at which each process first and last uses it. */
-  const spans = new Map<string, Map<number | string, { first: number; last: number }>>();
-  const named = { acquire: new Set<string>(), release: new Set<string>() };
-  for (const [at, { f, argument, process }] of calls.entries()) {
-    const what = lockFunction(f);
-    if (what === undefined || !isPlain(argument)) continue;
-    const value = JSON.stringify(argument);
-    named[what.action].add(value);
-    if (!valueByProcess.has(process)) valueByProcess.set(process, value);
-    else if (valueByProcess.get(process) !== value) valueByProcess.set(process, undefined);
-    const spanByProcess = spans.get(value) ?? new Map<number | string, { first: number; last: number }>();
-    spans.set(value, spanByProcess);
-    const span = spanByProcess.get(process) ?? { first: at, last: at };
-    spanByProcess.set(process, { ...span, last: at });
-  }
-
-  if (named.release.size > 0 && [...named.release].every((value) => !named.acquire.has(value))) return "call";
-  const values = [...spans.keys()];
-  if (values.length < 2 || values.some((value) => /lock|mutex|^"\//i.test(value))) return "lock";
-  const isNeverShared = [...spans.values()].every((spanByProcess) => {
-    const turns = [...spanByProcess.values()].sort((a, b) => a.first - b.first);
-    return turns.every((turn, i) => i === 0 || turn.first > (turns[i - 1]?.last ?? -1));
+  const uses = calls.flatMap(({ f, argument, process }) => {
+    const action = lockFunction(f)?.action;
+    return action !== undefined && isPlain(argument)
+      ? [{ action, process, value: JSON.stringify(argument) }]
+      : [];
   });
-  return isNeverShared && ![...valueByProcess.values()].includes(undefined) ? "owner" : "lock";
+  const acquired = new Set(uses.filter(({ action }) => action === "acquire").map(({ value }) => value));
+  const releases = uses.filter(({ action }) => action === "release");
+  if (releases.length > 0 && releases.every(({ value }) => !acquired.has(value))) return "call";
+
+  const values = [...new Set(uses.map(({ value }) => value))];
+  // "lock-1", "mutex" or a path.
+  if (values.length < 2 || values.some((value) => /lock|mutex|^"\//i.test(value))) return "lock";
+  return areOwnerNames(uses) ? "owner" : "lock";
+}
+
+type Process = RecordedCall["process"];
+
+/** True if each process uses one value, and no longer does once another process has taken that value over. */
+function areOwnerNames(uses: readonly { readonly process: Process; readonly value: string }[]): boolean {
+  const lastUserByValue = new Map<string, Process>();
+  const seen = new Set<Process>();
+  for (const { process, value } of uses) {
+    if (seen.has(process) && lastUserByValue.get(value) !== process) return false;
+    seen.add(process);
+    lastUserByValue.set(value, process);
+  }
+  return true;
 }
 
 /** The note to add to a violation that depends on this (see `mayNameLocks`). */
@@ -165,7 +169,8 @@ export const unclearValues: string =
 export function mayNameLocks(calls: readonly RecordedCall[], isExcerpt: boolean = false): boolean {
   const named = calls.filter(({ f, argument }) => lockFunction(f) !== undefined && isPlain(argument));
   const valuesName = named.length === 0 ? "lock" : valuesNameIn(calls);
-  if (isExcerpt || valuesName === "lock") return valuesName !== "lock";
+  if (valuesName === "lock") return false;
+  if (isExcerpt) return true;
   const isForeign = ({ argument, process }: RecordedCall): boolean =>
     typeof argument === "number" && argument !== process;
   return valuesName === "owner" && named.some(isForeign);

@@ -36,11 +36,14 @@ export function mutex(initial: boolean = false): SequentialSpecification<boolean
   return {
     ...lockCalls,
     name: "mutex",
-    refuse: (call) => refuseLockCall(call, false),
+    refuse: (call) => refuseLockCall(call),
     initial,
     key: (held) => (held ? "held" : "free"),
     step: (held, call) =>
-      stepOfLock(held, call, ({ action }) => (held === (action === "release") ? !held : undefined)),
+      stepOfLock(held, call, ({ action }) => {
+        const heldAfter = action === "acquire";
+        return heldAfter === held ? undefined : heldAfter;
+      }),
     describeState: (held) => (held ? "held" : "free"),
   };
 }
@@ -74,7 +77,7 @@ export function ownedMutex({
 export function semaphore(permits: number): SequentialSpecification<MutexState> {
   return {
     ...lockWithOwners("semaphore", [], ({ holders }, _, wanted) => holders.length + wanted <= permits),
-    refuse: (call) => refuseLockCall(call, false) ?? refuseNumber(call),
+    refuse: (call) => refuseLockCall(call) ?? refuseNumber(call),
   };
 }
 
@@ -91,7 +94,7 @@ function lockWithOwners(
   return {
     ...lockCalls,
     name,
-    refuse: (call) => refuseLockCall(call, false),
+    refuse: (call) => refuseLockCall(call),
     initial: { holders, fence: 0 },
     key: (state) => `${String(state.fence)} ${state.holders.join(" ")}`,
     step: (state, call) =>
@@ -117,13 +120,16 @@ function afterAcquire(
 }
 
 function afterRelease(state: MutexState, { owner, permits }: LockCall): MutexState | undefined {
-  let { holders }: { holders: readonly string[] | undefined } = state;
-  for (let i = 0; i < permits; i++) holders = holders && without(holders, owner);
+  let holders: readonly string[] | undefined = state.holders;
+  for (let i = 0; i < permits; i++) holders = holders && withoutHolder(holders, owner);
   return holders && { ...state, holders };
 }
 
 /** The holders, minus one that matches the owner; undefined if none matches. */
-export function without(holders: readonly string[], owner: string = anybody): readonly string[] | undefined {
+export function withoutHolder(
+  holders: readonly string[],
+  owner: string = anybody,
+): readonly string[] | undefined {
   const exact = holders.indexOf(owner);
   const at = exact === -1 ? holders.findIndex((each) => mayBeSameOwner(each, owner)) : exact;
   return at === -1 ? undefined : holders.toSpliced(at, 1);
@@ -159,7 +165,10 @@ export function stepOfLock<State>(
 }
 
 /** Refuses a call that is not about a lock, or that asks for reading on a lock without modes. */
-export function refuseLockCall(call: Call, mayShare: boolean): string | undefined {
+export function refuseLockCall(
+  call: Call,
+  { mayShare = false }: { readonly mayShare?: boolean } = {},
+): string | undefined {
   const known = mayShare ? lockFunctions : lockFunctions.slice(0, 2);
   const what = lockFunction(call.f);
   if (what !== undefined && (mayShare || what.mode !== "read")) return undefined;
@@ -178,6 +187,7 @@ function interpretLockCalls<Recorded extends RecordedCall>(
   const valuesName = valuesNameIn(calls);
   const parsed = calls.map((call) => parseLockCall(call, valuesName));
 
+  // The owners that calls have named, by "process 3" and by "value a".
   const known = new Map<Json, string>();
   parsed.forEach((lock, at) => {
     const { process, argument } = calls[at] as Recorded;

@@ -80,10 +80,14 @@ function withoutDrains<Recorded extends RecordedCall>(calls: readonly Recorded[]
     if (call.result === undefined)
       return Array.from({ length: enqueues }, () => ({ ...dequeue, argument: null }));
     const { unordered } = fieldsOf(call.result);
-    return [...((unordered ?? call.result) as readonly Json[]), null].map((result, at, all) => {
-      const place = unordered === undefined || at === all.length - 1 ? at : anyPlace;
-      return { ...dequeue, argument: { drain, place }, result };
-    });
+    const taken = (unordered ?? call.result) as readonly Json[];
+    const parts = taken.map((result, at) => ({ place: unordered === undefined ? at : anyPlace, result }));
+    const findsEmpty = { place: taken.length, result: null };
+    return [...parts, findsEmpty].map(({ place, result }) => ({
+      ...dequeue,
+      argument: { drain, place },
+      result,
+    }));
   });
 }
 

@@ -1,6 +1,6 @@
 import type { SequentialSpecification } from "../specification.ts";
 import type { LockCall } from "./lock-calls.ts";
-import { anybody, lockCalls, refuseLockCall, stepOfLock, without } from "./locks.ts";
+import { anybody, lockCalls, refuseLockCall, stepOfLock, withoutHolder } from "./locks.ts";
 
 /** Who holds a read/write lock: owners as JSON texts. */
 export interface ReadWriteState {
@@ -19,7 +19,7 @@ export function readWriteLock(
   return {
     ...lockCalls,
     name: "read-write-lock",
-    refuse: (call) => refuseLockCall(call, true),
+    refuse: (call) => refuseLockCall(call, { mayShare: true }),
     initial,
     key: ({ readers, writer }) => `${writer ?? ""}|${readers.join(",")}`,
     step: (state, call) =>
@@ -41,8 +41,8 @@ function acquired({ readers, writer }: ReadWriteState, lock: LockCall): ReadWrit
 
 function released({ readers, writer }: ReadWriteState, lock: LockCall): ReadWriteState | undefined {
   const { mode, owner } = lock;
-  if (mode !== "read" && writer !== undefined && without([writer], owner) !== undefined)
+  if (mode !== "read" && writer !== undefined && withoutHolder([writer], owner) !== undefined)
     return { readers, writer: undefined };
-  const others = mode === "write" ? undefined : without(readers, owner);
+  const others = mode === "write" ? undefined : withoutHolder(readers, owner);
   return others && { readers: others, writer };
 }

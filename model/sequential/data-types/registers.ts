@@ -41,13 +41,17 @@ function same(a: Json | undefined, b: Json | undefined): boolean {
   return typeof a === "object" && typeof b === "object" && JSON.stringify(a) === JSON.stringify(b);
 }
 
+function casArguments({ argument }: Call): readonly [old: Json, replacement: Json] {
+  return argument as readonly [Json, Json];
+}
+
 function stepRegister(state: Json, call: Call): readonly Json[] {
   if (call.f === "read") return call.result === undefined || same(state, call.result) ? [state] : [];
   if (call.f === "write") return [call.argument];
   if (call.f !== "cas" || !Array.isArray(call.argument)) return [];
-  const [old, replacement] = call.argument as readonly Json[];
+  const [old, replacement] = casArguments(call);
   const matches = same(state, old);
-  const next = matches ? (replacement as Json) : state;
+  const next = matches ? replacement : state;
   if (call.result === undefined) return [next];
   const hasSwapped = call.result !== false;
   return matches === hasSwapped ? [next] : [];
@@ -61,7 +65,8 @@ function observedOnly(initial: Json, calls: readonly Call[]): SequentialSpecific
   for (const call of calls) {
     if (call.f === "read" && call.result !== undefined) observed.add(textOf(call.result));
     if (call.f !== "cas") continue;
-    observed.add(textOf((call.argument as readonly Json[])[0] as Json));
+    const [old] = casArguments(call);
+    observed.add(textOf(old));
     hasFailedCas ||= call.result === false;
   }
 
@@ -84,11 +89,12 @@ function observedOnly(initial: Json, calls: readonly Call[]): SequentialSpecific
         const written = valueOf(call.argument);
         return isWorthTaking(call, written) ? [written] : [];
       }
-      const [old, replacement] = call.argument as readonly Json[];
-      const matches = state === textOf(old as Json);
-      if (call.result !== undefined && matches !== (call.result !== false)) return [];
+      const [old, replacement] = casArguments(call);
+      const matches = state === textOf(old);
+      const hasSwapped = call.result !== false;
+      if (call.result !== undefined && matches !== hasSwapped) return [];
       if (!matches) return [state];
-      const written = valueOf(replacement as Json);
+      const written = valueOf(replacement);
       return isWorthTaking(call, written) ? [written] : [];
     },
   };
@@ -97,8 +103,13 @@ function observedOnly(initial: Json, calls: readonly Call[]): SequentialSpecific
 
 function describeCall(call: Call): string {
   if (call.f === "read") return `read -> ${call.result === undefined ? "?" : textOf(call.result)}`;
-  const outcome = call.result === undefined ? " -> ?" : call.result === false ? " -> no match" : "";
+  const outcome = describeOutcome(call);
   if (call.f !== "cas") return `${call.f} ${textOf(call.argument)}${outcome}`;
-  const [old, replacement] = call.argument as readonly Json[];
-  return `cas ${textOf(old as Json)} -> ${textOf(replacement as Json)}${outcome}`;
+  const [old, replacement] = casArguments(call);
+  return `cas ${textOf(old)} -> ${textOf(replacement)}${outcome}`;
+}
+
+function describeOutcome({ result }: Call): string {
+  if (result === undefined) return " -> ?";
+  return result === false ? " -> no match" : "";
 }

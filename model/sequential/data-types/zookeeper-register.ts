@@ -11,11 +11,18 @@ export interface ZookeeperRegisterState {
   readonly explained: readonly number[];
 }
 
-/**
- * The argument of a call, with the call's place among those of its process. `object` counts the independent
- * keys.
- */
-type Placed = readonly [argument: Json, object: number, process: number, place: number];
+/** What `interpret` makes of a call's argument. All numbers count from 0. */
+type PlacedArgument = {
+  readonly original: Json;
+  /** The independent key. `interpret` is called once for each. */
+  readonly object: number;
+  readonly process: number;
+  /** Among the calls of its process. */
+  readonly place: number;
+};
+
+/** For each call of a process: the value that it has read, as JSON; undefined for a write. */
+type Reads = (string | undefined)[];
 
 /**
  * A register with ZooKeeper's guarantee: writes and cas are linearizable. A read may be stale, but is never
@@ -28,8 +35,8 @@ type Placed = readonly [argument: Json, object: number, process: number, place: 
  */
 export function zookeeperRegister(initial: Json = null): SequentialSpecification<ZookeeperRegisterState> {
   const plain = casRegister(initial);
-  /** By object and process: for each call, the value that it has read, as JSON; undefined for a write. */
-  const readsByObject: (string | undefined)[][][] = [];
+  /** By object and process. `interpret` fills it, so that `step` can look ahead. */
+  const readsByObject: (readonly Reads[])[] = [];
 
   /** The state with this value, after each process has done all its next reads that return the value. */
   const explainReads = (
@@ -45,33 +52,23 @@ export function zookeeperRegister(initial: Json = null): SequentialSpecification
       ),
     };
   };
-  const unplaced = (call: Call): Call => ({ ...call, argument: (call.argument as Placed)[0] });
+  const unplaced = (call: Call): Call => ({ ...call, argument: (call.argument as PlacedArgument).original });
 
   return {
     name: "zookeeper-register",
     initial: { value: initial, explained: [] },
     refuse: (call) => plain.refuse?.(call),
-    interpret<Recorded extends RecordedCall>(calls: readonly Recorded[]) {
-      const processNumbers = new Map<number | string, number>();
-      const readsByProcess: (string | undefined)[][] = [];
-      const object = readsByObject.push(readsByProcess) - 1;
-      // A cas that did not match may have compared a stale value, so it says nothing.
-      const informative = calls.filter(({ f, result }) =>
-        f === "read" ? result !== undefined : result !== false,
-      );
-      return informative.map((call) => {
-        if (!processNumbers.has(call.process)) processNumbers.set(call.process, readsByProcess.push([]) - 1);
-        const process = processNumbers.get(call.process)!;
-        const place =
-          readsByProcess[process]!.push(call.f === "read" ? plain.key(call.result!) : undefined) - 1;
-        return { ...call, argument: [call.argument, object, process, place] satisfies Placed };
-      });
+    interpret(calls) {
+      const { placed, readsByProcess } = placeCalls(calls, readsByObject.length, plain.key);
+      readsByObject.push(readsByProcess);
+      return placed;
     },
     step(state, call) {
-      const [, object, process, place] = call.argument as Placed;
+      const { object, process, place } = call.argument as PlacedArgument;
       const { value, explained } =
         state.explained.length === 0 ? explainReads(object, state.value, []) : state;
       if (call.f === "read") return explained[process]! > place ? [state] : [];
+      // A write comes after all earlier calls of its process.
       if (explained[process] !== place) return [];
       return plain
         .step(value, unplaced(call))
@@ -82,6 +79,27 @@ export function zookeeperRegister(initial: Json = null): SequentialSpecification
     describeState: ({ value }) => plain.key(value),
     describeCall: (call) => plain.describeCall!(unplaced(call)),
   };
+}
+
+/** Numbers the calls of one object, and lists what each process has read. */
+function placeCalls<Recorded extends RecordedCall>(
+  calls: readonly Recorded[],
+  object: number,
+  textOf: (value: Json) => string,
+): { readonly placed: readonly Recorded[]; readonly readsByProcess: readonly Reads[] } {
+  const processes = new Map<number | string, { readonly process: number; readonly reads: Reads }>();
+  const placed: Recorded[] = [];
+  for (const call of calls) {
+    // A cas that did not match may have compared a stale value, so it says nothing.
+    const isInformative = call.f === "read" ? call.result !== undefined : call.result !== false;
+    if (!isInformative) continue;
+    if (!processes.has(call.process)) processes.set(call.process, { process: processes.size, reads: [] });
+    const { process, reads } = processes.get(call.process)!;
+    const argument: PlacedArgument = { original: call.argument, object, process, place: reads.length };
+    placed.push({ ...call, argument });
+    reads.push(call.f === "read" ? textOf(call.result!) : undefined);
+  }
+  return { placed, readsByProcess: [...processes.values()].map(({ reads }) => reads) };
 }
 
 /** The position of the first call, from `from` on, that is not a read of this value. */

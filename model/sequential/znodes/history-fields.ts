@@ -136,8 +136,8 @@ function checkResults(event: Event, results: Json | undefined, needed: boolean):
     if (fields["op"] === "create") checkField(event, fields, "path", "text");
     else if (fields["op"] === "error") checkField(event, fields, "error", "text");
     const { stat } = fields;
-    if (stat === undefined ? fields["op"] === "setData" : !isStat(stat))
-      throw unusable(event, "stat in a result of the multi to be whole");
+    const isStatValid = stat === undefined ? fields["op"] !== "setData" : isStat(stat);
+    if (!isStatValid) throw unusable(event, "stat in a result of the multi to be whole");
   }
 }
 

@@ -67,6 +67,8 @@ const ttlMaxMs = 0xff_ffff_ffff;
  * will be once the outstanding transactions are applied, so proposals may overtake commits. Every prepared
  * transaction must be applied to the tree and passed to `applied`, in order. Discard this object when the
  * leader steps down.
+ *
+ * A request that has several faults gets the error of the first check, so the checks keep ZooKeeper's order.
  */
 export class RequestPreparation {
   readonly #tree: ZnodeTree;
@@ -75,7 +77,9 @@ export class RequestPreparation {
   readonly #checkSessions: boolean;
   readonly #appliesAtOnce: boolean;
   readonly #sessions = new Map<string, TrackedSession>();
+  /** The newest outstanding record of each path (outstandingChangesForPath). */
   readonly #latest = new Map<string, ChangeRecord>();
+  /** In the order of their zxids. The first `#applied` of them are in the tree, and wait to be dropped. */
   #outstanding: ChangeRecord[] = [];
   #applied = 0;
   /** Each path's record before the multi that is being prepared. */
@@ -260,8 +264,7 @@ export class RequestPreparation {
         if (!isPermitted(node.acl, permission.write, identities)) return "NoAuth";
         const version = this.#nextVersion(node.version, request.version);
         if (version === undefined) return "BadVersion";
-        if (this.#keepsRecords)
-          this.#addChangeRecord(changedRecord(node, header.zxid, version, node.creates, node.childCount));
+        if (this.#keepsRecords) this.#addChangeRecord({ ...node, zxid: header.zxid, version });
         return { type: "setData", path: request.path, data: request.data, version };
       }
       case "check": {
@@ -298,9 +301,7 @@ export class RequestPreparation {
 
     const creates = (parent.creates + 1) | 0;
     if (this.#keepsRecords) {
-      this.#addChangeRecord(
-        changedRecord(parent, header.zxid, parent.version, creates, parent.childCount + 1),
-      );
+      this.#addChangeRecord({ ...parent, zxid: header.zxid, creates, childCount: parent.childCount + 1 });
       const owner = ownerFor(mode, header.session, request.ttlMs);
       this.#addChangeRecord(newRecord(header.zxid, path, owner, acl));
     }
@@ -318,12 +319,7 @@ export class RequestPreparation {
     if (!allowed) return "NoAuth";
     if (this.#nextVersion(node.version, version) === undefined) return "BadVersion";
     if (node.childCount > 0) return "NotEmpty";
-    if (this.#keepsRecords) {
-      this.#addChangeRecord(
-        changedRecord(parent, zxid, parent.version, parent.creates, parent.childCount - 1),
-      );
-      this.#addChangeRecord(deletedRecord(zxid, path));
-    }
+    this.#recordDeletion(zxid, path, parent);
     return { type: "delete", path };
   }
 
@@ -335,13 +331,14 @@ export class RequestPreparation {
     if (ownerKind(node.owner) === "session") return "BadVersion";
     const parent = this.#getRecord(parentPath(path));
     if (parent === undefined) return "NoNode";
-    if (this.#keepsRecords) {
-      this.#addChangeRecord(
-        changedRecord(parent, zxid, parent.version, parent.creates, parent.childCount - 1),
-      );
-      this.#addChangeRecord(deletedRecord(zxid, path));
-    }
+    this.#recordDeletion(zxid, path, parent);
     return { type: "deleteContainer", path };
+  }
+
+  #recordDeletion(zxid: Zxid, path: string, parent: ChangeRecord): void {
+    if (!this.#keepsRecords) return;
+    this.#addChangeRecord({ ...parent, zxid, childCount: parent.childCount - 1 });
+    this.#addChangeRecord(deletedRecord(zxid, path));
   }
 
   /** The version after a change, or undefined if the expected version is not the current one. */
@@ -384,17 +381,6 @@ export class RequestPreparation {
     this.#outstanding.push(record);
     this.#latest.set(record.path, record);
   }
-}
-
-function changedRecord(
-  record: ChangeRecord,
-  zxid: Zxid,
-  version: number,
-  creates: number,
-  childCount: number,
-): ChangeRecord {
-  const { path, aversion, owner, acl } = record;
-  return { zxid, path, exists: true, version, creates, aversion, owner, childCount, acl };
 }
 
 function newRecord(zxid: Zxid, path: string, owner: string, acl: readonly Acl[]): ChangeRecord {

@@ -30,6 +30,7 @@ export function serverTraits(release: string, configuration?: ServerConfiguratio
     configuration?.settings[name] ??
     configuration?.jvmFlags.findLast((flag) => flag.startsWith(`-Dzookeeper.${name}=`))?.split("=")[1];
   const isEnforced = features.hardQuotas && setting("enforceQuota") === "true";
+  const realQuotas = isEnforced ? "enforced" : "counted";
   return {
     features,
     extendedTypes:
@@ -40,7 +41,7 @@ export function serverTraits(release: string, configuration?: ServerConfiguratio
       features.persistentWatches && setting("watchManagerName")?.endsWith("Optimized") === true,
     checksAcls: setting("skipACL") !== "yes",
     localSessions: features.extendedOperations && setting("localSessionsEnabled") === "true",
-    quotas: configuration === undefined ? "ignored" : isEnforced ? "enforced" : "counted",
+    quotas: configuration === undefined ? "ignored" : realQuotas,
   };
 }
 
