@@ -67,10 +67,35 @@ const letterZ = ascii("z");
 /** An integer with this many digits is exact. */
 const digitsMax = 15;
 
+function isDigit(byte: number | undefined): boolean {
+  return byte !== undefined && byte >= digit0 && byte <= digit9;
+}
+
+/** Identifies a field after the value, by the length and the first letter of its name. */
+function trailingField(
+  nameLength: number,
+  firstLetter: number | undefined,
+  isText: boolean,
+): TrailingField | undefined {
+  if (nameLength === "zxid".length && firstLetter === letterZ) return "zxid";
+  if (nameLength === "server".length && isText) return "server";
+  if (nameLength === "session".length) return "session";
+  // "value" has the same length.
+  if (nameLength === "error".length && isText && firstLetter !== letterV) return "error";
+  return nameLength === "xid".length ? "xid" : undefined;
+}
+
+type TrailingField = "zxid" | "server" | "session" | "error" | "xid";
+
 /**
  * Reads what a timeline needs from the lines of client operations, without decoding them. It reads the head
  * of a line forwards and its end backwards, and so skips the long value between them. It accepts only lines
  * as zabcheck writes them, and leaves all others to JSON.parse.
+ *
+ *     {"index":7,"time":9,"process":1,"type":"ok","f":"getData","value":{...},"zxid":5,"server":"s1","xid":3}
+ *     |------------------------ forwards ------------------------------>     <--------- backwards ---------|
+ *
+ * After a successful `read`, the public fields describe the line. They are reused, to avoid allocation.
  */
 export class EventScanner {
   index = 0;
@@ -88,7 +113,10 @@ export class EventScanner {
   zxid = -1;
   readonly #vocabulary: SharedTexts;
   #bytes: Uint8Array = new Uint8Array();
+  /** The position of the forward scan. The backward scan stops there. */
   #at = 0;
+  /** The result of `#readInteger`. */
+  #number = 0;
 
   constructor(vocabulary: SharedTexts) {
     this.#vocabulary = vocabulary;
@@ -138,8 +166,6 @@ export class EventScanner {
     return feed === -1 ? this.#bytes.length : feed;
   }
 
-  #number = 0;
-
   #consume(expected: Uint8Array): boolean {
     const bytes = this.#bytes;
     const at = this.#at;
@@ -154,12 +180,7 @@ export class EventScanner {
     const from = this.#at;
     let at = from;
     let number = 0;
-    for (;;) {
-      const byte = bytes[at] as number;
-      if (!(byte >= digit0 && byte <= digit9)) break;
-      number = number * 10 + byte - digit0;
-      at++;
-    }
+    for (; isDigit(bytes[at]); at++) number = number * 10 + bytes[at]! - digit0;
     this.#at = at;
     this.#number = number;
     return at > from && at - from <= digitsMax;
@@ -197,49 +218,46 @@ export class EventScanner {
     this.session = 0;
     let end = lineEnd - 1;
     if (bytes[end] !== closeBrace) return false;
+    // Each round reads one `,"name":content` that ends before `end`.
     for (;;) {
-      const last = bytes[end - 1] as number;
-      const isText = last === quote;
-      if (!isText && !(last >= digit0 && last <= digit9)) break;
-      let start = end - 1;
-      if (isText) {
-        start--;
-        while (start > this.#at && bytes[start] !== quote) start--;
-        if (bytes[start - 1] === backslash) return false;
-      } else {
-        while (bytes[start - 1] !== colon && start > this.#at) start--;
-      }
-      // The value itself may be a number or a string; then the name in front of it is none of these.
-      const nameEnd = start - 2;
+      const isText = bytes[end - 1] === quote;
+      if (!isText && !isDigit(bytes[end - 1])) break;
+      const start = isText ? this.#lastIndexOf(quote, end - 2) : this.#lastIndexOf(colon, end - 2) + 1;
+      const nameEnd = start - '":'.length;
+      // This also refuses a text with an escaped quote.
       if (bytes[start - 1] !== colon || bytes[nameEnd] !== quote) return false;
-      let name = nameEnd - 1;
-      while (name > this.#at && bytes[name] !== quote) name--;
-      // The length of a name, and at most its first letter, identify the field.
-      const length = nameEnd - name - 1;
-      if (length === "zxid".length && bytes[name + 1] === letterZ) {
+      const nameStart = this.#lastIndexOf(quote, nameEnd - 1) + 1;
+      const field = trailingField(nameEnd - nameStart, bytes[nameStart], isText);
+      // The value itself is a number or a string.
+      if (field === undefined) break;
+
+      if (field === "zxid") {
         if (bytes[start] === minus) return false;
-        let zxid = 0;
-        for (let at = start; at < end; at++) zxid = zxid * 10 + ((bytes[at] as number) - digit0);
-        this.zxid = zxid;
-      } else if (length === "server".length && isText) {
+        this.zxid = 0;
+        for (let at = start; at < end; at++) this.zxid = this.zxid * 10 + (bytes[at]! - digit0);
+      } else if (field === "server") {
         this.server = this.#vocabulary.servers.find(bytes, start + 1, end - 1);
-      } else if (length === "session".length) {
-        if (isText) this.session = this.#vocabulary.sessions.find(bytes, start + 1, end - 1);
-      } else {
-        const isError = length === "error".length && isText && bytes[name + 1] !== letterV;
-        if (!isError && length !== "xid".length) break;
+      } else if (field === "session" && isText) {
+        this.session = this.#vocabulary.sessions.find(bytes, start + 1, end - 1);
       }
-      if (bytes[name - 1] !== comma) return false;
-      end = name - 1;
+      end = nameStart - ',"'.length;
+      if (bytes[end] !== comma) return false;
     }
     return !this.#isStat(end);
+  }
+
+  /** Searches backwards from a position, and gives up just before the position of the forward scan. */
+  #lastIndexOf(byte: number, from: number): number {
+    let at = from;
+    while (at >= this.#at && this.#bytes[at] !== byte) at--;
+    return at;
   }
 
   /** True if a Stat ends here that is not part of the value. It hides the fields in front of it. */
   #isStat(end: number): boolean {
     const bytes = this.#bytes;
     let at = end - 2;
-    while ((bytes[at] as number) >= digit0 && (bytes[at] as number) <= digit9) at--;
+    while (isDigit(bytes[at])) at--;
     const start = at + 1 - lastOfStat.length;
     return bytes[end - 1] === closeBrace && lastOfStat.every((byte, i) => bytes[start + i] === byte);
   }

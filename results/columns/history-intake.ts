@@ -8,7 +8,7 @@ import {
 } from "../../model/history/index.ts";
 import type { Json } from "../../model/json.ts";
 import { EventScanner, newVocabulary, watchesProcess, type SharedTexts } from "./event-scanner.ts";
-import { grown, Names } from "./names.ts";
+import { Names } from "./names.ts";
 import { kinds, type Kind, type ReadHistory } from "./operation-table.ts";
 
 const reads = /^(sync\+)?(get\w+|exists|read|list|check|multiRead)$/;
@@ -23,7 +23,7 @@ export function kindOf(f: string, type: EventType | undefined): Kind {
   return others.test(f) ? "other" : "write";
 }
 
-/** The columns while they grow. */
+/** The columns of an OperationTable while they grow. Until its completion, an operation has the `end` -1. */
 function newColumns(rows: number) {
   return {
     start: new Float64Array(rows),
@@ -40,6 +40,9 @@ function newColumns(rows: number) {
     completedAt: new Float64Array(rows).fill(-1),
   };
 }
+
+/** The fields of an event besides its head. Texts are numbers in the vocabulary. */
+type NumberedFields = Pick<EventScanner, "f" | "key" | "server" | "session" | "zxid">;
 
 const firstRows = 1 << 14;
 /** A first event later than this means that the clock did not start with the run. */
@@ -59,6 +62,7 @@ export class HistoryIntake {
   readonly #kindsOfOk: number[] = [];
   readonly #functions: string[] = [];
   readonly #lines: HistoryLines;
+  /** Checks the events, and pairs completions with invocations. Each invocation takes the next row. */
   readonly #rules: HistoryRules<number, EventHead>;
   readonly #others: Event[] = [];
   #columns = newColumns(firstRows);
@@ -161,7 +165,7 @@ export class HistoryIntake {
     head.process = scanned.process;
     head.type = scanned.type;
     head.f = this.#functionOf(scanned.f);
-    this.#add(scanned.f, scanned.key, scanned.server, scanned.session, scanned.zxid);
+    this.#add(scanned);
     return end;
   }
 
@@ -173,50 +177,50 @@ export class HistoryIntake {
     const { index, time, process, type, f, value, server = "", session = "", zxid = -1 } = event;
     Object.assign(this.#head, { index, time, process, type, f });
     const { functions, keys, servers, sessions } = this.#vocabulary;
-    const key = type === "invoke" ? keys.numberOf(keyOf(value)) : 0;
-    const row = this.#add(
-      functions.numberOf(f),
-      key,
-      servers.numberOf(server),
-      sessions.numberOf(session),
+    const isOperation = this.#add({
+      key: type === "invoke" ? keys.numberOf(keyOf(value)) : 0,
+      f: functions.numberOf(f),
+      server: servers.numberOf(server),
+      session: sessions.numberOf(session),
       zxid,
-    );
-    if (row === -1 && process !== watchesProcess) this.#others.push(event);
+    });
+    if (!isOperation && process !== watchesProcess) this.#others.push(event);
   }
 
-  /** Adds the event in `head`. Returns the row of its operation, or -1 if it belongs to none. */
-  #add(f: number, key: number, server: number, session: number, zxid: number): number {
+  /** Adds the event in `#head`, with these fields. Returns false if it belongs to no operation. */
+  #add({ f, key, server, session, zxid }: NumberedFields): boolean {
     const head = this.#head;
     this.#originNs ??= head.time >= 0 && head.time < clockOfRunMaxNs ? 0 : head.time;
     this.#events++;
     if (this.#count === this.#columns.start.length) this.#grow();
-    const before = this.#count;
-    const completed = this.#rules.check(head);
+    const nextRow = this.#count;
+    const completedRow = this.#rules.check(head);
     this.#lastNs = head.time;
     const columns = this.#columns;
     const at = head.time - this.#originNs;
-    if (this.#count > before) {
-      columns.start[before] = at;
-      columns.process[before] = this.#processOf(head.process);
-      columns.f[before] = f;
-      columns.key[before] = key;
-      columns.server[before] = server;
-      columns.session[before] = session;
-      columns.index[before] = head.index;
-      columns.invokedAt[before] = this.#lines.lineAt;
-      return before;
+    const isInvocation = this.#count > nextRow;
+    if (isInvocation) {
+      columns.start[nextRow] = at;
+      columns.process[nextRow] = this.#processOf(head.process);
+      columns.f[nextRow] = f;
+      columns.key[nextRow] = key;
+      columns.server[nextRow] = server;
+      columns.session[nextRow] = session;
+      columns.index[nextRow] = head.index;
+      columns.invokedAt[nextRow] = this.#lines.lineAt;
+      return true;
     }
-    if (completed === undefined) return -1;
-    columns.end[completed] = at;
-    columns.kind[completed] =
+    if (completedRow === undefined) return false;
+    columns.end[completedRow] = at;
+    columns.kind[completedRow] =
       head.type === "ok"
         ? (this.#kindsOfOk[f] ??= kinds.indexOf(kindOf(head.f, "ok")))
         : kinds.indexOf(kindOf(head.f, head.type));
-    if (server !== 0) columns.server[completed] = server;
-    if (session !== 0) columns.session[completed] = session;
-    columns.zxid[completed] = zxid;
-    columns.completedAt[completed] = this.#lines.lineAt;
-    return completed;
+    if (server !== 0) columns.server[completedRow] = server;
+    if (session !== 0) columns.session[completedRow] = session;
+    columns.zxid[completedRow] = zxid;
+    columns.completedAt[completedRow] = this.#lines.lineAt;
+    return true;
   }
 
   #processOf(process: number | string): number {
@@ -231,7 +235,7 @@ export class HistoryIntake {
   #grow(): void {
     const larger = newColumns(this.#columns.start.length * 2);
     for (const name of Object.keys(larger) as (keyof typeof larger)[]) {
-      (grown as (old: unknown, larger: unknown) => void)(this.#columns[name], larger[name]);
+      larger[name].set(this.#columns[name]);
     }
     this.#columns = larger;
   }

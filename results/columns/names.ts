@@ -9,6 +9,11 @@ export interface NameData {
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
+/** Where the search for a hash begins. The shift lets the high bits count, which the mask would drop. */
+function firstSlot(hash: number, mask: number): number {
+  return (hash ^ (hash >>> 15)) & mask;
+}
+
 /** Numbers texts by their bytes, in order of first appearance. A history repeats a few texts very often. */
 export class Names {
   #bytes = new Uint8Array(1 << 12);
@@ -31,7 +36,7 @@ export class Names {
     let hash = to - from;
     for (let at = from; at < to; at++) hash = (Math.imul(hash, 31) + (bytes[at] as number)) | 0;
     const mask = this.#slots.length - 1;
-    for (let slot = (hash ^ (hash >>> 15)) & mask; ; slot = (slot + 1) & mask) {
+    for (let slot = firstSlot(hash, mask); ; slot = (slot + 1) & mask) {
       const found = (this.#slots[slot] as number) - 1;
       if (found === -1) return this.#add(bytes, from, to, hash, slot);
       if (this.#hashes[found] === hash && this.#isSame(found, bytes, from, to)) return found;
@@ -81,8 +86,7 @@ export class Names {
     const mask = this.#slots.length * 2 - 1;
     this.#slots = new Int32Array(mask + 1);
     for (let number = 0; number < this.#count; number++) {
-      const hash = this.#hashes[number] as number;
-      let slot = (hash ^ (hash >>> 15)) & mask;
+      let slot = firstSlot(this.#hashes[number]!, mask);
       while (this.#slots[slot] !== 0) slot = (slot + 1) & mask;
       this.#slots[slot] = number + 1;
     }
@@ -121,7 +125,7 @@ export class NameList {
 }
 
 /** Returns the larger list, with the old one's contents at its start. */
-export function grown<List extends Uint8Array | Int32Array | Float64Array>(old: List, larger: List): List {
+function grown<List extends Uint8Array | Int32Array>(old: List, larger: List): List {
   larger.set(old);
   return larger;
 }

@@ -55,8 +55,8 @@ export function isAboutElection({ kind, severity, events }: Finding): boolean {
  * The few events of an election or a lock (model/recipes/claims.ts) that lead to a finding, as the steps of a
  * counterexample. It begins where the clients in the finding joined.
  */
-export function electionStoryboard(given: readonly Event[], finding: Finding): Storyboard {
-  const history = withoutTakeovers(withNamedSessions(given, finding));
+export function electionStoryboard(recorded: readonly Event[], finding: Finding): Storyboard {
+  const history = withoutTakeovers(withNamedSessions(recorded, finding));
   const events = inCausalOrder(withinElection(history, finding));
   const role = events.some(({ f }) => f.startsWith("acquire")) ? "holding" : "leading";
   // This scene is played to the end, to select the events. The frames replay a fresh one step by step.
@@ -100,22 +100,30 @@ function withinElection(
   history: readonly Event[],
   { kind, path: root, events: named }: Finding,
 ): readonly Event[] {
+  // A finding also names the event that ended a claim. The violation is complete before that.
   const proof = history.findLast(
     ({ index, f }) => named.includes(index) && f !== "believes-no-more" && f !== "killed",
   );
   const events = history.filter(({ index }) => index <= (proof?.index ?? Infinity));
-  const parents = new Set(["/"]);
-  for (const event of events.filter(({ f }) => f === "create"))
-    for (let path = parentPath(pathOf(event) ?? "/"); !parents.has(path); path = parentPath(path))
-      parents.add(path);
+  const parents = ancestorsOfCreated(events);
+  const isRootKnown = root !== undefined && kindsWithPath.includes(kind);
   return events.filter((event) => {
     const path = pathOf(event);
     if (named.includes(event.index) || event.type === "invoke") return true;
     if (path === undefined) return event.f !== "ping";
-    if (parents.has(path) && (event.f === "create" || event.f === "exists") && event.type !== "info")
-      return false;
-    return root === undefined || !kindsWithPath.includes(kind) || path === root || parentPath(path) === root;
+    const ensuresParent = parents.has(path) && (event.f === "create" || event.f === "exists");
+    if (ensuresParent && event.type !== "info") return false;
+    return !isRootKnown || path === root || parentPath(path) === root;
   });
+}
+
+/** The root, and all ancestors of the znodes that these events try to create. */
+function ancestorsOfCreated(events: readonly Event[]): ReadonlySet<string> {
+  const ancestors = new Set(["/"]);
+  for (const event of events.filter(({ f }) => f === "create"))
+    for (let path = parentPath(pathOf(event) ?? "/"); !ancestors.has(path); path = parentPath(path))
+      ancestors.add(path);
+  return ancestors;
 }
 
 /** A pause of this length is worth a remark: it points to a timeout or to a delay. */
@@ -167,9 +175,11 @@ function joinIndexes(
   // The latest first, so that a client's earliest anchor decides.
   for (const anchor of anchors.toSorted((a, b) => b.index - a.index)) {
     const client = scene.clientOf(anchor);
-    const own = narrated.filter((event) => event.index <= anchor.index && scene.clientOf(event) === client);
-    const created = own.findLast(({ f }) => f === "create") ?? anchor;
-    const asked = own.findLast(
+    const ofClient = narrated.filter(
+      (event) => event.index <= anchor.index && scene.clientOf(event) === client,
+    );
+    const created = ofClient.findLast(({ f }) => f === "create") ?? anchor;
+    const asked = ofClient.findLast(
       ({ f, type, index }) => type === "invoke" && isWaiting(f) && index <= created.index,
     );
     joinedAt.set(client, (asked ?? created).index);
@@ -192,8 +202,9 @@ function selectRelevantEvents(
   const recent = narrated.filter(({ index }) => index >= begin);
   if (new Set(recent.map((event) => scene.clientOf(event))).size <= lanesMax) return recent;
 
-  const isOwn = (event: Event): boolean => event.index >= (joinedAt.get(scene.clientOf(event)) ?? Infinity);
-  const usedPaths = new Set(recent.filter(isOwn).flatMap((event) => pathOf(event) ?? []));
+  const isOfAnchorClient = (event: Event): boolean =>
+    event.index >= (joinedAt.get(scene.clientOf(event)) ?? Infinity);
+  const usedPaths = new Set(recent.filter(isOfAnchorClient).flatMap((event) => pathOf(event) ?? []));
   const changesUsedZnode = (event: Event): boolean =>
     event.type !== "fail" &&
     (event.f === "create" || event.f === "delete") &&
@@ -202,7 +213,8 @@ function selectRelevantEvents(
   const endsOwner = ({ f, session, value }: Event): boolean =>
     ["closeSession", "session-expired", "session-ended"].includes(f) && owners.has(session ?? String(value));
   return recent.filter(
-    (event) => isOwn(event) || (changesUsedZnode(event) && event.f === "delete") || endsOwner(event),
+    (event) =>
+      isOfAnchorClient(event) || (changesUsedZnode(event) && event.f === "delete") || endsOwner(event),
   );
 }
 
@@ -218,6 +230,7 @@ function withoutRepeats(events: readonly Event[], scene: ElectionScene): readonl
   });
 }
 
+/** Plays all `events` on the scene, and makes a frame at each `chosen` one. Both have the same order. */
 function buildFrames(
   events: readonly Event[],
   chosen: readonly Event[],
@@ -240,15 +253,15 @@ function buildFrames(
   const invocations = invocationsOf(events);
   /** The step after which each request was sent. */
   const sent = new Map<Event | undefined, number>();
-  let next = 0;
+  let shownCount = 0;
   for (const event of events) {
-    const isShown = event === shown[next];
-    if (isShown && next === 0) frames.push(captionFrame(`The state at ${secondsOf(event)}`));
-    if (isShown && next === keptAtEachEnd && leftOut > 0)
+    const isShown = event === shown[shownCount];
+    if (isShown && shownCount === 0) frames.push(captionFrame(`The state at ${secondsOf(event)}`));
+    if (isShown && shownCount === keptAtEachEnd && leftOut > 0)
       frames.push(captionFrame(`${leftOut} events are left out.`));
     const remark = isShown ? remarkOn(event, scene) : "";
     scene.take(event);
-    if (event.type === "invoke" && next > 0) sent.set(event, frames.length - 1);
+    if (event.type === "invoke" && shownCount > 0) sent.set(event, frames.length - 1);
     if (!isShown) continue;
 
     const lane = scene.clientOf(event)!;
@@ -260,8 +273,8 @@ function buildFrames(
       isFault,
     };
     arrows.push(...arrowsOf(event, lane, sent.get(invocations.get(event)) ?? 0, frames.length));
-    addFrame(frames, frame, event, event.time - (shown[next - 1] ?? event).time);
-    next++;
+    addFrame(frames, frame, event, event.time - (shown[shownCount - 1] ?? event).time);
+    shownCount++;
   }
   return {
     lanes: [...clients, service],

@@ -33,6 +33,7 @@ interface Client {
   readonly watches: Set<string>;
 }
 
+/** The events that change a client's condition. Undefined means that it is back to normal. */
 const conditionAfter: ReadonlyMap<string, string | undefined> = new Map([
   ["session-ended", "its session has ended, and it does not know"],
   ["session-expired", "it knows that its session has expired"],
@@ -42,7 +43,9 @@ const conditionAfter: ReadonlyMap<string, string | undefined> = new Map([
   ["connect", undefined],
 ]);
 
+/** A picture shows this many children of a znode, and this many of a client's latest watches. */
 const znodesMax = 12;
+const watchesMax = 2;
 
 /** The znodes and the clients of an election, as far as the events until now show them. */
 export class ElectionScene {
@@ -58,18 +61,20 @@ export class ElectionScene {
   }
 
   /** "c1"; undefined for an event of the harness. */
-  clientOf({
-    process,
-    session,
-  }: Pick<Event, "process"> & { readonly session?: string | undefined }): string | undefined {
+  clientOf({ process, session }: Pick<Event, "process" | "session">): string | undefined {
     // "client-1" and "program-1" name a client. Any other process belongs to the owner of its session.
-    const own = /^(?:client|program)-\d/.test(String(process)) ? process : this.#owners.get(session ?? "");
-    return own === undefined ? undefined : nameOfProcess(own);
+    const namesClient = /^(?:client|program)-\d/.test(String(process));
+    return namesClient ? nameOfProcess(process) : this.#clientOfSession(session);
   }
 
   /** The client that owns a znode now; undefined if none does. */
   ownerOf(path: string): string | undefined {
-    return this.clientOf({ process: 0, session: this.znodes.get(path)?.session });
+    return this.#clientOfSession(this.znodes.get(path)?.session);
+  }
+
+  #clientOfSession(session: string | undefined): string | undefined {
+    const process = session === undefined ? undefined : this.#owners.get(session);
+    return process === undefined ? undefined : nameOfProcess(process);
   }
 
   /** True if a list is older than what somebody has seen, and has a znode that is gone. */
@@ -95,9 +100,9 @@ export class ElectionScene {
   picture(clients: readonly string[], role: string): Picture {
     const paths = [...this.znodes.keys()].sort((a, b) => (sequenceNumber(a) ?? 0) - (sequenceNumber(b) ?? 0));
     const rows = [...new Set(paths.map(parentPath))].map((label) => {
-      const own = paths.filter((path) => parentPath(path) === label);
-      const more = own.length > znodesMax ? [{ text: `${own.length - znodesMax} more` }] : [];
-      return { label, items: [...own.slice(0, znodesMax).map((path) => this.#item(path)), ...more] };
+      const children = paths.filter((path) => parentPath(path) === label);
+      const more = children.length > znodesMax ? [{ text: `${children.length - znodesMax} more` }] : [];
+      return { label, items: [...children.slice(0, znodesMax).map((path) => this.#item(path)), ...more] };
     });
     return [{ name: service, rows }, ...clients.map((name) => this.#part(name, role))];
   }
@@ -121,6 +126,7 @@ export class ElectionScene {
     if (["session-ended", "session-expired", "closeSession", "killed"].includes(f)) client.watches.clear();
   }
 
+  /** Learns from a reply or a watch event which znodes exist, and who owns them. */
   #changeZnodes(event: Event): void {
     const { type, f, value, error, session, zxid = Infinity } = event;
     const { path, children, stat } = fieldsOf(value);
@@ -182,7 +188,7 @@ export class ElectionScene {
     const exists = (path: string): boolean =>
       paths.some((each) => each === path || parentPath(each) === path);
     const facts = [...watches]
-      .slice(-2)
+      .slice(-watchesMax)
       .map((path) => `watches ${shortName(path)}${exists(path) ? "" : ", which is gone"}`);
     if (condition !== undefined) facts.unshift(condition);
     if (session !== undefined) facts.push(`session ${session}`);

@@ -7,7 +7,9 @@ export interface Narration {
   readonly isFault?: boolean;
 }
 
+/** A sentence shows this many children of a znode, and this many characters from the end of its data. */
 const namesMax = 6;
+const dataLengthMax = 24;
 
 /** "0000000007" at the end of a name. The group is "7". */
 const paddedNumber = /0{0,9}(\d{1,10})$/;
@@ -68,7 +70,7 @@ function describeSuccess({ f, value, server, zxid = 0 }: Event): string | undefi
   const { path, watch, children, mode, data } = fieldsOf(value);
   const name = shortName(String(path));
   const watches = watch === true ? ", and watches it" : "";
-  const contents = JSON.stringify(String(data ?? "").slice(-24));
+  const contents = JSON.stringify(String(data ?? "").slice(-dataLengthMax));
   switch (f.replace("sync+", "")) {
     case "create":
       return `creates ${name}${String(mode).startsWith("ephemeral") ? "" : `, which is ${String(mode)}`}`;

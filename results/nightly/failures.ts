@@ -12,8 +12,19 @@ interface Failure {
   readonly result: JobResult;
 }
 
-/** News comes first. By default, a known defect does not fail a nightly run. */
+/** The worst first. A known defect comes last, because by default it does not fail a nightly run. */
 const byWeight = ["violated", "unknown", "known-defect"] as const;
+
+type Ranked = Pick<FailureGroup, "verdict" | "isNew" | "jobs">;
+
+/** Sorts by verdict, then new failures before old ones, then by the number of jobs. */
+function byUrgency(a: Ranked, b: Ranked): number {
+  return (
+    byWeight.indexOf(a.verdict) - byWeight.indexOf(b.verdict) ||
+    Number(b.isNew) - Number(a.isNew) ||
+    b.jobs.length - a.jobs.length
+  );
+}
 
 /**
  * The failures of a nightly run, grouped by property and place, the worst and newest first. If a nightly run
@@ -29,18 +40,16 @@ export function failuresOf(
   const groups = new Map<string, Failure[]>();
   for (const job of jobs) {
     const result = results.get(job.id);
-    for (const failure of result === undefined ? [] : failuresOfJob(job, result, ending !== "finished")) {
+    if (result === undefined) continue;
+    for (const failure of failuresOfJob(job, result, ending)) {
       const key = keyOf(failure.property, placeOf(failure));
       groups.set(key, [...(groups.get(key) ?? []), failure]);
     }
   }
-  const order = (group: FailureGroup): number => 2 * byWeight.indexOf(group.verdict) + (group.isNew ? 0 : 1);
-  return [...groups]
-    .map(([key, failures]) => groupOf(key, failures, startedAt, before))
-    .toSorted((a, b) => order(a) - order(b) || b.jobs.length - a.jobs.length);
+  return [...groups].map(([key, failures]) => groupOf(key, failures, startedAt, before)).toSorted(byUrgency);
 }
 
-function failuresOfJob(job: PlannedJob, result: JobResult, isCutShort: boolean): readonly Failure[] {
+function failuresOfJob(job: PlannedJob, result: JobResult, ending: NightlyEnding): readonly Failure[] {
   const properties = result.failed.map(({ name, verdict, summary, meaning }) => ({
     property: name,
     verdict,
@@ -50,9 +59,10 @@ function failuresOfJob(job: PlannedJob, result: JobResult, isCutShort: boolean):
     result,
   }));
   if (result.status === "done") return properties;
-  // A violation always counts. What the job left undecided counts as left undecided by the nightly run.
-  if (isCutShort && (result.status === "not run" || result.status === "ended early"))
-    return properties.filter(({ verdict }) => verdict !== "unknown");
+  // The summary reports the early end once, and not for each job. A violation still counts.
+  const endedWithNightlyRun =
+    ending !== "finished" && (result.status === "not run" || result.status === "ended early");
+  if (endedWithNightlyRun) return properties.filter(({ verdict }) => verdict !== "unknown");
   return [
     ...properties,
     { property: result.status, verdict: "unknown", summary: describeStatus(result), job, result },
@@ -60,7 +70,7 @@ function failuresOfJob(job: PlannedJob, result: JobResult, isCutShort: boolean):
 }
 
 /** Without seeds and faults, because the same defect shows with several of them. */
-function whereOf({ topic }: PlannedJob): string {
+function describeTopic({ topic }: PlannedJob): string {
   switch (topic.kind) {
     case "run":
       return `${topic.name} on ${topic.where}`;
@@ -73,7 +83,7 @@ function whereOf({ topic }: PlannedJob): string {
 
 /** A known defect is one entry, whichever workloads have met it. */
 function placeOf({ job, verdict }: Failure): string {
-  return verdict === "known-defect" && job.topic.kind === "run" ? job.topic.where : whereOf(job);
+  return verdict === "known-defect" && job.topic.kind === "run" ? job.topic.where : describeTopic(job);
 }
 
 function keyOf(property: string, where: string): string {
@@ -86,9 +96,7 @@ function groupOf(
   startedAt: string,
   before: NightlySummary | undefined,
 ): FailureGroup {
-  const [worst = failures[0]!] = failures.toSorted(
-    (a, b) => byWeight.indexOf(a.verdict) - byWeight.indexOf(b.verdict),
-  );
+  const worst = failures.toSorted((a, b) => byWeight.indexOf(a.verdict) - byWeight.indexOf(b.verdict))[0]!;
   const known = before?.failures.find((group) => group.key === key);
   const { kind, name: workload, where: ensemble } = worst.job.topic;
   return {
@@ -121,9 +129,12 @@ export function goneSince(
   jobs: readonly PlannedJob[],
   results: ReadonlyMap<string, JobResult>,
 ): readonly GoneFailure[] {
-  const placesOf = (job: PlannedJob): readonly string[] => [whereOf(job), job.topic.where];
-  const planned = new Set(jobs.flatMap(placesOf));
-  const leftOpen = new Set(jobs.filter(({ id }) => results.get(id)?.status !== "done").flatMap(placesOf));
+  // Both forms that `placeOf` can give to a failure of this job.
+  const possiblePlaces = (job: PlannedJob): readonly string[] => [describeTopic(job), job.topic.where];
+  const planned = new Set(jobs.flatMap(possiblePlaces));
+  const leftOpen = new Set(
+    jobs.filter(({ id }) => results.get(id)?.status !== "done").flatMap(possiblePlaces),
+  );
   return (before?.failures ?? [])
     .filter(({ where }) => planned.has(where) && !leftOpen.has(where))
     .filter(({ key }) => !failures.some((group) => group.key === key))
@@ -142,6 +153,8 @@ export function nightlyRunBefore(earlier: readonly NightlySummary[]): NightlySum
 
 /** Failures that probably have one cause. */
 export interface FailureCause {
+  readonly verdict: FailureGroup["verdict"];
+  readonly property: string;
   /** One property, in each place where it failed. */
   readonly groups: readonly FailureGroup[];
   readonly jobs: FailureGroup["jobs"];
@@ -162,25 +175,25 @@ export function causesOf(failures: readonly FailureGroup[]): readonly FailureCau
     const groups = failures.filter((_, index) => keys[index] === key);
     const jobs = groups.flatMap((group) => group.jobs);
     const isNew = groups.some((group) => group.isNew);
-    return { groups, jobs, isNew, where: placesOf(groups), others: [] as string[] };
+    const { verdict, property } = groups[0]!;
+    return { verdict, property, groups, jobs, isNew, where: describePlaces(groups), others: [] as string[] };
   });
-  const rank = ({ groups, isNew }: FailureCause): number =>
-    2 * byWeight.indexOf(groups[0]!.verdict) + (isNew ? 0 : 1);
   const causes: typeof properties = [];
-  for (const each of properties.toSorted((a, b) => rank(a) - rank(b) || b.jobs.length - a.jobs.length)) {
-    const { verdict, property } = each.groups[0]!;
+  // New failures come first, so they cannot join old ones.
+  for (const candidate of properties.toSorted(byUrgency)) {
     const cause = causes.find(
-      ({ groups, jobs }) =>
-        groups[0]!.verdict === verdict && each.jobs.every(({ id }) => jobs.some((job) => job.id === id)),
+      ({ verdict, jobs }) =>
+        verdict === candidate.verdict && candidate.jobs.every(({ id }) => jobs.some((job) => job.id === id)),
     );
-    if (cause === undefined || defects.some(({ id }) => id === property)) causes.push(each);
-    else cause.others.push(property);
+    const isKnownDefect = defects.some(({ id }) => id === candidate.property);
+    if (cause === undefined || isKnownDefect) causes.push(candidate);
+    else cause.others.push(candidate.property);
   }
   return causes;
 }
 
 /** Names each workload once if all of them failed on the same ensembles. */
-function placesOf(groups: readonly FailureGroup[]): string {
+function describePlaces(groups: readonly FailureGroup[]): string {
   const names = [...new Set(groups.map(({ run }) => run?.workload))];
   const ensembles = [...new Set(groups.map(({ run }) => run?.ensemble))];
   const isProduct = !ensembles.includes(undefined) && names.length * ensembles.length === groups.length;

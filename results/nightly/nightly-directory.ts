@@ -42,7 +42,7 @@ export function makeNightlyDirectory(root: string, plan: string, startedAt: stri
 }
 
 /** The nightly runs of a plan, the oldest first. Their names begin with the time. */
-export function nightlyFolderOf(root: string, plan: string): readonly string[] {
+export function nightlyRunsOfPlan(root: string, plan: string): readonly string[] {
   const folder = nightlyFolder(root, plan);
   if (!existsSync(folder)) return [];
   return readdirSync(folder)

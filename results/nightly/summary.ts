@@ -44,6 +44,7 @@ export type NightlyEnding = "finished" | "out of time" | "ended early" | "the di
  * - `hung`: it exceeded its time limit and was killed.
  * - `out of memory`: it used too much memory and was killed.
  * - `crashed`: it exited without verdicts.
+ * - `ended early`: it was stopped before its end.
  * - `could not start`: it failed before its first operation, as often as the plan allows.
  * - `refused`: its arguments were not valid.
  * - `not run`: it never started.

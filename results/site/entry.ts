@@ -35,14 +35,14 @@ export function stampOfEntry(directory: string): string | undefined {
  * Describes what a directory holds. It never throws: anything that cannot be read is described as unreadable.
  */
 export function describeEntry(directory: string, id: string, isAlive: IsAlive): Entry {
-  const [kind, head, describe] = existsSync(join(directory, nightlyFiles.nightlyRun))
-    ? (["nightly", nightlyFiles.nightlyRun, describeNightlyRun] as const)
-    : (["run", runFiles.manifest, describeRun] as const);
+  const isNightly = existsSync(join(directory, nightlyFiles.nightlyRun));
   try {
     for (const name of headFiles.flat()) refuseSpecialFiles(join(directory, name));
-    return describe(directory, id, isAlive);
+    return isNightly ? describeNightlyRun(directory, id, isAlive) : describeRun(directory, id, isAlive);
   } catch (error) {
-    return unreadable(id, kind, problemOf(kind, join(directory, head), error));
+    const kind = isNightly ? "nightly" : "run";
+    const head = join(directory, isNightly ? nightlyFiles.nightlyRun : runFiles.manifest);
+    return unreadable(id, kind, problemOf(kind, head, error));
   }
 }
 

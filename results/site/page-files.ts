@@ -33,7 +33,11 @@ function builtFolder(): string {
  * What the page may do when it comes from a web server: load its own files and nothing else. Styles of
  * elements are allowed because charts set them.
  */
-export const servedPolicy: string = policy("'self'", "'self' 'unsafe-inline'", "'self' blob:");
+export const servedPolicy: string = policy({
+  scripts: "'self'",
+  styles: "'self' 'unsafe-inline'",
+  connections: "'self' blob:",
+});
 
 /**
  * The document for a web server. It loads `app.js` and `app.css`. `isLive` says that the server reports
@@ -65,14 +69,19 @@ export function inlinedDocument({ script, style }: PageFiles, data: Inlined, tex
   const hash = createHash("sha256").update(text).digest("base64");
   return documentOf(
     "inlined",
-    policy(`'sha256-${hash}'`, "'unsafe-inline'", "blob:"),
+    policy({ scripts: `'sha256-${hash}'`, styles: "'unsafe-inline'", connections: "blob:" }),
     markup`<style>${trusted(style)}</style>`,
     markup`<script type="application/json" id="inlined-data">${embedded(data)}</script><script>${trusted(text)}</script>`,
     texts,
   );
 }
 
-function policy(scripts: string, styles: string, connections: string): string {
+/** A Content-Security-Policy that allows these sources. */
+function policy({
+  scripts,
+  styles,
+  connections,
+}: Record<"scripts" | "styles" | "connections", string>): string {
   return [
     "default-src 'none'",
     `script-src ${scripts}`,
@@ -85,8 +94,9 @@ function policy(scripts: string, styles: string, connections: string): string {
   ].join("; ");
 }
 
+/** `holder` tells the page where its data comes from; see `Store.kind`. */
 function documentOf(
-  holder: string,
+  holder: "served" | "files" | "inlined",
   policy: string,
   head: Html,
   scripts: Html,

@@ -36,7 +36,9 @@ export async function renderRun(directory: string): Promise<string> {
   const history = join(directory, runFiles.history);
   if ((statSync(history, { throwIfNoEntry: false })?.size ?? 0) >= largeHistoryBytes)
     writeAtomically(join(directory, columnFile), columnsOf(chunksOf(history)));
-  const reader = new StoreReader(dirname(directory), manifest.zabcheck, () => false);
+  // A report never changes, so it must not show its run as still running.
+  const isAlive = (): boolean => false;
+  const reader = new StoreReader(dirname(directory), manifest.zabcheck, isAlive);
   writeAtomically(path, inlineEntry(reader, basename(directory), { text }));
   return path;
 }

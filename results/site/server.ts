@@ -136,14 +136,14 @@ function sendFile(path: string, request: IncomingMessage, response: ServerRespon
   response.setHeader("content-type", `${isPage ? "text/html" : "text/plain"}; charset=utf-8`);
   response.setHeader("accept-ranges", "bytes");
 
-  const from = Number(/^bytes=(\d{1,15})-$/.exec(request.headers.range ?? "")?.[1] ?? Number.NaN);
-  const isPart = !Number.isNaN(from);
-  if (isPart && from >= size) {
+  const range = /^bytes=(\d{1,15})-$/.exec(request.headers.range ?? "");
+  const isPart = range !== null;
+  const start = isPart ? Number(range[1]) : 0;
+  if (isPart && start >= size) {
     closeSync(descriptor);
     response.writeHead(416, { "content-range": `bytes */${size}` }).end();
     return;
   }
-  const start = isPart ? from : 0;
   if (isPart) response.setHeader("content-range", `bytes ${start}-${size - 1}/${size}`);
   response.writeHead(isPart ? 206 : 200, { "content-length": size - start });
   if (request.method === "HEAD" || size === start) {

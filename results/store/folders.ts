@@ -34,6 +34,7 @@ export function pointTo(link: string, target: string): void {
 
 /** The error for a results folder that cannot be written. */
 export function unwritable(folder: string, error: unknown): OperationError {
+  // Node ends its message with the call and the path: ", mkdir '/results'".
   const reason = error instanceof Error ? error.message.replace(/, \w+ '.*$/, "") : String(error);
   return new OperationError(
     "unwritable",

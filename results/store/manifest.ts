@@ -157,6 +157,7 @@ export function titleOf(manifest: Manifest): string {
       const hasBuggyClients = typeof variant === "string" && !cluster.version.endsWith(variant);
       const workload = hasBuggyClients ? `${scenario} with seeded bug ${variant}` : scenario;
       const buildName = build?.name ? ` (${build.name})` : "";
+      // "rules/skip-fsync.btm" becomes "skip-fsync".
       const mutation = typeof mutant === "string" ? ` with ${mutant.replaceAll(/^.*\/|\.btm$/g, "")}` : "";
       return `${workload} on ${cluster.version}${buildName}${mutation}`;
     }

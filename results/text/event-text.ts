@@ -26,7 +26,7 @@ export function result(value: Json): string {
 }
 
 function show(value: Json): string {
-  return typeof value === "string" ? (value === "" ? '""' : value) : JSON.stringify(value);
+  return typeof value === "string" && value !== "" ? value : JSON.stringify(value);
 }
 
 /** Shortens a text to this length, and marks the cut with "…". */

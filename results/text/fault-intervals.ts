@@ -50,16 +50,17 @@ export function faultLabel({
   // Each family has its own key for the variant. "one" is left out: "kill s2", not "kill one: s2".
   const variant = plan["shape"] ?? plan["around"] ?? plan["change"] ?? plan["target"];
   const hasVariant = typeof variant === "string" && variant !== "one";
-  let label = hasVariant ? `${family} ${nameOfProcess(variant)}` : family;
+  const name = hasVariant ? `${family} ${nameOfProcess(variant)}` : family;
 
   // A fault of links lists no servers. It names the leader, if that was its target.
   const servers = fault === undefined || linksOf(fault).length > 0 ? [] : serversOf(fault);
-  if (servers.length > 0) label += `: ${servers.join(", ")}`;
+  const targets = servers.length > 0 ? [servers.join(", ")] : [];
   const targetsLeader = variant === "leader-alone" || plan["around"] === "leader";
-  if (targetsLeader && typeof leader === "string") label += `: ${leader}`;
+  if (targetsLeader && typeof leader === "string") targets.push(leader);
+  if (targets.length === 0) return name;
 
   // No colon after a single word: "kill s2", but "kill majority: s1, s2".
-  return label.replace(/^([\w-]+): /, "$1 ");
+  return `${name}${hasVariant ? ":" : ""} ${targets.join(": ")}`;
 }
 
 /**
@@ -74,7 +75,7 @@ export function lettersIn(events: readonly Event[], servers: readonly string[]):
   const others = servers.filter((server) => server !== leader);
   return new Map([
     ["L", leader],
-    ...others.map((server, i) => [String.fromCodePoint(65 + i), server] as const),
+    ...others.map((server, i) => [String.fromCharCode("A".charCodeAt(0) + i), server] as const),
   ]);
 }
 

@@ -42,6 +42,13 @@ export function EntryBadge({ entry }: { readonly entry: Entry }): ComponentChild
 /** A longer sentence does not fit into one line of large letters. */
 const longSentence = 92;
 
+/** Splits a long text after its first colon or full stop, where it has often made its point. */
+function splitHeadline(headline: string): { readonly point: string; readonly details?: string } {
+  // A backtick opens a value, which must not be split.
+  const match = headline.length > longSentence ? /^([^`]{15,90}?[:.]) (.+)$/s.exec(headline) : null;
+  return match === null ? { point: headline } : { point: match[1]!, details: match[2]! };
+}
+
 /** The head of a page, in two lines: what happened, and below it what that is about. */
 export function Head({
   badge,
@@ -52,9 +59,7 @@ export function Head({
   readonly headline: string;
   readonly children: ComponentChild;
 }): ComponentChild {
-  // A long text often has its point before a colon, or in its first sentence.
-  const [, point = headline, details] =
-    (headline.length > longSentence && /^([^`]{15,90}?[:.]) (.+)$/s.exec(headline)) || [];
+  const { point, details } = splitHeadline(headline);
   return (
     <header class="top">
       {badge}

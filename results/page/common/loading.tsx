@@ -16,23 +16,27 @@ export type Loaded<T> =
  */
 export function useLoaded<T>(load: () => Promise<T>, inputs: readonly unknown[], follow?: string): Loaded<T> {
   const [loaded, setLoaded] = useState<Loaded<T>>({ state: "loading" });
-  const round = useRef(0);
+  // Loads can finish out of order. Only the result of the latest one counts.
+  const latestLoad = useRef(0);
   useEffect(() => {
-    const reload = (isUpdate = true): void => {
-      const mine = ++round.current;
-      const isLast = (): boolean => mine === round.current;
-      load().then(
-        (value) => isLast() && setLoaded({ state: "loaded", value }),
-        (error: unknown) =>
-          isLast() &&
-          setLoaded((old) => (isUpdate && old.state === "loaded" ? old : { state: "failed", error })),
-      );
+    const reload = async (onFailure: "show the error" | "keep the value"): Promise<void> => {
+      const thisLoad = ++latestLoad.current;
+      try {
+        const value = await load();
+        if (thisLoad === latestLoad.current) setLoaded({ state: "loaded", value });
+      } catch (error) {
+        if (thisLoad !== latestLoad.current) return;
+        setLoaded((old) =>
+          onFailure === "keep the value" && old.state === "loaded" ? old : { state: "failed", error },
+        );
+      }
     };
-    reload(false);
-    const end = follow === undefined ? undefined : store.follow(follow, reload);
+    void reload("show the error");
+    const unfollow =
+      follow === undefined ? undefined : store.follow(follow, () => void reload("keep the value"));
     return () => {
-      round.current++;
-      end?.();
+      latestLoad.current++;
+      unfollow?.();
     };
   }, [...inputs, follow]);
   return loaded;

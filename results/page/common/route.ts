@@ -11,6 +11,7 @@ export interface Address {
 }
 
 export function parseRoute(hash: string): Address {
+  // "#/run/lock/latest?tab=files" gives "run/lock/latest" and "tab=files".
   const [, where = "", query = ""] = /^#?\/?([^?]*)(?:\?([^]*))?$/.exec(hash) ?? [];
   const [view = "", ...path] = where.split("/").map(decode);
   return { view, path: path.join("/"), parameters: new URLSearchParams(query) };

@@ -1,13 +1,13 @@
 import {
   addresses,
   encodePath,
-  type Changed,
   type Entry,
   type Inlined,
   type Listing,
   type StoreIndex,
   hrefOfEntry,
 } from "./data.ts";
+import { followConnection, followServer } from "./server-changes.ts";
 
 /** Access to the results, from any source (see `data.ts`). */
 export interface Store {
@@ -53,6 +53,7 @@ function openStore(): Store {
   return remoteStore(document.documentElement.dataset["holder"] === "served");
 }
 
+/** Completes a store: adds `text` and `json`, and defaults for what only some sources have. */
 function withReaders(
   parts: Pick<Store, "kind" | "index" | "listing" | "url" | "tail"> & Partial<Store>,
 ): Store {
@@ -117,58 +118,6 @@ function remoteStore(isServed: boolean): Store {
   });
 }
 
-const followers = new Map<string, Set<() => void>>();
-const connectionFollowers = new Set<(isLost: boolean) => void>();
-let changes: EventSource | undefined;
-
-/**
- * One connection serves all subscribers. The browser reconnects after a server restart, and everything may
- * have changed by then.
- */
-function followServer(id: string, changed: () => void): () => void {
-  const same = followers.get(id) ?? new Set();
-  followers.set(id, same.add(changed));
-  connect();
-  return () => {
-    same.delete(changed);
-    if (same.size === 0) followers.delete(id);
-    connect();
-  };
-}
-
-function followConnection(changed: (isLost: boolean) => void): () => void {
-  connectionFollowers.add(changed);
-  return () => void connectionFollowers.delete(changed);
-}
-
-let followed = "";
-
-function connect(): void {
-  const ids = [...followers.keys()].toSorted();
-  const query = ids.map((id) => `id=${encodeURIComponent(id)}`).join("&");
-  if (query === followed) return;
-  followed = query;
-  changes?.close();
-  changes = undefined;
-  if (ids.length === 0) return;
-  let wasLost = false;
-  const source = new EventSource(`${addresses.changes}?${query}`);
-  changes = source;
-  const call = (of: readonly string[]): void => {
-    for (const id of of) for (const changed of followers.get(id) ?? []) changed();
-  };
-  source.addEventListener("message", ({ data }) => call((JSON.parse(String(data)) as Changed).ids));
-  const setLost = (isLost: boolean): void => {
-    wasLost = isLost;
-    for (const changed of connectionFollowers) changed(isLost);
-  };
-  source.addEventListener("error", () => setLost(true));
-  source.addEventListener("open", () => {
-    if (wasLost) call(ids);
-    setLost(false);
-  });
-}
-
 /** The self-contained file of each kind of entry. */
 const pageFile = { run: "report.html", exploration: "report.html", nightly: "summary.html" } as const;
 
@@ -177,11 +126,11 @@ function inlinedStore({ index, listings, files }: Inlined): Store {
   const [own] = index.entries;
   const url = (id: string, path: string): Promise<string> => {
     const name = `${id}/${path}`;
-    const url =
+    const blobUrl =
       urls.get(name) ??
       unpack(files[name], path).then(async (file) => URL.createObjectURL(await file.blob()));
-    urls.set(name, url);
-    return url;
+    urls.set(name, blobUrl);
+    return blobUrl;
   };
   return withReaders({
     kind: "inlined",

@@ -21,11 +21,12 @@ export function Compare({
   readonly parameters: URLSearchParams;
 }): ComponentChild {
   const rows = useMemo(() => align(left, right), [left, right]);
-  const given = Number(parameters.get("row") ?? rows.length - 1);
-  const at = Number.isInteger(given) ? Math.max(0, Math.min(rows.length - 1, given)) : 0;
+  const requestedRow = Number(parameters.get("row") ?? rows.length - 1);
+  const at = Number.isInteger(requestedRow) ? Math.max(0, Math.min(rows.length - 1, requestedRow)) : 0;
   const choose = (row: number): void => setParameters({ row });
   useStepKeys(at, rows.length - 1, choose);
-  const agreeing = rows.filter((row) => row.left !== null && row.right !== null).length - 1;
+  // The first row has the initial states, and no step.
+  const agreeing = rows.slice(1).filter((row) => row.left !== null && row.right !== null).length;
   return (
     <div class="compared">
       <p>
@@ -35,9 +36,7 @@ export function Compare({
       <div class="sides">
         {(["left", "right"] as const).map((side) => {
           const shown = { left, right }[side];
-          const own = rows.map(({ [side]: step, ...other }): DiagramRow =>
-            step === null ? { isGap: true } : { step, isAlone: Object.values(other).includes(null) },
-          );
+          const sideRows = diagramRows(rows, side);
           const head = (
             <h2>
               <Data text={shown.details?.finding?.sentence ?? describeKind(shown.path)} />
@@ -47,8 +46,8 @@ export function Compare({
             <Steps
               key={side}
               board={storyboardOf(shown)}
-              rows={own}
-              step={reached(rows, at, side)}
+              rows={sideRows}
+              step={lastStepUpTo(rows, at, side)}
               chooseRow={choose}
               head={head}
             />
@@ -56,15 +55,23 @@ export function Compare({
         })}
       </div>
       <Differences
-        left={stateAt(left.path, reached(rows, at, "left"))}
-        right={stateAt(right.path, reached(rows, at, "right"))}
+        left={stateAt(left.path, lastStepUpTo(rows, at, "left"))}
+        right={stateAt(right.path, lastStepUpTo(rows, at, "right"))}
       />
     </div>
   );
 }
 
+/** The rows of one side, with a gap where only the other side has a step. */
+function diagramRows(rows: readonly AlignedRow[], side: keyof AlignedRow): readonly DiagramRow[] {
+  return rows.map((row) => {
+    const step = row[side];
+    return step === null ? { isGap: true } : { step, isAlone: row.left === null || row.right === null };
+  });
+}
+
 /** The last step of a side that is in this row or above it. */
-function reached(rows: readonly AlignedRow[], at: number, side: keyof AlignedRow): number {
+function lastStepUpTo(rows: readonly AlignedRow[], at: number, side: keyof AlignedRow): number {
   return rows.slice(0, at + 1).findLast((row) => row[side] !== null)?.[side] ?? 0;
 }
 

@@ -45,8 +45,8 @@ interface ByHandProps {
 }
 
 function ByHand({ offered, walk, parameters }: ByHandProps): ComponentChild {
-  const given = parameters.get("step");
-  const at = given === null ? walk.steps.length : Number(given);
+  const requestedStep = parameters.get("step");
+  const at = requestedStep === null ? walk.steps.length : Number(requestedStep);
   const walked = useLoaded(() => askModel("walk", walk, at), [JSON.stringify(walk), at]);
   // The reader's display settings persist when the path changes.
   const settings = Object.fromEntries(
@@ -160,6 +160,12 @@ function SaveTab({
   );
 }
 
+const randomSteps = 10;
+
+function randomSeed(): number {
+  return Math.floor(Math.random() * 2 ** 31);
+}
+
 /** Undoes steps, continues at random, and searches for a witness or a violation. */
 function PathTools({ walk, walked: { described, initials }, settings }: PathProps): ComponentChild {
   const [status, setStatus] = useState("");
@@ -197,11 +203,9 @@ function PathTools({ walk, walked: { described, initials }, settings }: PathProp
       </button>
       <button
         type="button"
-        onClick={() =>
-          void extendPath("Walking", askModel("wander", walk, Math.floor(Math.random() * 2 ** 31), 10))
-        }
+        onClick={() => void extendPath("Walking", askModel("wander", walk, randomSeed(), randomSteps))}
       >
-        10 random steps
+        {randomSteps} random steps
       </button>
       <PropertySearch
         properties={described.details.properties}
@@ -274,6 +278,8 @@ function InitialStateChoice({
   );
 }
 
+const pathsLeftMax = 9;
+
 /** Remembers the paths that the reader has left, so that nothing that was found gets lost. */
 function usePathsLeft(walk: ChosenPath): readonly ChosenPath[] {
   const last = useRef(walk);
@@ -285,7 +291,10 @@ function usePathsLeft(walk: ChosenPath): readonly ChosenPath[] {
     const isPrefix = before.steps.every((step, index) => step === walk.steps[index]);
     if (isPrefix) return;
     setLeft((known) =>
-      [before, ...known.filter((each) => JSON.stringify(each) !== JSON.stringify(before))].slice(0, 9),
+      [before, ...known.filter((each) => JSON.stringify(each) !== JSON.stringify(before))].slice(
+        0,
+        pathsLeftMax,
+      ),
     );
   }, [key]);
   return left.filter((each) => JSON.stringify(each) !== key);

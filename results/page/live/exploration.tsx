@@ -10,7 +10,7 @@ export function LiveExploration({ id }: { readonly id: string }): ComponentChild
   const lines = useLoaded(async () => linesOf(await store.text(id, "progress.jsonl")), [id], id);
   return (
     <Show loaded={lines} what="the progress">
-      {(found) => <RunSoFar lines={found} />}
+      {(found) => <Progress lines={found} />}
     </Show>
   );
 }
@@ -27,7 +27,7 @@ function linesOf(text: string): readonly ProgressLine[] {
 /** The rate is that of the last few seconds. */
 const rateSeconds = 5;
 
-function RunSoFar({ lines }: { readonly lines: readonly ProgressLine[] }): ComponentChild {
+function Progress({ lines }: { readonly lines: readonly ProgressLine[] }): ComponentChild {
   const last = lines.at(-1);
   if (last === undefined) return null;
   const before = lines.findLast(({ seconds }) => seconds <= last.seconds - rateSeconds) ?? {

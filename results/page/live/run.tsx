@@ -36,6 +36,9 @@ export function LiveRun({ id }: { readonly id: string }): ComponentChild {
 
 const secondsShown = 120;
 const height = 80;
+const barWidth = 5;
+/** A bar and the gap after it. */
+const secondWidth = barWidth + 1;
 
 /** A bar for each of the last seconds: answers, with the unsuccessful ones on top. */
 function Rate({ progress: { perSecond } }: { readonly progress: RunSoFar }): ComponentChild {
@@ -44,18 +47,28 @@ function Rate({ progress: { perSecond } }: { readonly progress: RunSoFar }): Com
   const most = Math.max(1, ...shown.map(sum));
   const y = (n: number): number => (height * n) / most;
   return (
-    <svg viewBox={`0 0 ${secondsShown * 6} ${height}`} role="img" aria-label="answers in each second">
+    <svg
+      viewBox={`0 0 ${secondsShown * secondWidth} ${height}`}
+      role="img"
+      aria-label="answers in each second"
+    >
       {shown.map((second, x) => (
         <g key={second.at}>
           <title>
             second {second.at}: {second.ok} ok, {second.fail} fail, {second.info} info
           </title>
-          <rect class="ok" x={x * 6} y={height - y(second.ok)} width="5" height={y(second.ok)} />
+          <rect
+            class="ok"
+            x={x * secondWidth}
+            y={height - y(second.ok)}
+            width={barWidth}
+            height={y(second.ok)}
+          />
           <rect
             class="bad"
-            x={x * 6}
+            x={x * secondWidth}
             y={height - y(sum(second))}
-            width="5"
+            width={barWidth}
             height={y(second.fail + second.info)}
           />
         </g>

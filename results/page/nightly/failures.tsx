@@ -20,7 +20,7 @@ export function Causes({
   readonly listing: Listing;
 }): ComponentChild {
   const causes = causesOf(failures);
-  const failing = causes.filter(({ groups }) => failsNightlyRun(groups[0]!.verdict, summary ?? {})).length;
+  const failing = causes.filter(({ verdict }) => failsNightlyRun(verdict, summary ?? {})).length;
   return (
     <section id="causes">
       <h2>

@@ -36,43 +36,49 @@ export function matricesOf(
   jobs: readonly ShownJob[],
   earlier: readonly EarlierNightlyRun[],
 ): readonly Matrix[] {
+  const cells = cellsOf(jobs, earlier);
+  const kinds = ["run", "exploration", "reproduction"] as const;
+  return kinds.map((kind) => matrixOf(kind, cells)).filter(({ rows }) => rows.length > 0);
+}
+
+/** The cells by their keys. */
+function cellsOf(
+  jobs: readonly ShownJob[],
+  earlier: readonly EarlierNightlyRun[],
+): ReadonlyMap<string, Cell> {
   const past = earlier.map(({ entry, summary }) => ({
     nightlyRun: entry,
-    cells: Map.groupBy(summary.jobs, ({ topic }) => keyOf(topic)),
+    jobsByKey: Map.groupBy(summary.jobs, ({ topic }) => keyOf(topic)),
   }));
-  const cells = new Map(
-    [...Map.groupBy(jobs, ({ topic }) => keyOf(topic))].map(([key, same]): [string, Cell] => [
+  const cells = new Map<string, Cell>();
+  for (const [key, jobsOfCell] of Map.groupBy(jobs, ({ topic }) => keyOf(topic))) {
+    cells.set(key, {
       key,
-      {
-        key,
-        topic: same[0]!.topic,
-        jobs: same,
-        outcome: outcomeOf(same.flatMap(({ result }) => result ?? [])),
-        history: past.map(({ nightlyRun, cells }) => ({
-          nightlyRun,
-          outcome: outcomeOf(cells.get(key) ?? []),
-        })),
-      },
-    ]),
-  );
-  const kinds = ["run", "exploration", "reproduction"] as const;
-  return kinds.flatMap((kind) => {
-    const topics = [...cells.values()].map(({ topic }) => topic).filter((each) => each.kind === kind);
-    if (topics.length === 0) return [];
-    const columns = [...new Set(topics.map(({ where }) => where))].toSorted(byNumbers);
-    const rows = new Map(topics.map((topic) => [keyOf({ ...topic, where: "" }), topic]));
-    return {
-      kind,
-      columns,
-      rows: [...rows.values()]
-        .toSorted((a, b) => byNumbers(a.name, b.name) || byNumbers(a.faults, b.faults))
-        .map((topic) => ({
-          name: topic.name,
-          faults: topic.faults,
-          cells: columns.map((where) => cells.get(keyOf({ ...topic, where }))),
-        })),
-    };
-  });
+      topic: jobsOfCell[0]!.topic,
+      jobs: jobsOfCell,
+      outcome: outcomeOf(jobsOfCell.flatMap(({ result }) => result ?? [])),
+      history: past.map(({ nightlyRun, jobsByKey }) => ({
+        nightlyRun,
+        outcome: outcomeOf(jobsByKey.get(key) ?? []),
+      })),
+    });
+  }
+  return cells;
+}
+
+function matrixOf(kind: Matrix["kind"], cells: ReadonlyMap<string, Cell>): Matrix {
+  const topics = [...cells.values()].map(({ topic }) => topic).filter((topic) => topic.kind === kind);
+  const columns = [...new Set(topics.map(({ where }) => where))].toSorted(byNumbers);
+  // Topics that differ only in `where` share a row.
+  const rowTopics = new Map(topics.map((topic) => [keyOf({ ...topic, where: "" }), topic]));
+  const rows = [...rowTopics.values()]
+    .toSorted((a, b) => byNumbers(a.name, b.name) || byNumbers(a.faults, b.faults))
+    .map((topic) => ({
+      name: topic.name,
+      faults: topic.faults,
+      cells: columns.map((where) => cells.get(keyOf({ ...topic, where }))),
+    }));
+  return { kind, columns, rows };
 }
 
 function keyOf({ kind, name, where, faults }: JobTopic): string {

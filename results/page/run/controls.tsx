@@ -6,7 +6,8 @@ import { visible } from "../common/text.tsx";
 import { Exports } from "./exports/exports.tsx";
 import type { NameList } from "../../columns/names.ts";
 import type { History } from "./history/history.ts";
-import { groupings, outcomes, type Filter, type Grouping } from "./timeline/lanes.ts";
+import { groupings, type Grouping } from "./timeline/groups.ts";
+import { outcomes, type Filter } from "./timeline/lanes.ts";
 import type { Search } from "./timeline/search.tsx";
 import type { TimelineView } from "./timeline/timeline.tsx";
 import { timeText, type TimeWindow } from "./timeline/time-window.ts";
@@ -17,6 +18,9 @@ const groupingLabels: { readonly [grouping in Grouping]: string } = {
   key: "znode",
   server: "server",
 };
+
+/** One click changes the length of the visible period by this factor. */
+const zoomStep = 2.5;
 
 interface ControlsProps {
   readonly view: TimelineView;
@@ -34,10 +38,10 @@ export function Controls({ view, grouping, filter, search }: ControlsProps): Com
   return (
     <div class="controls">
       <div class="line">
-        <button type="button" aria-label="Zoom in" onClick={() => window.zoom(0.4, undefined, true)}>
+        <button type="button" aria-label="Zoom in" onClick={() => window.zoomSmoothly(1 / zoomStep)}>
           +
         </button>
-        <button type="button" aria-label="Zoom out" onClick={() => window.zoom(2.5, undefined, true)}>
+        <button type="button" aria-label="Zoom out" onClick={() => window.zoomSmoothly(zoomStep)}>
           −
         </button>
         <button type="button" onClick={() => window.glideTo(0, window.spanNs)}>

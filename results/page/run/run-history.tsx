@@ -43,10 +43,7 @@ export function WithHistory({
   }
 }
 
-/**
- * A run's operations on a time axis. Beside them: the chosen operation, or else the violation, or else
- * `run-coverage`.
- */
+/** A run's operations on a time axis. Beside them are the selected operation, the violation and `tested`. */
 export function RunHistory({
   tested,
   ...run

@@ -8,14 +8,8 @@ import type { History } from "./history/history.ts";
 import { type Moment, readMoment, selectedRow } from "./history/moment.ts";
 import { type RunFiles, type Servers, useServers } from "./servers/use-servers.ts";
 import { type Band, faultBands, roleBands } from "./timeline/bands.ts";
-import {
-  arrangeLanes,
-  countWorkers,
-  type Filter,
-  type Grouping,
-  groupings,
-  outcomes,
-} from "./timeline/lanes.ts";
+import { countWorkers, type Grouping, groupings } from "./timeline/groups.ts";
+import { arrangeLanes, type Filter, outcomes } from "./timeline/lanes.ts";
 import { type Search, useFound } from "./timeline/search.tsx";
 import { type Period, TimeWindow } from "./timeline/time-window.ts";
 import type { TimelineView } from "./timeline/timeline.tsx";
@@ -127,6 +121,7 @@ function useTimeWindow(spanNs: number, parameters: URLSearchParams): TimeWindow 
   const [window] = useState(() => new TimeWindow(spanNs));
   useEffect(() => window.grow(spanNs), [spanNs]);
 
+  // The last period that this hook wrote or applied. Without it, each write would move the window again.
   const written = useRef<string | undefined>(undefined);
   const inAddress = `${parameters.get("from")} ${parameters.get("to")}`;
   useEffect(() => {
@@ -138,15 +133,16 @@ function useTimeWindow(spanNs: number, parameters: URLSearchParams): TimeWindow 
   }, [inAddress]);
 
   useEffect(() => {
-    let timer = 0;
+    let timer: ReturnType<typeof setTimeout> | undefined;
     const write = (): void => {
-      const [from, to] = [window.from, window.to].map((ns) => (ns / 1e9).toFixed(6)) as [string, string];
+      const from = (window.from / 1e9).toFixed(6);
+      const to = (window.to / 1e9).toFixed(6);
       written.current = `${from} ${to}`;
       setParameters({ from, to });
     };
     const end = window.follow(() => {
       clearTimeout(timer);
-      timer = setTimeout(write, settledMs) as unknown as number;
+      timer = setTimeout(write, settledMs);
     });
     return () => {
       clearTimeout(timer);

@@ -1,4 +1,4 @@
-import type { Answered, Asked, Calls } from "./model-worker.ts";
+import type { ModelResponse, ModelRequest, Calls } from "./model-worker.ts";
 // oxlint-disable-next-line import/default -- Vite makes this module.
 import ModelWorker from "./model-worker.ts?worker&inline";
 
@@ -9,19 +9,19 @@ const waiting = new Map<number, { resolve(response: never): void; reject(error: 
 /** Asks a model in the worker, which starts with the first question. Rejects with a readable message. */
 export function askModel<Call extends keyof Calls>(
   call: Call,
-  ...given: Parameters<Calls[Call]>
+  ...args: Parameters<Calls[Call]>
 ): Promise<ReturnType<Calls[Call]>> {
   const used = (worker ??= start());
   const id = count++;
   return new Promise((resolve, reject) => {
     waiting.set(id, { resolve, reject });
-    used.postMessage({ id, call, given } satisfies Asked);
+    used.postMessage({ id, call, args } satisfies ModelRequest);
   });
 }
 
 function start(): Worker {
   const started = new ModelWorker();
-  started.addEventListener("message", ({ data }: MessageEvent<Answered>) => {
+  started.addEventListener("message", ({ data }: MessageEvent<ModelResponse>) => {
     const asker = waiting.get(data.id);
     waiting.delete(data.id);
     if ("problem" in data) asker?.reject(new Error(data.problem));

@@ -7,25 +7,25 @@ const calls = { offered, walk, wander, seek };
 export type Calls = typeof calls;
 
 /** "walk" with its arguments, and a number that the response repeats. */
-export interface Asked {
+export interface ModelRequest {
   readonly id: number;
   readonly call: keyof Calls;
-  readonly given: readonly unknown[];
+  readonly args: readonly unknown[];
 }
 
-export type Answered =
+export type ModelResponse =
   | { readonly id: number; readonly response: unknown }
   | { readonly id: number; readonly problem: string };
 
-addEventListener("message", ({ data }: MessageEvent<Asked>) => {
-  const { id, call, given } = data;
-  let answered: Answered;
+addEventListener("message", ({ data }: MessageEvent<ModelRequest>) => {
+  const { id, call, args } = data;
+  let message: ModelResponse;
   try {
-    answered = { id, response: (calls[call] as (...given: readonly unknown[]) => unknown)(...given) };
+    message = { id, response: (calls[call] as (...args: readonly unknown[]) => unknown)(...args) };
   } catch (error) {
-    answered = { id, problem: problemOf(error) };
+    message = { id, problem: problemOf(error) };
   }
-  postMessage(answered);
+  postMessage(message);
 });
 
 function problemOf(error: unknown): string {

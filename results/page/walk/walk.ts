@@ -98,29 +98,31 @@ export function seek(chosen: ChosenPath, property: string): readonly string[] | 
   const isFound = targetPredicate(model, property);
   const start = steps.at(-1)?.state ?? initial;
   const seen = new Set([stateKey(start)]);
-  interface Reached {
-    readonly state: unknown;
-    readonly step?: PathStep;
-    readonly before?: Reached;
-  }
+  // A breadth-first search. The loop also visits what it appends to the queue.
   const queue: Reached[] = [{ state: start }];
   for (const reached of queue) {
     for (const step of nextSteps(model, reached.state)) {
-      const next: Reached = { state: step.state, step, before: reached };
-      if (isFound(reached.state, step)) {
-        const calls: string[] = [];
-        for (let each: Reached | undefined = next; each?.step !== undefined; each = each.before)
-          calls.unshift(callOf(each.step));
-        return [...steps.map(callOf), ...calls];
-      }
+      if (isFound(reached.state, step)) return [...steps, ...stepsTo(reached), step].map(callOf);
       const key = stateKey(step.state);
       if (seen.has(key) || model.constraint?.(step.state as Now<unknown>) === false) continue;
       if (seen.size >= soughtStatesMax) return undefined;
       seen.add(key);
-      queue.push(next);
+      queue.push({ state: step.state, via: { step, from: reached } });
     }
   }
   return undefined;
+}
+
+interface Reached {
+  readonly state: unknown;
+  /** Absent at the start of the search. */
+  readonly via?: { readonly step: PathStep; readonly from: Reached };
+}
+
+function stepsTo(reached: Reached): readonly PathStep[] {
+  const steps: PathStep[] = [];
+  for (let { via } = reached; via !== undefined; via = via.from.via) steps.push(via.step);
+  return steps.reverse();
 }
 
 function modelOf({ model: name, variant, parameters }: ChosenModel): Model<unknown> {
@@ -203,14 +205,12 @@ function callOf({ action, parameters }: PathStep): string {
 
 function describeNext(model: Model<unknown>, before: unknown, step: PathStep): NextStep {
   const { explanation, step: words } = model.presentation ?? {};
-  const given = [
-    before as Now<unknown>,
-    step.state as Now<unknown>,
-    { action: step.action.name, parameters: step.parameters },
-  ] as const;
+  const old = before as Now<unknown>;
+  const now = step.state as Now<unknown>;
+  const taken = { action: step.action.name, parameters: step.parameters };
   return {
     call: callOf(step),
-    words: explanation?.(...given) ?? words?.(...given) ?? null,
+    words: explanation?.(old, now, taken) ?? words?.(old, now, taken) ?? null,
     fault: step.action.fault === true,
     breaks: violatedBy(model, before, step),
   };
@@ -222,12 +222,13 @@ function violatedBy(
   before: unknown,
   { action, parameters, state }: PathStep,
 ): readonly string[] {
-  const [old, now] = [before, state] as readonly Now<unknown>[];
+  const old = before as Now<unknown>;
+  const now = state as Now<unknown>;
   const states = (model.invariants ?? []).filter(
-    (each) => evaluateInvariant(each, now!) === false && evaluateInvariant(each, old!) !== false,
+    (each) => evaluateInvariant(each, now) === false && evaluateInvariant(each, old) !== false,
   );
   const steps = (model.stepProperties ?? []).filter(
-    (each) => evaluateStepProperty(each, old!, now!, { action: action.name, parameters }) === false,
+    (each) => evaluateStepProperty(each, old, now, { action: action.name, parameters }) === false,
   );
   return [...states, ...steps].map(({ name }) => name);
 }

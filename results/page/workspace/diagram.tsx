@@ -14,7 +14,17 @@ export interface Geometry {
   readonly tops: readonly number[];
 }
 
+// Sizes in pixels.
 const radius = 9;
+/** An arrow ends this far before the middle of its event's dot. */
+const dotGap = 7;
+/** A message that never arrives points this far down. */
+const inFlightDrop = 40;
+/** A request and its reply may meet in one step. The reply runs a little lower, so that both can be seen. */
+const replyDrop = 5;
+
+/** How much of the way to its receiver an arrow covers if it does not arrive. */
+const drawnShares = { waiting: 0.62, lost: 0.72 };
 
 interface DiagramProps {
   readonly board: Storyboard;
@@ -258,18 +268,12 @@ function segmentOf(
   const x1 = x(from);
   const y1 = y(sent);
   const dx = x(to) - x1;
-  const dy = (taken === null ? Math.min(height, y1 + 40) : y(taken)) - y1;
+  const dy = (taken === null ? Math.min(height, y1 + inFlightDrop) : y(taken)) - y1;
   const ending = lost ? "lost" : "received";
   const kind = taken === null ? "waiting" : ending;
-  const dotGap = 7;
-  const drawnShares = {
-    waiting: 0.62,
-    lost: 0.72,
-    received: 1 - dotGap / Math.max(dotGap, Math.hypot(dx, dy)),
-  };
-  const part = drawnShares[kind];
-  // A request and its reply may meet in one step. The reply runs a little lower, so that both can be seen.
-  const drop = taken === sent ? 5 : 0;
+  const length = Math.max(dotGap, Math.hypot(dx, dy));
+  const part = kind === "received" ? 1 - dotGap / length : drawnShares[kind];
+  const drop = taken === sent ? replyDrop : 0;
   return { x1, y1: y1 + drop, x2: x1 + dx * part, y2: y1 + dy * part + drop, kind };
 }
 

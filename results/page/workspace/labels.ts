@@ -52,15 +52,10 @@ export function placeLabels<M extends Labelled>(
   ];
   const isFree = (box: Box): boolean => isInside(box, width) && taken.every((other) => areApart(box, other));
   return messages.flatMap((message) => {
-    const { x1, y1, x2, y2 } = message;
     for (const text of textsOf(message)) {
       const size = { width: text.length * characterWidth + 2, height: lineHeight };
-      // A wide label fits only midway between two lanes.
-      const gaps = lanes.slice(1).map((x, at) => ((x + lanes[at]!) / 2 - x1) / (x2 - x1));
-      const box = [...gaps.filter((part) => part > 0 && part < 1).toReversed(), ...places]
-        .flatMap((part) =>
-          offsetsY.map((lift) => ({ x: x1 + (x2 - x1) * part, y: y1 + (y2 - y1) * part + lift, ...size })),
-        )
+      const box = candidatePoints(message, lanes)
+        .map((point) => ({ ...point, ...size }))
         .find(isFree);
       if (box === undefined) continue;
       taken.push(box);
@@ -68,6 +63,19 @@ export function placeLabels<M extends Labelled>(
     }
     return [];
   });
+}
+
+/** Where the middle of an arrow's label may go, the best place first. `lanes` has their x coordinates. */
+function candidatePoints(
+  { x1, y1, x2, y2 }: LineSegment,
+  lanes: readonly number[],
+): readonly Pick<Box, "x" | "y">[] {
+  // A wide label fits only midway between two lanes. Like `places`, these are shares of the arrow's length.
+  const midways = lanes.slice(1).map((x, at) => (lanes[at]! + x) / 2);
+  const between = midways.map((x) => (x - x1) / (x2 - x1)).filter((share) => share > 0 && share < 1);
+  return [...between.toReversed(), ...places].flatMap((share) =>
+    offsetsY.map((offset) => ({ x: x1 + (x2 - x1) * share, y: y1 + (y2 - y1) * share + offset })),
+  );
 }
 
 /** True if a box is within the left, right and top edges of the diagram. */

@@ -27,6 +27,7 @@ export function rowsOf({ path, details }: ShownPath): readonly DiagramRow[] {
   for (let step = 0; step <= steps.length; step++) {
     rows.push({ step });
     if (details?.departure?.step === step) rows.push({ remark: details.departure.sentence, tone: "loop" });
+    // `length` counts the states up to the violation. A trap has more steps after those.
     if (trap !== undefined && step === length - 1 && step < steps.length) {
       rows.push({ remark: "From here on, the goal is unreachable. The next steps show why.", tone: "bad" });
     }
@@ -68,12 +69,16 @@ export function entriesOf(state: EncodedValue): ReadonlyMap<string, EncodedValue
   return entries;
 }
 
+/** The encoding of a table. A JavaScript Map has the same, and also a class. */
+interface EncodedTable {
+  readonly "#map"?: readonly (readonly [key: EncodedValue, entry: EncodedValue])[];
+  readonly "#class"?: string;
+}
+
 /** Splits tables of identities into their entries. */
 function collect(name: string, value: EncodedValue, into: Map<string, EncodedValue>): void {
-  const table = (value as { readonly "#map"?: readonly (readonly [EncodedValue, EncodedValue])[] } | null)?.[
-    "#map"
-  ];
-  if (table === undefined || "#class" in (value as object)) {
+  const { "#map": table, "#class": className } = (value ?? {}) as EncodedTable;
+  if (table === undefined || className !== undefined) {
     into.set(name, value);
     return;
   }

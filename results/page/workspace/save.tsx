@@ -1,9 +1,11 @@
 import type { ComponentChild } from "preact";
 import { render } from "preact";
 import { pathLines, type Trace } from "../../../checkers/exploration/index.ts";
+import { cut } from "../../text/event-text.ts";
 import { CopyButton } from "../common/command.tsx";
+import { download } from "../common/download.ts";
 import { visible } from "../common/text.tsx";
-import { Diagram } from "./diagram.tsx";
+import { Diagram, type Geometry } from "./diagram.tsx";
 import { explainedAt, rowsOf, type DiagramRow, type ShownPath } from "./path.ts";
 import { testOf } from "./test-skeleton.ts";
 import { storyboardOf } from "./path-storyboard.ts";
@@ -22,6 +24,7 @@ export function Save({
 }): ComponentChild {
   const text = (): string =>
     pathLines(shown.path, shown.words, { changes: true, hidden: [], watch: () => [] }).join("\n");
+  const save = (file: string, type: string, content: string): void => download(file, type, [content]);
   return (
     <div class="save">
       <button type="button" onClick={() => save(`${name}.svg`, "image/svg+xml", renderSvg(shown))}>
@@ -51,77 +54,84 @@ export function Save({
   );
 }
 
-function save(name: string, type: string, content: string): void {
-  const url = URL.createObjectURL(new Blob([content], { type }));
-  const link = document.createElement("a");
-  link.href = url;
-  link.download = name;
-  link.click();
-  // The browser may begin to read it only after this function has returned.
-  setTimeout(() => URL.revokeObjectURL(url), 60_000);
-}
-
-const copiedStyles =
-  "fill stroke stroke-width stroke-dasharray opacity font-family font-size font-weight text-anchor paint-order".split(
-    " ",
-  );
+// Sizes in pixels.
 const wordsWidth = 720;
+const wordsMargin = 12;
 const headHeight = 34;
 const rowHeight = 40;
 const laneWidth = 130;
+/** The characters of a step that fit into `wordsWidth`. */
 const wordsMax = 110;
 
-/** The diagram as a file of its own, with the steps in words at its left. */
+/** The diagram as a file of its own. It is rendered into the page for a moment, to learn its styles. */
 function renderSvg(shown: ShownPath): string {
   const rows = rowsOf(shown);
+  const tops = Array.from({ length: rows.length + 1 }, (_, row) => headHeight + rowHeight * row);
+  const geometry = { width: laneWidth * Math.max(1, shown.spaceTime.lanes.length), tops };
   const container = document.createElement("div");
   container.className = "measured";
   document.body.append(container);
   try {
     const last = shown.path.steps.length;
-    const { lanes } = shown.spaceTime;
-    const tops = [...rows, undefined].map((_, row) => headHeight + rowHeight * row);
-    const width = laneWidth * Math.max(1, lanes.length);
-    const height = tops.at(-1)!;
-    render(
-      <Diagram board={storyboardOf(shown)} rows={rows} step={last} geometry={{ width, tops }} />,
-      container,
-    );
+    render(<Diagram board={storyboardOf(shown)} rows={rows} step={last} geometry={geometry} />, container);
     const picture = container.querySelector("svg")!;
-    const element = (name: string, attributes: { readonly [name: string]: string | number }): SVGElement => {
-      const made = document.createElementNS("http://www.w3.org/2000/svg", name);
-      for (const [attribute, value] of Object.entries(attributes))
-        made.setAttribute(attribute, String(value));
-      return made;
-    };
-
-    picture.prepend(
-      element("rect", { class: "ground", x: -wordsWidth, y: 0, width: wordsWidth + width, height }),
-    );
-    for (const [index, lane] of lanes.entries()) {
-      const name = element("text", { class: "words", x: laneWidth * (index + 0.5) + 10, y: 20 });
-      name.textContent = visible(lane);
-      picture.append(name);
-    }
-    for (const [index, row] of rows.entries()) {
-      const text = captionOf(shown, row);
-      const y = headHeight + rowHeight * (index + 0.5) + 4;
-      const line = element("text", { class: "words", x: 12 - wordsWidth, y });
-      line.textContent = visible(text.length > wordsMax ? `${text.slice(0, wordsMax)}…` : text);
-      picture.append(line);
-    }
-
-    picture.setAttribute("viewBox", `${-wordsWidth} 0 ${wordsWidth + width} ${height}`);
-    picture.setAttribute("width", String(wordsWidth + width));
-    for (const each of picture.querySelectorAll<SVGElement>("*")) {
-      const style = getComputedStyle(each);
-      const own = copiedStyles.map((property) => `${property}:${style.getPropertyValue(property)}`);
-      each.setAttribute("style", own.join(";"));
-    }
+    addCaptions(picture, shown, geometry);
+    inlineStyles(picture);
     return new XMLSerializer().serializeToString(picture);
   } finally {
     render(null, container);
     container.remove();
+  }
+}
+
+/** Names the lanes, and widens the picture to the left, for the steps in words. */
+function addCaptions(picture: SVGElement, shown: ShownPath, { width, tops }: Geometry): void {
+  const whole = { x: -wordsWidth, y: 0, width: wordsWidth + width, height: tops.at(-1)! };
+  picture.setAttribute("viewBox", `${whole.x} ${whole.y} ${whole.width} ${whole.height}`);
+  picture.setAttribute("width", String(whole.width));
+  picture.prepend(svgElement("rect", { class: "ground", ...whole }));
+
+  const addText = (text: string, x: number, y: number): void => {
+    const element = svgElement("text", {
+      class: "words",
+      x: x + wordsMargin,
+      y,
+      "dominant-baseline": "middle",
+    });
+    element.textContent = visible(cut(text, wordsMax));
+    picture.append(element);
+  };
+  for (const [index, lane] of shown.spaceTime.lanes.entries())
+    addText(lane, laneWidth * (index + 0.5), headHeight / 2);
+  for (const [index, row] of rowsOf(shown).entries())
+    addText(captionOf(shown, row), whole.x, tops[index]! + rowHeight / 2);
+}
+
+function svgElement(name: string, attributes: { readonly [name: string]: string | number }): SVGElement {
+  const element = document.createElementNS("http://www.w3.org/2000/svg", name);
+  for (const [attribute, value] of Object.entries(attributes)) element.setAttribute(attribute, String(value));
+  return element;
+}
+
+const copiedStyles = [
+  "fill",
+  "stroke",
+  "stroke-width",
+  "stroke-dasharray",
+  "opacity",
+  "font-family",
+  "font-size",
+  "font-weight",
+  "text-anchor",
+  "paint-order",
+];
+
+/** A saved file does not have the page's style sheet. */
+function inlineStyles(picture: SVGElement): void {
+  for (const element of picture.querySelectorAll<SVGElement>("*")) {
+    const style = getComputedStyle(element);
+    const declarations = copiedStyles.map((property) => `${property}:${style.getPropertyValue(property)}`);
+    element.setAttribute("style", declarations.join(";"));
   }
 }
 

@@ -60,21 +60,21 @@ export function StateTable({
   const groups = [
     ...lanes.map((lane) => ({
       title: lane,
-      own: entries.filter(([entry]) => entry === `${variableOf(entry)}[${lane}]`),
+      variables: entries.filter(([entry]) => entry === `${variableOf(entry)}[${lane}]`),
     })),
-    { title: lanes.length === 0 ? "" : "others", own: others },
+    { title: lanes.length === 0 ? "" : "others", variables: others },
   ];
   return (
     <div class="state">
-      {groups.map(({ title, own }) => (
+      {groups.map(({ title, variables }) => (
         <div key={title}>
-          {title === "" || own.length === 0 ? null : (
+          {title === "" || variables.length === 0 ? null : (
             <h2>
               <Data text={title} />
             </h2>
           )}
           <dl>
-            {own.map(([entry, value]) => (
+            {variables.map(([entry, value]) => (
               <div key={entry}>
                 <dt>{ofLane(entry) ? variableOf(entry) : entry}</dt>
                 <dd class={changed.has(entry) ? "changed" : ""}>

@@ -31,6 +31,7 @@ export function Steps({ board, rows, step, chooseRow, head }: StepsProps): Compo
 
   const [list, listSize] = useSize<HTMLOListElement>();
   const [diagram, { width }] = useSize<HTMLDivElement>();
+  // A step's text decides the height of its row. So the list is measured first, and the diagram follows it.
   const [tops, setTops] = useState<readonly number[]>([]);
   useLayoutEffect(() => {
     const lines = [...list.current!.children] as HTMLElement[];
@@ -39,6 +40,7 @@ export function Steps({ board, rows, step, chooseRow, head }: StepsProps): Compo
       lines.at(-1)!.offsetTop + lines.at(-1)!.offsetHeight,
     ]);
   }, [board, rows.length, listSize]);
+  // Keeps the chosen step in view. The last one also shows the remark below it.
   useLayoutEffect(() => {
     const scroller = list.current!.closest(".steps")!;
     const line = list.current!.querySelector<HTMLElement>("[aria-current]");

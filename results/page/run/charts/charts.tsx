@@ -28,9 +28,9 @@ const restMs = 400;
 export function Charts({ history, lanes, window, shades }: TimelineView): ComponentChild {
   const box = useRef<HTMLDivElement>(null);
   useEffect(() => {
-    let timer = 0;
+    let timer: ReturnType<typeof setTimeout> | undefined;
     const draw = (): void => {
-      timer = 0;
+      timer = undefined;
       const element = box.current;
       if (element === null) return;
       const bins = ratesOf(history.operations, window, (row) => lanes.laneOf[row] !== -1);
@@ -39,18 +39,22 @@ export function Charts({ history, lanes, window, shades }: TimelineView): Compon
       element.removeAttribute("aria-busy");
     };
     const isLarge = history.operations.count > operationsMax;
-    const later = (): void => {
+    const scheduleDraw = (): void => {
       box.current?.setAttribute("aria-busy", "true");
-      if (isLarge) clearTimeout(timer);
-      if (isLarge || timer === 0) timer = setTimeout(draw, isLarge ? restMs : everyMs) as unknown as number;
+      if (isLarge) {
+        clearTimeout(timer);
+        timer = setTimeout(draw, restMs);
+      } else {
+        timer ??= setTimeout(draw, everyMs);
+      }
     };
     draw();
-    const end = window.follow(later);
-    const sizes = new ResizeObserver(later);
+    const unfollow = window.follow(scheduleDraw);
+    const sizes = new ResizeObserver(scheduleDraw);
     sizes.observe(box.current!);
     return () => {
       clearTimeout(timer);
-      end();
+      unfollow();
       sizes.disconnect();
     };
   }, [history, lanes, window, shades]);
@@ -90,23 +94,23 @@ interface Frame {
   readonly shades: readonly Span[];
 }
 
+/** An axis ends at this multiple of the highest value. */
+const headroom = { latency: 1.15, rate: 1.05 };
+
 function latencyChart(bins: readonly Bin[], frame: Frame): Element {
   const points = bins.flatMap(({ at, latencies }) =>
     quantiles.map((_, line) => ({ at, ...lines[line]!, ns: latencies[line]! })),
   );
   const known = points.map(({ ns }) => ns).filter((ns) => !Number.isNaN(ns));
-  const low = known.reduce((a, b) => Math.min(a, b), known[0] ?? 1e6);
-  const high =
-    Math.max(
-      low * 2,
-      known.reduce((a, b) => Math.max(a, b), low),
-    ) * 1.15;
+  // The axis spans at least one doubling. Without any latency, it begins at 1 ms.
+  const low = known.length === 0 ? 1e6 : Math.min(...known);
+  const high = Math.max(2 * low, ...known) * headroom.latency;
   return chart(frame, {
     ariaLabel: "latency",
     height: 110,
     y: { type: "log", label: null, ticks: 3, tickFormat: lengthText, domain: [low, high] },
     marks: [
-      ...bands(frame, low, high),
+      ...faultShades(frame, low, high),
       Plot.line(points, { x: "at", y: "ns", z: "name", stroke: "colour", strokeWidth: 1.4 }),
       // A point between two gaps would be an invisible line.
       Plot.dot(points, { x: "at", y: "ns", fill: "colour", r: 1.1 }),
@@ -118,13 +122,13 @@ function rateChart(bins: readonly Bin[], frame: Frame): Element {
   const areas = bins.flatMap(({ at, rates }) =>
     outcomes.map((name) => ({ at, name, colour: colourOfOutcome[name], rate: rates[name] })),
   );
-  const most = bins.reduce((max, { rates: { ok, fail, info } }) => Math.max(max, ok + fail + info), 1) * 1.05;
+  const most = Math.max(1, ...bins.map(({ rates: { ok, fail, info } }) => ok + fail + info)) * headroom.rate;
   return chart(frame, {
     ariaLabel: "operations per second",
     height: 70,
     y: { label: null, ticks: 2, domain: [0, most] },
     marks: [
-      ...bands(frame, 0, most),
+      ...faultShades(frame, 0, most),
       Plot.areaY(
         areas,
         Plot.stackY({
@@ -141,7 +145,7 @@ function rateChart(bins: readonly Bin[], frame: Frame): Element {
   });
 }
 
-function bands({ window, shades }: Frame, low: number, high: number): readonly Plot.Markish[] {
+function faultShades({ window, shades }: Frame, low: number, high: number): readonly Plot.Markish[] {
   const seen = shades.filter(({ from, to }) => to >= window.from && from <= window.to);
   return [
     Plot.rect(seen, {

@@ -4,7 +4,7 @@ import { count } from "../../common/format.ts";
 import { Data } from "../../common/text.tsx";
 import type { History } from "../history/history.ts";
 import { kinds } from "../../../columns/operation-table.ts";
-import { outcomeOf, outcomes } from "../timeline/lanes.ts";
+import { type OperationEnding, outcomeOf, outcomes } from "../timeline/lanes.ts";
 import { quantiles } from "./rates.ts";
 
 /** Exact latencies of the whole run by operation. */
@@ -39,9 +39,9 @@ function Table({ history }: { readonly history: History }): ComponentChild {
               <td>
                 <Data text={f} />
               </td>
-              {counts.map((each, at) => (
-                <td class="number" key={at}>
-                  {count(each)}
+              {outcomes.map((outcome) => (
+                <td class="number" key={outcome}>
+                  {count(counts[outcome])}
                 </td>
               ))}
               {quantiles.map((share) => (
@@ -61,26 +61,29 @@ function Table({ history }: { readonly history: History }): ComponentChild {
 
 interface Row {
   readonly f: string;
-  /** By `outcomes`. */
-  readonly counts: readonly number[];
+  readonly counts: Readonly<Record<OperationEnding, number>>;
   /** Of successful operations, ascending, in ns. */
   readonly latencies: Float64Array;
 }
 
 /** The most frequent operation first. */
 function latenciesOf({ operations, functions }: History): readonly Row[] {
-  const { count, f, kind, start, end } = operations;
-  const outcomeOfKind = kinds.map((each) => outcomes.indexOf(outcomeOf(each)));
-  const counts = Array.from({ length: functions.length }, () => outcomes.map(() => 0));
-  for (let row = 0; row < count; row++) counts[f[row]!]![outcomeOfKind[kind[row]!]!]!++;
-  const latencies = counts.map(([ok]) => new Float64Array(ok!));
-  const filled = counts.map(() => 0);
-  for (let row = 0; row < count; row++) {
-    if (outcomeOfKind[kind[row]!] === 0) latencies[f[row]!]![filled[f[row]!]!++] = end[row]! - start[row]!;
+  const { f, kind, start, end } = operations;
+  const tallies = Array.from({ length: functions.length }, (_, number) => ({
+    f: functions.at(number),
+    total: 0,
+    counts: { ok: 0, fail: 0, info: 0 },
+    latencies: [] as number[],
+  }));
+  for (let row = 0; row < operations.count; row++) {
+    const tally = tallies[f[row]!]!;
+    const outcome = outcomeOf(kinds[kind[row]!]!);
+    tally.total++;
+    tally.counts[outcome]++;
+    if (outcome === "ok") tally.latencies.push(end[row]! - start[row]!);
   }
-  const sum = (list: readonly number[]): number => list.reduce((a, b) => a + b, 0);
-  return counts
-    .map((each, number) => ({ f: functions.at(number), counts: each, latencies: latencies[number]!.sort() }))
-    .filter(({ counts }) => sum(counts) > 0)
-    .toSorted((one, other) => sum(other.counts) - sum(one.counts));
+  return tallies
+    .filter(({ total }) => total > 0)
+    .toSorted((one, other) => other.total - one.total)
+    .map((tally) => ({ ...tally, latencies: new Float64Array(tally.latencies).sort() }));
 }

@@ -1,7 +1,7 @@
 import { NameList } from "../../../columns/names.ts";
 import { kinds } from "../../../columns/operation-table.ts";
 import type { OperationTable } from "../../../columns/operation-table.ts";
-import { outcomeOf, outcomes, type OperationEnding } from "../timeline/lanes.ts";
+import { outcomeOf, type OperationEnding } from "../timeline/lanes.ts";
 
 /** The operations that ended within one short interval. */
 export interface Bin {
@@ -19,12 +19,6 @@ const binsMax = 160;
 const binsMin = 20;
 /** With fewer operations in a bin, the chart would show mostly noise. */
 const operationsOfBin = 12;
-/**
- * Latencies are counted in buckets whose bounds are 1/16 of a doubling apart, so a quantile is at most 4.4 %
- * too high. Sorting them instead would take too long while the reader moves the timeline.
- */
-const classesPerDoubling = 16;
-const classes = 50 * classesPerDoubling;
 
 /** Counts the operations that pass the filter, by their end time. */
 export function ratesOf(
@@ -32,47 +26,61 @@ export function ratesOf(
   window: { readonly from: number; readonly to: number },
   passes: (row: number) => boolean,
 ): readonly Bin[] {
-  let ending = 0;
-  for (let row = 0; row < count; row++) if (end[row]! >= window.from && end[row]! < window.to) ending++;
-  const binsWanted = Math.max(binsMin, Math.min(binsMax, Math.round(ending / operationsOfBin)));
-  const width = (window.to - window.from) / binsWanted;
-  const counts = new Uint32Array(binsWanted * classes);
-  const ended = new Uint32Array(binsWanted * outcomes.length);
-  const longest = new Float64Array(binsWanted);
-  const outcomeOfKind = kinds.map((each) => outcomes.indexOf(outcomeOf(each)));
-  // A ping is recorded only with its reply, so it has no latency.
-  const functions = new NameList(names.functions);
-  const isPing = Array.from({ length: functions.length }, (_, at) => functions.at(at) === "ping");
-  const info = outcomes.indexOf("info");
+  const endsInWindow = (row: number): boolean => end[row]! >= window.from && end[row]! < window.to;
+  let inWindow = 0;
+  for (let row = 0; row < count; row++) if (endsInWindow(row)) inWindow++;
+  const binCount = Math.max(binsMin, Math.min(binsMax, Math.round(inWindow / operationsOfBin)));
+  const widthNs = (window.to - window.from) / binCount;
+  const bins = Array.from({ length: binCount }, () => ({
+    ok: 0,
+    fail: 0,
+    info: 0,
+    histogram: new LatencyHistogram(),
+  }));
+
+  const ping = new NameList(names.functions).indexOf("ping");
   for (let row = 0; row < count; row++) {
-    const at = end[row]!;
-    if (at < window.from || at >= window.to || completedAt[row] === -1 || !passes(row)) continue;
-    const bin = Math.floor((at - window.from) / width);
-    const outcome = outcomeOfKind[kind[row]!]!;
-    ended[bin * outcomes.length + outcome]!++;
-    if (outcome === info || isPing[f[row]!]) continue;
-    const latency = Math.max(1, at - start[row]!);
-    counts[bin * classes + Math.min(classes - 1, Math.ceil(Math.log2(latency) * classesPerDoubling))]!++;
-    longest[bin] = Math.max(longest[bin]!, latency);
+    if (!endsInWindow(row) || completedAt[row] === -1 || !passes(row)) continue;
+    const bin = bins[Math.min(binCount - 1, Math.floor((end[row]! - window.from) / widthNs))]!;
+    const outcome = outcomeOf(kinds[kind[row]!]!);
+    bin[outcome]++;
+    // A ping is recorded only with its reply, so it has no latency.
+    if (outcome !== "info" && f[row] !== ping) bin.histogram.add(end[row]! - start[row]!);
   }
-  return Array.from({ length: binsWanted }, (_, bin) => {
-    const rate = (outcome: OperationEnding): number =>
-      (ended[bin * outcomes.length + outcomes.indexOf(outcome)]! / width) * 1e9;
-    return {
-      at: window.from + (bin + 0.5) * width,
-      rates: { ok: rate("ok"), fail: rate("fail"), info: rate("info") },
-      latencies: quantilesOf(counts.subarray(bin * classes, (bin + 1) * classes), longest[bin]!),
-    };
-  });
+
+  const perSecond = (operations: number): number => (operations / widthNs) * 1e9;
+  return bins.map(({ ok, fail, info, histogram }, index) => ({
+    at: window.from + (index + 0.5) * widthNs,
+    rates: { ok: perSecond(ok), fail: perSecond(fail), info: perSecond(info) },
+    latencies: quantiles.map((share) => histogram.quantile(share)),
+  }));
 }
 
-function quantilesOf(counts: Uint32Array, longest: number): readonly number[] {
-  const all = counts.reduce((sum, each) => sum + each, 0);
-  if (all === 0) return quantiles.map(() => Number.NaN);
-  let reached = 0;
-  let bound = -1;
-  return quantiles.map((share) => {
-    while (reached < share * all) reached += counts[++bound]!;
-    return Math.min(longest, 2 ** (bound / classesPerDoubling));
-  });
+const bucketsPerDoubling = 16;
+/** 2^50 ns are 13 days. */
+const bucketCount = 50 * bucketsPerDoubling;
+
+/**
+ * Counts latencies in buckets whose bounds are 1/16 of a doubling apart, so a quantile is at most 4.4 % too
+ * high. Sorting the latencies instead would take too long while the reader moves the timeline.
+ */
+class LatencyHistogram {
+  readonly #buckets = new Uint32Array(bucketCount);
+  #total = 0;
+  #longestNs = 1;
+
+  add(latencyNs: number): void {
+    const bucket = Math.ceil(Math.log2(Math.max(1, latencyNs)) * bucketsPerDoubling);
+    this.#buckets[Math.min(bucketCount - 1, bucket)]!++;
+    this.#total++;
+    this.#longestNs = Math.max(this.#longestNs, latencyNs);
+  }
+
+  /** In ns; NaN if the histogram is empty. */
+  quantile(share: number): number {
+    if (this.#total === 0) return Number.NaN;
+    let reached = 0;
+    const bucket = this.#buckets.findIndex((count) => (reached += count) >= share * this.#total);
+    return Math.min(this.#longestNs, 2 ** (bucket / bucketsPerDoubling));
+  }
 }

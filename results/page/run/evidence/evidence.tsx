@@ -8,7 +8,7 @@ import { brief, result } from "../../../text/event-text.ts";
 import { Data } from "../../common/text.tsx";
 import type { History } from "../history/history.ts";
 import type { Span } from "../timeline/bands.ts";
-import { clientName } from "../timeline/lanes.ts";
+import { clientName } from "../timeline/groups.ts";
 import { selectOperation } from "../history/moment.ts";
 import "./evidence.css";
 

@@ -1,10 +1,10 @@
 import type { ComponentChild } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { useSize } from "../../common/size.ts";
 import { Data, visible } from "../../common/text.tsx";
 import { OperationTexts } from "../history/operation-texts.ts";
 import type { History } from "../history/history.ts";
-import { clientName } from "../timeline/lanes.ts";
+import { clientName } from "../timeline/groups.ts";
 import { cut } from "../../../text/event-text.ts";
 import { kindOf } from "../../../columns/history-intake.ts";
 import { kinds } from "../../../columns/operation-table.ts";
@@ -17,12 +17,17 @@ const rowHeight = 44;
 /** The width of the time between two moments, with and without an operation in progress. */
 const columnWidth = { busyMax: 300, busyMin: 24, idle: 12 };
 const nameWidth = 84;
+const nameLengthMax = 12;
+const rightMargin = 4;
+/** The space that a box leaves at each side, and above and below, in pixels. */
+const boxMargin = { x: 2, y: 3 };
 /** A generous estimate of the width of one character, in pixels. */
 const characterWidth = 7;
 
 interface ZnodePictureProps {
   readonly history: History;
   readonly clients: number | undefined;
+  /** For the row of each operation in the proof, the number that the reader sees. */
   readonly numbers: ReadonlyMap<number, number>;
 }
 
@@ -31,27 +36,24 @@ interface ZnodePictureProps {
  * order is right but the times are not to scale. Operations that overlap here really did overlap.
  */
 export function ZnodePicture({ history, clients, numbers }: ZnodePictureProps): ComponentChild {
+  // Texts arrive later, and cause another render.
   const [, setRound] = useState(0);
-  const [texts, setTexts] = useState(() => new OperationTexts(history, () => setRound((round) => round + 1)));
-  useEffect(() => setTexts(new OperationTexts(history, () => setRound((round) => round + 1))), [history]);
+  const texts = useMemo(() => new OperationTexts(history, () => setRound((round) => round + 1)), [history]);
+  const [container, { width: available }] = useSize<HTMLDivElement>();
   const { operations, keys, processes, sessions } = history;
+  const { start, end, process, session } = operations;
   const key = commonKey(history, numbers);
   const shown = operationsToShow(history, numbers, key);
-  const { start, end, process, session } = operations;
-  const times = [...new Set(shown.flatMap((row) => [start[row]!, end[row]!]))].sort((a, b) => a - b);
-  const [container, { width: available }] = useSize<HTMLDivElement>();
-  const isBusy = times
-    .slice(1)
-    .map((to, at) => shown.some((row) => start[row]! < to && end[row]! > times[at]!));
-  const places = layOutTimes(times, isBusy, available - 4);
+  const places = layOutTimes(history, shown, available - rightMargin);
+
   // In a capture, successive operations of one process can belong to different sessions.
-  const owner = (row: number): string => `${process[row]} ${clients === undefined ? session[row] : ""}`;
+  const laneOf = (row: number): string => `${process[row]} ${clients === undefined ? session[row] : ""}`;
   const label = (row: number): string =>
     clientName(processes.at(process[row]!), clients, sessions.at(session[row]!));
-  const labels = new Map(shown.map((row) => [owner(row), label(row)]));
-  const rows = [...labels.keys()];
-  const width = places.get(times.at(-1)!)! + 4;
-  const height = rows.length * rowHeight + 6;
+  const labels = new Map(shown.map((row) => [laneOf(row), label(row)]));
+  const lanes = [...labels.keys()];
+  const width = Math.max(...places.values()) + rightMargin;
+  const height = lanes.length * rowHeight + 2 * boxMargin.y;
   return (
     <figure class="znode">
       <figcaption>
@@ -60,18 +62,18 @@ export function ZnodePicture({ history, clients, numbers }: ZnodePictureProps): 
       </figcaption>
       <div class="scroll" ref={container}>
         <svg width={width} height={height} role="group" aria-label="operations on the znode, by process">
-          {rows.map((id, row) => (
+          {lanes.map((id, lane) => (
             <g key={id}>
-              <line x1={nameWidth} x2={width} y1={(row + 0.5) * rowHeight} y2={(row + 0.5) * rowHeight} />
-              <text class="name" x="0" y={(row + 0.5) * rowHeight + 4}>
-                {visible(cut(labels.get(id)!, 12))}
+              <line x1={nameWidth} x2={width} y1={(lane + 0.5) * rowHeight} y2={(lane + 0.5) * rowHeight} />
+              <text class="name" x="0" y={(lane + 0.5) * rowHeight} dy="4">
+                {visible(cut(labels.get(id)!, nameLengthMax))}
               </text>
             </g>
           ))}
           {shown.map((operation) => {
-            const left = places.get(start[operation]!)! + 2;
-            const boxWidth = places.get(end[operation]!)! - 2 - left;
-            const top = rows.indexOf(owner(operation)) * rowHeight + 3;
+            const left = places.get(start[operation]!)! + boxMargin.x;
+            const boxWidth = places.get(end[operation]!)! - boxMargin.x - left;
+            const top = lanes.indexOf(laneOf(operation)) * rowHeight + boxMargin.y;
             return (
               <OperationBox
                 key={operation}
@@ -112,7 +114,7 @@ function OperationBox({ history, operation, number, text, path, box }: Operation
       onKeyDown={({ key }) => key === "Enter" && selectOperation(history, operation)}
     >
       <title>{text}</title>
-      <svg x={left} y={top} width={Math.max(12, boxWidth)} height={rowHeight - 6}>
+      <svg x={left} y={top} width={Math.max(columnWidth.idle, boxWidth)} height={rowHeight - 2 * boxMargin.y}>
         <rect
           class={`${kinds[history.operations.kind[operation]!]!} ${number === undefined ? "" : "involved"}`}
           width="100%"
@@ -132,20 +134,22 @@ function OperationBox({ history, operation, number, text, path, box }: Operation
 }
 
 /**
- * The x coordinate of each time. `isBusy` says for each time whether an operation is in progress until the
- * next one.
+ * The x coordinate of each start and end of these operations. The column between two such times is narrow if
+ * no operation is in progress. The other columns share the rest of the width.
  */
 function layOutTimes(
-  times: readonly number[],
-  isBusy: readonly boolean[],
+  { operations: { start, end } }: History,
+  shown: readonly number[],
   width: number,
 ): ReadonlyMap<number, number> {
+  const times = [...new Set(shown.flatMap((row) => [start[row]!, end[row]!]))].sort((a, b) => a - b);
+  const isBusy = times
+    .slice(0, -1)
+    .map((time) => shown.some((row) => start[row]! <= time && time < end[row]!));
   const { busyMax, busyMin, idle } = columnWidth;
-  const count = isBusy.filter(Boolean).length;
-  const busy = Math.max(
-    busyMin,
-    Math.min(busyMax, (width - nameWidth - idle * (isBusy.length - count)) / count),
-  );
+  const busyColumns = isBusy.filter(Boolean).length;
+  const remaining = width - nameWidth - idle * (isBusy.length - busyColumns);
+  const busy = Math.max(busyMin, Math.min(busyMax, remaining / busyColumns));
   let x = nameWidth;
   const places = new Map<number, number>();
   for (const [index, time] of times.entries()) {
@@ -176,11 +180,8 @@ function operationsToShow(
   const until = involved.reduce((latest, row) => Math.max(latest, operations.end[row]!), 0);
   const from = involved.reduce((earliest, row) => Math.min(earliest, operations.start[row]!), Infinity);
   const others: number[] = [];
-  for (
-    let row = operations.count - 1;
-    row >= 0 && involved.length + others.length < filledUpTo && key !== 0;
-    row--
-  ) {
+  const othersMax = key === 0 ? 0 : filledUpTo - involved.length;
+  for (let row = operations.count - 1; row >= 0 && others.length < othersMax; row--) {
     const isNear = operations.start[row]! <= until && operations.end[row]! >= from;
     if (operations.key[row] !== key || !isNear || numbers.has(row)) continue;
     if (kindOf(functions.at(operations.f[row]!), "ok") === "write") others.push(row);

@@ -1,6 +1,7 @@
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 import { messageOf } from "../../../../model/errors.ts";
+import { download } from "../../common/download.ts";
 import { count } from "../../common/format.ts";
 import type { TimelineView } from "../timeline/timeline.tsx";
 import { perfettoTrace } from "./perfetto.ts";
@@ -17,14 +18,14 @@ export function Exports({ history, window, lanes, bands }: TimelineView): Compon
     try {
       const operations = await seenOperations(history, lanes, window);
       if (program === "Perfetto") {
-        save("trace.json", perfettoTrace(operations, lanes.labels, bands));
+        download("trace.json", "application/json", perfettoTrace(operations, lanes.labels, bands));
         setStatus(`Open trace.json in ui.perfetto.dev: ${count(operations.length)} visible operations.`);
       } else if (operations.length > shivizMax) {
         setStatus(
           `ShiViz can show ${count(shivizMax)} operations, but ${count(operations.length)} are visible: zoom in, or filter.`,
         );
       } else {
-        save("shiviz.log", [shivizLog(operations)]);
+        download("shiviz.log", "text/plain", [shivizLog(operations)]);
         setStatus(`Open shiviz.log in ShiViz: ${count(operations.length)} visible operations.`);
       }
     } catch (error) {
@@ -51,13 +52,4 @@ export function Exports({ history, window, lanes, bands }: TimelineView): Compon
       <span role="status">{status}</span>
     </span>
   );
-}
-
-function save(name: string, parts: readonly string[]): void {
-  const url = URL.createObjectURL(new Blob([...parts]));
-  const link = document.createElement("a");
-  link.href = url;
-  link.download = name;
-  link.click();
-  setTimeout(() => URL.revokeObjectURL(url), 60_000);
 }

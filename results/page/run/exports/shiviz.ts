@@ -13,7 +13,8 @@ type Clock = Map<string, number>;
 export function shivizLog(operations: readonly SeenOperation[]): string {
   const clocks = new Map<string, Clock>();
   const lines: string[] = [];
-  const happen = (host: string, text: string, after: readonly (Clock | undefined)[]): Clock => {
+  // Logs an event that happens after the events with these clocks, and returns its own clock.
+  const logEvent = (host: string, text: string, after: readonly (Clock | undefined)[]): Clock => {
     const clock: Clock = new Map(clocks.get(host));
     for (const other of after) {
       for (const [name, count] of other ?? []) clock.set(name, Math.max(clock.get(name) ?? 0, count));
@@ -23,7 +24,8 @@ export function shivizLog(operations: readonly SeenOperation[]): string {
     lines.push(`${host} ${JSON.stringify(Object.fromEntries(clock))}`, text.replaceAll(/\s+/g, " "));
     return clock;
   };
-  const asked = new Map<SeenOperation, Clock>();
+  const requestClocks = new Map<SeenOperation, Clock>();
+  // The first response with a zxid stands for the write that has this zxid. Sorted by zxid.
   const writes: { readonly zxid: number; readonly clock: Clock }[] = [];
   const steps = operations.flatMap((operation) => [
     { at: operation.start, isEnd: false, operation },
@@ -33,23 +35,23 @@ export function shivizLog(operations: readonly SeenOperation[]): string {
     const { process, server, f, key, zxid, text = `${f} ${key}` } = operation;
     const client = nameOfClient(hostOf(process));
     if (!isEnd) {
-      asked.set(operation, happen(client, `${f} ${key}`, []));
+      requestClocks.set(operation, logEvent(client, `${f} ${key}`, []));
       continue;
     }
     if (server === "" || zxid === -1) {
-      happen(client, text, []);
+      logEvent(client, text, []);
       continue;
     }
     const seen = writes.findLast((write) => write.zxid <= zxid)?.clock;
-    const answered = happen(hostOf(server), `answers at zxid ${formatZxid(zxid)}: ${f} ${key}`, [
-      asked.get(operation),
+    const answered = logEvent(hostOf(server), `answers at zxid ${formatZxid(zxid)}: ${f} ${key}`, [
+      requestClocks.get(operation),
       seen,
     ]);
     if (!writes.some((write) => write.zxid === zxid)) {
       writes.push({ zxid, clock: answered });
       writes.sort((one, other) => one.zxid - other.zxid);
     }
-    happen(client, text, [answered]);
+    logEvent(client, text, [answered]);
   }
   return `${lines.join("\n")}\n`;
 }

@@ -7,7 +7,8 @@ import type { RunManifest } from "../../../store/manifest.ts";
 import { count, duration } from "../../common/format.ts";
 import { Data } from "../../common/text.tsx";
 import type { History } from "../history/history.ts";
-import { countSessions, countWorkers, outcomeOf } from "../timeline/lanes.ts";
+import { countSessions, countWorkers } from "../timeline/groups.ts";
+import { outcomeOf } from "../timeline/lanes.ts";
 import { lengthText } from "../timeline/time-window.ts";
 
 /** The figures that an operator asks for first. A figure that was not measured is left out. */
@@ -65,6 +66,7 @@ const namedFamiliesMax = 4;
 function FaultFigure({ evidence }: { readonly evidence: RunEvidence }): ComponentChild {
   const injected = evidence.faults.filter(({ outcome }) => outcome === "applied");
   const ineffective = withoutEffect(evidence).length;
+  // All steps of a schedule have the family "step". Their labels begin with what they do: "kill s1".
   const families = new Set(
     injected.map(({ family, label }) => (family === "step" ? label.split(" ")[0] : family)),
   );
@@ -108,7 +110,10 @@ function Figure({
   );
 }
 
-/** The latencies of successful requests, ascending, in ns. Operations of a recipe do not count. */
+/**
+ * The latencies of successful requests, ascending, in ns. Processes with numbers send requests. Those with
+ * names perform the operations of a recipe, which count only in a history without requests.
+ */
 function latenciesOf({
   operations: { count: rows, kind, start, end, process, f },
   processes,

@@ -1,5 +1,11 @@
 const lineFeed = 10;
 
+/** The HTTP statuses of a response to a range request. */
+export const rangeStatus = { partialContent: 206, beyondTheEnd: 416 } as const;
+
+/** A line is first sought in this many bytes, and then in ever more. */
+const firstGuessBytes = 4096;
+
 /**
  * Reads parts of a file by position. A server without range requests sends the whole file once. The browser
  * keeps it, on disk if it is large.
@@ -20,33 +26,70 @@ export class FileParts {
       return new Uint8Array(await part.arrayBuffer());
     }
     const response = await fetch(this.#url, { headers: { range: `bytes=${from}-` }, cache: "no-cache" });
-    if (response.status === 416) return new Uint8Array();
+    if (response.status === rangeStatus.beyondTheEnd) return new Uint8Array();
     if (!response.ok) throw new Error(`The history cannot be read any more (${response.status}).`);
-    if (response.status !== 206) {
+    if (response.status !== rangeStatus.partialContent) {
       this.#whole = response.blob();
       return this.read(from, bytesMin);
     }
-    const reader = response.body!.getReader();
     const parts: Uint8Array[] = [];
-    for (let bytes = 0; bytes < bytesMin;) {
-      const { done, value } = await reader.read();
-      if (done) break;
-      parts.push(value);
-      bytes += value.length;
+    let bytes = 0;
+    for await (const chunk of chunksOf(response)) {
+      parts.push(chunk);
+      bytes += chunk.length;
+      if (bytes >= bytesMin) break;
     }
-    // The server would send the rest of the file.
-    void reader.cancel();
     return joined(parts);
   }
 
-  /** The line that begins at this byte. */
-  async line(from: number): Promise<Uint8Array> {
-    for (let bytes = 1 << 12; ; bytes *= 16) {
+  /** The lines that begin at these bytes, by position. One request reads each group of nearby lines. */
+  async lines(positions: readonly number[]): Promise<ReadonlyMap<number, Uint8Array>> {
+    const lines = new Map<number, Uint8Array>();
+    for (const group of groupNearby(positions)) {
+      const first = group[0]!;
+      const bytes = await this.read(first, group.at(-1)! - first + 1);
+      for (const start of group) {
+        const end = bytes.indexOf(lineFeed, start - first);
+        lines.set(start, end === -1 ? await this.#line(start) : bytes.subarray(start - first, end));
+      }
+    }
+    return lines;
+  }
+
+  async #line(from: number): Promise<Uint8Array> {
+    for (let bytes = firstGuessBytes; ; bytes *= 16) {
       const found = await this.read(from, bytes);
       const end = found.indexOf(lineFeed);
-      if (end !== -1 || found.length < bytes) return end === -1 ? found : found.subarray(0, end);
+      if (end !== -1) return found.subarray(0, end);
+      if (found.length < bytes) return found;
     }
   }
+}
+
+/** The body of a response, piece by piece. Leaving the loop early cancels the download. */
+export async function* chunksOf({ body }: Response): AsyncGenerator<Uint8Array> {
+  if (body === null) return;
+  const reader = body.getReader();
+  try {
+    for (let next = await reader.read(); !next.done; next = await reader.read()) yield next.value;
+  } finally {
+    // This rejects if the download has failed, which `read` has already reported.
+    reader.cancel().catch(() => {});
+  }
+}
+
+const nearbyBytes = 65_536;
+
+/** Sorts the positions, and begins a new group after each large gap. */
+function groupNearby(positions: readonly number[]): readonly (readonly number[])[] {
+  const groups: number[][] = [];
+  let previous = -Infinity;
+  for (const position of [...new Set(positions)].sort((a, b) => a - b)) {
+    if (position - previous >= nearbyBytes) groups.push([]);
+    groups.at(-1)!.push(position);
+    previous = position;
+  }
+  return groups;
 }
 
 function joined(parts: readonly Uint8Array[]): Uint8Array {

@@ -1,5 +1,6 @@
 import { firstAtLeast, firstThat } from "../../../../checkers/ascending.ts";
 import type { OperationTable } from "../../../columns/operation-table.ts";
+import { chunksOf } from "./file-parts.ts";
 
 /** Each byte becomes one character, so that positions in the text are positions in the file. */
 const bytewise = new TextDecoder("latin1");
@@ -13,37 +14,43 @@ export async function findText(
   text: string,
   places: LinePlaces,
 ): Promise<Int32Array<ArrayBuffer>> {
+  // The text as the file has it: with the escapes of JSON, in UTF-8.
   const wanted = bytewise.decode(new TextEncoder().encode(JSON.stringify(text).slice(1, -1)));
-  const body = (await fetch(url, { cache: "no-cache" })).body;
-  const found = new Set<number>();
-  const rowAt = rowFinder(places);
-  let rest = "";
+  const lineStarts: number[] = [];
+  let unfinishedLine = "";
   let position = 0;
   const search = (lines: string): void => {
-    for (let at = lines.indexOf(wanted); at !== -1;) {
-      const start = lines.lastIndexOf("\n", at) + 1;
-      const value = lines.indexOf('"value":', start);
-      if (value !== -1 && at > value && !isName(lines, at + wanted.length)) {
-        const row = rowAt(position + start);
-        if (row !== -1) found.add(row);
-        at = lines.indexOf("\n", at);
-        if (at === -1) break;
-      }
-      at = lines.indexOf(wanted, Math.max(at + 1, at < value ? value : 0));
-    }
+    for (const start of matchingLines(lines, wanted)) lineStarts.push(position + start);
+    position += lines.length;
   };
-  const reader = body?.getReader();
-  while (reader !== undefined) {
-    const { done, value } = await reader.read();
-    if (done) break;
-    const part = rest + bytewise.decode(value);
+  for await (const chunk of chunksOf(await fetch(url, { cache: "no-cache" }))) {
+    const part = unfinishedLine + bytewise.decode(chunk);
     const end = part.lastIndexOf("\n") + 1;
     search(part.slice(0, end));
-    position += end;
-    rest = part.slice(end);
+    unfinishedLine = part.slice(end);
   }
-  search(rest);
-  return Int32Array.from(found).sort();
+  search(unfinishedLine);
+
+  const rows = lineStarts.map(rowFinder(places)).filter((row) => row !== -1);
+  return Int32Array.from(new Set(rows)).sort();
+}
+
+/** The starts of the lines that contain the text in or after their value. Names of fields do not count. */
+function* matchingLines(lines: string, wanted: string): Generator<number> {
+  let match = lines.indexOf(wanted);
+  while (match !== -1) {
+    const lineStart = lines.lastIndexOf("\n", match) + 1;
+    const valueStart = lines.indexOf('"value":', lineStart);
+    if (valueStart === -1) return;
+    if (match <= valueStart || isName(lines, match + wanted.length)) {
+      match = lines.indexOf(wanted, Math.max(match + 1, valueStart));
+      continue;
+    }
+    yield lineStart;
+    const lineEnd = lines.indexOf("\n", match);
+    if (lineEnd === -1) return;
+    match = lines.indexOf(wanted, lineEnd + 1);
+  }
 }
 
 /** True if this is within the name of a field. */

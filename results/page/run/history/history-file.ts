@@ -7,22 +7,16 @@ import type { Finding } from "../../../../model/index.ts";
 import type { Storyboard } from "../../../election/index.ts";
 import type { TreeHistory } from "./changes.ts";
 import { History, type HistoryDetails } from "./history.ts";
-import type { WorkerResponse, WorkerRequest, WorkerResults } from "./worker-messages.ts";
-
-/** A request without its number. */
-type UnnumberedRequest = WorkerRequest extends infer Each
-  ? Each extends WorkerRequest
-    ? Omit<Each, "number">
-    : never
-  : never;
+import type { NumberedRequest, WorkerResponse, WorkerRequest, WorkerResults } from "./worker-messages.ts";
 
 /** A history in its file, and the worker that reads it. */
 export class HistoryInWorker implements HistoryDetails {
   readonly #worker = new Worker();
+  /** What to do with the response to each open request, by the request's number. */
   readonly #waiting = new Map<number, (response: WorkerResponse) => void>();
   readonly #url: () => Promise<string>;
   readonly #progress: (bytes: number) => void;
-  #number = 0;
+  #nextNumber = 0;
   #opening: Promise<WorkerResponse> | undefined;
 
   /**
@@ -78,7 +72,7 @@ export class HistoryInWorker implements HistoryDetails {
     this.#worker.terminate();
   }
 
-  async #ask<Request extends UnnumberedRequest>(request: Request): Promise<WorkerResults[Request["kind"]]> {
+  async #ask<Request extends WorkerRequest>(request: Request): Promise<WorkerResults[Request["kind"]]> {
     await (this.#opening ??= this.#open());
     const result: unknown = await this.#send(request);
     return result as WorkerResults[Request["kind"]];
@@ -93,13 +87,13 @@ export class HistoryInWorker implements HistoryDetails {
     });
   }
 
-  #send(request: UnnumberedRequest): Promise<WorkerResponse> {
-    const number = this.#number++;
+  #send(request: WorkerRequest): Promise<WorkerResponse> {
+    const number = this.#nextNumber++;
     return new Promise((resolve, reject) => {
       this.#waiting.set(number, (response) =>
         "failure" in response ? reject(new Error(response.failure)) : resolve(response),
       );
-      this.#worker.postMessage({ ...request, number } satisfies WorkerRequest);
+      this.#worker.postMessage({ ...request, number } satisfies NumberedRequest);
     });
   }
 }

@@ -47,8 +47,9 @@ export class History {
   /** The operation that this event begins or ends; -1 if there is none. */
   rowOf({ index, process, time }: Pick<Event, "index" | "process" | "time">): number {
     const { count, index: indexes, end, process: processes } = this.operations;
-    const row = this.rowInvokedAt(index);
-    if (row !== -1) return row;
+    const invoked = this.rowInvokedAt(index);
+    if (invoked !== -1) return invoked;
+    // The columns lack the indexes of completions, so find one by its time and its process.
     const at = time - this.read.originNs;
     const name = String(process);
     for (let row = 0; row < count; row++) {

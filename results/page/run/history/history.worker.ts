@@ -1,3 +1,4 @@
+/* Reads a history in a worker, so that the page stays responsive. history-file.ts is the other end. */
 import { messageOf } from "../../../../model/errors.ts";
 import { type Event, HistoryLines } from "../../../../model/history/index.ts";
 import { isRecord } from "../../../../model/json.ts";
@@ -6,82 +7,52 @@ import { type ElectionOptions, withImpliedClaims } from "../../../../checkers/ap
 import type { Finding } from "../../../../model/index.ts";
 import { electionStoryboard, type Storyboard } from "../../../election/index.ts";
 import { ObservedTree } from "../tree/from-history.ts";
-import { FileParts } from "./file-parts.ts";
+import { chunksOf, FileParts, rangeStatus } from "./file-parts.ts";
 import { findText } from "./find-text.ts";
-import type { WorkerResponse, WorkerRequest } from "./worker-messages.ts";
+import type { NumberedRequest, WorkerResponse, WorkerRequest, WorkerResult } from "./worker-messages.ts";
 
-/** Reads a history in a worker, so that the page stays responsive. */
 const intake = new HistoryIntake("history.jsonl");
-let file: FileParts | undefined;
-let address = "";
+// The first request, "open", sets these two.
+let file: FileParts;
+let address: string;
 
 /** How often to report progress to the page. */
-const progressBytes = 16 << 20;
+const progressBytes = 16 * 2 ** 20;
 
-async function readMore(isGrowing: boolean): Promise<WorkerResponse> {
+/** Gives the intake the bytes that it does not have yet. */
+async function readMore(): Promise<void> {
   const from = intake.bytes;
   const headers = from === 0 ? {} : { range: `bytes=${from}-` };
   const response = await fetch(address, { headers, cache: "no-cache" });
-  if (!response.ok && response.status !== 416) {
-    throw new Error(
-      response.status === 404
-        ? "This run has no history."
-        : `The server responds with status ${response.status}.`,
-    );
+  if (response.status === rangeStatus.beyondTheEnd) return;
+  if (response.status === 404) throw new Error("This run has no history.");
+  if (!response.ok) throw new Error(`The server responds with status ${response.status}.`);
+
+  // A server without range requests sends everything again.
+  let skip = response.status === rangeStatus.partialContent ? 0 : from;
+  let reportedBytes = from;
+  for await (const chunk of chunksOf(response)) {
+    intake.write(chunk.subarray(skip));
+    skip = Math.max(0, skip - chunk.length);
+    if (intake.bytes - reportedBytes < progressBytes) continue;
+    reportedBytes = intake.bytes;
+    postMessage({ progress: reportedBytes } satisfies WorkerResponse);
   }
-  if (response.ok && response.body !== null) {
-    // A server without range requests sends everything again.
-    let skip = from > 0 && response.status === 200 ? from : 0;
-    let reportedBytes = from;
-    const reader = response.body.getReader();
-    for (;;) {
-      const { done, value } = await reader.read();
-      if (done) break;
-      const fresh = value.subarray(Math.min(skip, value.length));
-      skip -= value.length - fresh.length;
-      intake.write(fresh);
-      if (intake.bytes - reportedBytes < progressBytes) continue;
-      reportedBytes = intake.bytes;
-      postMessage({ number: -1, progress: reportedBytes } satisfies WorkerResponse);
-    }
-  }
-  if (!isGrowing) intake.finish();
-  return { number: 0, history: intake.history };
 }
 
-/** Reads the lines that begin at these bytes. Nearby lines are read together. */
 async function eventsAt(positions: readonly number[]): Promise<readonly (Event | string)[]> {
-  const found = new Map<number, Event | string>();
-  const ascending = [...new Set(positions)].sort((a, b) => a - b);
-  for (let at = 0; at < ascending.length;) {
-    const first = ascending[at]!;
-    let last = at;
-    while (last + 1 < ascending.length && ascending[last + 1]! - ascending[last]! < 1 << 16) last++;
-    const bytes = await file!.read(first, ascending[last]! - first + 1);
-    for (; at <= last; at++) {
-      const start = ascending[at]!;
-      const end = bytes.indexOf(10, start - first);
-      found.set(start, parseEvent(end === -1 ? await file!.line(start) : bytes.subarray(start - first, end)));
-    }
-  }
-  return positions.map((position) => found.get(position) ?? "");
+  const lines = await file.lines(positions);
+  return positions.map((position) => parseEvent(lines.get(position)!));
 }
 
-/**
- * Reads the responses once more, because the columns do not hold them. It stops at a line that cannot be
- * read.
- */
+/** Reads the file once more, because the columns do not hold the responses. */
 async function forEachEvent(take: (event: Event) => void): Promise<void> {
   const lines = new HistoryLines({ file: "history.jsonl", isLenient: true }, { take });
-  const reader = (await fetch(address, { cache: "no-cache" })).body!.getReader();
+  const response = await fetch(address, { cache: "no-cache" });
   try {
-    for (;;) {
-      const { done, value } = await reader.read();
-      if (done) break;
-      lines.write(value);
-    }
+    for await (const chunk of chunksOf(response)) lines.write(chunk);
   } catch {
-    void reader.cancel();
+    // Like the timeline, use the events before a line that cannot be read.
   }
 }
 
@@ -109,6 +80,7 @@ async function readStoryboard(
   const last = finding.events.at(-1)!;
   const events: Event[] = [];
   await forEachEvent((event) => {
+    // Events of the kind "session" say which client has a session, so all of them are needed.
     if (event.f === "session" || (event.index >= first && event.index <= last)) events.push(event);
   });
   return electionStoryboard(events, finding);
@@ -124,39 +96,38 @@ function parseEvent(line: Uint8Array): Event | string {
   }
 }
 
-async function handleRequest(request: WorkerRequest): Promise<WorkerResponse> {
+async function handleRequest(request: WorkerRequest): Promise<WorkerResult> {
   switch (request.kind) {
     case "open":
       address = typeof request.source === "string" ? request.source : URL.createObjectURL(request.source);
       file = new FileParts(address);
-      return { number: 0, isOpen: true };
+      return { isOpen: true };
     case "more":
-      return readMore(request.isGrowing);
+      await readMore();
+      if (!request.isGrowing) intake.finish();
+      return { history: intake.history };
     case "events":
-      return { number: 0, events: await eventsAt(request.positions) };
+      return { events: await eventsAt(request.positions) };
     case "tree":
-      return { number: 0, tree: await readTree() };
+      return { tree: await readTree() };
     case "storyboard":
-      return { number: 0, storyboard: await readStoryboard(request.finding, request.application) };
+      return { storyboard: await readStoryboard(request.finding, request.application) };
     case "claims": {
       const events = await readWithClaims(request.application);
-      return {
-        number: 0,
-        claims: events.filter(({ process }) => /^(?:client|program)-/.test(String(process))),
-      };
+      return { claims: events.filter(({ process }) => /^(?:client|program)-/.test(String(process))) };
     }
     case "find":
-      return { number: 0, rows: await findText(address, request.text, request.lines) };
+      return { rows: await findText(address, request.text, request.lines) };
   }
 }
 
-let last: Promise<void> = Promise.resolve();
-addEventListener("message", ({ data }: MessageEvent<WorkerRequest>) => {
-  last = handleAfter(last, data);
+let queue: Promise<void> = Promise.resolve();
+addEventListener("message", ({ data }: MessageEvent<NumberedRequest>) => {
+  queue = handleAfter(queue, data);
 });
 
-/** Handle requests one at a time, because reading changes the data that the others use. */
-async function handleAfter(before: Promise<void>, request: WorkerRequest): Promise<void> {
+/** Handles requests one at a time, because reading changes the data that the others use. */
+async function handleAfter(before: Promise<void>, request: NumberedRequest): Promise<void> {
   await before;
   const { number } = request;
   try {
@@ -171,6 +142,7 @@ async function handleAfter(before: Promise<void>, request: WorkerRequest): Promi
   }
 }
 
+/** The memory of all columns, which the page can take over without a copy. */
 function buffersOf(part: object): ArrayBuffer[] {
   return Object.values(part).flatMap((value: unknown) => {
     if (ArrayBuffer.isView(value)) return [value.buffer as ArrayBuffer];

@@ -17,11 +17,8 @@ export async function readPairs(
   operations: readonly number[],
 ): Promise<readonly EventPair[]> {
   const { invokedAt, completedAt } = history.operations;
-  const positions = operations.flatMap((operation) => [
-    invokedAt[operation]!,
-    ...(completedAt[operation] === -1 ? [] : [completedAt[operation]!]),
-  ]);
-  const events = await history.file.events(positions);
+  const positions = operations.flatMap((operation) => [invokedAt[operation]!, completedAt[operation]!]);
+  const events = await history.file.events(positions.filter((position) => position !== -1));
   let at = 0;
   return operations.map((operation) => ({
     invocation: events[at++]!,
@@ -32,6 +29,9 @@ export async function readPairs(
 /** The greatest number of texts that are kept, and of those that are read at once. */
 const cachedMax = 20_000;
 const readMax = 400;
+/** Long enough for one frame to request all of its texts. */
+const batchMs = 60;
+const charactersMax = 200;
 
 /** Short texts of operations, which are read from the file on demand. */
 export class OperationTexts {
@@ -55,15 +55,14 @@ export class OperationTexts {
     void this.#read();
     const { operations, functions, keys } = this.#history;
     return visible(
-      `${functions.at(operations.f[operation]!)} ${keys.at(operations.key[operation]!).slice(0, 200)}`,
+      `${functions.at(operations.f[operation]!)} ${keys.at(operations.key[operation]!).slice(0, charactersMax)}`,
     );
   }
 
   async #read(): Promise<void> {
     if (this.#isReading) return;
     this.#isReading = true;
-    // Wait until one frame has requested all of its texts.
-    await new Promise((resolve) => setTimeout(resolve, 60));
+    await new Promise((resolve) => setTimeout(resolve, batchMs));
     const wanted = [...this.#wanted];
     this.#wanted.clear();
     try {
@@ -80,7 +79,7 @@ export class OperationTexts {
 
 /** "setData /a data=5 → version 3": the request and the response in short. */
 export function textOf({ invocation, completion }: EventPair): string {
-  if (typeof invocation === "string") return invocation.slice(0, 200);
+  if (typeof invocation === "string") return invocation.slice(0, charactersMax);
   if (typeof invocation.process === "string" && isWaiting(invocation.f)) return `waits to ${invocation.f}`;
   const request = invocation.value === null ? invocation.f : `${invocation.f} ${brief(invocation.value)}`;
   if (completion === undefined) return `${request} → no response`;

@@ -6,10 +6,8 @@ import type { TreeHistory } from "./changes.ts";
 import type { LinePlaces } from "./find-text.ts";
 import type { ReadHistory } from "../../../columns/operation-table.ts";
 
-/**
- * What the page asks the worker that reads the history. Each request has a number, and so has its response.
- */
-export type WorkerRequest = { readonly number: number } & (
+/** What the page asks the worker that reads the history. "open" comes first. */
+export type WorkerRequest =
   | { readonly kind: "open"; readonly source: string | Blob }
   /** Reads the part that has not been read yet. */
   | { readonly kind: "more"; readonly isGrowing: boolean }
@@ -23,8 +21,7 @@ export type WorkerRequest = { readonly number: number } & (
       readonly finding: Finding;
       readonly application: ElectionOptions | undefined;
     }
-  | { readonly kind: "claims"; readonly application: ElectionOptions }
-);
+  | { readonly kind: "claims"; readonly application: ElectionOptions };
 
 /** The result of each kind of request. */
 export interface WorkerResults {
@@ -38,9 +35,13 @@ export interface WorkerResults {
   readonly claims: { readonly claims: readonly Event[] };
 }
 
-export type WorkerResponse = { readonly number: number } & (
-  | WorkerResults[WorkerRequest["kind"]]
-  | { readonly failure: string }
-  /** Bytes that were read so far. This answers no request, and has the number -1. */
-  | { readonly progress: number }
-);
+export type WorkerResult = WorkerResults[WorkerRequest["kind"]];
+
+/** The response to a request has the same number. */
+export type NumberedRequest = WorkerRequest & { readonly number: number };
+
+export type WorkerResponse =
+  | (WorkerResult & { readonly number: number })
+  | { readonly number: number; readonly failure: string }
+  /** Bytes that were read so far. This answers no request. */
+  | { readonly progress: number };

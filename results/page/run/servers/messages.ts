@@ -17,14 +17,12 @@ export function messagesIn(
     const { timeMs, action, from, to, type, zxid, details = {} } = message;
     if (action !== "pass" || type === undefined || type === "PING") return [];
     const facts = Object.entries(details).map(([name, value]) => `${name} ${value}`);
-    const label = [
-      type,
-      ...(zxid === undefined || /^(0|f{16})$/.test(zxid) ? [] : [formatZxid(Number(`0x${zxid}`))]),
-      ...facts,
-    ].join(" ");
-    return [
-      { at: at(timeMs), from: nameOf(from), to: nameOf(to), type, zxid: Number(`0x${zxid ?? 0}`), label },
-    ];
+    // A message without a zxid has 0 or -1 in that field.
+    const hasZxid = zxid !== undefined && zxid !== "0" && zxid !== "ffffffffffffffff";
+    const number = Number(`0x${zxid ?? 0}`);
+    if (hasZxid) facts.unshift(formatZxid(number));
+    const label = [type, ...facts].join(" ");
+    return [{ at: at(timeMs), from: nameOf(from), to: nameOf(to), type, zxid: number, label }];
   });
   return messages.toSorted((one, other) => one.at - other.at);
 }

@@ -64,12 +64,12 @@ export async function serverBand(
 ): Promise<Band | undefined> {
   const log = await readServerLines(text.split(/\r?\n/), { server, kind });
   if (log === undefined) return undefined;
-  const at = (timeMs: number): number => (timeMs - zeroMs) * 1e6 - originNs;
+  const toRunTime = (timeMs: number): number => (timeMs - zeroMs) * 1e6 - originNs;
   const placed = log.events.flatMap((event): readonly TimedEvent[] =>
-    event.timeMs === undefined ? [] : [{ ...event, at: at(event.timeMs) }],
+    event.timeMs === undefined ? [] : [{ ...event, at: toRunTime(event.timeMs) }],
   );
   const complaints = log.complaints.flatMap(({ timeMs, text }) =>
-    timeMs === undefined ? [] : [{ at: at(timeMs), label: text }],
+    timeMs === undefined ? [] : [{ at: toRunTime(timeMs), label: text }],
   );
   const moments = [...momentsOf(placed), ...complaints].filter(({ at }) => at >= 0 && at <= spanNs);
   return {
@@ -95,6 +95,10 @@ interface Downtime {
   readonly to: number;
 }
 
+/**
+ * Each state lasts until the next one begins. So a server is down until its log says that it starts. A pause
+ * leaves the role as it is, and overlaps it; see `withPausesApart`.
+ */
 function spansOf(
   events: readonly TimedEvent[],
   downtimes: readonly Downtime[],
@@ -154,7 +158,7 @@ function findDowntimes(
  */
 export function withLeaders(bands: readonly Band[], messages: readonly Arrow[]): readonly Band[] {
   const greetings = messages.filter(({ type }) => type === "LEADERINFO");
-  const termOf = (server: string, span: Span): string | undefined => {
+  const describeLeader = (server: string, span: Span): string | undefined => {
     const leader = bands.find(({ spans }) =>
       spans.some(({ state, epoch }) => state === "leads" && epoch === span.epoch),
     );
@@ -167,7 +171,7 @@ export function withLeaders(bands: readonly Band[], messages: readonly Arrow[]):
   const named = (server: string, span: Span): Span => {
     const { state } = span;
     if (state !== "follows" && state !== "observes") return span;
-    const term = termOf(server, span);
+    const term = describeLeader(server, span);
     return term === undefined ? span : { ...span, label: `${stateLabels[state]} ${term}` };
   };
   return bands.map((band) => ({ ...band, spans: band.spans.map((span) => named(band.label, span)) }));
@@ -176,15 +180,14 @@ export function withLeaders(bands: readonly Band[], messages: readonly Arrow[]):
 /** Cuts the pauses out of a server's roles, so that their labels do not overlap. */
 export function withPausesApart(band: Band): Band {
   const pauses = band.spans.filter(({ state }) => state === "paused");
-  const roles = pauses.reduce(
-    (spans, pause) =>
-      spans
-        .flatMap((span) => [
-          { ...span, to: Math.min(span.to, pause.from) },
-          { ...span, from: Math.max(span.from, pause.to) },
-        ])
-        .filter(({ from, to }) => from < to),
-    band.spans.filter(({ state }) => state !== "paused"),
-  );
+  let roles = band.spans.filter(({ state }) => state !== "paused");
+  for (const pause of pauses) roles = roles.flatMap((role) => subtract(role, pause));
   return { ...band, spans: [...roles, ...pauses] };
+}
+
+/** The parts of a span before and after another one. */
+function subtract(span: Span, other: Span): readonly Span[] {
+  const before = { ...span, to: Math.min(span.to, other.from) };
+  const after = { ...span, from: Math.max(span.from, other.to) };
+  return [before, after].filter(({ from, to }) => from < to);
 }

@@ -36,6 +36,7 @@ export function ServerLogs({ files, history, moment }: ServerLogsProps): Compone
 
   const servers = serverLogFiles(files).map((file) => file.server);
   const clock = useMemo(() => logClock(history.read.others, 0), [history]);
+  // The clock has no time for a server whose clock a fault has changed.
   const skewed = servers.filter((name) => clock(name, 0) === undefined);
 
   return (

@@ -51,6 +51,7 @@ async function readServers({ listing, manifest }: RunFiles, history: History): P
   const { id } = listing.entry;
   const { others, originNs, spanNs } = history.read;
   const problems: string[] = [];
+  // A file that cannot be read becomes a problem, and the others are still shown.
   const attempt = async <T>(path: string, read: (text: string) => T | Promise<T>): Promise<T | undefined> => {
     try {
       return await read(await store.text(id, path));
@@ -65,12 +66,13 @@ async function readServers({ listing, manifest }: RunFiles, history: History): P
     if (band !== undefined) bands.push(band);
   }
   bands.sort((one, other) => one.label.localeCompare(other.label, "en", { numeric: true }));
-  const hasMessages =
-    messagesZeroMs !== undefined && listing.files.some(({ path }) => path === "messages.log");
-  const toRunNs = (timeMs: number): number => (timeMs - messagesZeroMs!) * 1e6 - originNs;
-  const all = hasMessages
-    ? ((await attempt("messages.log", (text) => messagesIn(text, toRunNs, cluster.servers))) ?? [])
-    : [];
+
+  let all: readonly Arrow[] = [];
+  if (messagesZeroMs !== undefined && listing.files.some(({ path }) => path === "messages.log")) {
+    const toRunNs = (timeMs: number): number => (timeMs - messagesZeroMs) * 1e6 - originNs;
+    all = (await attempt("messages.log", (text) => messagesIn(text, toRunNs, cluster.servers))) ?? [];
+  }
+  // Messages from before the run are not drawn, but they name the first leader.
   const messages = all.filter(({ at }) => at >= 0 && at <= spanNs);
   return { bands: withLeaders(bands, all).map(withPausesApart), messages, problems };
 }

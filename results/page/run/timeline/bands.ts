@@ -63,6 +63,7 @@ type Wait = {
   readonly to: number;
 };
 
+/** The periods in which clients waited to lead or to lock: recorded operations, then `implied` ones. */
 function waitsIn(
   { operations, functions, processes, read }: History,
   implied: readonly Event[],
@@ -84,8 +85,8 @@ function waitsIn(
 }
 
 /**
- * A row for each client of an election or a lock: when it waits, and when it leads or holds. Traffic has only
- * `implied` events of that.
+ * A row for each client of an election or a lock: when it waits, and when it leads or holds. The traffic of
+ * an application records neither; `implied` has the events that were inferred from its requests.
  */
 export function roleBands(history: History, implied: readonly Event[] = []): readonly Band[] {
   const { others, originNs, spanNs } = history.read;

@@ -6,6 +6,9 @@ import type { TimeWindow } from "./time-window.ts";
 
 /** More arrows at once would hide the rows. */
 const arrowsMax = 300;
+/** More arrows than this are pale, so that the names of the roles can be read. */
+const crowdMin = 30;
+const head = { length: 5, halfWidth: 3 };
 
 /** The visible messages, or none if there are too many. */
 export function seenArrows(arrows: readonly Arrow[], { from, to }: TimeWindow): readonly Arrow[] {
@@ -27,22 +30,21 @@ export function drawArrows(
   context.fillStyle = colour("--soft");
   context.lineWidth = 1;
   const seen = seenArrows(arrows, window);
-  // A crowd of arrows is pale, so that the names of the roles can be read.
-  context.globalAlpha = seen.length > 30 ? 0.22 : 0.8;
+  context.globalAlpha = seen.length > crowdMin ? 0.22 : 0.8;
   for (const { at, from, to } of seen) {
     const begin = rows.get(from);
     const end = rows.get(to);
     const px = x(at);
     if (begin === undefined || end === undefined || px < gutterOf(width)) continue;
-    const tip = end > begin ? -5 : 5;
+    const base = end > begin ? end - head.length : end + head.length;
     context.beginPath();
     context.moveTo(px, begin);
     context.lineTo(px, end);
     context.stroke();
     context.beginPath();
     context.moveTo(px, end);
-    context.lineTo(px - 3, end + tip);
-    context.lineTo(px + 3, end + tip);
+    context.lineTo(px - head.halfWidth, base);
+    context.lineTo(px + head.halfWidth, base);
     context.fill();
   }
   context.globalAlpha = 1;

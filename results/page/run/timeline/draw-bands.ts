@@ -1,50 +1,69 @@
 import { visible } from "../../common/text.tsx";
 import type { Band, Span } from "./bands.ts";
-import { axisOf, drawText, gutterOf, type Sheet } from "./drawing.ts";
+import { axisOf, drawText, gutterOf, type Sheet, withinPlot } from "./drawing.ts";
 import { ticksOf, type Focus, type TimeWindow } from "./time-window.ts";
 import type { Moment } from "../history/moment.ts";
 
+// Sizes in pixels.
 export const axisHeight = 24;
 export const bandHeight = 20;
+const tickDistanceMin = 110;
+const tickLabelWidth = 30;
+const textPadding = 4;
+const underlineHeight = 2;
+const dotRadius = 2.5;
+
+const opacity = { span: 0.4, shade: 0.09 };
 
 /** The time axis, and below it the bands. */
 export function drawBands(sheet: Sheet, bands: readonly Band[], window: TimeWindow): void {
-  const { context, width, height, colour } = sheet;
-  const gutter = gutterOf(width);
+  const { context, width, colour } = sheet;
   const { x } = axisOf(window, width);
   drawGrid(sheet, window);
   context.fillStyle = colour("--soft");
-  for (const { at, label } of ticksOf(window.from, window.to, (width - gutter) / 110)) {
-    if (x(at) + 30 < width) context.fillText(label, x(at) + 4, axisHeight / 2);
+  for (const { at, label } of ticksFor(window, width)) {
+    if (x(at) + tickLabelWidth < width) context.fillText(label, x(at) + textPadding, axisHeight / 2);
   }
   bands.forEach(({ label, spans, moments }, row) => {
     const y = axisHeight + row * bandHeight;
     context.fillStyle = colour("--soft");
-    drawText(context, visible(label), 0, y + bandHeight / 2, gutter - 8);
-    context.save();
-    context.beginPath();
-    context.rect(gutter, 0, width - gutter, height);
-    context.clip();
-    for (const span of spans) {
-      if (span.to < window.from || span.from > window.to) continue;
-      const left = Math.max(gutter, x(span.from));
-      const right = Math.min(width, x(span.to));
-      context.fillStyle = colour(span.colour) || colour("--fault");
-      context.globalAlpha = 0.4;
-      context.fillRect(left, y + 1, Math.max(2, right - left - 1), bandHeight - 3);
-      context.globalAlpha = 1;
-      context.fillRect(left, y + bandHeight - 4, Math.max(2, right - left - 1), 2);
+    drawText(context, visible(label), 0, y + bandHeight / 2, gutterOf(width) - 2 * textPadding);
+    withinPlot(sheet, () => {
+      for (const span of spans) drawSpan(sheet, window, span, y);
       context.fillStyle = colour("--ink");
-      drawText(context, visible(span.label), left + 5, y + bandHeight / 2 - 0.5, right - left - 10);
-    }
-    context.fillStyle = colour("--ink");
-    for (const { at } of moments) {
-      context.beginPath();
-      context.arc(x(at), y + bandHeight - 3, 2.5, 0, 2 * Math.PI);
-      context.fill();
-    }
-    context.restore();
+      for (const { at } of moments) {
+        context.beginPath();
+        context.arc(x(at), y + bandHeight - dotRadius, dotRadius, 0, 2 * Math.PI);
+        context.fill();
+      }
+    });
   });
+}
+
+/** A pale box with a label, underlined in the full colour. It leaves a gap to its neighbours. */
+function drawSpan({ context, width, colour }: Sheet, window: TimeWindow, span: Span, y: number): void {
+  if (span.to < window.from || span.from > window.to) return;
+  const { x } = axisOf(window, width);
+  const left = Math.max(gutterOf(width), x(span.from));
+  const right = Math.min(width, x(span.to));
+  const box = { top: y + 1, width: Math.max(2, right - left - 1), height: bandHeight - 3 };
+  context.fillStyle = colour(span.colour) || colour("--fault");
+  context.globalAlpha = opacity.span;
+  context.fillRect(left, box.top, box.width, box.height);
+  context.globalAlpha = 1;
+  context.fillRect(left, box.top + box.height - underlineHeight, box.width, underlineHeight);
+  context.fillStyle = colour("--ink");
+  drawText(
+    context,
+    visible(span.label),
+    left + textPadding,
+    box.top + box.height / 2,
+    box.width - 2 * textPadding,
+  );
+}
+
+function ticksFor({ from, to }: TimeWindow, width: number): ReturnType<typeof ticksOf> {
+  return ticksOf(from, to, (width - gutterOf(width)) / tickDistanceMin);
 }
 
 /** Vertical lines at round times, and the shades of faults, on any canvas with the time axis. */
@@ -56,9 +75,8 @@ export function drawGrid(
   const gutter = gutterOf(width);
   const { x } = axisOf(window, width);
   context.fillStyle = colour("--grid");
-  for (const { at } of ticksOf(window.from, window.to, (width - gutter) / 110))
-    context.fillRect(x(at), 0, 1, height);
-  context.globalAlpha = 0.09;
+  for (const { at } of ticksFor(window, width)) context.fillRect(x(at), 0, 1, height);
+  context.globalAlpha = opacity.shade;
   for (const { from, to, colour: name } of shades) {
     if (to < window.from || from > window.to) continue;
     const left = Math.max(gutter, x(from));

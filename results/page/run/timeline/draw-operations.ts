@@ -1,231 +1,247 @@
-import { firstThat } from "../../../../checkers/ascending.ts";
+/*
+ * Draws operations as bars. A zoomed-out lane can have thousands of operations in one pixel. So operations
+ * that are too narrow for a bar compete for their pixels, and the most important one colours each pixel.
+ */
 import { kinds, type Kind } from "../../../columns/operation-table.ts";
-import { axisOf, drawText, gutterOf, type Sheet } from "./drawing.ts";
-import type { Lanes } from "./lanes.ts";
+import { axisOf, drawText, gutterOf, type Sheet, withinPlot } from "./drawing.ts";
+import { firstEndingFrom, type Lanes, positionOf } from "./lanes.ts";
 import type { TimeWindow } from "./time-window.ts";
 
-/** Operations to highlight, by their rows in the table. */
-export interface Emphasis {
+/** The operations to draw. Each is known by its row in the operation table. */
+interface Scene {
+  readonly lanes: Lanes;
+  readonly window: TimeWindow;
   /** The operations of the violation, with their numbers. */
   readonly marked: ReadonlyMap<number, number>;
+  /** -1 for none. */
   readonly selected: number;
   /** 1 for each operation that the search has found; undefined if there is no search. All others are pale. */
-  readonly found?: Uint8Array | undefined;
+  readonly found: Uint8Array | undefined;
+  readonly textOf: (operation: number) => string;
 }
 
-/** What a bar looks like besides its colour, so that the page does not rely on colour. */
-const shapes: {
-  readonly [kind in Kind]: { readonly top: number; readonly isHollow?: true; readonly isHatched?: true };
-} = {
-  read: { top: 0.4 },
-  write: { top: 0 },
-  other: { top: 0.65 },
-  fail: { top: 0, isHollow: true },
-  info: { top: 0, isHatched: true },
+/** The first lane in view, and the position of its upper edge, which may be above the canvas. */
+export interface VisibleRows {
+  readonly first: number;
+  readonly top: number;
+  readonly laneHeight: number;
+}
+
+/** What a bar looks like. Kinds also differ in shape, so that the page does not rely on colour. */
+interface Style {
+  readonly colour: string;
+  /** The share of the lane's height. */
+  readonly height: number;
+  readonly fill: "solid" | "hollow" | "hatched";
+  /** When several operations share a pixel, the highest rank is drawn. */
+  readonly rank: number;
+}
+
+const styles: { readonly [kind in Kind | "notFound"]: Style } = {
+  notFound: { colour: "--line", height: 0.2, fill: "solid", rank: 0 },
+  other: { colour: "--other", height: 0.35, fill: "solid", rank: 1 },
+  read: { colour: "--read", height: 0.6, fill: "solid", rank: 2 },
+  write: { colour: "--write", height: 1, fill: "solid", rank: 3 },
+  fail: { colour: "--fail", height: 1, fill: "hollow", rank: 4 },
+  info: { colour: "--info", height: 1, fill: "hatched", rank: 5 },
 };
-const pale = kinds.length;
-/** When several operations share a pixel, the highest rank is drawn: an unknown outcome beats a failure. */
-const ranks = [1, 2, 0, 3, 4, -1];
-/** A narrower operation shares its pixels with others. */
-const widthOfBarMin = 3;
+const stylesByKind = kinds.map((kind) => styles[kind]);
 
-/** The rows from `first` on, each `laneHeight` pixels high; the first one begins at `top`. */
-export function drawOperations(
-  sheet: Sheet,
-  lanes: Lanes,
-  window: TimeWindow,
-  rows: { readonly first: number; readonly top: number; readonly laneHeight: number },
-  emphasis: Emphasis,
-  textOf: (operation: number) => string,
-): void {
-  const { context, width, height, colour } = sheet;
-  const gutter = gutterOf(width);
-  const colours = [...kinds.map((kind) => colour(`--${kind}`)), colour("--line")];
-  const hatching = hatchingOf(context, colour("--card"));
-  const { x } = axisOf(window, width);
-  const pixels = new Int8Array(Math.ceil(width));
-  const bar = rows.laneHeight - (rows.laneHeight > 10 ? 4 : 1);
-  context.save();
-  context.beginPath();
-  context.rect(gutter, 0, width - gutter, height);
-  context.clip();
-  for (
-    let lane = rows.first, y = rows.top + 2;
-    lane < lanes.labels.length && y < height;
-    lane++, y += rows.laneHeight
-  ) {
-    const until = lanes.begins[lane + 1]!;
-    pixels.fill(-1);
-    let isShared = false;
-    for (let at = firstEndingFrom(lanes, lane, window.from); at < until; at++) {
-      if (lanes.start[at]! > window.to) break;
-      const operation = lanes.operations[at]!;
-      const kind = emphasis.found?.[operation] === 0 ? pale : lanes.kind[at]!;
-      const left = x(lanes.start[at]!);
-      const right = x(lanes.end[at]!);
-      if (right - left >= widthOfBarMin) {
-        const a = Math.max(gutter - 4, left);
-        const b = Math.min(width + 4, right);
-        drawBar(context, { kind, x: a, y, width: b - a - 1, height: bar, colours, hatching });
-        if (rows.laneHeight >= 15 && b - a > 24) {
-          const a = Math.max(gutter, left);
-          context.fillStyle =
-            kind === pale || shapes[kinds[kind]!].isHollow ? colour("--soft") : colour("--ink");
-          drawText(context, textOf(operation), a + 4, y + bar / 2 + 1, Math.min(width, right) - a - 8);
-        }
-        continue;
-      }
-      isShared = true;
-      for (let px = Math.max(0, Math.floor(left)); px <= Math.min(pixels.length - 1, right); px++) {
-        const present = pixels[px]!;
-        if (present === -1 || ranks[kind]! > ranks[present]!) pixels[px] = kind;
-      }
-    }
-    if (isShared) drawPixels(context, pixels, y, bar, colours);
-  }
-  context.restore();
-  drawMarks(sheet, lanes, window, rows, emphasis);
-}
+// Sizes in pixels.
+const barWidthMin = 3;
+const labelledWidthMin = 24;
+const laneMargin = 2;
+const textPadding = 4;
+const edgeWidth = 2;
+const frameWidthMin = 5;
+const badgeWidth = 15;
+/** A bar that continues outside the window ends this far outside, so that no edge shows. */
+const overhang = 4;
 
-/** The first operation of a lane that ends at this time or later. */
-function firstEndingFrom({ begins, end }: Lanes, lane: number, time: number): number {
-  const begin = begins[lane]!;
-  return begin + firstThat(begins[lane + 1]! - begin, (at) => end[begin + at]! >= time);
-}
+const opacity = { hollow: 0.15, labelled: 0.35 };
+/** A labelled bar is pale. Its foot has the full colour, and this share of its style's height. */
+const footShare = 0.22;
 
-interface Bar {
-  readonly kind: number;
+interface Box {
   readonly x: number;
   readonly y: number;
   readonly width: number;
   readonly height: number;
-  readonly colours: readonly string[];
-  readonly hatching: CanvasPattern | string;
 }
 
-/** Wide bars carry text, so their colour is pale. */
-function drawBar(
-  context: CanvasRenderingContext2D,
-  { kind, x, y, width, height, colours, hatching }: Bar,
-): void {
-  const shape = kind === pale ? { top: 0.8 } : shapes[kinds[kind]!];
-  const top = y + height * shape.top;
-  const high = height * (1 - shape.top);
-  context.fillStyle = colours[kind]!;
-  const isWide = width > 24;
-  if (isWide || "isHollow" in shape) {
-    context.globalAlpha = "isHollow" in shape ? 0.15 : 0.35;
-    context.fillRect(x, y, width, height);
-    context.globalAlpha = 1;
-    if ("isHollow" in shape) {
-      context.strokeStyle = colours[kind]!;
-      context.lineWidth = 1;
-      context.strokeRect(x + 0.5, y + 0.5, Math.max(1, width - 1), height - 1);
-      return;
+/** Draws the visible lanes, and frames the operations of the violation and the selected one. */
+export function drawOperations(sheet: Sheet, scene: Scene, rows: VisibleRows): void {
+  const hatching = hatchingOf(sheet);
+  withinPlot(sheet, () => {
+    for (const { lane, y } of lanesInView(sheet, scene.lanes, rows)) {
+      const strip = { y: y + laneMargin, height: rows.laneHeight - 2 * laneMargin };
+      drawLane(sheet, scene, lane, strip, hatching);
     }
-    // A foot in the full colour. Its height shows the kind.
-    const foot = Math.max(2, Math.round(high * 0.22));
-    context.fillRect(x, y + height - foot, width, foot);
-    context.fillRect(x, y, 2, height);
-  } else context.fillRect(x, top, width, high);
-  if ("isHatched" in shape) {
-    context.fillStyle = hatching;
-    context.fillRect(x, y, width, height);
+  });
+  drawMarks(sheet, scene, rows);
+}
+
+/** Each visible lane, with the position of its upper edge. */
+export function lanesInView(
+  sheet: Sheet,
+  lanes: Lanes,
+  { first, top, laneHeight }: VisibleRows,
+): readonly { readonly lane: number; readonly y: number }[] {
+  const length = Math.min(lanes.labels.length - first, Math.ceil((sheet.height - top) / laneHeight));
+  return Array.from({ length }, (_, row) => ({ lane: first + row, y: top + row * laneHeight }));
+}
+
+type Strip = Pick<Box, "y" | "height">;
+
+function drawLane(sheet: Sheet, scene: Scene, lane: number, strip: Strip, hatching: CanvasPattern): void {
+  const { lanes, window, found, textOf } = scene;
+  const { x } = axisOf(window, sheet.width);
+  const pixels = Array.from<Style | undefined>({ length: Math.ceil(sheet.width) });
+  for (let at = firstEndingFrom(lanes, lane, window.from); at < lanes.begins[lane + 1]!; at++) {
+    if (lanes.start[at]! > window.to) break;
+    const operation = lanes.operations[at]!;
+    const style = found?.[operation] === 0 ? styles.notFound : stylesByKind[lanes.kind[at]!]!;
+    const left = Math.max(gutterOf(sheet.width) - overhang, x(lanes.start[at]!));
+    const right = Math.min(sheet.width + overhang, x(lanes.end[at]!));
+    if (right - left < barWidthMin) {
+      claimPixels(pixels, left, right, style);
+      continue;
+    }
+    // One pixel separates a bar from the next one.
+    const box = { ...strip, x: left, width: right - left - 1 };
+    drawBar(sheet, box, style, hatching);
+    if (box.width >= labelledWidthMin) drawLabel(sheet, box, style, textOf(operation));
+  }
+  drawPixels(sheet, pixels, strip);
+}
+
+function claimPixels(pixels: (Style | undefined)[], left: number, right: number, style: Style): void {
+  for (let pixel = Math.floor(left); pixel <= Math.min(pixels.length - 1, right); pixel++) {
+    const present = pixels[pixel];
+    if (present === undefined || style.rank > present.rank) pixels[pixel] = style;
   }
 }
 
-function drawPixels(
-  context: CanvasRenderingContext2D,
-  pixels: Int8Array,
-  y: number,
-  height: number,
-  colours: readonly string[],
-): void {
-  colours.forEach((colour, kind) => {
-    const top = kind === pale ? 0.8 : shapes[kinds[kind]!].top;
-    context.fillStyle = colour;
-    for (let px = 0; px < pixels.length;) {
-      const begin = px;
-      while (pixels[px] === kind) px++;
-      if (px > begin) context.fillRect(begin, y + height * top, px - begin, height * (1 - top));
-      else px++;
+/** Draws each run of pixels with the same style as one rectangle. */
+function drawPixels({ context, colour }: Sheet, pixels: readonly (Style | undefined)[], strip: Strip): void {
+  for (const style of Object.values(styles)) {
+    context.fillStyle = colour(style.colour);
+    const height = strip.height * style.height;
+    for (let start = pixels.indexOf(style); start !== -1;) {
+      let end = start;
+      while (pixels[end] === style) end++;
+      context.fillRect(start, strip.y + strip.height - height, end - start, height);
+      start = pixels.indexOf(style, end);
     }
-  });
+  }
 }
 
-/** Frames around the operations of the violation, with their numbers, and around the selected one. */
-function drawMarks(
-  { context, width, height, colour }: Sheet,
-  lanes: Lanes,
-  window: TimeWindow,
-  { first, top, laneHeight }: { readonly first: number; readonly top: number; readonly laneHeight: number },
-  { marked, selected }: Emphasis,
+function drawBar(
+  { context, colour }: Sheet,
+  { x, y, width, height }: Box,
+  style: Style,
+  hatching: CanvasPattern,
 ): void {
-  const { x } = axisOf(window, width);
-  const gutter = gutterOf(width);
-  const frame = (
-    operation: number,
-    name: string,
-  ): { readonly left: number; readonly y: number } | undefined => {
-    const lane = lanes.laneOf[operation] ?? -1;
-    const y = top + (lane - first) * laneHeight;
-    if (lane === -1 || y < -laneHeight || y > height) return undefined;
-    const at = positionOf(lanes, operation);
-    const left = x(lanes.start[at]!);
-    const right = x(lanes.end[at]!);
-    if (right < gutter || left > width) return undefined;
-    context.strokeStyle = colour(name);
-    context.lineWidth = 2;
-    const seen = Math.max(gutter, left);
-    context.strokeRect(seen - 1, y + 1, Math.max(5, Math.min(width + 4, right) - seen + 1), laneHeight - 2);
-    return { left: seen, y };
+  const fillBottom = (pixels: number, alpha = 1): void => {
+    context.globalAlpha = alpha;
+    context.fillRect(x, y + height - pixels, width, pixels);
+    context.globalAlpha = 1;
   };
-  const placed = [...marked].flatMap(([operation, number]) => {
-    const place = frame(operation, "--violated");
-    return place === undefined ? [] : [{ ...place, number }];
+  context.fillStyle = colour(style.colour);
+  if (style.fill === "hollow") {
+    fillBottom(height, opacity.hollow);
+    context.strokeStyle = colour(style.colour);
+    context.lineWidth = 1;
+    // A thin line is sharp only in the middle of a pixel.
+    context.strokeRect(x + 0.5, y + 0.5, width - 1, height - 1);
+  } else if (width >= labelledWidthMin) {
+    fillBottom(height, opacity.labelled);
+    fillBottom(Math.max(edgeWidth, Math.round(height * style.height * footShare)));
+    context.fillRect(x, y, edgeWidth, height);
+  } else {
+    fillBottom(height * style.height);
+  }
+  if (style.fill === "hatched") {
+    context.fillStyle = hatching;
+    fillBottom(height);
+  }
+}
+
+function drawLabel({ context, colour, width }: Sheet, box: Box, style: Style, text: string): void {
+  const left = Math.max(gutterOf(width), box.x) + textPadding;
+  const right = Math.min(width, box.x + box.width) - textPadding;
+  context.fillStyle = colour(style === styles.notFound || style.fill === "hollow" ? "--soft" : "--ink");
+  drawText(context, text, left, box.y + box.height / 2 + 1, right - left);
+}
+
+function drawMarks(sheet: Sheet, scene: Scene, rows: VisibleRows): void {
+  const { context, colour } = sheet;
+  const drawFrame = ({ x, y, width, height }: Box, name: string): void => {
+    context.strokeStyle = colour(name);
+    context.lineWidth = edgeWidth;
+    context.strokeRect(x, y, width, height);
+  };
+  const frames = [...scene.marked].flatMap(([operation, number]) => {
+    const box = frameOf(sheet, scene, rows, operation);
+    return box === undefined ? [] : [{ box, number }];
   });
+  // The numbers come last, so that no frame covers one.
+  for (const { box } of frames) drawFrame(box, "--violated");
+  for (const { box, number } of frames) drawBadge(sheet, box, number);
+
+  const selected = frameOf(sheet, scene, rows, scene.selected);
+  if (selected !== undefined) drawFrame(selected, "--ink");
+}
+
+/** A box just around an operation's bar; undefined if the operation is out of view or filtered out. */
+function frameOf(
+  { width, height }: Sheet,
+  { lanes, window }: Scene,
+  { first, top, laneHeight }: VisibleRows,
+  operation: number,
+): Box | undefined {
+  const lane = lanes.laneOf[operation] ?? -1;
+  const y = top + (lane - first) * laneHeight;
+  if (lane === -1 || y < -laneHeight || y > height) return undefined;
+  const at = positionOf(lanes, operation);
+  if (lanes.end[at]! < window.from || lanes.start[at]! > window.to) return undefined;
+
+  const { x } = axisOf(window, width);
+  const left = Math.max(gutterOf(width), x(lanes.start[at]!)) - edgeWidth / 2;
+  const right = Math.min(width + overhang, x(lanes.end[at]!));
+  return {
+    x: left,
+    y: y + edgeWidth / 2,
+    width: Math.max(frameWidthMin, right - left),
+    height: laneHeight - edgeWidth,
+  };
+}
+
+/** A number on the left of a frame. */
+function drawBadge({ context, colour }: Sheet, frame: Box, number: number): void {
+  const left = frame.x - edgeWidth / 2 - badgeWidth;
+  context.save();
+  context.fillStyle = colour("--violated");
+  context.fillRect(left, frame.y, badgeWidth, frame.height);
+  context.fillStyle = colour("--card");
   context.textAlign = "center";
   context.font = "600 10.5px system-ui, sans-serif";
-  for (const { left, y, number } of placed) {
-    context.fillStyle = colour("--violated");
-    context.fillRect(left - 17, y + 1, 15, laneHeight - 2);
-    context.fillStyle = colour("--card");
-    context.fillText(String(number), left - 9.5, y + laneHeight / 2 + 0.5);
+  context.fillText(String(number), left + badgeWidth / 2, frame.y + frame.height / 2);
+  context.restore();
+}
+
+/** Diagonal stripes in the colour of the background. */
+function hatchingOf({ context, colour }: Sheet): CanvasPattern {
+  const size = 6;
+  const tile = new OffscreenCanvas(size, size);
+  const pen = tile.getContext("2d")!;
+  pen.strokeStyle = colour("--card");
+  pen.lineWidth = 1.5;
+  // The stripes of the neighbouring tiles touch the corners of this one.
+  for (const x of [-size, 0, size]) {
+    pen.moveTo(x, size);
+    pen.lineTo(x + size, 0);
   }
-  context.textAlign = "left";
-  if (selected !== -1) frame(selected, "--ink");
-}
-
-/** The position of an operation in the lanes' lists. */
-export function positionOf({ begins, operations, laneOf }: Lanes, operation: number): number {
-  const begin = begins[laneOf[operation]!]!;
-  return (
-    begin + firstThat(begins[laneOf[operation]! + 1]! - begin, (at) => operations[begin + at]! >= operation)
-  );
-}
-
-/** The operation at a place, or the nearest one within a few pixels; -1 if there is none. */
-export function operationAt(lanes: Lanes, lane: number, time: number, reachNs: number): number {
-  if (lane < 0 || lane >= lanes.labels.length) return -1;
-  const at = firstEndingFrom(lanes, lane, time);
-  const until = lanes.begins[lane + 1]!;
-  const far = (position: number): number =>
-    position < lanes.begins[lane]! || position >= until
-      ? Infinity
-      : Math.max(0, lanes.start[position]! - time, time - lanes.end[position]!);
-  const nearest = far(at - 1) < far(at) ? at - 1 : at;
-  return far(nearest) <= reachNs ? lanes.operations[nearest]! : -1;
-}
-
-function hatchingOf(context: CanvasRenderingContext2D, colour: string): CanvasPattern | string {
-  const tile = new OffscreenCanvas(6, 6);
-  const drawn = tile.getContext("2d")!;
-  drawn.strokeStyle = colour;
-  drawn.lineWidth = 1.5;
-  for (const at of [-6, 0, 6]) {
-    drawn.moveTo(at, 6);
-    drawn.lineTo(at + 6, 0);
-  }
-  drawn.stroke();
-  return context.createPattern(tile, "repeat") ?? "transparent";
+  pen.stroke();
+  return context.createPattern(tile, "repeat")!;
 }

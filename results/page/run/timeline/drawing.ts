@@ -29,6 +29,17 @@ export function axisOf(
   };
 }
 
+/** Clips what `draw` paints, so that it does not cover the names of the rows. */
+export function withinPlot({ context, width, height }: Sheet, draw: () => void): void {
+  const gutter = gutterOf(width);
+  context.save();
+  context.beginPath();
+  context.rect(gutter, 0, width - gutter, height);
+  context.clip();
+  draw();
+  context.restore();
+}
+
 /**
  * A canvas that is redrawn, at most once per frame, when the time window moves, its component renders, or its
  * size or the colours change.
@@ -70,17 +81,19 @@ export function useDrawing(
 function sheetOf(canvas: HTMLCanvasElement): Sheet {
   const { clientWidth: width, clientHeight: height } = canvas;
   const ratio = devicePixelRatio;
-  const wide = Math.round(width * ratio);
-  const high = Math.round(height * ratio);
-  if (canvas.width !== wide) canvas.width = wide;
-  if (canvas.height !== high) canvas.height = high;
+  const deviceWidth = Math.round(width * ratio);
+  const deviceHeight = Math.round(height * ratio);
+  if (canvas.width !== deviceWidth) canvas.width = deviceWidth;
+  if (canvas.height !== deviceHeight) canvas.height = deviceHeight;
   const context = canvas.getContext("2d")!;
   context.setTransform(ratio, 0, 0, ratio, 0, 0);
   context.clearRect(0, 0, width, height);
   context.font = "11.5px system-ui, sans-serif";
   context.textBaseline = "middle";
   const style = getComputedStyle(canvas);
-  return { context, width, height, colour: (name) => style.getPropertyValue(name) };
+  // Each bar asks for its colour, and a lookup in the style is slow.
+  const colours: Record<string, string> = {};
+  return { context, width, height, colour: (name) => (colours[name] ??= style.getPropertyValue(name)) };
 }
 
 /** Draws a text that ends with "…" if it does not fit. Draws nothing if almost nothing fits. */
@@ -92,7 +105,7 @@ export function drawText(
   widthMax: number,
 ): void {
   if (widthMax < 12) return;
-  // No character is narrower than this.
+  // No character is narrower than 2 pixels. This first cut keeps the measuring of a long text cheap.
   let shown = text.slice(0, Math.ceil(widthMax / 2));
   if (context.measureText(shown).width > widthMax) {
     const share = widthMax / context.measureText(shown).width;

@@ -133,7 +133,7 @@ class GestureTracker {
   }
 
   doubleClick(event: MouseEvent): void {
-    this.#window.zoom(1 / 4, this.#timeAt(this.#locate(event).x), true);
+    this.#window.zoomSmoothly(1 / 4, this.#timeAt(this.#locate(event).x));
   }
 
   wheel(event: WheelEvent): void {

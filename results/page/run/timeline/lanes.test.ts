@@ -2,8 +2,8 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { HistoryBuilder } from "../../../../model/history/index.ts";
 import { historyOf } from "../testing/history-of.ts";
-import { operationAt, positionOf } from "./draw-operations.ts";
-import { arrangeLanes, groupings } from "./lanes.ts";
+import { groupings } from "./groups.ts";
+import { arrangeLanes, operationAt, positionOf } from "./lanes.ts";
 
 test("a process that replaces another one gets its row, and what clients do above znodes comes first", () => {
   const builder = new HistoryBuilder().invoke("client-3", "acquire-write", "lock-0");

@@ -6,6 +6,11 @@ import { gutterOf, useDrawing } from "./drawing.ts";
 import type { TimeWindow } from "./time-window.ts";
 
 const bins = 600;
+/** The busiest bin has this share of the height. */
+const barShare = 0.8;
+/** Bars overlap by this many pixels, so that no seam shows between them. */
+const overlap = 0.3;
+const frameWidth = 1.5;
 
 interface OverviewProps {
   readonly history: History;
@@ -20,6 +25,7 @@ interface OverviewProps {
  */
 export function Overview({ history, window, marked, shades, found }: OverviewProps): ComponentChild {
   const { start, count } = history.operations;
+  // How many operations start in each bin, relative to the busiest one. A search counts only its matches.
   const density = useMemo(() => {
     const counts = new Float64Array(bins);
     for (let row = 0; row < count; row++) {
@@ -45,27 +51,20 @@ export function Overview({ history, window, marked, shades, found }: OverviewPro
 
     context.fillStyle = colour("--faint");
     const binWidth = (width - gutter) / bins;
-    density.forEach((share, bin) =>
-      context.fillRect(
-        gutter + bin * binWidth,
-        height * (1 - share * 0.8),
-        binWidth + 0.3,
-        height * share * 0.8,
-      ),
-    );
+    for (const [bin, share] of density.entries()) {
+      const barHeight = height * barShare * share;
+      context.fillRect(gutter + bin * binWidth, height - barHeight, binWidth + overlap, barHeight);
+    }
 
     context.fillStyle = colour("--violated");
     for (const row of marked.keys()) context.fillRect(x(start[row]!) - 1, 0, 2, height);
     context.fillStyle = colour("--soft");
     context.fillText("whole run", 0, height / 2);
+
     context.strokeStyle = colour("--ink");
-    context.lineWidth = 1.5;
-    context.strokeRect(
-      x(window.from) + 0.75,
-      0.75,
-      Math.max(3, x(window.to) - x(window.from) - 1.5),
-      height - 1.5,
-    );
+    context.lineWidth = frameWidth;
+    const windowWidth = Math.max(2 * frameWidth, x(window.to) - x(window.from) - frameWidth);
+    context.strokeRect(x(window.from) + frameWidth / 2, frameWidth / 2, windowWidth, height - frameWidth);
   });
   useEffect(() => centreOnPointer(canvas.current!, window), [window]);
   return <canvas class="overview" ref={canvas} aria-hidden="true" />;

@@ -27,6 +27,7 @@ export class TimeWindow {
   #to: number;
   #spanNs: number;
   readonly #followers = new Set<() => void>();
+  /** The pending animation frame of `glideTo`. */
   #glide = 0;
 
   constructor(spanNs: number) {
@@ -91,11 +92,19 @@ export class TimeWindow {
   }
 
   /** Shows `factor` times as much, and keeps one moment where it is. */
-  zoom(factor: number, around: number = (this.#from + this.#to) / 2, isSmooth = false): void {
-    const from = around - (around - this.#from) * factor;
-    const to = around + (this.#to - around) * factor;
-    if (isSmooth) this.glideTo(from, to);
-    else this.show(from, to);
+  zoom(factor: number, around: number): void {
+    const { from, to } = this.#zoomed(factor, around);
+    this.show(from, to);
+  }
+
+  /** Like `zoom`, with an animation. By default, it keeps the middle in place. */
+  zoomSmoothly(factor: number, around: number = (this.#from + this.#to) / 2): void {
+    const { from, to } = this.#zoomed(factor, around);
+    this.glideTo(from, to);
+  }
+
+  #zoomed(factor: number, around: number): Period {
+    return { from: around - (around - this.#from) * factor, to: around + (this.#to - around) * factor };
   }
 
   #set(from: number, to: number): void {
@@ -126,6 +135,7 @@ export function ticksOf(
 
 /** "12.345 s", with enough digits to distinguish times that are this far apart. */
 export function timeText(ns: number, precisionNs: number): string {
+  // A second has 9 decimal places of ns. The tiny term keeps a rounding error from adding a digit.
   const digits = Math.max(0, Math.min(9, Math.ceil(9 - Math.log10(precisionNs) - 1e-9)));
   return `${(ns / 1e9).toFixed(digits)} s`;
 }

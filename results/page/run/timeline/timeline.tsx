@@ -8,10 +8,10 @@ import { OperationTexts } from "../history/operation-texts.ts";
 import type { Arrow, Band, Span } from "./bands.ts";
 import { drawArrows, seenArrows } from "./draw-arrows.ts";
 import { axisHeight, bandHeight, drawBands, drawGrid, drawMoment, drawViolation } from "./draw-bands.ts";
-import { drawOperations, operationAt, positionOf } from "./draw-operations.ts";
+import { drawOperations, lanesInView, type VisibleRows } from "./draw-operations.ts";
 import { axisOf, drawText, gutterOf, type Sheet, useDrawing } from "./drawing.ts";
 import { useGestures, type CanvasPoint, type PixelRange } from "./gestures.ts";
-import type { Lanes } from "./lanes.ts";
+import { type Lanes, operationAt } from "./lanes.ts";
 import { Overview } from "./overview.tsx";
 import { lengthText, timeText, type Focus, type TimeWindow } from "./time-window.ts";
 import { type Moment, selectOperation, selectTime } from "../history/moment.ts";
@@ -19,6 +19,13 @@ import "./timeline.css";
 
 /** The height of the part with the operations, in pixels. More rows can be scrolled. */
 const heightMax = 232;
+/** Up to `fewLanesMax` lanes fit into that height with more room. */
+const laneHeights = { few: 26, many: 19 };
+const fewLanesMax = 8;
+/** The room beside a lane's name, for the number of an operation. */
+const badgeRoom = 20;
+/** A tooltip lists this many messages. */
+const tipMessagesMax = 8;
 /** The pointer hits anything within this distance. */
 const reachPixels = 5;
 
@@ -67,7 +74,7 @@ export function Timeline(view: TimelineView): ComponentChild {
       <OperationCanvas view={view} markRange={markRange} setTip={setTip} texts={texts} redraw={redraw} />
       <div class="choice" ref={choice} />
       <Overview {...view} />
-      {tip === undefined ? null : <TipBox tip={tip} history={history} texts={texts} lanes={lanes} />}
+      {tip === undefined ? null : <TipBox tip={tip} history={history} texts={texts} />}
     </div>
   );
 }
@@ -109,17 +116,10 @@ interface OperationCanvasProps extends CanvasProps {
   readonly redraw: () => void;
 }
 
-/** The first lane in view, and the position of its upper edge, which may be above the canvas. */
-interface VisibleRows {
-  readonly first: number;
-  readonly top: number;
-  readonly laneHeight: number;
-}
-
 /** The lanes of operations. The canvas stays in place while they scroll, and draws only the visible ones. */
 function OperationCanvas({ view, markRange, setTip, texts, redraw }: OperationCanvasProps): ComponentChild {
   const { history, lanes, window } = view;
-  const laneHeight = lanes.labels.length <= 8 ? 26 : 19;
+  const laneHeight = lanes.labels.length <= fewLanesMax ? laneHeights.few : laneHeights.many;
   const fullHeight = lanes.labels.length * laneHeight + 4;
   const height = Math.min(heightMax, fullHeight);
   const scroller = useLaneScroller(view, laneHeight);
@@ -175,22 +175,18 @@ function selectTimeAt({ x }: CanvasPoint, window: TimeWindow, width: number): vo
 }
 
 function drawLanes(sheet: Sheet, view: TimelineView, rows: VisibleRows, texts: OperationTexts): void {
-  const { lanes, window, shades, focus, moment, marked, selected, found } = view;
+  const { lanes, window, shades, focus, moment } = view;
   const { laneHeight } = rows;
   const { context, colour } = sheet;
   drawGrid(sheet, window, shades);
   drawViolation(sheet, window, focus, 0);
   context.fillStyle = colour("--soft");
-  for (
-    let lane = rows.first, y = rows.top;
-    lane < lanes.labels.length && y < sheet.height;
-    lane++, y += laneHeight
-  ) {
-    // Paths differ at their ends.
+  for (const { lane, y } of lanesInView(sheet, lanes, rows)) {
+    // Paths differ at their ends: "/a/b/c" becomes "…/c".
     const label = lanes.labels[lane]!.replace(/^\/.*\//s, "…/");
-    drawText(context, visible(label), 0, y + laneHeight / 2, gutterOf(sheet.width) - 20);
+    drawText(context, visible(label), 0, y + laneHeight / 2, gutterOf(sheet.width) - badgeRoom);
   }
-  drawOperations(sheet, lanes, window, rows, { marked, selected, found }, (operation) => texts.of(operation));
+  drawOperations(sheet, { ...view, textOf: (operation) => texts.of(operation) }, rows);
   drawMoment(sheet, window, moment, 0);
 }
 
@@ -203,8 +199,9 @@ function useLaneScroller(
 ): RefObject<HTMLDivElement | null> {
   const scroller = useRef<HTMLDivElement>(null);
   useEffect(() => {
-    const next = focus === undefined ? -1 : history.operations.start.findIndex((at) => at >= focus.at);
-    const lane = lanes.laneOf[selected] ?? lanes.laneOf[[...marked.keys()].at(-1) ?? next] ?? -1;
+    const atViolation = focus === undefined ? -1 : history.operations.start.findIndex((at) => at >= focus.at);
+    const ofViolation = [...marked.keys()].at(-1) ?? atViolation;
+    const lane = lanes.laneOf[selected === -1 ? ofViolation : selected] ?? -1;
     const box = scroller.current;
     if (lane === -1 || box === null) return;
     const y = lane * laneHeight;
@@ -219,8 +216,8 @@ function handleKey(event: KeyboardEvent, { history, lanes, window, selected }: T
   const actions: { readonly [key: string]: () => void } = {
     ArrowLeft: () => window.glideTo(window.from - stepNs, window.to - stepNs),
     ArrowRight: () => window.glideTo(window.from + stepNs, window.to + stepNs),
-    "+": () => window.zoom(0.5, undefined, true),
-    "-": () => window.zoom(2, undefined, true),
+    "+": () => window.zoomSmoothly(0.5),
+    "-": () => window.zoomSmoothly(2),
     Home: () => window.glideTo(0, window.spanNs),
     // Selects the next operation in view that passes the filters.
     Enter() {
@@ -257,7 +254,7 @@ function bandText({ bands, messages, window }: TimelineView, width: number, { x,
   );
   return [
     ...arrows
-      .slice(0, 8)
+      .slice(0, tipMessagesMax)
       .map((arrow) => `${timeText(arrow.at, 1e3)}: ${arrow.from} to ${arrow.to}: ${arrow.label}`),
     ...spans.map(({ label, from, to }) => `${label}\n${timeText(from, 1e6)} to ${timeText(to, 1e6)}`),
     ...moments.map((moment) => `${timeText(moment.at, 1e6)}: ${moment.label}`),
@@ -268,9 +265,8 @@ function TipBox(props: {
   readonly tip: Tip;
   readonly history: History;
   readonly texts: OperationTexts;
-  readonly lanes: Lanes;
 }): ComponentChild {
-  const { tip, history, texts, lanes } = props;
+  const { tip, history, texts } = props;
   const isLeft = tip.x > innerWidth / 2;
   const style = {
     top: `${tip.y + 16}px`,
@@ -278,14 +274,14 @@ function TipBox(props: {
   };
   return (
     <div class="tip" style={style} role="tooltip">
-      {"text" in tip ? visible(tip.text) : operationText(tip.operation, history, texts, lanes)}
+      {"text" in tip ? visible(tip.text) : operationText(tip.operation, history, texts)}
     </div>
   );
 }
 
-function operationText(operation: number, history: History, texts: OperationTexts, lanes: Lanes): string {
-  const { start, end, process, server, zxid } = history.operations;
-  const at = positionOf(lanes, operation);
+function operationText(operation: number, history: History, texts: OperationTexts): string {
+  const { start, end, process, server, zxid, completedAt } = history.operations;
+  const latency = lengthText(end[operation]! - start[operation]!);
   const where = history.servers.at(server[operation]!);
   const origin = [`process ${visible(history.processes.at(process[operation]!))}`];
   if (where !== "") origin.push(visible(where));
@@ -293,7 +289,7 @@ function operationText(operation: number, history: History, texts: OperationText
 
   return [
     texts.of(operation),
-    `${timeText(start[operation]!, 1e3)}, took ${lengthText(lanes.end[at]! - start[operation]!)}${end[operation] === history.read.spanNs ? " or longer" : ""}`,
+    `${timeText(start[operation]!, 1e3)}, took ${latency}${completedAt[operation] === -1 ? " or longer" : ""}`,
     origin.join(", "),
   ].join("\n");
 }

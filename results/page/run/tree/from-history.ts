@@ -6,6 +6,7 @@ import { deletion, impliedChanges, type TreeSighting } from "./implied-changes.t
 
 type Fields = { readonly [name: string]: Json | undefined };
 type Watch = { path: string; session: string; setAt: Zxid; firedAt: Zxid };
+type WatchKind = "data" | "children";
 
 /** Gathers what clients' responses say about the znodes. What nobody wrote or read is missing. */
 export class ObservedTree {
@@ -13,6 +14,7 @@ export class ObservedTree {
   readonly #watches: Watch[] = [];
   /** The watches that have not fired, by `keyOf`. */
   readonly #waiting = new Map<string, Watch>();
+  /** When each session ended. */
   readonly #ends = new Map<string, Zxid>();
   /** The greatest zxid so far. It dates events that have none. */
   #latest: Zxid = 0;
@@ -22,12 +24,15 @@ export class ObservedTree {
     if (!isRecord(value)) return;
     this.#latest = Math.max(this.#latest, zxid ?? 0);
     const op = f.replace("sync+", "");
-    if (process === "watches") this.#fire(f, value, session, zxid ?? this.#latest);
-    else if (f === "session-expired" || (f === "closeSession" && type === "ok"))
-      this.#end(session, zxid ?? this.#latest);
-    else if (zxid !== undefined && (type === "ok" || (op === "exists" && error === "NoNode"))) {
+    // An `exists` that finds nothing still sets its watch.
+    const isAnswered = type === "ok" || (op === "exists" && error === "NoNode");
+    if (process === "watches") {
+      this.#fire(f, value, session, zxid ?? this.#latest);
+    } else if (f === "session-expired" || (f === "closeSession" && type === "ok")) {
+      this.#endSession(session, zxid ?? this.#latest);
+    } else if (zxid !== undefined && isAnswered) {
       const parts = f === "multi" ? partsOf(value) : [{ op, fields: value }];
-      for (const part of parts) this.#respond(part.op, part.fields, zxid, session);
+      for (const part of parts) this.#takeResponse(part.op, part.fields, zxid, session);
     }
   }
 
@@ -39,50 +44,60 @@ export class ObservedTree {
     return this.#watches.map((watch) => ({ ...watch, endedAt: this.#ends.get(watch.session) ?? Infinity }));
   }
 
-  #respond(op: string, fields: Fields, zxid: Zxid, session: string | undefined): void {
+  #takeResponse(op: string, fields: Fields, zxid: Zxid, session: string | undefined): void {
     const { path, data, stat, watch, children } = fields;
     if (typeof path !== "string") return;
     if (watch === true && session !== undefined)
-      this.#watch(op === "getChildren", { path, session, setAt: zxid, firedAt: Infinity });
-    const by = session === undefined ? {} : { session };
-    if (op === "delete") this.#observations.push({ ...deletion(path, zxid), ...by });
+      this.#addWatch(op === "getChildren" ? "children" : "data", {
+        path,
+        session,
+        setAt: zxid,
+        firedAt: Infinity,
+      });
+    const author = session === undefined ? {} : { session };
+    if (op === "delete") this.#observations.push({ ...deletion(path, zxid), ...author });
     if (!isStat(stat)) return;
     const znode = { zxid, path, data: typeof data === "string" ? data : null, stat };
-    if (op === "create") this.#observations.push({ ...znode, ...by, kind: "created" });
-    else if (op === "setData") this.#observations.push({ ...znode, ...by, kind: "written" });
+    if (op === "create") this.#observations.push({ ...znode, ...author, kind: "created" });
+    else if (op === "setData") this.#observations.push({ ...znode, ...author, kind: "written" });
     else if (op === "getData") this.#observations.push({ ...znode, kind: "seen" });
     else if (Array.isArray(children))
       this.#observations.push({ kind: "listed", zxid: stat.pzxid, path, names: children.map(String), stat });
   }
 
-  #watch(isOnChildren: boolean, watch: Watch): void {
-    const key = keyOf(isOnChildren, watch.path, watch.session);
+  #addWatch(kind: WatchKind, watch: Watch): void {
+    const key = keyOf(kind, watch.path, watch.session);
     if (this.#waiting.has(key)) return;
     this.#waiting.set(key, watch);
     this.#watches.push(watch);
   }
 
   #fire(type: string, { path, watchZxid }: Fields, session: string | undefined, zxid: Zxid): void {
-    const isDeleted = type === "NodeDeleted";
-    if (isDeleted && typeof watchZxid === "number" && watchZxid > 0)
+    // Only newer servers say which transaction fired a watch.
+    if (type === "NodeDeleted" && typeof watchZxid === "number" && watchZxid > 0)
       this.#observations.push(deletion(String(path), watchZxid));
-    for (const isOnChildren of isDeleted ? [false, true] : [type === "NodeChildrenChanged"]) {
-      const key = keyOf(isOnChildren, String(path), session);
+    for (const kind of kindsFiredBy(type)) {
+      const key = keyOf(kind, String(path), session);
       const watch = this.#waiting.get(key);
       if (watch !== undefined) watch.firedAt = zxid;
       this.#waiting.delete(key);
     }
   }
 
-  #end(session: string | undefined, zxid: Zxid): void {
+  #endSession(session: string | undefined, zxid: Zxid): void {
     if (session === undefined || this.#ends.has(session)) return;
     this.#ends.set(session, zxid);
     this.#observations.push({ kind: "ended", zxid, session });
   }
 }
 
-function keyOf(isOnChildren: boolean, path: string, session: string | undefined): string {
-  return `${isOnChildren} ${session} ${path}`;
+function kindsFiredBy(eventType: string): readonly WatchKind[] {
+  if (eventType === "NodeDeleted") return ["data", "children"];
+  return eventType === "NodeChildrenChanged" ? ["children"] : ["data"];
+}
+
+function keyOf(kind: WatchKind, path: string, session: string | undefined): string {
+  return `${kind} ${session} ${path}`;
 }
 
 /** The parts of a multi with their results. */

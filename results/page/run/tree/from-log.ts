@@ -31,25 +31,33 @@ export function replayLog(text: string): ReplayedLog {
   const tree = new ZnodeTree();
   const zxids: Zxid[] = [];
   const ends = new Map<string, Zxid>();
-  const changes = text
-    .split("\n")
-    .filter((line) => line !== "")
-    .flatMap((line) => {
-      const { committed, body, ...rest } = JSON.parse(line) as Line;
-      if (committed === false) return [];
-      const header = { ...rest, zxid: Number(rest.zxid) };
-      zxids.push(header.zxid);
-      if (body.type === "closeSession") ends.set(header.session, header.zxid);
-      const bodies = body.type === "multi" ? body.transactions : [body];
-      const touched = bodies.flatMap((part) => pathsOf(part, tree, header.session));
-      const before = new Set(touched.filter((path) => tree.node(path) !== undefined));
-      tree.applyUnasked(header, body);
-      const changed = [...new Set(touched)].map((path) => changeOf(tree, path, before.has(path), header));
-      const parents = new Set(touched.map(parentPath).filter((path) => !touched.includes(path)));
-      const grown = [...parents].filter((path) => tree.node(path)?.pzxid === header.zxid);
-      return [...changed, ...grown.map((path) => childrenOf(tree, path, header.zxid))];
-    });
+  const changes: Change[] = [];
+  for (const line of text.split("\n")) {
+    if (line === "") continue;
+    const { committed, body, ...rest } = JSON.parse(line) as Line;
+    if (committed === false) continue;
+    const header = { ...rest, zxid: Number(rest.zxid) };
+    zxids.push(header.zxid);
+    if (body.type === "closeSession") ends.set(header.session, header.zxid);
+    for (const change of apply(tree, header, body)) changes.push(change);
+  }
   return { changes, zxids, ends };
+}
+
+/** Applies a transaction. Returns the changes of its own znodes, and then those of their parents. */
+function apply(tree: ZnodeTree, header: TransactionHeader, body: TransactionBody): readonly Change[] {
+  const parts = body.type === "multi" ? body.transactions : [body];
+  const touched = [...new Set(parts.flatMap((part) => pathsOf(part, tree, header.session)))];
+  const existed = new Set(touched.filter((path) => tree.node(path) !== undefined));
+  tree.applyWithoutResponse(header, body);
+
+  const changedParents = [...new Set(touched.map(parentPath))].filter(
+    (path) => !touched.includes(path) && tree.node(path)?.pzxid === header.zxid,
+  );
+  return [
+    ...touched.map((path) => changeOf(tree, path, existed.has(path), header)),
+    ...changedParents.map((path) => childrenOf(tree, path, header.zxid)),
+  ];
 }
 
 function pathsOf(

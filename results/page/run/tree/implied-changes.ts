@@ -20,60 +20,74 @@ export type TreeSighting =
  * ephemerals, a znode that is no longer listed is gone, and a parent counts its children.
  */
 export function impliedChanges(observations: readonly TreeSighting[]): readonly Change[] {
-  const changes: Change[] = [];
-  const znodes = new Map<string, Change & { readonly stat: Stat }>();
-  const children = new Map<string, Set<string>>();
+  // A write and a read of it have the same zxid. The write comes first.
+  const isRead = ({ kind }: TreeSighting): boolean => kind === "seen" || kind === "listed";
+  const ordered = observations.toSorted((a, b) => a.zxid - b.zxid || Number(isRead(a)) - Number(isRead(b)));
+  const tree = new KnownTree();
+  for (const sighting of ordered) {
+    if (sighting.kind === "ended") tree.endSession(sighting.session, sighting.zxid);
+    else if (sighting.kind === "listed") tree.takeList(sighting);
+    else tree.takeChange(sighting);
+  }
+  return tree.changes;
+}
 
-  const record = (change: Change): void => {
+/** The znodes that clients know of so far, and all changes that led there. */
+class KnownTree {
+  readonly changes: Change[] = [];
+  /** The last change of each existing znode. */
+  readonly #znodes = new Map<string, Change & { readonly stat: Stat }>();
+  /** The paths of the known children, by the path of their parent. */
+  readonly #children = new Map<string, Set<string>>();
+
+  takeChange(change: Change): void {
+    const { kind, path, zxid } = change;
+    const znode = this.#znodes.get(path);
+    // A multi can delete a znode and create it again. The watch event is then about the old znode.
+    const isWatchEvent = kind === "deleted" && change.session === undefined;
+    if (isWatchEvent && znode?.stat.czxid === zxid) return;
+    this.#record(change);
+
+    const parent = this.#znodes.get(parentPath(path));
+    const changesParent = kind === "created" || (kind === "deleted" && znode !== undefined);
+    if (parent === undefined || !changesParent) return;
+    this.#recordChildCounts(parent.path, zxid, {
+      cversion: parent.stat.cversion + 1,
+      numChildren: parent.stat.numChildren + (kind === "created" ? 1 : -1),
+    });
+  }
+
+  takeList({ path, zxid, names, stat }: Extract<TreeSighting, { kind: "listed" }>): void {
+    const listed = new Set(names);
+    for (const child of this.#children.get(path) ?? [])
+      if (!listed.has(nodeName(child))) this.#record(deletion(child, zxid));
+    this.#recordChildCounts(path, zxid, { cversion: stat.cversion, numChildren: listed.size });
+  }
+
+  endSession(session: string, zxid: Zxid): void {
+    for (const [path, { stat }] of this.#znodes)
+      if (stat.ephemeralOwner === session) this.takeChange({ ...deletion(path, zxid), session });
+  }
+
+  #recordChildCounts(path: string, zxid: Zxid, counts: Pick<Stat, "cversion" | "numChildren">): void {
+    const znode = this.#znodes.get(path);
+    if (znode === undefined) return;
+    const stat = { ...znode.stat, ...counts, pzxid: zxid };
+    this.#record({ kind: "children", zxid, path, data: znode.data, stat });
+  }
+
+  #record(change: Change): void {
     const { path, stat } = change;
-    changes.push(change);
-    if (stat === null) znodes.delete(path);
-    else znodes.set(path, { ...change, stat });
+    this.changes.push(change);
+    if (stat === null) this.#znodes.delete(path);
+    else this.#znodes.set(path, { ...change, stat });
     if (path === "/") return;
-    const siblings = children.get(parentPath(path)) ?? new Set();
-    children.set(parentPath(path), siblings);
+
+    const siblings = this.#children.get(parentPath(path)) ?? new Set();
+    this.#children.set(parentPath(path), siblings);
     if (stat === null) siblings.delete(path);
     else siblings.add(path);
-  };
-  const recordChildCounts = (path: string, zxid: Zxid, change: (stat: Stat) => Partial<Stat>): void => {
-    const znode = znodes.get(path);
-    if (znode === undefined) return;
-    const stat = { ...znode.stat, ...change(znode.stat), pzxid: zxid };
-    record({ kind: "children", zxid, path, data: znode.data, stat });
-  };
-  const recordWithParent = (change: Change): void => {
-    const { kind, path, zxid } = change;
-    // A multi can delete a znode and create it again. The watch event is then about the old znode.
-    if (kind === "deleted" && change.session === undefined && znodes.get(path)?.stat.czxid === zxid) return;
-    const changesParent = kind === "created" || (kind === "deleted" && znodes.has(path));
-    record(change);
-    if (!changesParent) return;
-    recordChildCounts(parentPath(path), zxid, ({ cversion, numChildren }) => ({
-      cversion: cversion + 1,
-      numChildren: numChildren + (kind === "created" ? 1 : -1),
-    }));
-  };
-
-  // A write and a read of it have the same zxid. The write comes first.
-  const isRead = ({ kind }: TreeSighting): number => Number(kind === "seen" || kind === "listed");
-  const ordered = observations.toSorted((a, b) => a.zxid - b.zxid || isRead(a) - isRead(b));
-  for (const sighting of ordered) {
-    const { zxid } = sighting;
-    if (sighting.kind === "ended") {
-      for (const [path, { stat }] of znodes)
-        if (stat.ephemeralOwner === sighting.session)
-          recordWithParent({ ...deletion(path, zxid), session: sighting.session });
-    } else if (sighting.kind === "listed") {
-      const names = new Set(sighting.names);
-      for (const path of children.get(sighting.path) ?? [])
-        if (!names.has(nodeName(path))) record(deletion(path, zxid));
-      recordChildCounts(sighting.path, zxid, () => ({
-        cversion: sighting.stat.cversion,
-        numChildren: names.size,
-      }));
-    } else recordWithParent(sighting);
   }
-  return changes;
 }
 
 /** The deletion of a znode by an unknown session. */

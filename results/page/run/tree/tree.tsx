@@ -31,6 +31,7 @@ export function hasZnodes(files: RunFiles, { operations, functions }: History): 
 
 const showsZnode = /^(?:create|setData|multi|(?:sync\+)?getData)$/;
 
+/** The source that is not the name of a server. */
 const responses = "responses";
 
 /**

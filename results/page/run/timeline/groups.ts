@@ -1,0 +1,152 @@
+/* Groups the operations of a timeline by client, znode or server. lanes.ts gives each group its rows. */
+import { nameOfProcess, nameOfClient, workerOf } from "../../../../model/history/index.ts";
+import type { RunManifest } from "../../../store/manifest.ts";
+import type { History } from "../history/history.ts";
+
+/** What a row of the timeline stands for. */
+export const groupings = ["process", "key", "server"] as const;
+export type Grouping = (typeof groupings)[number];
+
+interface Groups {
+  /** From top to bottom. */
+  readonly labels: readonly string[];
+  /** A position in `labels`. */
+  groupOf(operation: number): number;
+}
+
+const noSession = 0;
+const { compare } = new Intl.Collator("en", { numeric: true });
+
+/** `clients`: how many the run had; undefined for a history that somebody else recorded. */
+export function groupOperations(history: History, grouping: Grouping, clients: number | undefined): Groups {
+  if (grouping !== "process") return groupByName(history, grouping);
+  return clients === undefined && countSessions(history) > 0
+    ? groupBySession(history)
+    : groupByWorker(history, clients);
+}
+
+/** The number of zabcheck's own clients; undefined for a checked file, and for an application's traffic. */
+export function countWorkers(manifest: RunManifest | undefined): number | undefined {
+  return manifest?.spec["app"] === undefined ? manifest?.clients : undefined;
+}
+
+/** The number of sessions that invoked an operation. */
+export function countSessions({ operations }: History): number {
+  const sessions = new Set(operations.session);
+  sessions.delete(noSession);
+  return sessions.size;
+}
+
+/** The label of the row that shows a process: "c3". `clients` is undefined for a history without a run. */
+export function clientName(process: number | string, clients: number | undefined, session = ""): string {
+  if (!isNumber(String(process))) return nameOfProcess(process);
+  if (clients === undefined) return session === "" ? nameOfProcess(Number(process)) : shortenSession(session);
+  const worker = workerOf(Number(process), clients);
+  return worker === undefined ? "harness" : nameOfClient(worker);
+}
+
+/**
+ * One group for each session. In a capture, a process is not a client: each request takes any process number
+ * that is free. Operations without a session come first, grouped by their process.
+ */
+function groupBySession({ operations, processes, sessions }: History): Groups {
+  const { process, session } = operations;
+  const labels = [
+    ...Array.from({ length: processes.length }, (_, number) => clientName(processes.at(number), undefined)),
+    ...Array.from({ length: sessions.length }, (_, number) => shortenSession(sessions.at(number))),
+  ];
+  return {
+    labels,
+    groupOf: (row) => (session[row] === noSession ? process[row]! : processes.length + session[row]!),
+  };
+}
+
+/** "0x100…002a". A session id begins with the id of a server, and ends with a counter. */
+function shortenSession(id: string): string {
+  return id.replace(/^(.{5}).{2,}(.{4})$/, "$1…$2");
+}
+
+/** One group for each znode or server, in the order of their names. Operations without one come last. */
+function groupByName({ operations, keys, servers }: History, grouping: "key" | "server"): Groups {
+  const names = grouping === "key" ? keys : servers;
+  const column = operations[grouping];
+  const sorted = Array.from({ length: names.length }, (_, number) => ({
+    number,
+    text: names.at(number),
+  })).sort((a, b) => Number(a.text === "") - Number(b.text === "") || compare(a.text, b.text));
+  const groupOfName = new Int32Array(names.length);
+  for (const [group, { number }] of sorted.entries()) groupOfName[number] = group;
+  const none = grouping === "key" ? "no znode" : "no server";
+  return {
+    labels: sorted.map(({ text }) => text || none),
+    groupOf: (operation) => groupOfName[column[operation]!]!,
+  };
+}
+
+/**
+ * Processes that follow each other. An operation with an unknown outcome ends its process, and the worker
+ * continues under a new number (Jepsen's rule).
+ */
+interface Worker {
+  readonly name: string;
+  /** Numbers in `History.processes`. */
+  readonly processes: number[];
+  /** The end of its last process. */
+  until: number;
+}
+
+/** One group for each worker. The operations of a recipe, such as acquiring a lock, come before requests. */
+function groupByWorker(history: History, clients: number | undefined): Groups {
+  const isOfRecipe = ({ name }: Worker): boolean => /^(client|program)-/.test(name);
+  const rank = (worker: Worker): number => {
+    if (isOfRecipe(worker)) return 0;
+    return isNumber(worker.name) ? 1 : 2;
+  };
+  const workers = findWorkers(history, clients).sort((a, b) => rank(a) - rank(b) || compare(a.name, b.name));
+  const groupOfProcess = new Int32Array(history.processes.length);
+  for (const [group, { processes }] of workers.entries())
+    for (const process of processes) groupOfProcess[process] = group;
+  const suffix = workers.some(isOfRecipe) ? " requests" : "";
+  return {
+    labels: workers.map(({ name }) => (isNumber(name) ? nameOfClient(name) + suffix : nameOfProcess(name))),
+    groupOf: (operation) => groupOfProcess[history.operations.process[operation]!]!,
+  };
+}
+
+function findWorkers(history: History, clients: number | undefined): Worker[] {
+  const workers: Worker[] = [];
+  for (const [process, { from, to }] of lifetimesOf(history)) {
+    let name = history.processes.at(process);
+    let worker: Worker | undefined;
+    if (isNumber(name) && clients !== undefined) {
+      name = String(workerOf(Number(name), clients) ?? "harness");
+      worker = workers.find((each) => each.name === name);
+    } else if (isNumber(name)) {
+      // Without the number of clients, a process continues any worker that is idle by then.
+      worker = workers.find((each) => isNumber(each.name) && each.until <= from);
+    }
+    if (worker === undefined) {
+      workers.push({ name, processes: [process], until: to });
+    } else {
+      worker.processes.push(process);
+      worker.until = to;
+    }
+  }
+  return workers;
+}
+
+/** For each process, the period of its operations. The processes are in the order of their starts. */
+function lifetimesOf({ operations }: History): ReadonlyMap<number, { from: number; to: number }> {
+  const { count, process, start, end } = operations;
+  const lifetimes = new Map<number, { from: number; to: number }>();
+  for (let row = 0; row < count; row++) {
+    const lifetime = lifetimes.get(process[row]!);
+    if (lifetime === undefined) lifetimes.set(process[row]!, { from: start[row]!, to: end[row]! });
+    else lifetime.to = Math.max(lifetime.to, end[row]!);
+  }
+  return lifetimes;
+}
+
+function isNumber(name: string): boolean {
+  return /^\d+$/.test(name);
+}
