@@ -69,11 +69,14 @@ export class Application {
 
   /** Resolves after its first response. Throws OperationError if it fails, or does not connect. */
   async begun(): Promise<void> {
+    let sinceExitMs = 0;
     for (let waitedMs = 0; !this.#hasResponses && !this.#context.stopping; waitedMs += pollMs) {
-      // A script may leave its programs running, and end.
-      const hasFailed = this.#exitReason !== undefined && this.#exitReason !== "exit code 0";
-      const limitMs = this.#exitReason === undefined ? startMs : shutdownGraceMs;
-      if (hasFailed || waitedMs > limitMs) throw this.#startError();
+      // A script may start its programs in the background, and end. They get some time to connect.
+      const hasExited = this.#exitReason !== undefined;
+      const hasFailed = hasExited && this.#exitReason !== "exit code 0";
+      const isLate = hasExited ? sinceExitMs > shutdownGraceMs : waitedMs > startMs;
+      if (hasFailed || isLate) throw this.#startError();
+      if (hasExited) sinceExitMs += pollMs;
       await this.#context.sleep(pollMs);
     }
   }
