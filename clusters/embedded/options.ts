@@ -32,9 +32,9 @@ export interface EmbeddedOptions {
    */
   readonly seed: number | string;
   /** The number of voters; 3 by default. */
-  readonly servers?: number;
+  readonly servers?: number | undefined;
   /** The number of observers, which are named after the voters; 0 by default. */
-  readonly observers?: number;
+  readonly observers?: number | undefined;
   readonly variant?: ServerVariant;
   readonly timing?: Partial<Timing>;
   /**

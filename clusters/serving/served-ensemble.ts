@@ -12,8 +12,8 @@ import { respondToWord, isWord, wordBytes } from "./four-letter-responses.ts";
 export interface ServingOptions {
   readonly seed: number;
   /** 3 by default. */
-  readonly servers?: number;
-  readonly observers?: number;
+  readonly servers?: number | undefined;
+  readonly observers?: number | undefined;
   readonly variant?: ServerVariant;
   /** The first server's port; the other servers use the following ports. 0 picks free ports. */
   readonly port: number;

@@ -60,7 +60,8 @@ export async function makeCluster(
       spec.mutant === undefined
         ? undefined
         : readTextFile(findMutant(spec.mutant), "expected a file of Byteman rules"),
-    servers,
+    // Only a connected ensemble has no number of servers.
+    servers: servers!,
     observers,
     image,
     upgradeTo,

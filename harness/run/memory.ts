@@ -43,13 +43,13 @@ function availableHeapBytes(): number {
 
 /** Throws InputError, with a rate and a time that fit, if the check of this run would not fit into memory. */
 export function requireMemory(spec: RunSpec, schedule: Schedule | undefined): void {
-  const { rate, time, app, connect, servers, observers } = spec;
+  const { rate, time, app, servers = 0, observers = 0 } = spec;
   // Programs choose their own rate, and `end` its own time. `isMemoryFull` guards these.
   if (hasPrograms(spec) || app !== undefined || schedule?.steps.some((step) => step.do === "end") === true)
     return;
   const operations = Math.round((rate * time) / 1000);
   const neededBytes =
-    operations * fileBytesPerOperation * heapPerByte(connect === undefined ? servers + observers : 0);
+    operations * fileBytesPerOperation * heapPerByte(servers + observers);
   if (neededBytes <= availableHeapBytes()) return;
 
   // The share of this run that would fit.

@@ -194,7 +194,7 @@ export class RunOptionTable {
     clusters: zookeeperInDocker,
     default: false,
   };
-  readonly servers: RunOption<number> = {
+  readonly servers: RunOption<number | undefined> = {
     ...whole(1, 9),
     group: "Servers",
     help: "number of voting servers",
@@ -202,7 +202,7 @@ export class RunOptionTable {
     clusters: started,
     default: { described: "3", derive: ({ vary, seed }) => (vary === true ? drawEnsemble(seed).servers : 3) },
   };
-  readonly observers: RunOption<number> = {
+  readonly observers: RunOption<number | undefined> = {
     ...whole(0, 9),
     group: "Servers",
     help: "number of observers",

@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { connectEngine, livenessOf } from "../../../clusters/index.ts";
 import { dockerForTests } from "../../../clusters/testing/index.ts";
-import { nightlyFolderOf } from "../../../results/nightly/index.ts";
+import { nightlyRunsOfPlan } from "../../../results/nightly/index.ts";
 import { installedCommand } from "../../testing/index.ts";
 import { Random } from "../../../model/random.ts";
 import { checkNightlyRun, killRepeatedly } from "../testing/kills.ts";
@@ -35,7 +35,7 @@ async function killed(run: object, kills: number, withinMs: number, afterEachKil
   await execute(program, words).catch((error: { readonly code: unknown; readonly stderr: string }) => {
     if (error.code !== 2) throw new Error(error.stderr);
   });
-  for (const nightlyRun of nightlyFolderOf(results, "small")) await checkNightlyRun(nightlyRun);
+  for (const nightlyRun of nightlyRunsOfPlan(results, "small")) await checkNightlyRun(nightlyRun);
 }
 
 test("after 25 kills at any moment (embedded), every history can be read, no job ran twice, and the plan resumes", async () => {

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
 import { largeTest } from "../../../model/testing/index.ts";
 import { Random } from "../../../model/random.ts";
-import { nightlyFiles, nightlyFolderOf, type NightlySummary } from "../../../results/nightly/index.ts";
+import { nightlyFiles, nightlyRunsOfPlan, type NightlySummary } from "../../../results/nightly/index.ts";
 import { nightlyOutput } from "../../../results/schemas/testing/index.ts";
 import { installedCommand } from "../../testing/index.ts";
 import { checkNightlyRun, killRepeatedly } from "../testing/kills.ts";
@@ -84,7 +84,7 @@ test("a nightly run leaves a page, a summary, JUnit and Markdown; the next one s
   expect(later.failures.map(({ where, isNew }) => [where, isNew])).toEqual([["the model die-hard", false]]);
   // This nightly run did not look for the defect.
   expect(later.gone).toEqual([]);
-  expect(nightlyFolderOf(results, "small")).toHaveLength(2);
+  expect(nightlyRunsOfPlan(results, "small")).toHaveLength(2);
 });
 
 largeTest("refuses an invalid plan, and one that is already running", async () => {
@@ -97,7 +97,8 @@ largeTest("refuses an invalid plan, and one that is already running", async () =
   const [program, ...rest] = [...command, "nightly", plan, "--results", results];
   const first = spawn(program, rest, { stdio: "ignore" });
   const over = new Promise((resolve) => first.once("exit", resolve));
-  while (!existsSync(join(nightlyFolderOf(results, "small")[0] ?? "", nightlyFiles.journal))) await sleep(50);
+  while (!existsSync(join(nightlyRunsOfPlan(results, "small")[0] ?? "", nightlyFiles.journal)))
+    await sleep(50);
   const second = await zabcheck(["nightly", plan, "--results", results]);
   expect([second.code, second.stderr]).toEqual([70, expect.stringMatching(/is running the plan 'small'/)]);
   first.kill("SIGINT");
@@ -146,7 +147,7 @@ largeTest("a plan that is killed at any moment resumes and repeats nothing", asy
   expect(report.kills).toBe(4);
   const last = await zabcheck(["nightly", plan, "--results", results]);
   expect([0, 2]).toContain(last.code);
-  const nightlyRuns = nightlyFolderOf(results, "small");
+  const nightlyRuns = nightlyRunsOfPlan(results, "small");
   for (const nightlyRun of nightlyRuns) await checkNightlyRun(nightlyRun);
   expect(readdirSync(nightlyRuns.at(-1)!)).toContain(nightlyFiles.page);
   expect(readFileSync(join(nightlyRuns.at(-1)!, nightlyFiles.journal), "utf8")).toContain('"finished"');

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { z } from "zod";
 import { type Owner, ownerSchema, thisOwner } from "../../../clusters/index.ts";
 import { writeAtomically } from "../../../results/index.ts";
-import { makeNightlyDirectory, nightlyFolderOf } from "../../../results/nightly/index.ts";
+import { makeNightlyDirectory, nightlyRunsOfPlan } from "../../../results/nightly/index.ts";
 import { type NightlyRequest, refuseIfAlive } from "../scheduler/nightly.ts";
 import type { MutantScore } from "./score.ts";
 
@@ -56,7 +56,7 @@ export function openScoreSheet(request: NightlyRequest, rules: readonly string[]
   const inputs = createHash("sha256")
     .update(JSON.stringify([written, rules, rules.map((path) => readFileSync(path, "utf8"))]))
     .digest("hex");
-  const last = fresh ? undefined : nightlyFolderOf(results, name).at(-1);
+  const last = fresh ? undefined : nightlyRunsOfPlan(results, name).at(-1);
   const begun = last === undefined ? undefined : readStored(last);
   const canContinue = (stored: Stored): boolean => {
     const hasSameSeed = request.seed === undefined || request.seed === stored.seed;

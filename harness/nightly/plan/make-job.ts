@@ -35,7 +35,8 @@ const graceMs = { inProcess: 30_000, withServers: 90_000 };
 
 /** The job for a run. `name` is that of its workload. */
 export function runJob(name: string, spec: RunSpec, limitMs?: number): Job {
-  const { servers, observers, variant, time, rate, seed } = spec;
+  // Not every kind of cluster has these two options.
+  const { servers = 3, observers = 0, variant, time, rate, seed } = spec;
   const kind = clusterKindOf(spec);
   const hasContainers = kind === "docker" || kind === "system";
   const faults = spec.schedule === undefined ? spec.faults : "schedule";

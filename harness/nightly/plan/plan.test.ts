@@ -305,6 +305,15 @@ test("the embedded plan is twenty runs that use every workload, and every fault 
   );
 });
 
+test.for([{ system: "etcd" }, { connect: "127.0.0.1:2181" }])(
+  "a job on %j has a name and a size",
+  async (where) => {
+    const [job] = await jobs({ runs: [{ workloads: ["register"], faults: ["none"], ...where }] });
+    expect(job!.id).not.toContain("undefined");
+    expect(job!.memoryBytes).toBeGreaterThan(0);
+  },
+);
+
 test("a nightly run of 15 minutes has an observer, even if its seed draws none", async () => {
   const plan = await parsePlan(await shippedPlans["docker"]!(900_000, 1, ["3.9.6"]), "shipped");
   const early = jobsOf(plan, 46).slice(0, 5);

@@ -9,7 +9,7 @@ import { writeAtomically } from "../../../results/index.ts";
 import {
   makeNightlyDirectory,
   nightlyFiles,
-  nightlyFolderOf,
+  nightlyRunsOfPlan,
   topicSchema,
 } from "../../../results/nightly/index.ts";
 import { wordsOfRun } from "../../run/parse-spec.ts";
@@ -76,7 +76,7 @@ export async function openNightlyRun(
   request: NightlyRequest,
 ): Promise<{ readonly nightlyRun: NightlyRun; readonly state: OwnedNightlyState | undefined }> {
   const { results, name, written, fresh } = request;
-  const last = nightlyFolderOf(results, name).at(-1);
+  const last = nightlyRunsOfPlan(results, name).at(-1);
   const plan = await parsePlan(written, "the plan");
   const begun = last === undefined || fresh ? undefined : readNightlyRun(last);
   if (begun !== undefined && isDeepStrictEqual(begun.written, redactData(written))) {

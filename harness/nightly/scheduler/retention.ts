@@ -2,7 +2,7 @@ import { existsSync, lstatSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { InputError } from "../../../model/index.ts";
 import { readManifest, runFiles, type Manifest } from "../../../results/index.ts";
-import { nightlyFiles, nightlyFolderOf } from "../../../results/nightly/index.ts";
+import { nightlyFiles, nightlyRunsOfPlan } from "../../../results/nightly/index.ts";
 import type { NightlyPlan } from "../plan/plan.ts";
 
 const dayMs = 86_400_000;
@@ -31,7 +31,7 @@ export function retain(
   nowMs: number,
   isRunning: (directory: string) => boolean = () => false,
 ): Removed {
-  const runs = nightlyFolderOf(results, name)
+  const runs = nightlyRunsOfPlan(results, name)
     .flatMap(passedRuns)
     .filter(({ directory }) => !isRunning(directory))
     .toSorted((a, b) => a.startedMs - b.startedMs);

@@ -1,5 +1,5 @@
 import { messageOf } from "../../../model/index.ts";
-import { nightlyFolderOf, readSummary, type NightlySummary } from "../../../results/nightly/index.ts";
+import { nightlyRunsOfPlan, readSummary, type NightlySummary } from "../../../results/nightly/index.ts";
 
 /**
  * The summaries of the earlier nightly runs, the oldest first. Nightly runs without a readable summary are
@@ -10,7 +10,7 @@ export function earlierSummaries(
   nightlyRun: { readonly name: string; readonly directory: string; readonly startedAt: string },
   note: (line: string) => void,
 ): readonly NightlySummary[] {
-  return nightlyFolderOf(results, nightlyRun.name)
+  return nightlyRunsOfPlan(results, nightlyRun.name)
     .filter((directory) => directory !== nightlyRun.directory)
     .flatMap((directory) => {
       try {

@@ -11,7 +11,7 @@ import {
   type JobSummary,
   makeNightlyDirectory,
   nightlyFiles,
-  nightlyFolderOf,
+  nightlyRunsOfPlan,
   type NightlySummary,
   readSummary,
 } from "../../../results/nightly/index.ts";
@@ -195,8 +195,8 @@ test("reads back summaries, sorts nightly runs by time, and refuses invalid ones
     const [second, first] = ["2026-01-02T00:00:00.000Z", "2026-01-01T00:00:00.000Z"].map((startedAt) =>
       makeNightlyDirectory(results, "docker", startedAt, 7),
     );
-    expect(nightlyFolderOf(results, "docker")).toEqual([first, second]);
-    expect(nightlyFolderOf(results, "other")).toEqual([]);
+    expect(nightlyRunsOfPlan(results, "docker")).toEqual([first, second]);
+    expect(nightlyRunsOfPlan(results, "other")).toEqual([]);
     expect(readSummary(first!)).toBeUndefined();
     const { zabcheck, startedAt, seed, plan: name } = summary;
     const nightlyRun = {

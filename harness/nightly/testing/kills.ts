@@ -6,7 +6,7 @@ import { readHistory } from "../../../checkers/index.ts";
 import { livenessOf, type Owner } from "../../../clusters/index.ts";
 import type { Random } from "../../../model/random.ts";
 import { readManifest } from "../../../results/index.ts";
-import { nightlyFiles, nightlyFolderOf } from "../../../results/nightly/index.ts";
+import { nightlyFiles, nightlyRunsOfPlan } from "../../../results/nightly/index.ts";
 
 /** Kills a plan or one of its runs repeatedly, and checks the files each time. */
 
@@ -53,7 +53,7 @@ export async function killRepeatedly(options: KillOptions): Promise<KillReport> 
     child.kill("SIGKILL");
     await ended;
     await allEnded(results, name, child);
-    for (const nightlyRun of nightlyFolderOf(results, name))
+    for (const nightlyRun of nightlyRunsOfPlan(results, name))
       report.histories += await checkNightlyRun(nightlyRun);
     await options.afterEach?.();
   }
@@ -70,7 +70,7 @@ function kill(pid: number): void {
 
 /** The process that was started last, if the journal does not say that it has ended. */
 function lastRun(results: string, name: string): Owner | undefined {
-  const nightlyRun = nightlyFolderOf(results, name).at(-1);
+  const nightlyRun = nightlyRunsOfPlan(results, name).at(-1);
   return nightlyRun === undefined
     ? undefined
     : ownersIn(nightlyRun).findLast((owner) => livenessOf(owner) === "alive");
@@ -100,7 +100,7 @@ const endMsMax = 150_000;
 async function allEnded(results: string, name: string, plan: ChildProcess): Promise<void> {
   const deadline = performance.now() + endMsMax;
   for (;;) {
-    const alive = nightlyFolderOf(results, name)
+    const alive = nightlyRunsOfPlan(results, name)
       .flatMap(ownersIn)
       .filter((owner) => livenessOf(owner) === "alive");
     if (alive.length === 0) return;

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Queue } from "bullmq";
 import { Redis } from "ioredis";
 import { afterAll, afterEach, beforeAll, beforeEach } from "vitest";
-import { nightlyFiles, nightlyFolderOf, type NightlySummary } from "../../../results/nightly/index.ts";
+import { nightlyFiles, nightlyRunsOfPlan, type NightlySummary } from "../../../results/nightly/index.ts";
 import { installedCommand } from "../../testing/index.ts";
 import { queueName } from "../queue/orders.ts";
 
@@ -170,7 +170,7 @@ export class QueueSetting {
 
   /** The directory of the newest nightly run. */
   get nightlyRun(): string {
-    return nightlyFolderOf(join(this.folder, "results"), "small").at(-1) ?? "";
+    return nightlyRunsOfPlan(join(this.folder, "results"), "small").at(-1) ?? "";
   }
 
   get journal(): string {
