@@ -170,7 +170,7 @@ function replay(
       const beginsNextEpoch: boolean = !isBroken && counterOf(header.zxid) === 1;
       isBroken = !isNext && !beginsNextEpoch;
       if (isBroken) continue;
-      tree?.applyUnasked(header, body);
+      tree?.applyWithoutResponse(header, body);
       zxid = header.zxid;
       files.add(log.path);
     }

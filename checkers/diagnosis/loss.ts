@@ -79,7 +79,7 @@ export function treeAtStart({ disk, start }: ExaminedServer): ZnodeTree | undefi
   if (tree === undefined) return undefined;
 
   for (const { transaction } of disk.logs.flatMap(({ records }) => records))
-    if (transaction.header.zxid > after) tree.applyUnasked(transaction.header, transaction.body);
+    if (transaction.header.zxid > after) tree.applyWithoutResponse(transaction.header, transaction.body);
   return tree;
 }
 

@@ -69,7 +69,7 @@ function compareRestore(
   }
 
   const tree = snapshot.readTree!();
-  for (const { header, body } of transactions) tree.applyUnasked(header, body);
+  for (const { header, body } of transactions) tree.applyWithoutResponse(header, body);
   return stateDifferences({ name: "the server", tree: result.tree }, { name: "the model", tree }).map(
     (difference) =>
       violation(to, { kind: "restore-differs", details: { server, file, zxid: to, difference } }),

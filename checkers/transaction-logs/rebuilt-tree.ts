@@ -119,9 +119,9 @@ class Rebuilder {
   /** Applies a record to all trees, and checks the snapshots whose fuzzy ranges end with it. */
   apply(entry: LoggedRecord): void {
     const { transaction } = entry.record;
-    this.#tree?.applyUnasked(transaction.header, transaction.body);
+    this.#tree?.applyWithoutResponse(transaction.header, transaction.body);
     for (const [snapshot, tree] of this.#fuzzy) {
-      tree.applyUnasked(transaction.header, transaction.body);
+      tree.applyWithoutResponse(transaction.header, transaction.body);
       if (entry.zxid < this.#ends.get(snapshot)!) continue;
       this.#wrongSnapshots.push(...this.#compare(snapshot));
       this.#fuzzy.delete(snapshot);

@@ -6,8 +6,10 @@ import { freeze } from "./freeze.ts";
 import { canonical, equal, fieldOrderOf, FiniteSet, type Value } from "./value.ts";
 import { vocabulary, type Named } from "./vocabulary.ts";
 
-/** Successors that a refinement remembers: states of the abstract model. */
-const rememberedMax = 100_000;
+/** The cache of abstract successors is emptied when it has this many states. */
+const cachedStatesMax = 100_000;
+
+type AbstractState = { readonly [variable: string]: Value };
 
 interface Refinement<State> {
   /** The initial states of the detailed model. */
@@ -33,33 +35,32 @@ export function refinement<State>(
     throw new ModelError(
       "refinement expects { initial: your states, abstract: a built model, of: (now) => its state }",
     );
-  const [example] = abstract.initial as readonly { readonly [variable: string]: Value }[];
-  const compared = Object.keys(example!).filter((variable) => !abstract.ghosts?.includes(variable as never));
-  const valuesOf = (state: object): Value =>
-    compared.map((variable) => (state as { readonly [variable: string]: Value })[variable]);
-  const abstractState = (now: Now<State>): object => {
-    const mapped = draft(of(now)) as object;
+  const model = abstract as Model<AbstractState>;
+  const example = model.initial[0]!;
+  const compared = Object.keys(example).filter((variable) => !model.ghosts?.includes(variable));
+  const valuesOf = (state: AbstractState): Value => compared.map((variable) => state[variable]);
+  const abstractState = (now: Now<State>): AbstractState => {
+    const mapped = draft(of(now)) as AbstractState;
     const missing = compared.find((variable) => !Object.hasOwn(mapped, variable));
     if (missing !== undefined)
       throw new ModelError(`the mapping to ${abstract.name} lacks its variable ${missing}`);
+    // The example supplies the ghosts that the mapping leaves out.
     return { ...example, ...mapped };
   };
 
-  const starts = new FiniteSet(abstract.initial.map((state) => valuesOf(state as object)));
-  const refinesInitialStates = initial.every((state) =>
-    starts.has(valuesOf(abstractState(state as Now<State>))),
-  );
-  const remembered = new Map<string, FiniteSet<Value>>();
-  const abstractSuccessors = (state: object): FiniteSet<Value> => {
-    // The abstract model may depend on the order of fields. The audit can see that only if the order counts
-    // here.
-    const key = `${canonical(valuesOf(state))} ${fieldOrderOf(state as Value)}`;
-    const known = remembered.get(key);
+  const starts = new FiniteSet(model.initial.map(valuesOf));
+  const refinesInitialStates = initial.every((state) => starts.has(valuesOf(abstractState(state))));
+
+  const cache = new Map<string, FiniteSet<Value>>();
+  const abstractSuccessors = (state: AbstractState): FiniteSet<Value> => {
+    // The abstract model may depend on the order of fields by mistake. If the key ignored that order, the
+    // cache would hide the mistake from the engine's audit.
+    const key = `${canonical(valuesOf(state))} ${fieldOrderOf(state)}`;
+    const known = cache.get(key);
     if (known !== undefined) return known;
-    if (remembered.size >= rememberedMax) remembered.clear();
-    const next = successors(abstract, freeze(state as Value) as unknown);
-    const reached = new FiniteSet(next.map((each) => valuesOf(each.state as object)));
-    remembered.set(key, reached);
+    if (cache.size >= cachedStatesMax) cache.clear();
+    const reached = new FiniteSet(successors(model, freeze(state)).map((step) => valuesOf(step.state)));
+    cache.set(key, reached);
     return reached;
   };
 

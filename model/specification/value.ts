@@ -1,3 +1,10 @@
+/*
+ * The values that a state consists of, and three views of them: a canonical text, a 64-bit hash and a total
+ * order. FiniteSet is here, too, because each view handles sets, and a set needs the hash and the order.
+ *
+ * Hashing runs for every new state, so it allocates nothing: a hash function returns the low 32 bits, and
+ * leaves the high 32 bits in `last.hi` (hash.ts). Read `last.hi` before the next call overwrites it.
+ */
 import { contentsOf, isCollection, type Collection } from "./collections.ts";
 import { finalize, hashPlace, hashSeeds, hashText, last, mix, mixSet, type Hash } from "./hash.ts";
 import type { Identity } from "./identity.ts";
@@ -51,7 +58,7 @@ function canonicalObject(value: Value & object): string {
   if (isCollection(value)) return value.constructor.name + canonical(contentsOf(value));
   if (!Array.isArray(value)) return canonicalRecord(value as Fields);
   let text = "[";
-  for (let i = 0; i < value.length; i++) text += (i === 0 ? "" : ",") + canonical(value[i] as Value);
+  for (let i = 0; i < value.length; i++) text += (i === 0 ? "" : ",") + canonical(value[i]);
   return `${text}]`;
 }
 
@@ -90,7 +97,7 @@ function canonicalRecord(record: Fields): string {
   }
   const fields = Object.keys(record)
     .sort()
-    .map((name) => labelOf(name) + canonical(record[name] as Value));
+    .map((name) => labelOf(name) + canonical(record[name]));
   return `(${fields.join(",")})`;
 }
 
@@ -119,8 +126,9 @@ function lowHalf(value: Value): number {
     if (Array.isArray(value)) return hashList(value);
     return value instanceof FiniteSet ? hashElements(listOf(value)) : hashRecord(value as Fields);
   }
-  if (typeof value === "boolean" || value === null)
-    return mix(value === null ? 2 : Number(value), hashSeeds.constant);
+  if (typeof value === "boolean") return mix(Number(value), hashSeeds.constant);
+  // The third constant, after false and true.
+  if (value === null) return mix(2, hashSeeds.constant);
   if (typeof value === "number" && Number.isSafeInteger(value)) {
     if (!Object.is(value, -0)) return mix(value | 0, Math.floor(value / 2 ** 32) | 0);
     equalValuesHashAlike = false;
@@ -137,11 +145,12 @@ function hashCollection(collection: Value & object): number {
 
 /** Scrambles each half once for each element, and mixes both halves thoroughly at the end. */
 function hashList(list: readonly Value[]): number {
-  let lo = 0x2c1b3c6d;
+  let lo = 0x2c1b3c6d; // An arbitrary seed.
   let hi = hashSeeds.list + list.length;
   for (let i = 0; i < list.length; i++) {
-    const element = list[i] as Value;
-    if (typeof element === "number" && (element | 0) === element && !Object.is(element, -0)) lo ^= element;
+    const element = list[i];
+    const isInt32 = typeof element === "number" && (element | 0) === element && !Object.is(element, -0);
+    if (isInt32) lo ^= element;
     else {
       if (element === undefined && !(i in list))
         throw new ModelError(
@@ -160,7 +169,7 @@ function hashElements(elements: readonly Value[]): number {
   let lo = 0;
   let hi = 0;
   for (let i = 0; i < elements.length; i++) {
-    lo = (lo + lowHalf(elements[i] as Value)) | 0;
+    lo = (lo + lowHalf(elements[i])) | 0;
     hi = (hi + last.hi) | 0;
   }
   return mixSet(elements.length, lo, hi);
@@ -173,7 +182,7 @@ function hashRecord(record: Fields): number {
   let hi: number = hashSeeds.record;
   for (const name in record) {
     const place = placeOfField(name);
-    lo = (lo + mix(place.lo ^ lowHalf(record[name] as Value), place.hi ^ last.hi)) | 0;
+    lo = (lo + mix(place.lo ^ lowHalf(record[name]), place.hi ^ last.hi)) | 0;
     hi = (hi + last.hi) | 0;
   }
   return mix(lo, hi);
@@ -186,11 +195,10 @@ export function fieldOrderOf(value: Value): number {
   let hash = 0;
   if (Array.isArray(value) || value instanceof FiniteSet || value instanceof Map) {
     const parts = partsOf(value);
-    for (let i = 0; i < parts.length; i++) hash = finalize(hash ^ fieldOrderOf(parts[i] as Value));
+    for (let i = 0; i < parts.length; i++) hash = finalize(hash ^ fieldOrderOf(parts[i]));
   } else {
     const record = value as Fields;
-    for (const name in record)
-      hash = finalize(hash ^ placeOfField(name).lo ^ fieldOrderOf(record[name] as Value));
+    for (const name in record) hash = finalize(hash ^ placeOfField(name).lo ^ fieldOrderOf(record[name]));
   }
   return hash;
 }
@@ -246,6 +254,7 @@ function rankOf(value: Value): number {
  */
 function compare(one: Value, other: Value): number {
   if (one === other) return 0;
+  // The difference is NaN if either number is. Then the ranks decide.
   if (typeof one === "number" && typeof other === "number") return one - other || rankOf(one) - rankOf(other);
   if (typeof one === "string" && typeof other === "string") return one < other ? -1 : 1;
   if (Array.isArray(one) && Array.isArray(other)) return compareLists(one, other);
@@ -264,7 +273,7 @@ function compare(one: Value, other: Value): number {
 function compareLists(one: readonly Value[], other: readonly Value[]): number {
   const length = Math.min(one.length, other.length);
   for (let i = 0; i < length; i++) {
-    const order = compare(one[i] as Value, other[i] as Value);
+    const order = compare(one[i], other[i]);
     if (order !== 0) return order;
   }
   return one.length - other.length;
@@ -272,20 +281,25 @@ function compareLists(one: readonly Value[], other: readonly Value[]): number {
 
 /** The first differing field in alphabetical order decides. A record that lacks this field comes last. */
 function compareRecords(one: Fields, other: Fields): number {
+  // The first differing field so far. Looking for it is cheaper than sorting the names.
   let least: string | undefined;
   let order = 0;
   for (const name in one) {
     if (least !== undefined && name > least) continue;
-    const ofField = Object.hasOwn(other, name) ? compare(one[name] as Value, other[name] as Value) : -1;
+    const ofField = Object.hasOwn(other, name) ? compare(one[name], other[name]) : -1;
     if (ofField === 0) continue;
     least = name;
     order = ofField;
   }
   for (const name in other) {
-    if ((least === undefined || name < least) && !Object.hasOwn(one, name)) [least, order] = [name, 1];
+    if ((least !== undefined && name > least) || Object.hasOwn(one, name)) continue;
+    least = name;
+    order = 1;
   }
   return order;
 }
+
+// These two need a private field of FiniteSet, so its static block assigns them.
 
 /** A set's own array of elements. */
 let listOf: <T extends Value>(set: FiniteSet<T>) => readonly T[];
@@ -307,7 +321,7 @@ function search(sorted: readonly Value[], element: Value): number {
   let to = sorted.length;
   while (from < to) {
     const middle = (from + to) >>> 1;
-    const order = compare(sorted[middle] as Value, element);
+    const order = compare(sorted[middle], element);
     if (order === 0) return middle;
     if (order < 0) from = middle + 1;
     else to = middle;

@@ -392,7 +392,7 @@ export class InferredWrites {
   #applyTransaction(session: string, place: TransactionPlace, body: TransactionBody): void {
     if (place.exact) this.#host.undoLog.add(this.#placed, place.zxid);
     this.#listener.beforeApply(place);
-    this.#host.tree.applyUnasked(headerOf(session, place.zxid), body);
+    this.#host.tree.applyWithoutResponse(headerOf(session, place.zxid), body);
   }
 
   #mayExpire(session: string, place: TransactionPlace): boolean {

@@ -164,7 +164,7 @@ export class ReplayState implements TreeListener {
     if (body.type === "closeSession") this.#noteEphemerals(step.session);
     if (body.type === "multi") for (const part of body.transactions) this.#noteParent(part);
     else this.#noteParent(body);
-    this.tree.applyUnasked(header, body);
+    this.tree.applyWithoutResponse(header, body);
   }
 
   /** Takes a node from a response that shows it. Some of its children may be unknown. */

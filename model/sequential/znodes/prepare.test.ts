@@ -47,7 +47,7 @@ test("applying at once, without responses, gives the same transactions and tree 
           expect(forgets.prepare(header, write)).toEqual(body);
           asked.apply(header, body);
           remembers.applied(header.zxid);
-          unasked.applyUnasked(header, body);
+          unasked.applyWithoutResponse(header, body);
           expect(unasked.key()).toBe(asked.key());
           expect(unasked.digest).toBe(asked.digest);
           expect(unasked.lastProcessedZxid).toBe(asked.lastProcessedZxid);

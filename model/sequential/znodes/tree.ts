@@ -42,17 +42,19 @@ export interface TreeOptions {
 export class ZnodeTree {
   /** As in DataTree, the root is here twice: as "/" and as "". */
   #nodes = new Map<string, Znode>();
+  /** The paths of the ephemeral nodes, by the session that owns them. */
   #ephemerals = new Map<string, Set<string>>();
   #sessions = new Map<string, number>();
   #containers = new Set<string>();
   #ttls = new Set<string>();
   #lastZxid: Zxid = 0;
+  /** The sum of the digests of all nodes. */
   #digest = 0;
-  readonly #digests: boolean;
+  readonly #keepsDigest: boolean;
   #listener: TreeListener | undefined;
 
   constructor(options: TreeOptions = {}) {
-    this.#digests = options.digests ?? false;
+    this.#keepsDigest = options.digests ?? false;
     this.#listener = options.listener;
     const root = this.#addNode("/", bareNode(""));
     this.#nodes.set("", root);
@@ -122,7 +124,7 @@ export class ZnodeTree {
   }
 
   /** Applies the next transaction without building a response. */
-  applyUnasked(header: TransactionHeader, body: TransactionBody): void {
+  applyWithoutResponse(header: TransactionHeader, body: TransactionBody): void {
     if (body.type !== "multi") this.#applyOne(header, body);
     else if (body.transactions.every((part) => part.type !== "error"))
       for (const part of body.transactions) this.#applyOne(header, part);
@@ -146,6 +148,7 @@ export class ZnodeTree {
     }
     if (old !== undefined) this.#unindex(path, old.ephemeralOwner);
     const { czxid, mzxid, pzxid, ctime, mtime, version, aversion, dataLength } = stat;
+    // A Stat does not show the special owner of a container or a TTL node, so keep the known one.
     const isOwnerHidden =
       stat.ephemeralOwner === noOwner && old !== undefined && ownerKind(old.ephemeralOwner) !== "session";
     const ephemeralOwner = isOwnerHidden ? old.ephemeralOwner : stat.ephemeralOwner;
@@ -206,7 +209,10 @@ export class ZnodeTree {
    * A copy that shares no mutable state, for a server synchronised by SNAP. The copy has its own listener.
    */
   copy(listener?: TreeListener): ZnodeTree {
-    const copy = new ZnodeTree({ digests: this.#digests, ...(listener === undefined ? {} : { listener }) });
+    const copy = new ZnodeTree({
+      digests: this.#keepsDigest,
+      ...(listener === undefined ? {} : { listener }),
+    });
     copy.#nodes = new Map();
     for (const [path, node] of this.#nodes) {
       if (path === "") continue;
@@ -231,10 +237,8 @@ export class ZnodeTree {
   key(): string {
     const paths = [...this.#nodes.keys()].filter((path) => path !== "").sort();
     const nodes = paths.map((path) => {
-      const node = this.#nodes.get(path);
-      return node === undefined
-        ? null
-        : [path, node.data, node.acl, Object.values(statOf(node)), node.creates, node.ephemeralOwner];
+      const node = this.#nodes.get(path)!;
+      return [path, node.data, node.acl, Object.values(statOf(node)), node.creates, node.ephemeralOwner];
     });
     return JSON.stringify([[...this.#sessions].sort(), nodes]);
   }
@@ -307,6 +311,7 @@ export class ZnodeTree {
         this.#countCreate(parentName, parent, body.parentCversion, zxid);
       return "NodeExists";
     }
+    // As in DataTree, -1 means that the transaction has no count. The count overflows like a Java int.
     const creates = body.parentCversion === -1 ? (parent.creates + 1) | 0 : body.parentCversion;
     if (creates > parent.creates) this.#countCreate(parentName, parent, creates, zxid);
     (parent.children ??= new Set()).add(path.slice(slash + 1));
@@ -364,15 +369,16 @@ export class ZnodeTree {
     return node;
   }
 
+  /** Deletes the paths that the transaction lists, and then any other ephemeral node of the session. */
   #closeSession(header: TransactionHeader, paths: readonly string[] | null): void {
     this.#sessions.delete(header.session);
-    const own = this.#ephemerals.get(header.session);
+    const remaining = this.#ephemerals.get(header.session);
     this.#ephemerals.delete(header.session);
     for (const path of paths ?? []) {
       this.#delete(path, header.zxid);
-      own?.delete(path);
+      remaining?.delete(path);
     }
-    for (const path of own ?? []) this.#delete(path, header.zxid);
+    for (const path of remaining ?? []) this.#delete(path, header.zxid);
   }
 
   #addNode(path: string, node: Znode): Znode {
@@ -382,7 +388,7 @@ export class ZnodeTree {
   }
 
   #updateDigest(path: string, node: Znode): void {
-    if (!this.#digests) return;
+    if (!this.#keepsDigest) return;
     const digest = nodeDigest(path, node);
     this.#digest += digest - node.digest;
     node.digest = digest;
@@ -429,10 +435,10 @@ const emptyPaths: ReadonlySet<string> = new Set();
 
 /** In a failed multi, operations before the culprit are "ok", and those after it are RuntimeInconsistency. */
 function failedResults(transactions: readonly SubTransactionBody[], { error, at }: RefusedPart): SubResult[] {
-  return transactions.map((_, i) => ({
-    op: "error",
-    error: i < at ? "ok" : i === at ? error : "RuntimeInconsistency",
-  }));
+  return transactions.map((_, i) => {
+    if (i === at) return { op: "error", error };
+    return { op: "error", error: i < at ? "ok" : "RuntimeInconsistency" };
+  });
 }
 
 function resultOf(body: TransactionBody, node: Znode | undefined): ZnodeResult {

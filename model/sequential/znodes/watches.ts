@@ -2,6 +2,7 @@ import type { Zxid } from "../../zxid.ts";
 import type { Acl, WatchEvent, WatchEventType } from "./operations.ts";
 import { latestFeatures, type ServerFeatures } from "./server-version.ts";
 
+/** Bit flags. Newer servers let a watcher have several modes on one path. Older ones keep the last. */
 export const watchMode = { standard: 1, persistent: 2, recursive: 4 } as const;
 export type WatchMode = (typeof watchMode)[keyof typeof watchMode];
 
@@ -16,10 +17,13 @@ export type Deliver<Watcher> = (watcher: Watcher, event: WatchEvent, acl: readon
  * order).
  */
 export class WatchManager<Watcher> {
+  /** For each path, its watchers with the flags of their modes. A watcher without a mode has no entry. */
   readonly #modes = new Map<string, Map<Watcher, number>>();
+  /** The reverse index of `#modes`. */
   readonly #paths = new Map<Watcher, Set<string>>();
   readonly #features: ServerFeatures;
-  #recursive = 0;
+  /** While this is 0, an event need not look at the ancestors of its path. */
+  #recursiveCount = 0;
 
   constructor(features: ServerFeatures = latestFeatures) {
     this.#features = features;
@@ -34,10 +38,10 @@ export class WatchManager<Watcher> {
   add(path: string, watcher: Watcher, mode: WatchMode = watchMode.standard): void {
     let watchers = this.#modes.get(path);
     if (watchers === undefined) this.#modes.set(path, (watchers = new Map()));
-    const old = watchers.get(watcher) ?? 0;
-    const now = this.#features.watchModesCoexist ? old | mode : mode;
-    watchers.set(watcher, now);
-    this.#countRecursive(old, now);
+    const oldModes = watchers.get(watcher) ?? 0;
+    const newModes = this.#features.watchModesCoexist ? oldModes | mode : mode;
+    watchers.set(watcher, newModes);
+    this.#countRecursive(oldModes, newModes);
     let paths = this.#paths.get(watcher);
     if (paths === undefined) this.#paths.set(watcher, (paths = new Set()));
     paths.add(path);
@@ -60,18 +64,18 @@ export class WatchManager<Watcher> {
    */
   remove(path: string, watcher: Watcher, mode?: WatchMode): boolean {
     const watchers = this.#modes.get(path);
-    const old = watchers?.get(watcher);
-    if (watchers === undefined || old === undefined) return false;
-    const now = mode === undefined || !this.#features.watchModesCoexist ? 0 : old & ~mode;
-    this.#set(path, watchers, watcher, old, now);
-    return now !== old;
+    const oldModes = watchers?.get(watcher);
+    if (watchers === undefined || oldModes === undefined) return false;
+    const newModes = mode === undefined || !this.#features.watchModesCoexist ? 0 : oldModes & ~mode;
+    this.#setModes(path, watchers, watcher, oldModes, newModes);
+    return newModes !== oldModes;
   }
 
   /** The connection is gone, and its watches with it. */
   removeWatcher(watcher: Watcher): void {
     for (const path of this.#paths.get(watcher) ?? []) {
       const watchers = this.#modes.get(path);
-      if (watchers !== undefined) this.#set(path, watchers, watcher, watchers.get(watcher) ?? 0, 0);
+      if (watchers !== undefined) this.#setModes(path, watchers, watcher, watchers.get(watcher) ?? 0, 0);
     }
     this.#paths.delete(watcher);
   }
@@ -88,7 +92,8 @@ export class WatchManager<Watcher> {
     deliver: Deliver<Watcher>,
     suppress?: ReadonlySet<Watcher>,
   ): ReadonlySet<Watcher> | undefined {
-    const concerned = this.#recursive === 0 ? this.#atPath(path, type) : this.#upwards(path, type);
+    const concerned =
+      this.#recursiveCount === 0 ? this.#fireAtPath(path, type) : this.#fireWithAncestors(path, type);
     if (concerned === undefined || concerned.size === 0) return undefined;
     const event: WatchEvent = { type, path, zxid: this.#features.eventZxids ? zxid : -1 };
     for (const watcher of concerned) {
@@ -97,7 +102,8 @@ export class WatchManager<Watcher> {
     return concerned;
   }
 
-  #atPath(path: string, type: WatchEventType): Set<Watcher> | undefined {
+  /** The watchers of the path itself. Removes their one-shot watches. */
+  #fireAtPath(path: string, type: WatchEventType): Set<Watcher> | undefined {
     const watchers = this.#modes.get(path);
     if (watchers === undefined) return undefined;
     const concerned = new Set<Watcher>();
@@ -108,29 +114,37 @@ export class WatchManager<Watcher> {
       }
       concerned.add(watcher);
       if ((mode & watchMode.standard) !== 0) {
-        this.#set(path, watchers, watcher, mode, mode & ~watchMode.standard);
+        this.#setModes(path, watchers, watcher, mode, mode & ~watchMode.standard);
       }
     }
     return concerned;
   }
 
-  #upwards(path: string, type: WatchEventType): Set<Watcher> {
-    const concerned = this.#atPath(path, type) ?? new Set<Watcher>();
-    const children = type === "NodeChildrenChanged" && !this.#features.watchModesCoexist;
-    let above = path;
-    while (above !== "/" && above !== "" && !children) {
-      above = above.slice(0, above.lastIndexOf("/")) || "/";
-      for (const [watcher, mode] of this.#modes.get(above) ?? []) {
+  /** Like `#fireAtPath`, and adds the recursive watchers of the path's ancestors. */
+  #fireWithAncestors(path: string, type: WatchEventType): Set<Watcher> {
+    const concerned = this.#fireAtPath(path, type) ?? new Set<Watcher>();
+    // Older servers filter this event for recursive watches here.
+    if (type === "NodeChildrenChanged" && !this.#features.watchModesCoexist) return concerned;
+    let ancestor = path;
+    while (ancestor !== "/" && ancestor !== "") {
+      ancestor = ancestor.slice(0, ancestor.lastIndexOf("/")) || "/";
+      for (const [watcher, mode] of this.#modes.get(ancestor) ?? []) {
         if ((mode & watchMode.recursive) !== 0) concerned.add(watcher);
       }
     }
     return concerned;
   }
 
-  #set(path: string, watchers: Map<Watcher, number>, watcher: Watcher, old: number, now: number): void {
-    this.#countRecursive(old, now);
-    if (now !== 0) {
-      watchers.set(watcher, now);
+  #setModes(
+    path: string,
+    watchers: Map<Watcher, number>,
+    watcher: Watcher,
+    oldModes: number,
+    newModes: number,
+  ): void {
+    this.#countRecursive(oldModes, newModes);
+    if (newModes !== 0) {
+      watchers.set(watcher, newModes);
       return;
     }
     watchers.delete(watcher);
@@ -138,8 +152,8 @@ export class WatchManager<Watcher> {
     this.#paths.get(watcher)?.delete(path);
   }
 
-  #countRecursive(old: number, now: number): void {
-    this.#recursive +=
-      ((now & watchMode.recursive) === 0 ? 0 : 1) - ((old & watchMode.recursive) === 0 ? 0 : 1);
+  #countRecursive(oldModes: number, newModes: number): void {
+    if ((oldModes & watchMode.recursive) !== 0) this.#recursiveCount--;
+    if ((newModes & watchMode.recursive) !== 0) this.#recursiveCount++;
   }
 }
