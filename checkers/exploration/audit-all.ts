@@ -45,9 +45,10 @@ export async function auditAllIfCheap(
 
   const start = process.cpuUsage();
   const giveUpIfCostly = (): void => {
-    const share = search.control[word.audited]! / firstSearch.visited.distinct;
+    const auditedShare = search.control[word.audited]! / firstSearch.visited.distinct;
+    const isTooMuchWork = program.auditor.stateWork > (auditedShare + advanceShare) * workMax;
     const isSlow = process.cpuUsage(start).user / 1000 > processorMaxMs;
-    if (isSlow || program.auditor.stateWork > (share + advanceShare) * workMax) search.stop(stopReason.time);
+    if (isSlow || isTooMuchWork) search.stop(stopReason.time);
   };
 
   search.begin();

@@ -14,10 +14,12 @@ import type { ExplorationOptions } from "./options.ts";
 import { decodeValue } from "./states/value-codec.ts";
 
 /**
- * The known defects without which the steps of a counterexample do not break its property. Where several
- * repairs change the steps, only those count without which the property holds for all paths of that length.
- * Empty if no known defect explains the counterexample; undefined if its steps alone cannot tell, or the
- * model knows no defects.
+ * Finds the known defects that cause a counterexample. A defect is a candidate if, with it repaired, the same
+ * steps no longer break the property. Among several candidates, those are preferred whose repair makes the
+ * property hold on all paths of that length.
+ *
+ * Empty if no known defect explains the counterexample. Undefined if the model knows no defects, or the
+ * property is neither an invariant nor a step property.
  */
 export async function defectsBehind(
   definition: ModelDefinition,
@@ -54,11 +56,9 @@ export async function withDefects(
   options: Pick<ExplorationOptions, "signal" | "timeMs">,
 ): Promise<{ readonly result: ExplorationResult; readonly defects: readonly RepairableIssue[] }> {
   const { counterexample, parameters, symmetry } = result;
-  const defects =
-    counterexample === null
-      ? undefined
-      : await defectsBehind(definition, parameters, counterexample, { ...options, symmetry });
-  if (counterexample === null || defects === undefined) return { result, defects: [] };
+  if (counterexample === null) return { result, defects: [] };
+  const defects = await defectsBehind(definition, parameters, counterexample, { ...options, symmetry });
+  if (defects === undefined) return { result, defects: [] };
 
   const issues = defects.map(({ issue, summary, fixedIn }) => ({ issue, summary, fixedIn }));
   const verdicts = result.verdicts.map((verdict) =>

@@ -16,11 +16,11 @@ export async function exploreEachDefect(
   definition: ModelDefinition,
   options: ExplorationOptions,
 ): Promise<ExplorationResult> {
-  const given = completeParameters(definition, options.parameters ?? {}, options.variant);
+  const initialParameters = completeParameters(definition, options.parameters ?? {}, options.variant);
   const endAtMs = performance.now() + (options.timeMs ?? Number.POSITIVE_INFINITY);
   const counterexamples: Counterexample[] = [];
   const violated: Verdict[] = [];
-  let parameters = given;
+  let parameters = initialParameters;
   for (;;) {
     const timeLeft = options.timeMs === undefined ? {} : { timeMs: Math.max(1, endAtMs - performance.now()) };
     const unattributed = await explore(definition, { ...options, ...timeLeft, parameters });
@@ -40,13 +40,12 @@ export async function exploreEachDefect(
     const verdicts = result.verdicts.map((last): Verdict => {
       const violations = violated.filter(({ name }) => name === last.name);
       const issues = violations.flatMap((each) => each.issues ?? []);
-      return violations.length === 0
-        ? last
-        : { ...violations[0]!, ...(issues.length === 0 ? {} : { issues }) };
+      if (violations.length === 0) return last;
+      return issues.length === 0 ? violations[0]! : { ...violations[0]!, issues };
     });
     return {
       ...result,
-      parameters: given,
+      parameters: initialParameters,
       verdicts,
       counterexample: counterexamples[0] ?? null,
       counterexamples,

@@ -38,11 +38,11 @@ export async function exploreEach(
     if (counterexample !== null) counterexamples.push(counterexample);
     if (counterexample?.kind === "deadlock") deadlock = false;
 
-    // A property that needs the whole graph is checked only after a complete exploration, one after the
-    // other.
+    // "No property" is not reported if the properties are gone only because they were violated.
     const others = verdicts.filter(
       (each) => !newlyViolated.includes(each) && (violated.length === 0 || each.name !== noProperty),
     );
+    // A complete search can violate several properties of the whole graph, but has only one counterexample.
     const isLast = result.ending !== "violation" && others.every(({ verdict }) => verdict !== "violated");
     if (!isLast) continue;
 

@@ -3,7 +3,7 @@ import { InputError, messageOf } from "../../model/errors.ts";
 import { equal, type Model, type ModelDefinition } from "../../model/specification/index.ts";
 import { enter, leave } from "../running-calls.ts";
 import { auditAllIfCheap } from "./audit-all.ts";
-import type { Ended } from "./findings/ended.ts";
+import type { EndedExploration } from "./findings/ended.ts";
 import type { ExplorationResult } from "./findings/result.ts";
 import { shortenPath } from "./findings/shorten.ts";
 import { chosenViolation, summarise } from "./findings/summary.ts";
@@ -51,33 +51,38 @@ export async function explore(
   }
 }
 
+/**
+ * The engine stores a record whose keys are identities as a table with fixed keys. If that guess proves wrong
+ * for a variable, this calls itself again, with `depths` that make the record one value.
+ */
 async function exploreWithTableDepths(
   subject: ModelDefinition | Model<unknown>,
-  given: ExplorationOptions,
+  userOptions: ExplorationOptions,
   depths: TableDepths = {},
 ): Promise<ExplorationResult> {
   const startMs = performance.now();
-  const whole = "kind" in subject ? buildModel(subject, given) : subject;
-  checkModel(whole);
+  const isDefinition = "kind" in subject;
+  const fullModel = isDefinition ? buildModel(subject, userOptions) : subject;
+  checkModel(fullModel);
   // A default for symmetry is left to the caller, because symmetry changes the counts.
-  const { symmetry: _, ...defaults } = ("kind" in subject ? subject.exploration : undefined) ?? {};
-  const options = { ...defaults, ...given };
-  const model = { ...selectProperties(whole, options.properties), [tableDepths]: depths };
+  const { symmetry: _, ...defaults } = (isDefinition ? subject.exploration : undefined) ?? {};
+  const options = { ...defaults, ...userOptions };
+  const model = { ...selectProperties(fullModel, options.properties), [tableDepths]: depths };
   checkOptions({ ...options, model });
 
   const spill = options.spill === undefined ? null : makeSpillFolder(options.spill);
   try {
     const result = await runSearch(subject, model, options, spill);
-    const unselected = propertiesOf(whole).filter((name) => options.properties?.includes(name) === false);
+    const unselected = propertiesOf(fullModel).filter((name) => options.properties?.includes(name) === false);
     return { ...result, notChecked: [...unselected.map(notSelected), ...result.notChecked] };
   } catch (error) {
-    // What looked like a table has gained or lost a key, so the search starts again. A checkpoint could not
-    // record that.
     const lowerDepths = { ...depths, ...depthsAvoiding(error) };
-    if (equal(lowerDepths, depths) || (options.checkpoint ?? options.resume) !== undefined) throw error;
+    // A checkpoint does not record the depths, so with checkpoints they cannot change.
+    const usesCheckpoints = (options.checkpoint ?? options.resume) !== undefined;
+    if (equal(lowerDepths, depths) || usesCheckpoints) throw error;
     return await exploreWithTableDepths(
       subject,
-      afterSpending(given, performance.now() - startMs),
+      afterSpending(userOptions, performance.now() - startMs),
       lowerDepths,
     );
   } finally {
@@ -219,7 +224,7 @@ async function searchBreadthFirst(
 
 /** What a search of either mode leaves behind. */
 interface FinishedSearch extends Pick<
-  Ended,
+  EndedExploration,
   "violation" | "seconds" | "unexpanded" | "visitedBytes" | "frontierBytes" | "walks"
 > {
   readonly program: Program;
@@ -244,7 +249,8 @@ async function conclude(options: ExplorationOptions, search: FinishedSearch): Pr
   };
   const audited = await completeAudit(explored, control, options);
   const checked = await checkWholeGraph(audited, options);
-  for (const each of new Set([program, audited.program])) each.auditor.finish();
+  program.auditor.finish();
+  if (audited.program !== program) audited.program.auditor.finish();
   return summarise({ program, memory, mode, view, symmetry, deadlock, workers, ...searchResult, ...checked });
 }
 
@@ -286,7 +292,10 @@ async function simulate(
   const walksMax =
     options.walksMax ?? (options.timeMs === undefined ? walksMaxDefault : Number.POSITIVE_INFINITY);
   const search = new Simulation(program, memory, { deadlock, depthMax, memoryBytesMax: memoryMax(options) });
-  const elapsedMs = await timed(() => search.run(seed, walksMax), watch(search, memory, options));
+  const stopWatching = watch(search, memory, options);
+  const startMs = performance.now();
+  await search.run(seed, walksMax).finally(stopWatching);
+  const elapsedMs = performance.now() - startMs;
   const { visited, finding } = search;
   return conclude(options, {
     program,
@@ -300,13 +309,6 @@ async function simulate(
     frontierBytes: 0,
     walks: { count: search.walks, depthMax, seed },
   });
-}
-
-/** Runs a search, stops watching it, and returns how long it took in ms. */
-async function timed(run: () => Promise<void>, stopWatching: () => void): Promise<number> {
-  const started = performance.now();
-  await run().finally(stopWatching);
-  return performance.now() - started;
 }
 
 /**
@@ -328,13 +330,9 @@ export function buildModel(
     const missing = Object.entries(parameters).filter(
       ([name]) => !Object.hasOwn(model.parameters ?? {}, name),
     );
-    return {
-      ...model,
-      parameters: { ...model.parameters, ...Object.fromEntries(missing) },
-      ...(options.variant === undefined
-        ? {}
-        : { variant: options.variant, original: () => definition.build(parameters) }),
-    };
+    const completed = { ...model, parameters: { ...model.parameters, ...Object.fromEntries(missing) } };
+    if (options.variant === undefined) return completed;
+    return { ...completed, variant: options.variant, original: () => definition.build(parameters) };
   } catch (error) {
     if (error instanceof InputError) throw error;
     const reason = messageOf(error);

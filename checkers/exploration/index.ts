@@ -37,3 +37,4 @@ export { blameModel } from "./steps/attempt.ts";
 export { placeOfError, placeOfFunction, shownPath } from "./steps/source-place.ts";
 export { whyFalse } from "./conditions/why-false.ts";
 export { decodePath, departureOf, type Departure } from "./findings/departures.ts";
+export { itfOf } from "./findings/itf.ts";

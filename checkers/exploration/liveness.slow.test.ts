@@ -13,7 +13,8 @@ import {
 } from "../../model/index.ts";
 import { exploreEach } from "./explore-each.ts";
 import { explore } from "./explore.ts";
-import { itfOf, replay, traceOf } from "./findings/trace.ts";
+import { replay, traceOf } from "./findings/trace.ts";
+import { itfOf } from "./findings/itf.ts";
 import type { ExplorationOptions } from "./options.ts";
 import { Program } from "./search/program.ts";
 import { makeValueLog } from "./states/value-log.ts";

@@ -140,7 +140,8 @@ async function exploreUnmerged(
   options: ExplorationOptions,
 ): Promise<Explored | Unchecked> {
   const how = options.view === true ? " without a view" : " without symmetry";
-  // Most orbits of a large model have several states, so it is not worth trying.
+  // An orbit is the states that symmetry merges into one. The search is not tried if the estimate is far
+  // above the limit.
   const orbit = Math.min(explored.program.fingerprints.permutations.length, assumedOrbitMax);
   if (options.liveness !== true && explored.visited.distinct * orbit > 2 * statesMax)
     return tooMany("liveness", how);

@@ -3,7 +3,7 @@ import { fixedLists, type Identity, type Model, type Value } from "../../../mode
 import { Constants } from "./constants.ts";
 import type { Variation } from "./copier.ts";
 import { PlainRun } from "./plain-run.ts";
-import { arranged, renaming, tablesOf, type Fields, type Tables } from "./plain-values.ts";
+import { nthPermutation, makeRename, tablesOf, type Fields, type Tables } from "./plain-values.ts";
 import type { AuditQuestion } from "./questions.ts";
 
 /** Why the answers to a question differ. */
@@ -67,6 +67,11 @@ const errorAnswer = "an error";
  * The engine treats states as one if they differ only in which equal values are one object, in the order of
  * fields, or by a symmetry. So each state is copied in three or four ways that differ in all of these. Only
  * if an answer differs, the audit varies one thing at a time to find the cause.
+ *
+ * - A question is one function of the model, applied to the state. Its answer is a text.
+ * - A claim is the engine's answer to a question.
+ * - A trial is one way to copy the state. All questions are asked on the copy.
+ * - The kind of a record is the JSON of its sorted keys, such as `["epoch","zxid"]`.
  */
 export class Audit {
   /** The sum of `PlainRun.work`. */
@@ -78,6 +83,7 @@ export class Audit {
   readonly #symmetric: readonly (readonly Identity[])[];
   readonly #random: Random = new Random(0);
   readonly #constants: Constants;
+  /** The checks that `finish` repeats. */
   readonly #kept: Check[] = [];
 
   constructor(
@@ -100,35 +106,37 @@ export class Audit {
    * but not after others.
    */
   *check(state: unknown, questions: readonly AuditQuestion[]): Generator<AuditFinding> {
-    const rotation = this.#trial(false, "alternating", (members) => [...members.slice(1), members[0]!]);
     // A reversal exposes a choice by order, and a rotation exposes a special member.
-    const check = yield* this.#compare(state, questions, [
-      this.#trial(true, "reversed", (members) => members.toReversed()),
-      rotation,
-      // A table that is renamed and reordered alike keeps each member's position. So one copy is only
-      // renamed.
-      ...(rotation.permutation === undefined ? [] : [{ ...rotation, reorders: () => false }]),
-      this.#numberedTrial(this.#random.below(trialNumbers)),
+    const reversal = this.#trial({ isShared: true, order: "reversed" }, (members) => members.toReversed());
+    const rotation = this.#trial({ isShared: false, order: "alternating" }, (members) => [
+      ...members.slice(1),
+      members[0]!,
     ]);
+    const trials = [reversal, rotation];
+    // A table that is renamed and reordered alike keeps each member's position. So one copy is only renamed.
+    if (rotation.permutation !== undefined) trials.push({ ...rotation, reorders: () => false });
+    trials.push(this.#numberedTrial(this.#random.below(trialNumbers)));
+
+    const check = yield* this.#compare(state, questions, trials);
     if (this.#kept.length < keptMax) this.#kept.push(check);
     else yield* this.#checkConstants(check);
   }
 
   /** Like `check`, but tries every order of fields and every permutation, up to `widthMax`. */
   *checkWidely(state: unknown, questions: readonly AuditQuestion[]): Generator<AuditFinding> {
+    // This run only measures the work of one trial, and finds the kinds of record.
     const run = this.#run(state, { isShared: false, order: 0 });
     const orders = run.kinds.map((kind) => factorial((JSON.parse(kind) as string[]).length));
     const permutations = this.#symmetric.reduce((product, { length }) => product * factorial(length), 1);
     for (const question of questions) tryAnswer(question, run);
     this.work += run.work;
 
-    const width = Math.min(Math.floor(wideWorkMax / run.work), widthMax, Math.max(permutations, ...orders));
-    if (width > 2)
-      yield* this.#compare(
-        state,
-        questions,
-        Array.from({ length: width - 1 }, (_, at) => this.#numberedTrial(at + 1)),
-      );
+    const affordable = Math.floor(wideWorkMax / run.work);
+    const width = Math.min(affordable, widthMax, Math.max(permutations, ...orders));
+    if (width <= 2) return;
+    // Trial 0 would keep the original order.
+    const trials = Array.from({ length: width - 1 }, (_, i) => this.#numberedTrial(i + 1));
+    yield* this.#compare(state, questions, trials);
   }
 
   /**
@@ -141,6 +149,7 @@ export class Audit {
     trials: readonly Trial[],
   ): Generator<AuditFinding, Check> {
     const originalRun = this.#run(state);
+    // Where the engine claims nothing, the copies must agree with the original state.
     const expected = questions.map((question) => tryAnswer(question, originalRun, question.claim));
     const check = { state, questions, expected };
 
@@ -148,11 +157,10 @@ export class Audit {
     for (const trial of trials) {
       for (;;) {
         const run = this.#run(state, trial);
-        const differing = questions.find(
-          (question, i) =>
-            tryAnswer(question, run) !== expected[i] ||
-            (expected[i] === errorAnswer && question.claim !== undefined),
-        );
+        const differing = questions.find((question, i) => {
+          const hasClaimThrown = question.claim !== undefined && expected[i] === errorAnswer;
+          return tryAnswer(question, run) !== expected[i] || hasClaimThrown;
+        });
         this.work += run.work + questions.length;
         if (!run.isIntact) {
           yield this.#findMutation(state, questions);
@@ -161,8 +169,9 @@ export class Audit {
         if (previousRun !== undefined) this.#constants.learn(previousRun.described, run.described);
         previousRun = run;
 
-        const cause = differing && this.#findCause(state, differing, trial);
-        if (differing === undefined || cause === undefined) break;
+        if (differing === undefined) break;
+        const cause = this.#findCause(state, differing, trial);
+        if (cause === undefined) break;
         if (cause.kind === "order")
           for (const keys of cause.kinds) this.#orderSensitiveKinds.add(JSON.stringify(keys));
         yield { question: differing, cause };
@@ -192,22 +201,23 @@ export class Audit {
   }
 
   #run(state: unknown, variation?: Variation): PlainRun {
-    return new PlainRun(state as Fields, this.#tables, this.#symmetric.length === 0, variation);
+    const namesParameters = this.#symmetric.length === 0;
+    return new PlainRun(state as Fields, this.#tables, namesParameters, variation);
   }
 
-  /** The trial whose field orders and permutation have this number (see `arranged`). */
+  /** The trial whose field orders and permutation have this number (see `nthPermutation`). */
   #numberedTrial(number: number): Trial {
     let rest = number;
-    return this.#trial(false, number, (members) => {
-      const images = arranged(members, rest);
+    return this.#trial({ isShared: false, order: number }, (members) => {
+      const images = nthPermutation(members, rest);
       rest = Math.floor(rest / factorial(members.length));
       return images;
     });
   }
 
+  /** `arrange` permutes each symmetric set: it returns the new name of each member. */
   #trial(
-    isShared: boolean,
-    order: NonNullable<Variation["order"]>,
+    { isShared, order }: Required<Pick<Variation, "isShared" | "order">>,
     arrange: (members: readonly Identity[]) => Identity[],
   ): Trial {
     const reorders = (kind: string): boolean => !this.#orderSensitiveKinds.has(kind);
@@ -215,7 +225,10 @@ export class Audit {
       arrange(members).map((image, i) => [members[i]!, image] as const),
     );
     if (pairs.length === 0) return { isShared, order, reorders, permutation: undefined };
-    const renames = [renaming(pairs), renaming(pairs.map(([from, to]) => [to, from]))] as const;
+    const renames = {
+      forward: makeRename(pairs),
+      inverse: makeRename(pairs.map(([from, to]) => [to, from])),
+    };
     return { isShared, order, reorders, renames, permutation: new Map(pairs) };
   }
 
@@ -278,6 +291,7 @@ export class Audit {
     return plain === "false" && renamed === errorAnswer ? undefined : { kind: "symmetry", permutation };
   }
 
+  /** Reorders one kind of record at a time. If none changes the answer by itself, all are blamed. */
   #findOrderCause(state: unknown, question: AuditQuestion, variation: Variation, plain: string): AuditBlame {
     const run = this.#run(state, variation);
     tryAnswer(question, run);

@@ -12,8 +12,8 @@ export type Account = "first" | "near" | "new" | "caught" | "wide" | "state";
 
 /**
  * Each account has some work for free (see `PlainRun.work`), so small models are audited in the same way on
- * any machine. After that it has a share of the elapsed time. Firsts are always audited, and other accounts
- * pay for them.
+ * any machine. After that it has a share of the elapsed time. Firsts are always audited, and each account is
+ * charged `shareOfFirsts` of their work and time.
  */
 const allowances = {
   near: { work: 30_000, share: 0.02, shareOfFirsts: 0.5 },

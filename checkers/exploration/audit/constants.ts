@@ -52,12 +52,8 @@ export class Constants {
     };
     const substituteInObject = (value: Value & object): Value => {
       const constant = this.#byText.get(texts.of(value));
-      // The order of fields is another question.
-      if (
-        constant === value ||
-        (constant !== undefined && textWithFieldOrder(constant) === textWithFieldOrder(value))
-      )
-        return constant;
+      // With another order of fields, a dependence on that order would be blamed on `===`.
+      if (constant !== undefined && haveSameFieldOrder(constant, value)) return constant;
       if (isCollection(value)) return mapCollection(value, substitute);
       const isRecord = !Array.isArray(value) && !(value instanceof FiniteSet);
       const parts = isRecord ? (Object.values(value) as Value[]) : [...(value as Iterable<Value>)];
@@ -69,6 +65,10 @@ export class Constants {
     };
     return substitute(state) as Fields;
   }
+}
+
+function haveSameFieldOrder(a: Value, b: Value): boolean {
+  return a === b || textWithFieldOrder(a) === textWithFieldOrder(b);
 }
 
 /** A text that shows the order of a value's fields. */

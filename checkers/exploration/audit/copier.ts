@@ -8,7 +8,7 @@ import {
   type Atom,
   type Value,
 } from "../../../model/specification/index.ts";
-import { arranged, unchanged, type Fields, type Rename } from "./plain-values.ts";
+import { nthPermutation, unchanged, type Fields, type Rename } from "./plain-values.ts";
 
 /** One way to copy a state. The engine treats all such copies as the same state, so the model must, too. */
 export interface Variation {
@@ -22,7 +22,7 @@ export interface Variation {
   /** The kinds of record to which `order` applies. A kind is the JSON of the sorted keys. */
   readonly reorders?: (kind: string) => boolean;
   /** A renaming of identities, and its inverse. */
-  readonly renames?: readonly [there: Rename, back: Rename];
+  readonly renames?: { readonly forward: Rename; readonly inverse: Rename };
   /**
    * Called when the model changes a copy in place. Only for finding the line, because it makes the copies
    * proxies.
@@ -50,6 +50,7 @@ export class Copier {
   readonly #copies: Map<Value, Value> = new Map();
   /** For each kind of record with several fields: how many were copied. */
   readonly kinds: Map<string, number> = new Map();
+  /** True if a Map or a Set had been changed before it was copied. Freezing does not protect those. */
   #isOriginalChanged = false;
 
   constructor(variation: Variation) {
@@ -70,8 +71,9 @@ export class Copier {
     return !this.#isOriginalChanged;
   }
 
-  state(state: Fields): Fields {
-    const rename = this.#variation.renames?.[0] ?? unchanged;
+  /** Copies a state. Its variables keep their names and their order. */
+  copyState(state: Fields): Fields {
+    const rename = this.#variation.renames?.forward ?? unchanged;
     const copy: Fields = {};
     for (const name in state) copy[name] = this.copy(state[name]!, rename);
     return this.#register(copy);
@@ -100,11 +102,12 @@ export class Copier {
     const keys = Object.keys(value);
     const fields = new Map<string, Value>(keys.map((key) => [rename(key), part((value as Fields)[key]!)]));
     // A renamed table still lists its identities in their usual order.
-    const usual = keys.every((key) => fields.has(key)) ? keys : [...fields.keys()];
-    const copy: Fields = {};
+    const usualOrder = keys.every((key) => fields.has(key)) ? keys : [...fields.keys()];
     // A parameter may come from a copy. Reordering it again could restore its order.
-    for (const key of this.#originalParts.has(value) ? usual : this.#reordered(usual))
-      copy[key] = fields.get(key) as Value;
+    const isCopy = this.#originalParts.has(value);
+    const order = isCopy ? usualOrder : this.#reordered(usualOrder);
+    const copy: Fields = {};
+    for (const key of order) copy[key] = fields.get(key) as Value;
     return this.#deduplicate(this.#register(copy));
   }
 
@@ -112,22 +115,27 @@ export class Copier {
     const { order, reorders } = this.#variation;
     if (order === undefined || keys.length < 2) return keys;
     const kind = JSON.stringify(keys.toSorted());
-    const before = this.kinds.get(kind) ?? 0;
-    this.kinds.set(kind, before + 1);
+    const earlierCopies = this.kinds.get(kind) ?? 0;
+    this.kinds.set(kind, earlierCopies + 1);
     if (reorders?.(kind) !== true) return keys;
     if (order === "reversed") return keys.toReversed();
-    if (order === "alternating") return before % 2 === 0 ? [...keys.slice(1), keys[0]!] : keys;
+    if (order === "alternating") return earlierCopies % 2 === 0 ? [...keys.slice(1), keys[0]!] : keys;
     // Records of one kind do not all get the same order.
-    return arranged(keys, order + before * (order >> 1));
+    return nthPermutation(keys, order + earlierCopies * (order >> 1));
   }
 
-  #register<T extends object>(made: T): T {
+  /** Remembers the parts of a new copy, for `isIntact`. */
+  #register<T extends object>(object: T): T {
     const { onChange } = this.#variation;
-    const copy = onChange === undefined ? made : watchForChanges(made, onChange);
-    this.#originalParts.set(copy, partsOf(made));
+    const copy = onChange === undefined ? object : watchForChanges(object, onChange);
+    this.#originalParts.set(copy, partsOf(object));
     return copy;
   }
 
+  /**
+   * Returns an earlier, equal copy if the variation shares them. The parts are deduplicated already, so the
+   * key need not descend into them: `[1, []]` has a key such as `[object Array],1#0`.
+   */
   #deduplicate(copy: Value & object): Value {
     if (!this.#variation.isShared) return copy;
     let key = copy instanceof FiniteSet ? "set" : Object.prototype.toString.call(copy);
@@ -157,7 +165,10 @@ function watchForChanges<T extends object>(target: T, onChange: () => void): T {
     return target;
   }
   return new Proxy(target, {
-    defineProperty: (it, key, descriptor) => (onChange(), Reflect.defineProperty(it, key, descriptor)),
-    deleteProperty: (it, key) => (onChange(), Reflect.deleteProperty(it, key)),
+    defineProperty: (object, key, descriptor) => (
+      onChange(),
+      Reflect.defineProperty(object, key, descriptor)
+    ),
+    deleteProperty: (object, key) => (onChange(), Reflect.deleteProperty(object, key)),
   });
 }

@@ -6,7 +6,7 @@ import {
   type Value,
 } from "../../../model/specification/index.ts";
 import { Copier, type Variation } from "./copier.ts";
-import { changesOf, drafting, ValueTexts, unchanged, type Fields, type Tables } from "./plain-values.ts";
+import { changesOf, draftFactory, ValueTexts, unchanged, type Fields, type Tables } from "./plain-values.ts";
 
 /** A step from the audited state. */
 export interface PlainStep {
@@ -24,7 +24,8 @@ export class PlainRun {
   readonly #copier: Copier | undefined;
   readonly #namesParameters: boolean;
   readonly #steps: Map<Action<unknown>, readonly PlainStep[]> = new Map();
-  #draft: (() => Fields) | undefined;
+  /** Makes a new `next` for each call of an action. */
+  #makeDraft: (() => Fields) | undefined;
   #calls = 0;
 
   /**
@@ -36,9 +37,9 @@ export class PlainRun {
     this.#tables = tables;
     this.isShared = variation?.isShared === true;
     this.#namesParameters = namesParameters;
-    this.#texts = new ValueTexts(variation?.renames?.[1]);
+    this.#texts = new ValueTexts(variation?.renames?.inverse);
     this.#copier = variation === undefined ? undefined : new Copier(variation);
-    this.now = this.#copier?.state(state) ?? state;
+    this.now = this.#copier?.copyState(state) ?? state;
   }
 
   /**
@@ -88,7 +89,8 @@ export class PlainRun {
     const steps: PlainStep[] = [];
     for (const list of parameterLists(action, this.now)) {
       const parameters = list.map((each) => this.#copier?.copy(each, unchanged) ?? each);
-      const after = (this.#draft ??= drafting(this.now as Fields, this.#tables))();
+      this.#makeDraft ??= draftFactory(this.now as Fields, this.#tables);
+      const after = this.#makeDraft();
       this.#calls++;
       if (isTaken(action.effect(this.now, after, ...parameters))) steps.push({ parameters, after });
     }

@@ -13,8 +13,8 @@ export type Rename = (text: string) => string;
 
 export const unchanged: Rename = (text) => text;
 
-/** Renames identities as a permutation says, given as pairs. */
-export function renaming(pairs: Iterable<readonly [unknown, unknown]>): Rename {
+/** Renames identities, such as `<s1>`, by pairs of old and new name. It also finds them in a longer text. */
+export function makeRename(pairs: Iterable<readonly [unknown, unknown]>): Rename {
   const images = new Map(pairs as Iterable<readonly [string, string]>);
   return (text) =>
     images.get(text) ??
@@ -24,7 +24,7 @@ export function renaming(pairs: Iterable<readonly [unknown, unknown]>): Rename {
 /**
  * The items in the order with this number. The numbers below `items.length!` give all orders (Lehmer's code).
  */
-export function arranged<T>(items: readonly T[], number: number): T[] {
+export function nthPermutation<T>(items: readonly T[], number: number): T[] {
   const rest = [...items];
   let digits = number;
   return items.map(() => {
@@ -63,6 +63,7 @@ export class ValueTexts {
   };
 
   #ofObject(value: Value & object): string {
+    // The keys of a list begin with its indices, so a further key is a property.
     const extra = Array.isArray(value) ? Object.keys(value)[value.length] : undefined;
     if (extra !== undefined)
       throw new ModelError(
@@ -80,7 +81,7 @@ export class ValueTexts {
   }
 }
 
-/** Where a state has tables: for each key that holds one, where that has tables. */
+/** The keys of a state that hold tables, as a tree: each maps to the keys of its nested tables. */
 export type Tables = ReadonlyMap<string, Tables>;
 
 /**
@@ -97,11 +98,14 @@ export function tablesOf(state: Fields, depthOf: (key: string) => number): Table
 }
 
 /**
- * Makes what `next` is in plain JavaScript: a copy of a state that has its own tables, and shares all other
- * values.
+ * Returns a function that makes what `next` is in plain JavaScript: a copy of a state that has its own
+ * tables, and shares all other values.
  */
-export function drafting(state: Fields, tables: Tables): () => Fields {
-  const inner = [...tables].map(([key, its]) => ({ key, draft: drafting(state[key] as Fields, its) }));
+export function draftFactory(state: Fields, tables: Tables): () => Fields {
+  const inner = [...tables].map(([key, nested]) => ({
+    key,
+    draft: draftFactory(state[key] as Fields, nested),
+  }));
   // V8 copies an object much faster if it was made in one piece.
   const original = Object.fromEntries(Object.entries(state));
   return () => {

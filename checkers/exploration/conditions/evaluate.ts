@@ -14,9 +14,10 @@ const nodesMax = 300_000;
  * or takes too long.
  */
 export function evaluate(node: SyntaxNode, scope: Scope): unknown {
-  return new Evaluation().of(node, scope);
+  return new Evaluation().evaluate(node, scope);
 }
 
+/** The methods that an expression may call. None of them changes its object. */
 const methods = {
   string: names(
     "at endsWith includes indexOf lastIndexOf slice split startsWith toLowerCase toUpperCase trim",
@@ -65,12 +66,13 @@ function names(text: string): ReadonlySet<string> {
   return new Set(text.split(" "));
 }
 
+/** One call of `evaluate`. It counts the nodes, including those in callbacks. */
 class Evaluation {
   #evaluatedNodes = 0;
 
-  of(node: SyntaxNode, scope: Scope): unknown {
+  evaluate(node: SyntaxNode, scope: Scope): unknown {
     if (++this.#evaluatedNodes > nodesMax) throw new Error("this takes too long");
-    const part = (field: string): unknown => this.of(childOf(node, field), scope);
+    const part = (field: string): unknown => this.evaluate(childOf(node, field), scope);
     switch (node.type) {
       case "ParenthesizedExpression":
       case "ChainExpression":
@@ -115,21 +117,21 @@ class Evaluation {
   }
 
   #logical(node: SyntaxNode, scope: Scope): unknown {
-    const left = this.of(childOf(node, "left"), scope);
-    const right = (): unknown => this.of(childOf(node, "right"), scope);
+    const left = this.evaluate(childOf(node, "left"), scope);
+    const right = (): unknown => this.evaluate(childOf(node, "right"), scope);
     if (node["operator"] === "&&") return left && right();
     return node["operator"] === "||" ? left || right() : (left ?? right());
   }
 
   #key(node: SyntaxNode, scope: Scope): string {
     const property = childOf(node, "property");
-    const key = node["computed"] === true ? this.of(property, scope) : property["name"];
+    const key = node["computed"] === true ? this.evaluate(property, scope) : property["name"];
     if (typeof key !== "string" && typeof key !== "number") throw new Error(`${String(key)} is not a name`);
     return String(key);
   }
 
   #member(node: SyntaxNode, scope: Scope): unknown {
-    const object = this.of(childOf(node, "object"), scope);
+    const object = this.evaluate(childOf(node, "object"), scope);
     if (node["optional"] === true && (object === null || object === undefined)) return undefined;
     const key = this.#key(node, scope);
     if (object === null || object === undefined) throw new Error(`cannot read ${key} of ${String(object)}`);
@@ -150,17 +152,21 @@ class Evaluation {
     const args = this.#list(node["arguments"] as readonly SyntaxNode[], scope) as never[];
     if (callee.type !== "MemberExpression") {
       const isEqual = callee["name"] === "equal" && !scope.has("equal");
-      const called = isEqual ? equal : this.of(callee, scope);
+      const called = isEqual ? equal : this.evaluate(callee, scope);
       if (typeof called !== "function") throw new Error("only functions can be called");
       return (called as (...args: never[]) => unknown)(...args);
     }
+    return this.#callMethod(callee, args, scope);
+  }
 
+  /** Calls one of `functions`, such as `Math.max`, or one of `methods`. */
+  #callMethod(callee: SyntaxNode, args: never[], scope: Scope): unknown {
     const owner = childOf(callee, "object");
     const name = `${String(owner["name"])}.${String(childOf(callee, "property")["name"])}`;
     if (owner.type === "Identifier" && !scope.has(String(owner["name"])) && Object.hasOwn(functions, name))
       return functions[name]!(...args);
 
-    const object = this.of(owner, scope);
+    const object = this.evaluate(owner, scope);
     if (callee["optional"] === true && (object === null || object === undefined)) return undefined;
     const method = this.#key(callee, scope);
     const kind = kindOf(object);
@@ -176,7 +182,7 @@ class Evaluation {
     return (...args: readonly unknown[]): unknown => {
       const inner = new Map(scope);
       for (const [index, parameter] of parameters.entries()) this.#bind(parameter, args[index], inner);
-      return this.of(body, inner);
+      return this.evaluate(body, inner);
     };
   }
 
@@ -190,8 +196,8 @@ class Evaluation {
 
   #list(elements: readonly SyntaxNode[], scope: Scope): readonly unknown[] {
     return elements.flatMap((element) => {
-      if (element.type !== "SpreadElement") return [this.of(element, scope)];
-      const spread = this.of(childOf(element, "argument"), scope);
+      if (element.type !== "SpreadElement") return [this.evaluate(element, scope)];
+      const spread = this.evaluate(childOf(element, "argument"), scope);
       if (typeof spread !== "object" || kindOf(spread) === undefined)
         throw new Error("only lists and sets can be spread");
       return [...(spread as Iterable<unknown>)];
@@ -203,14 +209,14 @@ class Evaluation {
     for (const property of node["properties"] as readonly SyntaxNode[]) {
       if (property.type !== "Property" || property["computed"] === true) throw unsupported(property);
       const key = childOf(property, "key");
-      record[String(key["name"] ?? key["value"])] = this.of(childOf(property, "value"), scope);
+      record[String(key["name"] ?? key["value"])] = this.evaluate(childOf(property, "value"), scope);
     }
     return record;
   }
 
   #template(node: SyntaxNode, scope: Scope): string {
     const values = (node["expressions"] as readonly SyntaxNode[]).map(
-      (each) => this.of(each, scope) as Value,
+      (each) => this.evaluate(each, scope) as Value,
     );
     return (node["quasis"] as readonly SyntaxNode[])
       .map((quasi, index) => {

@@ -41,6 +41,7 @@ function isGuard(statement: SyntaxNode): boolean {
   return returnsName(childOf(statement, "consequent"), "disabled");
 }
 
+/** The text that replaces each parameter and local constant. */
 type Names = ReadonlyMap<string, string>;
 
 const negatedOperators: { readonly [operator: string]: string } = {

@@ -55,7 +55,8 @@ export function functionText(author: (...given: never[]) => unknown): FunctionTe
 }
 
 /**
- * A piece of source in one line. A bundler may have changed its quotes, and how it calls imported functions.
+ * A piece of source in one line. It undoes two changes of bundlers: a template without placeholders becomes a
+ * string in double quotes, and `(0, module.equal)` becomes `equal`.
  */
 export function oneLine(source: string): string {
   return source
@@ -68,7 +69,7 @@ export function childOf(node: SyntaxNode, field: string): SyntaxNode {
   return node[field] as SyntaxNode;
 }
 
-/** Whether a statement is `return <name>;`. A bundler may have changed how an imported name is written. */
+/** Whether a statement is `return name;`. A bundler may have written `module.name` or `name$1`. */
 export function returnsName(statement: SyntaxNode | undefined, name: string): boolean {
   if (statement?.type === "BlockStatement")
     return returnsName((statement["body"] as readonly SyntaxNode[])[0], name);

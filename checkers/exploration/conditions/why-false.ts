@@ -25,6 +25,7 @@ export function whyFalse(
   stateCount: number,
 ): FalsePart | undefined {
   const text = functionText(holds);
+  // A destructured parameter has no name to put into the scope.
   if (text === undefined || text.parameters.includes("")) return undefined;
   const scope = new Map<string, unknown>(text.parameters.map((name, index) => [name, args[index]]));
   const result = findReturnedExpression(text.statements, scope);
@@ -37,7 +38,7 @@ export function whyFalse(
   const values = new Map<string, string>();
   for (const [index, name] of text.parameters.slice(stateCount).entries()) {
     const value = args[stateCount + index];
-    if (index < args.length - stateCount && typeof value === "string") values.set(name, formatValue(value));
+    if (typeof value === "string") values.set(name, formatValue(value));
   }
   for (const node of findOperands(part)) {
     const expression = source(node);
@@ -97,13 +98,15 @@ function declare(statement: SyntaxNode, scope: Map<string, unknown>): void {
 /** The part of an expression that makes it false. */
 function narrowToFalsePart(node: SyntaxNode, scope: ReadonlyMap<string, unknown>): SyntaxNode {
   if (node.type === "ParenthesizedExpression") return narrowToFalsePart(childOf(node, "expression"), scope);
-  const isAnd = node.type === "LogicalExpression" && node["operator"] === "&&";
-  if (!isAnd && node.type !== "ConditionalExpression") return node;
+  const isTrue = (field: string): boolean => Boolean(evaluate(childOf(node, field), scope));
+  const narrowTo = (field: string): SyntaxNode => narrowToFalsePart(childOf(node, field), scope);
   try {
-    const isTrue = Boolean(evaluate(childOf(node, isAnd ? "left" : "test"), scope));
-    const [ifTrue, ifFalse] = isAnd ? (["right", "left"] as const) : (["consequent", "alternate"] as const);
-    return narrowToFalsePart(childOf(node, isTrue ? ifTrue : ifFalse), scope);
+    if (node.type === "LogicalExpression" && node["operator"] === "&&")
+      return narrowTo(isTrue("left") ? "right" : "left");
+    if (node.type === "ConditionalExpression") return narrowTo(isTrue("test") ? "consequent" : "alternate");
+    return node;
   } catch {
+    // The condition cannot be evaluated here, so the whole expression is reported.
     return node;
   }
 }

@@ -12,9 +12,10 @@ export function changeLines(
   changes: CounterexampleStep["changes"],
   hidden: readonly string[],
 ): readonly string[] {
-  const parts = changes
-    .filter(({ entry }) => !hidden.some((name) => new RegExp(`^${name}(?![\\w$])`).test(entry)))
-    .flatMap(changedParts);
+  // The name "log" hides "log" and "log[s1]", but not "logged".
+  const isHidden = (entry: string): boolean =>
+    hidden.some((name) => new RegExp(`^${name}(?![\\w$])`).test(entry));
+  const parts = changes.filter(({ entry }) => !isHidden(entry)).flatMap(changedParts);
   const width = Math.max(0, ...parts.map(([entry]) => entry.length));
   return parts.map(([entry, change]) => `${entry.padEnd(width)}  ${change}`);
 }
@@ -38,6 +39,7 @@ function differences(entry: string, before: Encoded, after: Encoded): readonly D
   if (Array.isArray(old) && Array.isArray(now)) return setDifferences(entry, old, now) ?? whole;
 
   const names = Object.keys({ ...before, ...after });
+  // Keys such as "#id" and "#map" belong to the encoding, and are not fields.
   if (names.some((name) => name.startsWith("#"))) return whole;
   const changed = names.filter((name) => !isEqual(before[name], after[name]));
   // If most of it is new, it is easier to read in one piece.
@@ -54,7 +56,8 @@ function sequenceDifferences(
   const growth = after.length - before.length;
   if (growth > 0 && isEqual(after.slice(0, before.length), before))
     return [[entry, `append  ${formatList(after.slice(before.length))}`]];
-  if (growth < 0 && isEqual(before.slice(-growth), after) && (after.length > 0 || growth === -1))
+  const isCleared = after.length === 0 && before.length > 1;
+  if (growth < 0 && !isCleared && isEqual(before.slice(-growth), after))
     return [[entry, `remove first  ${formatList(before.slice(0, -growth))}`]];
   const changed = [...after.keys()].filter((at) => !isEqual(before[at], after[at]));
   if (growth !== 0 || changed.length > after.length / 2) return undefined;
@@ -73,7 +76,8 @@ function setDifferences(
   const removed = without(before, after);
   // Only the order of a Set has changed.
   if (added.length + removed.length === 0) return undefined;
-  if (before.length > 0 && added.length === after.length) return undefined;
+  const keepsNothing = before.length > 0 && added.length === after.length;
+  if (keepsNothing) return undefined;
   const changes: Difference[] = [];
   if (added.length > 0) changes.push([entry, `add  ${formatList(added)}`]);
   if (removed.length > 0) changes.push([entry, `remove  ${formatList(removed)}`]);

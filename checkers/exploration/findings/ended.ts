@@ -7,7 +7,7 @@ import type { Counterexample } from "./counterexample.ts";
 import type { ExplorationResult } from "./result.ts";
 
 /** An exploration that has ended, in any mode. */
-export interface Ended extends GraphResults {
+export interface EndedExploration extends GraphResults {
   readonly program: Program;
   readonly memory: SharedMemory;
   readonly mode: ExplorationResult["mode"];

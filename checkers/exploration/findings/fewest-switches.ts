@@ -35,14 +35,19 @@ export function fewestSwitches(model: Model<unknown>, goal: Goal, length: number
   return search.size > statesMax ? undefined : search.best();
 }
 
+/** A breadth-first search. Call `expand` once for each step of the path, and then `best`. */
 class Levels {
   readonly #stepper: Stepper;
   readonly #goal: Goal;
+  /** The keys of the states in all levels so far. */
   readonly #seen: Set<number> = new Set();
+  /** The results of `#actorOf`, by instance (an action with its parameters). */
   readonly #actors: (string | null)[] = [];
+  /** The states of the current level, by key. */
   #level: Map<number, Reached> = new Map();
   /** Paths of the right length to a violation. */
   readonly #goals: PartialPath[] = [];
+  /** For each empty path: the index of its initial state. */
   readonly #initial: Map<PartialPath, number> = new Map();
 
   constructor(stepper: Stepper, goal: Goal) {
@@ -51,8 +56,7 @@ class Levels {
     const { program } = stepper;
     for (const [index, state] of program.model.initial.entries()) {
       const row = program.rowOf(state);
-      // The first step counts as a switch, which makes 0.
-      const path: PartialPath = { actor: null, switches: -1, instance: -1, before: undefined };
+      const path: PartialPath = { actor: null, switches: 0, instance: -1, before: undefined };
       this.#initial.set(path, index);
       const key = stepper.key(row);
       if (this.#seen.has(key) || !stepper.isWithinBounds(row)) continue;
@@ -111,9 +115,9 @@ class Levels {
 
   #extend(before: PartialPath, instance: number): PartialPath {
     const actor = this.#actorOf(instance);
-    const switches =
-      before.before !== undefined && before.actor === actor ? before.switches : before.switches + 1;
-    return { actor, switches, instance, before };
+    const isFirstStep = before.before === undefined;
+    const isSwitch = !isFirstStep && before.actor !== actor;
+    return { actor, switches: before.switches + (isSwitch ? 1 : 0), instance, before };
   }
 
   #actorOf(instance: number): string | null {

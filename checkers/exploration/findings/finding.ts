@@ -26,21 +26,21 @@ export function findingOf(
     return { sentence: meaning?.replace(/\.$/, "") ?? `${path.property} is seen` };
   }
 
-  const [before, now] = [-2, -1].map((at) => decodeValue(steps.at(at)?.state ?? initial) as Now<unknown>);
+  const before = decodeValue(steps.at(-2)?.state ?? initial) as Now<unknown>;
+  const now = decodeValue(steps.at(-1)?.state ?? initial) as Now<unknown>;
   const violations = brokenAtEnd(model, path, before, now);
-  const broken =
-    kind === "walk"
-      ? violations[0]
-      : (violations.find(({ property }) => property === path.property) ?? {
-          property: path.property,
-          parameters: loop?.parameters.map(decodeValue) ?? [],
-        });
+  // Temporal and recoverable properties are not among the violations, because no single step breaks them.
+  const ofPath = violations.find(({ property }) => property === path.property) ?? {
+    property: path.property,
+    parameters: loop?.parameters.map(decodeValue) ?? [],
+  };
+  const broken = kind === "walk" ? violations[0] : ofPath;
   if (broken === undefined) return undefined;
 
   const marked = broken.parameters.map((value) => showValue(encodeValue(value)));
   const what = kind === "recoverable" ? "cannot be reached any more" : "is broken";
   return (
-    model.presentation?.finding?.({ ...broken, before: before!, now: now! }) ?? {
+    model.presentation?.finding?.({ ...broken, before, now }) ?? {
       sentence: `${broken.property} ${what}${marked.length === 0 ? "" : ` for ${inWords(marked)}`}`,
       marked,
       isGeneric: true,
@@ -67,8 +67,8 @@ export function unlessFailing<T>(evaluate: () => T): T | typeof vacuous {
 function brokenAtEnd(
   { invariants = [], stepProperties = [] }: Model<unknown>,
   { steps }: Counterexample,
-  before: Now<unknown> | undefined,
-  now: Now<unknown> | undefined,
+  before: Now<unknown>,
+  now: Now<unknown>,
 ): readonly { readonly property: string; readonly parameters: readonly Value[] }[] {
   const last = steps.at(-1);
   const taken = last && { action: last.action, parameters: last.parameters.map(decodeValue) };
@@ -82,12 +82,12 @@ function brokenAtEnd(
   };
   return [
     ...invariants.flatMap(({ name, parameters, holds }) =>
-      findViolation(name, parameters, (list) => holds(now!, ...list)),
+      findViolation(name, parameters, (list) => holds(now, ...list)),
     ),
     ...stepProperties.flatMap(({ name, parameters, holds }) =>
       taken === undefined
         ? []
-        : findViolation(name, parameters, (list) => holds(before!, now!, ...list, taken)),
+        : findViolation(name, parameters, (list) => holds(before, now, ...list, taken)),
     ),
   ];
 }

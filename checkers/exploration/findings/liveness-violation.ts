@@ -37,13 +37,11 @@ export function loopOf(
   }
 
   const neverTaken = [...counts].filter(([call]) => !taken.has(call));
-  const named = (isAlways: boolean): readonly string[] =>
-    neverTaken.filter(([, count]) => (count === repeated.length) === isAlways).map(([call]) => call);
   return {
     at,
     parameters: parameters.map(encodeValue),
-    enabledAlways: named(true),
-    enabledSometimes: named(false),
+    enabledAlways: neverTaken.filter(([, count]) => count === repeated.length).map(([call]) => call),
+    enabledSometimes: neverTaken.filter(([, count]) => count < repeated.length).map(([call]) => call),
   };
 }
 
@@ -85,6 +83,7 @@ export function isBrokenBy(
 /** Whether a behaviour that repeats these states forever can break no fairness condition. */
 function isFair(model: Model<unknown>, loop: readonly unknown[]): boolean {
   const keys = loop.map((state) => stateKey(state));
+  // The last state is the first one again.
   const places = loop.slice(0, Math.max(1, loop.length - 1));
   const steps = places.map((state) => nonStutteringSteps(model, state));
   const all = steps.flat();
@@ -102,7 +101,8 @@ function isFair(model: Model<unknown>, loop: readonly unknown[]): boolean {
       stateSteps.some(({ state }) => stateKey(state) === keys[place + 1]),
     );
     const isEnabled = (stateSteps: readonly unknown[]): boolean => stateSteps.length > 0;
-    return isTaken || !(isStrong ? enabled.some(isEnabled) : enabled.every(isEnabled));
+    const isDemanded = isStrong ? enabled.some(isEnabled) : enabled.every(isEnabled);
+    return isTaken || !isDemanded;
   });
 }
 
@@ -118,13 +118,11 @@ export function describeLoop(at: number, steps: number, loop: Loop | undefined):
   const repeat = repeated === 1 ? "step repeats" : `${repeated} steps repeat`;
   const what = before + (repeated === 0 ? "nothing happens any more" : `${which} ${repeat} forever`);
 
-  const possible = [
-    [loop?.enabledAlways ?? [], "always possible"],
-    [loop?.enabledSometimes ?? [], "possible again and again"],
-  ] as const;
-  const neverTaken = possible.flatMap(([calls, how]) =>
-    calls.length === 0 ? [] : [`${listWithVerb(calls)} ${how}`],
-  );
+  const { enabledAlways = [], enabledSometimes = [] } = loop ?? {};
+  const neverTaken: string[] = [];
+  if (enabledAlways.length > 0) neverTaken.push(`${listWithVerb(enabledAlways)} always possible`);
+  if (enabledSometimes.length > 0)
+    neverTaken.push(`${listWithVerb(enabledSometimes)} possible again and again`);
   return neverTaken.length === 0 ? what : `${what}, although ${neverTaken.join(", and ")}`;
 }
 

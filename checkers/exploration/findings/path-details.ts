@@ -98,7 +98,9 @@ function checkProperties(
     const broken: { [step: number]: BrokenFor } = {};
     const values = states.map((_, step) => {
       const evaluation = unlessFailing(() => evaluate(step));
-      if (typeof evaluation !== "object") return typeof evaluation === "boolean" ? evaluation : null;
+      if (typeof evaluation === "boolean") return evaluation;
+      if (typeof evaluation !== "object") return null;
+      // An object says why the property is false.
       broken[step] = evaluation;
       return false;
     });
@@ -137,7 +139,10 @@ function checkProperties(
   ];
 }
 
-/** The result for all parameter lists; or why it is false for the first such list. */
+/**
+ * The result for all parameter lists; or why it is false for the first such list. `states` are the arguments
+ * before the list. `taken` follows it, and is empty except for a step property.
+ */
 function evaluateForAllLists(
   holds: Condition,
   lists: Lists,

@@ -25,9 +25,13 @@ export type PathRow =
   | { readonly kind: "step"; readonly number: number; readonly text: string }
   | { readonly kind: "remark" | "value"; readonly text: string };
 
+/** The columns at which the texts of rows begin. */
+const indents = { step: 5, remark: 5, value: 7 } as const;
+
 /** The prefix of a row's text: "  3. ", or its indentation. */
 export function rowHead(row: PathRow): string {
-  return row.kind === "step" ? `${row.number}. `.padStart(5) : " ".repeat(row.kind === "remark" ? 5 : 7);
+  const label = row.kind === "step" ? `${row.number}. ` : "";
+  return label.padStart(indents[row.kind]);
 }
 
 const remark = (text: string): PathRow => ({ kind: "remark", text });
@@ -64,7 +68,8 @@ export function pathRows(
   /** Says so if the trap or the loop begins after this many steps. */
   const announce = (stepsTaken: number): void => {
     const hasMoreSteps = stepsTaken < steps.length;
-    if (trap !== undefined && stepsTaken === length - 1 && (hasMoreSteps || stepsTaken === 0))
+    const entersTrap = trap !== undefined && stepsTaken === length - 1;
+    if (entersTrap && (hasMoreSteps || stepsTaken === 0))
       rows.push(remark(`from here on, ${property} cannot be reached; the next steps show why:`));
     if (loop?.at === stepsTaken && hasMoreSteps) rows.push(remark("the next steps repeat forever:"));
   };

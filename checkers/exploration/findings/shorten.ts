@@ -73,6 +73,7 @@ export async function shortenPath(
   };
 }
 
+/** One run of `shortenPath`. A path is a list of instances: the numbers of actions with their parameters. */
 class Shortening {
   best: Found;
   readonly #stepper: Stepper;
@@ -102,9 +103,13 @@ class Shortening {
 
   async run(): Promise<void> {
     const { program } = this.#stepper;
+    // `Stepper.broken` requires that the state before a step has been checked.
     program.predicates.check(program.idsOf(this.#start, 0));
-    for (let found: Found | undefined = this.best; found !== undefined; found = await this.#findShorter())
+    let found: Found | undefined = this.best;
+    while (found !== undefined) {
       this.best = this.#withoutNeedlessSteps(found);
+      found = await this.#findShorter();
+    }
   }
 
   async #findShorter(): Promise<Found | undefined> {
@@ -117,8 +122,8 @@ class Shortening {
   }
 
   /** Tries to remove runs of steps, long ones first (Zeller & Hildebrandt, IEEE TSE 28(2), 2002). */
-  #withoutNeedlessSteps(given: Found): Found {
-    let found = given;
+  #withoutNeedlessSteps(original: Found): Found {
+    let found = original;
     for (let size = found.instances.length >> 1; size > 0; size >>= 1) {
       for (let at = 0; at < found.instances.length && this.#mayContinue;) {
         const shorter = this.#replay(found.instances.toSpliced(at, size));
@@ -134,20 +139,21 @@ class Shortening {
    * off.
    */
   async #tryBranchingWalks(): Promise<Found | undefined> {
-    const [random, { actions }] = [this.#random, this.#stepper.program.model];
+    const random = this.#random;
+    const { actions } = this.#stepper.program.model;
+    const end = this.#steps + walkStepsMax;
     let current = this.best.instances;
-    for (
-      const end = this.#steps + walkStepsMax;
-      this.#steps < end && this.#mayContinue;
-      await this.#yieldIfDue()
-    ) {
+    while (this.#steps < end && this.#mayContinue) {
       const kept = current.slice(0, Math.floor(random.fraction() * branchingShare * current.length));
+      // A walk may be twice as long as the best path. Its needless steps are removed afterwards.
       const drawn = Array<number>(Math.max(1, 2 * this.#length - kept.length)).fill(anyStep);
       const walk = this.#replay([...kept, ...drawn], drawWeights(actions, random));
-      if (walk === undefined) continue;
-      const found = this.#withoutNeedlessSteps(walk);
-      if (found.instances.length < this.#length) return found;
-      current = found.instances;
+      if (walk !== undefined) {
+        const found = this.#withoutNeedlessSteps(walk);
+        if (found.instances.length < this.#length) return found;
+        current = found.instances;
+      }
+      await this.#yieldIfDue();
     }
     return undefined;
   }
@@ -190,7 +196,9 @@ class Shortening {
         this.#steps++;
         const moves = stepper.moves(before.row);
         if (moves.length === 0 && this.#seeksDeadlock) return { ...deadlock, instances: instancesTo(before) };
-        for (const move of length + 1 < this.#length ? moves : []) {
+        // With one more step, the path would be as long as the best one.
+        if (length + 1 >= this.#length) continue;
+        for (const move of moves) {
           const detours = before.detours + (onPath.has(move.instance) ? 0 : 1);
           if (detours > detoursMax) continue;
           const reached = { row: stepper.after(before.row, move), before, instance: move.instance, detours };

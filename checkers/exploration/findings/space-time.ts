@@ -175,5 +175,6 @@ function lanesOf(
     ...known.filter((name) => used.has(name)),
     ...[...used].filter((name) => !known.includes(name)),
   ];
+  // Steps without an actor get a lane without a name.
   return steps.some(({ actor }) => actor === null) ? [...ordered, ""] : ordered;
 }

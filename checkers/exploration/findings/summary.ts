@@ -20,14 +20,14 @@ import {
   type Counterexample,
   type PathStep,
 } from "./counterexample.ts";
-import type { Ended, ViolatingPath } from "./ended.ts";
+import type { EndedExploration, ViolatingPath } from "./ended.ts";
 import { fewestSwitches, statesMax as fewestSwitchesStatesMax } from "./fewest-switches.ts";
 import { intoTrap } from "./into-trap.ts";
 import type { ActionCoverage, Ending, ExplorationResult, WitnessCoverage } from "./result.ts";
 import { verdictsOf } from "./verdicts.ts";
 
 /** Builds the result of an exploration from what it left in memory. */
-export function summarise(ended: Ended): ExplorationResult {
+export function summarise(ended: EndedExploration): ExplorationResult {
   const { program, memory, seconds } = ended;
   const { model } = program;
   const control = new Int32Array(memory.control);
@@ -69,7 +69,7 @@ function endingOf(stop: number): Ending {
 }
 
 function actionCoverage(
-  { program: { model }, memory }: Ended,
+  { program: { model }, memory }: EndedExploration,
   actionsOfInstances: readonly number[],
 ): ActionCoverage[] {
   const coverage = new Coverage(memory.coverage);
@@ -88,13 +88,14 @@ function actionCoverage(
   return sums;
 }
 
-function witnessCoverage(ended: Ended): WitnessCoverage[] {
+function witnessCoverage(ended: EndedExploration): WitnessCoverage[] {
   const { model, knowledge } = ended.program;
-  const first = (model.invariants ?? []).length;
+  // The flags of witnesses follow those of invariants.
+  const firstFlag = (model.invariants ?? []).length;
   return (model.witnesses ?? []).map(({ name, meaning }, index) => ({
     name,
     ...(meaning === undefined ? {} : { meaning }),
-    seen: knowledge.flag(first + index),
+    seen: knowledge.flag(firstFlag + index),
   }));
 }
 
@@ -120,6 +121,7 @@ export function chosenViolation(
 
   const found = foundPath(program, new Int32Array(memory.parents), finding);
   const expanded = new Int32Array(memory.control)[word.distinct]! - unexpanded;
+  // In a small search, an equally short path that is easier to read replaces the one that was found.
   const best =
     expanded > fewestSwitchesStatesMax
       ? undefined
@@ -133,6 +135,7 @@ function foundPath(
   { kind, parent, instance, state }: ViolatingStep,
 ): Path {
   if (kind === "deadlock") return pathTo(program, parents, state);
+  // An initial state has no parent, and `instance` is its index.
   if (parent < 0) return { initial: instance, instances: [] };
   const { initial, instances } = pathTo(program, parents, parent);
   return { initial, instances: [...instances, program.transitions.instances[instance]!] };
@@ -141,7 +144,12 @@ function foundPath(
 /**
  * The counterexample of the violation, or else of the first `recoverable` or temporal property that fails.
  */
-function counterexampleOf({ program, violation, recoveries, temporalResults }: Ended): Counterexample | null {
+function counterexampleOf({
+  program,
+  violation,
+  recoveries,
+  temporalResults,
+}: EndedExploration): Counterexample | null {
   const { layout, model } = program;
   if (violation !== undefined) {
     const { initial, steps } = replayPath(model, violation.path);
@@ -187,15 +195,16 @@ function confirmBroken(
   initial: unknown,
   path: readonly PathStep[],
 ): void {
-  const [before, after] = [path.at(-2)?.state ?? initial, path.at(-1)?.state ?? initial] as Now<unknown>[];
+  const before = (path.at(-2)?.state ?? initial) as Now<unknown>;
+  const after = (path.at(-1)?.state ?? initial) as Now<unknown>;
   const isNamed = ({ name }: { readonly name: string }): boolean => name === property;
   const invariant = model.invariants?.find(isNamed);
   const step = model.stepProperties?.find(isNamed);
   const isBroken = attempt(property, (invariant ?? step)?.holds, () => {
     if (kind === "deadlock") return successors(model, after).length === 0;
-    if (invariant !== undefined) return evaluateInvariant(invariant, after!) === false;
+    if (invariant !== undefined) return evaluateInvariant(invariant, after) === false;
     const { action, parameters } = path.at(-1)!;
-    return evaluateStepProperty(step!, before!, after!, { action: action.name, parameters }) === false;
+    return evaluateStepProperty(step!, before, after, { action: action.name, parameters }) === false;
   });
   if (!isBroken)
     throw new ModelError(

@@ -6,7 +6,7 @@ import { stepFlags } from "../properties/step-properties.ts";
 import { encodeValue } from "../states/value-codec.ts";
 import { describeLoop } from "./liveness-violation.ts";
 import { withParameters } from "./counterexample.ts";
-import type { Ended, TemporalResult, Unchecked } from "./ended.ts";
+import type { EndedExploration, TemporalResult, Unchecked } from "./ended.ts";
 import { describeBounds, type Ending, type ExplorationResult } from "./result.ts";
 
 /*
@@ -28,7 +28,7 @@ export const noProperty = "(no property)";
 
 /** Gives each property of the model exactly one verdict, or else lists it as switched off. */
 export function verdictsOf(
-  ended: Ended,
+  ended: EndedExploration,
   counted: Counted,
 ): Pick<ExplorationResult, "verdicts" | "notChecked"> {
   const { distinct, depth, audited } = counted;
@@ -47,7 +47,7 @@ export function verdictsOf(
 
 /** `bounds` says in the verdicts what was examined. */
 function checkProperties(
-  ended: Ended,
+  ended: EndedExploration,
   counted: Counted,
   bounds: string,
 ): Pick<ExplorationResult, "verdicts" | "notChecked"> {
@@ -66,12 +66,14 @@ function checkProperties(
   const add = ({ name, meaning }: Property, outcome: Outcome): void => {
     verdicts.push({ name, ...rules.unlessEmpty(outcome), ...(meaning === undefined ? {} : { meaning }) });
   };
-  const addSafety = (property: Property, flag: number): void =>
-    add(property, rules.forSafety(property.name, knowledge.flag(flag), predicates.readBy(property.name)));
+  const addSafety = (property: Property, exercisedFlag: number): void => {
+    const isExercised = knowledge.flag(exercisedFlag);
+    add(property, rules.forSafety(property.name, { isExercised, reads: predicates.readBy(property.name) }));
+  };
   const addUnchecked = (property: Property, unchecked: Unchecked): void => {
     if (unchecked.why === "switched off")
       notChecked.push({ name: property.name, reason: `switched off; --${unchecked.option} checks it` });
-    else if (unchecked.why === "incomplete") add(property, rules.forIncomplete(false));
+    else if (unchecked.why === "incomplete") add(property, rules.forIncomplete({ wasEvaluated: false }));
     else add(property, unknown(`not checked: ${unchecked.reason}`));
   };
 
@@ -79,7 +81,7 @@ function checkProperties(
   for (const [index, property] of invariants.entries()) addSafety(property, index);
   for (const [index, property] of stepProperties.entries())
     addSafety(property, invariants.length + witnesses.length + stepFlags * index);
-  if (ended.deadlock) add(deadlock, rules.forSafety(deadlock.name, true, []));
+  if (ended.deadlock) add(deadlock, rules.forSafety(deadlock.name, { isExercised: true, reads: [] }));
   for (const [index, property] of recoverable.entries()) {
     const result = ended.recoveries[index]!;
     if ("why" in result) addUnchecked(property, result);
@@ -110,26 +112,29 @@ const endings: { readonly [E in Exclude<Ending, "complete">]: string } = {
 
 /** Decides the verdict for each kind of property. */
 class VerdictRules {
-  readonly #ended: Ended;
+  readonly #ended: EndedExploration;
   readonly #counted: Counted;
   /** What was examined: "20 states, up to 6 steps deep; servers 3; audited 20 of 20 states". */
   readonly #bounds: string;
 
-  constructor(ended: Ended, counted: Counted, bounds: string) {
+  constructor(ended: EndedExploration, counted: Counted, bounds: string) {
     this.#ended = ended;
     this.#counted = counted;
     this.#bounds = bounds;
   }
 
   /** For an invariant, a step property or deadlock. `reads`: the components that the property has read. */
-  forSafety(name: string, isExercised: boolean, reads: readonly number[]): Outcome {
+  forSafety(
+    name: string,
+    { isExercised, reads }: { isExercised: boolean; reads: readonly number[] },
+  ): Outcome {
     const { counterexample, ending } = this.#counted;
     if (counterexample?.property === name) {
       const steps = counterexample.length - 1;
       const brief = `broken by a path of ${plural(steps, "step")}`;
       return violated(`broken within ${this.#bounds}`, `${name} is ${brief}`, brief);
     }
-    if (ending !== "complete") return this.forIncomplete(true);
+    if (ending !== "complete") return this.forIncomplete({ wasEvaluated: true });
     return (
       this.#unknownIfHidden(reads) ??
       (isExercised ? holds(`holds in all ${this.#bounds}`) : this.#vacuous("its premise is false"))
@@ -140,7 +145,7 @@ class VerdictRules {
    * For a search that has left states out. `wasEvaluated`: the property was checked in the states that the
    * search reached.
    */
-  forIncomplete(wasEvaluated: boolean): Outcome {
+  forIncomplete({ wasEvaluated }: { wasEvaluated: boolean }): Outcome {
     const { ending, walks } = this.#counted;
     // The state that broke another property may break this one, too.
     if (ending === "violation") return unknown(`not decided in ${this.#bounds}: ${endings.violation}`);

@@ -3,7 +3,9 @@ import { outside } from "./state-graph.ts";
 /** A graph in which each step belongs to an instance of an action (see `StateGraph`). */
 export interface StepGraph {
   readonly states: number;
+  /** The steps from state `s` have the numbers from `first[s]` up to, but without, `first[s + 1]`. */
   readonly first: Int32Array;
+  /** For each step: the state that it leads to, or `outside`, and its instance. */
   readonly targets: Int32Array;
   readonly instances: Int32Array;
   /** Called now and then. It throws an error if the checking must end. */
@@ -25,7 +27,7 @@ export interface Conditions {
  * Finds the sets of states within `region` in which a behaviour can stay forever without breaking a fairness
  * condition. In each set, every state can be reached from every other one, and a behaviour that goes
  * everywhere again and again is fair. A set of one state can mean that nothing happens any more. `needed`: a
- * set must contain one of these states.
+ * set must contain one of these states. `region` and `needed` have a 1 for each of their states.
  *
  * The strongly connected components come from Tarjan's algorithm (SIAM J. Comput. 1(2), 1972). If a component
  * never takes a step that strong fairness asks for, the states that enable the step are removed, and the rest
@@ -165,6 +167,7 @@ function findUnmetConditions(
   inside: (target: number) => boolean,
 ): readonly number[] {
   const taken = strong.map(() => false);
+  // For each condition: how many states enable it. `lastState` keeps a state from counting twice.
   const enabledIn = strong.map(() => 0);
   const lastState = strong.map(() => -1);
   for (const state of component) {

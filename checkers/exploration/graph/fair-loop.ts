@@ -33,9 +33,9 @@ export function shortestFairLoop(
 ): GraphLoop | undefined {
   const builder = new LoopBuilder(graph, conditions, needed);
   const byDistance = (a: number, b: number): number => distance[a]! - distance[b]!;
+  const nearestOf = (states: Int32Array): number => states.reduce((a, b) => (byDistance(b, a) < 0 ? b : a));
   const starts = components
-    .map((component) => component.reduce((a, b) => (byDistance(b, a) < 0 ? b : a)))
-    .map((start, index) => ({ start, component: components[index]! }))
+    .map((component) => ({ start: nearestOf(component), component }))
     .toSorted((a, b) => byDistance(a.start, b.start))
     .slice(0, startsMax);
 
@@ -44,12 +44,9 @@ export function shortestFairLoop(
   for (const { component } of starts) {
     const startCount = Math.max(1, Math.min(startsMax, Math.floor(statesToSearch / component.length)));
     const nearest = component.toSorted(byDistance).slice(0, startCount);
-    // Nothing is easier to read than a behaviour that stops.
+    // A behaviour that stops is the easiest to read, so a state in which fairness allows that comes first.
     const stutteringStates = component.filter((state) => builder.unmetCondition(state, []) === undefined);
-    const nearestStuttering =
-      stutteringStates.length === 0
-        ? []
-        : [stutteringStates.reduce((a, b) => (byDistance(b, a) < 0 ? b : a))];
+    const nearestStuttering = stutteringStates.length === 0 ? [] : [nearestOf(stutteringStates)];
     for (const start of [...nearestStuttering, ...nearest]) {
       if (best !== undefined && distance[start]! >= lengthOf(best)) continue;
       const loop = builder.from(start, component);
@@ -134,6 +131,7 @@ class LoopBuilder {
     for (const condition of wanted) {
       if (condition === visitsNeededState) extendTo((state) => this.#needed![state] === 1);
       else {
+        // Taking its step satisfies any condition. A weak one is also satisfied where it is disabled.
         const isWeak = this.#conditions.strong[condition] !== true;
         extendTo(
           (state) => isWeak && !enables(this.#graph, this.#conditions, state, condition),

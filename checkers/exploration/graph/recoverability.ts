@@ -29,6 +29,7 @@ export function checkRecoverable(graph: StateGraph, { name, from, to }: Recovera
   for (let state = 0; state < graph.states; state++) if (isGoal(state)) goals.push(state);
   const canReach = graph.reachable(goals, "backwards");
 
+  // A state that can leave the constraint might reach the goal out there, so it does not count as a trap.
   const leaves = (state: number): boolean =>
     graph.targets.subarray(graph.first[state], graph.first[state + 1]).includes(outside);
   const hasConstraint = graph.program.model.constraint !== undefined;

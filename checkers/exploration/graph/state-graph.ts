@@ -10,7 +10,7 @@ import { PackingOutgrown, type Packing, type Row } from "../states/packing.ts";
 import { attempt } from "../steps/attempt.ts";
 import { field } from "../steps/effect-record.ts";
 import { Firsts } from "../steps/firsts.ts";
-import { Trie } from "../steps/trie.ts";
+import { missing, Trie } from "../steps/trie.ts";
 import { oneRow, StepFinder } from "../steps/step-finder.ts";
 import type { Visited } from "../storage/visited.ts";
 
@@ -23,10 +23,15 @@ const statesPerStopCheck = 2 ** 10;
 /** The target of a step to a state that violates the model's constraint. */
 export const outside = -1;
 
+const notNumbered = -1;
+
 /**
  * All states of a completed exploration and all steps between them, made in a second pass. States are
  * numbered from 0 in the order of their distance from an initial state. Steps that lead back to the same
  * state are left out.
+ *
+ * The exploration has kept only fingerprints. So this pass expands all states again, and recognises each by
+ * the slot of its fingerprint in the table of visited states.
  */
 export class StateGraph {
   readonly program: Program;
@@ -41,7 +46,7 @@ export class StateGraph {
   states = 0;
   /** For each property: the components that its conditions have read. */
   readonly readBy: Map<string, Set<number>> = new Map();
-  /** The rows of all states. */
+  /** All states, each as a row of packed ids without fingerprints. */
   #rows: Row;
   /** For each state: [the state before, instance], or [-1, number of the initial state]. */
   readonly parents: Int32Array;
@@ -67,7 +72,8 @@ export class StateGraph {
     this.#rows = new Int32Array(distinct * words);
     this.parents = new Int32Array(2 * distinct);
     this.first = new Int32Array(distinct + 1);
-    this.#walkAll(visited, new Int32Array(slots).fill(-1));
+    const stateBySlot = new Int32Array(slots).fill(notNumbered);
+    this.#walkAll(visited, stateBySlot);
   }
 
   /** The memory that it takes, in bytes. */
@@ -131,7 +137,7 @@ export class StateGraph {
     const slot = visited.slot(lo, hi);
     if (slot < 0) return outside;
     const known = stateBySlot[slot]!;
-    if (known >= 0) return known;
+    if (known !== notNumbered) return known;
     const state = this.states++;
     stateBySlot[slot] = state;
     this.#rows.set(reached.subarray(0, words), state * words);
@@ -210,11 +216,14 @@ export class StateGraph {
     return (state) => {
       const ids = this.program.idsOf(this.#rows, state * this.#packing.words);
       let leaf = outcomes.find(ids);
-      if (leaf === 0) {
+      if (leaf === missing) {
         this.throwIfStopped();
-        leaf = attempt(name, author, () => outcomes.learn(recorder, ids, true, test));
+        const seesGhosts = true;
+        leaf = attempt(name, author, () => outcomes.learn(recorder, ids, seesGhosts, test));
         for (const component of recorder.reads) read.add(component);
-        auditor.condition(condition, ids, firsts.note(recorder, -leaf), recorder.reads);
+        // Leaves are negative, but `Firsts` counts results from 0 to 3.
+        const urgency = firsts.note(recorder, -leaf);
+        auditor.condition(condition, ids, urgency, recorder.reads);
       }
       return leaf === outcome.true;
     };
@@ -249,19 +258,19 @@ export class StateGraph {
     return marked;
   }
 
-  /** `first` and `targets` of the graph in which all steps are turned around. */
+  /** `first` and `targets` of the graph in which all steps are turned around: a counting sort by target. */
   #reversed(): readonly [first: Int32Array, sources: Int32Array] {
     const { targets } = this;
     const first = new Int32Array(this.states + 1);
     for (let step = 0; step < this.#steps; step++)
       if (targets[step] !== outside) first[targets[step]! + 1]! += 1;
     for (let state = 0; state < this.states; state++) first[state + 1]! += first[state]!;
-    const fill = first.slice();
+    const nextFree = first.slice();
     const sources = new Int32Array(this.#steps);
     for (let state = 0; state < this.states; state++) {
       for (let step = this.first[state]!; step < this.first[state + 1]!; step++) {
         const to = targets[step]!;
-        if (to !== outside) sources[fill[to]!++] = state;
+        if (to !== outside) sources[nextFree[to]!++] = state;
       }
     }
     return [first, sources];

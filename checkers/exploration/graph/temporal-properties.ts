@@ -85,6 +85,7 @@ function checkForParameters(
   const triggered: number[] = [];
   for (let state = 0; state < graph.states; state++) if (isTriggered(state)) triggered.push(state);
   const pending = new PendingRegion(graph, triggered, (state) => mustStayTrue || !isFulfilled(state));
+  // A loop breaks `<>[]P` only if it passes one of these states.
   const needed = mustStayTrue
     ? Uint8Array.from({ length: graph.states }, (_, s) => (isFulfilled(s) ? 0 : 1))
     : undefined;
@@ -115,15 +116,20 @@ function countCutOff(graph: StateGraph, conditions: Conditions, leaving: readonl
   return leaving.filter((state) => staysWithin[state] === 0).length;
 }
 
+/** `parents` has the pair [state before, instance] for each state. Before an initial state comes -1. */
 function isInitial({ parents }: StateGraph): (state: number) => boolean {
   return (state) => parents[2 * state]! < 0;
 }
+
+/** Stands for the step and the state before a state in which the property was triggered. */
+const none = -1;
 
 /**
  * The states in which a temporal property is pending, found by a breadth-first search from the triggering
  * states.
  */
 class PendingRegion {
+  /** For each state: 1 if the property is pending there. */
   readonly region: Uint8Array;
   /**
    * The length of the shortest path on which the temporal property stays pending, in steps from an initial
@@ -133,10 +139,7 @@ class PendingRegion {
   /** The states from which a step leads out of the bounds. */
   readonly leaving: number[] = [];
   readonly #graph: StateGraph;
-  /**
-   * The step by which a state was reached; -1 if the temporal property was triggered there. And the state
-   * before it.
-   */
+  /** For each state: the step and the state from which the search reached it, or `none`. */
   readonly #reachedBy: Int32Array;
   readonly #reachedFrom: Int32Array;
 
@@ -146,7 +149,7 @@ class PendingRegion {
     const { states, first, targets, parents } = graph;
     this.region = new Uint8Array(states);
     this.distance = new Int32Array(states);
-    this.#reachedBy = new Int32Array(states).fill(-1);
+    this.#reachedBy = new Int32Array(states).fill(none);
     this.#reachedFrom = new Int32Array(states);
 
     const depth = new Int32Array(states);
@@ -172,7 +175,7 @@ class PendingRegion {
       // or earlier.
       if (start !== undefined && (at === queue.length || depth[start]! <= this.distance[queue[at]!]!)) {
         nextTriggered++;
-        reach(start, depth[start]!, -1, -1);
+        reach(start, depth[start]!, none, none);
         continue;
       }
       const state = queue[at++]!;
@@ -191,7 +194,10 @@ class PendingRegion {
     const { program, instances } = this.#graph;
     const pendingSteps: number[] = [];
     let at = start;
-    for (; this.#reachedBy[at]! >= 0; at = this.#reachedFrom[at]!) pendingSteps.push(this.#reachedBy[at]!);
+    while (this.#reachedBy[at] !== none) {
+      pendingSteps.push(this.#reachedBy[at]!);
+      at = this.#reachedFrom[at]!;
+    }
     const { initial, instances: before } = this.#graph.pathTo(at);
     const steps = [...pendingSteps.toReversed(), ...loop].map(
       (step) => program.transitions.instances[instances[step]!]!,
@@ -203,7 +209,10 @@ class PendingRegion {
   }
 }
 
-/** The fairness conditions of a model, for its instances. */
+/**
+ * Numbers the fairness conditions of a model. A declaration is one condition, unless its function `each`
+ * divides the instances: then those with equal results share one, and those with undefined have none.
+ */
 export function conditionsOf(fairness: readonly Fairness[], instances: readonly Instance[]): Conditions {
   const strong: boolean[] = [];
   const numbers = new Map<string, number>();
@@ -216,10 +225,11 @@ export function conditionsOf(fairness: readonly Fairness[], instances: readonly 
           : attempt(`the fairness of ${action.name}`, each, () => each(...parameters), parameters);
       if (part === undefined) return [];
       const key = `${index} ${canonical(part)}`;
-      const known = numbers.get(key);
-      if (known !== undefined) return [known];
-      numbers.set(key, strong.length);
-      return [strong.push(kind === "strong") - 1];
+      if (!numbers.has(key)) {
+        numbers.set(key, strong.length);
+        strong.push(kind === "strong");
+      }
+      return [numbers.get(key)!];
     }),
   );
   return { strong, ofInstance };

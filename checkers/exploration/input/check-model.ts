@@ -308,6 +308,7 @@ function checkNames(model: Model<unknown>): void {
   const twoActions = duplicateIn(namesOf(actions));
   if (twoActions !== undefined) refuse(`two actions have the name ${twoActions}`);
   const checked = namesOf(invariants, stepProperties, recoverable, temporalProperties);
+  // A witness or a guarantee may have the name of an action, and a measure that of anything but a measure.
   const twice =
     duplicateIn([...namesOf(actions), ...checked]) ??
     duplicateIn([...checked, ...namesOf(witnesses, model.history?.guarantees ?? [])]) ??

@@ -15,7 +15,7 @@ export function completeParameters(
   variant?: string,
 ): Parameters {
   const declared = definition.parameters;
-  const own = variant === undefined ? undefined : definition.variants?.[variant]?.parameters;
+  const variantDefaults = variant === undefined ? undefined : definition.variants?.[variant]?.parameters;
   for (const name of Object.keys(given)) {
     if (declared[name] === undefined) {
       const known = Object.keys(declared).join(", ") || "none";
@@ -24,7 +24,7 @@ export function completeParameters(
   }
   return Object.fromEntries(
     Object.entries(declared).map(([name, declaration]) => {
-      const value = given[name] ?? own?.[name] ?? declaration.default;
+      const value = given[name] ?? variantDefaults?.[name] ?? declaration.default;
       const expected = mismatch(declaration, value);
       if (expected !== undefined) {
         throw new InputError(
@@ -49,6 +49,7 @@ export function checkVariant(definition: ModelDefinition, variant: string | unde
   throw new InputError(`the model ${definition.name} has no variant '${variant}'`, `it has: ${known}`);
 }
 
+/** What the declaration expects, as words for a hint; undefined if the value fits. */
 function mismatch(declaration: ParameterDeclaration, value: number | boolean | string): string | undefined {
   switch (declaration.kind) {
     case "integer": {

@@ -4,8 +4,8 @@ import type { Packing, Row } from "../states/packing.ts";
 
 /**
  * Finds new states that need not be checked, because they agree with an earlier state in everything that
- * predicates have ever read. It remembers hashes of these parts of rows. If a hash is forgotten, a state is
- * checked once more.
+ * predicates have ever read. That part of a row (a packed state) is its *projection*. The class remembers
+ * hashes of projections. If a hash is forgotten, a state is checked once more.
  *
  * Workers must not share the hashes. A hash is added before its state is checked. If a predicate then reads
  * something new, only the worker that checks the state notices in time, and goes back to the states that it
@@ -45,13 +45,15 @@ export class Projections {
   }
 
   /**
-   * Adds new rows, as `appendSuccessors` made them from `fresh`, unless their effect has the list number
-   * `emptyList`. Writes the positions in `fresh` of those that must be checked, and returns how many there
-   * are.
+   * Adds the projections of new states, and returns how many of these states must be checked.
    *
-   * The new rows begin at `to` in `rows`, `stride` ints apart, and belong to `begin` to `end` of `fresh`. The
-   * positions go into `unseen`. steps/step-loops.ts explains the other arrays, and why they are passed
-   * singly.
+   * - `fresh`, from `begin` to `end`: the steps that led to the new states, as indices into `effects`.
+   * - `effects`: for each step, where the record of its effect begins in `records`.
+   * - `rows`: the new states, from the offset `to` on, `stride` ints apart.
+   * - `emptyList`: a record with this list of predicates affects none, so its state is skipped.
+   * - `unseen`: receives the positions in `fresh` of the states to check.
+   *
+   * The arrays are passed singly for speed (see steps/step-loops.ts).
    */
   addAll(
     rows: Row,
@@ -135,6 +137,7 @@ function hashProjections(
     lo = Math.imul(lo ^ (hi >>> 16), 0xc2b2ae35);
     lo ^= lo >>> 13;
     selected[count] = f;
+    // In the cache, 0 marks a free slot.
     los[count] = lo === 0 ? 1 : lo;
     his[count++] = hi;
   }

@@ -1,8 +1,11 @@
 import type { Effects } from "../steps/effects.ts";
 
 /**
- * A list for each effect, valid until something new is learnt about properties. An effect's record holds the
- * number of its list. The number of the empty list is `emptyList`.
+ * Caches a list for each effect, such as the predicates that it affects. One field of the effect's record
+ * holds the number of its list, which is `emptyList` plus the list's index.
+ *
+ * The lists are outdated when something new is learnt about properties. `forget` then raises `emptyList`
+ * above all numbers so far, so it need not visit any record. A new record has 0, which is always outdated.
  */
 export class EffectLists<T> {
   /** The number of the empty list, which loops over many effects can skip. */

@@ -9,6 +9,7 @@ const growth = 4;
 export class HashCache {
   /** Keeps V8 from removing reads whose only purpose is to fetch slots into the processor's cache. */
   touched = 0;
+  /** The halves [lo, hi] of a hash for each slot. In a free slot, lo is 0. */
   #slots: Int32Array = new Int32Array(2 * firstSlots);
   /** The number of hashes added since the cache last grew. */
   #added = 0;
@@ -34,7 +35,10 @@ export class HashCache {
   }
 }
 
-/** A hash is stored in one of this many slots from its home on. */
+/**
+ * Slots form groups of this size, as in a set-associative cache. A hash may be in any slot of its group,
+ * whose first slot is its *home*. `& -cacheWays` rounds a slot down to its home.
+ */
 const cacheWays = 4;
 
 /** Reads the homes of hashes, so that they are in the processor's cache when they are needed. */
@@ -70,6 +74,7 @@ function addCached(
       found = slots[slot]!;
     }
     if (found === lo && slots[slot + 1] === hi) continue;
+    // The group is full, so the high half chooses which hash to evict.
     if (found !== 0) slot = home + 2 * (hi & (cacheWays - 1));
     slots[slot] = lo;
     slots[slot + 1] = hi;

@@ -7,7 +7,7 @@ import {
 import type { Ids } from "../states/packing.ts";
 import { Novelty } from "../steps/novelty.ts";
 import type { Recorder } from "../steps/read-recorder.ts";
-import type { Trie } from "../steps/trie.ts";
+import { missing, type Trie } from "../steps/trie.ts";
 
 /** The results of a condition, as leaves of its trie. */
 export const outcome = { true: -1, vacuous: -2, false: -3 } as const;
@@ -23,8 +23,8 @@ const firstChoice = 2000;
  * evaluated each time.
  */
 export class Outcomes {
-  /** The condition's root in the trie; 0 until a result is remembered. */
-  root = 0;
+  /** The condition's root in the trie. */
+  root: number = missing;
   readonly #trie: Trie;
   readonly #novelty: Novelty = new Novelty();
   #isDirect = false;
@@ -41,10 +41,10 @@ export class Outcomes {
     return this.#isDirect;
   }
 
-  /** The leaf for these ids; 0 if the condition has to be evaluated. */
+  /** The leaf for these ids; `missing` if the condition has to be evaluated. */
   find(ids: Ids): number {
     this.#lookups++;
-    return this.isDirect ? 0 : this.#trie.find(this.root, ids);
+    return this.isDirect ? missing : this.#trie.find(this.root, ids);
   }
 
   /** Counts a lookup that the caller has made in the trie, without `find`. */

@@ -13,7 +13,7 @@ import { field } from "../steps/effect-record.ts";
 import type { Effects } from "../steps/effects.ts";
 import { Firsts, type Urgency } from "../steps/firsts.ts";
 import type { Recorder } from "../steps/read-recorder.ts";
-import { Trie } from "../steps/trie.ts";
+import { missing, Trie } from "../steps/trie.ts";
 import { EffectLists } from "./effect-lists.ts";
 import { Projections } from "./checked-projections.ts";
 import { outcome, Outcomes } from "./outcomes.ts";
@@ -22,6 +22,10 @@ import type { Knowledge } from "./property-knowledge.ts";
 /** A condition on a state: a property with one of its parameter lists. */
 export interface Predicate {
   readonly name: string;
+  /**
+   * Two kinds are the engine's own: `stuttering` evaluates a step property as if the state followed itself,
+   * and `observer` calls the option `observe`.
+   */
   readonly kind: "invariant" | "witness" | "stuttering" | "observer" | "constraint";
   readonly evaluate: (now: Now<unknown>) => PropertyResult;
   /** The function that the model's author wrote. */
@@ -53,6 +57,9 @@ export type AuditCondition = (
  * Checks states. The result of a predicate is remembered for the ids of the components that it reads. If a
  * step writes nothing that a predicate has ever read, the predicate is skipped, because its result has not
  * changed. States that agree in everything that predicates read are checked once (see `projections`).
+ *
+ * A state is given as `ids`: for each component (a variable, or an entry of a table), the number of its
+ * value. `p` is an index into `all`. Reads and flags are noted in `Knowledge`, which all workers share.
  */
 export class Predicates {
   readonly all: readonly Predicate[];
@@ -66,12 +73,15 @@ export class Predicates {
   readonly #propertyCount: number;
   readonly #recorder: Recorder;
   readonly #trie: Trie = new Trie();
+  /** For each predicate: its remembered results. */
   readonly #outcomes: readonly Outcomes[];
+  /** For each condition: what decides whether a call deserves an audit. */
   readonly #firsts: ReadonlyMap<Condition, Firsts>;
   readonly #audit: AuditCondition;
   readonly #knowledge: Knowledge;
   readonly #components: number;
   #packing: Packing;
+  /** The version of `#knowledge` at the last `catchUp`. */
   #version = -1;
   /** For each set of changed components: the predicates that it affects. */
   #affectedBy: (readonly number[])[] = [];
@@ -93,12 +103,9 @@ export class Predicates {
     this.#components = packing.word.length;
     this.#propertyCount = properties.length;
     this.hasConstraint = constraint !== undefined;
-    this.all = [
-      ...properties,
-      ...(constraint === undefined
-        ? []
-        : predicatesOfTest("constraint", "the constraint", constraint, noFlag)),
-    ];
+    const constraints =
+      constraint === undefined ? [] : predicatesOfTest("constraint", "the constraint", constraint, noFlag);
+    this.all = [...properties, ...constraints];
     this.#firsts = new Map(
       this.all.flatMap(({ condition }) =>
         condition === undefined ? [] : [[condition, new Firsts(this.#components, condition.author)]],
@@ -124,14 +131,23 @@ export class Predicates {
    * every witness that it shows.
    */
   claims(ids: Ids): (readonly [Condition, PropertyResult])[] {
-    return [...this.#firsts.keys()].flatMap((condition): (readonly [Condition, PropertyResult])[] => {
-      const parts = [...this.all.keys()].filter((p) => this.all[p]!.condition === condition);
-      const { kind, trueFlag } = this.all[parts[0]!]!;
-      if (kind === "constraint") return [[condition, true]];
-      if (kind === "witness") return this.#knowledge.flag(trueFlag) ? [] : [[condition, false]];
-      if (!this.#knowledge.flag(trueFlag)) return [[condition, vacuous]];
-      return [[condition, forAll(parts, (p) => this.#outcome(p, ids) !== outcome.vacuous || vacuous)]];
-    });
+    const claims: [Condition, PropertyResult][] = [];
+    for (const condition of this.#firsts.keys()) {
+      const claim = this.#claimAbout(condition, ids);
+      if (claim !== undefined) claims.push([condition, claim]);
+    }
+    return claims;
+  }
+
+  /** Undefined for a witness that was seen, because the search no longer evaluates it. */
+  #claimAbout(condition: Condition, ids: Ids): PropertyResult | undefined {
+    const parts = [...this.all.keys()].filter((p) => this.all[p]!.condition === condition);
+    const { kind, trueFlag } = this.all[parts[0]!]!;
+    if (kind === "constraint") return true;
+    const wasEverTrue = this.#knowledge.flag(trueFlag);
+    if (kind === "witness") return wasEverTrue ? undefined : false;
+    if (!wasEverTrue) return vacuous;
+    return forAll(parts, (p) => (this.#outcome(p, ids) === outcome.vacuous ? vacuous : true));
   }
 
   /**
@@ -193,31 +209,36 @@ export class Predicates {
     return kind === "witness" && this.#knowledge.flag(trueFlag);
   }
 
+  /** Takes and returns the first invariant that this state has violated so far. */
   #checkOne(p: number, ids: Ids, broken: Predicate | undefined): Predicate | undefined {
     const predicate = this.all[p]!;
-    if (predicate.kind === "witness" ? this.#isSeenWitness(p) : broken !== undefined) return broken;
+    const isSkipped = predicate.kind === "witness" ? this.#isSeenWitness(p) : broken !== undefined;
+    if (isSkipped) return broken;
     const found = this.#outcome(p, ids);
     return predicate.kind === "invariant" && found === outcome.false ? predicate : broken;
   }
 
+  /** Looks up or evaluates a predicate, sets its flags, and returns one of `outcome`. */
   #outcome(p: number, ids: Ids): number {
     let leaf = this.#outcomes[p]!.find(ids);
-    if (leaf === 0) leaf = this.#learn(p, ids);
+    if (leaf === missing) leaf = this.#learn(p, ids);
     const { trueFlag, falseFlag } = this.all[p]!;
-    if (leaf === outcome.true && trueFlag >= 0) this.#knowledge.setFlag(trueFlag);
-    if (leaf === outcome.false && falseFlag >= 0) this.#knowledge.setFlag(falseFlag);
+    if (leaf === outcome.true && trueFlag !== noFlag) this.#knowledge.setFlag(trueFlag);
+    if (leaf === outcome.false && falseFlag !== noFlag) this.#knowledge.setFlag(falseFlag);
     return leaf;
   }
 
   #learn(p: number, ids: Ids): number {
     const { name, kind, evaluate, author, condition } = this.all[p]!;
     const recorder = this.#recorder;
-    const leaf = attempt(name, author, () =>
-      this.#outcomes[p]!.learn(recorder, ids, kind !== "constraint", evaluate),
-    );
+    const seesGhosts = kind !== "constraint";
+    const leaf = attempt(name, author, () => this.#outcomes[p]!.learn(recorder, ids, seesGhosts, evaluate));
     for (const component of recorder.reads) this.#knowledge.noteRead(p, component);
-    if (condition !== undefined)
-      this.#audit(condition, ids, this.#firsts.get(condition)!.note(recorder, -leaf), recorder.reads);
+    if (condition !== undefined) {
+      // Leaves are negative, but `Firsts` counts results from 0 to 3.
+      const urgency = this.#firsts.get(condition)!.note(recorder, -leaf);
+      this.#audit(condition, ids, urgency, recorder.reads);
+    }
     return leaf;
   }
 
@@ -228,7 +249,7 @@ export class Predicates {
     const set = this.#effects.changedSet(this.#effects.records[record + field.effect]!);
     const known = this.#affectedBy[set];
     if (known !== undefined) return known;
-    const changed = this.#effects.changedSets[set] as readonly number[];
+    const changed = this.#effects.changedSets[set]!;
     const affected: number[] = [];
     for (let p = 0; p < this.#propertyCount; p++) {
       if (changed.some((component) => this.#knowledge.reads(p, component))) affected.push(p);
@@ -254,7 +275,10 @@ export function statePredicates({ invariants = [], witnesses = [] }: Model<unkno
 
 /** A predicate that shows each state to a function, unless the function has seen the parts that it reads. */
 export function observerPredicate(observe: (now: Now<unknown>) => void): Predicate {
-  const evaluate = (now: Now<unknown>): PropertyResult => (observe(now), vacuous);
+  const evaluate = (now: Now<unknown>): PropertyResult => {
+    observe(now);
+    return vacuous;
+  };
   return {
     name: "the observer",
     kind: "observer",

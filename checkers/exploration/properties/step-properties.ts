@@ -21,7 +21,10 @@ import { outcome, Outcomes } from "./outcomes.ts";
 import type { Predicate } from "./predicates.ts";
 import { attempt } from "../steps/attempt.ts";
 import type { Transitions } from "../steps/transitions.ts";
-import { Trie } from "../steps/trie.ts";
+import { missing, Trie } from "../steps/trie.ts";
+
+/** Stands for an id that differs between the steps of one effect. */
+const unknownId = -1;
 
 /** A step property with one of its parameter lists. */
 interface Part {
@@ -49,7 +52,7 @@ interface Part {
 
 /**
  * A lookup in a part's trie that the effect alone does not decide, so each of its steps must finish it.
- * `reference` is the node at which to continue, the leaf "false", or 0 if the trie lacks the effect's path.
+ * `reference` is the node at which to continue, `outcome.false`, or `missing`.
  */
 interface PendingLookup {
   readonly part: number;
@@ -57,9 +60,18 @@ interface PendingLookup {
 }
 
 /**
- * Checks steps. Results are remembered for what a property reads of the states before and after. Most are
- * decided once for each effect, by what the effect read and wrote. The others need a lookup in the state
- * before.
+ * Checks the properties of steps. A step is a row (the packed state before it) and the record of an effect
+ * (what an action has read and written). Many steps have the same effect.
+ *
+ * Results are remembered in a trie over the ids of the values that a property has read. A positive reference
+ * is a node, and a negative one is an `outcome`. With n components in a state, a node asks for a position:
+ *
+ *     0 to n - 1     a component of the state before
+ *     n to 2n - 1    a component of the state after
+ *     2n             the instance: the action with its parameters
+ *
+ * Most results are decided once for each effect. If it has read epoch 1 and written epoch 2, then
+ * `after.epoch >= before.epoch` holds in all its steps. Otherwise each step continues the lookup in its row.
  *
  * If a step writes nothing that a property has ever read, the states before and after look the same to the
  * property. Such steps are not checked one by one. Instead, each new state is checked as if it followed
@@ -70,7 +82,6 @@ export class StepProperties {
   readonly effectLists: EffectLists<PendingLookup>;
   readonly #effects: Effects;
   readonly #components: number;
-  /** The trie's components are those of the state before, those of the state after, and the instance. */
   readonly #trie: Trie = new Trie();
   readonly #knowledge: Knowledge;
   /** The current step: ids before, ids after, the instance. */
@@ -78,9 +89,10 @@ export class StepProperties {
   readonly #recorder: Recorder;
   readonly #transitions: Transitions;
   readonly #taken: Taken;
-  /** For the current effect: the ids that it read and wrote; -1 if unknown. */
+  /** Like `#step`, with only the ids that the current effect read and wrote. The others are `unknownId`. */
   readonly #known: Int32Array;
   #packing: Packing;
+  /** The version of `#knowledge` at the last `catchUp`. */
   #version = -1;
   /** For each set of changed components: the parts that it affects. */
   #affectedBy: (readonly number[])[] = [];
@@ -142,7 +154,7 @@ export class StepProperties {
       let leaf = reference;
       while (leaf > 0)
         leaf = this.#trie.child(leaf, this.#idIn(this.#trie.component(leaf), record, row, rowOffset));
-      if (leaf === 0) leaf = this.#learn(part, record, row, rowOffset);
+      if (leaf === missing) leaf = this.#learn(part, record, row, rowOffset);
       else this.parts[part]!.outcomes.noteFound();
       this.#noteExercised(part, leaf);
       if (leaf === outcome.false) broken ??= this.parts[part]!.name;
@@ -167,7 +179,7 @@ export class StepProperties {
     const set = this.#effects.changedSet(effect);
     let affected = this.#affectedBy[set];
     if (affected === undefined) {
-      const changed = this.#effects.changedSets[set] as readonly number[];
+      const changed = this.#effects.changedSets[set]!;
       affected = [...this.parts.keys()].filter((part) => this.#isAffected(part, changed));
       this.#affectedBy[set] = affected;
     }
@@ -175,25 +187,33 @@ export class StepProperties {
 
     this.#loadKnownIds(effect, record);
     return affected.flatMap((part) => {
-      const { outcomes } = this.parts[part]!;
-      if (outcomes.root === 0) this.#learn(part, record, row, rowOffset);
-      let reference = outcomes.root;
-      while (reference > 0) {
-        const id = this.#known[this.#trie.component(reference)]!;
-        if (id < 0) break;
-        let next = this.#trie.child(reference, id);
-        if (next === 0 && !outcomes.isDirect) {
-          // Learns the path for this step. Then the trie is known at least as far as this effect decides it.
-          this.#learn(part, record, row, rowOffset);
-          next = this.#trie.child(reference, id);
-        }
-        reference = next;
-      }
+      const reference = this.#followKnownIds(part, record, row, rowOffset);
       if (reference === outcome.true) this.#noteExercised(part, reference);
-      return reference >= 0 || reference === outcome.false ? [{ part, reference }] : [];
+      const holdsInAllSteps = reference === outcome.true || reference === outcome.vacuous;
+      return holdsInAllSteps ? [] : [{ part, reference }];
     });
   }
 
+  /** Follows a part's trie until it ends or asks for an id that `#known` lacks. Returns that reference. */
+  #followKnownIds(part: number, record: number, row: Row, rowOffset: number): number {
+    const { outcomes } = this.parts[part]!;
+    if (outcomes.root === missing) this.#learn(part, record, row, rowOffset);
+    let reference = outcomes.root;
+    while (reference > 0) {
+      const id = this.#known[this.#trie.component(reference)]!;
+      if (id === unknownId) break;
+      let next = this.#trie.child(reference, id);
+      if (next === missing && !outcomes.isDirect) {
+        // Learns the path for this step. Then the trie is known at least as far as this effect decides it.
+        this.#learn(part, record, row, rowOffset);
+        next = this.#trie.child(reference, id);
+      }
+      reference = next;
+    }
+    return reference;
+  }
+
+  /** True if a part must be checked in steps that change these components. */
   #isAffected(part: number, changed: readonly number[]): boolean {
     const { predicate, needsAllSteps, exercised, mayExercise, mayBreak } = this.parts[part]!;
     const knowledge = this.#knowledge;
@@ -204,7 +224,7 @@ export class StepProperties {
 
   /** Fills `#known` with what an effect determines for all its steps. */
   #loadKnownIds(effect: number, record: number): void {
-    const known = this.#known.fill(-1);
+    const known = this.#known.fill(unknownId);
     const components = this.#components;
     this.#effects.forEachRead(effect, (component, id) => {
       known[component] = known[components + component] = id;
@@ -223,27 +243,29 @@ export class StepProperties {
     return this.#effects.idAfter(record, component - components, row, rowOffset);
   }
 
+  /** A part's outcome in one step. It runs the author's function unless the outcome is remembered. */
   #learn(index: number, record: number, row: Row, rowOffset: number): number {
     const part = this.parts[index]!;
     this.#loadStep(record, row, rowOffset);
     const known = part.outcomes.find(this.#step);
-    if (known !== 0) return known;
+    if (known !== missing) return known;
     const recorder = this.#recorder;
     const components = this.#components;
+    const seesGhosts = true;
     const leaf = attempt(part.name, part.author, () =>
-      part.outcomes.learn(recorder, this.#step, true, (before) =>
+      part.outcomes.learn(recorder, this.#step, seesGhosts, (before) =>
         part.evaluate(before, recorder.trackState(components), this.#taken),
       ),
     );
 
+    // The components that were read in either state, without the instance.
     const reads = recorder.reads.filter((read) => read < 2 * components).map((read) => read % components);
     for (const read of reads) this.#knowledge.noteRead(part.predicate, read);
     const { instances, suspects } = this.#transitions;
-    suspects.add(
-      instances[this.#step[2 * components]!]!.actionIndex,
-      part.firsts.note(recorder, -leaf),
-      reads,
-    );
+    const { actionIndex } = instances[this.#step[2 * components]!]!;
+    // Leaves are negative, but `Firsts` counts results from 0 to 3.
+    const urgency = part.firsts.note(recorder, -leaf);
+    suspects.add(actionIndex, urgency, reads);
     return leaf;
   }
 

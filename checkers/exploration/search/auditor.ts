@@ -60,6 +60,12 @@ const rowsPerWork = 200;
 /**
  * Chooses what to audit, collects what the engine claims about it, and turns a difference into an error:
  * ModelError if the model is to blame, and OperationError otherwise.
+ *
+ * Three things lead to an audit, each as far as its account in `AuditBudget` allows:
+ *
+ * - Whole states: a random sample of the rows (packed states), with all actions and conditions.
+ * - Suspects: single calls in which a function has done something new. Their urgency names their account.
+ * - Revisits, under symmetry: an earlier call, in a state that differs in table entries that it did not read.
  */
 export class Auditor {
   /** The position of the row that is being audited. */
@@ -74,7 +80,7 @@ export class Auditor {
   /** Only under symmetry. */
   readonly #revisits: Revisits<Action<unknown> | Condition> | undefined;
   readonly #firstFlag: number;
-  /** What the running audit has asked. */
+  /** What the running audit has asked. `#spend` may ask it again in a wide check. */
   readonly #asked: (readonly [state: unknown, questions: readonly AuditQuestion[]])[] = [];
   /** For each number of a pair whose order matters: the pair, and the function that showed it. */
   readonly #orderSensitivePairs: Map<number, readonly [FieldPair, AuditQuestion]> = new Map();
@@ -105,19 +111,20 @@ export class Auditor {
     const done = new Set<number>();
     for (const { row, action: index, urgency, reads } of transitions.suspects.drain()) {
       const action = model.actions[index]!;
-      const key = row * model.actions.length + index;
       if (urgency === "first")
         this.#revisits?.add(action, reads, this.#idsOf(rows.rows, rows.first + row * rows.stride));
-      if (!done.has(key) && this.#spend(urgency, () => this.#auditRow(rows, row, steps, [action], false)))
-        done.add(key);
+      // One audit covers all instances of the action in this row.
+      const rowAndAction = row * model.actions.length + index;
+      if (done.has(rowAndAction)) continue;
+      const wasAudited = this.#spend(urgency, () => this.#auditRow(rows, row, steps, action));
+      if (wasAudited) done.add(rowAndAction);
     }
   }
 
   #auditWholeStates(rows: Rows, steps: () => Steps): number {
     const start = this.#random.below(Math.max(1, rows.count));
-    const { actions } = this.#program.model;
     let count = 0;
-    const audit = (): void => this.#auditRow(rows, (start + count) % rows.count, steps, actions, true);
+    const audit = (): void => this.#auditRow(rows, (start + count) % rows.count, steps, "whole state");
     const before = this.#audit.work;
     while (count < rows.count && this.#spend("state", audit)) count++;
     this.stateWork += this.#audit.work - before;
@@ -127,8 +134,9 @@ export class Auditor {
   /** Audits a condition that the engine has just evaluated in a state, if that is worth the time. */
   condition(condition: Condition, ids: Ids, urgency: Urgency, reads: readonly number[]): void {
     if (urgency === "first") this.#revisits?.add(condition, reads, ids);
-    if (urgency !== "none" || this.#scope === "all")
-      this.#spend(urgency === "none" ? "new" : urgency, () => this.#checkCondition(condition, ids));
+    if (urgency === "none" && this.#scope !== "all") return;
+    const account = urgency === "none" ? "new" : urgency;
+    this.#spend(account, () => this.#checkCondition(condition, ids));
   }
 
   /**
@@ -138,9 +146,9 @@ export class Auditor {
   revisit(rows: Rows, steps?: () => Steps): void {
     const visit = (target: Action<unknown> | Condition, row: number): void => {
       this.row = row;
-      if ("test" in target)
-        this.#checkCondition(target, this.#idsOf(rows.rows, rows.first + row * rows.stride));
-      else if (steps !== undefined) this.#auditRow(rows, row, steps, [target], false);
+      const isCondition = "test" in target;
+      if (isCondition) this.#checkCondition(target, this.#idsOf(rows.rows, rows.first + row * rows.stride));
+      else if (steps !== undefined) this.#auditRow(rows, row, steps, target);
     };
     this.#revisits?.search(
       rows,
@@ -178,45 +186,48 @@ export class Auditor {
   /** The last checks, when the search has ended. */
   finish(): void {
     this.#report(this.#audit.finish());
+    // This worker's own pairs come first, because for them the error can name the function and the fields.
     this.#checkOrders([...this.#orderSensitivePairs.keys(), ...Array(pairNumbers).keys()]);
   }
 
   /** Runs an audit if the scope and the budget allow it. `work` is what it costs besides plain execution. */
-  #spend(account: Account, audit: () => void, work: number = 0): boolean {
+  #spend(account: Exclude<Account, "wide">, audit: () => void, work: number = 0): boolean {
     if (this.#scope === "none") return false;
     // The account "first" has no limit.
-    const pay = (from: Account, run: () => void, more: number): boolean =>
-      this.#budget.spend(this.#scope === "all" && from !== "wide" ? "first" : from, () => {
-        const before = this.#audit.work;
-        run();
-        return more + this.#audit.work - before;
-      });
-    if (!pay(account, audit, work)) return false;
+    if (!this.#charge(this.#scope === "all" ? "first" : account, audit, work)) return false;
 
     const asked = this.#asked.splice(0);
     const deservesWideCheck =
       account === "first" || account === "near" || (account === "new" && this.#scope === "all");
     if (deservesWideCheck)
       for (const [state, questions] of asked)
-        pay("wide", () => this.#report(this.#audit.checkWidely(state, questions)), 0);
+        this.#charge("wide", () => this.#report(this.#audit.checkWidely(state, questions)));
     return true;
+  }
+
+  /** Runs an audit at an account's expense. Returns false if the account is used up. */
+  #charge(account: Account, audit: () => void, extraWork: number = 0): boolean {
+    return this.#budget.spend(account, () => {
+      const before = this.#audit.work;
+      audit();
+      return extraWork + this.#audit.work - before;
+    });
   }
 
   #checkCondition(condition: Condition, ids: Ids): void {
     this.#ask(this.#program.stateOf(ids), [aboutCondition(condition)]);
   }
 
-  /**
-   * Audits the steps of some actions from one row, and its fingerprint. With `isWhole`, also all conditions.
-   */
+  /** Audits a row's fingerprint, and either the steps of one action or all steps and conditions. */
   #auditRow(
     { rows, first, stride }: Rows,
     row: number,
     findSteps: () => Steps,
-    actions: Model<unknown>["actions"],
-    isWhole: boolean,
+    target: Action<unknown> | "whole state",
   ): void {
     const { model, packing, predicates, fingerprints } = this.#program;
+    const isWhole = target === "whole state";
+    const actions = isWhole ? model.actions : [target];
     const steps = findSteps();
     this.row = this.#program.transitions.suspects.row = row;
     const at = first + row * stride;
@@ -237,7 +248,7 @@ export class Auditor {
       throw engineError(model, "a state has the wrong fingerprint");
   }
 
-  /** The step of an effect from a row; nothing if it belongs to none of these actions. */
+  /** Replays an effect on `row`, in place, and returns the step; nothing if it is of another action. */
   #claimedStep(record: number, row: Int32Array, actions: Model<unknown>["actions"]): ClaimedStep[] {
     const { transitions, predicates, stepProperties } = this.#program;
     const { action, parameters } =

@@ -34,7 +34,15 @@ const spilledStatesMin = 20_000;
 /** The memory that a worker takes for the runtime, beside its heap and its tables. */
 const workerBytes = 2 ** 25;
 
-/** One worker's part of a breadth-first search. All workers share `memory`. */
+/**
+ * One worker's part of a breadth-first search. All workers share `memory`, and coordinate through the ints
+ * of `control`, which `word` names.
+ *
+ * A worker takes chunks of the current level from the frontier and expands them, until none is left. Then it
+ * waits at a barrier, where the last one to arrive starts the next level. A worker that finds the table of
+ * visited states full sets `word.pause`. That brings all workers to the barrier in the middle of a level, and
+ * the last one grows the table or writes it to disk.
+ */
 export class BreadthFirst {
   readonly program: Program;
   readonly control: Int32Array;
@@ -93,9 +101,11 @@ export class BreadthFirst {
 
   /** Explores on the calling thread, and lets other code run now and then. For one worker. */
   async run(afterChunk?: () => void): Promise<void> {
-    for (const yieldIfDue = makeYielder(); this.control[word.done] === 0; await yieldIfDue()) {
+    const yieldIfDue = makeYielder();
+    while (this.control[word.done] === 0) {
       this.#step();
       afterChunk?.();
+      await yieldIfDue();
     }
   }
 
@@ -118,7 +128,7 @@ export class BreadthFirst {
   #step(): void {
     const { control } = this;
     if (Atomics.load(control, word.pause) !== pauseReason.none) return this.#synchronize();
-    const chunk = Atomics.load(control, word.stop) === 0 ? this.frontier.take() : undefined;
+    const chunk = Atomics.load(control, word.stop) === stopReason.none ? this.frontier.take() : undefined;
     if (chunk === undefined) {
       this.#expansion.finish();
       return this.#synchronize();
@@ -130,6 +140,7 @@ export class BreadthFirst {
     this.frontier.release(chunk);
   }
 
+  /** Returns false if there is no memory. */
   #expand(chunk: number): boolean {
     if (this.#expanded >= this.program.transitions.nextChoice) {
       this.#publishCoverage();
@@ -182,14 +193,14 @@ export class BreadthFirst {
 
   /** Adds this worker's counts for each instance to the shared ones. */
   #publishCoverage(): void {
-    const { generated, fresh } = this.#expansion;
+    const { generated, distinct } = this.#expansion;
     lock(this.control, word.lock);
     try {
       for (let instance = 0; instance < generated.length; instance++) {
-        if (generated[instance] === 0 && fresh[instance] === 0) continue;
-        this.coverage.add(instance, generated[instance]!, fresh[instance]!);
+        if (generated[instance] === 0 && distinct[instance] === 0) continue;
+        this.coverage.add(instance, generated[instance]!, distinct[instance]!);
         this.program.transitions.noteSteps(instance, generated[instance]!);
-        generated[instance] = fresh[instance] = 0;
+        generated[instance] = distinct[instance] = 0;
       }
     } finally {
       unlock(this.control, word.lock);

@@ -1,6 +1,10 @@
 import { field } from "../steps/effect-record.ts";
 
-/* Loops over the steps of a chunk; steps/step-loops.ts explains their style and their arrays. */
+/*
+ * Hot loops over the steps of a chunk. They take typed arrays singly, for speed (see steps/step-loops.ts).
+ * Step i has the record at `records[effects[i]]`, and starts from the row at `offsets[i]`. `fresh` lists the
+ * steps that have led to new states.
+ */
 const instanceAt: number = field.instance;
 
 /**

@@ -51,17 +51,22 @@ interface Source extends Rows {
  * For a chunk, it finds all steps and the fingerprints of their successors, checks the step properties, and
  * audits a sample. Then it inserts the fingerprints into the table in batches. Only the successors that prove
  * new are built as rows, and checked against the invariants.
+ *
+ * A row is a packed state of `stride` ints, and a chunk is a block of rows with consecutive state numbers.
+ * Step i starts from the row at `offsets[i]`, and `effects[i]` is the position of the record that says what
+ * it writes. An instance is an action with its parameters. The hot loops take their arrays singly, because V8
+ * compiles that best (see steps/step-loops.ts).
  */
 export class Expansion {
   /** The number of successors and of new states for each instance. */
   generated: Float64Array = new Float64Array(64);
-  fresh: Float64Array = new Float64Array(64);
+  distinct: Float64Array = new Float64Array(64);
   /** The number of new states since it was last set to 0. */
   added = 0;
   /** The same for states that were audited as a whole. */
   audited = 0;
-  /** The number of the state on which the model's functions ran last. */
-  currentState = -1;
+  /** The number of the state on which the model's functions ran last. An error is reported with it. */
+  currentState: number = none;
   /** Keeps V8 from removing reads whose only purpose is to fetch slots into the processor's cache. */
   touched = 0;
   readonly #program: Program;
@@ -71,18 +76,20 @@ export class Expansion {
   readonly #hooks: SearchHooks;
   readonly #checkDeadlock: boolean;
   readonly #isShared: boolean;
+  /** The number of ints in a state's fingerprints. */
   readonly #width: number;
   readonly #finder: StepFinder;
   /** The fingerprints of all successors of the current chunk, and the smallest one of each orbit. */
   #prints: Int32Array = new Int32Array(0);
   #lo: Int32Array = new Int32Array(0);
   #hi: Int32Array = new Int32Array(0);
-  /**
-   * Positions in a batch: of new states, of those that satisfy the constraint, and of those to be checked.
-   */
+  /** The steps of the current batch that lead to new states. */
   readonly #fresh: Int32Array = new Int32Array(batchMax);
+  /** For each fingerprint that `#withinConstraint` has kept: its step. */
   readonly #within: Int32Array = new Int32Array(batchMax);
+  /** What the properties must check: steps in `#checkBatch`, positions in `#fresh` in `#checkNewStates`. */
   readonly #selected: Int32Array = new Int32Array(batchMax);
+  /** Holds one successor while the constraint is evaluated. */
   readonly #scratch: Row;
   /** The rows of a chunk that was converted from an earlier packing. */
   #converted: Row = new Int32Array(0);
@@ -112,21 +119,28 @@ export class Expansion {
     const { predicates, packing } = this.#program;
     if (!this.#hooks.makeRoom(1)) return false;
     const ids = this.#program.idsOf(row, 0);
-    const constraint = predicates.constraint(ids);
+    const isWithinBounds = predicates.constraint(ids);
     const broken = predicates.check(ids);
     const { lo, hi } = leastFingerprint(row, packing.words, this.#width);
     let number = none;
-    if (constraint) {
+    if (isWithinBounds) {
       if (!this.#visited.add(lo, hi)) return true;
-      if (!this.#next.hasRoom()) return false;
+      if (!this.#next.ensureRoom()) return false;
       const { rows, offset, parents } = this.#next;
       number = this.#next.number;
       rows.set(row, offset);
-      parents.set([-1, index], 2 * number);
+      parents.set([none, index], 2 * number);
       this.#next.add(1);
       this.added++;
     }
-    if (broken !== undefined) this.#reportViolation("invariant", broken.name, none, index, number);
+    if (broken !== undefined)
+      this.#hooks.found({
+        kind: "invariant",
+        property: broken.name,
+        parent: none,
+        instance: index,
+        state: number,
+      });
     return true;
   }
 
@@ -158,6 +172,7 @@ export class Expansion {
       } catch (error) {
         this.currentState = source.firstNumber + this.#program.transitions.suspects.row;
         if (!(error instanceof PackingOutgrown)) throw error;
+        // A new value does not fit into its bit field. The chunk starts again with wider rows.
         this.#program.repack();
       }
     }
@@ -192,10 +207,16 @@ export class Expansion {
   }
 
   #findDeadlocks({ first, firstNumber, stride, count }: Source, steps: Steps): void {
-    const alive = new Set(steps.offsets.subarray(0, steps.count));
+    const rowsWithSteps = new Set(steps.offsets.subarray(0, steps.count));
     for (let row = 0; row < count; row++) {
-      if (!alive.has(first + row * stride))
-        this.#reportViolation("deadlock", "Deadlock", none, none, firstNumber + row);
+      if (!rowsWithSteps.has(first + row * stride))
+        this.#hooks.found({
+          kind: "deadlock",
+          property: "Deadlock",
+          parent: none,
+          instance: none,
+          state: firstNumber + row,
+        });
     }
   }
 
@@ -238,6 +259,7 @@ export class Expansion {
     const found = insertFingerprints(slots, scale, lo, hi, begin, begin + within, fresh, this.#isShared);
     this.added += found;
     if (predicates.hasConstraint) {
+      // The fingerprints were moved together, so their positions must be turned back into steps.
       for (let f = 0; f < found; f++) fresh[f] = this.#within[fresh[f]! - begin]!;
     }
     return this.#appendAll(source, steps, found);
@@ -268,7 +290,14 @@ export class Expansion {
       this.currentState = firstNumber + transitions.suspects.row;
       const broken = stepProperties.check(record, rows, from);
       if (broken !== undefined) {
-        this.#reportViolation("step", broken, this.currentState, records[record + field.instance]!, none);
+        const instance = records[record + field.instance]!;
+        this.#hooks.found({
+          kind: "step",
+          property: broken,
+          parent: this.currentState,
+          instance,
+          state: none,
+        });
       }
     }
   }
@@ -283,7 +312,7 @@ export class Expansion {
     const { records } = transitions.effects;
     const next = this.#next;
     for (let begin = 0; begin < endOfFresh;) {
-      if (!next.hasRoom()) return false;
+      if (!next.ensureRoom()) return false;
       const end = Math.min(endOfFresh, begin + next.room);
       const { rows: out, offset: to, number } = next;
       appendSuccessors(
@@ -312,7 +341,7 @@ export class Expansion {
         stride,
         next.parents,
         2 * number,
-        this.fresh,
+        this.distinct,
       );
       next.add(end - begin);
       this.#checkNewStates(effects, out, to, next.parents, begin, end, number);
@@ -321,7 +350,10 @@ export class Expansion {
     return true;
   }
 
-  /** Checks new states, except those that look to all properties like an earlier state. */
+  /**
+   * Checks the new states `begin` to `end` of `#fresh`, except those that look to all properties like an
+   * earlier state. Their rows begin at `out[to]`, and their numbers at `firstNumber`.
+   */
   #checkNewStates(
     effects: Int32Array,
     out: Row,
@@ -358,14 +390,10 @@ export class Expansion {
         this.currentState = firstNumber + row;
         const broken = predicates.checkAfter(record, this.#program.idsOf(out, to + row * stride));
         if (broken === undefined) continue;
-        const parent = parents[2 * this.currentState]!;
-        this.#reportViolation(
-          "invariant",
-          broken.name,
-          parent,
-          records[record + field.instance]!,
-          this.currentState,
-        );
+        const state = this.currentState;
+        const parent = parents[2 * state]!;
+        const instance = records[record + field.instance]!;
+        this.#hooks.found({ kind: "invariant", property: broken.name, parent, instance, state });
       }
     } while (knowledge.version !== version);
   }
@@ -408,28 +436,23 @@ export class Expansion {
     const broken = predicates.checkAfter(record, ids);
     if (broken !== undefined) {
       const instance = transitions.effects.records[record + field.instance]!;
-      this.#reportViolation("invariant", broken.name, this.currentState, instance, none);
+      this.#hooks.found({
+        kind: "invariant",
+        property: broken.name,
+        parent: this.currentState,
+        instance,
+        state: none,
+      });
     }
     return false;
   }
 
   #widenCounts(): void {
     const length = 2 * this.#program.transitions.instances.length;
-    const generated = this.generated;
-    const fresh = this.fresh;
+    const { generated, distinct } = this;
     this.generated = new Float64Array(length);
-    this.fresh = new Float64Array(length);
+    this.distinct = new Float64Array(length);
     this.generated.set(generated);
-    this.fresh.set(fresh);
-  }
-
-  #reportViolation(
-    kind: ViolatingStep["kind"],
-    property: string,
-    parent: number,
-    instance: number,
-    state: number,
-  ): void {
-    this.#hooks.found({ kind, property, parent, instance, state });
+    this.distinct.set(distinct);
   }
 }

@@ -3,16 +3,17 @@ import type { Frontier } from "../storage/frontier.ts";
 import { GrowingInts } from "../storage/shared-memory.ts";
 import type { Program } from "./program.ts";
 
-/** Fills chunks of the next level, one chunk at a time. */
+/** Fills chunks of the next level. Call `ensureRoom`, write up to `room` rows at `offset`, then `add`. */
 export class NextLevel {
   /** For each state by number: [number of the state before, instance]. */
   parents: Int32Array = new Int32Array(0);
   readonly #program: Program;
   readonly #frontier: Frontier;
   readonly #allParents: GrowingInts;
+  /** The chunk that is being filled, and the number of its rows' packing. The chunk is -1 if none is open. */
   #chunk = -1;
   #packing = -1;
-  #rows = 0;
+  #rowCount = 0;
   #rowsMax = 0;
 
   constructor(program: Program, frontier: Frontier, parents: SharedArrayBuffer) {
@@ -22,7 +23,7 @@ export class NextLevel {
   }
 
   /** Makes sure that another row can be added. Returns false if there is no memory. */
-  hasRoom(): boolean {
+  ensureRoom(): boolean {
     const { stride, packings } = this.#program;
     const packing = packings.length - 1;
     if (this.#chunk >= 0 && packing === this.#packing && this.room > 0) return true;
@@ -41,7 +42,7 @@ export class NextLevel {
 
   /** The number of rows that still fit into the chunk. */
   get room(): number {
-    return this.#rowsMax - this.#rows;
+    return this.#rowsMax - this.#rowCount;
   }
 
   /** The memory that holds the rows, and the position of the next one. */
@@ -49,24 +50,24 @@ export class NextLevel {
     return this.#frontier.rows;
   }
   get offset(): number {
-    return this.#frontier.offset(this.#chunk) + this.#rows * this.#program.stride;
+    return this.#frontier.offset(this.#chunk) + this.#rowCount * this.#program.stride;
   }
 
   /** The number of the next state. */
   get number(): number {
-    return this.#frontier.firstNumber(this.#chunk) + this.#rows;
+    return this.#frontier.firstNumber(this.#chunk) + this.#rowCount;
   }
 
   /** Counts rows that have been written. */
   add(rows: number): void {
-    this.#rows += rows;
+    this.#rowCount += rows;
   }
 
   /** Hands over the current chunk. */
   finish(): void {
-    if (this.#chunk >= 0 && this.#rows > 0) this.#frontier.publish(this.#chunk, this.#rows);
+    if (this.#chunk >= 0 && this.#rowCount > 0) this.#frontier.publish(this.#chunk, this.#rowCount);
     else if (this.#chunk >= 0) this.#frontier.release(this.#chunk);
     this.#chunk = -1;
-    this.#rows = 0;
+    this.#rowCount = 0;
   }
 }

@@ -53,6 +53,11 @@ export interface ProgramOptions {
 /**
  * A model as one worker runs it: the layout of its rows, and everything that was learnt about its actions and
  * properties.
+ *
+ * The store gives each value a small id. A row holds the ids of a state in bit fields, and a packing says how
+ * wide these are. Workers must agree on the numbers of instances (actions with parameters) and of packings,
+ * so these go through the store as values, too. A packing is *announced* when it appears there, and *adopted*
+ * later, when no rows are being expanded.
  */
 export class Program {
   readonly model: Model<unknown>;
@@ -74,7 +79,8 @@ export class Program {
 
   constructor(model: Model<unknown>, values: SharedArrayBuffer, options: ProgramOptions) {
     this.model = model;
-    const layout = (this.layout = layoutOf(model, options.view));
+    const layout = layoutOf(model, options.view);
+    this.layout = layout;
     const components = layout.components.length;
     if (components > shapeMask)
       throw new ModelError(`its state has more than ${shapeMask} entries, which is the limit`);
@@ -86,7 +92,8 @@ export class Program {
     const listener = { added: this.#onValueAdded.bind(this), reordered };
     const store = new ValueStore(values, this.#packingKind + 1, options.isShared === true, listener);
     this.store = store;
-    const recorder = (this.recorder = new Recorder(layout, store, reordered));
+    const recorder = new Recorder(layout, store, reordered);
+    this.recorder = recorder;
     // The recorder would notice this by itself, but not if the model catches the error.
     recorder.isClonable = model.actions.some(({ effect }) => String(effect).includes("structuredClone"));
 
@@ -132,12 +139,17 @@ export class Program {
   #adoptFirstPacking(first: Packing, isUnpacked: boolean): void {
     if (isUnpacked) this.packings.push(first);
     this.store.catchUp();
-    if (!isUnpacked && this.#announced.length === 0) this.store.id(this.#packingKind, [...first.bits]);
+    if (!isUnpacked && this.#announced.length === 0) this.#publishPacking([...first.bits]);
     this.#adoptPackings();
   }
 
+  /** Stores the widths of a packing. The store then calls `#onValueAdded`, here and in the other workers. */
+  #publishPacking(bits: readonly number[]): void {
+    this.store.id(this.#packingKind, bits);
+  }
+
   get packing(): Packing {
-    return this.packings.at(-1) as Packing;
+    return this.packings.at(-1)!;
   }
 
   /** The number of ints in a row: its packed ids and its fingerprints. */
@@ -180,7 +192,8 @@ export class Program {
     // Catching up would index all values and compute their fingerprints, which takes much longer.
     this.store.peek((kind, ints, place) => {
       counts[kind]!++;
-      if (kind === this.layout.variables.length) actionsOfInstances.push(firstInteger(ints, place));
+      const isInstance = kind === this.layout.variables.length;
+      if (isInstance) actionsOfInstances.push(firstInteger(ints, place));
     });
     return {
       actionsOfInstances,
@@ -200,7 +213,7 @@ export class Program {
   repack(): void {
     const counts = this.layout.variables.map(({ index }) => this.store.count(index));
     const before = this.packing;
-    this.store.id(this.#packingKind, widened(before.bits, counts));
+    this.#publishPacking(widened(before.bits, counts));
     this.catchUp();
     if (this.packing === before) {
       throw new ModelError(`one variable has more than ${2 ** fieldBitsMax} values, which is the limit`);
@@ -240,9 +253,9 @@ export class Program {
   convert(from: Packing, rows: Row, first: number, count: number, to: Row): void {
     const { width } = this.fingerprints;
     const { packing, stride } = this;
-    const before = from.words + width;
+    const oldStride = from.words + width;
     for (let row = 0; row < count; row++) {
-      const at = first + row * before;
+      const at = first + row * oldStride;
       from.unpack(rows, at, this.#ids);
       packing.pack(this.#ids, to, row * stride);
       for (let i = 0; i < width; i++) to[row * stride + packing.words + i] = rows[at + from.words + i]!;

@@ -58,9 +58,10 @@ export class Revisits<Target> {
         let same = 0;
         while (same < reads.length && packing.idAt(reads[same]!, rows, at) === ids[same]) same++;
         if (same < reads.length) continue;
-        const before = seen.size;
-        if (seen.add(others.map((other) => packing.idAt(other, rows, at)).join()).size > before)
-          visit(target, row);
+        const combination = others.map((other) => packing.idAt(other, rows, at)).join();
+        if (seen.has(combination)) continue;
+        seen.add(combination);
+        visit(target, row);
       }
     };
     for (let i = this.#calls.length - 1; i >= 0; i--) {

@@ -27,9 +27,11 @@ export interface PathFinding extends ViolatingStep {
 /** A state on a path. */
 export interface PathNode {
   readonly row: Row;
+  /** The number of states on the path, including this one. */
   readonly depth: number;
+  /** The index of the path's initial state. */
   readonly initial: number;
-  /** How it was reached. */
+  /** The node before, and the instance that led from there; undefined and -1 in an initial state. */
   readonly before: PathNode | undefined;
   readonly instance: number;
 }
@@ -74,6 +76,7 @@ export abstract class Sequential {
     return this.control[word.stop] !== stopReason.none;
   }
 
+  /** Checks an initial state, and returns its node; undefined if it is outside the constraint. */
   protected initial(index: number): PathNode | undefined {
     const row = this.program.rowOf(this.program.model.initial[index]);
     const node: PathNode = { row, depth: 1, initial: index, before: undefined, instance: -1 };
@@ -153,6 +156,7 @@ export abstract class Sequential {
 
   #reportViolation(kind: ViolatingStep["kind"], property: string, node: PathNode): void {
     if (this.finding !== undefined) return;
+    // The states of a walk have no numbers. The path takes their place.
     this.finding = { kind, property, parent: -1, instance: -1, state: -1, path: this.#pathTo(node) };
     this.stop(stopReason.violation);
   }

@@ -58,16 +58,14 @@ export class Fingerprints {
     );
   }
 
-  /**
-   * Adds the hashes of a variable's new value, whose own hash is given. A value that a view hides hashes to
-   * 0.
-   */
-  add(variable: number, id: number, own: Hash, value: () => Value): void {
+  /** Adds the hashes of a variable's new value. A value that a view hides hashes to 0. */
+  add(variable: number, id: number, unpermuted: Hash, value: () => Value): void {
     const isHidden = this.#layout.variables[variable]?.isHidden !== false;
     const components = this.#componentsOf[variable] ?? [];
     if (components.some((component) => id >= this.#room[component]!)) this.#widen(components);
     if (isHidden) return;
-    const hashes = this.permutations.length === 1 ? [own] : [own, ...this.#permuted.of(value())];
+    const hashes =
+      this.permutations.length === 1 ? [unpermuted] : [unpermuted, ...this.#permuted.of(value())];
     for (const [p, hash] of hashes.entries()) {
       for (const component of components) {
         const { lo, hi } = hashInPlace(this.#places[p]?.[component] as Hash, hash);
@@ -112,7 +110,7 @@ export class Fingerprints {
 
 /**
  * The smallest fingerprint of a row, which identifies its orbit. `prints` is where the row's fingerprints
- * begin. A half that is 0 becomes 1.
+ * begin. A half that is 0 becomes 1, because 0 marks a free slot in the table of visited states.
  *
  * The high half decides which one is smallest. The low half determines the place in the table and must stay
  * evenly distributed.

@@ -61,8 +61,9 @@ export interface Layout {
 }
 
 /**
- * For each variable whose keys have changed in some state: how many levels of it are tables. Below them it is
- * one entry.
+ * How many levels of a variable are tables. Below them it is one entry. Tables have fixed keys, so if a step
+ * adds or removes one, the error carries a smaller depth, and the search starts again with it. With
+ * `{ msgs: 1 }`, `msgs[s1]` is one entry. Variables that are not listed have no limit.
  */
 export type TableDepths = { readonly [variable: string]: number };
 
@@ -97,12 +98,12 @@ export function layoutOf(model: Model<unknown>, view: boolean = false): Layout {
   const shapeOf = (variable: Variable, path: readonly Identity[], position: number, value: Value): Shape => {
     const name = componentName(variable.name, path);
     const part = { name, position, variable: variable.index, isGhost: variable.isGhost };
-    if (!isTable(value) || path.length === tableDepthsOf(model)[variable.name])
-      return {
-        kind: "entry",
-        ...part,
-        component: components.push({ index: components.length, variable, path, name }) - 1,
-      };
+    const isEntry = !isTable(value) || path.length === tableDepthsOf(model)[variable.name];
+    if (isEntry) {
+      const index = components.length;
+      components.push({ index, variable, path, name });
+      return { kind: "entry", ...part, component: index };
+    }
     const inner = Object.entries(value).map(
       ([key, entry], at) =>
         [key, shapeOf(variable, [...path, key as unknown as Identity], at, entry)] as const,

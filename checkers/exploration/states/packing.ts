@@ -46,7 +46,8 @@ export class Packing {
     this.shift = new Int32Array(components.length);
     this.mask = new Int32Array(components.length);
     let word = -1;
-    for (const group of neighbourhoods(components)) {
+    for (const group of wordGroups(components)) {
+      // Each group begins a new word.
       let used = wordBits;
       for (const { index, variable } of group.toSorted((a, b) => bitsOf(bits, a) - bitsOf(bits, b))) {
         const width = bits[variable.index]!;
@@ -122,6 +123,7 @@ export function widened(bits: readonly number[], valueCounts: readonly number[])
   });
 }
 
+/** A widened field has room for this many times the present values. */
 const growth = 8;
 
 /** The number of bits needed for this many values. */
@@ -134,7 +136,7 @@ function bitsOf(bits: readonly number[], { variable }: Component): number {
 }
 
 /** Groups of components that share words: those of one server or client, those of pairs, and global ones. */
-function neighbourhoods(components: readonly Component[]): Component[][] {
+function wordGroups(components: readonly Component[]): Component[][] {
   const groups = new Map<unknown, Component[]>();
   for (const component of components) {
     const { path } = component;

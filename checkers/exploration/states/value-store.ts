@@ -18,11 +18,14 @@ export interface StoreListener {
  */
 export class ValueStore {
   readonly #log: ValueLog;
-  /** A value from another worker is undefined until it is needed. `#places` has its position in the log. */
+  /**
+   * By kind and id. A value from another worker is undefined until it is needed. `#places` has its position
+   * in the log, through which workers exchange values.
+   */
   readonly #values: Value[][];
   readonly #places: number[][];
   readonly #ids: IdTable[];
-  /** One more kind, for the atoms that values in the log refer to. */
+  /** One more kind, for atoms (values without parts, such as strings). The log refers to them by id. */
   readonly #atomKind: number;
   readonly #atomOf = (id: number): Value => this.value(this.#atomKind, id);
   readonly #atomId = (part: Value): number =>
@@ -76,6 +79,7 @@ export class ValueStore {
     const hash = hashOf(value);
     const known = this.#ids[kind]!.find(hash);
     const id = known < 0 ? this.#append(kind, hash, freeze(value)) : known;
+    // Equal records may differ in the order of their fields. The audit must know if such records were merged.
     const order = fieldOrderOf(value);
     if (order !== 0 && order !== fieldOrderOf(this.value(kind, id)))
       this.#listener.reordered(swappedFields(value, this.value(kind, id)));

@@ -1,5 +1,9 @@
 import type { Ids, Packing, Row } from "../states/packing.ts";
-import { childOf, type Trie } from "./trie.ts";
+import { childOf, missing, trieNodeInts, type Trie } from "./trie.ts";
+
+/** V8 folds a module's own constants into the code, but loads imported ones at each use. */
+const intsPerNode: number = trieNodeInts;
+const missingPath: number = missing;
 
 /** The leaf of an instance that is not enabled. */
 export const disabledLeaf = -1;
@@ -17,6 +21,10 @@ export function decodeLeaf(leaf: number): number {
  * The current state, and the leaves that it leads to in some tries. States that are expanded one after the
  * other are mostly siblings and differ in few components. So a trie is followed again only if a component on
  * its last path has changed.
+ *
+ * Each trie belongs to one instance of an action. Its nodes ask for the ids of components, and its leaves say
+ * what the instance does. A trie is *stale* if it must be followed again. Call `moveTo` for each state, and
+ * then `forEachEnabled`.
  */
 export class Cursor {
   readonly ids: Ids;
@@ -24,12 +32,10 @@ export class Cursor {
   readonly #roots: Int32Array;
   readonly #leaves: Int32Array;
   readonly #packing: Packing;
-  /**
-   * Bit sets of tries, 32 in each word: the stale ones, the enabled ones, and for each component those that
-   * have read it.
-   */
+  /** Bit sets of tries. Trie t is bit `t % 32` of word `t >>> 5`; `1 << t` takes that remainder by itself. */
   readonly #stale: Int32Array;
   readonly #enabled: Int32Array;
+  /** One such set for each component, one after the other: the tries that read it since it last changed. */
   readonly #readers: Int32Array;
   /** The packed ids of the current state. */
   readonly #words: Int32Array;
@@ -50,7 +56,8 @@ export class Cursor {
     this.#owners = new Int32Array(32 * packing.words);
     for (const [component, word] of packing.word.entries()) {
       const first = 32 * word + packing.shift[component]!;
-      this.#owners.fill(component, first, first + 32 - Math.clz32(packing.mask[component]!));
+      const fieldBits = 32 - Math.clz32(packing.mask[component]!);
+      this.#owners.fill(component, first, first + fieldBits);
     }
   }
 
@@ -85,7 +92,10 @@ export class Cursor {
   }
 }
 
-/* step-loops.ts says why these loops are written like this. */
+/*
+ * These hot loops get the cursor's fields as parameters, because V8 compiles that best (see step-loops.ts).
+ * `bits & -bits` is the lowest bit that is set, and `bits &= bits - 1` clears it.
+ */
 
 /** Adopts the ids of a row, and marks the tries that asked for a changed component as stale. */
 function move(
@@ -129,18 +139,22 @@ function follow(
 ): number {
   const width = stale.length;
   for (let k = 0; k < width; k++) {
-    for (let bits = stale[k]!; bits !== 0; stale[k] = bits &= bits - 1) {
+    let bits = stale[k]!;
+    while (bits !== 0) {
       const bit = bits & -bits;
       const trie = 32 * k + lowestBit(bits);
       let reference = roots[trie]!;
       while (reference > 0) {
-        const component = nodes[4 * reference]!;
+        const component = nodes[intsPerNode * reference]!;
         readers[component * width + k]! |= bit;
         reference = childOf(nodes, slots, reference, ids[component]!);
       }
-      if (reference === 0) return trie;
+      // The trie stays stale, so the next call continues with it.
+      if (reference === missingPath) return trie;
       leaves[trie] = reference;
       enabled[k] = reference === disabledLeaf ? enabled[k]! & ~bit : enabled[k]! | bit;
+      bits &= bits - 1;
+      stale[k] = bits;
     }
   }
   return -1;

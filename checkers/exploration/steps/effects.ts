@@ -22,18 +22,28 @@ const headerInts = 3;
 /** No record is at position 0, so that 0 can mean "none". */
 const firstRecordAt = 2;
 
+/** The positions within a record's entry for a written word. The entry begins with the word's index. */
+const keptBitsAt = 1;
+const newBitsAt = 2;
+
 /** A mask that keeps all bits of a word. */
 const allBits = -1;
 
 /**
- * All effects that were evaluated. Each is stored twice: as the components and ids that it read and wrote,
- * which never change, and as a record with which it is replayed on packed rows. The records are rewritten
- * when the packing changes.
+ * All effects that were evaluated. An effect is what an action writes after it has read certain values.
+ *
+ * Each is stored twice. Its *accesses* are the components and ids that it read and wrote, and never change.
+ * Its *record* replays it on rows (packed states), and is rewritten when the packing changes. A record has:
+ *
+ *     the fields of `field`             `shape` holds the lengths of the last two parts
+ *     `width` ints, at `field.change`   to be XORed into the row's fingerprints
+ *     [word, kept bits, new bits] ...   row[word] = (row[word] & kept bits) | new bits
+ *     component ...                     written but not read, so the replay must look up its old hash
  */
 export class Effects {
   /** See `field`. */
   records: Int32Array = new Int32Array(1 << 14);
-  /** The position of each effect's record. */
+  /** For each effect: its position in `records`, in `#accesses`, and in `changedSets`. */
   readonly #recordAt: number[] = [];
   readonly #accessesAt: number[] = [];
   readonly #changedSetOf: number[] = [];
@@ -101,7 +111,7 @@ export class Effects {
     return effect;
   }
 
-  /** Effects that are added from now on last until `dropTemporary`. */
+  /** Effects that are added from now on last until `dropTemporary`. It is for effects that rarely repeat. */
   beginTemporary(): void {
     if (this.#firstTemporary < 0) this.#firstTemporary = this.count;
   }
@@ -117,6 +127,7 @@ export class Effects {
 
   /** The number of a set with one more component. */
   #setWith(set: number, component: number): number {
+    // The key is unique, because a model has at most `shapeMask` components.
     const key = set * (shapeMask + 1) + component;
     let larger = this.#largerSets.get(key);
     if (larger === undefined) {
@@ -180,7 +191,8 @@ export class Effects {
     const at = this.#recordsUsed;
     assert(at < int32Max, "effects whose places are Int32s");
     const firstWrite = at + field.change + width;
-    const records = (this.records = withRoom(this.records, firstWrite + writeInts * (end - writes)));
+    this.records = withRoom(this.records, firstWrite + writeInts * (end - writes));
+    const { records } = this;
     for (let i = at; i < firstWrite; i++) records[i] = 0;
 
     // One entry [word, bits that stay, new bits] for each written word. Components that share a word share
@@ -194,8 +206,8 @@ export class Effects {
         records[to++] = allBits;
         records[to++] = 0;
       }
-      records[write + 1]! &= ~packing.fieldMask(component);
-      records[write + 2]! |= accesses[w + 1]! << packing.shift[component]!;
+      records[write + keptBitsAt]! &= ~packing.fieldMask(component);
+      records[write + newBitsAt]! |= accesses[w + 1]! << packing.shift[component]!;
     }
 
     // The change of the fingerprints. If a component was not read, only the replay knows its old value.
@@ -203,7 +215,8 @@ export class Effects {
     for (let w = writes; w < end; w += 2) {
       const component = accesses[w]!;
       const read = findEntry(component, accesses, reads, writes, 2);
-      if (read === writes) records[to++] = component;
+      const isUnread = read === writes;
+      if (isUnread) records[to++] = component;
       else this.#fingerprints.flip(component, accesses[read + 1]!, records, at + field.change);
       this.#fingerprints.flip(component, accesses[w + 1]!, records, at + field.change);
     }
@@ -224,7 +237,8 @@ export class Effects {
     const end = first + writeInts * (records[at + field.shape]! & shapeMask);
     const write = findEntry(word[component]!, records, first, end, writeInts);
     const before = row[offset + word[component]!]!;
-    const after = write === end ? before : (before & records[write + 1]!) | records[write + 2]!;
+    const after =
+      write === end ? before : (before & records[write + keptBitsAt]!) | records[write + newBitsAt]!;
     return (after >>> shift[component]!) & mask[component]!;
   }
 
@@ -247,7 +261,7 @@ export class Effects {
     }
     for (let w = firstWrite; w < firstUnread; w += writeInts) {
       const to = offset + records[w]!;
-      row[to] = (row[to]! & records[w + 1]!) | records[w + 2]!;
+      row[to] = (row[to]! & records[w + keptBitsAt]!) | records[w + newBitsAt]!;
     }
   }
 }

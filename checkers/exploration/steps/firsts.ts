@@ -1,6 +1,9 @@
 import type { Account } from "../audit/budget.ts";
 
-/** How much a call of a model's function deserves an audit (see `Account`). */
+/**
+ * How much a call of a model's function deserves an audit. It has done something for the `first` time, may
+ * have `caught` an error, is `near` after a first, or has only read `new` values.
+ */
 export type Urgency = Exclude<Account, "state" | "wide"> | "none";
 
 /** This many calls after a function has done something for the first time are `near`. */
@@ -25,6 +28,7 @@ export class Firsts {
   /** How often each result has occurred. */
   readonly #results: Float64Array = new Float64Array(4);
   #calls = 0;
+  /** The number of the last call that had a new result or a new access. */
   #lastFirst = 0;
 
   readonly #catches: boolean;

@@ -40,7 +40,10 @@ const directShare = 0.8;
 /** An estimate: remembering a new step costs as much as this many disabled calls. */
 const callsPerStep = 20;
 
-/** Decides whether remembering pays for one action. */
+/**
+ * Decides whether remembering its results pays for one action. If it does not, the action is *direct*: it
+ * runs in every state.
+ */
 export class ActionNovelty {
   readonly #ofSteps: Novelty = new Novelty();
   readonly #ofOtherCalls: Novelty = new Novelty();

@@ -14,7 +14,11 @@ import { Tracked, type Tracker } from "./tracked-state.ts";
 const noGhost = -1;
 const allGhosts = -2;
 
-/** Runs a model's functions on states and records which components they read and write. */
+/**
+ * Runs a model's functions on states and records which components (variables, or entries of tables) they read
+ * and write. A state is given as the ids of its components' values. The function gets `Tracked` objects,
+ * which call the methods of `Tracker`. The four lists hold the result until the next call.
+ */
 export class Recorder implements Tracker {
   /**
    * The positions in the given ids that the last call read, in order and without duplicates; and the ids
@@ -25,7 +29,9 @@ export class Recorder implements Tracker {
   /** The components that the last action wrote, and the ids of their new values. */
   readonly written: number[] = [];
   readonly writtenIds: number[] = [];
+  /** Rises before and after each call, so that a tracked object notices if it outlives its call. */
   call = 0;
+  /** True once the model is known to use `structuredClone`. */
   isClonable = false;
   readonly reordered: Tracker["reordered"];
   readonly #layout: Layout;
@@ -33,14 +39,16 @@ export class Recorder implements Tracker {
   /** For each position: the call that last read it. The number can pass 2^31. */
   readonly #readIn: Float64Array;
   #state: Ids = new Int32Array(0);
+  /** Ghosts are variables for properties only. But an `update` may read the one that it changes. */
   #readableGhost = noGhost;
   /** For each variable: the call that last updated it. */
   readonly #updatedIn: Float64Array;
+  /** The first refusal in the running call. It is thrown again at the end, in case the model caught it. */
   #refusal: ModelError | undefined;
   /** The tables of the state that is being made. */
   readonly #tables: Value[] = [];
   /** A variable or an entry in which some state has had one table or one row twice. */
-  #shared: string | undefined;
+  #nameWithSharedPart: string | undefined;
 
   /** `reordered`: see `Tracker`. */
   constructor(layout: Layout, store: ValueStore, reordered: Tracker["reordered"]) {
@@ -69,6 +77,7 @@ export class Recorder implements Tracker {
     } catch (error) {
       if (this.#refusal !== undefined) throw this.#refusal;
       if (this.isClonable || (error as Error | undefined)?.name !== "DataCloneError") throw error;
+      // `structuredClone` refuses proxies. The call is repeated with objects that it can copy.
       this.isClonable = true;
       return this.evaluate(state, seesGhosts, run);
     } finally {
@@ -85,6 +94,7 @@ export class Recorder implements Tracker {
       const next = new Tracked(this.#layout.shape, this, 0, true);
       const result: unknown = action.effect(now, next.object, ...parameters);
       empty(this.#tables);
+      // An action that takes a step returns nothing.
       if (result === undefined) next.reportWrites();
       this.#checkSharing();
       return result;
@@ -95,12 +105,12 @@ export class Recorder implements Tracker {
   idsOf(state: unknown): number[] {
     const ids = entriesOf(this.#layout, state).map((entry, component) => this.idOf(component, entry));
     empty(this.#tables);
-    forEachTable(this.#layout.shape, state as Value, (table, name) => this.placed(table, name));
+    forEachTable(this.#layout.shape, state as Value, (table, name) => this.noteTable(table, name));
     return ids;
   }
 
-  placed(table: Value, name: string): void {
-    if (this.#tables.includes(table)) this.#shared ??= name;
+  noteTable(table: Value, name: string): void {
+    if (this.#tables.includes(table)) this.#nameWithSharedPart ??= name;
     this.#tables.push(table);
   }
 
@@ -109,9 +119,9 @@ export class Recorder implements Tracker {
    * what was shared.
    */
   #checkSharing(): void {
-    if (!this.isClonable || this.#shared === undefined) return;
+    if (!this.isClonable || this.#nameWithSharedPart === undefined) return;
     this.refuse(
-      `a state has the same table or row twice (in ${this.#shared}), and the model uses structuredClone, which keeps them one object: give each place its own copy`,
+      `a state has the same table or row twice (in ${this.#nameWithSharedPart}), and the model uses structuredClone, which keeps them one object: give each place its own copy`,
     );
   }
 
@@ -145,7 +155,7 @@ export class Recorder implements Tracker {
   /** The id of a component's value. Throws ModelError if it is not a valid value. */
   idOf(component: number, value: Value): number {
     const { name, variable } = this.#layout.components[component]!;
-    if (this.isClonable && hasRowTwice(value)) this.#shared ??= name;
+    if (this.isClonable && hasRowTwice(value)) this.#nameWithSharedPart ??= name;
     try {
       return this.#store.id(variable.index, value);
     } catch (error) {
@@ -154,7 +164,7 @@ export class Recorder implements Tracker {
     }
   }
 
-  permit<T>(variable: number, run: () => T): T {
+  runUpdate<T>(variable: number, run: () => T): T {
     const before = this.#readableGhost;
     this.#readableGhost = variable;
     this.#updatedIn[variable] = this.call;

@@ -23,6 +23,7 @@ const engineFolders: readonly string[] = [
 export function placeOfError(error: unknown): string | undefined {
   const stack = error instanceof Error ? (error.stack ?? "") : "";
   for (const frame of stack.split("\n")) {
+    // "    at release (file:///models/lock.js:14:5)"
     const [, url = "", line, column] = /((?:file|data):[^\s]+?):(\d+):(\d+)\)?$/.exec(frame) ?? [];
     if (url === "" || engineFolders.some((folder) => url.startsWith(folder))) continue;
     const { file, line: row } = originalPlace(url, Number(line), Number(column));
@@ -51,7 +52,10 @@ interface FunctionLocation {
   readonly columnNumber: number;
 }
 
-/** Only V8's inspector knows where a function is defined. */
+/**
+ * Only V8's inspector knows where a function is defined. It reaches the function through a global. A session
+ * on the same thread calls its callbacks synchronously.
+ */
 function locationOf(author: unknown): {
   readonly url: string;
   readonly line: number;

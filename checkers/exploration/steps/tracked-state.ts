@@ -22,11 +22,11 @@ export interface Tracker {
   read(component: number, offset: number): Value;
   write(component: number, value: Value): void;
   /** Notes that the state after the step has this table under this name. */
-  placed(table: Value, name: string): void;
+  noteTable(table: Value, name: string): void;
   /** Notes that a table was assigned with these keys in another order. */
   reordered(pairs: readonly FieldPair[]): void;
   /** Runs the function of an `update`, which may read this variable even if it is a ghost. */
-  permit<T>(variable: number, run: () => T): T;
+  runUpdate<T>(variable: number, run: () => T): T;
   /** Refuses to show the assigned value of a ghost if it was computed from the old one. */
   checkAssigned(variable: number): void;
   /** Throws ModelError. The call then fails, even if the model catches the error. */
@@ -50,12 +50,16 @@ const noIdentity = /^(?:null|undefined|none|nil|nobody|false|-1|)$/i;
  * A draft (`next` and its tables) keeps what is assigned to it by reference, as any object does. So tables
  * can be swapped, saved, or filled after they were assigned. `reportWrites` looks at the result only when the
  * action has returned.
+ *
+ * A shape says which keys a table has. The whole state is the table whose name is "".
  */
 export class Tracked {
   readonly object: Record<string, Value>;
   readonly #shape: TableShape;
   readonly #tracker: Tracker;
+  /** The call for which this object was made. */
   readonly #call: number;
+  /** Where this state's ids begin among those of the call. A step property reads two states. */
   readonly #offset: number;
   readonly #isDraft: boolean;
   /**
@@ -120,14 +124,16 @@ export class Tracked {
 
   #reportTableWrites(shape: TableShape, table: Value): void {
     const tracked = trackedOf(table);
-    if (tracked !== undefined && tracked.#shape === shape && tracked.#call === this.#call) {
-      this.#tracker.placed(table, shape.name);
+    const isOwnTable = tracked !== undefined && tracked.#shape === shape && tracked.#call === this.#call;
+    if (isOwnTable) {
+      this.#tracker.noteTable(table, shape.name);
       return tracked.reportWrites();
     }
+    // The action has put another table here, so every entry is written.
     forEachEntry(shape, table, (component, entry) => this.#tracker.write(component, untracked(entry)));
     this.#tracker.reordered(swappedEntries(shape, table));
     forEachTable(shape, table, (each, name) => {
-      this.#tracker.placed(each, name);
+      this.#tracker.noteTable(each, name);
       // A table that an action assigns may be a constant. If a later call changes it, that call must fail.
       if (trackedOf(each) === undefined) Object.freeze(each);
     });
@@ -137,7 +143,7 @@ export class Tracked {
     if (key === self) return this;
     this.#checkCall();
     const shape = this.#shape.entries.get(key as string);
-    if (shape === undefined) return this.#inherited(key);
+    if (shape === undefined) return this.#getOtherKey(key);
     if (this.#slots !== undefined && shape.position in this.#slots) {
       const slot = this.#slots[shape.position];
       if (shape.isGhost && trackedOf(slot) === undefined) this.#tracker.checkAssigned(shape.variable);
@@ -164,7 +170,9 @@ export class Tracked {
   }
 
   #keep({ position }: Shape, value: Value): Value {
-    return ((this.#slots ??= Array<Value>(this.#shape.entries.size))[position] = value);
+    this.#slots ??= Array<Value>(this.#shape.entries.size);
+    this.#slots[position] = value;
+    return value;
   }
 
   #has(key: string | symbol): boolean {
@@ -174,13 +182,15 @@ export class Tracked {
     // A table has no entry for the name "s1", but the model's author surely means the identity.
     const isMistake =
       typeof key === "string" && this.#shape.name !== "" && !isIdentity(key) && !this.#mayLack(key);
-    return isMistake && this.#refuseName(key);
+    if (isMistake) this.#refuseName(key);
+    return false;
   }
 
-  #inherited(key: string | symbol): unknown {
+  /** Reads a key that is no entry: the hook for `update`, a member of all objects, or a mistake. */
+  #getOtherKey(key: string | symbol): unknown {
     if (key === updating) {
       return (name: string, run: () => Value): Value =>
-        this.#tracker.permit(this.#shape.entries.get(name)?.variable ?? -1, run);
+        this.#tracker.runUpdate(this.#shape.entries.get(name)?.variable ?? -1, run);
     }
     if (typeof key === "string" && !(key in Object.prototype) && !this.#mayLack(key)) this.#refuseName(key);
     return Reflect.get(Object.prototype, key, this.object);

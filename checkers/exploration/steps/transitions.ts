@@ -19,7 +19,7 @@ import { Firsts, Suspects } from "./firsts.ts";
 import { ActionNovelty } from "./novelty.ts";
 import type { Recorder } from "./read-recorder.ts";
 import { untracked } from "./tracked-state.ts";
-import { Trie } from "./trie.ts";
+import { missing, Trie } from "./trie.ts";
 
 /** An action with its parameters. */
 export interface Instance {
@@ -34,12 +34,12 @@ interface ParameterSource {
   readonly name: string;
   readonly actionIndex: number;
   readonly lists: ParametersOf<unknown, readonly Value[]>;
-  /** Its root in the trie; 0 before its first run. */
+  /** Its root in the trie; `missing` before its first run. */
   root: number;
 }
 
 /** The result of a function of parameter lists, with the components that it read and their ids. */
-interface Listed {
+interface ComputedLists {
   readonly reads: readonly number[];
   readonly written: readonly number[];
   readonly ids: readonly number[];
@@ -78,6 +78,10 @@ const auditedInstances = 256;
  * What the actions of a model do. For each instance, the author's function is run once for each combination
  * of values that it reads. After that its effect is replayed on ids. If the combinations rarely repeat,
  * remembering them only costs time and memory. Such an action is *direct*: it runs in every state.
+ *
+ * An instance is *fixed* if the model lists its parameters. Otherwise a `ParameterSource` computes them from
+ * the state, and its results are remembered in the same way. Each run of a function also informs `#novelty`,
+ * which chooses the direct actions, and `#firsts`, which chooses the `suspects` for the audit.
  */
 export class Transitions {
   readonly instances: Instance[] = [];
@@ -89,16 +93,15 @@ export class Transitions {
   readonly #recorder: Recorder;
   readonly #trie: Trie = new Trie();
   /**
-   * The root of each instance in the trie: a node or a leaf; 0 before its first run. A leaf is `disabledLeaf`
-   * or `encodeLeaf(n)`, where n is the number of an effect. For a function of parameter lists, n is the
-   * number of a list of instances.
+   * The root of each instance in the trie; `missing` before its first run. A leaf is `disabledLeaf` or
+   * `encodeLeaf(n)`, where n is the number of an effect. For a `ParameterSource`, n is an index of `#lists`.
    */
   readonly #roots: number[] = [];
   readonly #sources: readonly ParameterSource[];
   /**
    * The last result of each such function. Several actions often share one: `\E m \in msgs : A(m) \/ B(m)`.
    */
-  readonly #lastListed: Map<ParameterSource["lists"], Listed> = new Map();
+  readonly #lastComputed: Map<ParameterSource["lists"], ComputedLists> = new Map();
   /** The lists of instances that these functions returned. */
   readonly #lists: (readonly number[])[] = [];
   /** The ids of the current state. */
@@ -107,7 +110,9 @@ export class Transitions {
   readonly #novelty: readonly ActionNovelty[];
   readonly #firsts: readonly Firsts[];
   #isDirect: readonly boolean[];
+  /** Made on demand, and dropped when the packing or the direct actions change. */
   #plan: Plan | undefined;
+  /** For each of the first instances: 1 if it has taken a step. */
   readonly #wasEnabled: Uint8Array = new Uint8Array(auditedInstances);
   #packing: Packing;
   /** The number of expanded states when the direct actions were last chosen. */
@@ -130,7 +135,7 @@ export class Transitions {
         name: `the parameters of ${action.name}`,
         actionIndex,
         lists,
-        root: 0,
+        root: missing,
       })),
     );
     this.#novelty = model.actions.map(
@@ -150,7 +155,7 @@ export class Transitions {
       actionIndex,
       parameters,
     });
-    this.#roots.push(0);
+    this.#roots.push(missing);
   }
 
   get bytes(): number {
@@ -198,9 +203,7 @@ export class Transitions {
    * of the others. Throws ModelError and PackingOutgrown.
    */
   forEachEnabled(row: Row, at: number, isDirect: boolean, enabled: (effect: number) => void): void {
-    const { remembered, direct, cursor } = (this.#plan ??= this.#makePlan());
-    cursor.moveTo(row, at);
-    this.#ids = cursor.ids;
+    const { remembered, direct, cursor } = this.#moveTo(row, at);
     if (isDirect) this.#tryEach(direct.fixed, true, enabled);
     else cursor.forEachEnabled(this.#trie, this.#learnFixed, enabled);
     for (const source of (isDirect ? direct : remembered).sources)
@@ -212,9 +215,7 @@ export class Transitions {
    * action there, enabled or not. No action may be direct.
    */
   candidatesIn(row: Row): readonly (readonly number[])[] {
-    const { remembered, cursor, fixedByAction } = (this.#plan ??= this.#makePlan());
-    cursor.moveTo(row, 0);
-    this.#ids = cursor.ids;
+    const { remembered, fixedByAction } = this.#moveTo(row, 0);
     if (remembered.sources.length === 0) return fixedByAction;
     const all = fixedByAction.map((fixed) => [...fixed]);
     for (const source of remembered.sources)
@@ -228,10 +229,21 @@ export class Transitions {
     return leaf === disabledLeaf ? undefined : this.effects.recordOf(decodeLeaf(leaf));
   }
 
-  #leafOf(instance: number): number {
-    return this.#trie.find(this.#roots[instance]!, this.#ids) || this.#run(instance, false);
+  /** Makes a row the current state, and returns what to try there. */
+  #moveTo(row: Row, at: number): Plan {
+    this.#plan ??= this.#makePlan();
+    this.#plan.cursor.moveTo(row, at);
+    this.#ids = this.#plan.cursor.ids;
+    return this.#plan;
   }
 
+  /** The leaf of a remembered instance in the current state. Runs the instance if the trie lacks it. */
+  #leafOf(instance: number): number {
+    const leaf = this.#trie.find(this.#roots[instance]!, this.#ids);
+    return leaf === missing ? this.#run(instance, false) : leaf;
+  }
+
+  /** Adds the current state's path to one of the cursor's tries, and returns its root. */
   readonly #learnFixed = (place: number): number => {
     const instance = this.#plan!.remembered.fixed[place]!;
     this.#leafOf(instance);
@@ -298,7 +310,7 @@ export class Transitions {
         recorder,
         taken ? callResult.taken : callResult.disabled,
       );
-      const isFirstStep = taken && this.#wasEnabled[instance] === 0;
+      const isFirstStep = taken && instance < auditedInstances && this.#wasEnabled[instance] === 0;
       if (isFirstStep) this.#wasEnabled[instance] = 1;
       this.suspects.add(actionIndex, isFirstStep && urgency !== "first" ? "near" : urgency, recorder.reads);
       return leaf;
@@ -311,42 +323,42 @@ export class Transitions {
 
   /** The instances that a function of parameter lists gives in the current state. */
   #instancesFrom(source: ParameterSource, isDirect: boolean): readonly number[] {
-    const leaf = isDirect ? 0 : this.#trie.find(source.root, this.#ids);
-    if (leaf !== 0) return leaf === disabledLeaf ? none : this.#lists[decodeLeaf(leaf)]!;
+    const leaf = isDirect ? missing : this.#trie.find(source.root, this.#ids);
+    if (leaf !== missing) return leaf === disabledLeaf ? none : this.#lists[decodeLeaf(leaf)]!;
     const { name, actionIndex, lists } = source;
     return attempt(name, lists, () => {
-      const listed = this.#computeLists(lists);
-      const instances = listed.lists.map((list) => this.instance(actionIndex, list));
+      const computed = this.#computeLists(lists);
+      const instances = computed.lists.map((list) => this.instance(actionIndex, list));
       // A negative owner cannot be mistaken for an instance.
-      this.#novelty[actionIndex]!.noteCall(-1 - this.#sources.indexOf(source), listed.ids, false);
+      this.#novelty[actionIndex]!.noteCall(-1 - this.#sources.indexOf(source), computed.ids, false);
       this.#novelty[actionIndex]!.noteLists(instances.length);
-      this.suspects.add(
-        actionIndex,
-        this.#firsts[actionIndex]!.note(
-          listed,
-          instances.length === 0 ? callResult.noLists : callResult.someLists,
-        ),
-        listed.reads,
-      );
+      const result = instances.length === 0 ? callResult.noLists : callResult.someLists;
+      const urgency = this.#firsts[actionIndex]!.note(computed, result);
+      this.suspects.add(actionIndex, urgency, computed.reads);
       if (isDirect) return instances;
       const newLeaf = instances.length === 0 ? disabledLeaf : encodeLeaf(this.#lists.push(instances) - 1);
-      source.root = this.#trie.insert(source.root, listed.reads, listed.ids, newLeaf);
+      source.root = this.#trie.insert(source.root, computed.reads, computed.ids, newLeaf);
       return instances;
     });
   }
 
-  #computeLists(lists: ParameterSource["lists"]): Listed {
+  #computeLists(lists: ParameterSource["lists"]): ComputedLists {
     const recorder = this.#recorder;
-    const last = this.#lastListed.get(lists);
+    const last = this.#lastComputed.get(lists);
     if (last?.reads.every((read, i) => this.#ids[read] === last.ids[i]) === true) return last;
     const found = recorder.evaluate(
       this.#ids,
       false,
-      (now) => untracked(listsOf(lists(now))) as Listed["lists"],
+      (now) => untracked(listsOf(lists(now))) as ComputedLists["lists"],
     );
-    const listed = { reads: recorder.reads.slice(), written: none, ids: recorder.ids.slice(), lists: found };
-    this.#lastListed.set(lists, listed);
-    return listed;
+    const computed = {
+      reads: recorder.reads.slice(),
+      written: none,
+      ids: recorder.ids.slice(),
+      lists: found,
+    };
+    this.#lastComputed.set(lists, computed);
+    return computed;
   }
 }
 

@@ -12,16 +12,24 @@ const startField = 1;
 const maskField = 2;
 const childCountField = 3;
 const nodeInts = 4;
+/** For loops that read `Trie.nodes` themselves. A node begins with the component that it asks for. */
+export const trieNodeInts: number = nodeInts;
+
+/** The reference of a path that was not met yet. */
+export const missing = 0;
 
 /**
  * Decision tries over the ids of components; many tries share one store. A node asks for one component. It
  * has a child for each id that was met there, in a small hash table whose hash is the id itself.
  *
- * References: 0 means "not met yet", n > 0 is node n, and a negative number is a leaf, whose meaning the
- * owner defines.
+ * A reference is `missing`, a node (positive), or a leaf (negative), whose meaning the owner defines. After
+ * two calls, the trie of `now.isUp && now.epoch > 1` may be:
+ *
+ *     isUp? -- id of false --> leaf
+ *           -- id of true ---> epoch? -- id of 2 --> leaf
  */
 export class Trie {
-  /** For each node: [component, start of its children in `slots`, mask, children]. Node 0 is not used. */
+  /** By node: [component, start of its table in `slots`, table size - 1, children]. Node 0 is unused. */
   nodes: Int32Array = new Int32Array(nodeInts * 1024);
   /** Pairs [id + 1, reference]. 0 marks a free pair. */
   slots: Int32Array = new Int32Array(2 * 8 * 1024);
@@ -42,7 +50,7 @@ export class Trie {
     return childOf(this.nodes, this.slots, node, id);
   }
 
-  /** The leaf that a state leads to; 0 if this path was not met yet. */
+  /** The leaf that a state leads to, or `missing`. */
   find(root: number, ids: Ids): number {
     let reference = root;
     while (reference > 0) reference = this.child(reference, ids[this.component(reference)]!);
@@ -51,24 +59,24 @@ export class Trie {
 
   /**
    * Adds a path: the components that were read, in order, their ids, and the leaf. Returns the root, which is
-   * new if `root` is 0. Throws TrieConflict if the path contradicts an earlier one. Then the function depends
-   * on something that it does not read.
+   * new if `root` is `missing`. Throws TrieConflict if the path contradicts an earlier one. Then the function
+   * depends on something that it does not read.
    */
   insert(root: number, components: readonly number[], ids: readonly number[], leaf: number): number {
     if (components.length === 0) {
-      if (root !== 0 && root !== leaf) throw new TrieConflict("another outcome");
+      if (root !== missing && root !== leaf) throw new TrieConflict("another outcome");
       return leaf;
     }
-    let node = root === 0 ? this.#newNode(components[0]!) : root;
+    let node = root === missing ? this.#newNode(components[0]!) : root;
     const first = node;
     for (let i = 0; i < components.length; i++) {
       if (node < 0 || this.component(node) !== components[i]) throw new TrieConflict("another read");
       const id = ids[i]!;
       let next = this.child(node, id);
       if (i === components.length - 1) {
-        if (next !== 0 && next !== leaf) throw new TrieConflict("another outcome");
+        if (next !== missing && next !== leaf) throw new TrieConflict("another outcome");
         this.#setChild(node, id, leaf);
-      } else if (next === 0) {
+      } else if (next === missing) {
         next = this.#newNode(components[i + 1]!);
         this.#setChild(node, id, next);
       }
@@ -92,6 +100,7 @@ export class Trie {
     const at = nodeInts * node;
     const children = this.nodes[at + childCountField]!;
     const mask = this.nodes[at + maskField]!;
+    // A table stays at most half full, so probing always reaches a free pair.
     if (2 * (children + 1) > mask + 1) this.#widen(node);
     this.nodes[at + childCountField] = children + (this.#insertChild(node, id, reference) ? 1 : 0);
   }
@@ -141,6 +150,7 @@ export function childOf(nodes: Int32Array, slots: Int32Array, node: number, id: 
   const mask = nodes[nodeInts * node + maskField]!;
   for (let slot = id & mask; ; slot = (slot + probeDistance(id)) & mask) {
     const key = slots[start + 2 * slot]!;
+    // The reference in a free pair is 0, which is `missing`.
     if (key === id + 1 || key === 0) return slots[start + 2 * slot + 1]!;
   }
 }

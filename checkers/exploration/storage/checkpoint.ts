@@ -23,6 +23,14 @@ import { chunkField, type Frontier, diskEntry } from "./frontier.ts";
 import { word, type SharedMemory } from "./shared-memory.ts";
 import { chunkFile, runFile } from "./spill.ts";
 
+/*
+ * A checkpoint is a copy of the workers' shared memory between two levels of the search:
+ *
+ *     checkpoint.json    the `Header`, which names the valid folder
+ *     level-12-m5x0k2/   a file for each of `parts`, and the runs: visited states that were spilled to disk
+ */
+
+const levelFolderPattern = /^level-\d+-\w+$/;
 const format = "zabcheck-checkpoint";
 const formatVersion = 2;
 
@@ -103,7 +111,7 @@ function writeCheckpoint(
 
 function removeOtherCheckpoints(directory: string, folder: string): void {
   for (const name of readdirSync(directory)) {
-    if (/^level-\d+-\w+$/.test(name) && name !== folder)
+    if (levelFolderPattern.test(name) && name !== folder)
       rmSync(join(directory, name), { recursive: true, force: true });
   }
 }
@@ -119,13 +127,12 @@ function* contents(
     case "values":
       yield logBytes(memory.values);
       break;
-    case "parents":
-      yield new Uint8Array(
-        memory.parents,
-        0,
-        Math.min(memory.parents.byteLength, 8 * control[word.numbers]!),
-      );
+    case "parents": {
+      // Each state has two ints: its parent and its instance.
+      const usedBytes = 2 * Int32Array.BYTES_PER_ELEMENT * control[word.numbers]!;
+      yield new Uint8Array(memory.parents, 0, Math.min(memory.parents.byteLength, usedBytes));
       break;
+    }
     case "rows":
       for (const { bytes } of frontier.currentChunks()) yield bytes;
       break;
@@ -240,17 +247,18 @@ function readFrontier(
   control: Int32Array,
   overflow: Overflow,
 ): void {
-  const count = files["chunks"]! / (4 * chunkField.count);
+  const count = files["chunks"]! / (Int32Array.BYTES_PER_ELEMENT * chunkField.count);
   const list = control[word.current] as 0 | 1;
   const onDisk = overflow.folder !== null && files["rows"]! > overflow.frontierBytesMax;
   if (onDisk) copyFileSync(join(folder, "rows"), chunkFile(overflow.folder as string, list));
   else readWhole(join(folder, "rows"), memory.rows, files["rows"]!);
   readWhole(join(folder, "chunks"), onDisk ? memory.diskChunks[list] : memory.chunks, files["chunks"]!);
 
-  growTo(memory.lists[list], 4 * count);
+  growTo(memory.lists[list], Int32Array.BYTES_PER_ELEMENT * count);
   const entries = Array.from({ length: count }, (_, chunk) => (onDisk ? diskEntry(chunk) : chunk));
   new Int32Array(memory.lists[list], 0, count).set(entries);
 
+  // These counters exist once for each of the two lists of chunks. That of the next level starts empty.
   control[word.listed] = control[word.listed + 1] = 0;
   control[word.listed + list] = count;
   control[word.onDisk] = control[word.onDisk + 1] = 0;
@@ -267,6 +275,7 @@ export function readCheckpointValues(
   const header = readHeader(directory);
   checkIdentity(directory, header.identity, identity);
   readWhole(join(directory, header.folder, "values"), values, header.files["values"]!);
+  // The log begins with its lock, which must be free, and its length in ints.
   new Int32Array(values, 0, 2).set([0, header.files["values"]! / Int32Array.BYTES_PER_ELEMENT]);
 }
 
@@ -293,7 +302,7 @@ function readHeader(directory: string): Header {
       `this zabcheck reads format ${formatVersion}`,
     );
   }
-  if (!/^level-\d+-\w+$/.test(parsed.folder ?? ""))
+  if (!levelFolderPattern.test(parsed.folder ?? ""))
     throw new InputError(`${path}: is damaged`, "expected the name of a level's folder");
   return parsed as Header;
 }

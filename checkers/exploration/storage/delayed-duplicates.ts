@@ -11,6 +11,7 @@ export interface SpillState {
   readonly visited: Visited;
   readonly frontier: Frontier;
   readonly coverage: Coverage;
+  /** For each state by number: [number of the state before, instance]. */
   readonly parents: Int32Array;
   /** The length of rows in each packing, and the number of ints at their end that are fingerprints. */
   readonly strides: readonly number[];
@@ -25,13 +26,14 @@ export interface SpillState {
  * looks new can be an old one. The table is nearly sorted, so it can be merged with the sorted runs on disk
  * to find old states. They are removed from the next level and from all counts. Call it while all workers
  * wait and have handed over their chunks.
+ *
+ * Returns the table's slots that hold old states, as a bit set; undefined if there is no run yet.
  */
-export function removeDuplicates(state: SpillState): void {
-  if (state.control[word.runs]! > 0) {
-    const duplicates = findDuplicateSlots(state);
-    if (duplicates.count > 0) removeFromNextLevel(state, duplicates.slots);
-  }
+export function removeDuplicates(state: SpillState): Uint8Array | undefined {
+  const duplicates = state.control[word.runs]! > 0 ? findDuplicateSlots(state) : undefined;
+  if (duplicates !== undefined && duplicates.count > 0) removeFromNextLevel(state, duplicates.slots);
   state.frontier.markSettled();
+  return duplicates?.slots;
 }
 
 /**
@@ -40,13 +42,11 @@ export function removeDuplicates(state: SpillState): void {
  */
 export function writeOut(state: SpillState): void {
   const { control, visited, folder } = state;
-  const duplicates = control[word.runs]! > 0 ? findDuplicateSlots(state) : undefined;
-  if (duplicates !== undefined && duplicates.count > 0) removeFromNextLevel(state, duplicates.slots);
-  state.frontier.markSettled();
+  const duplicateSlots = removeDuplicates(state);
   const writer = new RunWriter(runFile(folder, control[word.runs]!));
   try {
     visited.forEachSorted((lo, hi, slot) => {
-      if (duplicates === undefined || !isMarked(duplicates.slots, slot)) writer.add(lo, hi);
+      if (duplicateSlots === undefined || !isMarked(duplicateSlots, slot)) writer.add(lo, hi);
     });
   } finally {
     writer.close();
@@ -69,24 +69,30 @@ function findDuplicateSlots({ control, visited, folder }: SpillState): {
   try {
     let open = readers.filter((reader) => reader.advance());
     visited.forEachSorted((lo, hi, slot) => {
-      let ended = false;
+      let exhausted: RunReader[] | undefined;
       for (const reader of open) {
-        let more = true;
-        while (more && isBefore(reader.lo, reader.hi, lo, hi)) more = reader.advance();
-        if (!more) {
-          reader.lo = reader.hi = -1;
-          ended = true;
-        } else if (reader.lo === lo && reader.hi === hi) {
-          slots[slot >>> 3] = slots[slot >>> 3]! | (1 << (slot & 7));
+        let hasEntry = true;
+        while (hasEntry && isBefore(reader.lo, reader.hi, lo, hi)) hasEntry = reader.advance();
+        if (!hasEntry) (exhausted ??= []).push(reader);
+        else if (reader.lo === lo && reader.hi === hi) {
+          mark(slots, slot);
           count++;
         }
       }
-      if (ended) open = open.filter((reader) => reader.lo !== -1 || reader.hi !== -1);
+      if (exhausted !== undefined) open = without(open, exhausted);
     });
   } finally {
     for (const reader of readers) reader.close();
   }
   return { slots, count };
+}
+
+function without(readers: readonly RunReader[], removed: readonly RunReader[]): RunReader[] {
+  return readers.filter((reader) => !removed.includes(reader));
+}
+
+function mark(slots: Uint8Array, slot: number): void {
+  slots[slot >>> 3]! |= 1 << (slot & 7);
 }
 
 function isMarked(slots: Uint8Array, slot: number): boolean {
@@ -100,7 +106,9 @@ function removeFromNextLevel(
   const removed = frontier.filterUnsettled(strides, (rows, at, stride, number, newNumber) => {
     const { lo, hi } = leastFingerprint(rows, at + stride - width, width);
     if (isMarked(slots, visited.slot(lo, hi))) {
-      coverage.add(parents[2 * number + 1]!, 0, -1);
+      // The step that led here still counts as generated, but no longer as distinct.
+      const instance = parents[2 * number + 1]!;
+      coverage.add(instance, 0, -1);
       return false;
     }
     parents[2 * newNumber] = parents[2 * number]!;

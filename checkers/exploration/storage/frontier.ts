@@ -3,7 +3,10 @@ import type { Row } from "../states/packing.ts";
 import { ChunkFile, chunkFile } from "./spill.ts";
 import { GrowingInts, word, type SharedMemory } from "./shared-memory.ts";
 
-/** Fields of a chunk: its rows, the number of its first state, and the packing of its rows. */
+/**
+ * The ints that describe a chunk: its number of rows, the number of its first state, and the packing of its
+ * rows. `count` is the number of these fields.
+ */
 export const chunkField = { rows: 0, firstNumber: 1, packing: 2, count: 3 } as const;
 
 /**
@@ -35,6 +38,13 @@ function diskSlot(entry: number): number {
   return -1 - entry;
 }
 
+function isOnDisk(entry: number): boolean {
+  return entry < 0;
+}
+
+/** Decides whether the row at `rows[at]` stays. If it does, the state `number` becomes `newNumber`. */
+type RowFilter = (rows: Row, at: number, stride: number, number: number, newNumber: number) => boolean;
+
 export interface FrontierOptions {
   /** The worker's number, from 0, and the number of workers. */
   readonly worker: number;
@@ -47,9 +57,15 @@ export interface FrontierOptions {
 }
 
 /**
- * The states of the current and the next level, as rows in chunks. A worker takes one chunk at a time, fills
- * one of its own, and hands it over when it is full. Chunks that were expanded are reused. Each level has a
- * list of its chunks. An entry is the number of a chunk, or -1 minus its slot in the level's file on disk.
+ * The states of the current and the next level of a breadth-first search. A state is a row of ints, and a
+ * chunk is a block of rows. A chunk goes round: `allocate`, fill, `publish`, and in the next level `take`,
+ * expand, `release`.
+ *
+ * Lists 0 and 1 hold the chunks of the two levels, and swap their roles in `advance`. An entry of a list is
+ * the number of a chunk in memory, or a `diskEntry`. Counters such as `word.listed + list` exist for each.
+ *
+ * Each worker has its own Frontier on the same shared memory. Another worker may have grown a buffer, so
+ * reads also go through `ensureLength`, which then only renews this worker's view.
  *
  * A worker first takes the chunks that it filled itself. Then it takes the last ones of
  * others (as in work stealing: Blumofe & Leiserson, J. ACM 46(5), 1999). So each worker stays among similar
@@ -60,6 +76,7 @@ export class Frontier {
   readonly #control: Int32Array;
   readonly #hasMemory: () => boolean;
   readonly #rows: GrowingInts;
+  /** For each chunk in memory: its `chunkField`s. */
   readonly #chunks: GrowingInts;
   readonly #lists: readonly [GrowingInts, GrowingInts];
   /**
@@ -73,8 +90,10 @@ export class Frontier {
   #nextOwn = 0;
   #nextToSteal = 0;
   #level = -1;
+  /** A stack of the chunks that were released. */
   readonly #free: GrowingInts;
   readonly #bytesMax: number;
+  /** For each list: the file of its chunks on disk, and the `chunkField`s of each slot in that file. */
   readonly #files: readonly ChunkFile[] | undefined;
   readonly #diskChunks: readonly [GrowingInts, GrowingInts];
 
@@ -126,18 +145,9 @@ export class Frontier {
     const control = this.#control;
     lock(control, word.lock);
     try {
-      const free = control[word.chunksFree]!;
-      let chunk: number;
-      if (free > 0) {
-        chunk = (this.#free.ensureLength(free) as Int32Array)[free - 1]!;
-        control[word.chunksFree] = free - 1;
-      } else {
-        chunk = control[word.chunksMade]!;
-        if (!this.#mayAllocate() || this.#rows.ensureLength(this.offset(chunk + 1)) === undefined)
-          return undefined;
-        control[word.chunksMade] = chunk + 1;
-      }
-      this.#rows.ensureLength(this.offset(chunk + 1));
+      let chunk = this.#reuseChunk();
+      if (chunk === undefined && this.#mayAllocate()) chunk = this.#makeChunk();
+      if (chunk === undefined) return undefined;
       if (this.#chunks.ensureLength(chunkField.count * (chunk + 1)) === undefined) return undefined;
       this.#setFields(chunk, 0, control[word.numbers]!, packing);
       control[word.numbers]! += rows;
@@ -145,6 +155,24 @@ export class Frontier {
     } finally {
       unlock(control, word.lock);
     }
+  }
+
+  /** A released chunk; undefined if there is none. The caller holds the lock. */
+  #reuseChunk(): number | undefined {
+    const free = this.#control[word.chunksFree]!;
+    if (free === 0) return undefined;
+    this.#control[word.chunksFree] = free - 1;
+    const chunk = this.#free.ensureLength(free)![free - 1]!;
+    this.#rows.ensureLength(this.offset(chunk + 1));
+    return chunk;
+  }
+
+  /** A new chunk; undefined if the buffer cannot grow. The caller holds the lock. */
+  #makeChunk(): number | undefined {
+    const chunk = this.#control[word.chunksMade]!;
+    if (this.#rows.ensureLength(this.offset(chunk + 1)) === undefined) return undefined;
+    this.#control[word.chunksMade] = chunk + 1;
+    return chunk;
   }
 
   /**
@@ -170,16 +198,25 @@ export class Frontier {
 
   #field(chunk: number, field: number): number {
     const at = chunkField.count * chunk;
-    return (this.#chunks.ensureLength(at + chunkField.count) as Int32Array)[at + field]!;
+    return this.#chunks.ensureLength(at + chunkField.count)![at + field]!;
   }
 
   #setFields(chunk: number, rows: number, firstNumber: number, packing: number): void {
     const at = chunkField.count * chunk;
-    (this.#chunks.ensureLength(at + chunkField.count) as Int32Array).set([rows, firstNumber, packing], at);
+    this.#chunks.ensureLength(at + chunkField.count)!.set([rows, firstNumber, packing], at);
   }
 
   #setRowCount(chunk: number, rows: number): void {
     this.#setFields(chunk, rows, this.firstNumber(chunk), this.packing(chunk));
+  }
+
+  #diskField(slot: number, list: 0 | 1, field: number): number {
+    const at = chunkField.count * slot;
+    return this.#diskChunks[list].ensureLength(at + chunkField.count)![at + field]!;
+  }
+
+  get #currentList(): 0 | 1 {
+    return this.#control[word.current] as 0 | 1;
   }
 
   get #nextList(): 0 | 1 {
@@ -206,7 +243,7 @@ export class Frontier {
     } finally {
       unlock(control, word.lock);
     }
-    if (entry < 0) this.release(chunk);
+    if (isOnDisk(entry)) this.release(chunk);
   }
 
   /** True if chunks that are handed over go to disk. Once true, it stays true. */
@@ -217,16 +254,16 @@ export class Frontier {
   #writeToDisk(chunk: number, list: 0 | 1): number {
     const control = this.#control;
     const slot = control[word.onDisk + list]!;
-    this.#files?.[list]?.write(slot, this.#bytesOf(chunk));
-    this.#noteOnDisk(slot, list, chunk);
+    this.#writeSlot(slot, list, chunk);
     control[word.onDisk + list] = slot + 1;
     return diskEntry(slot);
   }
 
-  #noteOnDisk(slot: number, list: 0 | 1, chunk: number): void {
+  #writeSlot(slot: number, list: 0 | 1, chunk: number): void {
+    this.#files?.[list]?.write(slot, this.#bytesOf(chunk));
     const at = chunkField.count * slot;
     const fields = [this.rowCount(chunk), this.firstNumber(chunk), this.packing(chunk)];
-    (this.#diskChunks[list].ensureLength(at + chunkField.count) as Int32Array).set(fields, at);
+    this.#diskChunks[list].ensureLength(at + chunkField.count)!.set(fields, at);
   }
 
   #bytesOf(chunk: number): Uint8Array {
@@ -236,12 +273,11 @@ export class Frontier {
 
   /** Takes the next chunk of the current level; undefined if all are taken. */
   take(): number | undefined {
-    const control = this.#control;
-    const list = control[word.current] as 0 | 1;
+    const list = this.#currentList;
     const at = this.#choose(list);
     if (at < 0) return undefined;
-    const entry = (this.#lists[list].ensureLength(at + 1) as Int32Array)[at]!;
-    const chunk = entry < 0 ? this.#readFromDisk(diskSlot(entry), list) : entry;
+    const entry = this.#lists[list].ensureLength(at + 1)![at]!;
+    const chunk = this.#load(entry, list);
     this.#rows.ensureLength(this.offset(chunk + 1));
     return chunk;
   }
@@ -252,7 +288,7 @@ export class Frontier {
     lock(control, word.lock);
     try {
       const count = control[word.listed + list]!;
-      const owners = this.#owners[list].ensureLength(count) as Int32Array;
+      const owners = this.#owners[list].ensureLength(count)!;
       if (this.#level !== control[word.level]) {
         this.#level = control[word.level]!;
         this.#nextOwn = 0;
@@ -268,13 +304,15 @@ export class Frontier {
     }
   }
 
-  #readFromDisk(slot: number, list: 0 | 1): number {
+  /** The chunk of a list's entry. One on disk is read into a free chunk, which the caller must release. */
+  #load(entry: number, list: 0 | 1): number {
+    if (!isOnDisk(entry)) return entry;
+    const slot = diskSlot(entry);
     const chunk = this.#allocateBeyondLimit();
     this.#files?.[list]?.read(slot, this.#bytesOf(chunk));
-    const at = chunkField.count * slot;
-    const [rows, firstNumber, packing] = (
-      this.#diskChunks[list].ensureLength(at + chunkField.count) as Int32Array
-    ).subarray(at) as unknown as readonly [number, number, number];
+    const rows = this.#diskField(slot, list, chunkField.rows);
+    const firstNumber = this.#diskField(slot, list, chunkField.firstNumber);
+    const packing = this.#diskField(slot, list, chunkField.packing);
     this.#setFields(chunk, rows, firstNumber, packing);
     return chunk;
   }
@@ -284,17 +322,8 @@ export class Frontier {
     const control = this.#control;
     lock(control, word.lock);
     try {
-      const free = control[word.chunksFree]!;
-      if (free > 0) {
-        control[word.chunksFree] = free - 1;
-        const chunk = (this.#free.ensureLength(free) as Int32Array)[free - 1]!;
-        this.#rows.ensureLength(this.offset(chunk + 1));
-        return chunk;
-      }
-      const chunk = control[word.chunksMade]!;
-      if (this.#rows.ensureLength(this.offset(chunk + 1)) === undefined)
-        throw new RangeError("no memory for a chunk");
-      control[word.chunksMade] = chunk + 1;
+      const chunk = this.#reuseChunk() ?? this.#makeChunk();
+      if (chunk === undefined) throw new RangeError("no memory for a chunk");
       return chunk;
     } finally {
       unlock(control, word.lock);
@@ -306,7 +335,7 @@ export class Frontier {
     lock(control, word.lock);
     try {
       const free = control[word.chunksFree]!;
-      (this.#free.ensureLength(free + 1) as Int32Array)[free] = chunk;
+      this.#free.ensureLength(free + 1)![free] = chunk;
       control[word.chunksFree] = free + 1;
     } finally {
       unlock(control, word.lock);
@@ -330,41 +359,32 @@ export class Frontier {
   /** Notes that all present chunks of the next level are free of duplicates. */
   markSettled(): void {
     const control = this.#control;
-    control[word.settled] = control[word.listed + 1 - control[word.current]!]!;
+    control[word.settled] = control[word.listed + this.#nextList]!;
   }
 
   /**
    * Removes rows from those chunks of the next level that may contain duplicates, while all workers wait.
-   * `keep` gets a row, its number, and its new number if it stays. `strides` is the length of rows in each
-   * packing. Returns the number of removed rows.
+   * `strides` is the length of rows in each packing. Returns the number of removed rows.
    */
-  filterUnsettled(
-    strides: readonly number[],
-    keep: (rows: Row, at: number, stride: number, number: number, to: number) => boolean,
-  ): number {
+  filterUnsettled(strides: readonly number[], keep: RowFilter): number {
     const control = this.#control;
     const list = this.#nextList;
     const count = control[word.listed + list]!;
-    const entries = this.#lists[list].ensureLength(count) as Int32Array;
+    const entries = this.#lists[list].ensureLength(count)!;
     let removed = 0;
     for (let at = control[word.settled]!; at < count; at++) {
       const entry = entries[at]!;
-      const chunk = entry < 0 ? this.#readFromDisk(diskSlot(entry), list) : entry;
+      const chunk = this.#load(entry, list);
       removed += this.#filterChunk(chunk, strides[this.packing(chunk)]!, keep);
-      if (entry >= 0) continue;
-      this.#files?.[list]?.write(diskSlot(entry), this.#bytesOf(chunk));
-      this.#noteOnDisk(diskSlot(entry), list, chunk);
+      if (!isOnDisk(entry)) continue;
+      this.#writeSlot(diskSlot(entry), list, chunk);
       this.release(chunk);
     }
     control[word.frontierRows]! -= removed;
     return removed;
   }
 
-  #filterChunk(
-    chunk: number,
-    stride: number,
-    keep: (rows: Row, at: number, stride: number, number: number, to: number) => boolean,
-  ): number {
+  #filterChunk(chunk: number, stride: number, keep: RowFilter): number {
     // Another worker may have made the chunk, beyond the end of this worker's array.
     const rows = this.#rows.whole;
     const first = this.firstNumber(chunk);
@@ -382,37 +402,34 @@ export class Frontier {
 
   /** The number of states that were found but not expanded. */
   get unexpanded(): number {
-    const current = this.#control[word.current] as 0 | 1;
-    return this.#waitingRows(current) + this.#control[word.frontierRows]!;
+    return this.#waitingRows(this.#currentList) + this.#control[word.frontierRows]!;
   }
 
   #waitingRows(list: 0 | 1): number {
     const count = this.#control[word.listed + list]!;
-    const entries = this.#lists[list].ensureLength(count) as Int32Array;
-    const owners = this.#owners[list].ensureLength(count) as Int32Array;
+    const entries = this.#lists[list].ensureLength(count)!;
+    const owners = this.#owners[list].ensureLength(count)!;
     let rows = 0;
     for (let i = 0; i < count; i++) {
       if (owners[i] === taken) continue;
       const entry = entries[i]!;
-      const slot = chunkField.count * diskSlot(entry);
-      rows +=
-        entry < 0
-          ? (this.#diskChunks[list].ensureLength(slot + chunkField.count) as Int32Array)[slot]!
-          : this.rowCount(entry);
+      rows += isOnDisk(entry)
+        ? this.#diskField(diskSlot(entry), list, chunkField.rows)
+        : this.rowCount(entry);
     }
     return rows;
   }
 
   /** The chunks of the current level, each with its bytes and its fields. */
   *currentChunks(): Generator<{ readonly bytes: Uint8Array; readonly fields: Int32Array }> {
-    const list = this.#control[word.current] as 0 | 1;
+    const list = this.#currentList;
     const count = this.#control[word.listed + list]!;
     for (let i = 0; i < count; i++) {
-      const entry = (this.#lists[list].ensureLength(count) as Int32Array)[i]!;
-      const chunk = entry < 0 ? this.#readFromDisk(diskSlot(entry), list) : entry;
+      const entry = this.#lists[list].ensureLength(count)![i]!;
+      const chunk = this.#load(entry, list);
       const fields = Int32Array.of(this.rowCount(chunk), this.firstNumber(chunk), this.packing(chunk));
       yield { bytes: this.#bytesOf(chunk), fields };
-      if (entry < 0) this.release(chunk);
+      if (isOnDisk(entry)) this.release(chunk);
     }
   }
 

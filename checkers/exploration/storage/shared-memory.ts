@@ -3,7 +3,7 @@ import { bufferBytesMax, growable, growTo } from "../states/growable-memory.ts";
 /** The largest number of workers. */
 export const workersMax = 64;
 
-/** The words of the control block, which all workers share. */
+/** Positions in the control block, an Int32Array that all workers share. `listed` and `onDisk` take two. */
 export const word = {
   lock: 0,
   /** The barrier: how many workers have arrived, and how often it has opened. */
@@ -103,14 +103,19 @@ export function makeSharedMemory(values: SharedArrayBuffer, knowledge: SharedArr
   };
 }
 
+/** A buffer grows in whole pages, and with a reserve: a share of its size, up to a limit. */
+const pageBytes = 2 ** 16;
+const growth = 1.25;
+const reserveBytesMax = 2 ** 26;
+
 /**
  * Makes a buffer at least `bytes` long, and somewhat longer if possible. Returns false if there is no memory
  * or address space.
  */
 function ensureBytes(buffer: SharedArrayBuffer, bytes: number): boolean {
   if (buffer.byteLength >= bytes) return true;
-  const generous = Math.max(bytes, Math.min(buffer.byteLength * 1.25, bytes + 2 ** 26));
-  const rounded = Math.ceil(generous / 2 ** 16) * 2 ** 16;
+  const withReserve = Math.max(bytes, Math.min(buffer.byteLength * growth, bytes + reserveBytesMax));
+  const rounded = Math.ceil(withReserve / pageBytes) * pageBytes;
   return growTo(buffer, rounded) || growTo(buffer, bytes);
 }
 
@@ -135,6 +140,6 @@ export class GrowingInts {
 
   /** An array of the whole buffer, including what others have added. */
   get whole(): Int32Array {
-    return this.ensureLength(this.#buffer.byteLength >>> 2) as Int32Array;
+    return this.ensureLength(this.#buffer.byteLength >>> 2)!;
   }
 }

@@ -1,8 +1,13 @@
-/* Loops over the table of fingerprints; steps/step-loops.ts says why they are written like this. */
+/*
+ * Hot loops over the table of `Visited`. They take typed arrays singly, for speed (see steps/step-loops.ts).
+ *
+ * `slots` holds the two halves [lo, hi] of a fingerprint in each slot, and 0 in a free one. Linear probing
+ * starts at a fingerprint's *home*, which is `((lo >>> 0) * scale) | 0`, and does not wrap around.
+ */
 
 /**
  * Reads the homes of fingerprints in a table, so that they are in the processor's cache when they are looked
- * up.
+ * up. The caller must store the result, or V8 may remove the reads.
  */
 export function touchHomes(
   slots: Int32Array,
@@ -33,25 +38,26 @@ export function insertFingerprints(
 ): number {
   let found = 0;
   for (let i = begin; i < end; i++) {
-    const l = lo[i]!;
-    const h = hi[i]!;
-    let at = 2 * (((l >>> 0) * scale) | 0);
+    const newLo = lo[i]!;
+    const newHi = hi[i]!;
+    let at = 2 * (((newLo >>> 0) * scale) | 0);
     for (;;) {
-      let first = slots[at]!;
-      if (first === 0) {
-        if (isShared) first = Atomics.compareExchange(slots, at, 0, l);
-        else slots[at] = l;
-        if (first === 0) {
-          slots[at + 1] = h;
+      let storedLo = slots[at]!;
+      if (storedLo === 0) {
+        if (isShared) storedLo = Atomics.compareExchange(slots, at, 0, newLo);
+        else slots[at] = newLo;
+        // It is still 0 unless another worker has claimed the slot first.
+        if (storedLo === 0) {
+          slots[at + 1] = newHi;
           fresh[found++] = i;
           break;
         }
       }
-      if (first === l) {
-        let second = slots[at + 1]!;
+      if (storedLo === newLo) {
+        let storedHi = slots[at + 1]!;
         // Another worker has claimed the slot, and is about to write its second half.
-        while (second === 0) second = Atomics.load(slots, at + 1);
-        if (second === h) break;
+        while (storedHi === 0) storedHi = Atomics.load(slots, at + 1);
+        if (storedHi === newHi) break;
       }
       at += 2;
       if (at >= slots.length) throw new RangeError("the table of fingerprints is full");
@@ -66,7 +72,7 @@ export function insertFingerprints(
  * returned, as [lo, hi] each, to be added later.
  */
 export function rehash(slots: Int32Array, before: number, scale: number): number[] {
-  const early: number[] = [];
+  const deferred: number[] = [];
   for (let from = 2 * before - 2; from >= 0; from -= 2) {
     const lo = slots[from]!;
     if (lo === 0) continue;
@@ -75,7 +81,7 @@ export function rehash(slots: Int32Array, before: number, scale: number): number
     slots[from + 1] = 0;
     let to = 2 * (((lo >>> 0) * scale) | 0);
     if (to < from) {
-      early.push(lo, hi);
+      deferred.push(lo, hi);
       continue;
     }
     while (slots[to] !== 0) {
@@ -85,5 +91,5 @@ export function rehash(slots: Int32Array, before: number, scale: number): number
     slots[to] = lo;
     slots[to + 1] = hi;
   }
-  return early;
+  return deferred;
 }

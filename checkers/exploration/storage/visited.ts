@@ -65,14 +65,19 @@ export class Visited {
 
   /** Adopts the size that another worker has given the table. */
   refresh(): void {
-    this.slots = this.#ints.ensureLength(2 * (this.capacity + overhang)) as Int32Array;
+    this.slots = this.#ints.ensureLength(2 * (this.capacity + overhang))!;
     this.scale = this.capacity / 2 ** 32;
+  }
+
+  /** Where the home slot of a fingerprint begins in `slots`. */
+  #homeOf(lo: number): number {
+    return 2 * (((lo >>> 0) * this.scale) | 0);
   }
 
   /** Adds a fingerprint. Returns true if it is new. Both halves must differ from 0. */
   add(lo: number, hi: number): boolean {
     const { slots } = this;
-    let at = 2 * (((lo >>> 0) * this.scale) | 0);
+    let at = this.#homeOf(lo);
     for (;;) {
       let found = slots[at]!;
       if (found === 0) {
@@ -84,6 +89,7 @@ export class Visited {
       }
       if (found === lo) {
         let second = slots[at + 1]!;
+        // Another worker has claimed the slot, and is about to write its second half.
         while (second === 0) second = Atomics.load(slots, at + 1);
         if (second === hi) return false;
       }
@@ -95,7 +101,7 @@ export class Visited {
   /** The slot of a fingerprint; -1 if it is not in the table. Slots change when the table grows. */
   slot(lo: number, hi: number): number {
     const { slots } = this;
-    for (let at = 2 * (((lo >>> 0) * this.scale) | 0); at < slots.length && slots[at] !== 0; at += 2) {
+    for (let at = this.#homeOf(lo); at < slots.length && slots[at] !== 0; at += 2) {
       if (slots[at] === lo && slots[at + 1] === hi) return at >>> 1;
     }
     return -1;
@@ -141,8 +147,8 @@ export class Visited {
     if (slots === undefined) return false;
     this.#control[word.capacity] = capacity;
     this.refresh();
-    const early = rehash(slots, before + overhang, this.scale);
-    for (let i = 0; i < early.length; i += 2) this.add(early[i]!, early[i + 1]!);
+    const deferred = rehash(slots, before + overhang, this.scale);
+    for (let i = 0; i < deferred.length; i += 2) this.add(deferred[i]!, deferred[i + 1]!);
     return true;
   }
 }
