@@ -1,10 +1,10 @@
-import { Configurations } from "./configurations.ts";
+import { type Configurations, noConfiguration } from "./configurations.ts";
 import { UsedSets } from "./used-sets.ts";
 
 /** Configurations that wait to be expanded. A strategy determines their order. */
 export interface Agenda {
   push(configurations: readonly number[], store: Configurations, used: UsedSets): void;
-  /** The next configuration; -1 if none is left. */
+  /** The next configuration; `noConfiguration` if none is left. */
   pop(): number;
 }
 
@@ -12,10 +12,10 @@ export interface Agenda {
 export class DepthFirstAgenda implements Agenda {
   readonly #stack: number[] = [];
   push(configurations: readonly number[]): void {
-    for (let i = configurations.length - 1; i >= 0; i--) this.#stack.push(configurations[i] as number);
+    for (let i = configurations.length - 1; i >= 0; i--) this.#stack.push(configurations[i]!);
   }
   pop(): number {
-    return this.#stack.pop() ?? -1;
+    return this.#stack.pop() ?? noConfiguration;
   }
 }
 
@@ -24,6 +24,7 @@ export class DepthFirstAgenda implements Agenda {
  * dominate the others.
  */
 export class BreadthFirstAgenda implements Agenda {
+  /** The waiting configurations by level, then by the number of unanswered operations used. */
   readonly #levels: Map<number, number[][]> = new Map();
   #level: number = 0;
   #pending: number = 0;
@@ -35,13 +36,13 @@ export class BreadthFirstAgenda implements Agenda {
       if (bySize === undefined) this.#levels.set(level, (bySize = []));
       const size = used.size(store.used(configuration));
       while (bySize.length <= size) bySize.push([]);
-      (bySize[size] as number[]).push(configuration);
+      bySize[size]!.push(configuration);
       this.#pending++;
     }
   }
 
   pop(): number {
-    if (this.#pending === 0) return -1;
+    if (this.#pending === 0) return noConfiguration;
     for (;;) {
       for (const configurations of this.#levels.get(this.#level) ?? []) {
         const configuration = configurations.pop();

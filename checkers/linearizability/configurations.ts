@@ -4,27 +4,39 @@ import type { UsedSets } from "./used-sets.ts";
 /** The number of configurations with the same level and state that a new one is compared with. */
 const comparedMax = 200;
 
+/** Stands for no configuration: a free slot of a hash table, the end of a list, or a missing parent. */
+const none = -1;
+export const noConfiguration: number = none;
+
 /** The bits in the result of a comparison: which of the two rows is at least as good as the other. */
 const storedDominates = 1;
 const newDominates = 2;
 
 /**
- * The configurations that a search has visited: their rows (row.ts), each with the multiset of unanswered
- * operations that it used. At the same level and state, one configuration dominates another if it has
- * discharged no less, and has consumed and used no more. It can then do everything that the other can.
+ * The configurations (nodes) that a search for a linearization has visited. Each has a row (see row.ts), and
+ * the multiset of unanswered operations that it has *used*:
  *
- * Parents are kept, to rebuild the linearization. In all tables, -1 stands for no configuration.
+ *     [2 * level + committed, state, discharged bits..., consumed bits...]
+ *
+ * The level counts the completions that it has passed. A discharged operation no longer has to be linearized,
+ * and a consumed one no longer can be. If their first two words are equal, one configuration *dominates*
+ * another if it has discharged no less, and has consumed and used no more. It can then do everything that the
+ * other can. To find such pairs, those with equal first words form a linked list, the latest first.
  */
 export class Configurations {
+  /** The number of words in a row, and in each of its bit sets. */
   readonly width: number;
   readonly #words: number;
   readonly #used: UsedSets;
+  /** This array and the next five have an entry for each configuration. */
   #rows: Int32Array;
-  /** Per configuration: used multiset, parent, move, next of the same level and state, 1 when dominated. */
   #usedOf: Int32Array;
+  /** How it was reached. The linearization is rebuilt from these. */
   #parents: Int32Array;
   #moves: Int32Array;
+  /** Its successor in the linked list. */
   #next: Int32Array;
+  /** 1 if a later configuration dominates it. */
   #dominated: Uint8Array;
   /** Hash table of the first configuration for each level and state. */
   #heads: Int32Array;
@@ -46,34 +58,34 @@ export class Configurations {
     this.#moves = new Int32Array(capacity);
     this.#next = new Int32Array(capacity);
     this.#dominated = new Uint8Array(capacity);
-    this.#heads = new Int32Array(2 * capacity).fill(-1);
+    this.#heads = new Int32Array(2 * capacity).fill(none);
     this.#headsMask = 2 * capacity - 1;
-    this.#all = new Int32Array(4 * capacity).fill(-1);
+    this.#all = new Int32Array(4 * capacity).fill(none);
     this.#allMask = 4 * capacity - 1;
   }
 
   level(id: number): number {
-    return (this.#rows[id * this.width] as number) >> 1;
+    return this.#rows[id * this.width]! >> 1;
   }
   state(id: number): number {
-    return this.#rows[id * this.width + 1] as number;
+    return this.#rows[id * this.width + 1]!;
   }
   used(id: number): number {
-    return this.#usedOf[id] as number;
+    return this.#usedOf[id]!;
   }
   parent(id: number): number {
-    return this.#parents[id] as number;
+    return this.#parents[id]!;
   }
   /** The operation linearized last: its index, or ~class for an unanswered one. */
   move(id: number): number {
-    return this.#moves[id] as number;
+    return this.#moves[id]!;
   }
   isDominated(id: number): boolean {
     return this.#dominated[id] === 1;
   }
   copyRow(id: number, to: Int32Array): void {
     const from = id * this.width;
-    for (let i = 0; i < this.width; i++) to[i] = this.#rows[from + i] as number;
+    for (let i = 0; i < this.width; i++) to[i] = this.#rows[from + i]!;
   }
 
   /** The approximate memory use, in bytes. */
@@ -84,12 +96,12 @@ export class Configurations {
     );
   }
 
-  /** The number of a new configuration, or -1 if an equally good one is known. */
+  /** The number of a new configuration, or `noConfiguration` if an equally good one is known. */
   add(row: Int32Array, used: number, parent: number, move: number): number {
     const place = this.#findExact(row, used);
-    if (this.#all[place] !== -1) return -1;
+    if (this.#all[place] !== none) return none;
     const slot = this.#findHead(row);
-    if (this.#isRedundant(slot, row, used)) return -1;
+    if (this.#isRedundant(slot, row, used)) return none;
 
     if (this.size === this.#parents.length) this.#grow();
     const id = this.size++;
@@ -98,34 +110,33 @@ export class Configurations {
     this.#parents[id] = parent;
     this.#moves[id] = move;
 
-    const head = this.#heads[slot] as number;
+    const head = this.#heads[slot]!;
     this.#next[id] = head;
     this.#heads[slot] = id;
     this.#all[place] = id;
     if (2 * this.size > this.#allMask) this.#rehashAll();
-    if (head === -1 && 2 * ++this.#headsUsed > this.#headsMask) this.#rehashHeads();
+    if (head === none && 2 * ++this.#headsUsed > this.#headsMask) this.#rehashHeads();
     return id;
   }
 
   /**
-   * Compares with the latest configurations of the same level and state, and removes those that the new one
-   * dominates.
+   * True if one of the latest configurations in a slot's list dominates the new one. On the way it removes
+   * those that the new one dominates.
    */
   #isRedundant(slot: number, row: Int32Array, used: number): boolean {
-    let before = -1;
-    let other = this.#heads[slot] as number;
-    for (let compared = 0; other !== -1 && compared < comparedMax; compared++) {
-      const after = this.#next[other] as number;
-      const others = this.#usedOf[other] as number;
+    let before = none;
+    let other = this.#heads[slot]!;
+    for (let compared = 0; other !== none && compared < comparedMax; compared++) {
+      const after = this.#next[other]!;
+      const others = this.#usedOf[other]!;
       const order = this.#compareBits(other * this.width, row);
       if ((order & storedDominates) !== 0 && this.#used.isSubset(others, used)) return true;
       if ((order & newDominates) !== 0 && this.#used.isSubset(used, others)) {
         this.#dominated[other] = 1;
-        // Unlink the dominated configuration. The only one of a list stays, so that the hash slot stays
-        // occupied.
-        if (before === -1) this.#heads[slot] = after === -1 ? other : after;
+        // The only configuration of a list stays linked, so that the hash slot stays occupied.
+        if (before === none && after === none) return false;
+        if (before === none) this.#heads[slot] = after;
         else this.#next[before] = after;
-        if (before === -1 && after === -1) return false;
       } else before = other;
       other = after;
     }
@@ -137,12 +148,12 @@ export class Configurations {
     let order = storedDominates | newDominates;
     const end = headerWords + this.#words;
     for (let i = headerWords; i < end; i++) {
-      const discharged = row[i] as number;
-      const others = this.#rows[from + i] as number;
+      const discharged = row[i]!;
+      const others = this.#rows[from + i]!;
       if ((discharged & ~others) !== 0) order &= ~storedDominates;
       if ((others & ~discharged) !== 0) order &= ~newDominates;
-      const consumed = row[i + this.#words] as number;
-      const othersConsumed = this.#rows[from + i + this.#words] as number;
+      const consumed = row[i + this.#words]!;
+      const othersConsumed = this.#rows[from + i + this.#words]!;
       if ((othersConsumed & ~consumed) !== 0) order &= ~storedDominates;
       if ((consumed & ~othersConsumed) !== 0) order &= ~newDominates;
       if (order === 0) return 0;
@@ -150,22 +161,24 @@ export class Configurations {
     return order;
   }
 
+  /** The slot of `#heads` that has this row's list, or the free slot where it belongs. */
   #findHead(row: Int32Array): number {
-    let slot = mix(row[0] as number, row[1] as number) & this.#headsMask;
+    let slot = mix(row[0]!, row[1]!) & this.#headsMask;
     for (;;) {
-      const head = this.#heads[slot] as number;
-      if (head === -1) return slot;
+      const head = this.#heads[slot]!;
+      if (head === none) return slot;
       const from = head * this.width;
       if (this.#rows[from] === row[0] && this.#rows[from + 1] === row[1]) return slot;
       slot = (slot + 1) & this.#headsMask;
     }
   }
 
+  /** The slot of `#all` that has this configuration, or the free slot where it belongs. */
   #findExact(row: Int32Array, used: number): number {
     let place = this.#hashRow(row, 0, used) & this.#allMask;
     for (;;) {
-      const id = this.#all[place] as number;
-      if (id === -1) return place;
+      const id = this.#all[place]!;
+      if (id === none) return place;
       if (this.#usedOf[id] === used) {
         const from = id * this.width;
         let same = 0;
@@ -178,28 +191,28 @@ export class Configurations {
 
   #hashRow(rows: Int32Array, from: number, used: number): number {
     let hash = used;
-    for (let i = 0; i < this.width; i++) hash = mix(hash, rows[from + i] as number);
+    for (let i = 0; i < this.width; i++) hash = mix(hash, rows[from + i]!);
     return hash;
   }
 
   #rehashAll(): void {
     this.#allMask = 2 * this.#allMask + 1;
-    this.#all = new Int32Array(this.#allMask + 1).fill(-1);
+    this.#all = new Int32Array(this.#allMask + 1).fill(none);
     for (let id = 0; id < this.size; id++) {
-      let place = this.#hashRow(this.#rows, id * this.width, this.#usedOf[id] as number) & this.#allMask;
-      while (this.#all[place] !== -1) place = (place + 1) & this.#allMask;
+      let place = this.#hashRow(this.#rows, id * this.width, this.#usedOf[id]!) & this.#allMask;
+      while (this.#all[place] !== none) place = (place + 1) & this.#allMask;
       this.#all[place] = id;
     }
   }
 
   #rehashHeads(): void {
-    const heads = this.#heads.filter((head) => head !== -1);
+    const heads = this.#heads.filter((head) => head !== none);
     this.#headsMask = 2 * this.#headsMask + 1;
-    this.#heads = new Int32Array(this.#headsMask + 1).fill(-1);
+    this.#heads = new Int32Array(this.#headsMask + 1).fill(none);
     for (const head of heads) {
       const from = head * this.width;
-      let slot = mix(this.#rows[from] as number, this.#rows[from + 1] as number) & this.#headsMask;
-      while (this.#heads[slot] !== -1) slot = (slot + 1) & this.#headsMask;
+      let slot = mix(this.#rows[from]!, this.#rows[from + 1]!) & this.#headsMask;
+      while (this.#heads[slot] !== none) slot = (slot + 1) & this.#headsMask;
       this.#heads[slot] = head;
     }
   }

@@ -55,11 +55,11 @@ export function explain<State>(check: ObjectCheck<State>, finding: ObjectFinding
   const oracle = new Oracle(check.specification, performance.now() + timeMs);
   const { operations, specification } = check;
   const { earliest, isEarliest } = findEarliestFailure(operations, finding, oracle);
-  const unexplained = operations[earliest] as TimedOperation;
+  const unexplained = operations[earliest]!;
   const before = upTo(operations, unexplained.return);
 
   const { kept, isMinimal, from } = minimise(before, earliest, finding.involved ?? [], oracle);
-  const minimal = kept.map((index) => operations[index] as TimedOperation);
+  const minimal = kept.map((index) => operations[index]!);
   const confirmed = confirmFrom(from, minimal, specification);
   const states = from.map(
     (state) => specification.describeState?.(state as State) ?? specification.key(state as State),
@@ -81,7 +81,7 @@ export function explain<State>(check: ObjectCheck<State>, finding: ObjectFinding
     ),
     longest: orders.map((order) =>
       linearizationOf(
-        order.map((index) => operations[index] as TimedOperation),
+        order.map((index) => operations[index]!),
         specification,
       ),
     ),
@@ -122,17 +122,14 @@ function findEarliestFailure(
   oracle: Oracle<unknown>,
 ): { readonly earliest: number; readonly isEarliest: boolean } {
   const byReturn = [...operations.keys()].filter((at) => operations[at]?.return !== Infinity);
-  byReturn.sort(
-    (a, b) => (operations[a] as TimedOperation).return - (operations[b] as TimedOperation).return,
-  );
+  byReturn.sort((a, b) => operations[a]!.return - operations[b]!.return);
   let isEarliest = true;
   const fails = (position: number): boolean => {
     if (position < 0) return false;
-    const response = oracle.fails(
-      upTo(operations, (operations[byReturn[position] as number] as TimedOperation).return),
-    );
-    if (response === undefined) isEarliest = false;
-    return response ?? false;
+    const result = oracle.fails(upTo(operations, operations[byReturn[position]!]!.return));
+    // After a timeout the prefix counts as explained, so the result may be a later completion.
+    if (result === undefined) isEarliest = false;
+    return result ?? false;
   };
 
   const hint =
@@ -157,7 +154,7 @@ function findEarliestFailure(
     if (fails(middle)) high = middle;
     else low = middle + 1;
   }
-  return { earliest: byReturn[high] as number, isEarliest };
+  return { earliest: byReturn[high]!, isEarliest };
 }
 
 function linearizationOf<State>(

@@ -67,6 +67,7 @@ function withEarliest(kept: readonly number[], earliest: number): number[] {
   return [...kept, earliest].sort((a, b) => a - b);
 }
 
+/** A cut is used only if the object can be in at most this many states there. */
 const statesMax = 16;
 
 /**
@@ -87,23 +88,24 @@ function minimiseRecent<State>(
   for (let span = 1; ; span *= 2) {
     // A level is a number of completions. Each round moves the cut twice as far back.
     const level = Math.max(0, ends.length - 1 - span);
-    const cut = level === 0 ? noCut : (ends[level - 1] as number);
+    const cut = level === 0 ? noCut : ends[level - 1]!;
     const byKey = new Map([[specification.key(specification.initial), specification.initial]]);
     if (level > 0)
       for (const state of statesByLevel.get(level) ?? []) byKey.set(specification.key(state), state);
     const from = [...byKey.values()];
 
-    const recent = [...operations.keys()].filter((at) => (operations[at] as TimedOperation).return > cut);
+    const recent = [...operations.keys()].filter((at) => operations[at]!.return > cut);
     // An operation that spans the cut may already be part of a state in `from`, so it stays relaxed.
     const strict = recent.filter(
-      (at) => at !== earliest && (operations[at] as TimedOperation).call > cut && isAnswered(operations, at),
+      (at) => at !== earliest && operations[at]!.call > cut && isAnswered(operations, at),
     );
     const fails = (kept: readonly number[]): boolean => {
-      const part = recent.map((at) => operations[at] as TimedOperation);
+      const part = recent.map((at) => operations[at]!);
       const keeps = [earliest, ...kept].map((at) => recent.indexOf(at));
       return oracle.failsFromAll(relaxAllExcept(part, keeps, oracle), from) ?? false;
     };
-    if (from.length <= statesMax && (operations[earliest] as TimedOperation).call > cut && fails(strict)) {
+    const isUsableCut = from.length <= statesMax && operations[earliest]!.call > cut;
+    if (isUsableCut && fails(strict)) {
       const kept = quickXplain(strict, fails);
       return { kept: withEarliest(kept, earliest), isMinimal: !oracle.isOutOfTime, from, cut };
     }
@@ -112,8 +114,8 @@ function minimiseRecent<State>(
 }
 
 /**
- * Finds the last few operations that suffice, in doubling steps. The cause of a violation is usually close to
- * it.
+ * Finds a few operations that suffice for the failure: `involved`, or else a growing window of the last ones.
+ * The cause of a violation is usually close to it.
  */
 function failingWindow(
   answered: readonly number[],

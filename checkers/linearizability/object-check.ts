@@ -40,6 +40,7 @@ export class ObjectCheck<State> {
   readonly operations: readonly TimedOperation[];
   readonly specification: SequentialSpecification<State>;
   #prepared: Prepared | undefined;
+  /** True until the specialised algorithms have had their one try. */
   #useSpecialised: boolean;
   /** If the initial state is unknown: one check for each possibility that is not yet refuted. */
   #beginnings: readonly ObjectCheck<unknown>[] | undefined;
@@ -78,6 +79,7 @@ export class ObjectCheck<State> {
       const finding = check.run({ deadline: performance.now() + share, bytesMax: bytesMax / checks.length });
       if (finding.verdict === "holds") return finding;
       if (finding.verdict === "unknown") undecided.push(check);
+      // The history is violated only if every beginning is, so `unknown` takes precedence.
       if (finding.verdict === "unknown" || last?.verdict !== "unknown") last = finding;
     }
     this.#beginnings = undecided;
@@ -106,7 +108,7 @@ export class ObjectCheck<State> {
     const { indexes, search } = this.#prepared as Prepared;
     const common = { algorithm: searchAlgorithm, configurations: result.configurations };
     if (result.outcome === "holds") {
-      const order = result.order.map((at) => indexes[at] as number);
+      const order = result.order.map((at) => indexes[at]!);
       const refuted = refuteOrder(this.operations, order, this.specification);
       if (refuted !== undefined)
         throw new Error(`the search for ${this.specification.name} found no linearization: ${refuted}`);
@@ -114,7 +116,7 @@ export class ObjectCheck<State> {
     }
     if (result.outcome === "unknown")
       return { verdict: "unknown", ranOut: result.reason, passed: result.level, ...common };
-    const unexplained = indexes[search.returning(result.level)] as number;
+    const unexplained = indexes[search.returning(result.level)]!;
     return { verdict: "violated", unexplained, ...common };
   }
 }

@@ -36,30 +36,30 @@ const byIndex: Locate = (event) => `event ${event.index}`;
  * decrease.
  */
 export function operationsOf(events: readonly Event[], locate: Locate = byIndex): TimedOperation[] {
-  const ordered = validateTimes(events, locate);
-  const ranks = rankEvents(ordered);
+  validateTimes(events, locate);
+  const ranks = rankEvents(events);
+  /** For each process: the index of its open operation, or `none`. */
   const open = new Map<number | string, number>();
   const operations: (OpenOperation | undefined)[] = [];
-  for (let position = 0; position < ordered.length; position++) {
-    const event = ordered[position] as Event;
+  for (let position = 0; position < events.length; position++) {
+    const event = events[position]!;
     if (bystanders.has(event.process)) continue;
-    const at = ranks === undefined ? position : (ranks[position] as number);
-    const pending = open.get(event.process);
+    const rank = ranks === undefined ? position : ranks[position]!;
+    const pending = open.get(event.process) ?? none;
     if (event.type === "invoke") {
-      if (pending !== undefined && pending !== none)
-        throw doubleInvocationError(event, (operations[pending] as TimedOperation).invocation, locate);
+      if (pending !== none) throw doubleInvocationError(event, operations[pending]!.invocation, locate);
       open.set(event.process, operations.length);
-      operations.push(openOperation(event, at));
+      operations.push(openOperation(event, rank));
       continue;
     }
 
-    if (pending === undefined || pending === none) {
+    if (pending === none) {
       // A named process may report something that nobody invoked.
       if (event.type === "info" && typeof event.process === "string") continue;
       throw missingInvocationError(event, locate);
     }
     open.set(event.process, none);
-    const operation = operations[pending] as OpenOperation;
+    const operation = operations[pending]!;
     if (operation.f !== event.f) throw wrongFunctionError(event, operation.invocation, locate);
     if (event.type === "fail") {
       operations[pending] = undefined;
@@ -68,7 +68,7 @@ export function operationsOf(events: readonly Event[], locate: Locate = byIndex)
     operation.completion = event;
     if (event.type !== "ok") continue;
     operation.result = event.value;
-    operation.return = at;
+    operation.return = rank;
   }
   return operations.filter((operation) => operation !== undefined);
 }
@@ -92,7 +92,7 @@ function openOperation(event: Event, at: number): OpenOperation {
   };
 }
 
-function validateTimes(events: readonly Event[], locate: Locate): readonly Event[] {
+function validateTimes(events: readonly Event[], locate: Locate): void {
   let last = -Infinity;
   for (const event of events) {
     if (!Number.isFinite(event.time)) {
@@ -109,7 +109,6 @@ function validateTimes(events: readonly Event[], locate: Locate): readonly Event
     }
     last = event.time;
   }
-  return events;
 }
 
 /**
@@ -119,14 +118,14 @@ function validateTimes(events: readonly Event[], locate: Locate): readonly Event
 function rankEvents(events: readonly Event[]): Int32Array | undefined {
   let inverted = false;
   for (let at = 1; at < events.length && !inverted; at++) {
-    const before = events[at - 1] as Event;
-    const event = events[at] as Event;
+    const before = events[at - 1]!;
+    const event = events[at]!;
     inverted = event.type === "invoke" && before.type !== "invoke" && before.time === event.time;
   }
   if (!inverted) return undefined;
   const order = events.map((_, at) => at);
-  const kind = (at: number): number => ((events[at] as Event).type === "invoke" ? 0 : 1);
-  order.sort((a, b) => (events[a] as Event).time - (events[b] as Event).time || kind(a) - kind(b) || a - b);
+  const kind = (at: number): number => (events[at]!.type === "invoke" ? 0 : 1);
+  order.sort((a, b) => events[a]!.time - events[b]!.time || kind(a) - kind(b) || a - b);
   const ranks = new Int32Array(events.length);
   order.forEach((at, position) => (ranks[at] = position));
   return ranks;

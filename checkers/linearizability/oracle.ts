@@ -65,6 +65,7 @@ export class Oracle<State> {
    * completion. Undefined if time runs out.
    */
   statesByLevel(operations: readonly TimedOperation[]): ReadonlyMap<number, ReadonlySet<State>> | undefined {
+    // A restricted specification has states of its own, but the caller needs those of the original.
     const plain: SequentialSpecification<State> = Object.create(this.specification, {
       restrictedTo: { value: undefined },
     });
@@ -79,8 +80,7 @@ export class Oracle<State> {
    */
   longest(operations: readonly TimedOperation[], earliest: number): readonly (readonly number[])[] {
     const { result, indexes } = this.#search(operations, this.specification, { exact: true });
-    if (result.outcome === "violated")
-      return result.longest.map((order) => order.map((at) => indexes[at] as number));
+    if (result.outcome === "violated") return result.longest.map((order) => order.map((at) => indexes[at]!));
     // The search gave no orders. A specialised checker may find one if that operation need not have happened.
     const explained = operations.map((operation, at) =>
       at === earliest ? { ...operation, return: Infinity } : operation,

@@ -7,13 +7,11 @@ import {
   memoryBytesDefault,
   splitIntoObjects,
   timeMsDefault,
-  buildVerdict,
   type LinearizabilityOptions,
-  type LinearizabilityVerdict,
-  type KeyedObject,
 } from "./linearizable.ts";
 import type { ObjectFinding } from "./object-check.ts";
 import { operationsOf, type TimedOperation } from "./operations.ts";
+import { buildVerdict, type LinearizabilityVerdict } from "./verdicts.ts";
 
 /** What a worker is asked to decide. The specification is passed by name, because functions can't be sent. */
 export interface WorkerTask {
@@ -39,25 +37,27 @@ export async function linearizableInParallel<State>(
   const deadline = performance.now() + (options.timeMs ?? timeMsDefault);
   const operations = operationsOf(events, options.locate);
   const objects = splitIntoObjects(operations, specification, options);
-  const findings = decideAll(objects, deadline, options, 1);
+  // One short round on this thread decides the easy objects.
+  const roundsMax = 1;
+  const findings = decideAll(objects, deadline, options, roundsMax);
   const ended = options.allKeys !== true && findings.some((finding) => finding?.verdict === "violated");
   const open = ended ? [] : [...objects.keys()].filter((at) => findings[at]?.verdict === "unknown");
+  if (open.length === 0) return buildVerdict(objects, findings, specification, operations.length);
+
   const file = workerFile();
   const workers = Math.min(open.length, availableParallelism());
-  if (open.length > 0 && (workers < 2 || file === undefined)) {
+  if (workers < 2 || file === undefined) {
     return buildVerdict(objects, decideAll(objects, deadline, options), specification, operations.length);
   }
-  if (file !== undefined && open.length > 0) {
-    const taskFor = (at: number): WorkerTask => ({
-      specification: named.name,
-      initial: named.initial,
-      operations: (objects[at] as KeyedObject<State>).check.operations,
-      useSpecialised: options.algorithm !== "search",
-      timeMs: Math.max(0, deadline - performance.now()),
-      bytesMax: (options.memoryBytes ?? memoryBytesDefault) / workers,
-    });
-    await decideInWorkers(file, workers, open, taskFor, findings, options.allKeys === true);
-  }
+  const taskFor = (at: number): WorkerTask => ({
+    specification: named.name,
+    initial: named.initial,
+    operations: objects[at]!.check.operations,
+    useSpecialised: options.algorithm !== "search",
+    timeMs: Math.max(0, deadline - performance.now()),
+    bytesMax: (options.memoryBytes ?? memoryBytesDefault) / workers,
+  });
+  await decideInWorkers(file, workers, open, taskFor, findings, options.allKeys === true);
   return buildVerdict(objects, findings, specification, operations.length);
 }
 
@@ -67,6 +67,7 @@ function workerFile(): URL | undefined {
   return places.map((place) => new URL(place, import.meta.url)).find((file) => existsSync(file));
 }
 
+/** Decides the objects whose indexes are `open`, and writes their results into `findings`. */
 async function decideInWorkers(
   file: URL,
   count: number,

@@ -17,6 +17,8 @@ export const effects = {
  * A *level* is the number of completions passed; level L ends with the completion of `returning[L]`. Each
  * answered operation holds a *slot*, a bit of the configurations, while it is open. Unanswered operations
  * have no slot: equal ones are a class, and a configuration counts how many of each it has used.
+ *
+ * Calls with the same function, argument and result form a *class of calls*. Its number is named `call`.
  */
 export interface Problem<State> {
   readonly operations: readonly TimedOperation[];
@@ -33,7 +35,7 @@ export interface Problem<State> {
   /** Answered operations open at level L, earliest completion first: `open[openFrom[L]..openFrom[L+1]]`. */
   readonly open: Int32Array;
   readonly openFrom: Int32Array;
-  /** Read-only operations first open at level L. */
+  /** Read-only operations first open at level L: `newReads[newReadsFrom[L]..newReadsFrom[L+1]]`. */
   readonly newReads: Int32Array;
   readonly newReadsFrom: Int32Array;
   /** The number of 32-bit words that the slots need. */
@@ -68,17 +70,16 @@ export function buildProblem<State>(
   const indexes: number[] = [];
   const classes: number[] = [];
   for (let at = 0; at < all.length; at++) {
-    const operation = all[at] as TimedOperation;
+    const operation = all[at]!;
     const id = calls.idOf(operation);
-    if (id === readOnlyClass.length)
-      readOnlyClass.push(specification.readOnly?.(calls.calls[id] as Call) ?? false);
+    if (id === readOnlyClass.length) readOnlyClass.push(specification.readOnly?.(calls.calls[id]!) ?? false);
     if (operation.return === Infinity && readOnlyClass[id] === true) continue;
     operations.push(operation);
     indexes.push(at);
     classes.push(id);
   }
 
-  const smaller =
+  const restricted =
     specification.restrictedTo?.(operations) ?? (specification as SequentialSpecification<unknown>);
   const classOf = Int32Array.from(classes);
   const isReadOnly = Uint8Array.from(classes, (id) => (readOnlyClass[id] === true ? 1 : 0));
@@ -90,7 +91,7 @@ export function buildProblem<State>(
     isReadOnly,
     (call) => isRegister || effectOf[call] === effects.overwrites,
   );
-  const transitions = new StateTable(smaller, calls.calls);
+  const transitions = new StateTable(restricted, calls.calls);
   return {
     problem: { operations, transitions, classOf, isReadOnly, effectOf, ...layout },
     indexes: Int32Array.from(indexes),
@@ -116,14 +117,16 @@ function layOut(
   const newReads: number[] = [];
   const newReadsFrom = new Int32Array(levels + 1);
   const unanswered = new Map<number, UnansweredClass & { operations: number[]; levels: number[] }>();
+  /** The answered operations that are open, earliest completion first. */
   let current: number[] = [];
+  /** The next operation to be called. */
   let called = 0;
 
   for (let level = 0; level < levels; level++) {
-    const end = returnOf(operations, returning[level] as number);
-    for (; called < operations.length && (operations[called] as TimedOperation).call < end; called++) {
+    const end = returnOf(operations, returning[level]!);
+    for (; called < operations.length && operations[called]!.call < end; called++) {
       if (returnOf(operations, called) === Infinity) {
-        const id = classOf[called] as number;
+        const id = classOf[called]!;
         if (!unanswered.has(id))
           unanswered.set(id, { call: id, operations: [], levels: [], isInexhaustible: isInexhaustible(id) });
         unanswered.get(id)!.operations.push(called);
@@ -137,7 +140,7 @@ function layOut(
     for (const operation of current) open.push(operation);
     openFrom[level + 1] = open.length;
     newReadsFrom[level + 1] = newReads.length;
-    freeSlots.push(slotOf[returning[level] as number] as number);
+    freeSlots.push(slotOf[returning[level]!]!);
     current = current.slice(1);
   }
   return {
@@ -160,13 +163,12 @@ function sortByReturn(operations: readonly TimedOperation[]): Int32Array {
   return Int32Array.from(answered).sort((a, b) => returnOf(operations, a) - returnOf(operations, b));
 }
 
-const returnOf = (operations: readonly TimedOperation[], at: number): number =>
-  (operations[at] as TimedOperation).return;
+const returnOf = (operations: readonly TimedOperation[], at: number): number => operations[at]!.return;
 
 function insertByReturn(current: number[], operation: number, operations: readonly TimedOperation[]): void {
   const end = returnOf(operations, operation);
   let at = current.length;
-  while (at > 0 && returnOf(operations, current[at - 1] as number) > end) at--;
+  while (at > 0 && returnOf(operations, current[at - 1]!) > end) at--;
   current.splice(at, 0, operation);
 }
 

@@ -26,8 +26,11 @@ export class Search {
   readonly #counted: Uint8Array;
   #depthFirst: SearchStrategy<unknown>;
   #breadthFirst: SearchStrategy<unknown> | undefined;
+  /** True until the search has stopped counting the inexhaustible classes. It does that at most once. */
   #mayAbstract: boolean;
+  /** The number of configurations that a strategy may expand in its next turn. */
   #turn: number;
+  /** The number of configurations that were visited before the last restart. */
   #configurationsBefore: number = 0;
 
   /** `exact` counts every use of an unanswered operation, so that `longest` and `level` are exact. */
@@ -44,10 +47,7 @@ export class Search {
     for (;;) {
       const decision = this.#decide(budget);
       if (decision === undefined) {
-        this.#problem.unanswered.forEach(
-          ({ isInexhaustible }, i) => (this.#counted[i] = isInexhaustible ? 0 : 1),
-        );
-        this.#mayAbstract = false;
+        this.#stopCounting();
         this.#restart();
         continue;
       }
@@ -61,10 +61,16 @@ export class Search {
     }
   }
 
-  /** By level: the states of the configurations visited by the strategy that got deepest. */
+  /** After a violation: for each level, the states that the refuting strategy has visited. */
   statesByLevel(): ReadonlyMap<number, ReadonlySet<unknown>> {
     const exhausted = this.#depthFirst.isExhausted ? this.#depthFirst : this.#breadthFirst!;
     return exhausted.statesByLevel();
+  }
+
+  #stopCounting(): void {
+    for (const [i, { isInexhaustible }] of this.#problem.unanswered.entries())
+      this.#counted[i] = isInexhaustible ? 0 : 1;
+    this.#mayAbstract = false;
   }
 
   #restart(): void {
@@ -90,6 +96,6 @@ export class Search {
 
   /** The operation whose completion ends a level. */
   returning(level: number): number {
-    return this.#problem.returning[level] as number;
+    return this.#problem.returning[level]!;
   }
 }

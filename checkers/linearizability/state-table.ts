@@ -3,7 +3,7 @@ import type { Call, SequentialSpecification } from "../../model/index.ts";
 /** No state follows. */
 export const impossible = -1;
 const notYetKnown = -2;
-/** Codes up to here mean several states, which `several(code)` lists. */
+/** This code and all lower ones mean several states, which `several(code)` lists. */
 const firstSeveral = -3;
 
 /** Above this many cells a hash table replaces the dense table. */
@@ -19,6 +19,7 @@ export class StateTable<State> {
   readonly states: State[] = [];
   readonly #ids: Map<string, number> = new Map();
   readonly #several: (readonly number[])[] = [];
+  /** The results of `next`, at `state * classes.length + call`. Those that do not fit are in `#sparse`. */
   #dense: Int32Array;
   #sparse: PairTable | undefined;
 
@@ -44,7 +45,7 @@ export class StateTable<State> {
   next(state: number, call: number): number {
     const cell = state * this.classes.length + call;
     if (cell < this.#dense.length) {
-      const known = this.#dense[cell] as number;
+      const known = this.#dense[cell]!;
       if (known !== notYetKnown) return known;
     } else if (this.#sparse !== undefined) {
       const known = this.#sparse.get(state, call);
@@ -56,15 +57,15 @@ export class StateTable<State> {
   }
 
   several(code: number): readonly number[] {
-    return this.#several[firstSeveral - code] as readonly number[];
+    return this.#several[firstSeveral - code]!;
   }
 
   #compute(state: number, call: number): number {
-    const successors = this.specification.step(this.states[state] as State, this.classes[call] as Call);
+    const successors = this.specification.step(this.states[state] as State, this.classes[call]!);
     if (successors.length === 0) return impossible;
     if (successors.length === 1) return this.stateId(successors[0] as State);
     const ids = [...new Set(successors.map((successor) => this.stateId(successor)))];
-    if (ids.length === 1) return ids[0] as number;
+    if (ids.length === 1) return ids[0]!;
     this.#several.push(ids);
     return firstSeveral - (this.#several.length - 1);
   }
@@ -98,7 +99,7 @@ class PairTable {
 
   get(a: number, b: number): number {
     const slot = entryWords * this.#slot(a, b);
-    return this.#cells[slot] === -1 ? notYetKnown : (this.#cells[slot + 2] as number);
+    return this.#cells[slot] === -1 ? notYetKnown : this.#cells[slot + 2]!;
   }
 
   set(a: number, b: number, value: number): void {
@@ -127,7 +128,7 @@ class PairTable {
     this.#cells = new Int32Array(entryWords * (this.#mask + 1)).fill(-1);
     for (let slot = 0; slot < old.length; slot += entryWords) {
       if (old[slot] === -1) continue;
-      const to = entryWords * this.#slot(old[slot] as number, old[slot + 1] as number);
+      const to = entryWords * this.#slot(old[slot]!, old[slot + 1]!);
       this.#cells.set(old.subarray(slot, slot + entryWords), to);
     }
   }

@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { type Event, HistoryBuilder, keyValue } from "../../model/index.ts";
-import { type LinearizabilityOptions, type KeyedObject, decideAll } from "./linearizable.ts";
+import { type LinearizabilityOptions, decideAll } from "./linearizable.ts";
+import type { KeyedObject } from "./verdicts.ts";
 import { linearizableInParallel } from "./parallel.ts";
 import type { Budget } from "./strategy.ts";
 

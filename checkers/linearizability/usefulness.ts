@@ -6,12 +6,20 @@ const { overwrites } = effects;
 /**
  * Finds the states that are worth reaching by an overwrite: those in which an open or unanswered operation
  * that is not itself an overwrite could follow. Any other state can be produced later, when it is needed.
+ *
+ * For example, an unanswered write(3) is tried only while a read of 3 or a cas from 3 could follow it.
+ *
+ * States are numbers. A level is the number of completions passed. `call` is the number of a class of equal
+ * calls, and `classIndex` is an index into `problem.unanswered`. An overwrite leads to the same state from
+ * every state that allows it, so its result is learnt once. Its class is then *known*.
  */
 export class Usefulness<State> {
   readonly #problem: Problem<State>;
+  /** The results of `changing`, by state. */
   readonly #changingFrom: (readonly number[])[] = [];
-  /** By level, then by state. */
+  /** The results of `isUseful`, by level and then by state. */
   readonly #useful: Map<number, Map<number, boolean>> = new Map();
+  /** The results of `overwriting`, by level. */
   readonly #overwriting: (readonly number[])[] = [];
   /**
    * Unanswered overwriting classes whose resulting state is unknown, because no state seen so far allows
@@ -61,9 +69,9 @@ export class Usefulness<State> {
     if (known !== undefined) return known;
     const { open, openFrom, transitions, classOf, effectOf } = this.#problem;
     let isUseful = this.changing(state).some((classIndex) => this.#firstLevel(classIndex) <= level);
-    const end = openFrom[level + 1] as number;
-    for (let at = openFrom[level] as number; at < end && !isUseful; at++) {
-      const call = classOf[open[at] as number] as number;
+    const end = openFrom[level + 1]!;
+    for (let at = openFrom[level]!; at < end && !isUseful; at++) {
+      const call = classOf[open[at]!]!;
       isUseful = effectOf[call] !== overwrites && transitions.next(state, call) !== impossible;
     }
     states.set(state, isUseful);
@@ -85,13 +93,15 @@ export class Usefulness<State> {
       if (this.#firstLevel(classIndex) > level) break;
       found.add(classIndex);
     }
+    // Those that an unanswered operation could follow.
     for (const { classIndex, level: from } of this.#followed) {
       if (from <= level && this.#firstLevel(classIndex) <= level) found.add(classIndex);
     }
+    // Those that an open operation could follow.
     const { open, openFrom, classOf, effectOf } = this.#problem;
-    const end = openFrom[level + 1] as number;
-    for (let at = openFrom[level] as number; at < end; at++) {
-      const call = classOf[open[at] as number] as number;
+    const end = openFrom[level + 1]!;
+    for (let at = openFrom[level]!; at < end; at++) {
+      const call = classOf[open[at]!]!;
       if (effectOf[call] === overwrites) continue;
       for (const classIndex of this.#enablingOf(call))
         if (this.#firstLevel(classIndex) <= level) found.add(classIndex);
@@ -108,10 +118,11 @@ export class Usefulness<State> {
     let examined = 0;
     // They are in the order of their levels.
     for (; examined < this.#unknown.length; examined++) {
-      const classIndex = this.#unknown[examined] as number;
+      const classIndex = this.#unknown[examined]!;
       if (this.#firstLevel(classIndex) > level) break;
       const code = transitions.next(state, this.#class(classIndex).call);
-      if (code < 0) {
+      const hasOneResult = code >= 0;
+      if (!hasOneResult) {
         unknown.push(classIndex);
         continue;
       }
@@ -128,19 +139,19 @@ export class Usefulness<State> {
     const { transitions } = this.#problem;
     const enabling = (this.#enabling[call] ??= { seen: 0, list: [] });
     for (; enabling.seen < this.#known.length; enabling.seen++) {
-      if (transitions.next(this.#states[enabling.seen] as number, call) !== impossible)
-        enabling.list.push(this.#known[enabling.seen] as number);
+      if (transitions.next(this.#states[enabling.seen]!, call) !== impossible)
+        enabling.list.push(this.#known[enabling.seen]!);
     }
     return enabling.list;
   }
 
   /** The first level at which an operation of a class may have happened. */
   #firstLevel(classIndex: number): number {
-    return this.#class(classIndex).levels[0] as number;
+    return this.#class(classIndex).levels[0]!;
   }
 
   #class(classIndex: number): UnansweredClass {
-    return this.#problem.unanswered[classIndex] as UnansweredClass;
+    return this.#problem.unanswered[classIndex]!;
   }
 }
 

@@ -48,12 +48,12 @@ export function confirmImpossible<State>(
   let steps = 0;
   const remaining = new Set(operations.keys());
   const canFinish = (states: readonly State[]): boolean | undefined => {
-    const earliest = Math.min(...[...remaining].map((at) => (operations[at] as VerifiedOperation).return));
+    const earliest = Math.min(...[...remaining].map((at) => operations[at]!.return));
     if (earliest === Infinity) return true;
     const situation = `${[...remaining].join(" ")}|${states.map((state) => specification.key(state)).join("|")}`;
     if (refuted.has(situation)) return false;
     for (const at of [...remaining]) {
-      const operation = operations[at] as VerifiedOperation;
+      const operation = operations[at]!;
       if (operation.call > earliest) continue;
       if (++steps > stepsMax) return undefined;
       const next = successorStates(states, operation, specification);

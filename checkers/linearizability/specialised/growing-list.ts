@@ -19,11 +19,10 @@ export const growingList: SpecialisedAlgorithm = {
 
 function decideList(operations: readonly TimedOperation[], initial: Json): SpecialisedDecision | undefined {
   const reads = [...operations.keys()].filter((at) => {
-    const { f, return: end } = operations[at] as TimedOperation;
+    const { f, return: end } = operations[at]!;
     return f === "read" && end !== Infinity;
   });
-  const shownBy = (read: number): readonly Json[] =>
-    (operations[read] as TimedOperation).result as readonly Json[];
+  const shownBy = (read: number): readonly Json[] => operations[read]!.result as readonly Json[];
   reads.sort((a, b) => shownBy(a).length - shownBy(b).length || a - b);
 
   const dequeues: Dequeue[] = [];
@@ -33,9 +32,8 @@ function decideList(operations: readonly TimedOperation[], initial: Json): Speci
     const shown = shownBy(read).map((element) => JSON.stringify(element));
     if (list.some((element, at) => element !== shown[at]))
       return { verdict: "violated", involved: before === undefined ? [read] : [before, read] };
-    const { call, return: end, ...others } = operations[read] as TimedOperation;
     for (const element of [...shown.slice(list.length), null])
-      dequeues.push({ ...others, f: "dequeue", argument: null, result: element, call, return: end, read });
+      dequeues.push({ ...operations[read]!, f: "dequeue", argument: null, result: element, read });
     list = shown;
     before = read;
   }
@@ -46,6 +44,7 @@ function decideList(operations: readonly TimedOperation[], initial: Json): Speci
       : [],
   );
   const all = [...appends, ...dequeues];
+  // All dequeues are in one sequence, so they keep the order in which they were listed.
   const decision = decideByOrder(new DequeueOrder(all, () => 0), all.length, stepsMax);
   if (decision?.verdict !== "holds") return decision;
 

@@ -18,6 +18,9 @@ export const growingSet: SpecialisedAlgorithm = {
       : new GrowingSet(operations, initial as readonly Json[]).decide(),
 };
 
+/** A rank is a position in the order of the history's events. This one comes before all of them. */
+const beforeAll = -1;
+
 /** What is known about one element. */
 interface Element {
   /** The answered operations on only this element. */
@@ -25,7 +28,7 @@ interface Element {
   /**
    * The operation that added it; undefined if the set began with it, or if no operation can have added it.
    */
-  added: number | undefined;
+  adder: number | undefined;
   /** True if that operation reported that it added the element. */
   isCertain: boolean;
   /** It was added between these two ranks, inclusive. */
@@ -36,21 +39,26 @@ interface Element {
 /** Additions and whole reads have integer phases. A lookup goes just before or after the addition. */
 const lookupOffset = { absent: -0.5, present: 0.25 };
 
+/**
+ * Gives each operation a linearization point: a rank, and a phase that orders points of equal rank. The
+ * methods that place operations return a violation, or undefined if they succeed.
+ */
 class GrowingSet {
   readonly #operations: readonly TimedOperation[];
   readonly #elements: Map<string, Element> = new Map();
   readonly #initial: ReadonlySet<string>;
+  /** The elements whose addition has been placed. */
   readonly #present: Set<string> = new Set();
   readonly #points: Point[] = [];
   #phase: number = 0;
   /** The rank that the ordered operations have reached, and the operation that reached it. */
-  #now: number = -1;
+  #now: number = beforeAll;
   #latest: number | undefined;
 
   constructor(operations: readonly TimedOperation[], initial: readonly Json[]) {
     this.#operations = operations;
     this.#initial = new Set(initial.map((value) => JSON.stringify(value)));
-    for (const key of this.#initial) this.#elements.set(key, newElement(-1));
+    for (const key of this.#initial) this.#elements.set(key, newElement(beforeAll));
     operations.forEach((operation, at) => {
       if (operation.f !== "read") this.#recordOperation(operation, at);
     });
@@ -60,6 +68,7 @@ class GrowingSet {
     return this.#add(this.#initial) ?? this.#placeReads() ?? this.#addRest() ?? this.#linearize();
   }
 
+  /** Narrows the interval in which an element was added, by one `add` or `contains`. */
   #recordOperation({ f, argument, result, call, return: end }: TimedOperation, at: number): void {
     const key = JSON.stringify(argument);
     const element = this.#elements.get(key) ?? newElement(Infinity);
@@ -70,42 +79,37 @@ class GrowingSet {
       if (isAnswered) element.from = Math.max(element.from, call);
       return;
     }
+    // After any other operation the element is present.
     if (isAnswered) element.until = Math.min(element.until, end);
     if (f === "contains" || result === false) return;
     if (result === true && isAnswered) {
-      // It found the element missing, so no other operation can have added it.
-      if (element.isCertain) element.until = -1;
+      // It found the element missing. Two such additions contradict each other, and leave no possible rank.
+      if (element.isCertain) element.until = beforeAll;
       element.isCertain = true;
-      element.added = at;
+      element.adder = at;
       element.from = Math.max(element.from, call);
-    } else if (!element.isCertain && !this.#initial.has(key)) element.added ??= at;
+    } else if (!element.isCertain && !this.#initial.has(key)) {
+      // Operations come in call order, so the first candidate allows the earliest rank.
+      element.adder ??= at;
+    }
   }
 
   /** Orders the whole reads, and puts before each one the additions that it shows. */
   #placeReads(): SpecialisedDecision | undefined {
-    const shown = new Map<number, readonly string[]>();
-    this.#operations.forEach(({ f, result, return: end }, at) => {
+    const reads: { read: number; call: number; keys: readonly string[] }[] = [];
+    this.#operations.forEach(({ f, result, call, return: end }, read) => {
       if (f !== "read" || end === Infinity) return;
-      shown.set(
-        at,
-        (result as readonly Json[]).map((value) => JSON.stringify(value)),
-      );
+      reads.push({ read, call, keys: (result as readonly Json[]).map((value) => JSON.stringify(value)) });
     });
-    const reads = [...shown.keys()].sort(
-      (a, b) =>
-        keysOf(shown, a).length - keysOf(shown, b).length ||
-        this.#operation(a).call - this.#operation(b).call,
-    );
+    reads.sort((a, b) => a.keys.length - b.keys.length || a.call - b.call);
 
     let before: number | undefined;
-    for (const read of reads) {
-      const keys = keysOf(shown, read);
+    for (const { read, keys } of reads) {
       const fresh = new Set(keys.filter((key) => !this.#present.has(key)));
       const hasDuplicates = new Set(keys).size < keys.length;
-      if (hasDuplicates || keys.length - fresh.size < this.#present.size) return this.#violated(before, read);
-      const refuted =
-        this.#add(fresh, read) ??
-        this.#placeRead(read, this.#operation(read).call, this.#operation(read).return);
+      const lacksElement = keys.length - fresh.size < this.#present.size;
+      if (hasDuplicates || lacksElement) return this.#violated(before, read);
+      const refuted = this.#add(fresh, read) ?? this.#placeRead(read);
       if (refuted !== undefined) return refuted;
       before = read;
     }
@@ -119,42 +123,44 @@ class GrowingSet {
     return this.#add([...this.#elements].filter(isLeft).map(([key]) => key));
   }
 
-  /** Adds elements at the same moment, in any order. The read that requires them is optional. */
+  /** Places the additions of elements that have no order among them. `read` is the read that shows them. */
   #add(keys: Iterable<string>, read?: number): SpecialisedDecision | undefined {
     const start = this.#now;
-    const latest = this.#latest;
-    let now = start;
-    let last = latest;
+    const predecessor = this.#latest;
     for (const key of keys) {
       const element = this.#elements.get(key);
       if (element === undefined) return this.#violated(read);
-      const { added, operations, from, until } = element;
-      const call = added === undefined ? -1 : this.#operation(added).call;
+      const { adder, operations, from, until } = element;
+      const call = adder === undefined ? beforeAll : this.#operation(adder).call;
       const rank = Math.max(start, from, call);
-      if ((added === undefined && !this.#initial.has(key)) || rank > until)
-        return this.#violated(...operations, added, latest, read);
+      const wasNeverAdded = adder === undefined && !this.#initial.has(key);
+      if (wasNeverAdded || rank > until) return this.#violated(...operations, adder, predecessor, read);
 
       this.#present.add(key);
-      this.#phase++;
-      if (added !== undefined) this.#points.push({ rank, phase: this.#phase, operation: added });
-      for (const at of operations) {
-        const { f, result, call: called } = this.#operation(at);
-        const isMissing = f === "contains" && result === false;
-        const phase = this.#phase + (isMissing ? lookupOffset.absent : lookupOffset.present);
-        if (isMissing) this.#points.push({ rank: called, phase, operation: at });
-        else if (at !== added) this.#points.push({ rank: Math.max(rank, called), phase, operation: at });
-      }
-      if (rank > now) {
-        now = rank;
-        last = added;
+      this.#placeElement(element, rank);
+      if (rank > this.#now) {
+        this.#now = rank;
+        this.#latest = adder;
       }
     }
-    this.#now = now;
-    this.#latest = last;
     return undefined;
   }
 
-  #placeRead(read: number, call: number, end: number): SpecialisedDecision | undefined {
+  /** Places an element's addition at a rank, the lookups that missed it before, and the others after. */
+  #placeElement({ adder, operations }: Element, rank: number): void {
+    this.#phase++;
+    if (adder !== undefined) this.#points.push({ rank, phase: this.#phase, operation: adder });
+    for (const operation of operations) {
+      const { f, result, call } = this.#operation(operation);
+      const isMissing = f === "contains" && result === false;
+      const phase = this.#phase + (isMissing ? lookupOffset.absent : lookupOffset.present);
+      if (isMissing) this.#points.push({ rank: call, phase, operation });
+      else if (operation !== adder) this.#points.push({ rank: Math.max(rank, call), phase, operation });
+    }
+  }
+
+  #placeRead(read: number): SpecialisedDecision | undefined {
+    const { call, return: end } = this.#operation(read);
     if (call > this.#now) {
       this.#now = call;
       this.#latest = read;
@@ -165,6 +171,7 @@ class GrowingSet {
   }
 
   #linearize(): SpecialisedDecision {
+    // Only lookups of elements that were never added are left. They fit anywhere.
     for (const [key, { operations }] of this.#elements) {
       if (this.#present.has(key)) continue;
       for (const operation of operations)
@@ -178,14 +185,10 @@ class GrowingSet {
   }
 
   #operation(operation: number): TimedOperation {
-    return this.#operations[operation] as TimedOperation;
+    return this.#operations[operation]!;
   }
 }
 
 function newElement(until: number): Element {
-  return { operations: [], added: undefined, isCertain: false, from: -1, until };
-}
-
-function keysOf(shown: ReadonlyMap<number, readonly string[]>, read: number): readonly string[] {
-  return shown.get(read) as readonly string[];
+  return { operations: [], adder: undefined, isCertain: false, from: beforeAll, until };
 }

@@ -10,7 +10,7 @@ import {
 } from "../testing/random-histories.ts";
 import { isLinearizableSlowly } from "../testing/slow-twin.ts";
 import { decideSpecialised } from "./index.ts";
-import { SuffixMinimum } from "./open-takes.ts";
+import { SuffixMinimum } from "./suffix-minimum.ts";
 
 describe("a queue", () => {
   const [name, put, take] = ["queue", "enqueue", "dequeue"];

@@ -1,13 +1,26 @@
 import type { Json } from "../../../model/index.ts";
 import type { TimedOperation } from "../operations.ts";
 import type { SpecialisedDecision } from "./algorithm.ts";
+import { SuffixMinimum } from "./suffix-minimum.ts";
 import { groupByValue, type Container, type ValueLifetime } from "./values.ts";
+
+/*
+ * A container, such as a queue, has operations that *put* values in and *take* them out. An *open take* was
+ * never answered, so it may have removed any value, or none. Operations are given by their indexes, and times
+ * as ranks: positions in the order of the history's events.
+ */
 
 /**
  * The rank before which a value must have been taken, if no answered take returned it; Infinity if it may
  * stay.
  */
 export type Deadlines = (value: ValueLifetime) => number;
+
+/**
+ * `necessary` deadlines hold in every linearization, so missing one is a violation. `likely` ones hold in
+ * many, and only help to find an order.
+ */
+export type DeadlineKind = "necessary" | "likely";
 
 /** The result for a history with unanswered takes, or the first deadline that can't be met. */
 type Assignment = { readonly values: readonly ValueLifetime[] } | { readonly missed: number };
@@ -32,7 +45,7 @@ function assign(
   const assigned = new Map<ValueLifetime, ValueLifetime>();
   for (const [i, { value, deadline }] of needed.entries()) {
     const take = openTakes[i];
-    const call = take === undefined ? Infinity : (operations[take] as TimedOperation).call;
+    const call = take === undefined ? Infinity : operations[take]!.call;
     if (call >= deadline) return { missed: deadline };
     assigned.set(value, { ...value, take, takeFrom: Math.max(call, value.putFrom), takeUntil: Infinity });
   }
@@ -57,8 +70,7 @@ export interface ContainerKind {
     empties: readonly number[],
     operations: readonly TimedOperation[],
   ): Arranged;
-  /** Deadlines that hold in every linearization. With `isLoose`, deadlines that hold in many. */
-  deadlines(container: Container, operations: readonly TimedOperation[], isLoose: boolean): Deadlines;
+  deadlines(container: Container, operations: readonly TimedOperation[], kind: DeadlineKind): Deadlines;
 }
 
 /**
@@ -78,69 +90,56 @@ export function decideContainer(
   if (container === undefined) return undefined;
   if ("involved" in container) return { verdict: "violated", involved: container.involved };
 
-  const arrange = (values: readonly ValueLifetime[]): Arranged =>
-    kind.arrange(values, container.empties, operations);
-  const asSeen = arrange(container.values);
+  // The first try assumes that no open take has removed a value.
+  const asSeen = kind.arrange(container.values, container.empties, operations);
   if (asSeen !== undefined && "order" in asSeen) return { verdict: "holds", ...asSeen };
   if (container.openTakes.length === 0) return asSeen && { verdict: "violated", ...asSeen };
 
-  // An open take that knows its response does not own that value: an unanswered one may have taken it
-  // earlier.
-  const isOpen = (operation: TimedOperation): boolean =>
+  // In a prefix of a history, a take may be open although its later response is known. Another open take may
+  // have removed that value first. Forgetting the response allows more, so it can only prove a violation.
+  const isAnsweredLater = (operation: TimedOperation): boolean =>
     operation.f === kind.take && operation.return === Infinity && operation.result !== undefined;
-  if (operations.some(isOpen)) {
-    const relaxed = decideContainer(
-      kind,
-      operations.map((operation) => (isOpen(operation) ? { ...operation, result: undefined } : operation)),
-      initial,
+  if (operations.some(isAnsweredLater)) {
+    const relaxed = operations.map((operation) =>
+      isAnsweredLater(operation) ? { ...operation, result: undefined } : operation,
     );
-    return relaxed?.verdict === "violated" ? relaxed : undefined;
+    const decision = decideContainer(kind, relaxed, initial);
+    return decision?.verdict === "violated" ? decision : undefined;
   }
+  return decideWithOpenTakes(kind, container, operations);
+}
 
+function decideWithOpenTakes(
+  kind: ContainerKind,
+  container: Container,
+  operations: readonly TimedOperation[],
+): SpecialisedDecision | undefined {
+  const arrange = (values: readonly ValueLifetime[]): Arranged =>
+    kind.arrange(values, container.empties, operations);
+  const findOrder = (values: readonly ValueLifetime[]): SpecialisedDecision | undefined => {
+    const result = arrange(values);
+    return result !== undefined && "order" in result ? { verdict: "holds", ...result } : undefined;
+  };
+
+  // Open takes cannot repair a contradiction among the values that answered takes returned.
   const taken = arrange(container.values.filter(({ take }) => take !== undefined));
   if (taken !== undefined && "involved" in taken) return { verdict: "violated", ...taken };
-  const necessary = kind.deadlines(container, operations, false);
-  const first = assign(container, operations, necessary);
-  if ("missed" in first) return { verdict: "violated", involved: calledBefore(first.missed, operations) };
-  const found = arrange(first.values);
-  if (found !== undefined && "order" in found) return { verdict: "holds", ...found };
 
-  const loose = assign(container, operations, kind.deadlines(container, operations, true));
-  const other = "values" in loose ? arrange(loose.values) : undefined;
-  return other !== undefined && "order" in other ? { verdict: "holds", ...other } : undefined;
+  const necessary = assign(container, operations, kind.deadlines(container, operations, "necessary"));
+  if ("missed" in necessary)
+    return { verdict: "violated", involved: calledBefore(necessary.missed, operations) };
+  const decision = findOrder(necessary.values);
+  if (decision !== undefined) return decision;
+
+  const likely = assign(container, operations, kind.deadlines(container, operations, "likely"));
+  return "values" in likely ? findOrder(likely.values) : undefined;
 }
 
 function calledBefore(rank: number, operations: readonly TimedOperation[]): number[] {
-  return [...operations.keys()].filter((at) => (operations[at] as TimedOperation).call < rank);
+  return [...operations.keys()].filter((at) => operations[at]!.call < rank);
 }
 
-/**
- * Stores a number for each rank, and finds the least number at or after a rank (a Fenwick tree; Fenwick, SP&E
- * 24(3), 1994).
- */
-export class SuffixMinimum {
-  readonly #least: Float64Array;
-
-  /** For ranks below `end`. */
-  constructor(end: number) {
-    this.#least = new Float64Array(end + 1).fill(Infinity);
-  }
-
-  add(rank: number, number: number): void {
-    for (let at = this.#least.length - 1 - rank; at < this.#least.length; at += at & -at)
-      this.#least[at] = Math.min(this.#least[at] as number, number);
-  }
-
-  /** The least number at or after this rank. */
-  least(rank: number): number {
-    let least = Infinity;
-    for (let at = this.#least.length - 1 - rank; at > 0; at -= at & -at)
-      least = Math.min(least, this.#least[at] as number);
-    return least;
-  }
-}
-
-/** A rank after those of all operations. */
+/** A bound above every rank and its successor, which deadlines look up. */
 export function rankAfterAll(operations: readonly TimedOperation[]): number {
   let end = 1;
   for (const { call, return: returned } of operations)
@@ -149,18 +148,18 @@ export function rankAfterAll(operations: readonly TimedOperation[]): number {
 }
 
 /**
- * If a container was found empty, no earlier value can still be in it. `isLoose` also counts values that were
- * added while that operation was open.
+ * If a container was found empty, no earlier value can still be in it. Likely deadlines also count values
+ * that were added while that operation was open.
  */
 export function emptinessDeadlines(
   empties: readonly number[],
   operations: readonly TimedOperation[],
-  isLoose: boolean,
+  kind: DeadlineKind,
 ): Deadlines {
-  const least = new SuffixMinimum(rankAfterAll(operations));
+  const returns = new SuffixMinimum(rankAfterAll(operations));
   for (const empty of empties) {
-    const { call, return: returned } = operations[empty] as TimedOperation;
-    least.add(isLoose ? returned : call, returned);
+    const { call, return: returned } = operations[empty]!;
+    returns.add(kind === "likely" ? returned : call, returned);
   }
-  return ({ putUntil }) => (putUntil === Infinity ? Infinity : least.least(putUntil + 1));
+  return ({ putUntil }) => (putUntil === Infinity ? Infinity : returns.least(putUntil + 1));
 }

@@ -77,6 +77,7 @@ function completeOrder<Step>(
         else path.push(node());
       }
     }
+    // The next round starts from the beginning, and keeps only the dead ends.
     for (; path.length > 1; path.pop()) ordering.undo();
   }
   return undefined;
@@ -86,5 +87,5 @@ function completeOrder<Step>(
 function shuffleSlightly<Step>(steps: readonly Step[], random: Random): readonly Step[] {
   if (steps.length < 2) return steps;
   const places = new Map(steps.map((step, at) => [step, at + shuffleDistance * random.fraction()]));
-  return steps.toSorted((a, b) => (places.get(a) as number) - (places.get(b) as number));
+  return steps.toSorted((a, b) => places.get(a)! - places.get(b)!);
 }

@@ -21,11 +21,8 @@ export const queueByDequeues: SpecialisedAlgorithm = {
   name: "queue by dequeues",
   source: "after Wing & Gong, JPDC 1993, and Lowe, Concurrency & Computation 29, 2017",
   decide: (operations, initial) => {
-    if (
-      (initial as readonly Json[]).length > 0 ||
-      operations.some((operation) => partOfDrain(operation)?.place === -1)
-    )
-      return undefined;
+    const hasUnorderedDrain = operations.some((operation) => partOfDrain(operation)?.place === -1);
+    if ((initial as readonly Json[]).length > 0 || hasUnorderedDrain) return undefined;
     const order = new DequeueOrder(operations, (dequeue) => partOfDrain(dequeue)?.drain);
     return decideByOrder(order, operations.length, stepsMax);
   },
@@ -33,6 +30,9 @@ export const queueByDequeues: SpecialisedAlgorithm = {
 
 /** The `enqueue` of a dequeue that found the queue empty. */
 const noEnqueue = -1;
+
+/** Values are compared as JSON. This is that of a dequeue that found nothing, or whose result is unknown. */
+const noValue = "null";
 
 /** A dequeue and the enqueue of its value. */
 interface Choice {
@@ -46,7 +46,12 @@ interface Step extends Choice {
   readonly dequeueRank: number;
 }
 
-/** Puts the operations on a queue in order. Answered dequeues with the same `sequenceOf` keep their order. */
+/**
+ * Puts the operations on a queue in order. Answered dequeues with the same `sequenceOf` keep their order.
+ *
+ * Operations are given by their indexes, and times as ranks in the order of the history's events. The
+ * `deadline` of the remaining operations is their earliest return. No step may move their rank past it.
+ */
 export class DequeueOrder implements Ordering<Choice> {
   readonly #operations: readonly TimedOperation[];
   readonly #enqueues: Remaining;
@@ -90,21 +95,22 @@ export class DequeueOrder implements Ordering<Choice> {
     const steps: Choice[] = [];
     for (const dequeue of this.#dequeues.possible(this.#dequeueRank)) {
       const value = this.#dequeues.valueOf(dequeue);
-      if (value === "null") {
-        // If the queue is already empty, nothing changes, so no other step needs to be tried.
-        if (
-          this.#operation(dequeue).call <= this.#dequeueRank &&
-          this.#enqueues.deadline >= this.#dequeueRank
-        )
-          return [{ dequeue, enqueue: noEnqueue }];
-        steps.push({ dequeue, enqueue: noEnqueue });
-      } else
+      if (value !== noValue) {
         for (const enqueue of this.#enqueues.possible(this.#enqueueRank, value))
           steps.push({ dequeue, enqueue });
+        continue;
+      }
+      // If the queue is already empty, nothing changes, so no other step needs to be tried.
+      const isCalled = this.#operation(dequeue).call <= this.#dequeueRank;
+      const canEnqueuesWait = this.#enqueues.deadline >= this.#dequeueRank;
+      if (isCalled && canEnqueuesWait) return [{ dequeue, enqueue: noEnqueue }];
+      steps.push({ dequeue, enqueue: noEnqueue });
     }
+
+    // An unanswered dequeue may remove the value whose enqueue returns first.
     const blocking = this.#enqueues.next;
     if (blocking === undefined || this.#enqueues.deadline === Infinity) return steps;
-    for (const value of ["null", this.#enqueues.valueOf(blocking)]) {
+    for (const value of [noValue, this.#enqueues.valueOf(blocking)]) {
       const [dequeue] = this.#unanswered.possible(this.#dequeueRank, value);
       if (dequeue !== undefined) steps.push({ dequeue, enqueue: blocking });
     }
@@ -117,7 +123,7 @@ export class DequeueOrder implements Ordering<Choice> {
     const dequeueRank = Math.max(this.#dequeueRank, this.#operation(dequeue).call, enqueueRank);
     if (dequeueRank > this.#dequeues.deadline) return false;
     this.#path.push({ dequeue, enqueue, enqueueRank: this.#enqueueRank, dequeueRank: this.#dequeueRank });
-    (this.#isOpen(dequeue) ? this.#unanswered : this.#dequeues).take(dequeue);
+    this.#poolOf(dequeue).take(dequeue);
     if (enqueue !== noEnqueue) this.#enqueues.take(enqueue);
     this.#dequeueRank = dequeueRank;
     // A value that is enqueued after the queue was found empty takes effect after that moment.
@@ -131,7 +137,7 @@ export class DequeueOrder implements Ordering<Choice> {
     const step = this.#path.pop();
     if (step === undefined) return;
     const { dequeue, enqueue, enqueueRank, dequeueRank } = step;
-    (this.#isOpen(dequeue) ? this.#unanswered : this.#dequeues).restore(dequeue);
+    this.#poolOf(dequeue).restore(dequeue);
     if (enqueue !== noEnqueue) this.#enqueues.restore(enqueue);
     this.#enqueueRank = enqueueRank;
     this.#dequeueRank = dequeueRank;
@@ -163,11 +169,11 @@ export class DequeueOrder implements Ordering<Choice> {
     return orderByPoints(points);
   }
 
-  #isOpen(dequeue: number): boolean {
-    return this.#operation(dequeue).return === Infinity;
+  #poolOf(dequeue: number): Remaining {
+    return this.#operation(dequeue).return === Infinity ? this.#unanswered : this.#dequeues;
   }
 
   #operation(operation: number): TimedOperation {
-    return this.#operations[operation] as TimedOperation;
+    return this.#operations[operation]!;
   }
 }

@@ -10,9 +10,10 @@ import {
   type Deadlines,
   emptinessDeadlines,
   rankAfterAll,
-  SuffixMinimum,
+  type DeadlineKind,
 } from "./open-takes.ts";
 import { orderByPoints, type Point } from "./points.ts";
+import { SuffixMinimum } from "./suffix-minimum.ts";
 import { operationsOn, type Container, type ValueLifetime } from "./values.ts";
 
 /**
@@ -25,6 +26,10 @@ import { operationsOn, type Container, type ValueLifetime } from "./values.ts";
  * these four patterns is not relied on for `holds`; each pattern by itself is a violation.
  *
  * Where necessary, unanswered dequeues account for values that no answered dequeue returned.
+ *
+ * Times are ranks in the order of the history's events. A value was enqueued (put) between `putFrom` and
+ * `putUntil`, and dequeued (taken) between `takeFrom` and `takeUntil`. So it was certainly in the queue from
+ * `putUntil` to `takeFrom`. `empties` are the dequeues that found the queue empty.
  */
 export const distinctQueue: SpecialisedAlgorithm = {
   name: "distinct-values queue",
@@ -46,12 +51,12 @@ function arrangeQueue(
   empties: readonly number[],
   operations: readonly TimedOperation[],
 ): Arranged {
-  const values = withoutIdleTakes(all, operations);
+  const values = withoutBlockedTakes(all, operations);
   const involved = findFifoViolation(values);
   if (involved !== undefined) return { involved };
   const cuts = emptyCuts(values, empties, operations);
   if ("involved" in cuts) return cuts;
-  const order = arrange(values, cuts);
+  const order = orderAroundCuts(values, cuts);
   return order && { order };
 }
 
@@ -59,26 +64,28 @@ function arrangeQueue(
 function deadlines(
   { values, empties }: Container,
   operations: readonly TimedOperation[],
-  isLoose: boolean,
+  kind: DeadlineKind,
 ): Deadlines {
   const later = new SuffixMinimum(rankAfterAll(operations));
   for (const { putFrom, take, takeUntil } of values) if (take !== undefined) later.add(putFrom, takeUntil);
-  const emptied = emptinessDeadlines(empties, operations, isLoose);
+  const emptied = emptinessDeadlines(empties, operations, kind);
   return (value) => Math.min(later.least(value.putUntil + 1), emptied(value));
 }
 
 /** An unanswered take can't have removed a value that is behind one that stays. */
-function withoutIdleTakes(
+function withoutBlockedTakes(
   values: readonly ValueLifetime[],
   operations: readonly TimedOperation[],
 ): ValueLifetime[] {
-  const isIdle = (value: ValueLifetime): boolean =>
+  const hasUnansweredTake = (value: ValueLifetime): boolean =>
     value.take !== undefined && operations[value.take]?.return === Infinity;
-  const staying = values
+  const blockedFrom = values
     .filter(({ take }) => take === undefined)
     .reduce((least, { putUntil }) => Math.min(least, putUntil), Infinity);
   return values.map((value) =>
-    isIdle(value) && staying < value.putFrom ? { ...value, take: undefined, takeFrom: Infinity } : value,
+    hasUnansweredTake(value) && blockedFrom < value.putFrom
+      ? { ...value, take: undefined, takeFrom: Infinity }
+      : value,
   );
 }
 
@@ -86,11 +93,12 @@ function withoutIdleTakes(
 function findFifoViolation(values: readonly ValueLifetime[]): readonly number[] | undefined {
   const byCall = [...values].sort((x, y) => x.putFrom - y.putFrom);
   const byReturn = [...values].sort((x, y) => x.putUntil - y.putUntil);
+  // Among the values that were certainly put before the current one: the one whose take begins last.
   let latest: ValueLifetime | undefined;
   let at = 0;
   for (const value of byCall) {
     for (; (byReturn[at]?.putUntil ?? Infinity) < value.putFrom; at++) {
-      const earlier = byReturn[at] as ValueLifetime;
+      const earlier = byReturn[at]!;
       if (latest === undefined || earlier.takeFrom > latest.takeFrom) latest = earlier;
     }
     if (latest !== undefined && value.takeUntil < latest.takeFrom) return operationsOn([latest, value]);
@@ -98,6 +106,7 @@ function findFifoViolation(values: readonly ValueLifetime[]): readonly number[] 
   return undefined;
 }
 
+/** The dequeue `empty` finds the queue empty between the ranks `at` and `at + 1`. */
 interface Cut {
   readonly at: number;
   readonly empty: number;
@@ -115,39 +124,34 @@ function emptyCuts(
   for (const { putUntil, takeFrom } of values) cuts.add(putUntil, Math.min(takeFrom, end) - 1, 1);
   const result: Cut[] = [];
   for (const empty of empties) {
-    const { call, return: returned } = operations[empty] as TimedOperation;
+    const { call, return: returned } = operations[empty]!;
     const at = cuts.firstFree(call, returned - 1);
-    if (at === -1)
-      return {
-        involved: [
-          empty,
-          ...operationsOn(
-            values.filter(
-              ({ putUntil, takeFrom }) => putUntil < returned && takeFrom > call && putUntil < takeFrom,
-            ),
-          ),
-        ],
-      };
+    if (at === -1) {
+      const presentMeanwhile = values.filter(
+        ({ putUntil, takeFrom }) => putUntil < returned && takeFrom > call && putUntil < takeFrom,
+      );
+      return { involved: [empty, ...operationsOn(presentMeanwhile)] };
+    }
     result.push({ at, empty });
   }
   return result.sort((x, y) => x.at - y.at);
 }
 
-function arrange(values: readonly ValueLifetime[], cuts: readonly Cut[]): number[] | undefined {
+/** Orders the values of each segment between two cuts, and joins the segments with the empty dequeues. */
+function orderAroundCuts(values: readonly ValueLifetime[], cuts: readonly Cut[]): number[] | undefined {
   const segments: ValueLifetime[][] = Array.from({ length: cuts.length + 1 }, () => []);
   const atCut: ValueLifetime[][] = cuts.map(() => []);
   for (const value of values) {
-    // The first cut that the value need not follow. The value goes before that cut or, if it need not, at the
-    // cut itself.
+    // The first cut by which the value's put has ended or its take has begun. If the put is still open there,
+    // the value passes through the queue right at the cut. Otherwise it belongs to the segment before.
     const at = firstThat(cuts.length, (i) => cuts[i]!.at >= Math.min(value.putUntil, value.takeFrom));
     const cut = cuts[at];
-    if (cut !== undefined && cut.at >= value.takeFrom && cut.at < value.putUntil)
-      (atCut[at] as ValueLifetime[]).push(value);
-    else (segments[at] as ValueLifetime[]).push(value);
+    if (cut !== undefined && cut.at >= value.takeFrom && cut.at < value.putUntil) atCut[at]!.push(value);
+    else segments[at]!.push(value);
   }
   const order: number[] = [];
   for (let i = 0; i < segments.length; i++) {
-    const inOrder = firstInFirstOut(segments[i] as ValueLifetime[]);
+    const inOrder = firstInFirstOut(segments[i]!);
     if (inOrder === undefined) return undefined;
     for (const operation of inOrder) order.push(operation);
     for (const value of atCut[i] ?? []) order.push(...operationsOn([value]));
@@ -170,6 +174,7 @@ function firstInFirstOut(values: readonly ValueLifetime[]): number[] | undefined
   const byTakeUntil = by((value) => value.takeUntil);
   const cursor = { putFrom: 0, putUntil: 0, takeFrom: 0, takeUntil: 0 };
 
+  // Each value meets each of the two conditions once, and is ready after the second.
   const halfReady = new Set<ValueLifetime>();
   const ready: ValueLifetime[] = [];
   const meetCondition = (value: ValueLifetime): void => {

@@ -88,31 +88,32 @@ const levelsPerUse = 4;
 export class RegisterAgenda {
   readonly #configurations: RegisterConfigurations;
   readonly #levels: number;
-  /** By rank: the configuration that is next. */
-  #next: Int32Array;
+  /** A bucket queue. By rank: the head of a list that `nextInQueue` links, or -1. Low ranks go first. */
+  #heads: Int32Array;
+  /** All ranks below this one are empty. */
   #first: number = 0;
 
   constructor(configurations: RegisterConfigurations, levels: number) {
     this.#configurations = configurations;
     this.#levels = levels;
-    this.#next = new Int32Array(levels + 1).fill(-1);
+    this.#heads = new Int32Array(levels + 1).fill(-1);
   }
 
   push(configuration: number, uses: number): void {
     const { level, nextInQueue } = this.#configurations;
-    const rank = this.#levels - (level[configuration] as number) + levelsPerUse * uses;
-    while (rank >= this.#next.length) this.#next = doubled(this.#next, -1);
-    nextInQueue[configuration] = this.#next[rank] as number;
-    this.#next[rank] = configuration;
+    const rank = this.#levels - level[configuration]! + levelsPerUse * uses;
+    while (rank >= this.#heads.length) this.#heads = doubled(this.#heads, -1);
+    nextInQueue[configuration] = this.#heads[rank]!;
+    this.#heads[rank] = configuration;
     if (rank < this.#first) this.#first = rank;
   }
 
   /** -1 when there is none. */
   pop(): number {
-    for (; this.#first < this.#next.length; this.#first++) {
-      const configuration = this.#next[this.#first] as number;
+    for (; this.#first < this.#heads.length; this.#first++) {
+      const configuration = this.#heads[this.#first]!;
       if (configuration === -1) continue;
-      this.#next[this.#first] = this.#configurations.nextInQueue[configuration] as number;
+      this.#heads[this.#first] = this.#configurations.nextInQueue[configuration]!;
       return configuration;
     }
     return -1;

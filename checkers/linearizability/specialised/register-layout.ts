@@ -66,7 +66,7 @@ function numberedOperations(
   const written = new Int32Array(count).fill(-1);
   const initialId = ids.idOf(initial);
   for (let at = 0; at < count; at++) {
-    const { f, argument, result, return: returned } = operations[at] as TimedOperation;
+    const { f, argument, result, return: returned } = operations[at]!;
     if (returned !== Infinity) isAnswered[at] = 1;
     if (f === "write") {
       kind[at] = kinds.write;
@@ -76,6 +76,7 @@ function numberedOperations(
       kind[at] = kinds.read;
       expected[at] = ids.idOf(result as Json);
     } else if (result === false) {
+      // A failed cas says only which value the register did not have. No kind expresses that.
       if (returned !== Infinity) return undefined;
     } else {
       const [old, replacement] = argument as readonly Json[];
@@ -87,6 +88,7 @@ function numberedOperations(
   return { count, kind, isAnswered, expected, written, values: ids.size, initial: initialId };
 }
 
+/** Sweeps over the calls. Each completion ends a level, and frees its operation's bit for a later one. */
 function withLevels(
   operations: readonly TimedOperation[],
   numbered: RegisterOperations,
@@ -103,33 +105,34 @@ function withLevels(
   let levels = 0;
   let freeBits = ~0;
 
-  const returnOf = (at: number): number => (operations[at] as TimedOperation).return;
-  const endLevel = (before: number): void => {
-    const first = current[0] as number;
+  const returnOf = (at: number): number => operations[at]!.return;
+  const endLevel = (calledCount: number): void => {
+    const first = current[0]!;
     let bits = 0;
     for (const operation of current) {
       open.push(operation);
-      if (kind[operation] === kinds.cas) bits |= bitOf[operation] as number;
+      if (kind[operation] === kinds.cas) bits |= bitOf[operation]!;
     }
     casBits[levels] = bits;
     returning[levels] = first;
-    called[levels++] = before;
+    called[levels++] = calledCount;
     openFrom[levels] = open.length;
-    freeBits |= bitOf[first] as number;
+    freeBits |= bitOf[first]!;
     current.shift();
   };
 
   for (let at = 0; at < count; at++) {
-    const { call, return: returned } = operations[at] as TimedOperation;
-    while (current.length > 0 && returnOf(current[0] as number) < call) endLevel(at);
+    const { call, return: returned } = operations[at]!;
+    while (current.length > 0 && returnOf(current[0]!) < call) endLevel(at);
     if (isAnswered[at] === 0) continue;
     if (freeBits === 0) return undefined;
-    const bit = freeBits & -freeBits;
-    freeBits &= ~bit;
-    bitOf[at] = bit;
+    const lowestFreeBit = freeBits & -freeBits;
+    freeBits &= ~lowestFreeBit;
+    bitOf[at] = lowestFreeBit;
+    // One step of an insertion sort.
     let place = current.length;
-    for (; place > 0 && returnOf(current[place - 1] as number) > returned; place--)
-      current[place] = current[place - 1] as number;
+    for (; place > 0 && returnOf(current[place - 1]!) > returned; place--)
+      current[place] = current[place - 1]!;
     current[place] = at;
   }
   while (current.length > 0) endLevel(count);

@@ -11,6 +11,9 @@ import type { Uses } from "./register-uses.ts";
  *   3. one write of each wanted value; of the current value only if that covers a pending write
  *   4. an unanswered cas from the current value to a wanted one
  *
+ * An open operation is *pending* if it must still be linearized. A write *covers* the pending writes, which
+ * may have happened just before it. A *consumed* write cannot be used again.
+ *
  * register-by-completions.ts argues that leaving out all others loses no linearization.
  */
 

@@ -16,6 +16,7 @@ export function arrangeRegister(operations: RegisterOperations, moves: readonly 
   for (const { operation } of moves) isMove[operation] = 1;
   const order: number[] = [];
   let value = operations.initial;
+  // These were called, but have no place in the order yet.
   let writes: number[] = [];
   let reads: number[] = [];
 
@@ -25,7 +26,7 @@ export function arrangeRegister(operations: RegisterOperations, moves: readonly 
       writes = [];
     }
     order.push(operation);
-    value = written[operation] as number;
+    value = written[operation]!;
     const later: number[] = [];
     for (const read of reads) (expected[read] === value ? order : later).push(read);
     reads = later;
@@ -33,7 +34,7 @@ export function arrangeRegister(operations: RegisterOperations, moves: readonly 
 
   let next = 0;
   for (let at = 0; at <= count; at++) {
-    for (; moves[next]?.called === at; next++) apply((moves[next] as Move).operation);
+    for (; moves[next]?.called === at; next++) apply(moves[next]!.operation);
     if (at === count || isMove[at] === 1 || isAnswered[at] === 0) continue;
     if (kind[at] === kinds.write) writes.push(at);
     else if (kind[at] === kinds.read) (expected[at] === value ? order : reads).push(at);

@@ -36,6 +36,10 @@ export type RegisterResult =
 /**
  * The search of `registerByCompletions`, which explains why it is complete.
  *
+ * A configuration has passed `level` completions. Each answered operation has a bit while it is open. That is
+ * set in `pending` if it must still be linearized, and in `consumed` if it is a write that cannot be used
+ * again. A *move* linearizes one write or cas. The search ends when a configuration has passed all levels.
+ *
  * An open write that is neither pending nor consumed is optional: it can have happened just before
  * another write, which *covers* it. When an optional write completes, the search either passes it, or
  * *commits* to using it first. A move made without that commitment could as well come after the completion,

@@ -1,9 +1,12 @@
 import { kinds, type RegisterOperations } from "./register-layout.ts";
 
-/** No uses. */
+/** The empty chain. */
 export const noUses = -1;
 
 const noSources: readonly number[] = [];
+
+/** A write is treated as a cas that expects this value. */
+const anyValue = -1;
 
 /**
  * The unanswered operations that a configuration has used. Among equivalent operations, the first one called
@@ -11,14 +14,16 @@ const noSources: readonly number[] = [];
  */
 export class Uses {
   readonly #operations: RegisterOperations;
-  /** The unanswered operations, grouped by effect, in call order. */
+  /** The unanswered operations in call order, by the `#key` of their effect. */
   readonly #byEffect: Map<number, number[]> = new Map();
   /** By value: the values from which an unanswered cas leads to it. */
   readonly #sources: Map<number, number[]> = new Map();
-  /** By link: the previous link, what was used, and how many equivalent uses there are including this one. */
+  /** By link: the previous link, which always has a lower number. */
   readonly #before: number[] = [];
+  /** By link: the key of what was used, and how often the chain has used that key up to here. */
   readonly #keys: number[] = [];
   readonly #counts: number[] = [];
+  /** By link: the length of the chain. */
   readonly #sizes: number[] = [];
 
   constructor(operations: RegisterOperations) {
@@ -33,7 +38,7 @@ export class Uses {
         continue;
       }
       this.#byEffect.set(key, [at]);
-      if (kind[at] === kinds.cas) this.#addSource(expected[at] as number, written[at] as number);
+      if (kind[at] === kinds.cas) this.#addSource(expected[at]!, written[at]!);
     }
   }
 
@@ -50,7 +55,7 @@ export class Uses {
 
   /** An unused write of a value among the first `called` operations; -1 if there is none. */
   findWrite(uses: number, called: number, value: number): number {
-    return this.#unused(uses, called, this.#key(-1, value));
+    return this.#unused(uses, called, this.#key(anyValue, value));
   }
 
   /** Like `findWrite`, for a cas from one value to another. */
@@ -69,13 +74,13 @@ export class Uses {
 
   /** The number of uses. */
   size(uses: number): number {
-    return uses === noUses ? 0 : (this.#sizes[uses] as number);
+    return uses === noUses ? 0 : this.#sizes[uses]!;
   }
 
   /** True if the uses `few` are a prefix of `many`, and so are known to be among them. */
   isPrefix(few: number, many: number): boolean {
     let at = many;
-    while (at > few) at = this.#before[at] as number;
+    while (at > few) at = this.#before[at]!;
     return at === few;
   }
 
@@ -87,17 +92,18 @@ export class Uses {
   }
 
   #count(uses: number, key: number): number {
-    for (let at = uses; at !== noUses; at = this.#before[at] as number)
-      if (this.#keys[at] === key) return this.#counts[at] as number;
+    for (let at = uses; at !== noUses; at = this.#before[at]!)
+      if (this.#keys[at] === key) return this.#counts[at]!;
     return 0;
   }
 
   #keyOf(operation: number): number {
     const { kind, expected, written } = this.#operations;
-    const from = kind[operation] === kinds.cas ? (expected[operation] as number) : -1;
-    return this.#key(from, written[operation] as number);
+    const from = kind[operation] === kinds.cas ? expected[operation]! : anyValue;
+    return this.#key(from, written[operation]!);
   }
 
+  /** A unique number for the effect of changing one value to another. */
   #key(from: number, to: number): number {
     return (from + 1) * this.#operations.values + to;
   }

@@ -2,6 +2,10 @@ import type { Json } from "../../../model/index.ts";
 import type { TimedOperation } from "../operations.ts";
 import type { SpecialisedDecision, SpecialisedAlgorithm } from "./algorithm.ts";
 
+/* Operations are given by their indexes, values as JSON, and times as ranks in the order of the events. */
+const noOperation = -1;
+const beforeAll = -1;
+
 /**
  * What happened while the register held one value: its writer (undefined for the initial one) and the reads.
  */
@@ -15,9 +19,12 @@ interface Stage {
 
 /** Stages that follow each other by cas, starting with a write. Nothing else can come between them. */
 interface Cluster {
+  /** Its operations: the writer of each stage, followed by the reads. */
   readonly order: readonly number[];
+  /** The earliest return, and its operation. For the initial value, the rank is `beforeAll`. */
   readonly firstReturn: number;
   readonly firstReturning: number;
+  /** The latest call, and its operation. */
   readonly lastCall: number;
   readonly lastCalled: number;
 }
@@ -59,6 +66,7 @@ interface Contradiction {
 
 interface Stages {
   readonly byValue: ReadonlyMap<string, Stage>;
+  /** The stages that begin a cluster: the initial one, and those of plain writes. */
   readonly roots: readonly Stage[];
 }
 
@@ -92,12 +100,10 @@ function buildStages(
       roots.push(stage);
       continue;
     }
-    const before = byValue.get(expectedValue(writer)) as Stage;
-    if (before.next !== undefined) {
-      const involved = [before.next, stage.writer as number];
-      const evidence = involved.flatMap((at) => witnesses(at, operations, byValue));
-      return { involved: [...new Set([...involved, ...evidence])] };
-    }
+    const before = byValue.get(expectedValue(writer))!;
+    // A value is written once, so only one cas can have found it.
+    if (before.next !== undefined)
+      return { involved: withWitnesses([before.next, stage.writer!], operations, byValue) };
     before.next = stage.writer;
   }
 
@@ -117,12 +123,11 @@ function findCycle(
 ): Contradiction | undefined {
   const reached = new Set<Stage>();
   for (const root of roots) {
-    for (
-      let stage: Stage | undefined = root;
-      stage !== undefined;
-      stage = nextStage(stage, byValue, operations)
-    )
+    let stage: Stage | undefined = root;
+    while (stage !== undefined) {
       reached.add(stage);
+      stage = nextStage(stage, byValue, operations);
+    }
   }
   const loop = [...byValue.values()].filter((stage) => !reached.has(stage));
   if (loop.length > 0)
@@ -134,13 +139,12 @@ function findCycle(
 function writersOf(operations: readonly TimedOperation[], initial: Json): Map<string, number> | undefined {
   const writers = new Map<string, number>();
   for (let at = 0; at < operations.length; at++) {
-    const operation = operations[at] as TimedOperation;
+    const operation = operations[at]!;
     if (operation.f === "read") continue;
-    if (
+    const isCasWithoutChange =
       operation.f === "cas" &&
-      (operation.result === false || expectedValue(operation) === writtenValue(operation))
-    )
-      return undefined;
+      (operation.result === false || expectedValue(operation) === writtenValue(operation));
+    if (isCasWithoutChange) return undefined;
     const value = writtenValue(operation);
     if (writers.has(value) || value === textOf(initial)) return undefined;
     writers.set(value, at);
@@ -160,16 +164,26 @@ function seenValues(
     if (operation.return !== Infinity && operation.f !== "write") pending.push(at);
   });
   for (let at = pending.pop(); at !== undefined; at = pending.pop()) {
-    const operation = operations[at] as TimedOperation;
+    const operation = operations[at]!;
     const value = operation.f === "read" ? textOf(operation.result as Json) : expectedValue(operation);
     const writer = writers.get(value);
     if (writer === undefined && value !== initial) return { involved: [at] };
     if (seen.has(value)) continue;
     seen.add(value);
+    // An unanswered cas whose value was seen has happened, so it has seen the value that it expected.
     if (writer !== undefined && operations[writer]?.f === "cas" && operations[writer].return === Infinity)
       pending.push(writer);
   }
   return { seen };
+}
+
+/** The operations, followed by their witnesses, without duplicates. */
+function withWitnesses(
+  involved: readonly number[],
+  operations: readonly TimedOperation[],
+  byValue: ReadonlyMap<string, Stage>,
+): number[] {
+  return [...new Set([...involved, ...involved.flatMap((at) => witnesses(at, operations, byValue))])];
 }
 
 /** Operations that show that an unanswered one happened. */
@@ -178,7 +192,7 @@ function witnesses(
   operations: readonly TimedOperation[],
   byValue: ReadonlyMap<string, Stage>,
 ): number[] {
-  const operation = operations[at] as TimedOperation;
+  const operation = operations[at]!;
   if (operation.return !== Infinity) return [];
   const value = writtenValue(operation);
   const read = operations.findIndex(
@@ -199,9 +213,7 @@ function nextStage(
   byValue: ReadonlyMap<string, Stage>,
   operations: readonly TimedOperation[],
 ): Stage | undefined {
-  return stage.next === undefined
-    ? undefined
-    : byValue.get(writtenValue(operations[stage.next] as TimedOperation));
+  return stage.next === undefined ? undefined : byValue.get(writtenValue(operations[stage.next]!));
 }
 
 /** A cluster in its own order, if real time allows it. */
@@ -211,12 +223,15 @@ function buildCluster(
   operations: readonly TimedOperation[],
 ): Cluster | Contradiction {
   const order: number[] = [];
-  let lastCalled = -1;
-  let firstReturning = -1;
-  const callOf = (at: number): number => (at === -1 ? -1 : (operations[at] as TimedOperation).call);
-  const returnOf = (at: number): number => (at === -1 ? Infinity : (operations[at] as TimedOperation).return);
-  for (let stage: Stage | undefined = root; stage !== undefined;) {
-    for (const group of [stage.writer === undefined ? [] : [stage.writer], stage.reads]) {
+  let lastCalled = noOperation;
+  let firstReturning = noOperation;
+  const callOf = (at: number): number => (at === noOperation ? beforeAll : operations[at]!.call);
+  const returnOf = (at: number): number => (at === noOperation ? Infinity : operations[at]!.return);
+  let stage: Stage | undefined = root;
+  while (stage !== undefined) {
+    const writers = stage.writer === undefined ? [] : [stage.writer];
+    for (const group of [writers, stage.reads]) {
+      // No operation may have returned before one of an earlier group was called.
       const before = lastCalled;
       for (const at of group) {
         if (returnOf(at) < callOf(before)) return { involved: [at, before] };
@@ -230,16 +245,24 @@ function buildCluster(
   const isInitial = root.writer === undefined;
   return {
     order,
-    firstReturn: isInitial ? -1 : returnOf(firstReturning),
+    firstReturn: isInitial ? beforeAll : returnOf(firstReturning),
     firstReturning,
     lastCall: callOf(lastCalled),
     lastCalled,
   };
 }
 
+/** True if each cluster has an operation that returned before one of the other was called. */
+function precedeEachOther(a: Cluster, b: Cluster): boolean {
+  return a.firstReturn < b.lastCall && b.firstReturn < a.lastCall;
+}
+
 /**
  * A cluster is *forward* if one of its operations returns before another is called. The register then
  * holds its values throughout that interval, and no other cluster fits inside.
+ *
+ * The operations of any other cluster all overlap, so it can take effect in one moment. After sorting, it is
+ * enough to compare each cluster with the last forward one before it.
  */
 function orderClusters(
   clusters: readonly Cluster[],
@@ -253,24 +276,14 @@ function orderClusters(
   );
   let forward: Cluster | undefined;
   for (const cluster of sorted) {
-    // Each has an operation that returned before one of the other was called.
-    if (
-      forward !== undefined &&
-      cluster.firstReturn < forward.lastCall &&
-      forward.firstReturn < cluster.lastCall
-    ) {
+    if (forward !== undefined && precedeEachOther(forward, cluster)) {
       const ends = [forward, cluster].flatMap(({ firstReturning, lastCalled, order }) => [
         firstReturning,
         lastCalled,
-        order[0] as number,
+        order[0]!,
       ]);
-      const involved = [...new Set(ends)].filter((at) => at !== -1);
-      return {
-        verdict: "violated",
-        involved: [
-          ...new Set([...involved, ...involved.flatMap((at) => witnesses(at, operations, byValue))]),
-        ],
-      };
+      const involved = [...new Set(ends)].filter((at) => at !== noOperation);
+      return { verdict: "violated", involved: withWitnesses(involved, operations, byValue) };
     }
     if (isForward(cluster)) forward = cluster;
   }

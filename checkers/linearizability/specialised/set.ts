@@ -37,19 +37,21 @@ function refuteElements(
   );
   const byElement = new Map<string, number[]>([...elements].map((element) => [element, []]));
   const reads: number[] = [];
-  operations.forEach(({ f, argument }, at) =>
-    (f === "read" ? reads : (byElement.get(JSON.stringify(argument)) as number[])).push(at),
-  );
+  operations.forEach(({ f, argument }, at) => {
+    if (f === "read") reads.push(at);
+    else byElement.get(JSON.stringify(argument))!.push(at);
+  });
+  // A read that shows an element which no other operation names.
   const phantomRead = shown.findIndex((keys) => [...(keys ?? [])].some((key) => !elements.has(key)));
   if (phantomRead !== -1 && isAnswered(operations, phantomRead))
     return { verdict: "violated", involved: [phantomRead] };
 
   for (const [element, elementOperations] of byElement) {
     const indexes = [...elementOperations, ...reads].sort((a, b) => a - b);
-    const argument = (operations[elementOperations[0] as number] as TimedOperation).argument;
+    const argument = operations[elementOperations[0]!]!.argument;
     const decision = decideElement(
       indexes.map((at): TimedOperation => {
-        const operation = operations[at] as TimedOperation;
+        const operation = operations[at]!;
         return operation.f === "read"
           ? { ...operation, f: "contains", argument, result: shown[at]?.has(element) }
           : operation;
@@ -58,7 +60,7 @@ function refuteElements(
     if (decision?.verdict === "violated")
       return {
         verdict: "violated",
-        involved: decision.involved?.map((at) => indexes[at] as number) ?? indexes,
+        involved: decision.involved?.map((at) => indexes[at]!) ?? indexes,
       };
   }
   return undefined;
@@ -75,6 +77,10 @@ interface ElementOperations {
   readonly missed: readonly number[];
 }
 
+/**
+ * Finds the shortest interval, from the rank `added` to the rank `removed`, in which the element must have
+ * been present. No lookup that missed it may lie inside. A rank is a position in the order of the events.
+ */
 function decideElement(operations: readonly TimedOperation[]): SpecialisedDecision | undefined {
   const parts = classifyOperations(operations);
   if (parts === undefined) return undefined;
@@ -97,7 +103,11 @@ function decideElement(operations: readonly TimedOperation[]): SpecialisedDecisi
   if (returnOf(operations, firstWitness) < callOf(operations, add))
     return { verdict: "violated", involved: [add, firstWitness] };
   let added = returnOf(operations, firstWitness);
-  if (remove === undefined) return decideWithoutRemove(operations, parts, add, firstWitness, added);
+  if (remove === undefined) {
+    const lateMiss = missed.find((at) => callOf(operations, at) > added);
+    if (lateMiss !== undefined) return { verdict: "violated", involved: [add, firstWitness, lateMiss] };
+    return linearize(operations, parts, added, Infinity);
+  }
 
   // The element is present at least until this operation is called.
   const lastWitness = found.reduce(latest, remove);
@@ -106,23 +116,15 @@ function decideElement(operations: readonly TimedOperation[]): SpecialisedDecisi
     return { verdict: "violated", involved: [add, remove, lastWitness] };
   if (returnOf(operations, remove) < callOf(operations, add))
     return { verdict: "violated", involved: [add, remove] };
-  if (added > removed) added = removed = Math.max(removed, callOf(operations, add));
+  if (added > removed) {
+    // All these operations overlap, so the element need only be present for one moment.
+    removed = Math.max(removed, callOf(operations, add));
+    added = removed;
+  }
   const wrongMiss = missed.find((at) => callOf(operations, at) > added && returnOf(operations, at) < removed);
   if (wrongMiss !== undefined)
     return { verdict: "violated", involved: [add, remove, firstWitness, lastWitness, wrongMiss] };
   return linearize(operations, parts, added, removed);
-}
-
-function decideWithoutRemove(
-  operations: readonly TimedOperation[],
-  parts: ElementOperations,
-  add: number,
-  firstWitness: number,
-  added: number,
-): SpecialisedDecision {
-  const wrongMiss = parts.missed.find((at) => callOf(operations, at) > added);
-  if (wrongMiss !== undefined) return { verdict: "violated", involved: [add, firstWitness, wrongMiss] };
-  return linearize(operations, parts, added, Infinity);
 }
 
 function linearize(
@@ -153,7 +155,7 @@ function classifyOperations(operations: readonly TimedOperation[]): ElementOpera
   const found: number[] = [];
   const missed: number[] = [];
   for (let at = 0; at < operations.length; at++) {
-    const { f, result } = operations[at] as TimedOperation;
+    const { f, result } = operations[at]!;
     if (f === "contains") {
       if (isAnswered(operations, at)) (result === true ? found : missed).push(at);
     } else if (f === "add") {
@@ -172,9 +174,7 @@ function classifyOperations(operations: readonly TimedOperation[]): ElementOpera
   return { add, remove, found, missed };
 }
 
-const callOf = (operations: readonly TimedOperation[], at: number): number =>
-  (operations[at] as TimedOperation).call;
-const returnOf = (operations: readonly TimedOperation[], at: number): number =>
-  (operations[at] as TimedOperation).return;
+const callOf = (operations: readonly TimedOperation[], at: number): number => operations[at]!.call;
+const returnOf = (operations: readonly TimedOperation[], at: number): number => operations[at]!.return;
 const isAnswered = (operations: readonly TimedOperation[], at: number): boolean =>
   returnOf(operations, at) !== Infinity;

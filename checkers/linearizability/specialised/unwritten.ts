@@ -18,6 +18,7 @@ function findUnwritten(
   initial: Json,
 ): SpecialisedDecision | undefined {
   const ids = new ValueIds();
+  // By the id of a value: the rank of the first call that writes it. The initial value precedes all calls.
   const firstCall = [-1];
   ids.idOf(initial);
   for (const { f, argument, result, call } of operations) {
@@ -26,11 +27,10 @@ function findUnwritten(
     if (id === firstCall.length) firstCall.push(call);
   }
   for (let at = 0; at < operations.length; at++) {
-    const { f, result, return: returned } = operations[at] as TimedOperation;
+    const { f, result, return: returned } = operations[at]!;
     if (f !== "read" || returned === Infinity) continue;
     const id = ids.find(result as Json);
-    if (id === undefined || (firstCall[id] as number) > returned)
-      return { verdict: "violated", involved: [at] };
+    if (id === undefined || firstCall[id]! > returned) return { verdict: "violated", involved: [at] };
   }
   return undefined;
 }

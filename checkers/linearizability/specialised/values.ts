@@ -26,7 +26,7 @@ export interface Container {
   readonly openTakes: readonly number[];
 }
 
-/** Operations that contradict each other, or undefined if two values are equal. */
+/** The container, or operations that contradict each other; undefined if values may not be distinct. */
 export type Contents = Container | { readonly involved: readonly number[] } | undefined;
 
 /**
@@ -44,7 +44,7 @@ export function groupByValue(
   const empties: number[] = [];
   const openTakes: number[] = [];
   for (let at = 0; at < operations.length; at++) {
-    const { f, argument, result, return: end } = operations[at] as TimedOperation;
+    const { f, argument, result, return: end } = operations[at]!;
     if (f !== putName && f !== takeName) return undefined;
     if (f === takeName && result === undefined) {
       openTakes.push(at);
@@ -57,20 +57,15 @@ export function groupByValue(
 
     const byValue = f === putName ? puts : takes;
     const key = JSON.stringify(f === putName ? argument : result);
+    // A take of the value null would look like one that found the container empty.
     if (key === "null") return undefined;
     const other = byValue.get(key);
     if (other !== undefined) {
       if (f === putName) return undefined;
-      // Taken twice: an unanswered take need not have happened.
+      // The value was taken twice. That proves nothing if a take is unanswered, or if a second put follows.
       if (end === Infinity || operations[other]?.return === Infinity) return undefined;
+      if (countCalls(operations, putName, key) > 1) return undefined;
       const put = puts.get(key);
-      // A second put may come later in the history: then the values are not distinct.
-      if (
-        operations.filter(
-          (operation) => operation.f === putName && JSON.stringify(operation.argument) === key,
-        ).length > 1
-      )
-        return undefined;
       return { involved: put === undefined ? [other, at] : [put, other, at] };
     }
     byValue.set(key, at);
@@ -78,6 +73,11 @@ export function groupByValue(
 
   const values = pairPutsWithTakes(operations, puts, takes);
   return "involved" in values ? values : { values, empties, openTakes };
+}
+
+function countCalls(operations: readonly TimedOperation[], name: string, argumentJson: string): number {
+  return operations.filter(({ f, argument }) => f === name && JSON.stringify(argument) === argumentJson)
+    .length;
 }
 
 /** Finds a contradiction instead if a value was taken before it was put. The maps have indexes by value. */
@@ -93,12 +93,12 @@ function pairPutsWithTakes(
   const values: ValueLifetime[] = [];
   for (const [key, put] of puts) {
     const take = takes.get(key);
-    const putting = operations[put] as TimedOperation;
-    const taking = take === undefined ? undefined : (operations[take] as TimedOperation);
+    const putting = operations[put]!;
+    const taking = take === undefined ? undefined : operations[take]!;
     const isTaken = taking !== undefined && taking.return !== Infinity;
     if (putting.return === Infinity && !isTaken) continue;
     const takeUntil = taking?.return ?? Infinity;
-    if (takeUntil < putting.call) return { involved: [put, take as number] };
+    if (takeUntil < putting.call) return { involved: [put, take!] };
     values.push({
       value: putting.argument,
       put,

@@ -1,6 +1,7 @@
 import { HistoryBuilder, type Json, casRegister } from "../../../model/index.ts";
 import { assertWellFormed } from "../../zookeeper/testing/scripts/test-rules.ts";
-import { type LinearizabilityOptions, type LinearizabilityVerdict, linearizable } from "../linearizable.ts";
+import { type LinearizabilityOptions, linearizable } from "../linearizable.ts";
+import type { LinearizabilityVerdict } from "../verdicts.ts";
 
 export type CallsRow = readonly [f: string, argument: Json, result?: Json];
 

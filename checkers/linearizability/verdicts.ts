@@ -1,0 +1,247 @@
+import type { Event, Json, SequentialSpecification, Finding } from "../../model/index.ts";
+import { blameOneOf } from "../blame.ts";
+import { omitUndefined } from "../omit-undefined.ts";
+import { toFinding } from "../guarantee-check.ts";
+import { describeFinding } from "../sentences/index.ts";
+import { worst, type Outcome, type Verdict, type Violation } from "../verdict.ts";
+import { explain, type Explanation } from "./explanation.ts";
+import type { ObjectCheck, ObjectFinding } from "./object-check.ts";
+import type { TimedOperation } from "./operations.ts";
+
+/** The verdict on one independent object of the history. */
+export interface ObjectVerdict {
+  /** Undefined when the history is one object. */
+  readonly key: string | undefined;
+  /** Whether the key is one of Jepsen's independent keys. */
+  readonly isIndependent?: boolean;
+  readonly verdict: Outcome;
+  /** "search", or the specialised algorithm whose conditions held. */
+  readonly algorithm: string;
+  readonly operations: number;
+  /** One sentence for people. */
+  readonly detail: string;
+  /** Invocations in the order of a linearization that the verifier has accepted; for `holds`. */
+  readonly linearization?: readonly Event[];
+  /** For `violated`; computed on first access. */
+  readonly explanation?: Explanation;
+}
+
+export interface LinearizabilityVerdict extends Verdict {
+  /** One for each violated object, in the order of `objects`; computed on first access. */
+  readonly findings: readonly Finding[];
+  readonly objects: readonly ObjectVerdict[];
+}
+
+/** One independent object, with its decision. */
+export interface KeyedObject<State> {
+  readonly key: string | undefined;
+  readonly isIndependent: boolean;
+  readonly check: ObjectCheck<State>;
+}
+
+/** Turns the finding of each object into the verdict on a history with this many operations. */
+export function buildVerdict<State>(
+  objects: readonly KeyedObject<State>[],
+  findings: readonly (ObjectFinding | undefined)[],
+  specification: SequentialSpecification<State>,
+  operations: number,
+): LinearizabilityVerdict {
+  const verdicts = objects.map((object, at) => objectVerdict(object, findings[at]));
+  return combineVerdicts(specification, verdicts, operations, untestedResult(objects, specification));
+}
+
+/** The result to report instead of `holds` if no response could have been wrong. */
+function untestedResult<State>(
+  objects: readonly KeyedObject<State>[],
+  specification: SequentialSpecification<State>,
+): Pick<Verdict, "vacuous" | "detail"> | Pick<Verdict, "verdict" | "detail"> | undefined {
+  const canBeWrong = (operation: TimedOperation): boolean =>
+    operation.return !== Infinity && specification.effect?.(operation) === undefined;
+  if (objects.some(({ check }) => check.operations.some(canBeWrong))) return undefined;
+  const operations = objects.flatMap(({ check }) => check.operations);
+  if (operations.length === 0) return { vacuous: true, detail: "the history has no operations" };
+  const answered = operations.filter((operation) => operation.return !== Infinity);
+  if (answered.length === 0)
+    return { verdict: "unknown", detail: "no operation was answered, so nothing was tested" };
+  const functions = [...new Set(answered.map(({ f }) => f))].join(" and ");
+  const detail = `only ${functions} was answered, which is possible at any time, so nothing was tested`;
+  return { vacuous: true, detail };
+}
+
+function objectVerdict<State>(
+  { key, isIndependent, check }: KeyedObject<State>,
+  finding: ObjectFinding | undefined,
+): ObjectVerdict {
+  const common = {
+    key,
+    ...(isIndependent ? { isIndependent } : {}),
+    operations: check.operations.length,
+  };
+  if (finding === undefined) {
+    return {
+      ...common,
+      verdict: "unknown",
+      algorithm: "none",
+      detail: "not checked: another key's violation ended the check",
+    };
+  }
+  const algorithm = finding.algorithm.name;
+  if (finding.verdict === "holds") {
+    const detail = `a linearization of ${operationsText(check.operations.length)} was found (${algorithm}) and verified`;
+    const verdict: ObjectVerdict = { ...common, verdict: "holds", algorithm, detail };
+    return defineLazy(verdict, "linearization", () =>
+      (finding.order ?? []).map((at) => check.operations[at]!.invocation),
+    );
+  }
+  if (finding.verdict === "unknown") {
+    const answered = check.operations.filter((operation) => operation.return !== Infinity).length;
+    const detail =
+      `${String(finding.ranOut)} ran out after ${finding.configurations} configurations; ` +
+      `explained up to ${finding.passed} of ${answered} completions`;
+    return { ...common, verdict: "unknown", algorithm, detail };
+  }
+  const verdict: ObjectVerdict = {
+    ...common,
+    verdict: "violated",
+    algorithm,
+    detail: `not linearizable: no order explains ${operationsText(check.operations.length)}`,
+  };
+  return defineLazy(verdict, "explanation", () => explain(check, finding));
+}
+
+/** Adds a property that is computed when it is first read. */
+function defineLazy<T extends object, Name extends keyof T>(
+  target: T,
+  name: Name,
+  compute: () => NonNullable<T[Name]>,
+): T {
+  let value: NonNullable<T[Name]> | undefined;
+  return Object.defineProperty(target, name, { enumerable: true, get: () => (value ??= compute()) });
+}
+
+function operationsText(count: number): string {
+  return count === 1 ? "1 operation" : `${count} operations`;
+}
+
+const keysNamedMax = 20;
+
+/** The part of a verdict's detail that follows the name of the specification. */
+function describeObjects(objects: readonly ObjectVerdict[], operations: number): string {
+  const isIndependent = objects.some((object) => object.isIndependent);
+  const keys = `${objects.length} ${isIndependent ? "independent " : ""}${objects.length === 1 ? "key" : "keys"}`;
+  const describe = ({ key, detail }: ObjectVerdict): string =>
+    key === undefined ? detail : `key ${key}: ${detail}`;
+
+  const [broken, ...others] = objects.filter(({ verdict }) => verdict === "violated");
+  if (broken !== undefined)
+    return `${isIndependent ? `, ${keys}` : ""}: ${describe(broken)}${describeOtherViolations(others)}`;
+
+  const undecided = objects.filter(({ verdict }) => verdict === "unknown");
+  if (undecided[0] !== undefined)
+    return `: ${undecided.length} of ${isIndependent ? keys : objects.length} undecided; ${describe(undecided[0])}`;
+
+  const over = objects.length === 1 && !isIndependent ? "" : ` on ${keys}`;
+  const algorithms = [...new Set(objects.map((object) => object.algorithm))].join(", ");
+  return `: ${operationsText(operations)}${over} can be linearized; the order was found (${algorithms || "nothing to do"}) and verified`;
+}
+
+function describeOtherViolations(others: readonly ObjectVerdict[]): string {
+  if (others.length === 0) return "";
+  const keys = others.slice(0, keysNamedMax).map(({ key }) => key);
+  const more = others.length > keysNamedMax ? ` and ${others.length - keysNamedMax} more` : "";
+  return `; also violated: ${others.length === 1 ? "key" : "keys"} ${keys.join(", ")}${more}`;
+}
+
+function combineVerdicts<State>(
+  specification: SequentialSpecification<State>,
+  objects: readonly ObjectVerdict[],
+  operations: number,
+  untested: ReturnType<typeof untestedResult>,
+): LinearizabilityVerdict {
+  const outcome = worst(objects.map((object) => object.verdict));
+  const violated = objects.filter((object) => object.verdict === "violated");
+  const [broken] = violated;
+  const undecided = objects.filter((object) => object.verdict === "unknown");
+  const verdict: LinearizabilityVerdict = {
+    name: "linearizable",
+    meaning:
+      "The history is linearizable: some order of the operations explains all responses, and respects real time.",
+    verdict: outcome,
+    detail: `${specification.name}${describeObjects(objects, operations)}`,
+    ...(outcome === "holds" ? untested : {}),
+    findings: [],
+    coverage: { examined: operationsIn(objects) - operationsIn(undecided), skipped: operationsIn(undecided) },
+    counts: {
+      operations,
+      objects: objects.length,
+      undecided: undecided.length,
+      violated: violated.length,
+    },
+    objects,
+  };
+  defineLazy(verdict, "evidence", () => ({ objects: objects.map(toEvidence) }));
+  if (broken !== undefined) {
+    defineLazy(verdict, "findings", () => violated.map(findingOf));
+    defineLazy(verdict, "violation", () => violationOf(broken));
+  }
+  return verdict;
+}
+
+/** Operations are given by the index of their invocation. */
+function toEvidence(object: ObjectVerdict): Json {
+  const { key, verdict, algorithm, operations, detail, linearization, explanation } = object;
+  return omitUndefined({
+    key,
+    verdict,
+    algorithm,
+    operations,
+    detail,
+    linearization: linearization?.map(({ index }) => index),
+    explanation: explanation && explanationToJson(explanation),
+  });
+}
+
+function explanationToJson(explanation: Explanation): Json {
+  const indexes = (operations: readonly TimedOperation[]): number[] =>
+    operations.map(({ invocation }) => invocation.index);
+  return {
+    summary: describeFinding({ kind: "not-linearizable", details: explanation.details }),
+    earliest: explanation.earliest.invocation.index,
+    isEarliest: explanation.isEarliest,
+    concurrent: indexes(explanation.concurrent),
+    longest: explanation.longest.map(({ order, state }) => ({ order: indexes(order), state })),
+    minimal: indexes(explanation.minimal),
+    isMinimal: explanation.isMinimal,
+    from: [...explanation.from],
+    confirmed: explanation.confirmed,
+  };
+}
+
+function operationsIn(objects: readonly ObjectVerdict[]): number {
+  return objects.reduce((sum, { operations }) => sum + operations, 0);
+}
+
+function findingOf(broken: ObjectVerdict): Finding {
+  const { events, earliest } = violationOf(broken);
+  const servers = events.filter(({ type }) => type !== "invoke").map(({ server }) => server);
+  return toFinding({
+    kind: "not-linearizable",
+    details: broken.explanation!.details,
+    at: earliest,
+    with: events,
+    blame: blameOneOf(servers),
+  });
+}
+
+function violationOf(broken: ObjectVerdict): Violation {
+  const explanation = broken.explanation as Explanation;
+  const events = explanation.minimal.flatMap(({ invocation, completion }) =>
+    completion === undefined ? [invocation] : [invocation, completion],
+  );
+  return {
+    summary: describeFinding({ kind: "not-linearizable", details: explanation.details }),
+    // The parts of a drain share their events.
+    events: [...new Set(events)].sort((a, b) => a.index - b.index),
+    earliest: explanation.earliest.completion ?? explanation.earliest.invocation,
+  };
+}
