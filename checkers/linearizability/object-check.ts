@@ -40,6 +40,7 @@ export class ObjectCheck<State> {
   readonly operations: readonly TimedOperation[];
   readonly specification: SequentialSpecification<State>;
   #prepared: Prepared | undefined;
+  #lastFinding: ObjectFinding | undefined;
   /** True until the specialised algorithms have had their one try. */
   #useSpecialised: boolean;
   /** If the initial state is unknown: one check for each possibility that is not yet refuted. */
@@ -58,8 +59,17 @@ export class ObjectCheck<State> {
       .map((variant) => new ObjectCheck(operations, variant, useSpecialised));
   }
 
-  /** Decides within the budget, or returns `unknown`. The next call continues where this one stopped. */
+  /**
+   * Decides within the budget, or returns `unknown`. The next call continues where this one stopped, or
+   * repeats its decision.
+   */
   run(budget: Budget): ObjectFinding {
+    if (this.#lastFinding === undefined || this.#lastFinding.verdict === "unknown")
+      this.#lastFinding = this.#continue(budget);
+    return this.#lastFinding;
+  }
+
+  #continue(budget: Budget): ObjectFinding {
     if (this.#beginnings !== undefined) return this.#runEach(this.#beginnings, budget);
     if (this.#useSpecialised) {
       this.#useSpecialised = false;

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { casRegister, HistoryBuilder, type Json, withUnknownValue } from "../../model/index.ts";
 import { linearizable, linearizableOperations } from "./linearizable.ts";
+import { ObjectCheck } from "./object-check.ts";
 import { operationsOf } from "./operations.ts";
 import {
   drawFrom,
@@ -20,6 +21,16 @@ function evaluate(...calls: readonly (readonly [f: string, argument: Json, resul
   for (const [f, argument, result] of calls) history.invoke(0, f, argument).ok(0, result);
   return linearizable(history.events, register).verdict;
 }
+
+// That happens to easy keys when the check continues with a hard one.
+test.for([7, 8])("a check that has decided gives the same result again: second read %i", (second) => {
+  const history = new HistoryBuilder();
+  history.invoke(0, "read", null).ok(0, 7).invoke(0, "read", null).ok(0, second);
+  const check = new ObjectCheck(operationsOf(history.events), register, true);
+  const budget = { deadline: Infinity, bytesMax: Infinity };
+  const first = check.run(budget);
+  expect(check.run(budget)).toEqual(first);
+});
 
 test("a register of unknown value may answer the first read with anything, and then has to keep it", () => {
   expect(evaluate(["read", null, 7], ["read", null, 7])).toBe("holds");
