@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { type Reproduction, hasDefect, isServerDefect } from "../../model/index.ts";
 import { parseRunSpec } from "../run/parse-spec.ts";
@@ -70,4 +71,22 @@ test("a defect without a reproduction is answered with the command that shows it
   expect(() => findReproduction("2872")).toThrow(
     expect.objectContaining({ hint: expect.stringContaining("zabcheck explore zookeeper") }),
   );
+});
+
+// After a rename, such a sign never shows. Only a run on real servers would notice that.
+test("every check and every count that a symptom names exists", () => {
+  const root = new URL("../../", import.meta.url);
+  const read = (path: string): string => readFileSync(new URL(path, root), "utf8");
+  const checks = read("docs/reference/checks.md");
+  const sources = readdirSync(new URL("checkers", root), { recursive: true, encoding: "utf8" })
+    .filter((path) => path.endsWith(".ts") && !path.endsWith(".test.ts"))
+    .map((path) => read(`checkers/${path}`))
+    .join("\n");
+  const missing = reproductions
+    .flatMap(({ reproduction }) => reproduction.shows)
+    .flatMap((sign) => {
+      if ("counts" in sign) return sign.counts.filter((name) => !sources.includes(`"${name}"`));
+      return "violates" in sign && !checks.includes(`[\`${sign.violates}\`]`) ? [sign.violates] : [];
+    });
+  expect(missing).toEqual([]);
 });

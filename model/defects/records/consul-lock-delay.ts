@@ -9,7 +9,7 @@ export const consulLockDelay: OtherDefect = {
       compares: "option",
       affected: ["lockDelay=0s"],
       unaffected: ["lockDelay=15s"],
-      shows: { counts: ["overlaps while frozen", "brief overlaps while awake"], atLeast: 1 },
+      shows: { counts: ["tolerated overlaps"], atLeast: 1 },
       run: {
         workload: "lock",
         system: "consul",
