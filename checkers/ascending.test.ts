@@ -9,7 +9,7 @@ test("finds the same positions as a linear scan", () => {
       const found = list.findIndex((each) => each >= value);
       const expected = found === -1 ? list.length : found;
       expect(firstAtLeast(list, value)).toBe(expected);
-      expect(firstThat(list.length, (at) => (list[at] as number) >= value)).toBe(expected);
+      expect(firstThat(list.length, (at) => list[at]! >= value)).toBe(expected);
     }),
   );
 });

@@ -6,7 +6,7 @@ export function firstAtLeast(ascending: ArrayLike<number>, value: number): numbe
   let to = ascending.length;
   while (from < to) {
     const middle = (from + to) >>> 1;
-    if ((ascending[middle] as number) >= value) to = middle;
+    if (ascending[middle]! >= value) to = middle;
     else from = middle + 1;
   }
   return from;

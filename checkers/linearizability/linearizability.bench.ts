@@ -173,7 +173,7 @@ try {
       (verdict) => `${String(verdicts.filter((each) => each === verdict).length)} ${verdict}`,
     );
     process.stdout.write(
-      `${one.name}: min ${min.toFixed(2)}, median ${median.toFixed(2)}, spread ${(max - min).toFixed(2)} ms, processor ${(processorTimes[rounds >> 1] as number).toFixed(2)} ms; ${found.join(", ")}${theirs(one)}\n`,
+      `${one.name}: min ${min.toFixed(2)}, median ${median.toFixed(2)}, spread ${(max - min).toFixed(2)} ms, processor ${processorTimes[rounds >> 1]!.toFixed(2)} ms; ${found.join(", ")}${theirs(one)}\n`,
     );
   }
 } finally {

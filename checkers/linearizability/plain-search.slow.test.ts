@@ -19,7 +19,7 @@ test.each(names)(
       const draw = drawFrom(seed);
       const type = repeatingTypes(2 + draw(8))[name] as SimulatedType;
       const shape = {
-        processes: [3, 8, 30][draw(3)] as number,
+        processes: [3, 8, 30][draw(3)]!,
         operations: 10 + draw(20),
         unanswered: draw(3) * 4,
         failed: 0,

@@ -49,7 +49,7 @@ export class EtcdReportReader implements HistoryReader {
     if (this.#located.length === 0)
       throw this.#inputError(1, "there is no operation; expected etcd's report");
     const times = inNanoseconds(this.#located.map(({ time }) => time));
-    this.#located.forEach(({ event }, at) => (event.time = times[at] as number));
+    this.#located.forEach(({ event }, at) => (event.time = times[at]!));
     const located = this.#located.sort(inOrder);
     // Clocks that count from 1970 are shifted to start at the first client's first call.
     const earliest = Math.min(0, (located[0] as LocatedEvent).event.time);

@@ -49,7 +49,7 @@ describe("a file compressed by gzip", () => {
     const packed = gzipSync(texts["jepsen-edn"].repeat(100));
     const message = /a.gz: the compressed data are corrupt or truncated/;
     await expect(readHistory(put("a.gz", packed.subarray(0, 50)))).rejects.toThrow(message);
-    packed[40] = (packed[40] as number) ^ 255;
+    packed[40] = packed[40]! ^ 255;
     await expect(readHistory(put("a.gz", packed))).rejects.toThrow(message);
   });
 });

@@ -70,7 +70,7 @@ export class Member {
    * happened. Call it after all joins are added.
    */
   markListed(index: number): void {
-    if (this.countJoinsBefore(index) === 1) this.#joinDone[0] = Math.min(this.#joinDone[0] as number, index);
+    if (this.countJoinsBefore(index) === 1) this.#joinDone[0] = Math.min(this.#joinDone[0]!, index);
   }
 
   /** Joins that had begun before an event. */
@@ -98,7 +98,7 @@ export class Member {
   /** The time by which all joins that had begun before an event had certainly happened. */
   #doneBy(before: number): number {
     const begun = this.countJoinsBefore(before);
-    return begun === 0 ? -1 : (this.#inOrder.doneBy[begun - 1] as number);
+    return begun === 0 ? -1 : this.#inOrder.doneBy[begun - 1]!;
   }
 
   /**

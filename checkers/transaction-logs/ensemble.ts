@@ -46,13 +46,13 @@ export function* loggedAnywhere(servers: readonly ServerLog[]): Generator<ZxidHo
   for (;;) {
     let zxid = Infinity;
     for (const [index, server] of servers.entries()) {
-      zxid = Math.min(zxid, server.zxids[positions[index] as number] ?? Infinity);
+      zxid = Math.min(zxid, server.zxids[positions[index]!] ?? Infinity);
     }
     if (zxid === Infinity) return;
     const holders: ServerLog[] = [];
     const entries: LoggedRecord[] = [];
     for (const [index, server] of servers.entries()) {
-      const position = positions[index] as number;
+      const position = positions[index]!;
       if (server.zxids[position] !== zxid) continue;
       positions[index] = position + 1;
       holders.push(server);

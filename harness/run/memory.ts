@@ -48,8 +48,7 @@ export function requireMemory(spec: RunSpec, schedule: Schedule | undefined): vo
   if (hasPrograms(spec) || app !== undefined || schedule?.steps.some((step) => step.do === "end") === true)
     return;
   const operations = Math.round((rate * time) / 1000);
-  const neededBytes =
-    operations * fileBytesPerOperation * heapPerByte(servers + observers);
+  const neededBytes = operations * fileBytesPerOperation * heapPerByte(servers + observers);
   if (neededBytes <= availableHeapBytes()) return;
 
   // The share of this run that would fit.

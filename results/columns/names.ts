@@ -34,10 +34,10 @@ export class Names {
   /** The number of the text in these bytes. A new text is added, and gets the next number. */
   find(bytes: Uint8Array, from: number, to: number): number {
     let hash = to - from;
-    for (let at = from; at < to; at++) hash = (Math.imul(hash, 31) + (bytes[at] as number)) | 0;
+    for (let at = from; at < to; at++) hash = (Math.imul(hash, 31) + bytes[at]!) | 0;
     const mask = this.#slots.length - 1;
     for (let slot = firstSlot(hash, mask); ; slot = (slot + 1) & mask) {
-      const found = (this.#slots[slot] as number) - 1;
+      const found = this.#slots[slot]! - 1;
       if (found === -1) return this.#add(bytes, from, to, hash, slot);
       if (this.#hashes[found] === hash && this.#isSame(found, bytes, from, to)) return found;
     }
@@ -55,12 +55,12 @@ export class Names {
   }
 
   #startOf(number: number): number {
-    return number === 0 ? 0 : (this.#ends[number - 1] as number);
+    return number === 0 ? 0 : this.#ends[number - 1]!;
   }
 
   #isSame(found: number, bytes: Uint8Array, from: number, to: number): boolean {
     const start = this.#startOf(found);
-    if ((this.#ends[found] as number) - start !== to - from) return false;
+    if (this.#ends[found]! - start !== to - from) return false;
     for (let i = 0; i < to - from; i++) if (this.#bytes[start + i] !== bytes[from + i]) return false;
     return true;
   }

@@ -110,7 +110,7 @@ it("calls a function of parameter lists again if what it reads has changed", asy
   const Count = vocabulary<{ count: Record<never, number> }>().action(
     "Count",
     (now) => (half(now.count[server]) < 3 ? [[]] : []),
-    (now, next) => void (next.count = table(one, () => (now.count[server] as number) + 1)),
+    (now, next) => void (next.count = table(one, () => now.count[server]! + 1)),
   );
   const model = {
     ...race(1),

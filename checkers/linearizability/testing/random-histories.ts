@@ -63,17 +63,17 @@ export function randomHistory(type: RandomType, shape: RandomShape, draw: Draw):
       left--;
       const invoked = type.invoke(draw);
       open[at] = invoked;
-      add(names[at] as number, "invoke", invoked.f, invoked.value);
+      add(names[at]!, "invoke", invoked.f, invoked.value);
       continue;
     }
     open[at] = undefined;
     const chance = draw(100);
     if (chance < shape.unanswered) {
-      if (draw(2) === 0) add(names[at] as number, "info", operation.f, operation.value);
+      if (draw(2) === 0) add(names[at]!, "info", operation.f, operation.value);
       names[at] = fresh++;
     } else if (chance < shape.unanswered + shape.failed)
-      add(names[at] as number, "fail", operation.f, operation.value);
-    else add(names[at] as number, "ok", operation.f, type.respond(draw, operation.f, operation.value));
+      add(names[at]!, "fail", operation.f, operation.value);
+    else add(names[at]!, "ok", operation.f, type.respond(draw, operation.f, operation.value));
   }
   return events;
 }
@@ -180,14 +180,14 @@ export function simulatedHistory(
       if (left-- <= 0) continue;
       const invoked = type.invoke(draw, ++fresh);
       open[at] = { ...invoked };
-      add(names[at] as number, "invoke", invoked.f, invoked.value);
+      add(names[at]!, "invoke", invoked.f, invoked.value);
     } else if (operation.result === undefined && draw(100) >= shape.unanswered) takeEffect(operation);
     else {
       open[at] = undefined;
       if (operation.result !== undefined && draw(100) >= shape.unanswered)
-        add(names[at] as number, "ok", operation.f, operation.result);
+        add(names[at]!, "ok", operation.f, operation.result);
       else {
-        add(names[at] as number, "info", operation.f, operation.value);
+        add(names[at]!, "info", operation.f, operation.value);
         names[at] = freshName++;
       }
     }

@@ -81,7 +81,7 @@ describe("versions", () => {
     history.ok(one, "exists", { path: "/v" }, epoch + 1, statAt(epoch + 1, node));
     after.forEach((version, i) => {
       const mzxid = epoch + 2 + i;
-      const expected = i === 0 ? before : (after[i - 1] as number);
+      const expected = i === 0 ? before : after[i - 1]!;
       const request = { path: "/v", data: "x", version: expected };
       history.ok(one, "setData", request, mzxid, statAt(epoch + 1, { mzxid, version, dataLength: 1 }));
     });

@@ -94,6 +94,6 @@ class Column {
   /** NaN if there is none. */
   at(row: number): number {
     const page = this.#pages[Math.floor(row / pageRows)];
-    return row < this.length ? ((page as Float64Array)[row % pageRows] as number) : NaN;
+    return row < this.length ? (page as Float64Array)[row % pageRows]! : NaN;
   }
 }

@@ -12,7 +12,7 @@ export function adler32(bytes: Uint8Array, start = 1, length: number = bytes.len
   for (let at = 0; at < length;) {
     const end = Math.min(at + blockBytes, length);
     for (; at < end; at += 1) {
-      a += bytes[at] as number;
+      a += bytes[at]!;
       b += a;
     }
     a %= adlerModulus;

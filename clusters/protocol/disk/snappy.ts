@@ -57,7 +57,7 @@ export function unpackSnappyBlock(bytes: Buffer, outputBytesMax: number): Buffer
   const output = Buffer.alloc(size);
   let filled = 0;
   for (let at = next; at < bytes.length;) {
-    const tag = bytes[at] as number;
+    const tag = bytes[at]!;
     const kind = tag & 3;
     if (kind === literal) {
       // The upper six bits are the length minus 1. The values 60 to 63 say that it follows in 1 to 4 bytes.
@@ -84,7 +84,7 @@ export function unpackSnappyBlock(bytes: Buffer, outputBytesMax: number): Buffer
     }
     requireOutputSpace(size, filled, length);
     for (let count = 0; count < length; count += 1)
-      output[filled + count] = output[filled - distance + count] as number;
+      output[filled + count] = output[filled - distance + count]!;
     filled += length;
     at += 1 + extraBytes;
   }

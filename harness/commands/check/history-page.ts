@@ -17,7 +17,7 @@ function hasClock(events: readonly Event[]): boolean {
 /** The line numbers of events, if they are complete. In an excerpt, missing invocations have no line. */
 function lineNumbers({ events, lineOf }: ShownHistory): FileHistory["lineOf"] {
   const lines = lineOf === undefined ? [] : events.map(({ index }) => lineOf(index));
-  return lines.every((line, at) => at === 0 || line > (lines[at - 1] as number)) ? lineOf : undefined;
+  return lines.every((line, at) => at === 0 || line > lines[at - 1]!) ? lineOf : undefined;
 }
 
 /** Writes an HTML page about a checked history. Throws OperationError if it cannot be written. */

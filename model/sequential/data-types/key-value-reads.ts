@@ -152,7 +152,7 @@ function findUniqueComposition(
     if (count !== undefined && length <= read.length) reach(beforePut, length, count);
   }
   for (let i = 0; i < ends.length; i++) {
-    const from = ends[i] as number;
+    const from = ends[i]!;
     for (const length of appendLengths) {
       if (!mayContinue()) return undefined;
       if (from + length > read.length) continue;
@@ -167,7 +167,7 @@ function findUniqueComposition(
     const from = ways.get(at);
     if (from?.length !== 1) return undefined;
     composition.push(at);
-    at = from[0] as number;
+    at = from[0]!;
   }
   return composition.reverse();
 }

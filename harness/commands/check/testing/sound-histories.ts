@@ -55,7 +55,7 @@ export function soundHistory(object: SoundObject, operations: number, random: Ra
     if (operation === undefined) {
       if (begun === operations) continue;
       const asked = object.ask(client, last.get(client), ++begun, random);
-      const next = { client, process: processes[client] as number, ...asked, response: undefined };
+      const next = { client, process: processes[client]!, ...asked, response: undefined };
       running.set(client, next);
       add(next, "invoke", next.value);
     } else if (random.chance(unanswered / 200)) {
