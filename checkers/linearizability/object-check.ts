@@ -103,7 +103,9 @@ export class ObjectCheck<State> {
   #runSpecialised(): ObjectFinding | undefined {
     const decided = decideSpecialised(this.specification, this.operations);
     if (decided === undefined) return undefined;
-    const { algorithm, decision } = decided;
+    const { decision } = decided;
+    // Without its function, which a worker could not send.
+    const algorithm = { name: decided.algorithm.name, source: decided.algorithm.source };
     if (decision.verdict === "violated") return { ...decision, algorithm, configurations: 0 };
     if (refuteOrder(this.operations, decision.order, this.specification) !== undefined) return undefined;
     return { ...decision, algorithm, configurations: 0 };

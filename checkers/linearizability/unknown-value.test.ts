@@ -28,7 +28,8 @@ test.for([7, 8])("a check that has decided gives the same result again: second r
   history.invoke(0, "read", null).ok(0, 7).invoke(0, "read", null).ok(0, second);
   const check = new ObjectCheck(operationsOf(history.events), register, true);
   const budget = { deadline: Infinity, bytesMax: Infinity };
-  const first = check.run(budget);
+  // Workers send their findings in this way.
+  const first = structuredClone(check.run(budget));
   expect(check.run(budget)).toEqual(first);
 });
 
