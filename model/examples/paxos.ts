@@ -19,14 +19,20 @@ import {
   type Server,
 } from "../specification/index.ts";
 
-/**
+/*
  * Paxos: acceptors choose one value forever, over numbered ballots, in two phases.
  * Lamport, "The Part-Time Parliament", TOCS 1998; the specification is Paxos of tlaplus/Examples, state for
  * state. Messages stay forever, so a lost message is one that is never received.
  */
+
+/**
+ * What a ballot's leader sends: "1a" asks to join ballot `bal`, and "2a" proposes `val` in it. Values have
+ * the type `Client` because, like clients, they are interchangeable identities.
+ */
 type Request =
   | { readonly type: "1a"; readonly bal: number }
   | { readonly type: "2a"; readonly bal: number; readonly val: Client };
+/** An acceptor joins ballot `bal`, and reports the ballot `mbal` and the value `mval` of its last vote. */
 type Promise1b = {
   readonly type: "1b";
   readonly bal: number;
@@ -34,6 +40,9 @@ type Promise1b = {
   readonly mval: Client | null;
 };
 type Vote = { readonly type: "2b"; readonly bal: number; readonly val: Client };
+
+/** Stands for a ballot until an acceptor has joined one, or has voted. Real ballots count from 0. */
+const noBallot = -1;
 
 interface Paxos {
   /** The highest ballot that an acceptor has heard of. */
@@ -52,13 +61,15 @@ const { action, invariant, witness } = vocabulary<Paxos>();
 /** Every smallest majority of a set. */
 function minimalMajorities(members: readonly Server[]): readonly FiniteSet<Server>[] {
   const size = Math.floor(members.length / 2) + 1;
-  const choose = (from: readonly Server[], count: number): Server[][] =>
-    count === 0
-      ? [[]]
-      : from.flatMap((first, index) =>
-          choose(from.slice(index + 1), count - 1).map((more): Server[] => [first, ...more]),
-        );
-  return choose(members, size).map((quorum) => setOf(...quorum));
+  return combinations(members, size).map((quorum) => setOf(...quorum));
+}
+
+/** Every way to choose `count` of the members. */
+function combinations(members: readonly Server[], count: number): Server[][] {
+  if (count === 0) return [[]];
+  return members.flatMap((first, index) =>
+    combinations(members.slice(index + 1), count - 1).map((others): Server[] => [first, ...others]),
+  );
 }
 
 function build(
@@ -112,12 +123,12 @@ function build(
       if (promise === undefined) return disabled;
       promises.set(a, promise);
     }
-    const votes = [...promises.values()].filter((m) => m.mbal >= 0);
+    const votes = [...promises.values()].filter((m) => m.mbal !== noBallot);
     if (voter === null) {
       if (votes.length > 0 && variant !== "ignored-votes") return disabled;
     } else {
       const vote = promises.get(voter);
-      if (vote === undefined || vote.mbal < 0 || vote.mval !== v) return disabled;
+      if (vote === undefined || vote.mbal === noBallot || vote.mval !== v) return disabled;
       if (votes.some((m) => m.mbal > vote.mbal)) return disabled;
     }
     next.requests = now.requests.with({ type: "2a", bal: b, val: v });
@@ -137,6 +148,7 @@ function build(
     },
   );
 
+  /** The values for which a whole quorum has voted in one ballot. */
   const chosen = ({ responses }: Now<Paxos>): readonly Client[] =>
     Value.members.filter((v) =>
       Ballot.some((b) =>
@@ -151,8 +163,8 @@ function build(
     identities: [Acceptor, Value],
     initial: [
       {
-        maxBal: table(Acceptor, () => -1),
-        maxVBal: table(Acceptor, () => -1),
+        maxBal: table(Acceptor, () => noBallot),
+        maxVBal: table(Acceptor, () => noBallot),
         maxVal: table(Acceptor, () => null),
         requests: setOf(),
         responses: table(Acceptor, () => setOf()),

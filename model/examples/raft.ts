@@ -1,4 +1,3 @@
-import { inWords } from "../plural.ts";
 import {
   at,
   clients,
@@ -10,22 +9,16 @@ import {
   product,
   servers,
   setOf,
-  table,
   vacuous,
   vocabulary,
-  nameOf,
   type FiniteSet,
   type Model,
   type ModelDefinition,
   type Now,
-  type PerClient,
-  type PerPair,
-  type PerServer,
   type Server,
   type Client,
   type IdentitySet,
   type Invariant,
-  type Presentation,
 } from "../specification/index.ts";
 import {
   everSent,
@@ -33,34 +26,17 @@ import {
   addMessage,
   receive,
   undelivered,
-  type Bag,
   type RaftMessage,
   type RaftLogEntry,
 } from "./raft-messages.ts";
+import { presentation } from "./raft-presentation.ts";
+import { initialState, type Raft } from "./raft-state.ts";
 
-/**
+/*
  * Raft: a log replicated by elected leaders, one per term.
  * Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", USENIX ATC 2014; the
  * specification is Raft of Vanlightly/raft-tlaplus (standard-raft), state for state, without its view.
  */
-interface Raft {
-  /** By destination. A delivered message stays in the state, with the count 0. */
-  messages: PerServer<Bag>;
-  /** Whether a client knows that its value is committed; null before it was submitted. */
-  acked: PerClient<boolean | null>;
-  electionCtr: number;
-  restartCtr: number;
-  currentTerm: PerServer<number>;
-  state: PerServer<"Follower" | "Candidate" | "Leader">;
-  votedFor: PerServer<Server | null>;
-  log: PerServer<readonly RaftLogEntry[]>;
-  commitIndex: PerServer<number>;
-  votesGranted: PerServer<FiniteSet<Server>>;
-  nextIndex: PerPair<number>;
-  matchIndex: PerPair<number>;
-  /** At most one request in flight to each follower. */
-  pendingResponse: PerPair<boolean>;
-}
 
 interface Bounds {
   readonly servers: number;
@@ -87,44 +63,29 @@ const reply = (next: Raft, response: RaftMessage, request: RaftMessage): void =>
   send(next, response);
 };
 
-function initialState(Server: IdentitySet<Server>, Value: IdentitySet<Client>): Raft {
-  return {
-    messages: table(Server, () => setOf()),
-    acked: table(Value, () => null),
-    electionCtr: 0,
-    restartCtr: 0,
-    currentTerm: table(Server, () => 1),
-    state: table(Server, () => "Follower"),
-    votedFor: table(Server, () => null),
-    log: table(Server, () => []),
-    commitIndex: table(Server, () => 0),
-    votesGranted: table(Server, () => setOf()),
-    nextIndex: table(Server, () => table(Server, () => 1)),
-    matchIndex: table(Server, () => table(Server, () => 0)),
-    pendingResponse: table(Server, () => table(Server, () => false)),
-  };
-}
-
 function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
   const Server = servers(bounds.servers, { symmetric: true });
   const Value = clients(bounds.values, { symmetric: true, prefix: "v" });
   const all = Server.members;
   const isQuorum = (set: FiniteSet<Server>): boolean => set.size * 2 > all.length;
 
-  const isEnough = variant === "commits-alone" ? (): boolean => true : isQuorum;
-  const checked = (name: string): boolean => variant !== "commits-alone" || name === "NoLogDivergence";
+  const isEnoughToCommit = variant === "commits-alone" ? (): boolean => true : isQuorum;
+  // That variant is declared `alone` below, so only the property that it is meant to break is checked.
+  const isChecked = (name: string): boolean => variant !== "commits-alone" || name === "NoLogDivergence";
 
-  /** For each server, every message of the type that was not delivered yet, if its term permits it. */
+  /**
+   * The parameters of an action that handles a message. For each server, a function lists its undelivered
+   * messages of this type and of its current term. `earlierTerms` adds those of the terms before.
+   */
   const receivable = <T extends RaftMessage["mtype"]>(
     mtype: T,
-    earlierTerms: boolean,
-  ): ((now: Now<Raft>) => (readonly [Extract<RaftMessage, { mtype: T }>])[])[] =>
+    { earlierTerms }: { readonly earlierTerms: boolean },
+  ) =>
     all.map(
       (i) => (now: Now<Raft>) =>
         [...undelivered(now.messages[i], mtype)]
-          .map((m) => m as Extract<RaftMessage, { mtype: T }>)
           .filter((m) => m.mterm === now.currentTerm[i] || (earlierTerms && m.mterm < now.currentTerm[i]))
-          .map((m) => [m] as const),
+          .map((m) => [m as Extract<RaftMessage, { mtype: T }>] as const),
     );
 
   const Restart = action(
@@ -188,10 +149,10 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
   const AdvanceCommitIndex = action("AdvanceCommitIndex", each(Server), (now, next, i) => {
     if (now.state[i] !== "Leader") return disabled;
     const log = now.log[i];
-    const agreed = log.findLastIndex((_, index) =>
-      isEnough(setOf(i, ...all.filter((k) => now.matchIndex[i][k] >= index + 1))),
-    );
-    const commitIndex = agreed + 1;
+    const serversWithEntry = (index: number): FiniteSet<Server> =>
+      setOf(i, ...all.filter((k) => now.matchIndex[i][k] >= index));
+    // Raft counts entries from 1.
+    const commitIndex = log.findLastIndex((_, offset) => isEnoughToCommit(serversWithEntry(offset + 1))) + 1;
     if (commitIndex <= now.commitIndex[i]) return disabled;
     if (at(log, commitIndex).term !== now.currentTerm[i]) return disabled;
     const committed = log.slice(now.commitIndex[i], commitIndex).map((entry) => entry.value);
@@ -239,14 +200,14 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
 
   const HandleRequestVoteRequest = action(
     "HandleRequestVoteRequest",
-    receivable("RequestVoteRequest", true),
+    receivable("RequestVoteRequest", { earlierTerms: true }),
     (now, next, m) => {
       const { mdest: i, msource: j } = m;
       const logOk =
         m.mlastLogTerm > lastTerm(now.log[i]) ||
         (m.mlastLogTerm === lastTerm(now.log[i]) && m.mlastLogIndex >= now.log[i].length);
-      const free = now.votedFor[i] === null || now.votedFor[i] === j || variant === "votes-twice";
-      const mvoteGranted = m.mterm === now.currentTerm[i] && (logOk || variant === "ignores-logs") && free;
+      const mayVote = now.votedFor[i] === null || now.votedFor[i] === j || variant === "votes-twice";
+      const mvoteGranted = m.mterm === now.currentTerm[i] && (logOk || variant === "ignores-logs") && mayVote;
       if (mvoteGranted) next.votedFor[i] = j;
       const mterm = now.currentTerm[i];
       reply(next, { mtype: "RequestVoteResponse", mterm, mvoteGranted, msource: i, mdest: j }, m);
@@ -256,7 +217,7 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
 
   const HandleRequestVoteResponse = action(
     "HandleRequestVoteResponse",
-    receivable("RequestVoteResponse", false),
+    receivable("RequestVoteResponse", { earlierTerms: false }),
     (now, next, m) => {
       if (m.mvoteGranted) next.votesGranted[m.mdest] = now.votesGranted[m.mdest].with(m.msource);
       deliver(next, m);
@@ -270,9 +231,10 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
     m: Extract<RaftMessage, { mtype: "AppendEntriesRequest" }>,
   ): boolean => m.mprevLogIndex === 0 || log[m.mprevLogIndex - 1]?.term === m.mprevLogTerm;
 
+  /** The server rejects a request of an earlier term, or as a follower one that does not fit its log. */
   const RejectAppendEntriesRequest = action(
     "RejectAppendEntriesRequest",
-    receivable("AppendEntriesRequest", true),
+    receivable("AppendEntriesRequest", { earlierTerms: true }),
     (now, next, m) => {
       const { mdest: i, msource: j } = m;
       const mterm = now.currentTerm[i];
@@ -289,7 +251,7 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
   /** The follower replaces everything after the previous entry. */
   const AcceptAppendEntriesRequest = action(
     "AcceptAppendEntriesRequest",
-    receivable("AppendEntriesRequest", false),
+    receivable("AppendEntriesRequest", { earlierTerms: false }),
     (now, next, m) => {
       const { mdest: i, msource: j } = m;
       const log = now.log[i];
@@ -312,7 +274,7 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
 
   const HandleAppendEntriesResponse = action(
     "HandleAppendEntriesResponse",
-    receivable("AppendEntriesResponse", false),
+    receivable("AppendEntriesResponse", { earlierTerms: false }),
     (now, next, m) => {
       const { mdest: i, msource: j } = m;
       if (m.msuccess) {
@@ -346,7 +308,7 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
       HandleAppendEntriesResponse,
     ],
     presentation: presentation(all),
-    invariants: invariants(Server, Value).filter(({ name }) => checked(name)),
+    invariants: invariants(Server, Value).filter(({ name }) => isChecked(name)),
     witnesses: [
       witness({ name: "ValueCommits", meaning: "A client is told that its value is committed." }, (now) =>
         Value.members.some((value) => now.acked[value] === true),
@@ -358,7 +320,6 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
 function invariants(Server: IdentitySet<Server>, Value: IdentitySet<Client>): Invariant<Raft>[] {
   const all = Server.members;
   return [
-    /** Any two servers agree on the entries that they have committed. */
     invariant(
       {
         name: "NoLogDivergence",
@@ -375,7 +336,6 @@ function invariants(Server: IdentitySet<Server>, Value: IdentitySet<Client>): In
           });
         }),
     ),
-    /** The leader of the highest term has every acknowledged value. */
     invariant(
       {
         name: "LeaderHasAllAckedValues",
@@ -394,53 +354,6 @@ function invariants(Server: IdentitySet<Server>, Value: IdentitySet<Client>): In
       return terms.length === 0 ? vacuous : new Set(terms).size === terms.length;
     }),
   ];
-}
-
-function presentation(all: readonly Server[]): Presentation<Raft> {
-  return {
-    step(_before, _after, { parameters: [given] }) {
-      if (typeof given !== "object" || given === null || !("mtype" in given)) return undefined;
-      const { mtype, mterm, msource, mdest } = given as RaftMessage;
-      return `${nameOf(mdest)} gets ${mtype} of term ${mterm} from ${nameOf(msource)}`;
-    },
-    picture: (now) =>
-      all.map((i) => ({
-        name: nameOf(i),
-        role: now.state[i].toLowerCase(),
-        tone: ({ Leader: "leads", Follower: "follows", Candidate: "looks" } as const)[now.state[i]],
-        facts: [
-          `term ${now.currentTerm[i]}`,
-          `votes from ${inWords([...now.votesGranted[i]].map(nameOf)) || "nobody"}`,
-        ],
-        rows: [
-          {
-            label: "log",
-            items: now.log[i].map(({ term, value }, index) => ({
-              text: `${index + 1}. ${nameOf(value)} of term ${term}`,
-              state: index < now.commitIndex[i] ? "committed" : "on disk",
-            })),
-          },
-        ],
-      })),
-    finding({ property, now }) {
-      if (property === "NoLogDivergence")
-        return { sentence: "Two servers have committed different entries at the same index" };
-      const leaders = all.filter((i) => now.state[i] === "Leader");
-      const term = (i: Server): number => now.currentTerm[i];
-      if (property === "LeaderHasAllAckedValues") {
-        const marked = leaders
-          .toSorted((a, b) => term(b) - term(a))
-          .slice(0, 1)
-          .map(nameOf);
-        return { sentence: `${marked[0]} leads without a value that was acknowledged`, marked };
-      }
-      const rivals = leaders.filter((i) => leaders.some((j) => i !== j && term(i) === term(j)));
-      return {
-        sentence: `${inWords(rivals.map(nameOf))} both lead term ${term(rivals[0]!)}`,
-        marked: rivals.map(nameOf),
-      };
-    },
-  };
 }
 
 export const raft: ModelDefinition = {

@@ -43,18 +43,23 @@ type ResourceManagerState =
 interface ThreePhase {
   rmStates: PerServer<ResourceManagerState>;
   tmState: TransactionManagerState;
+  /** -1 until the transaction manager proposes. */
   proposedValue: number;
-  /** Where each process is: `pc[0]` is the transaction manager's. */
+  /**
+   * The PlusCal label at which the transaction manager (TM) and each resource manager (RM) is. "TM" and "RM"
+   * are their main loops. There a manager chooses another label, whose action sets its state and returns to
+   * the loop. At "TM_PAR" and "RR", a manager is cut off.
+   */
   tmPc: "TM" | "TM_AB" | "TM_PRE" | "TM_DOC" | "TM_COM" | "TM_PAR" | "Done";
   rmPc: PerServer<"RM" | "RM_CAN" | "RM_PRE" | "RM_COM" | "RM_INI" | "RR" | "Done">;
-  /** The state before the last partition; nobody is cut off twice in the same state. */
+  /** The state before the last partition, or "" if there was none. Nobody is cut off twice in one state. */
   tmBefore: TransactionManagerState | "";
   rmBefore: PerServer<ResourceManagerState | "">;
 }
 
 const { action, invariant, witness } = vocabulary<ThreePhase>();
 
-const terminal = (state: string): boolean => state === "Committed" || state === "AbortedTransaction";
+const isDecided = (state: string): boolean => state === "Committed" || state === "AbortedTransaction";
 
 function everyRm(
   RM: IdentitySet<Server>,
@@ -65,7 +70,13 @@ function everyRm(
 }
 
 function transactionManager(RM: IdentitySet<Server>, partitions: boolean): Action<ThreePhase>[] {
-  const atTM = (now: Now<ThreePhase>): boolean => now.tmPc === "TM" && !terminal(now.tmState);
+  const atTM = (now: Now<ThreePhase>): boolean => now.tmPc === "TM" && !isDecided(now.tmState);
+  const setStateAt = (label: ThreePhase["tmPc"], state: TransactionManagerState): Action<ThreePhase> =>
+    action(label, [[]], (now, next) => {
+      if (now.tmPc !== label) return disabled;
+      next.tmState = state;
+      next.tmPc = "TM";
+    });
 
   return [
     action("TM.Propose", [[]], (now, next) => {
@@ -117,23 +128,14 @@ function transactionManager(RM: IdentitySet<Server>, partitions: boolean): Actio
       { actor: () => undefined, fault: true },
     ),
     action("TM.Done", [[]], (now, next) => {
-      if (now.tmPc !== "TM" || !terminal(now.tmState)) return disabled;
+      if (now.tmPc !== "TM" || !isDecided(now.tmState)) return disabled;
       next.tmPc = "Done";
     }),
-    ...(
-      [
-        ["TM_AB", "AbortedTransaction"],
-        ["TM_PRE", "PreCommit"],
-        ["TM_DOC", "DoCommit"],
-        ["TM_COM", "Committed"],
-      ] as const
-    ).map(([label, state]) =>
-      action(label, [[]], (now, next) => {
-        if (now.tmPc !== label) return disabled;
-        next.tmState = state;
-        next.tmPc = "TM";
-      }),
-    ),
+    setStateAt("TM_AB", "AbortedTransaction"),
+    setStateAt("TM_PRE", "PreCommit"),
+    setStateAt("TM_DOC", "DoCommit"),
+    setStateAt("TM_COM", "Committed"),
+    // The partition ends.
     action("TM_PAR", [[]], (now, next) => {
       if (now.tmPc !== "TM_PAR" || now.tmBefore === "") return disabled;
       next.tmState = now.tmBefore;
@@ -144,15 +146,16 @@ function transactionManager(RM: IdentitySet<Server>, partitions: boolean): Actio
 
 function resourceManagers(RM: IdentitySet<Server>, partitions: boolean): Action<ThreePhase>[] {
   const atRM = (now: Now<ThreePhase>, rm: Server): boolean =>
-    now.rmPc[rm] === "RM" && !terminal(now.rmStates[rm]);
-  const respond = (label: "RM_CAN" | "RM_PRE", yes: ResourceManagerState): Action<ThreePhase>[] =>
-    [yes, "AbortedTransaction" as const].map((state) =>
-      action(`${label}.${state}`, each(RM), (now, next, rm) => {
-        if (now.rmPc[rm] !== label) return disabled;
-        next.rmStates[rm] = state;
-        next.rmPc[rm] = "RM";
-      }),
-    );
+    now.rmPc[rm] === "RM" && !isDecided(now.rmStates[rm]);
+  const setStateAt = (label: string, state: ResourceManagerState, name = label): Action<ThreePhase> =>
+    action(name, each(RM), (now, next, rm) => {
+      if (now.rmPc[rm] !== label) return disabled;
+      next.rmStates[rm] = state;
+      next.rmPc[rm] = "RM";
+    });
+  const agreeOrAbortAt = (label: "RM_CAN" | "RM_PRE", agreed: ResourceManagerState): Action<ThreePhase>[] =>
+    [agreed, "AbortedTransaction" as const].map((state) => setStateAt(label, state, `${label}.${state}`));
+
   return [
     action("RM.CanCommit", each(RM), (now, next, rm) => {
       if (!atRM(now, rm) || now.rmStates[rm] !== "Initial" || now.tmState !== "CanCommit") return disabled;
@@ -187,23 +190,14 @@ function resourceManagers(RM: IdentitySet<Server>, partitions: boolean): Action<
       { fault: true },
     ),
     action("RM.Done", each(RM), (now, next, rm) => {
-      if (now.rmPc[rm] !== "RM" || !terminal(now.rmStates[rm])) return disabled;
+      if (now.rmPc[rm] !== "RM" || !isDecided(now.rmStates[rm])) return disabled;
       next.rmPc[rm] = "Done";
     }),
-    ...respond("RM_CAN", "AcceptedCanCommit"),
-    ...respond("RM_PRE", "PreCommitted"),
-    ...(
-      [
-        ["RM_COM", "Committed"],
-        ["RM_INI", "AbortedTransaction"],
-      ] as const
-    ).map(([label, state]) =>
-      action(label, each(RM), (now, next, rm) => {
-        if (now.rmPc[rm] !== label) return disabled;
-        next.rmStates[rm] = state;
-        next.rmPc[rm] = "RM";
-      }),
-    ),
+    ...agreeOrAbortAt("RM_CAN", "AcceptedCanCommit"),
+    ...agreeOrAbortAt("RM_PRE", "PreCommitted"),
+    setStateAt("RM_COM", "Committed"),
+    setStateAt("RM_INI", "AbortedTransaction"),
+    // The partition ends.
     action("RR", each(RM), (now, next, rm) => {
       const before = now.rmBefore[rm];
       if (now.rmPc[rm] !== "RR" || before === "") return disabled;
@@ -260,7 +254,7 @@ function build(managers: number, partitions: boolean): Model<ThreePhase> {
       {
         name: "EveryManagerDecides",
         meaning: "It always remains possible that every resource manager commits or aborts.",
-        to: (now) => all.every((rm) => terminal(now.rmStates[rm])),
+        to: (now) => all.every((rm) => isDecided(now.rmStates[rm])),
       },
     ],
   };

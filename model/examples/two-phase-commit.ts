@@ -35,7 +35,7 @@ interface TwoPhase {
   msgs: FiniteSet<Message>;
 }
 
-const { action, witness } = vocabulary<TwoPhase>();
+const { action, invariant, witness } = vocabulary<TwoPhase>();
 
 function build(managers: number, variant: string | undefined): Model<TwoPhase> {
   const RM = servers(managers, { symmetric: true, prefix: "rm" });
@@ -113,7 +113,7 @@ function build(managers: number, variant: string | undefined): Model<TwoPhase> {
       ...(variant === "manager-crashes" ? [TMCrash] : []),
     ],
     presentation: { finding: ({ now }) => commitFinding(now.rmState) },
-    invariants: [consistent(all) as Invariant<TwoPhase>],
+    invariants: [consistent(all)],
     witnesses: [
       witness({ name: "AllCommit", meaning: "All resource managers commit." }, (now) =>
         all.every((rm) => now.rmState[rm] === "committed"),
@@ -133,8 +133,8 @@ function build(managers: number, variant: string | undefined): Model<TwoPhase> {
 }
 
 /** `TCConsistent`: no resource manager aborts while another commits. */
-function consistent(all: readonly Server[]): Invariant<{ rmState: PerServer<string> }> {
-  return vocabulary<{ rmState: PerServer<string> }>().invariant(
+function consistent(all: readonly Server[]): Invariant<TwoPhase> {
+  return invariant(
     { name: "TCConsistent", meaning: "No resource manager aborts while another one commits." },
     (now) =>
       forAll(all, (rm) => {
@@ -144,7 +144,10 @@ function consistent(all: readonly Server[]): Invariant<{ rmState: PerServer<stri
   );
 }
 
-/** The resource managers that disagree; or, if none do, those that are blocked. */
+/**
+ * The resource managers that disagree; or, if none do, those that are blocked. Three-phase commit uses this
+ * too, so the patterns also match its states "Committed" and "AbortedTransaction".
+ */
 export function commitFinding(states: { readonly [rm in Server]: string }): BreachDescription {
   const managersWhere = (matches: (state: string) => boolean): readonly string[] =>
     Object.entries<string>(states).flatMap(([rm, state]) =>
