@@ -74,16 +74,20 @@ export interface Tenure extends Claim {
 export function tenuresIn(events: readonly Event[]): readonly Tenure[] {
   const tenures: Tenure[] = [];
   const open = new Map<Event["process"], Tenure>();
-  const clients = clientsOfSessions(events);
-  const sessions = new Map<Event["process"] | undefined, string>();
+  const processOfSession = clientsOfSessions(events);
+  const lastSessions = new Map<Event["process"], string>();
   for (const event of events) {
     const { process, type, f, value, session } = event;
-    if (type === "ok" && f !== "ping" && session !== undefined) sessions.set(clients.get(session), session);
+    if (type === "ok" && f !== "ping" && session !== undefined) {
+      // A response belongs to a numbered process, so only its session shows which client got it.
+      const owner = processOfSession.get(session);
+      if (owner !== undefined) lastSessions.set(owner, session);
+    }
     if (type !== "info") continue;
     const current = open.get(process);
-    if (f === "session" && typeof value === "string") sessions.set(process, value);
+    if (f === "session" && typeof value === "string") lastSessions.set(process, value);
     else if (f === "believes" && current === undefined) {
-      const tenure = { ...claimOf(event), process, session: sessions.get(process), begin: event };
+      const tenure = { ...claimOf(event), process, session: lastSessions.get(process), begin: event };
       tenures.push(tenure);
       open.set(process, tenure);
     } else if ((f === "believes-no-more" || f === "killed") && current !== undefined) {

@@ -63,20 +63,21 @@ export function clientOfProgram(process: Event["process"]): string | undefined {
  * ... A killed instance has `lost` what it held.
  */
 export function byCopy(events: readonly Event[]): readonly Event[] {
-  const current = new Map<Event["process"], string>();
-  const operating = new Map<Event["process"], string>();
+  // For each client: the name of its running instance, and of the instance that invoked its last operation.
+  const runningCopy = new Map<Event["process"], string>();
+  const invokingCopy = new Map<Event["process"], string>();
   return events.map((event) => {
     const { process, type, f } = event;
     const client = clientOfProgram(process);
     if (client !== undefined) {
-      const copy = current.get(client) ?? client;
       if (f !== "killed") return event;
-      current.set(client, `${copy}'`);
-      return { ...event, process: "losses", f: "lost", value: { process: copy } };
+      const killedCopy = runningCopy.get(client) ?? client;
+      runningCopy.set(client, `${killedCopy}'`);
+      return { ...event, process: "losses", f: "lost", value: { process: killedCopy } };
     }
     if (typeof process !== "string") return event;
     // An operation may end after its program was killed.
-    if (type === "invoke") operating.set(process, current.get(process) ?? process);
-    return { ...event, process: operating.get(process) ?? process };
+    if (type === "invoke") invokingCopy.set(process, runningCopy.get(process) ?? process);
+    return { ...event, process: invokingCopy.get(process) ?? process };
   });
 }

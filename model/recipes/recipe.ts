@@ -31,6 +31,8 @@ import {
   type Watch,
 } from "./service/index.ts";
 
+/* What the models of all recipes share: their parameters, their variants, and parts of their properties. */
+
 /** The bounds that all recipes share, with a recipe's own defaults. */
 export function serviceParameters(defaults: {
   readonly clients: number;
@@ -127,19 +129,21 @@ export function selectProperties<State>(
   { "allow-herd": allowsHerd }: Parameters,
 ): Model<State> {
   const { alone, property } = variants[model.variant ?? "recipe"] ?? {};
-  return withProperties(
-    model,
-    (name) => (alone !== true || name === property) && (allowsHerd !== true || name !== "NoHerd"),
-  );
+  return withProperties(model, (name) => {
+    if (allowsHerd === true && name === "NoHerd") return false;
+    // A variant that is declared `alone` is checked only for the property that it breaks.
+    return alone !== true || name === property;
+  });
 }
 
 /**
  * Extends the service's actions to update model variables that belong to no client, such as the list of
- * processed elements or the resource that a leader guards.
+ * processed elements or the resource that a leader guards. `sideEffect` runs after each enabled action. It
+ * gets the client that acted, which is the first parameter of every action, and that client's former state.
  */
 export function withSideEffects<S extends Value, State extends ServiceState<S>>(
   actions: readonly Action<ServiceState<S>>[],
-  follow: (next: State, client: Client, before: S, taken: Taken) => void,
+  sideEffect: (next: State, client: Client, before: S, taken: Taken) => void,
 ): Action<State>[] {
   return actions.map(({ name, effect, ...rest }) => ({
     wrapped: effect,
@@ -149,7 +153,7 @@ export function withSideEffects<S extends Value, State extends ServiceState<S>>(
       if ((effect as Action<unknown>["effect"])(now, next, ...parameters) === disabled) return disabled;
       const client = parameters[0] as Client;
       const before = (now as { readonly client: { readonly [c in Client]: S } }).client[client];
-      follow(next, client, before, { action: name, parameters });
+      sideEffect(next, client, before, { action: name, parameters });
     },
   }));
 }
@@ -174,16 +178,12 @@ export function isQuiet(now: Now<ServiceState>, client: Client): boolean {
     now.events[client].length === 0 &&
     now.link[client] === "connected" &&
     now.session[client] === "alive" &&
-    now.backlog[client].every((transaction) => fires(now, client, transaction as TreeChanges).length === 0)
+    now.backlog[client].every((transaction) => !firesWatch(now, client, transaction as TreeChanges))
   );
 }
 
-function fires(
-  now: Now<ServiceState>,
-  client: Client,
-  transaction: TreeChanges,
-): ReturnType<typeof trigger>["events"] {
-  return trigger(now.watches[client] as FiniteSet<Watch>, transaction).events;
+function firesWatch(now: Now<ServiceState>, client: Client, transaction: TreeChanges): boolean {
+  return trigger(now.watches[client] as FiniteSet<Watch>, transaction).events.length > 0;
 }
 
 /** Every pair of clients, once. */
@@ -191,7 +191,7 @@ export function unorderedPairs(all: IdentitySet<Client>): readonly (readonly [Cl
   return all.members.flatMap((a, i) => all.members.slice(i + 1).map((b) => [a, b] as const));
 }
 
-/** Every departure of a znode (of those that `counts` names) wakes one client at most. */
+/** Whether each znode that the step deletes wakes at most one client. `counts` selects the znodes by path. */
 export function wakesOne(
   before: Now<ServiceState>,
   after: Now<ServiceState>,
@@ -202,7 +202,7 @@ export function wakesOne(
   return forAll(gone, (path) => wokenBy(before, path).length <= 1);
 }
 
-/** The herd: how many clients the departure of one znode (of those that `counts` names) wakes. */
+/** Measures the most clients that the deletion of one znode would wake. `counts` selects the znodes. */
 export function herd(all: IdentitySet<Client>, counts: (path: string) => boolean): Measure<ServiceState> {
   return {
     name: "clients woken by one departure",

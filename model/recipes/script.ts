@@ -12,6 +12,12 @@ import {
   type ServiceState,
 } from "./service/index.ts";
 
+/*
+ * Turns a path of a recipe's model into a script that a real ensemble can perform. Each step becomes moves:
+ * in Answer, for example, a server serves the request, and then the client learns the response. A model's
+ * servers may lag and a script's do not, so `withoutLag` then puts each stale read at an earlier place.
+ */
+
 /** What is needed to perform a model's paths on an ensemble: its `Model.recipe`. */
 export interface Recipe<S extends Value = Value, State extends ServiceState = ServiceState> {
   readonly players: Players<S>;
@@ -31,17 +37,18 @@ export interface Recipe<S extends Value = Value, State extends ServiceState = Se
 }
 
 /** A part of a step that happens in one place: in a client, on its connection, or in the servers. */
-export type TraceMove = { readonly client: Client } &
+export type TraceMove = { readonly client: Client } & MoveDetails;
+
+/** `commits` is true if the move changes the tree. */
+type MoveDetails =
   /** The client decides. `event` is what it learns in the model. */
-  (
-    | { readonly do: "learn"; readonly event: RecipeEvent }
-    /** A server gets the client's request, and replies. A read `sees` this many commits. */
-    | { readonly do: "serve"; readonly commits: boolean; readonly sees?: number }
-    | { readonly do: "reconnect" }
-    /** The client's n-th session ends, counted from 0. */
-    | { readonly do: "end-session"; readonly commits: boolean; readonly session: number }
-    | { readonly do: "write-resource"; readonly token: number }
-  );
+  | { readonly do: "learn"; readonly event: RecipeEvent }
+  /** A server gets the client's request, and replies. A read `sees` this many commits. */
+  | { readonly do: "serve"; readonly commits: boolean; readonly sees?: number }
+  | { readonly do: "reconnect" }
+  /** The client's n-th session ends, counted from 0. */
+  | { readonly do: "end-session"; readonly commits: boolean; readonly session: number }
+  | { readonly do: "write-resource"; readonly token: number };
 
 /** A path of a recipe's model, as servers that do not lag can perform it. */
 export interface TraceScript {
@@ -105,8 +112,9 @@ function movesOf(
     case "Answer": {
       const request = before.request[client] as RecipeRequest;
       const { response, behind } = responseTo(before, client, request, Number(argument ?? 0));
-      const read = isRead(request) && { sees: earlier.filter(isCommit).length - behind };
-      return [{ client, do: "serve", commits, ...read }, learn({ type: "response", request, response })];
+      const serve = { client, do: "serve", commits } as const;
+      const sees = earlier.filter(isCommit).length - behind;
+      return [isRead(request) ? { ...serve, sees } : serve, learn({ type: "response", request, response })];
     }
     case "Notify":
       return [learn({ type: "event", event: deliveredEvent(before, after, client)! })];
@@ -141,6 +149,7 @@ function isCommit(move: TraceMove): boolean {
  * before the servers end it, as Curator does after a long disconnection.
  */
 function withoutLag(moves: readonly TraceMove[]): readonly TraceMove[] {
+  // A set keeps the order of insertion, so a move that was added early is skipped at its old place.
   const ordered = new Set<TraceMove>();
   let commits = 0;
   for (const move of moves) {

@@ -5,6 +5,10 @@ import { rest, send, type Decision, type Decisions, type RecipeEvent } from "../
  * The double barrier (ZooKeeper Recipes and Solutions, Double Barriers): clients begin together, when enough
  * of them have joined, and end together. A barrier is used once.
  *
+ * To enter, a client watches for the znode "ready", creates its own znode, and counts the children. The one
+ * that finds enough of them creates "ready". To leave, clients remove their znodes and wait until none is
+ * left. A request whose connection is lost is sent again.
+ *
  * Differs: the published recipe does not cover expired sessions. Here, a client whose session expires before
  * it begins joins again. It begins only if the others have not begun yet, because otherwise they may have
  * finished. A client whose session expires while it works learns that the others no longer wait for it. A
@@ -99,9 +103,11 @@ function decide(
   switch (phase) {
     case "outside":
       return command === "enter" ? enter("looking for ready") : rest(state);
-    case "looking for ready":
+    case "looking for ready": {
       if (response === undefined) return retry();
-      return enter(again && response.error === null ? "expelled" : "joining");
+      const haveOthersBegun = response.error === null;
+      return enter(again && haveOthersBegun ? "expelled" : "joining");
+    }
     case "joining":
       // If the znode exists, this client created it and the reply was lost.
       return response === undefined ? retry() : enter("counting");

@@ -12,10 +12,11 @@ export const leavesEarly: Mistake = (recipe) => ({
   ...recipe,
   decide(state, event) {
     if (state.phase === "removing" && event.type === "response") return rest({ ...state, phase: "done" });
-    const { state: next, request } = recipe.decide(state, event);
-    return state.phase === "working" && next.phase === "looking for others"
-      ? recipe.decide({ ...state, phase: "removing" }, { type: "disconnected" })
-      : { state: next, request };
+    const decision = recipe.decide(state, event);
+    const beginsToLeave = state.phase === "working" && decision.state.phase === "looking for others";
+    if (!beginsToLeave) return decision;
+    // After a disconnection the recipe sends the request of its phase again, which here is the delete.
+    return recipe.decide({ ...state, phase: "removing" }, { type: "disconnected" });
   },
 });
 

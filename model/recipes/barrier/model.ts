@@ -46,6 +46,7 @@ function isOutside({ phase, again }: ParticipantState): boolean {
   return beforeJoining.includes(phase) && !again;
 }
 
+/** Whether the client has passed the first barrier: it works, is leaving, or is done. */
 function isBeyondEntering({ phase }: ParticipantState): boolean {
   return (
     !beforeJoining.includes(phase) &&

@@ -5,7 +5,10 @@ import { rest, send, type Decision, type Decisions } from "../decisions.ts";
  * Source: ZooKeeper Recipes and Solutions, Out-of-the-box Applications; Hunt et al., USENIX ATC 2010, §2.4.
  */
 
-/** What a reader knows. `version` -1: the znode did not exist. */
+/** The version of a configuration whose znode does not exist. */
+export const noVersion = -1;
+
+/** What a reader knows. */
 export type ReaderState =
   | { readonly phase: "unread" | "reading" }
   /** It reads once more whether the znode exists, and watches for its creation. */
@@ -39,7 +42,7 @@ export function readerDecisions(path: string): ReaderDecisions {
           return rest({ phase: "settled", data: event.response.data, version: event.response.version });
         case "looking":
           if (event.type !== "response" || event.response.error === null) return read;
-          return rest({ phase: "settled", data: "", version: -1 });
+          return rest({ phase: "settled", data: "", version: noVersion });
         case "settled":
           // With a watch set, a disconnection alone loses nothing: the watch is set again on the next
           // connection.

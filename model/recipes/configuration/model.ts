@@ -30,6 +30,7 @@ import {
   type ServiceState,
 } from "../service/index.ts";
 import {
+  noVersion,
   readerDecisions,
   writerDecisions,
   type ReaderDecisions,
@@ -71,7 +72,7 @@ function versionAt(now: Now<Configuration>, reader: Client): number | undefined 
 }
 
 function lastVersion(now: Now<Configuration>): number {
-  return find(now.tree, path)?.version ?? -1;
+  return find(now.tree, path)?.version ?? noVersion;
 }
 
 function build(parameters: Parameters, variant?: string): Model<unknown> {
@@ -124,7 +125,8 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
       finding({ parameters: [reader], now }) {
         const name = nameOf(reader as Client);
         const version = versionAt(now, reader as Client);
-        const sentence = `${name} has ${version === -1 ? "no value" : `version ${version}`}, and will never hear of version ${lastVersion(now)}`;
+        const cached = version === noVersion ? "no value" : `version ${version}`;
+        const sentence = `${name} has ${cached}, and will never hear of version ${lastVersion(now)}`;
         return { sentence, marked: [name] };
       },
     },

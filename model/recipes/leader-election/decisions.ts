@@ -44,7 +44,10 @@ export function candidateDecisions(path: string): CandidateDecisions {
   const election = electionAt(path);
   return {
     start: outOfElection,
-    commands: ({ phase }) => (phase === "out" ? ["join"] : phase === "leading" ? ["resign"] : []),
+    commands({ phase }) {
+      if (phase === "out") return ["join"];
+      return phase === "leading" ? ["resign"] : [];
+    },
     decide: (state, event) => decide(election, state, event),
   };
 }
@@ -61,25 +64,28 @@ export interface Election {
 }
 
 export function electionAt(path: string): Election {
-  const at = (node: string): string => childPath(path, node);
+  const pathOf = (node: string): string => childPath(path, node);
   return {
     path,
     create: (guid) =>
       send(
         { phase: "creating", guid },
-        { op: "create", path: at(candidatePrefix(guid)), data: "", ephemeral: true, sequential: true },
+        { op: "create", path: pathOf(candidatePrefix(guid)), data: "", ephemeral: true, sequential: true },
       ),
     list: (guid, node) =>
       send({ phase: "listing", guid, node }, { op: "getChildren", path, watch: false, sync: node === null }),
     watch: (guid, node, predecessor) =>
       send(
         { phase: "watching", guid, node, predecessor },
-        { op: "exists", path: at(predecessor), watch: true, sync: false },
+        { op: "exists", path: pathOf(predecessor), watch: true, sync: false },
       ),
     claim: (guid, node) =>
-      send({ phase: "claiming", guid, node }, { op: "exists", path: at(node), watch: false, sync: false }),
+      send(
+        { phase: "claiming", guid, node },
+        { op: "exists", path: pathOf(node), watch: false, sync: false },
+      ),
     leave: (guid, node) =>
-      send({ phase: "leaving", guid, node }, { op: "delete", path: at(node), version: -1 }),
+      send({ phase: "leaving", guid, node }, { op: "delete", path: pathOf(node), version: -1 }),
   };
 }
 
@@ -149,6 +155,7 @@ function decideFromChildren(
 ): CandidateDecision {
   const candidates = inSequence(children);
   const node = candidates.find((candidate) => candidate.startsWith(candidatePrefix(guid)));
+  // Either an unanswered create had no effect, or the znode that the candidate had is gone.
   if (node === undefined) return known === null ? election.create(guid) : rest(outOfElection);
   const predecessor = candidates[candidates.indexOf(node) - 1];
   return predecessor === undefined ? election.claim(guid, node) : election.watch(guid, node, predecessor);

@@ -1,5 +1,7 @@
-import { inSequence, rest, send } from "../decisions.ts";
+import { inSequence, rest, send, type RecipeEvent } from "../decisions.ts";
 import {
+  type CandidateCommand,
+  type CandidateDecision,
   decide,
   electionAt,
   type CandidateDecisions,
@@ -11,15 +13,17 @@ import {
  * Well-known mistakes in the election. Each changes one of the recipe's decisions.
  */
 
-type Decide = (
+/** A replacement for the recipe's `decide`. */
+export type Decide = (
   election: Election,
-  ...rest: Parameters<CandidateDecisions["decide"]>
-) => ReturnType<CandidateDecisions["decide"]>;
+  state: CandidateState,
+  event: RecipeEvent<CandidateCommand>,
+) => CandidateDecision;
 
-/** A candidate that decides in its own way. */
-export function mistaken(recipe: CandidateDecisions, path: string, decide: Decide): CandidateDecisions {
+/** A candidate that decides with `mistake` instead of the recipe's `decide`. */
+export function withMistake(recipe: CandidateDecisions, path: string, mistake: Decide): CandidateDecisions {
   const election = electionAt(path);
-  return { ...recipe, decide: (state, event) => decide(election, state, event) };
+  return { ...recipe, decide: (state, event) => mistake(election, state, event) };
 }
 
 /**
@@ -65,9 +69,9 @@ export const waitsForNobody: Decide = (election, state, event) =>
  * that is being deleted.
  */
 export const keepsGuid: Decide = (election, state, event) => {
-  const searches = state.phase === "creating" || (state.phase === "listing" && state.node === null);
-  if (!searches || (event.type !== "expired" && event.type !== "disconnected"))
-    return decide(election, state, event);
+  const isUnsureOfNode = state.phase === "creating" || (state.phase === "listing" && state.node === null);
+  const isInterrupted = event.type === "expired" || event.type === "disconnected";
+  if (!isUnsureOfNode || !isInterrupted) return decide(election, state, event);
   return lookUnsynced(election, { phase: "listing", guid: state.guid, node: null });
 };
 
@@ -88,7 +92,7 @@ export const takesLeadershipBack: Decide = (election, state, event) =>
 function lookUnsynced(
   election: Election,
   state: Extract<CandidateState, { phase: "listing" }>,
-): ReturnType<Decide> {
+): CandidateDecision {
   return send(state, { op: "getChildren", path: election.path, watch: false, sync: false });
 }
 

@@ -22,7 +22,7 @@ import {
 import { childPath } from "../../sequential/index.ts";
 import {
   clientsOf,
-  has,
+  ownsZnode,
   recipePresentation,
   serviceWords,
   treeOf,
@@ -83,7 +83,7 @@ function isZombie(now: Now<Election>, client: Client): boolean {
 /** The client believes that it leads, and its candidate znode exists, so nobody else can be the lowest. */
 function leads(now: Now<Election>, client: Client): boolean {
   const candidate = now.client[client];
-  return candidate.phase === "leading" && has(now, client, childPath(electionPath, candidate.node));
+  return candidate.phase === "leading" && ownsZnode(now, client, childPath(electionPath, candidate.node));
 }
 
 /** The client's token if it leads, otherwise 0. */
@@ -92,6 +92,7 @@ function tokenOf(now: Now<Election>, client: Client): number {
   return candidate.phase === "leading" ? candidate.token : 0;
 }
 
+/** Whether a resource whose last accepted token is `resource` accepts a write with `token`. */
 function accepts(resource: number, token: number): boolean {
   return acceptToken(resource === 0 ? [] : [resource], token) !== "deposed";
 }
@@ -107,12 +108,29 @@ function wantsToLead(now: Now<Election>, client: Client): boolean {
 }
 
 /**
- * Leaders write to the resource with their token, starting when they begin to lead. A client that stalls
- * before that first write stalls while it is still claiming. Later writes change nothing unless another
- * client has led since; those writes are the action GuardedWrite. A write arrives in the step in which it is
- * sent, so a delayed write is modelled as a client that stalls before sending it.
+ * Adds a leader's first write to the step in which it begins to lead. A client that stalls before that write
+ * is modelled as one that is still claiming.
  */
-function writes(players: Players<CandidateState, CandidateCommand>, guard: Guard): Action<Election>[] {
+function withFirstWrites(
+  actions: readonly Action<ServiceState<CandidateState>>[],
+  guard: Guard,
+): Action<Election>[] {
+  return withSideEffects<CandidateState, Election>(actions, (next, client, before) => {
+    const after = next.client[client];
+    if (after.phase === before.phase) return;
+    if (after.phase === "leading" && (guard === "nobody" || accepts(next.resource, after.token)))
+      next.resource = after.token;
+    // A client that stops leading gives up the write for which it was cleared.
+    if (before.phase === "leading" && next.cleared[client]) next.cleared[client] = false;
+  });
+}
+
+/**
+ * A leader's later writes change nothing unless another client has led since, so only those late writes are
+ * actions. A write arrives in the step in which it is sent, so a delayed write is modelled as a client that
+ * stalls before sending it.
+ */
+function lateWrites(players: Players<CandidateState, CandidateCommand>, guard: Guard): Action<Election>[] {
   const late = (now: Now<Election>, client: Client): boolean =>
     believes(now, client) && tokenOf(now, client) < now.resource;
   const guarded = action("GuardedWrite", each(players.all), (now, next, client) => {
@@ -129,6 +147,7 @@ function writes(players: Players<CandidateState, CandidateCommand>, guard: Guard
   return [ask, guarded];
 }
 
+/** How a path of this model is recorded as a history of the workload. */
 const role: Recipe<CandidateState, Election>["role"] = {
   paths: [electionPath, candidatesPath],
   waiting: ({ phase }) =>
@@ -149,16 +168,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     begins: { commands: ["join"], times: Number(parameters["candidacies"]) },
     believes: ({ phase }) => phase === "leading",
   };
-  const steps = [
-    ...withSideEffects<CandidateState, Election>(actions(players, bounds), (next, client, before) => {
-      const now = next.client[client];
-      if (now.phase === before.phase) return;
-      if (now.phase === "leading" && (guard === "nobody" || accepts(next.resource, now.token)))
-        next.resource = now.token;
-      if (before.phase === "leading" && next.cleared[client]) next.cleared[client] = false;
-    }),
-    ...writes(players, guard),
-  ];
+  const steps = [...withFirstWrites(actions(players, bounds), guard), ...lateWrites(players, guard)];
 
   const model: Model<Election> = {
     name: "leader-election",
@@ -170,7 +180,11 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     actions: steps,
     fairness: fairness(steps, ["resign"]),
     ...properties(all, bounds),
-    presentation: { ...recipePresentation("Leader Election", "sc_leaderElection"), step: words, finding },
+    presentation: {
+      ...recipePresentation("Leader Election", "sc_leaderElection"),
+      step: describeStep,
+      finding,
+    },
   };
   return opaque(selectProperties(model, elections, parameters));
 }
@@ -232,14 +246,16 @@ function finding(breach: Breach<Now<Election>>): BreachDescription | undefined {
   };
 }
 
-function words(before: Now<Election>, after: Now<Election>, taken: Taken): string | undefined {
+function describeStep(before: Now<Election>, after: Now<Election>, taken: Taken): string | undefined {
   const [client] = taken.parameters as readonly [Client];
   const token = `its token ${tokenOf(before, client)}`;
   switch (taken.action) {
     case "AskWhetherToWrite":
       return `${nameOf(client)}: asks the resource whether ${token} is good, and is told that it is`;
-    case "GuardedWrite":
-      return `${nameOf(client)}: writes to the resource under ${token}, which is ${after.resource === before.resource ? "refused" : "accepted"}: token ${before.resource} has written`;
+    case "GuardedWrite": {
+      const outcome = after.resource === before.resource ? "refused" : "accepted";
+      return `${nameOf(client)}: writes to the resource under ${token}, which is ${outcome}: token ${before.resource} has written`;
+    }
     default:
       return serviceWords(before, after, taken);
   }

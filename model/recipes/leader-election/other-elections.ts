@@ -23,13 +23,16 @@ export function singleNode(
   path: string,
   { ephemeral }: { readonly ephemeral: boolean },
 ): CandidateDecisions {
-  const at = childPath(path, node);
+  const leaderPath = childPath(path, node);
   const create = (guid: string): CandidateDecision =>
-    send({ phase: "creating", guid }, { op: "create", path: at, data: guid, ephemeral, sequential: false });
-  /** Syncs first, because its own create may have taken effect without this server having applied it yet. */
-  const look = (watch: boolean): RecipeRequest => ({ op: "getData", path: at, watch, sync: true });
+    send(
+      { phase: "creating", guid },
+      { op: "create", path: leaderPath, data: guid, ephemeral, sequential: false },
+    );
+  // Reads sync first, because this server may not yet have applied the candidate's own create.
+  const read: RecipeRequest = { op: "getData", path: leaderPath, watch: false, sync: true };
   const remove = (guid: string): CandidateDecision =>
-    send({ phase: "leaving", guid, node }, { op: "delete", path: at, version: -1 });
+    send({ phase: "leaving", guid, node }, { op: "delete", path: leaderPath, version: -1 });
   return {
     ...recipe,
     decide(state, event) {
@@ -39,8 +42,8 @@ export function singleNode(
       }
       const { guid } = state;
       const watch = (): CandidateDecision =>
-        send({ phase: "watching", guid, node, predecessor: node }, look(true));
-      const claim = (): CandidateDecision => send({ phase: "claiming", guid, node }, look(false));
+        send({ phase: "watching", guid, node, predecessor: node }, { ...read, watch: true });
+      const claim = (): CandidateDecision => send({ phase: "claiming", guid, node }, read);
       switch (state.phase) {
         case "creating":
           return event.type === "response" && event.response.error !== null ? watch() : claim();
@@ -59,15 +62,14 @@ export function singleNode(
           if (event.type === "command" && event.command === "resign") return remove(guid);
           if (event.type === "disconnected") return claim();
           break;
-        case "leaving":
+        case "leaving": {
           // The znode may belong to another client by now, so check before deleting again.
-          if (event.type === "disconnected") return send(state, look(false));
+          if (event.type === "disconnected") return send(state, read);
           if (event.type !== "response") break;
-          return event.request.op === "getData" &&
-            event.response.error === null &&
-            event.response.data === guid
-            ? remove(guid)
-            : rest(outOfElection);
+          const { request, response } = event;
+          const isStillOwner = request.op === "getData" && response.error === null && response.data === guid;
+          return isStillOwner ? remove(guid) : rest(outOfElection);
+        }
       }
       return rest(state);
     },

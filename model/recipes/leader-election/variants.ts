@@ -5,11 +5,12 @@ import {
   keepsGuid,
   keepsLeadership,
   leadsWhenNotified,
-  mistaken,
   takesLeadershipBack,
   waitsForNobody,
   watchesLeader,
   watchesParent,
+  withMistake,
+  type Decide,
 } from "./mistakes.ts";
 import { inMemory, singleNode } from "./other-elections.ts";
 
@@ -24,8 +25,8 @@ interface ElectionChange {
 
 const unchanged: ElectionChange["candidate"] = (recipe) => recipe;
 
-function deciding(decide: Parameters<typeof mistaken>[2]): ElectionChange["candidate"] {
-  return (recipe, path) => mistaken(recipe, path, decide);
+function candidateThat(mistake: Decide): ElectionChange["candidate"] {
+  return (recipe, path) => withMistake(recipe, path, mistake);
 }
 
 export const elections: Variants<ElectionChange> = {
@@ -37,7 +38,7 @@ export const elections: Variants<ElectionChange> = {
     property: "SomebodyWillLead",
     source: "ZooKeeper FAQ, recoverable errors; Curator's protected create",
     parameters: { clients: 2, "sessions-expire": 0, "connection-losses": 1, candidacies: 2 },
-    change: { candidate: deciding(createsAgain) },
+    change: { candidate: candidateThat(createsAgain) },
   },
   "watch-leader": {
     summary:
@@ -46,7 +47,7 @@ export const elections: Variants<ElectionChange> = {
     property: "NoHerd",
     source: "ZooKeeper Recipes and Solutions, Leader Election: herd effect",
     parameters: { clients: 3, "sessions-expire": 0, "connection-losses": 0 },
-    change: { candidate: deciding(watchesLeader) },
+    change: { candidate: candidateThat(watchesLeader) },
   },
   "watch-parent": {
     summary:
@@ -55,7 +56,7 @@ export const elections: Variants<ElectionChange> = {
     property: "NoHerd",
     source: "ZooKeeper Recipes and Solutions, Leader Election: herd effect",
     parameters: { clients: 3, "sessions-expire": 0, "connection-losses": 0 },
-    change: { candidate: deciding(watchesParent) },
+    change: { candidate: candidateThat(watchesParent) },
   },
   "single-node": {
     summary: "whoever creates one fixed znode leads: safe, but all others are woken when the leader leaves",
@@ -86,7 +87,7 @@ export const elections: Variants<ElectionChange> = {
     property: "OneLeader",
     source: "ZooKeeper Recipes and Solutions, Leader Election, step 3 of the notification",
     parameters: { clients: 3, "sessions-expire": 1, "connection-losses": 0 },
-    change: { candidate: deciding(leadsWhenNotified) },
+    change: { candidate: candidateThat(leadsWhenNotified) },
   },
   "lost-wake-up": {
     summary:
@@ -95,7 +96,7 @@ export const elections: Variants<ElectionChange> = {
     property: "SomebodyWillLead",
     source: "ZooKeeper Recipes and Solutions, Locks, step 5: if exists returns null, go to step 2",
     parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 0 },
-    change: { candidate: deciding(waitsForNobody) },
+    change: { candidate: candidateThat(waitsForNobody) },
   },
   "no-fencing": {
     summary:
@@ -120,7 +121,7 @@ export const elections: Variants<ElectionChange> = {
     property: "OneLeader",
     source: "CURATOR-498",
     parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 1, candidacies: 2 },
-    change: { candidate: deciding(keepsGuid) },
+    change: { candidate: candidateThat(keepsGuid) },
   },
   "keeps-leadership": {
     summary: "a leader keeps leading after a disconnection has ended its session",
@@ -128,7 +129,7 @@ export const elections: Variants<ElectionChange> = {
     property: "OneLeader",
     source: "CURATOR-444, CURATOR-653, CURATOR-696",
     parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 0, candidacies: 2 },
-    change: { candidate: deciding(keepsLeadership) },
+    change: { candidate: candidateThat(keepsLeadership) },
   },
   "takes-leadership-back": {
     summary: "with a new session a candidate finds its old znode on a server that lags, and leads with it",
@@ -136,7 +137,7 @@ export const elections: Variants<ElectionChange> = {
     property: "OneLeader",
     source: "CURATOR-644, CURATOR-645",
     parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 0, candidacies: 2 },
-    change: { candidate: deciding(takesLeadershipBack) },
+    change: { candidate: candidateThat(takesLeadershipBack) },
   },
   "lock-in-memory": {
     summary: "a lock in each process's own memory: a second process never sees it",

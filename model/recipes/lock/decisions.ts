@@ -100,6 +100,7 @@ function lockSteps(path: string, blockers: Blockers): LockSteps {
   ): LockDecision => {
     const queue = inSequence(children);
     const node = queue.find((each) => each.startsWith(`${tag}-`));
+    // Either an unanswered create had no effect, or the znode that the client had is gone.
     if (node === undefined) return known === null ? create(tag, mode) : rest({ phase: "free" });
     const ahead = blockers(queue.slice(0, queue.indexOf(node)), mode);
     if (ahead.length === 0) return rest({ phase: "holding", tag, mode, node });

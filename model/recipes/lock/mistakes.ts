@@ -34,17 +34,17 @@ const node = "held";
  */
 export function fixedPath(
   path: string,
-  givesUp: boolean,
+  { givesUp }: { readonly givesUp: boolean },
 ): Decisions<LockState, "acquire-write" | "release" | "give-up"> {
-  const at = childPath(path, node);
+  const lockPath = childPath(path, node);
   const mode = "write";
   const create = (tag: string): Decision<LockState> =>
     send(
       { phase: "creating", tag, mode },
-      { op: "create", path: at, data: tag, ephemeral: true, sequential: false },
+      { op: "create", path: lockPath, data: tag, ephemeral: true, sequential: false },
     );
-  const look: RecipeRequest = { op: "getData", path: at, watch: true, sync: true };
-  const remove: RecipeRequest = { op: "delete", path: at, version: -1 };
+  const readOwner: RecipeRequest = { op: "getData", path: lockPath, watch: true, sync: true };
+  const remove: RecipeRequest = { op: "delete", path: lockPath, version: -1 };
   return {
     start: { phase: "free" },
     commands({ phase }) {
@@ -64,12 +64,13 @@ export function fixedPath(
         return send({ phase: "releasing", tag, mode, node }, remove);
       }
       if (event.type === "expired") return rest({ phase: "free" });
-      if (event.type !== "response") return send({ phase: "listing", tag, mode, node }, look);
+      // After a watch event or a disconnection, the znode's data shows who holds the lock.
+      if (event.type !== "response") return send({ phase: "listing", tag, mode, node }, readOwner);
       const { request, response } = event;
       if (request.op === "create") {
         return response.error === null
           ? rest({ phase: "holding", tag, mode, node })
-          : send({ phase: "listing", tag, mode, node }, look);
+          : send({ phase: "listing", tag, mode, node }, readOwner);
       }
       if (response.error !== null) return create(tag);
       return rest({ phase: response.data === tag ? "holding" : "waiting", tag, mode, node });

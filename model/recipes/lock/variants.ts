@@ -35,7 +35,7 @@ export const locks: Variants<LockChange> = {
     property: "Exclusion",
     source: "locks that are released without asking who owns them",
     parameters: { clients: 3, "sessions-expire": 1, "connection-losses": 0, times: 1 },
-    change: (path) => fixedPath(path, false),
+    change: (path) => fixedPath(path, { givesUp: false }),
   },
   "fixed-path-never-held": {
     summary: "a client that gives up waiting deletes the lock's znode, though another client holds the lock",
@@ -43,7 +43,7 @@ export const locks: Variants<LockChange> = {
     property: "Exclusion",
     source: "locks that are released in a finally block",
     parameters: { clients: 3, "sessions-expire": 0, "connection-losses": 0, times: 1 },
-    change: (path) => fixedPath(path, true),
+    change: (path) => fixedPath(path, { givesUp: true }),
   },
   "watch-all": {
     summary: "every client watches all clients ahead of it: safe, but one release wakes all that wait",

@@ -12,15 +12,21 @@ export type MemberDecisions = Decisions<MemberState, MemberCommand>;
 
 /** A member of the group at `path`. `name` is unique. `ephemeral` false: for variants. */
 export function memberDecisions(path: string, name: string, ephemeral = true): MemberDecisions {
-  const own = childPath(path, name);
+  const ownPath = childPath(path, name);
   const join: Decision<MemberState> = send(
     { phase: "joining" },
-    { op: "create", path: own, data: "", ephemeral, sequential: false },
+    { op: "create", path: ownPath, data: "", ephemeral, sequential: false },
   );
-  const leave: Decision<MemberState> = send({ phase: "leaving" }, { op: "delete", path: own, version: -1 });
+  const leave: Decision<MemberState> = send(
+    { phase: "leaving" },
+    { op: "delete", path: ownPath, version: -1 },
+  );
   return {
     start: { phase: "outside" },
-    commands: ({ phase }) => (phase === "outside" ? ["join"] : phase === "member" ? ["leave"] : []),
+    commands({ phase }) {
+      if (phase === "outside") return ["join"];
+      return phase === "member" ? ["leave"] : [];
+    },
     decide({ phase }, event) {
       // The znode ended with the old session, so a client that wants to be a member joins again.
       if (event.type === "expired") return rest({ phase: "outside" });

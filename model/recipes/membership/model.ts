@@ -92,8 +92,8 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
   const bounds = serviceBounds(parameters);
   const { first: consumer, others: members, all } = firstAndOthers(bounds);
   const change = changeOf(variants, variant);
-  const consuming = change.consumer(membersDecisions(path));
-  const belonging = new Map(
+  const consumerDecisions = change.consumer(membersDecisions(path));
+  const decisionsOfMembers = new Map(
     members.members.map((member) => [
       member,
       memberDecisions(path, mention(member), change.persistent !== true),
@@ -101,7 +101,8 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
   );
   const players: Players<MemberState | MembersState> = {
     all,
-    decisions: (client) => (belonging.get(client) ?? consuming) as Decisions<MemberState | MembersState>,
+    decisions: (client) =>
+      (decisionsOfMembers.get(client) ?? consumerDecisions) as Decisions<MemberState | MembersState>,
     begins: { commands: ["join"], times: Number(parameters["joins"]) },
     believes: ({ phase }) => phase === "settled" || phase === "member",
   };
@@ -122,14 +123,17 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
           const dead = nameOf(member as Client);
           return { sentence: `${name} still lists ${dead}, whose session has expired`, marked: [name, dead] };
         }
-        const [believed, actual] = [listOf(now, consumer) ?? [], childrenOf(now.tree, path)].map(
-          (list) => inWords(list.map(shortName)) || "nobody",
-        );
+        const believed = describeMembers(listOf(now, consumer) ?? []);
+        const actual = describeMembers(childrenOf(now.tree, path));
         return { sentence: `${name} lists ${believed}, but the group has ${actual}`, marked: [name] };
       },
     },
   };
   return opaque(model);
+}
+
+function describeMembers(names: readonly string[]): string {
+  return inWords(names.map(shortName)) || "nobody";
 }
 
 function properties(consumer: Client, members: IdentitySet<Client>): Properties<Membership> {

@@ -80,8 +80,10 @@ export function consumerDecisions({ queue, done }: QueuePaths, delivery: Deliver
             : idle;
         case "deleting":
           if (event.type !== "response") break;
+          // The element was processed before this delete.
+          if (delivery === "at-least-once") return idle;
           // Another client was faster and got the element.
-          if (delivery === "at-least-once" || event.response.error !== null) return idle;
+          if (event.response.error !== null) return idle;
           return rest({ phase: "processing", element: state.element });
         case "moving":
           return event.type === "response" ? idle : rest(state);

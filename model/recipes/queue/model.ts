@@ -67,29 +67,37 @@ function finding(
   all: IdentitySet<Client>,
   change: QueueChange,
 ): BreachDescription | undefined {
-  const elements = processed(now, all, change);
-  const about = (element: string | undefined, what: string): BreachDescription | undefined =>
-    element === undefined
-      ? undefined
-      : { sentence: `Element ${shortName(element)} ${what}`, marked: [shortName(element)] };
-  if (property === "NothingTwice")
-    return about(
-      elements.find((element, index) => elements.indexOf(element) < index),
-      "is processed twice",
-    );
-  if (property === "NothingLost") {
-    const dropped = all.members.flatMap((client) => {
-      const was = before.client[client];
-      const is = now.client[client];
-      return was.phase === "processing" && is.phase !== "processing" ? [was.element] : [];
-    });
-    return about(
-      deletedPaths(before, now)[0] ?? dropped[0],
-      "has left the queue, and nobody will process it",
-    );
+  if (property === "NothingTwice") {
+    const elements = processed(now, all, change);
+    const repeated = elements.find((element, index) => elements.indexOf(element) < index);
+    return describeElement(repeated, "is processed twice");
   }
-  const late = all.members.find((client) => now.processed[client].length > before.processed[client].length);
-  return about(late && now.processed[late].at(-1), "is processed after an element that was added later");
+  if (property === "NothingLost") {
+    // The last step has either deleted the element, or made its consumer drop it.
+    const dropped = all.members.flatMap((client) => {
+      const consumer = before.client[client];
+      return consumer.phase === "processing" && now.client[client].phase !== "processing"
+        ? [consumer.element]
+        : [];
+    });
+    const lost = deletedPaths(before, now)[0] ?? dropped[0];
+    return describeElement(lost, "has left the queue, and nobody will process it");
+  }
+  // FirstInFirstOut is broken by the element that the last step has processed.
+  const consumer = all.members.find(
+    (client) => now.processed[client].length > before.processed[client].length,
+  );
+  if (consumer === undefined) return undefined;
+  return describeElement(
+    now.processed[consumer].at(-1),
+    "is processed after an element that was added later",
+  );
+}
+
+function describeElement(element: string | undefined, problem: string): BreachDescription | undefined {
+  if (element === undefined) return undefined;
+  const name = shortName(element);
+  return { sentence: `Element ${name} ${problem}`, marked: [name] };
 }
 
 function guarantees(all: IdentitySet<Client>, change: QueueChange): Invariant<Queue>[] {
@@ -205,7 +213,8 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     actions: withSideEffects<ConsumerState, Queue>(
       actions(players, bounds),
       (next, client, before, taken) => {
-        if (taken.parameters[1] !== "processed" || before.phase !== "processing") return;
+        const [, command] = taken.parameters;
+        if (command !== "processed" || before.phase !== "processing") return;
         next.processed[client] = [...next.processed[client], nodeName(before.element)];
       },
     ),

@@ -29,33 +29,53 @@ export function recipePresentation(
     title: "ZooKeeper Recipes: Recoverable Errors and the GUID",
     url: `${recipes}#sc_recipes_GuidNote`,
   };
-  const ofRecipe = Object.fromEntries(["Command", "Answer", "Notify"].map((action) => [action, [recipe]]));
   return {
     step: serviceWords,
     traffic: serviceTraffic,
     explanation: serviceExplanation,
     picture: servicePicture,
     finding: serviceFinding,
-    sources: { ...ofRecipe, LoseRequest: [errors, recipe], LoseReply: [errors, recipe] },
+    sources: {
+      Command: [recipe],
+      Answer: [recipe],
+      Notify: [recipe],
+      LoseRequest: [errors, recipe],
+      LoseReply: [errors, recipe],
+    },
   };
 }
 
 /** A step in plain sentences. Znodes have the short names that the picture gives them. */
 function serviceExplanation(before: State, after: State, taken: Taken): string | undefined {
   const client = taken.parameters[0] as Client;
-  const what = describeAction(before, after, taken);
-  if (what === undefined) return undefined;
+  const action = describeAction(before, after, taken);
+  if (action === undefined) return undefined;
+  const sentences = [
+    action,
+    describeWakeUps(before, after, client),
+    describeReaction(before, after, taken.action, client),
+  ];
+  return sentences.filter((sentence) => sentence !== undefined).join(" ");
+}
+
+/** Names the other clients whose watches the step's deletions fire, if there are any. */
+function describeWakeUps(before: State, after: State, client: Client): string | undefined {
   const woken = new Set(deletedPaths(before, after).flatMap((path) => wokenBy(before, path)));
   const others = [...woken].filter((other) => other !== client).map(nameOf);
-  const wakes = others.length === 0 ? "" : ` That wakes ${inWords(others)}.`;
-  const sent = sentBy(before, after, taken.action, client);
+  return others.length === 0 ? undefined : `That wakes ${inWords(others)}.`;
+}
+
+/** The request that the client sends next, or else its new phase, if it has one. */
+function describeReaction(before: State, after: State, action: string, client: Client): string | undefined {
+  const sent = sentBy(before, after, action, client);
   if (sent !== null) {
-    const isAgain = taken.action.startsWith("Lose") && before.request[client]?.op === sent.op;
-    return `${what}${wakes} ${nameOf(client)} sends ${sent.op}${isAgain ? " again" : ""}.`;
+    const isLoss = action === "LoseRequest" || action === "LoseReply";
+    const isRetry = isLoss && before.request[client]?.op === sent.op;
+    return `${nameOf(client)} sends ${sent.op}${isRetry ? " again" : ""}.`;
   }
   const phase = phaseOf(after, client);
-  const isNew = phase !== undefined && phase !== phaseOf(before, client);
-  return `${what}${wakes}${isNew ? ` ${nameOf(client)} is now ${phase}.` : ""}`;
+  if (phase === undefined || phase === phaseOf(before, client)) return undefined;
+  return `${nameOf(client)} is now ${phase}.`;
 }
 
 function describeAction(before: State, after: State, { action, parameters }: Taken): string | undefined {
@@ -69,10 +89,13 @@ function describeAction(before: State, after: State, { action, parameters }: Tak
       const { response, behind } = responseTo(before, client, request!, Number(parameters[1] ?? 0));
       return `${describeResponse(name, request!, response)}${behind === 0 ? "" : ", at a server that lags"}.`;
     }
-    case "LoseReply":
-      return `${describeResponse(name, request!, responseTo(before, client, request!, 0).response)}, but the reply is lost.`;
+    case "LoseReply": {
+      const { response } = responseTo(before, client, request!, 0);
+      return `${describeResponse(name, request!, response)}, but the reply is lost.`;
+    }
     case "LoseRequest":
-      return `${name} loses its connection${request === null ? "" : `, and its ${request.op} never arrives`}.`;
+      if (request === null) return `${name} loses its connection.`;
+      return `${name} loses its connection, and its ${request.op} never arrives.`;
     case "Notify": {
       const event = deliveredEvent(before, after, client);
       return event && `${name} receives ${event.type} for ${shortName(event.path)}.`;
@@ -82,7 +105,8 @@ function describeAction(before: State, after: State, { action, parameters }: Tak
     case "Expire": {
       const gone = deletedPaths(before, after).map(shortName);
       const removed = gone.length === 0 ? "" : `, which deletes ${inWords(gone)}`;
-      return `The session of ${name} expires${removed}.${after.session[client] === "expired" ? ` ${name} does not know.` : ""}`;
+      const unaware = after.session[client] === "expired" ? ` ${name} does not know.` : "";
+      return `The session of ${name} expires${removed}.${unaware}`;
     }
     case "LearnExpiry":
       return `${name} learns that its session has expired.`;

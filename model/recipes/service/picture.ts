@@ -17,11 +17,17 @@ import { phaseOf } from "./words.ts";
 
 type State = Now<ServiceState>;
 
-/** A znode's name without its GUID and the zeros of its number: "candidate-2". */
+/** A command's tag at the start of a name: "<c1>.1-". A variant adds a "+" for each retry. */
+const guidPrefix = /^<[^<>]+>\.\d+\+*-/;
+/** A sequence number with its leading zeros: "0000000002". */
+const paddedNumber = /0{1,9}(\d+)$/;
+
+/** A znode's name without its GUID and the zeros of its number: "candidate-2", or "#2" for a bare number. */
 export function shortName(path: string): string {
   const name = nodeName(path.startsWith("/") ? path : `/${path}`)
-    .replace(/^<[^<>]+>\.\d+\+*-/, "")
-    .replace(/0{1,9}(\d+)$/, "$1")
+    .replace(guidPrefix, "")
+    .replace(paddedNumber, "$1")
+    // Strings in a state mention a client as "<c1>".
     .replaceAll(/[<>]/g, "");
   return /^\d/.test(name) ? `#${name}` : name;
 }
@@ -29,22 +35,23 @@ export function shortName(path: string): string {
 /** The queues of znodes with their owners and watches, and what each client believes. */
 export function servicePicture(now: State, earlier: readonly State[]): Picture {
   const { nodes } = now.tree;
+  // A recipe's parent znode, such as /lock, labels a row and is not an item.
   const isFolder = ({ path, data }: RecipeZnode): boolean => parentPath(path) === "/" && data === "";
   const folders = [...new Set(nodes.map((node) => (isFolder(node) ? node.path : parentPath(node.path))))];
   const rows = folders.map((folder) => ({
     label: folder,
     items: nodes
       .filter((node) => !isFolder(node) && parentPath(node.path) === folder)
-      .map((node) => itemOf(now, node)),
+      .map((node) => znodeItem(now, node)),
   }));
   const paths = new Set(earlier.flatMap(({ tree }) => tree.nodes.map(({ path }) => path)));
   const gone = [...paths].filter((path) => !nodes.some((node) => node.path === path));
   if (gone.length > 0)
     rows.push({ label: "deleted", items: gone.map((path) => ({ text: shortName(path) })) });
-  return [{ name: "ZooKeeper", rows }, ...clientsIn(now).map((client) => partOf(now, client))];
+  return [{ name: "ZooKeeper", rows }, ...clientsIn(now).map((client) => clientPicture(now, client))];
 }
 
-function itemOf(now: State, node: RecipeZnode): PictureItem {
+function znodeItem(now: State, node: RecipeZnode): PictureItem {
   const watchers = clientsIn(now).filter((client) =>
     now.watches[client].some(({ path }) => path === node.path),
   );
@@ -63,16 +70,16 @@ const tones: { readonly [phase: string]: NonNullable<PicturePart["tone"]> } = {
   waiting: "looks",
 };
 
-function partOf(now: State, client: Client): PicturePart {
+function clientPicture(now: State, client: Client): PicturePart {
   const role = phaseOf(now, client);
   const tone = tones[role ?? ""];
-  const own = nodeOf(now, client);
+  const believedNode = nodeOf(now, client);
   const request = now.request[client] as RecipeRequest | null;
 
   const facts: string[] = [];
   if (now.session[client] === "expired") facts.push("its session has expired, and it does not know");
   if (now.link[client] === "lost") facts.push("disconnected");
-  if (own !== undefined) facts.push(`believes that its znode is ${shortName(own)}`);
+  if (believedNode !== undefined) facts.push(`believes that its znode is ${shortName(believedNode)}`);
   for (const { kind, path } of now.watches[client])
     facts.push(kind === "children" ? `watches the children of ${path}` : `watches ${shortName(path)}`);
   if (request !== null) facts.push(`has sent ${request.op}`);
@@ -92,15 +99,15 @@ export function serviceFinding({
   now,
 }: Breach<State>): BreachDescription | undefined {
   const marked = (parameters as readonly Client[]).map(nameOf);
-  const both = inWords(marked);
+  const clients = inWords(marked);
   switch (property) {
     case "OneLeader":
-      return { sentence: `${both} both lead`, marked };
+      return { sentence: `${clients} both lead`, marked };
     case "Exclusion":
-      return { sentence: `${both} both hold the lock`, marked };
+      return { sentence: `${clients} both hold the lock`, marked };
     case "EveryCandidateLeads":
     case "WhoWaitsHolds":
-      return { sentence: `${both} waits forever`, marked };
+      return { sentence: `${clients} waits forever`, marked };
     case "NoHerd": {
       const path = deletedPaths(before, now).find((each) => wokenBy(before, each).length > 1)!;
       const woken = wokenBy(before, path).map(nameOf);
@@ -110,37 +117,41 @@ export function serviceFinding({
       };
     }
     case "SomebodyWillLead":
-      return blocked(now, "Nobody can ever lead");
+      return describeDeadlock(now, "Nobody can ever lead");
     case "SomebodyWillHold":
-      return blocked(now, "Nobody can ever get the lock");
+      return describeDeadlock(now, "Nobody can ever get the lock");
     case "AllWillBeThrough":
-      return blocked(now, "Not every client can get through the barrier");
+      return describeDeadlock(now, "Not every client can get through the barrier");
     default:
       return undefined;
   }
 }
 
 /** Names the znode that blocks a queue, if its owner does not know of it; or else the clients that wait. */
-function blocked(now: State, what: string): BreachDescription {
+function describeDeadlock(now: State, problem: string): BreachDescription {
   for (const node of now.tree.nodes) {
     const owner = ownerOf(now, node);
-    const own = owner === undefined ? undefined : nodeOf(now, owner);
-    if (owner === undefined || own === undefined || nodeName(node.path) === own) continue;
+    if (owner === undefined) continue;
+    const believedNode = nodeOf(now, owner);
+    const isOrphan = believedNode !== undefined && believedNode !== nodeName(node.path);
+    if (!isOrphan) continue;
     const name = shortName(node.path);
-    const sentence = `${what}: ${name} blocks the queue, and its owner ${nameOf(owner)} does not know of it`;
+    const sentence = `${problem}: ${name} blocks the queue, and its owner ${nameOf(owner)} does not know of it`;
     return { sentence, marked: [name] };
   }
   const marked = clientsIn(now)
     .filter((client) => /wait/i.test(phaseOf(now, client) ?? ""))
     .map(nameOf);
-  const waiting = `: ${inWords(marked)} ${marked.length === 1 ? "waits" : "wait"} forever`;
-  return { sentence: what + (marked.length === 0 ? "" : waiting), marked };
+  if (marked.length === 0) return { sentence: problem, marked };
+  const verb = marked.length === 1 ? "waits" : "wait";
+  return { sentence: `${problem}: ${inWords(marked)} ${verb} forever`, marked };
 }
 
 function clientsIn({ session }: State): readonly Client[] {
   return Object.keys(session) as unknown as readonly Client[];
 }
 
+/** The client of the session that owns an ephemeral znode. Sessions are named "<c1>" or "<c1>/2". */
 function ownerOf(now: State, { owner }: RecipeZnode): Client | undefined {
   return clientsIn(now).find((client) => owner.startsWith(`<${nameOf(client)}>`));
 }

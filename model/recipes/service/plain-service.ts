@@ -23,11 +23,15 @@ import {
 import { apply, endOfSession, prepare, prepareMulti, read, type TreeChanges, type Tree } from "./tree.ts";
 import { markMissed, setWatches, trigger, restoreUndelivered, watchOf, type Watch } from "./watches.ts";
 
+/**
+ * Stands for the state of any recipe's client. The service only passes it to that client's decisions, so
+ * `plainService` can cast between the two.
+ */
 type Opaque = string & { readonly opaque: never };
 
 /**
- * The service without its reductions: servers apply by themselves, sessions are numbered, every loss takes
- * its time.
+ * The service (service.ts) without its reductions. A server applies each transaction in a step of its own,
+ * sessions are numbered, and a client learns of an expiry, or reconnects, only in a later step.
  */
 interface PlainState extends ServiceState<Opaque> {
   /** The number of the client's current session. */
@@ -56,20 +60,19 @@ function actions(players: Players<Opaque>, bounds: ServiceBounds): Action<PlainS
 
 function normalActions(players: Players<Opaque>, bounds: ServiceBounds): Action<PlainState>[] {
   const { all, begins } = players;
+  const allowedCommands = (now: Now<PlainState>, client: Client): [Client, string][] => {
+    if (now.request[client] !== null) return [];
+    return players
+      .decisions(client)
+      .commands(now.client[client])
+      .filter((command) => !begins.commands.includes(command) || now.begun[client] < begins.times)
+      .map((command) => [client, command]);
+  };
 
   return [
     action(
       "Command",
-      (now) =>
-        all.members.flatMap((client) =>
-          now.request[client] !== null
-            ? []
-            : players
-                .decisions(client)
-                .commands(now.client[client])
-                .filter((command) => !begins.commands.includes(command) || now.begun[client] < begins.times)
-                .map((command): [Client, string] => [client, command]),
-        ),
+      (now) => all.members.flatMap((client) => allowedCommands(now, client)),
       (_, next, client: Client, command: string) => {
         if (begins.commands.includes(command)) next.begun[client]++;
         deliver(players, next, client, { type: "command", command, tag: tagOf(client, next.begun[client]) });
@@ -155,12 +158,14 @@ function faultsAndRecoveries(players: Players<Opaque>, bounds: ServiceBounds): A
   ];
 }
 
+/** The client learns of an event, and decides on its next state and request. */
 function deliver(players: Players<Opaque>, next: PlainState, client: Client, event: RecipeEvent): void {
   const { state, request } = players.decisions(client).decide(next.client[client], event);
   next.client[client] = state;
   next.request[client] = request;
 }
 
+/** The client's server applies the oldest transaction of its backlog, which may fire watches. */
 function applyNext(next: PlainState, client: Client): void {
   const [transaction, ...later] = next.backlog[client];
   if (transaction === undefined) return;
@@ -171,10 +176,12 @@ function applyNext(next: PlainState, client: Client): void {
   next.backlog[client] = later;
 }
 
+/** The client's server applies transactions until it lags by at most `behind`. */
 function catchUp(next: PlainState, client: Client, behind: number): void {
   while (next.backlog[client].length > behind) applyNext(next, client);
 }
 
+/** Changes the tree, and queues the transaction at the server of each connected client. */
 function commit(
   players: Players<Opaque>,
   bounds: ServiceBounds,
@@ -197,6 +204,7 @@ function sessionOf(now: Now<PlainState>, client: Client): string {
   return `${mention(client)}/${now.number[client]}`;
 }
 
+/** Answers a read from the client's replica. A write is committed, and that replica then catches up. */
 function perform(
   players: Players<Opaque>,
   bounds: ServiceBounds,
@@ -222,6 +230,7 @@ function perform(
 
 function disconnect(players: Players<Opaque>, next: PlainState, client: Client): void {
   next.losses++;
+  // Pending events are lost with the connection. Their watches are marked, so that they fire at Reconnect.
   next.watches[client] = next.backlog[client].reduce(
     markMissed,
     restoreUndelivered(next.watches[client], next.events[client]),
@@ -232,7 +241,9 @@ function disconnect(players: Players<Opaque>, next: PlainState, client: Client):
   deliver(players, next, client, { type: "disconnected" });
 }
 
+/** The client's request in flight, if a server can answer it now. */
 function requestOf(now: Now<PlainState>, client: Client): RecipeRequest | undefined {
   const isServed = now.link[client] === "connected" && now.session[client] === "alive";
-  return (isServed ? (now.request[client] as RecipeRequest | null) : null) ?? undefined;
+  if (!isServed) return undefined;
+  return (now.request[client] as RecipeRequest | null) ?? undefined;
 }

@@ -52,7 +52,7 @@ import { markMissed, setWatches, trigger, restoreUndelivered, watchOf, type Watc
  *    learns in a step of its own.
  * 4. A client without a watch loses only the response with its connection, so it reconnects at once. How long
  *    that takes is a stall like any other.
- * 5. If nothing reads czxids, none are kept (`treeOf`).
+ * 5. If nothing reads czxids, none are kept (`unnumberedTreeOf`).
  */
 export interface ServiceState<S = unknown> {
   /** What is committed. */
@@ -71,11 +71,13 @@ export interface ServiceState<S = unknown> {
   /** "expired" means that the client does not know yet. */
   session: PerClient<"alive" | "expired">;
   link: PerClient<"connected" | "lost">;
+  /** The client's request in flight, if it has one. */
   request: PerClient<RecipeRequest | null>;
   /** What the recipe's client knows. */
   client: PerClient<S>;
   /** How many times its user has started something new. */
   begun: PerClient<number>;
+  /** How many sessions have expired, and how many connections were lost. `ServiceBounds` limits both. */
   expiries: number;
   losses: number;
 }
@@ -153,7 +155,7 @@ export function tagOf(client: Client, n: number): string {
   return `${mention(client)}.${n}`;
 }
 
-/** The states of programs are opaque to the service. */
+/** Stands for the state of any recipe's client. The service only passes it to that client's decisions. */
 type Opaque = string & { readonly opaque: never };
 type State = ServiceState<Opaque>;
 
@@ -166,6 +168,7 @@ export function serviceActions<S extends Value, Command extends string>(
   return service.actions() as unknown as Action<ServiceState<S>>[];
 }
 
+/** Builds the actions. It has no mutable fields: its methods change only the `next` state that they get. */
 class Service {
   readonly #players: Players<Opaque>;
   readonly #bounds: ServiceBounds;
@@ -185,25 +188,27 @@ class Service {
     return [
       action(
         "Command",
-        (now) => this.#commands(now),
+        (now) => this.#allowedCommands(now),
         (now, next, client: Client, command: string) => {
-          const begins = this.#begins(command);
-          if (begins) next.begun[client] = now.begun[client] + 1;
+          if (this.#isLimited(command)) next.begun[client] = now.begun[client] + 1;
           const tag = tagOf(client, next.begun[client]);
           this.#deliver(next, client, { type: "command", command, tag });
         },
       ),
-      // The server applies this many transactions, and answers.
-      action("Answer", this.#answers(), (now, next, client: Client, applied: number) => {
+      // The server applies `applied` transactions of its backlog, and then answers.
+      action("Answer", this.#answerParameters(), (now, next, client: Client, applied: number) => {
         const request = now.request[client] as RecipeRequest | null;
         if (request === null || !canAnswer(now, client)) return disabled;
-        if (applied > (isRead(request) && !request.sync ? now.backlog[client].length : 0)) return disabled;
+        // Only a read without a sync has that choice. For other requests, `#perform` applies all of them.
+        const appliedMax = isRead(request) && !request.sync ? now.backlog[client].length : 0;
+        if (applied > appliedMax) return disabled;
         this.#catchUp(next, client, applied);
         const response = this.#perform(next, client, request);
         this.#deliver(next, client, { type: "response", request, response });
       }),
       action("Notify", each(all), (now, next, client) => {
         if (now.request[client] !== null || now.link[client] === "lost") return disabled;
+        // The server applies transactions until one fires a watch (reduction 1).
         while (next.events[client].length === 0) {
           if (next.backlog[client].length === 0) return disabled;
           this.#catchUp(next, client, 1);
@@ -257,7 +262,7 @@ class Service {
           next.expiries = now.expiries + 1;
           next.session[client] = "expired";
           next.watches[client] = new FiniteSet<Watch>();
-          this.#commit(next, endOfSession(now.tree as Tree, mention(client)), undefined);
+          this.#commit(next, endOfSession(now.tree as Tree, mention(client)));
           if (!this.#isZombie(next, client)) this.#learnExpiry(next, client);
         },
         { fault: true },
@@ -269,22 +274,22 @@ class Service {
     ];
   }
 
-  #begins(command: string): boolean {
+  #isLimited(command: string): boolean {
     return this.#players.begins.commands.includes(command);
   }
 
-  #commands(now: Now<State>): [Client, string][] {
+  #allowedCommands(now: Now<State>): [Client, string][] {
     const { all, begins } = this.#players;
     return all.members.flatMap((client) => {
       if (now.request[client] !== null) return [];
       const commands = this.#players.decisions(client).commands(now.client[client]);
       return commands
-        .filter((command) => !this.#begins(command) || now.begun[client] < begins.times)
+        .filter((command) => !this.#isLimited(command) || now.begun[client] < begins.times)
         .map((command): [Client, string] => [client, command]);
     });
   }
 
-  #answers(): [Client, number][] {
+  #answerParameters(): [Client, number][] {
     return this.#players.all.members.flatMap((client) =>
       Array.from({ length: this.#bounds.lag + 1 }, (_, applied): [Client, number] => [client, applied]),
     );
@@ -296,6 +301,7 @@ class Service {
     next.request[client] = request;
   }
 
+  /** Lets the client decide. If it thereby stops being a zombie, it learns of its expiry (reduction 3). */
   #deliver(next: State, client: Client, event: RecipeEvent): void {
     this.#decide(next, client, event);
     if (next.session[client] === "expired" && !this.#isZombie(next, client)) this.#learnExpiry(next, client);
@@ -319,6 +325,7 @@ class Service {
     next.losses++;
     const watches = restoreUndelivered(next.watches[client], next.events[client]);
     next.watches[client] = next.backlog[client].reduce(markMissed, watches);
+    // Without a watch, the client reconnects at once (reduction 4).
     next.link[client] = watches.size > 0 ? "lost" : "connected";
     next.events[client] = [];
     next.backlog[client] = [];
@@ -340,25 +347,19 @@ class Service {
     next.backlog[client] = backlog.slice(count);
   }
 
-  /**
-   * Commits a transaction and sends it to every server. The writer's own server applies it before it answers.
-   */
-  #commit(next: State, transaction: TreeChanges, writer: Client | undefined): void {
-    const { all } = this.#players;
-    if (transaction.length > 0) {
-      next.tree = apply(next.tree, transaction);
-      for (const client of all.members) {
-        if (next.link[client] === "lost") {
-          next.watches[client] = markMissed(next.watches[client], transaction);
-          next.replica[client] = next.tree;
-          continue;
-        }
+  /** Commits a transaction and sends it to every server. A server that would lag too far catches up. */
+  #commit(next: State, transaction: TreeChanges): void {
+    if (transaction.length === 0) return;
+    next.tree = apply(next.tree, transaction);
+    for (const client of this.#players.all.members) {
+      if (next.link[client] === "lost") {
+        next.watches[client] = markMissed(next.watches[client], transaction);
+        next.replica[client] = next.tree;
+      } else {
         next.backlog[client] = [...next.backlog[client], transaction];
-        if (client !== writer)
-          this.#catchUp(next, client, Math.max(0, next.backlog[client].length - this.#bounds.lag));
+        this.#catchUp(next, client, Math.max(0, next.backlog[client].length - this.#bounds.lag));
       }
     }
-    if (writer !== undefined) this.#catchUp(next, writer, next.backlog[writer].length);
   }
 
   /** Lets a request take effect, and gives its response. */
@@ -373,7 +374,9 @@ class Service {
       request.op === "multi"
         ? prepareMulti(next.tree, request.operations, mention(client))
         : prepare(next.tree, request, mention(client));
-    this.#commit(next, transaction, client);
+    this.#commit(next, transaction);
+    // The writer's own server applies everything before it answers.
+    this.#catchUp(next, client, next.backlog[client].length);
     return response;
   }
 }
@@ -387,7 +390,7 @@ function canAnswer(now: Now<State>, client: Client): boolean {
  * Whether a client's session is alive and the znode exists, owned by that client or by nobody. (The plain
  * service appends a session number to the client's name.)
  */
-export function has(now: Now<ServiceState>, client: Client, path: string): boolean {
+export function ownsZnode(now: Now<ServiceState>, client: Client, path: string): boolean {
   const owner = find(now.tree as Tree, path)?.owner;
   return now.session[client] === "alive" && (owner === "" || owner?.startsWith(mention(client)) === true);
 }
@@ -404,13 +407,15 @@ export function deletedPaths(before: Now<ServiceState>, after: Now<ServiceState>
  * The clients with a watch that fires when the znode is deleted, and that no earlier transaction will use up.
  */
 export function wokenBy({ watches, backlog }: Now<ServiceState>, path: string): readonly Client[] {
-  const fires = ({ kind, path: watched }: Watch): boolean =>
-    watched === path ? kind !== "exists" : kind === "children" && watched === parentPath(path);
-  const left = (client: Client): FiniteSet<Watch> =>
+  const fires = ({ kind, path: watched }: Watch): boolean => {
+    if (watched === path) return kind === "data" || kind === "children";
+    return kind === "children" && watched === parentPath(path);
+  };
+  const watchesAfterBacklog = (client: Client): FiniteSet<Watch> =>
     (backlog[client] as readonly TreeChanges[]).reduce(
-      (own, transaction) => trigger(own, transaction).left,
+      (left, transaction) => trigger(left, transaction).left,
       watches[client] as FiniteSet<Watch>,
     );
   const clients = Object.keys(watches) as unknown as readonly Client[];
-  return clients.filter((client) => watches[client].some(fires) && left(client).some(fires));
+  return clients.filter((client) => watches[client].some(fires) && watchesAfterBacklog(client).some(fires));
 }

@@ -72,47 +72,46 @@ export function unnumberedTreeOf(...paths: readonly string[]): Tree {
   return { ...treeOf(...paths), zxid: null };
 }
 
-/** The result of a write on this tree: a transaction and its response, or an error that has no effect. */
+/** The result of a write: a transaction and its response, or an error with an empty transaction. */
+interface PreparedWrite {
+  readonly transaction: TreeChanges;
+  readonly response: RecipeResponse;
+}
+
+const anyVersion = -1;
+
+/** Decides what a write does to this tree, without applying it. */
 export function prepare(
   tree: Tree,
   request: RecipeWriteRequest | RecipeCheckRequest,
   session: string,
-): { readonly transaction: TreeChanges; readonly response: RecipeResponse } {
+): PreparedWrite {
+  if (request.op === "create") return prepareCreate(tree, request, session);
+  const node = find(tree, request.path);
+  if (node === undefined) return refused("NoNode");
+  if (request.version !== anyVersion && request.version !== node.version) return refused("BadVersion");
   switch (request.op) {
-    case "create":
-      return prepareCreate(tree, request, session);
-    case "delete": {
-      const node = find(tree, request.path);
-      if (node === undefined) return refused("NoNode");
-      if (request.version !== -1 && request.version !== node.version) return refused("BadVersion");
+    case "delete":
       if (childrenOf(tree, node.path).length > 0) return refused("NotEmpty");
       return { transaction: [{ op: "delete", path: node.path }], response: done };
-    }
     case "setData": {
-      const node = find(tree, request.path);
-      if (node === undefined) return refused("NoNode");
-      if (request.version !== -1 && request.version !== node.version) return refused("BadVersion");
       const version = node.version + 1;
       return {
         transaction: [{ op: "setData", path: node.path, data: request.data, version }],
         response: { ...done, version, czxid: node.czxid },
       };
     }
-    case "check": {
-      const node = find(tree, request.path);
-      if (node === undefined) return refused("NoNode");
-      if (request.version !== -1 && request.version !== node.version) return refused("BadVersion");
+    case "check":
       return { transaction: [], response: done };
-    }
   }
 }
 
-/** All or nothing: the first operation that fails decides the response. */
+/** All or nothing. The response is that of the first operation that fails, or else that of the last one. */
 export function prepareMulti(
   tree: Tree,
   operations: readonly (RecipeWriteRequest | RecipeCheckRequest)[],
   session: string,
-): { readonly transaction: TreeChanges; readonly response: RecipeResponse } {
+): PreparedWrite {
   let after = tree;
   const changes: TreeChange[] = [];
   let last: RecipeResponse = { error: "NoNode" };
@@ -126,11 +125,7 @@ export function prepareMulti(
   return { transaction: changes, response: last };
 }
 
-function prepareCreate(
-  tree: Tree,
-  request: RecipeCreateRequest,
-  session: string,
-): { readonly transaction: TreeChanges; readonly response: RecipeResponse } {
+function prepareCreate(tree: Tree, request: RecipeCreateRequest, session: string): PreparedWrite {
   const parent = find(tree, parentPath(request.path));
   if (parent === undefined) return refused("NoNode");
   const suffix = request.sequential ? sequenceSuffix(parent.created) : "";
@@ -142,10 +137,7 @@ function prepareCreate(
   return { transaction: [{ op: "create", node }], response: { ...done, path } };
 }
 
-function refused(error: RecipeError): {
-  readonly transaction: TreeChanges;
-  readonly response: RecipeResponse;
-} {
+function refused(error: RecipeError): PreparedWrite {
   return { transaction: [], response: { error } };
 }
 

@@ -32,7 +32,7 @@ export function trigger(
   const events: RecipeWatchEvent[] = [];
   let left = watches;
   for (const change of transaction) {
-    for (const { watch, event } of triggers(change)) {
+    for (const { watch, event } of watchesFiredBy(change)) {
       if (!left.has(watch)) continue;
       left = left.without(watch);
       // A deletion fires both kinds of watch on the znode, and its client hears of it once.
@@ -49,7 +49,7 @@ export function trigger(
 export function markMissed(watches: FiniteSet<Watch>, transaction: TreeChanges): FiniteSet<Watch> {
   let after = watches;
   for (const change of transaction) {
-    for (const { watch } of triggers(change)) {
+    for (const { watch } of watchesFiredBy(change)) {
       if (after.has(watch)) after = after.without(watch).with({ ...watch, missed: true });
     }
   }
@@ -76,7 +76,8 @@ const watchKinds: { readonly [type in RecipeWatchEvent["type"]]: Watch["kind"] }
   NodeChildrenChanged: "children",
 };
 
-function triggers(
+/** Every watch that a change would fire, with the event that it would raise. */
+function watchesFiredBy(
   change: TreeChange,
 ): readonly { readonly watch: Watch; readonly event: RecipeWatchEvent }[] {
   const path = change.op === "create" ? change.node.path : change.path;
@@ -138,6 +139,7 @@ function inOrderOf(tree: Tree, watches: FiniteSet<Watch>): readonly Watch[] {
     const at = tree.nodes.findIndex((node) => node.path === path);
     return at < 0 ? tree.nodes.length : at;
   };
+  // A path mentions a client as "<c1>".
   const anonymous = ({ kind, path }: Watch): string => `${path.replaceAll(/<[^<>]*>/g, "")} ${kind}`;
   return [...watches].toSorted((a, b) => place(a) - place(b) || (anonymous(a) < anonymous(b) ? -1 : 1));
 }

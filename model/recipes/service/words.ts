@@ -58,17 +58,19 @@ export function serviceTraffic(
     const text = eventWords(deliveredEvent(before, after, client));
     traffic.push({ ...toClient, kind: "send", text }, { ...toClient, kind: "receive" });
   } else if (request !== null && (sent !== null || after.request[client] === null)) {
+    // The pending request was replaced or dropped without an answer.
     traffic.push({ ...toServer, kind: "lose" });
   } else if (action === "LoseRequest") traffic.push({ ...toServer, kind: "cut" });
-  return sent === null ? traffic : [...traffic, { ...toServer, kind: "send", text: requestWords(sent) }];
+  if (sent !== null) traffic.push({ ...toServer, kind: "send", text: requestWords(sent) });
+  return traffic;
 }
 
 /** The request that a client sends in a step; null if it sends none. */
 export function sentBy(before: State, after: State, action: string, client: Client): RecipeRequest | null {
   const old = before.request[client] as RecipeRequest | null;
   const sent = after.request[client] as RecipeRequest | null;
-  const isAnswered = action === "Answer" || action === "LoseRequest" || action === "LoseReply";
-  if (sent === null || old === null || isAnswered) return sent;
+  const hasOldEnded = action === "Answer" || action === "LoseRequest" || action === "LoseReply";
+  if (sent === null || old === null || hasOldEnded) return sent;
   // The old request has not ended in this step, so an equal one is the same request, still pending.
   return requestWords(old) === requestWords(sent) ? null : sent;
 }
@@ -105,12 +107,13 @@ function describeAction(
       return `connects again${events.length === 0 ? "" : `, where its watches report ${events.join(", ")}`}`;
     }
     case "Expire": {
-      const session = endOfSession(before.tree as Tree, mention(client));
-      const paths = session.flatMap((change) =>
+      const deletions = endOfSession(before.tree as Tree, mention(client));
+      const paths = deletions.flatMap((change) =>
         change.op === "delete" ? [JSON.stringify(change.path)] : [],
       );
       const removed = paths.length === 0 ? "" : `, and with it ${paths.join(", ")}`;
-      return `the session expires${removed}; it ${after.session[client] === "expired" ? "does not know" : "learns of it"}`;
+      const awareness = after.session[client] === "expired" ? "does not know" : "learns of it";
+      return `the session expires${removed}; it ${awareness}`;
     }
     case "LearnExpiry":
       return "learns that its session has expired";
@@ -124,7 +127,10 @@ function describeResponse(before: State, client: Client, request: RecipeRequest,
   return `${responseWords(request, response)}${behind === 0 ? "" : `, from a server that is ${behind} behind`}`;
 }
 
-/** The response to a request, and how many transactions the server that gives it lags behind. */
+/**
+ * The response to a request, and how many transactions the server that gives it lags behind. No state keeps a
+ * response, so it is computed again. `applied` is the parameter of the action Answer.
+ */
 export function responseTo(
   before: State,
   client: Client,
@@ -175,9 +181,8 @@ function eventWords(event: RecipeWatchEvent | undefined): string {
 function describeReaction(before: State, after: State, action: string, client: Client): string {
   const sent = sentBy(before, after, action, client);
   if (sent !== null) return `; it sends ${requestWords(sent)}`;
-  const was = phaseOf(before, client);
-  const is = phaseOf(after, client);
-  return was === is || is === undefined ? "" : `; it is ${is}`;
+  const phase = phaseOf(after, client);
+  return phase === undefined || phase === phaseOf(before, client) ? "" : `; it is ${phase}`;
 }
 
 /** What a client is doing, if its state says so: "waiting". */
