@@ -75,7 +75,7 @@ export interface Constants {
 
 const votersCount = 3;
 
-export function constantsOf(bounds: Bounds, code: Code, next?: Code): Constants {
+export function constantsOf(bounds: Bounds, code: Code, upgradedCode?: Code): Constants {
   const all = servers(votersCount + bounds.observers, {
     // Among equal votes, the one for the server with the higher id wins.
     symmetric: bounds.rounds === 0,
@@ -87,7 +87,7 @@ export function constantsOf(bounds: Bounds, code: Code, next?: Code): Constants 
     isQuorum: (count) => count > votersCount / 2,
     bounds,
     code,
-    ...(next === undefined ? {} : { upgraded: constantsOf(bounds, next) }),
+    ...(upgradedCode === undefined ? {} : { upgraded: constantsOf(bounds, upgradedCode) }),
   };
 }
 

@@ -82,12 +82,11 @@ export function faults(constants: Constants): Action<ZooKeeper>[] {
       const peer = now.peer[i];
       if ((peer.state !== "FOLLOWING" && peer.state !== "LEADING") || peer.queuedRequests.length === 0)
         return disabled;
+      const database = now.database[i];
+      const keepsTornLog = isTorn && !ownConstants(constants, now.isUpgraded, i).code.fixed("torn-record");
       leave(constants, now, next, i, {
         peer: { ...peer, queuedRequests: [] },
-        database:
-          isTorn && !ownConstants(constants, now.isUpgraded, i).code.fixed("torn-record")
-            ? { ...now.database[i], openLog: { ...now.database[i].openLog, isTorn: true } }
-            : now.database[i],
+        database: keepsTornLog ? { ...database, openLog: { ...database.openLog, isTorn: true } } : database,
       });
       next.diskErrors = now.diskErrors + 1;
     },

@@ -81,6 +81,7 @@ export function broadcast(constants: Constants): Action<ZooKeeper>[] {
     const zxid = now.orphanedCommit[i];
     if (zxid === null) return disabled;
     const database = now.database[i];
+    // The transaction moves to the end of the tree's history, as it overwrites the newer ones.
     const dataTree = database.dataTree.filter((each) => each !== zxid);
     next.orphanedCommit[i] = null;
     next.database[i] = processTxn({ ...database, dataTree }, zxid);

@@ -25,7 +25,8 @@ export function leading(constants: Constants): Action<ZooKeeper>[] {
   /** `Leader.propose`: leader i takes a client's write. By default it is on the leader's own disk at once. */
   const Propose = zookeeper.action("Propose", eachServer, (now, next, i) => {
     // With a moving client, all writes are its own (sessions.ts).
-    if (bounds.connections > 0 || !propose(constants, now, next, i)) return disabled;
+    if (bounds.connections > 0) return disabled;
+    if (!propose(constants, now, next, i)) return disabled;
   });
 
   /**
@@ -62,6 +63,7 @@ export function leading(constants: Constants): Action<ZooKeeper>[] {
     if (leader.state !== "LEADING") return disabled;
     const packet = nextPacket(now, j, i);
     if (packet?.type !== "ACK") return disabled;
+    // The ACK of NEWLEADER carries the start of the epoch. Every other ACK carries a proposal's zxid.
     if (leader.phase === "SYNCHRONIZATION" && !isStartOfEpoch(packet.zxid)) {
       // waitForNewLeaderAck refuses it, so the follower is never counted, and the leader never gets its
       // quorum.
@@ -123,6 +125,7 @@ function waitForNewLeaderAck(
 ): void {
   const acknowledged = leader.acknowledged.with(j);
   if (leader.phase === "BROADCAST") {
+    // The leader already serves, so a latecomer need not wait.
     next.peer[i] = { ...leader, acknowledged };
     send(next, i, j, [{ type: "UPTODATE", zxid: 0 }]);
     return;
@@ -131,7 +134,7 @@ function waitForNewLeaderAck(
     next.peer[i] = { ...leader, acknowledged };
     return;
   }
-  // startZkServer
+  // `Leader.startZkServer`: from here on, clients can read all that the leader has.
   const database = now.database[i];
   next.peer[i] = { ...leader, acknowledged, phase: "BROADCAST" };
   next.database[i] = { ...database, lastProcessedZxid: makeZxid(epochOf(leader.lastProposed), 0) };
@@ -155,7 +158,10 @@ function processAck(
   tryToCommit(constants, now, next, i, { ...leader, outstandingProposals }, zxid);
 }
 
-/** `Leader.tryToCommit`: with a quorum, a proposal is committed. By default the leader applies it at once. */
+/**
+ * `Leader.tryToCommit`: commits the proposal if it is the oldest one and has a quorum. By default the leader
+ * applies it at once. `leader` is the updated state of server i, which is stored in either case.
+ */
 function tryToCommit(
   constants: Constants,
   now: Read,
@@ -166,6 +172,7 @@ function tryToCommit(
 ): void {
   const { bounds, isQuorum } = constants;
   const [first, ...others] = leader.outstandingProposals;
+  // The leader counts itself once it has logged the proposal.
   const ownAck = leader.queuedRequests.includes(zxid) ? 0 : 1;
   if (first === undefined || first.zxid !== zxid || !isQuorum(ownAck + first.acks.size)) {
     next.peer[i] = leader;

@@ -6,9 +6,15 @@ import type { Packet } from "./packets.ts";
 import type { Database, Disk, Leading } from "./state.ts";
 import { epochOf, isStartOfEpoch, makeZxid, type Transactions, type Zxid } from "./zxid.ts";
 
-/** The packets that bring a learner up to a committed transaction, the last one queued. */
+/*
+ * A leader synchronizes a learner (a follower or an observer) in one of three ways: DIFF sends the missing
+ * transactions, TRUNC first removes those that the leader lacks, and SNAP sends the whole tree. It chooses by
+ * the learner's last zxid, and by `committedLog`, its cache of the latest applied transactions.
+ */
+
 interface Sync {
   readonly packets: readonly Packet[];
+  /** The last transaction that the learner has after these packets. */
   readonly currentZxid: Zxid;
 }
 
@@ -29,11 +35,12 @@ export function syncFollower(
     packets: [{ type: "SNAP", zxid: lastProcessedZxid, dataTree: leader.dataTree }],
     currentZxid: lastProcessedZxid,
   };
-  if (lastProcessedZxid === peerLastZxid) return diff(peerLastZxid, peerLastZxid);
+  if (lastProcessedZxid === peerLastZxid)
+    return { packets: [{ type: "DIFF", zxid: peerLastZxid }], currentZxid: peerLastZxid };
   // Since the fix of ZOOKEEPER-2832 an empty committedLog counts as one that ends with the leader's last
   // transaction.
-  if (code.is34 && !(committedLog.length === 0 && code.fixed("ZOOKEEPER-2832")))
-    return syncFollower34(committedLog, peerLastZxid) ?? snap;
+  const usesNewerRules = !code.is34 || (committedLog.length === 0 && code.fixed("ZOOKEEPER-2832"));
+  if (!usesNewerRules) return syncFollower34(committedLog, peerLastZxid) ?? snap;
 
   const minCommittedLog = committedLog[0] ?? lastProcessedZxid;
   const maxCommittedLog = committedLog.at(-1) ?? lastProcessedZxid;
@@ -43,6 +50,7 @@ export function syncFollower(
     return queueCommittedProposals(committedLog, peerLastZxid, maxCommittedLog) ?? snap;
   if (code.fixed("ZOOKEEPER-2846") || peerLastZxid > minCommittedLog) return snap;
 
+  // The learner is older than committedLog, so the log files must supply what lies in between.
   const edits = getProposalsFromTxnLog(log, peerLastZxid, minCommittedLog, bounds.logSync);
   // There must be no gap between the end of the log files and the start of committedLog.
   if (!edits.some((zxid) => zxid >= minCommittedLog)) return snap;
@@ -54,10 +62,7 @@ export function syncFollower(
  * committed.
  */
 export function startForwarding(leader: Leading, lastSeenZxid: Zxid, isObserver: boolean): readonly Packet[] {
-  const committed = leader.toBeApplied.flatMap((zxid): Packet[] => [
-    { type: "PROPOSAL", zxid },
-    { type: "COMMIT", zxid },
-  ]);
+  const committed = leader.toBeApplied.flatMap(proposalAndCommit);
   const outstanding = leader.outstandingProposals.map(({ zxid }): Packet => ({ type: "PROPOSAL", zxid }));
   return [...committed, ...(isObserver ? [] : outstanding)].filter(({ zxid }) => zxid > lastSeenZxid);
 }
@@ -77,7 +82,9 @@ export function delaysSync(
   const isCounted = leader.outstandingProposals.some(
     ({ zxid, acks }) => zxid <= peerLastZxid && acks.has(learner),
   );
-  return code.fixed("kept-ack") ? isCounted || hasCommitted : code.fixed("truncated-commit") && hasCommitted;
+  // The fix of kept-ack includes that of truncated-commit.
+  if (code.fixed("kept-ack")) return isCounted || hasCommitted;
+  return code.fixed("truncated-commit") && hasCommitted;
 }
 
 /**
@@ -91,6 +98,7 @@ export function firstSyncPacket(
   peerLastZxid: number,
 ): { readonly type: string; readonly zxid: number | undefined } {
   const real = [...new Set([...committedLog, lastProcessedZxid, peerLastZxid])].toSorted((a, b) => a - b);
+  // A zxid's rank replaces its counter. That keeps the order, the epochs, and the starts of epochs.
   const toModelZxid = (zxid: number): Zxid =>
     makeZxid(realEpochOf(zxid), realCounterOf(zxid) === 0 ? 0 : real.indexOf(zxid) + 1);
   const leader = {
@@ -121,8 +129,11 @@ function getProposalsFromTxnLog(
   return end < 0 ? log : log.slice(0, end);
 }
 
-function diff(zxid: Zxid, currentZxid: Zxid): Sync {
-  return { packets: [{ type: "DIFF", zxid }], currentZxid };
+function proposalAndCommit(zxid: Zxid): readonly Packet[] {
+  return [
+    { type: "PROPOSAL", zxid },
+    { type: "COMMIT", zxid },
+  ];
 }
 
 /** `LearnerHandler.queueCommittedProposals`; undefined if the learner needs a snapshot. */
@@ -141,14 +152,13 @@ function queueCommittedProposals(
   return withProposals({ type: "TRUNC", zxid: prevProposalZxid }, committedLog, peerLastZxid);
 }
 
+/** `opPacket`, which is DIFF or TRUNC, and then the transactions after the learner's last one. */
 function withProposals(opPacket: Packet, committedLog: Transactions, peerLastZxid: Zxid): Sync {
+  // A transaction is skipped unless it is newer than all before it, so none is sent twice.
   const missing = committedLog.filter(
     (zxid, index) => zxid > Math.max(peerLastZxid, ...committedLog.slice(0, index)),
   );
-  const proposals = missing.flatMap((zxid): Packet[] => [
-    { type: "PROPOSAL", zxid },
-    { type: "COMMIT", zxid },
-  ]);
+  const proposals = missing.flatMap(proposalAndCommit);
   return { packets: [opPacket, ...proposals], currentZxid: missing.at(-1) ?? peerLastZxid };
 }
 

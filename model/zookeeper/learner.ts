@@ -1,4 +1,4 @@
-import { disabled, type Action } from "../specification/index.ts";
+import { disabled, type Action, type Server } from "../specification/index.ts";
 import { nextPacket, send, takePacket } from "./channels.ts";
 import { ownConstants, type Constants } from "./constants.ts";
 import { commit, logRequest } from "./follower.ts";
@@ -6,7 +6,7 @@ import { attempt, JavaException } from "./java-exception.ts";
 import type { Packet } from "./packets.ts";
 import { crash, leave, restart } from "./quorum-peer.ts";
 import { withSnapshotThread } from "./snapshot-thread.ts";
-import { zookeeper, type Database, type Disk, type Following, type ZooKeeper } from "./state.ts";
+import { zookeeper, type Database, type Disk, type Following, type Read, type ZooKeeper } from "./state.ts";
 import {
   addCommittedProposal,
   append,
@@ -18,6 +18,13 @@ import {
   withoutNewestSnapshot,
 } from "./zk-database.ts";
 import { describeZxid, epochOf, makeZxid, type Transactions, type Zxid } from "./zxid.ts";
+
+/*
+ * A learner gets DIFF, TRUNC or SNAP, then proposals and commits, then NEWLEADER, and at last UPTODATE. It
+ * collects proposals in `packetsNotLogged`, and commits in `packetsCommitted`. Releases differ in when these
+ * reach the disk and the database. `code.fixed(id)` selects the code after a fix; each id has a record in
+ * model/defects/records.
+ */
 
 /** A follower or an observer, while it synchronizes. */
 interface Learner {
@@ -38,7 +45,8 @@ interface Result extends Omit<Learner, "isObserver"> {
 /** Synchronization: a follower adopts the leader's history, packet by packet. */
 export function synchronization(constants: Constants): Action<ZooKeeper>[] {
   const { eachPair, bounds } = constants;
-  // Half a snapshot, all of it, each transaction, and the epoch, which is the last or the first.
+  // After how many writes a crash can come. NEWLEADER writes a snapshot in two halves, each transaction, and
+  // the epoch.
   const writeCounts = Array.from({ length: bounds.transactions + 2 }, (_, index) => index + 1);
 
   /** `Learner.syncWithLeader`: follower i processes the next packet of its leader j. */
@@ -47,13 +55,11 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
     if (peer.state !== "FOLLOWING" || peer.leader !== j || peer.phase === "BROADCAST") return disabled;
     const packet = nextPacket(now, j, i);
     if (packet === null) return disabled;
-    const own = ownConstants(constants, now.isUpgraded, i);
-    if (
-      packet.type === "TRUNC" &&
-      own.code.fixed("truncated-snapshot") &&
-      now.disk[i].log.every((zxid) => zxid < packet.zxid)
-    ) {
-      restart(constants, now, next, i, own, withoutNewestSnapshot(now.disk[i]));
+    const serverConstants = ownConstants(constants, now.isUpgraded, i);
+    const isLogTooShort = packet.type === "TRUNC" && now.disk[i].log.every((zxid) => zxid < packet.zxid);
+    if (isLogTooShort && serverConstants.code.fixed("truncated-snapshot")) {
+      // What must be truncated came in a snapshot. With the fix, the follower deletes that and joins again.
+      restart(constants, now, next, i, serverConstants, withoutNewestSnapshot(now.disk[i]));
       return;
     }
 
@@ -61,11 +67,11 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
     const learner = {
       isObserver: now.isObserver[i],
       // The thread that writes a snapshot keeps the DataTree that it began with.
-      disk: replacesDatabase ? withSnapshotThread(own, now, i) : now.disk[i],
+      disk: replacesDatabase ? withSnapshotThread(serverConstants, now, i) : now.disk[i],
       database: now.database[i],
       peer,
     };
-    const result = attempt(() => syncWithLeader(own, learner, packet));
+    const result = attempt(() => syncWithLeader(serverConstants, learner, packet));
     if (result instanceof JavaException) {
       leave(constants, now, next, i, { exception: result });
       return;
@@ -76,8 +82,7 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
     next.disk[i] = result.disk;
     next.database[i] = result.database;
     next.peer[i] = result.peer;
-    const acks = (result.acks ?? []).map((zxid): Packet => ({ type: "ACK", zxid }));
-    send(next, i, j, acks);
+    send(next, i, j, ackPackets(result.acks ?? []));
   });
 
   /**
@@ -88,28 +93,19 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
     "AckProposalBeforeNewLeader",
     eachPair,
     (now, next, i, j) => {
-      const own = ownConstants(constants, now.isUpgraded, i);
-      const { fixed } = own.code;
+      const serverConstants = ownConstants(constants, now.isUpgraded, i);
+      const { fixed } = serverConstants.code;
       const usesLogThread = fixed("ZOOKEEPER-3911") && !fixed("ZOOKEEPER-4646");
       if (!usesLogThread || fixed("ZOOKEEPER-4685")) return disabled;
-      const peer = now.peer[i];
-      if (peer.state !== "FOLLOWING" || peer.leader !== j || peer.phase !== "SYNCHRONIZATION")
-        return disabled;
-      if (nextPacket(now, j, i)?.type !== "NEWLEADER") return disabled;
-      const learner = { isObserver: now.isObserver[i], disk: now.disk[i], database: now.database[i], peer };
-      const after = newLeader(own, learner);
+      const learner = learnerAtNewLeader(now, i, j);
+      if (learner === undefined) return disabled;
+      const after = newLeader(serverConstants, learner);
       const [first, ...queuedRequests] = after.peer.queuedRequests;
       if (first === undefined) return disabled;
       takePacket(next, j, i);
       next.disk[i] = append(after.disk, after.database, first);
       next.peer[i] = { ...after.peer, queuedRequests };
-      const acks = [first, ...(after.acks ?? [])];
-      send(
-        next,
-        i,
-        j,
-        acks.map((zxid): Packet => ({ type: "ACK", zxid })),
-      );
+      send(next, i, j, ackPackets([first, ...(after.acks ?? [])]));
     },
   );
 
@@ -122,11 +118,8 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
     eachPair.flatMap(([i, j]) => writeCounts.map((writes) => [i, j, writes] as const)),
     (now, next, i, j, writes) => {
       if (!bounds.crashesBetweenWrites || now.crashes >= bounds.crashes) return disabled;
-      const peer = now.peer[i];
-      if (peer.state !== "FOLLOWING" || peer.leader !== j || peer.phase !== "SYNCHRONIZATION")
-        return disabled;
-      if (nextPacket(now, j, i)?.type !== "NEWLEADER") return disabled;
-      const learner = { isObserver: now.isObserver[i], disk: now.disk[i], database: now.database[i], peer };
+      const learner = learnerAtNewLeader(now, i, j);
+      if (learner === undefined) return disabled;
       const result = attempt(() => newLeader(ownConstants(constants, now.isUpgraded, i), learner));
       const disk = result instanceof JavaException ? undefined : result.intermediateDisks?.[writes - 1];
       if (disk === undefined) return disabled;
@@ -144,21 +137,18 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
     eachPair,
     (now, next, i, j) => {
       if (now.diskErrors >= bounds.diskErrors) return disabled;
-      const own = ownConstants(constants, now.isUpgraded, i);
-      const peer = now.peer[i];
-      if (peer.state !== "FOLLOWING" || peer.leader !== j || peer.phase !== "SYNCHRONIZATION")
-        return disabled;
-      if (nextPacket(now, j, i)?.type !== "NEWLEADER") return disabled;
-      const disk = now.disk[i];
-      const database = now.database[i];
-      const result = attempt(() => newLeader(own, { isObserver: now.isObserver[i], disk, database, peer }));
+      const serverConstants = ownConstants(constants, now.isUpgraded, i);
+      const learner = learnerAtNewLeader(now, i, j);
+      if (learner === undefined) return disabled;
+      const { disk, database } = learner;
+      const result = attempt(() => newLeader(serverConstants, learner));
       if (result instanceof JavaException) return disabled;
       const buffer = result.disk.log.slice(disk.log.length);
       if (buffer.length === 0) return disabled;
       const openLog = { ...database.openLog, buffer };
       leave(constants, now, next, i, {
-        database: own.code.fixed("sync-disk-error")
-          ? loadDataBase(own, disk)
+        database: serverConstants.code.fixed("sync-disk-error")
+          ? loadDataBase(serverConstants, disk)
           : { ...result.database, openLog },
       });
       next.diskErrors = now.diskErrors + 1;
@@ -169,6 +159,18 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
   return [SyncWithLeader, AckProposalBeforeNewLeader, CrashInNewLeader, DiskErrorInNewLeader];
 }
 
+/** Server i, if the next packet from its leader j is NEWLEADER. */
+function learnerAtNewLeader(now: Read, i: Server, j: Server): Learner | undefined {
+  const peer = now.peer[i];
+  if (peer.state !== "FOLLOWING" || peer.leader !== j || peer.phase !== "SYNCHRONIZATION") return undefined;
+  if (nextPacket(now, j, i)?.type !== "NEWLEADER") return undefined;
+  return { isObserver: now.isObserver[i], disk: now.disk[i], database: now.database[i], peer };
+}
+
+function ackPackets(zxids: Transactions): readonly Packet[] {
+  return zxids.map((zxid) => ({ type: "ACK", zxid }));
+}
+
 /** `Learner.syncWithLeader`, one packet of it. Throws JavaException. */
 function syncWithLeader(constants: Constants, learner: Learner, packet: Packet): Result {
   const { code } = constants;
@@ -176,6 +178,7 @@ function syncWithLeader(constants: Constants, learner: Learner, packet: Packet):
   const { zxid } = packet;
   switch (packet.type) {
     case "DIFF": {
+      // Before the fix, the follower takes the leader's zxid before it has the transactions.
       const lastProcessedZxid = code.fixed("ZOOKEEPER-2355") ? database.lastProcessedZxid : zxid;
       return { disk, database: { ...database, lastProcessedZxid }, peer: { ...peer, syncMode: "DIFF" } };
     }
@@ -219,12 +222,17 @@ function enforceContinuousProposal({ code }: Constants, { packetsNotLogged }: Fo
     );
 }
 
-/** `case Leader.COMMIT` */
+/**
+ * `case Leader.COMMIT`. Between SNAP or TRUNC and NEWLEADER, the transaction is applied at once, because a
+ * snapshot will save it. Otherwise it has to be logged, and its commit waits.
+ */
 function commitInSync(constants: Constants, { disk, database, peer }: Learner, zxid: Zxid): Result {
   const { code } = constants;
   const writeToTxnLog = peer.syncMode === "DIFF" || peer.phase === "ACKNOWLEDGED";
   const [first, ...others] = peer.packetsNotLogged;
-  if (first === undefined && !(code.is34 && writeToTxnLog))
+  // In 3.4, a commit that only waits does not look at its proposal.
+  const readsProposal = !code.is34 || !writeToTxnLog;
+  if (first === undefined && readsProposal)
     throw new JavaException("NullPointerException in Learner.syncWithLeader");
   if (writeToTxnLog)
     return { disk, database, peer: { ...peer, packetsCommitted: [...peer.packetsCommitted, zxid] } };
@@ -242,54 +250,69 @@ function apply(constants: Constants, database: Database, zxid: Zxid): Database {
  * `case Leader.NEWLEADER`: the follower saves what it has received, and the new epoch, and acknowledges the
  * leader.
  */
-function newLeader(constants: Constants, { isObserver, disk, database, peer }: Learner): Result {
+function newLeader(constants: Constants, learner: Learner): Result {
   const { code, bounds } = constants;
-  const written: Disk[] = [];
-  const write = (file: Disk): void => void written.push(file);
-  const current = (): Disk => written.at(-1) ?? disk;
-  const epoch = disk.acceptedEpoch;
-  const setCurrentEpoch = (): void => write({ ...current(), currentEpoch: epoch });
+  const { disk, database, peer } = learner;
+  const history = historyToLog(constants, learner);
+  const disks = writesAtNewLeader(constants, learner, history);
 
-  if (peer.syncMode !== "DIFF") {
-    // Only a snapshot that the leader sent is synced to the disk, since the fix of ZOOKEEPER-2872.
-    const isSynced =
-      code.fixed("ZOOKEEPER-2310") || (peer.syncMode === "SNAP" && code.fixed("ZOOKEEPER-2872"));
-    const during = isSynced ? undefined : duringSnapshot(constants, disk, database);
-    if (during !== undefined) write(during);
-    write(takeSnapshot(constants, disk, database, isSynced));
-  }
-
-  // Before the fix of ZOOKEEPER-4643, the epoch is written before the history.
-  if (!code.fixed("ZOOKEEPER-4643")) setCurrentEpoch();
-  // Before the fix of ZOOKEEPER-3911 everything waits for UPTODATE. Before the fix of 4394, this includes
-  // what is not committed.
-  const isCommitted = (zxid: Zxid): boolean => peer.packetsCommitted.includes(zxid);
-  const waitsForUpToDate = !code.fixed("ZOOKEEPER-3911") || (isObserver && !code.fixed("observer-sync"));
-  const history = waitsForUpToDate
-    ? []
-    : peer.packetsNotLogged.filter((z) => !code.fixed("ZOOKEEPER-4394") || isCommitted(z));
-  if (code.fixed("ZOOKEEPER-4646")) for (const zxid of history) write(append(current(), database, zxid));
-  if (code.fixed("ZOOKEEPER-4643")) setCurrentEpoch();
-
-  const applied = code.fixed("ZOOKEEPER-4785") ? history.filter(isCommitted) : [];
-  const isSlow = bounds.slowCommits && !code.fixed("ZOOKEEPER-3023");
+  const usesLogThread = !code.fixed("ZOOKEEPER-4646");
+  const commitsBeforeAck = code.fixed("ZOOKEEPER-4785");
+  const usesCommitProcessor = bounds.slowCommits && !code.fixed("ZOOKEEPER-3023");
+  const committed = commitsBeforeAck ? history.filter((zxid) => peer.packetsCommitted.includes(zxid)) : [];
+  const applied = usesCommitProcessor ? [] : committed;
   const after: Following = {
     ...peer,
     phase: "ACKNOWLEDGED",
     packetsNotLogged: peer.packetsNotLogged.filter((zxid) => !history.includes(zxid)),
-    packetsCommitted: peer.packetsCommitted.filter((zxid) => !applied.includes(zxid)),
-    queuedRequests: code.fixed("ZOOKEEPER-4646") ? [] : history,
-    pendingTxns: history.filter((zxid) => !applied.includes(zxid)),
-    committedRequests: isSlow ? applied : [],
+    packetsCommitted: peer.packetsCommitted.filter((zxid) => !committed.includes(zxid)),
+    queuedRequests: usesLogThread ? history : [],
+    pendingTxns: history.filter((zxid) => !committed.includes(zxid)),
+    committedRequests: usesCommitProcessor ? committed : [],
     synchronizedZxid: bounds.slowCommits ? (peer.packetsCommitted.at(-1) ?? 0) : 0,
   };
   return {
-    disk: current(),
-    intermediateDisks: written.slice(0, -1),
-    database: isSlow ? database : applied.reduce((result, zxid) => apply(constants, result, zxid), database),
+    disk: disks.at(-1)!,
+    intermediateDisks: disks.slice(0, -1),
+    database: applied.reduce((result, zxid) => apply(constants, result, zxid), database),
     peer: after,
-    acks: [makeZxid(epoch, 0)],
+    acks: [makeZxid(disk.acceptedEpoch, 0)],
   };
+}
+
+/** The proposals that a learner logs at NEWLEADER. The others wait for UPTODATE. */
+function historyToLog({ code }: Constants, { isObserver, peer }: Learner): Transactions {
+  const waitsForUpToDate = !code.fixed("ZOOKEEPER-3911") || (isObserver && !code.fixed("observer-sync"));
+  if (waitsForUpToDate) return [];
+  const logsOnlyCommitted = code.fixed("ZOOKEEPER-4394");
+  return peer.packetsNotLogged.filter((zxid) => !logsOnlyCommitted || peer.packetsCommitted.includes(zxid));
+}
+
+/** The disk after each write at NEWLEADER, in order. There is always one, for the epoch. */
+function writesAtNewLeader(
+  constants: Constants,
+  { disk, database, peer }: Learner,
+  history: Transactions,
+): readonly Disk[] {
+  const { code } = constants;
+  const disks: Disk[] = [];
+  const latest = (): Disk => disks.at(-1) ?? disk;
+
+  if (peer.syncMode !== "DIFF") {
+    // The fix of ZOOKEEPER-2872 syncs only a snapshot that the leader sent. That of 2310 syncs every one.
+    const isSynced =
+      code.fixed("ZOOKEEPER-2310") || (peer.syncMode === "SNAP" && code.fixed("ZOOKEEPER-2872"));
+    const halfWritten = isSynced ? undefined : duringSnapshot(constants, disk, database);
+    if (halfWritten !== undefined) disks.push(halfWritten);
+    disks.push(takeSnapshot(constants, disk, database, isSynced));
+  }
+
+  const writesEpochFirst = !code.fixed("ZOOKEEPER-4643");
+  const usesLogThread = !code.fixed("ZOOKEEPER-4646");
+  if (writesEpochFirst) disks.push({ ...latest(), currentEpoch: disk.acceptedEpoch });
+  if (!usesLogThread) for (const zxid of history) disks.push(append(latest(), database, zxid));
+  if (!writesEpochFirst) disks.push({ ...latest(), currentEpoch: disk.acceptedEpoch });
+  return disks;
 }
 
 /**
@@ -311,6 +334,7 @@ function upToDate(constants: Constants, learner: Learner): Result {
     { database: learner.database, peer: logged },
   );
   // What was logged at NEWLEADER without the log thread is acknowledged only now.
-  const acks = pendingTxns.filter((zxid) => !queuedRequests.includes(zxid));
-  return { disk: learner.disk, ...result, ...(constants.code.fixed("ZOOKEEPER-4646") ? { acks } : {}) };
+  const usesLogThread = !constants.code.fixed("ZOOKEEPER-4646");
+  const acks = usesLogThread ? [] : pendingTxns.filter((zxid) => !queuedRequests.includes(zxid));
+  return { disk: learner.disk, ...result, acks };
 }

@@ -9,7 +9,10 @@ import type { Constants } from "./constants.ts";
 import { zookeeper, type Read, type ZooKeeper } from "./state.ts";
 import { epochOf } from "./zxid.ts";
 
-/** ZooKeeper's guarantees. */
+/**
+ * ZooKeeper's guarantees. The fixes of ZOOKEEPER-1675, leader-zxid and accepted-epoch change no action of the
+ * model. Each of them only switches off the invariant that its defect breaks.
+ */
 export function invariants({ eachServer, eachPair, bounds, code }: Constants): Invariant<ZooKeeper>[] {
   const AcknowledgedIsKept = zookeeper.invariant(
     {
@@ -46,6 +49,7 @@ export function invariants({ eachServer, eachPair, bounds, code }: Constants): I
       const one = now.database[i];
       const other = now.database[j];
       if (one.dataTree.length > other.dataTree.length) return vacuous;
+      // The shorter history must be a prefix of the other, and its last zxid must not cover what it lacks.
       return other.dataTree.every((zxid, index) =>
         index < one.dataTree.length ? zxid === one.dataTree[index] : zxid > one.lastProcessedZxid,
       );
@@ -60,13 +64,9 @@ export function invariants({ eachServer, eachPair, bounds, code }: Constants): I
     eachServer,
     (now, i) => {
       const peer = now.peer[i];
+      if (peer.state !== "FOLLOWING" || peer.phase !== "BROADCAST") return vacuous;
       // Nobody can miss a write that the leader itself has not applied.
-      if (
-        peer.state !== "FOLLOWING" ||
-        peer.phase !== "BROADCAST" ||
-        !now.read.includes(peer.synchronizedZxid)
-      )
-        return vacuous;
+      if (!now.read.includes(peer.synchronizedZxid)) return vacuous;
       return now.database[i].dataTree.includes(peer.synchronizedZxid);
     },
   );
@@ -99,7 +99,7 @@ export function invariants({ eachServer, eachPair, bounds, code }: Constants): I
         return vacuous;
       const isQuiet = leader.outstandingProposals.length === 0 && now.msgs[i][j].length === 0;
       if (!isQuiet || follower.committedRequests.length > 0) return vacuous;
-      // ZooKeeperServer.processConnectRequest
+      // `ZooKeeperServer.processConnectRequest` refuses a client that has seen a newer zxid than the server.
       return now.database[i].lastProcessedZxid <= now.database[j].lastProcessedZxid;
     },
   );

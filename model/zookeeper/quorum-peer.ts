@@ -7,7 +7,7 @@ import type { Packet } from "./packets.ts";
 import {
   following,
   looking,
-  noSession,
+  electedLeader,
   zookeeper,
   type Database,
   type Disk,
@@ -22,6 +22,12 @@ import { endElection, isElected } from "./votes.ts";
 import { duringSnapshot, loadDataBase, takeSnapshot } from "./zk-database.ts";
 import { shutdown } from "./zookeeper-server.ts";
 import { epochOf, makeZxid } from "./zxid.ts";
+
+/*
+ * How a server's terms begin and end. A term is its time as a leader or follower of one leader. It begins
+ * with `lead` or `follow`. It ends with `leave`, after which the process and its database remain, or with
+ * `crash` or `restart`, after which only the disk remains.
+ */
 
 /** Election and discovery, in one step, and how servers go back to it. */
 export function election(constants: Constants): Action<ZooKeeper>[] {
@@ -63,10 +69,15 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
     (now, next, i, j) => {
       if (!bounds.crashesBetweenWrites || now.crashes >= bounds.crashes) return disabled;
       if (epochToPropose(constants, now, i, j) === undefined) return disabled;
-      const own = ownConstants(constants, now.isUpgraded, i);
-      const during = duringSnapshot(own, withSnapshotThread(own, now, i), now.database[i]);
-      if (during === undefined || own.code.is34) return disabled;
-      crash(constants, now, next, i, during);
+      const serverConstants = ownConstants(constants, now.isUpgraded, i);
+      const halfWritten = duringSnapshot(
+        serverConstants,
+        withSnapshotThread(serverConstants, now, i),
+        now.database[i],
+      );
+      // A new leader of 3.4 takes no snapshot.
+      if (halfWritten === undefined || serverConstants.code.is34) return disabled;
+      crash(constants, now, next, i, halfWritten);
     },
     { fault: true },
   );
@@ -83,8 +94,8 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
       const acceptedEpoch = epochToPropose(constants, now, i, j);
       if (acceptedEpoch === undefined) return disabled;
       if (isAccepted) next.disk[j] = { ...now.disk[j], acceptedEpoch };
-      const own = ownConstants(constants, now.isUpgraded, i);
-      const disk = loadData(own, now, i);
+      const serverConstants = ownConstants(constants, now.isUpgraded, i);
+      const disk = loadData(serverConstants, now, i);
       crash(constants, now, next, i, { ...disk, acceptedEpoch });
     },
     { fault: true },
@@ -99,10 +110,10 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
       if (leading.state !== "LEADING" || leading.isDeposed || now.peer[j].state !== "LOOKING")
         return disabled;
       if (bounds.rounds > 0 && !isElected(now, i, j)) return disabled;
-      // "Leaders epoch is less than accepted epoch"
+      // The follower would give up with "Leaders epoch is less than accepted epoch".
       if (now.disk[j].acceptedEpoch > epochOf(leading.lastProposed)) return disabled;
-      const own = ownConstants(constants, now.isUpgraded, i);
-      if (delaysSync(own, leading, j, now.database[j].lastProcessedZxid)) return disabled;
+      const serverConstants = ownConstants(constants, now.isUpgraded, i);
+      if (delaysSync(serverConstants, leading, j, now.database[j].lastProcessedZxid)) return disabled;
       follow(constants, now, next, i, j, leading);
     },
     { actor: (_, j) => j },
@@ -148,25 +159,11 @@ function lead(
   j: Server,
   epochs: Pick<Disk, "acceptedEpoch" | "currentEpoch">,
 ): void {
-  const own = ownConstants(constants, now.isUpgraded, i);
-  const disk = loadData(own, now, i);
+  const serverConstants = ownConstants(constants, now.isUpgraded, i);
+  const disk = loadData(serverConstants, now, i);
   next.snapshotThread[i] = null;
   next.disk[i] = { ...disk, ...epochs };
-  const leading: Leading = {
-    state: "LEADING",
-    phase: "SYNCHRONIZATION",
-    forwardingFollowers: setOf(),
-    withoutNewLeader: setOf(),
-    acknowledged: setOf(),
-    lastProposed: makeZxid(epochs.currentEpoch, 0),
-    outstandingProposals: [],
-    toBeApplied: [],
-    queuedRequests: [],
-    isDeposed: false,
-    session: noSession,
-    owner: null,
-  };
-  follow(constants, now, next, i, j, leading);
+  follow(constants, now, next, i, j, electedLeader(epochs.currentEpoch));
 }
 
 /** `Learner.registerWithLeader`, and `LearnerHandler.run` until the packets for the learner are queued. */
@@ -176,6 +173,7 @@ function follow(constants: Constants, now: Read, next: Draft, i: Server, j: Serv
   const epoch = epochOf(leading.lastProposed);
   next.disk[j] = { ...now.disk[j], acceptedEpoch: epoch };
   next.peer[j] = following(i);
+  // A late NEWLEADER is sent by the action QueueNewLeader.
   const isLate = bounds.lateNewLeader && leading.phase === "BROADCAST";
   next.peer[i] = {
     ...leading,
@@ -199,9 +197,9 @@ function follow(constants: Constants, now: Read, next: Draft, i: Server, j: Serv
  * `ZooKeeperServer.loadData` takes a snapshot of what a new leader has, committed or not. 3.4 does not
  * (ZOOKEEPER-1558).
  */
-function loadData(own: Constants, now: Read, i: Server): Disk {
-  const disk = withSnapshotThread(own, now, i);
-  return own.code.is34 ? disk : takeSnapshot(own, disk, now.database[i]);
+function loadData(serverConstants: Constants, now: Read, i: Server): Disk {
+  const disk = withSnapshotThread(serverConstants, now, i);
+  return serverConstants.code.is34 ? disk : takeSnapshot(serverConstants, disk, now.database[i]);
 }
 
 function newLeaderPacket({ lastProposed }: Leading): Packet {
@@ -232,17 +230,17 @@ export function crash(
   next.crashes = now.crashes + 1;
 }
 
-/** The same without counting it as a crash. `own`: the constants with the code that starts. */
+/** The same without counting it as a crash. `serverConstants` has the code that starts. */
 export function restart(
   constants: Constants,
   now: Read,
   next: Draft,
   i: Server,
-  own: Constants,
+  serverConstants: Constants,
   disk: Disk = now.disk[i],
 ): void {
   endConnections(constants, now, next, i);
-  start(own, next, i, disk, null);
+  start(serverConstants, next, i, disk, null);
 }
 
 /** How a term ends, if a lost connection is not the only cause. */
@@ -262,7 +260,7 @@ export function leave(constants: Constants, now: Read, next: Draft, i: Server, e
   else lookForLeader(constants, now, next, i, end);
 }
 
-/** `QuorumPeer.loadDataBase`, at the start of a process. */
+/** `QuorumPeer.loadDataBase`, at the start of a process. `exception` ended the previous one, if any did. */
 function start(constants: Constants, next: Draft, i: Server, disk: Disk, exception: string | null): void {
   next.orphanedRequests[i] = [];
   next.orphanedCommit[i] = null;
@@ -298,12 +296,7 @@ function start(constants: Constants, next: Draft, i: Server, disk: Disk, excepti
 /** The servers that were connected to i notice that it is gone. A leader without a quorum ends its term. */
 function endConnections(constants: Constants, now: Read, next: Draft, i: Server): void {
   const peer = now.peer[i];
-  if (peer.state === "LEADING") {
-    for (const follower of peer.forwardingFollowers) {
-      disconnect(next, i, follower);
-      lookForLeader(constants, now, next, follower);
-    }
-  }
+  if (peer.state === "LEADING") dropFollowers(constants, now, next, i, peer.forwardingFollowers);
   if (peer.state !== "FOLLOWING") return;
   const { leader } = peer;
   disconnect(next, leader, i);
@@ -318,19 +311,27 @@ function endConnections(constants: Constants, now: Read, next: Draft, i: Server)
     };
     return;
   }
-  for (const follower of forwardingFollowers) {
+  dropFollowers(constants, now, next, leader, forwardingFollowers);
+  lookForLeader(constants, now, next, leader);
+}
+
+/** These followers lose their connections to the leader, and look for another one. */
+function dropFollowers(
+  constants: Constants,
+  now: Read,
+  next: Draft,
+  leader: Server,
+  followers: FiniteSet<Server>,
+): void {
+  for (const follower of followers) {
     disconnect(next, leader, follower);
     lookForLeader(constants, now, next, follower);
   }
-  lookForLeader(constants, now, next, leader);
 }
 
 /** The followers of leader i look for another one, and it does not notice. */
 export function depose(constants: Constants, now: Read, next: Draft, i: Server, leader: Leading): void {
-  for (const follower of leader.forwardingFollowers) {
-    disconnect(next, i, follower);
-    lookForLeader(constants, now, next, follower);
-  }
+  dropFollowers(constants, now, next, i, leader.forwardingFollowers);
   const none = setOf<Server>();
   next.peer[i] = {
     ...leader,
@@ -349,19 +350,20 @@ function lookForLeader(
   i: Server,
   { exception, peer = now.peer[i], database = now.database[i] }: TermEnd = {},
 ): void {
-  const own = ownConstants(constants, now.isUpgraded, i);
-  const waits = own.code.fixed("growing-snapshot") || own.code.locksSnapshots;
-  const disk = waits ? withSnapshotThread(own, now, i) : now.disk[i];
-  if (waits) next.snapshotThread[i] = null;
+  const serverConstants = ownConstants(constants, now.isUpgraded, i);
+  const waitsForSnapshot =
+    serverConstants.code.fixed("growing-snapshot") || serverConstants.code.locksSnapshots;
+  const disk = waitsForSnapshot ? withSnapshotThread(serverConstants, now, i) : now.disk[i];
+  if (waitsForSnapshot) next.snapshotThread[i] = null;
   const process = {
     disk,
     database,
     orphanedRequests: now.orphanedRequests[i],
     orphanedCommit: now.orphanedCommit[i],
   };
-  const after = attempt(() => shutdown(own, process, peer));
+  const after = attempt(() => shutdown(serverConstants, process, peer));
   if (after instanceof JavaException) {
-    start(own, next, i, process.disk, after.message);
+    start(serverConstants, next, i, process.disk, after.message);
     return;
   }
   next.disk[i] = after.disk;

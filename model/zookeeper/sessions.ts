@@ -124,9 +124,13 @@ export function sessions(constants: Constants): Action<ZooKeeper>[] {
     const isOwner =
       peer.owner?.server === request.server &&
       (!tellsConnectionsApart(now, i) || peer.owner.connection === request.connection);
-    if (!isOwner) next.peer[i] = leader;
-    else if (!propose(constants, now, next, i, leader)) return disabled;
-    else next.sessionWrites = [...now.sessionWrites, { write: request.write, zxid: peer.lastProposed + 1 }];
+    if (!isOwner) {
+      // The request is refused, and only leaves the queue.
+      next.peer[i] = leader;
+      return;
+    }
+    if (!propose(constants, now, next, i, leader)) return disabled;
+    next.sessionWrites = [...now.sessionWrites, { write: request.write, zxid: peer.lastProposed + 1 }];
   });
 
   return [

@@ -36,6 +36,5 @@ export function snapshots(constants: Constants): Action<ZooKeeper>[] {
 export function withSnapshotThread(constants: Constants, now: Read, i: Server): Disk {
   const zxid = now.snapshotThread[i];
   if (zxid === null) return now.disk[i];
-  const { dataTree } = now.database[i];
-  return takeSnapshot(constants, now.disk[i], { ...now.database[i], dataTree, lastProcessedZxid: zxid });
+  return takeSnapshot(constants, now.disk[i], { ...now.database[i], lastProcessedZxid: zxid });
 }

@@ -96,7 +96,7 @@ export interface Following {
   readonly phase: "SYNCHRONIZATION" | "ACKNOWLEDGED" | "BROADCAST";
   /** `QuorumPeer.SyncMode`; UNKNOWN until the first packet. */
   readonly syncMode: "UNKNOWN" | "DIFF" | "SNAP" | "TRUNC";
-  /** Local variables of `syncWithLeader`. */
+  /** Local variables of `syncWithLeader`: the proposals and the commits that it has put off. */
   readonly packetsNotLogged: Transactions;
   readonly packetsCommitted: Transactions;
   /** What the SyncRequestProcessor has to write. */
@@ -137,7 +137,8 @@ export interface Leading {
   readonly isDeposed: boolean;
   readonly session: Session;
   /**
-   * `SessionImpl.owner`: the connection that was revalidated last. Without the fix, only its server counts.
+   * `SessionImpl.owner`: the connection that was revalidated last. Without the fix of session-returns, only
+   * its server counts.
    */
   readonly owner: Owner | null;
 }
@@ -155,6 +156,7 @@ export interface ZooKeeper {
   orphanedCommit: PerServer<Zxid | null>;
   /** The zxid in the name of the snapshot that a thread is writing while the server works; or null. */
   snapshotThread: PerServer<Zxid | null>;
+  /** `msgs[from][to]`: the packets in flight, the oldest first. */
   msgs: PerPair<readonly Packet[]>;
   /** True for servers that follow the leader and do not vote. */
   isObserver: PerServer<boolean>;
@@ -177,6 +179,7 @@ export interface ZooKeeper {
   snapshots: number;
 }
 
+/** The state before a step, and the one that the step builds. */
 export type Read = Now<ZooKeeper>;
 export type Draft = ZooKeeper;
 
@@ -189,6 +192,14 @@ export const emptySnapshot: Snapshot = { zxid: 0, transactions: [] };
 export function init({ servers, bounds }: Constants): ZooKeeper {
   const [leader, ...followers] = servers.members as readonly [Server, ...Server[]];
   const first = makeZxid(1, 1);
+  const established: Leading = {
+    ...electedLeader(1),
+    phase: "BROADCAST",
+    forwardingFollowers: setOf(...followers),
+    acknowledged: setOf(...followers),
+    lastProposed: first,
+  };
+  const voterCount = servers.members.length - bounds.observers;
   return {
     disk: table(servers, () => ({
       snapshot: emptySnapshot,
@@ -205,31 +216,13 @@ export function init({ servers, bounds }: Constants): ZooKeeper {
       openLog: newLog,
     })),
     peer: table(servers, (server) =>
-      server === leader
-        ? {
-            state: "LEADING",
-            phase: "BROADCAST",
-            forwardingFollowers: setOf(...followers),
-            withoutNewLeader: setOf(),
-            acknowledged: setOf(...followers),
-            lastProposed: first,
-            outstandingProposals: [],
-            toBeApplied: [],
-            queuedRequests: [],
-            isDeposed: false,
-            session: noSession,
-            owner: null,
-          }
-        : { ...following(leader), phase: "BROADCAST" },
+      server === leader ? established : { ...following(leader), phase: "BROADCAST" },
     ),
     orphanedRequests: table(servers, () => []),
     orphanedCommit: table(servers, () => null),
     snapshotThread: table(servers, () => null),
     msgs: table(servers, () => table(servers, () => [])),
-    isObserver: table(
-      servers,
-      (server) => servers.members.indexOf(server) >= servers.members.length - bounds.observers,
-    ),
+    isObserver: table(servers, (server) => servers.members.indexOf(server) >= voterCount),
     isUpgraded: table(servers, () => false),
     client: { connection: 0, writes: 0 },
     sessionWrites: [],
@@ -240,6 +233,24 @@ export function init({ servers, bounds }: Constants): ZooKeeper {
     departures: 0,
     diskErrors: 0,
     snapshots: 0,
+  };
+}
+
+/** A leader that has just been elected for this epoch, and has no followers yet. */
+export function electedLeader(epoch: number): Leading {
+  return {
+    state: "LEADING",
+    phase: "SYNCHRONIZATION",
+    forwardingFollowers: setOf(),
+    withoutNewLeader: setOf(),
+    acknowledged: setOf(),
+    lastProposed: makeZxid(epoch, 0),
+    outstandingProposals: [],
+    toBeApplied: [],
+    queuedRequests: [],
+    isDeposed: false,
+    session: noSession,
+    owner: null,
   };
 }
 
@@ -264,12 +275,12 @@ export function looking(exception: string | null = null): Looking {
   return { state: "LOOKING", exception };
 }
 
-const include = (seen: Transactions, more: Transactions): Transactions =>
+const sortedUnion = (seen: Transactions, more: Transactions): Transactions =>
   more.every((zxid) => seen.includes(zxid))
     ? seen
     : [...new Set([...seen, ...more])].toSorted((a, b) => a - b);
 
 /** Adds transactions to a ghost. */
 export function remember(next: Draft, ghost: "acknowledged" | "read", transactions: Transactions): void {
-  update(next, ghost, include, transactions);
+  update(next, ghost, sortedUnion, transactions);
 }

@@ -65,6 +65,7 @@ export function voting({ servers, eachServer }: Constants): readonly Action<ZooK
 /** Whether server i believes that it leads, and j, which has no leader, also believes that i leads. */
 export function isElected(now: Read, i: Server, j: Server): boolean {
   const { isElecting, peer, state, currentVote } = now as Now<WithVotes>;
+  // A looking server's vote is left from an earlier term until it has begun a new election.
   if (!isElecting[j] || (peer[i].state === "LOOKING" && !isElecting[i])) return false;
   return state[i] === "LEADING" && state[j] === "FOLLOWING" && currentVote[j].proposedLeader === i;
 }
@@ -76,7 +77,7 @@ export function endElection(next: Draft, i: Server, j: Server): void {
   isElecting[j] = false;
 }
 
-/** Servers may ask each other forever. */
+/** Keeps the model finite: servers could exchange votes forever, so rounds and notifications are bounded. */
 export function withinRounds({ servers: { members }, bounds }: Constants, now: Read): boolean {
   const votes = now as Now<WithVotes>;
   return members.every(

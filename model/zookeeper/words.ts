@@ -1,6 +1,6 @@
 import { nameOf, type Now, type Server, type Taken } from "../specification/index.ts";
 import { describePacket } from "./packets.ts";
-import type { Peer, Read, ZooKeeper } from "./state.ts";
+import type { Peer, Read } from "./state.ts";
 import { describeZxid } from "./zxid.ts";
 
 /** A step, with the phrases that many sentences need. */
@@ -13,12 +13,12 @@ interface Step extends Taken {
   /** The name of server i, and the transactions in its tree after the step. */
   readonly name: string;
   readonly data: string;
-  /** See `describeException`. */
+  /** The clause about an exception that has ended the term of server i, or prevents its start; or "". */
   readonly ending: string;
 }
 
 /** A step in plain words. */
-export function words(before: Read, after: Read, taken: Taken): string | undefined {
+export function describeStep(before: Read, after: Read, taken: Taken): string | undefined {
   const [i, j] = taken.parameters as readonly [Server, Server];
   const data = list(after.database[i].dataTree);
   const ending = describeException(after.peer[i]);
@@ -32,16 +32,25 @@ function describeRecovery(step: Step): string | undefined {
   switch (step.action) {
     case "Elect": {
       const epoch = after.disk[i].currentEpoch;
-      return `${name} is elected with ${nameOf(j)}: it leads epoch ${epoch} with ${data}, and sends ${sent(after, i, j)}`;
+      return `${name} is elected with ${nameOf(j)}: it leads epoch ${epoch} with ${data}, and sends ${packetsInFlight(after, i, j)}`;
     }
-    case "DiskErrorInGetEpochToPropose":
-      return `${name} is elected with ${nameOf(j)}, and cannot write that it accepts epoch ${after.disk[i].currentEpoch}: it leads that epoch anyway, and sends ${sent(after, i, j)}`;
+    case "DiskErrorInGetEpochToPropose": {
+      const epoch = after.disk[i].currentEpoch;
+      return (
+        `${name} is elected with ${nameOf(j)}, and cannot write that it accepts epoch ${epoch}: ` +
+        `it leads that epoch anyway, and sends ${packetsInFlight(after, i, j)}`
+      );
+    }
     case "CrashInLoadData":
       return `${name} is elected with ${nameOf(j)}, and killed while it writes its snapshot over the one with the same zxid: it starts again with ${data}${ending}`;
-    case "CrashInDiscovery":
-      return `${name} is elected with ${nameOf(j)}, and killed when ${parameters[2] === true ? "both have" : "it has"} accepted epoch ${after.disk[i].acceptedEpoch}`;
+    case "CrashInDiscovery": {
+      const [, , hasFollowerAccepted] = parameters;
+      const whoHas = hasFollowerAccepted === true ? "both have" : "it has";
+      const epoch = after.disk[i].acceptedEpoch;
+      return `${name} is elected with ${nameOf(j)}, and killed when ${whoHas} accepted epoch ${epoch}`;
+    }
     case "FollowLeader":
-      return `${nameOf(j)} follows ${name}, which sends ${sent(after, i, j)}`;
+      return `${nameOf(j)} follows ${name}, which sends ${packetsInFlight(after, i, j)}`;
     case "QueueNewLeader":
       return `${name} sends NEWLEADER to ${nameOf(j)}`;
     case "SyncWithLeader": {
@@ -50,8 +59,10 @@ function describeRecovery(step: Step): string | undefined {
     }
     case "AckProposalBeforeNewLeader":
       return `${name} processes NEWLEADER, and its log thread acknowledges a transaction first`;
-    case "CrashInNewLeader":
-      return `${name} is killed while it processes NEWLEADER: ${String(parameters[2])} of its writes reached the disk${ending}`;
+    case "CrashInNewLeader": {
+      const [, , writes] = parameters;
+      return `${name} is killed while it processes NEWLEADER: ${String(writes)} of its writes reached the disk${ending}`;
+    }
     default:
       return undefined;
   }
@@ -66,13 +77,16 @@ function describeBroadcast(step: Step): string | undefined {
       const logs = queued(after.peer[i]).length > 0 ? "" : "logs it, and ";
       return `a client writes ${zxid}: ${name} ${logs}proposes it`;
     }
-    case "ProposeInStartZkServer":
-      return `a session expires while ${name} starts: ${name} proposes that as ${describeZxid(after.database[i].lastProcessedZxid)}, and believes that it has applied it`;
+    case "ProposeInStartZkServer": {
+      const zxid = describeZxid(after.database[i].lastProcessedZxid);
+      return `a session expires while ${name} starts: ${name} proposes that as ${zxid}, and believes that it has applied it`;
+    }
     case "LeaderSyncRequestProcessor":
       return `${name} logs ${list(queued(before.peer[i]).slice(0, 1))}${describeCommits(before, after, i)}`;
     case "ProcessAck": {
-      const starts = !serves(before.peer[i]) && serves(after.peer[i]);
-      return `${name} receives ${nextPacket(before, j, i)} from ${nameOf(j)}${describeCommits(before, after, i)}${starts ? `, and serves ${data}` : ""}${ending}`;
+      const commits = describeCommits(before, after, i);
+      const starts = !serves(before.peer[i]) && serves(after.peer[i]) ? `, and serves ${data}` : "";
+      return `${name} receives ${nextPacket(before, j, i)} from ${nameOf(j)}${commits}${starts}${ending}`;
     }
     case "ProcessPacket":
       return `${name} receives ${nextPacket(before, j, i)}${ending}`;
@@ -88,8 +102,11 @@ function describeBroadcast(step: Step): string | undefined {
       return `${name} applies ${describeZxid(before.orphanedCommit[i] ?? 0)} again: the thread is of an earlier term`;
     case "StartSnapshotThread":
       return `${name} starts to write a snapshot of ${describeZxid(after.snapshotThread[i] ?? 0)}`;
-    case "FinishSnapshotThread":
-      return `${name} has written its snapshot of ${describeZxid(before.snapshotThread[i] ?? 0)}: it holds ${list(after.disk[i].snapshot.transactions)}`;
+    case "FinishSnapshotThread": {
+      const zxid = describeZxid(before.snapshotThread[i] ?? 0);
+      const content = list(after.disk[i].snapshot.transactions);
+      return `${name} has written its snapshot of ${zxid}: it holds ${content}`;
+    }
     default:
       return undefined;
   }
@@ -98,8 +115,10 @@ function describeBroadcast(step: Step): string | undefined {
 function describeSession(step: Step): string | undefined {
   const { before, after, i, j, name } = step;
   switch (step.action) {
-    case "ProcessConnectRequest":
-      return `the client connects to ${name} with its session, and ${name} ${after.peer[i].state === "LEADING" ? "becomes the session's owner" : "sends REVALIDATE"}`;
+    case "ProcessConnectRequest": {
+      const reaction = after.peer[i].state === "LEADING" ? "becomes the session's owner" : "sends REVALIDATE";
+      return `the client connects to ${name} with its session, and ${name} ${reaction}`;
+    }
     case "RevalidateSession":
       return `${name} receives REVALIDATE, and makes ${nameOf(j)} the session's owner`;
     case "Revalidate":
@@ -107,14 +126,15 @@ function describeSession(step: Step): string | undefined {
     case "SubmitRequest":
       return `the client sends its write ${after.client.writes} to ${name}`;
     case "FollowerRequestProcessor":
-      return `${name} forwards the client's write ${waiting(before.peer[i])}`;
+      return `${name} forwards the client's write ${nextWrite(before.peer[i])}`;
     case "SubmitLearnerRequest":
       return `${name} receives ${nextPacket(before, j, i)} from ${nameOf(j)}, and queues it`;
     case "PrepRequestProcessor": {
-      const write = `the client's write ${waiting(before.peer[i])}`;
-      return after.transactions === before.transactions
-        ? `${name} refuses ${write}, because the session has moved`
-        : `${name} finds that ${write} came from the session's owner, and proposes it as ${describeZxid(after.sessionWrites.at(-1)!.zxid)}`;
+      const write = `the client's write ${nextWrite(before.peer[i])}`;
+      const isRefused = after.transactions === before.transactions;
+      if (isRefused) return `${name} refuses ${write}, because the session has moved`;
+      const zxid = describeZxid(after.sessionWrites.at(-1)!.zxid);
+      return `${name} finds that ${write} came from the session's owner, and proposes it as ${zxid}`;
     }
     default:
       return undefined;
@@ -122,7 +142,7 @@ function describeSession(step: Step): string | undefined {
 }
 
 function describeFault(step: Step): string | undefined {
-  const { before, after, i, j, name, data, ending } = step;
+  const { parameters, before, after, i, name, data, ending } = step;
   switch (step.action) {
     case "Depose":
       return `the followers of ${name} lose it, and look for another leader; ${name} does not notice, and continues to serve`;
@@ -140,8 +160,13 @@ function describeFault(step: Step): string | undefined {
       return `${name} is stopped, and starts with the newer release and ${data}${ending}`;
     case "Depart":
       return `${name} loses its connections, and looks for a leader in the same process with ${data}`;
-    case "DiskError":
-      return `${name} cannot log ${list(queued(before.peer[i]))}, which leaves ${String(j)}; it looks for a leader in the same process with ${data}`;
+    case "DiskError": {
+      const [, leftInFile] = parameters;
+      return (
+        `${name} cannot log ${list(queued(before.peer[i]))}, which leaves ${String(leftInFile)}; ` +
+        `it looks for a leader in the same process with ${data}`
+      );
+    }
     default:
       return undefined;
   }
@@ -164,7 +189,7 @@ function nextPacket(now: Read, from: Server, to: Server): string {
 }
 
 /** The packets on their way to a learner: "DIFF 1:2, PROPOSAL 1:2, COMMIT 1:2, NEWLEADER 2:0". */
-function sent(after: Read, from: Server, to: Server): string {
+function packetsInFlight(after: Read, from: Server, to: Server): string {
   return after.msgs[from][to].map(describePacket).join(", ");
 }
 
@@ -173,7 +198,7 @@ function serves(peer: Now<Peer>): boolean {
 }
 
 /** The number of the moving client's write that a server handles next. */
-function waiting(peer: Now<Peer>): number | undefined {
+function nextWrite(peer: Now<Peer>): number | undefined {
   return "session" in peer ? peer.session.requests[0]?.write : undefined;
 }
 
@@ -182,7 +207,7 @@ function queued(peer: Now<Peer>): readonly number[] {
 }
 
 /** The exception that ended a term, or that keeps a server from starting. */
-function describeException(peer: Now<ZooKeeper["peer"][Server]>): string {
+function describeException(peer: Now<Peer>): string {
   if (peer.state === "DOWN") return `; it cannot start: ${peer.exception}`;
   return peer.state === "LOOKING" && peer.exception !== null ? `; its term ends: ${peer.exception}` : "";
 }

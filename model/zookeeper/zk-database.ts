@@ -13,6 +13,7 @@ export function loadDataBase(constants: Constants, disk: Disk, openLog: OpenLog 
 /** `ZKDatabase.fastForwardDataBase`: applies what the log has beyond the database. */
 export function fastForwardDataBase(constants: Constants, disk: Disk, database: Database): Database {
   const lastLoggedZxid = Math.max(disk.snapshot.zxid, disk.log.at(-1) ?? 0);
+  // With the fix, a database that is ahead of the disk is read from the disk again.
   if (constants.code.fixed("ZOOKEEPER-4882") && lastLoggedZxid < database.lastProcessedZxid)
     return loadDataBase(constants, disk, database.openLog);
   return fastForwardFromEdits(constants, disk, database);
@@ -46,7 +47,8 @@ export function addCommittedProposal({ code, bounds }: Constants, database: Data
   const maxCommittedLog = database.committedLog.at(-1);
   if (code.fixed("ZOOKEEPER-4925") && maxCommittedLog !== undefined) {
     if (zxid <= maxCommittedLog) return database;
-    if (zxid !== maxCommittedLog + 1 && epochOf(zxid) <= epochOf(maxCommittedLog))
+    const leavesHole = zxid !== maxCommittedLog + 1 && epochOf(zxid) <= epochOf(maxCommittedLog);
+    if (leavesHole)
       throw new JavaException(
         `IllegalStateException in ZKDatabase.addCommittedProposal: ${describeZxid(zxid)} does not follow ${describeZxid(maxCommittedLog)}`,
       );
@@ -56,7 +58,9 @@ export function addCommittedProposal({ code, bounds }: Constants, database: Data
 
 /** `ZKDatabase.append` and `commit`. */
 export function append(disk: Disk, { openLog }: Database, zxid: Zxid): Disk {
+  // Nobody reads what follows a torn record, so it counts as not written.
   if (openLog.isTorn) return disk;
+  // What a failed write has left in the buffer comes first, unless it has reached the log since.
   const buffer = openLog.buffer.filter((each) => !disk.log.includes(each) && each !== zxid);
   return { ...disk, log: [...disk.log, ...buffer, zxid] };
 }
@@ -77,7 +81,8 @@ export function truncateLog({ code }: Constants, disk: Disk, zxid: Zxid): Disk {
   const keepsFirst = log[first] === zxid || !code.fixed("truncation");
   const truncated = { ...disk, log: log.slice(0, keepsFirst ? first + 1 : first) };
   if (snapshot.zxid <= zxid || !code.fixed("ZOOKEEPER-1549")) return truncated;
-  // An older snapshot, and the log after it, hold the same transactions up to this one.
+  // The fix removes a snapshot that has truncated transactions. An older snapshot, and the log after it, hold
+  // the same transactions up to this zxid.
   const older = { zxid, transactions: snapshot.transactions.filter((each) => each <= zxid) };
   return { ...truncated, snapshot: older };
 }
@@ -95,6 +100,7 @@ export function takeSnapshot(
   const { snapshot, olderSnapshot, log } = disk;
   if (lastProcessedZxid < snapshot.zxid) return disk;
   const isReplaced = lastProcessedZxid === snapshot.zxid;
+  // The model keeps the previous snapshot only if the log cannot replace it.
   const previous = isInLog(snapshot, log) ? null : snapshot;
   return {
     ...disk,

@@ -38,6 +38,7 @@ function shutdownRunning(constants: Constants, before: Process, peer: Following)
     ? before.orphanedCommit
     : (committedRequests[0] ?? before.orphanedCommit);
   const process = { ...before, orphanedCommit };
+  // With the fix, the log is complete before the database catches up with it.
   if (code.fixed("ZOOKEEPER-4712")) return fastForward(constants, flushRequests(process, queuedRequests));
   const ready = fastForward(constants, process);
   // The fix of ZOOKEEPER-3642 calls a method that LearnerZooKeeperServer does not override, so nobody stops
@@ -55,6 +56,7 @@ function shutdownInitial(constants: Constants, process: Process, peer: Following
     return code.fixed("ZOOKEEPER-4712")
       ? flushRequests(process, queuedRequests)
       : orphanRequests(process, queuedRequests);
+  // Before NEWLEADER, what SNAP or TRUNC has brought is only in memory. The fixes read the disk again.
   const isForgotten =
     (syncMode === "SNAP" && code.fixed("ZOOKEEPER-3642")) ||
     (syncMode === "TRUNC" && code.fixed("ZOOKEEPER-5094"));
