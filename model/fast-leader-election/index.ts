@@ -62,6 +62,7 @@ function build(parameters: Parameters, variant: string | undefined): Model<Fle> 
           const old = before.currentVote[i];
           const vote = after.currentVote[i];
           const sameRound = after.state[i] === "LOOKING" && before.logicalClock[i] === after.logicalClock[i];
+          // The order of votes is that of the correct election, because a variant may change it.
           return old === vote || !sameRound ? vacuous : !countingOf(all, undefined).beats(old, vote);
         },
       ),

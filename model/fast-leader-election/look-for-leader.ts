@@ -18,6 +18,12 @@ import {
 } from "./state.ts";
 import { recordVote, type Counting } from "./votes.ts";
 
+/*
+ * The election as server i runs it. It votes for itself, adopts every better vote that a notification n
+ * brings, and broadcasts each change. It ends the election when a quorum shares its vote, or when it learns
+ * of a leader that the others already have. Names follow FastLeaderElection.tla; "notmsg" is a notification.
+ */
+
 /** Sends a vote to all others. */
 function broadcast(
   servers: IdentitySet<Server>,
@@ -100,8 +106,11 @@ export function lookForLeader(servers: IdentitySet<Server>, counting: Counting):
     const vote: FleVote = now.currentVote[i];
     const [n, ...rest] = now.recvQueue[i];
     if (n?.mtype === "NOTIFICATION") {
-      if (beats(n.mvote, vote)) next.waitNotmsg[i] = false;
-      next.recvQueue[i] = beats(n.mvote, vote) ? [...rest, n] : rest;
+      // A better vote ends the wait, and returns to the queue for HandleNotmsg. Any other vote is dropped.
+      if (beats(n.mvote, vote)) {
+        next.waitNotmsg[i] = false;
+        next.recvQueue[i] = [...rest, n];
+      } else next.recvQueue[i] = rest;
       return;
     }
     const votes = { ...now.receiveVotes[i] };
@@ -125,12 +134,13 @@ function handleLooking(
   let vote: FleVote = now.currentVote[i];
   let votes: FleVotes;
   if (n.mround > round) {
-    const own: FleVote = {
+    // The server joins the later round, and forgets the votes of the earlier one.
+    const ownVote: FleVote = {
       proposedLeader: i,
       proposedZxid: now.lastProcessed[i].zxid,
       proposedEpoch: now.currentEpoch[i],
     };
-    vote = beats(n.mvote, own) ? n.mvote : own;
+    vote = beats(n.mvote, ownVote) ? n.mvote : ownVote;
     next.logicalClock[i] = n.mround;
     votes = recordVote(noVotes(servers), n);
     broadcast(servers, now, next, i, n.mround, vote);
@@ -159,6 +169,8 @@ function handleFollowingOrLeading(
 ): void {
   const leader = n.mvote.proposedLeader;
   const round = now.logicalClock[i];
+
+  // A quorum may have elected that leader in this server's round.
   const votes = recordVote({ ...now.receiveVotes[i] }, n);
   if (n.mround === round) Object.assign(next.receiveVotes[i], votes);
   const voters = voteSet(n.msource, votes, n.mvote, n.mround);
@@ -168,14 +180,16 @@ function handleFollowingOrLeading(
     return;
   }
 
-  const others = recordVote({ ...now.outOfElection[i] }, n);
-  Object.assign(next.outOfElection[i], others);
-  const outside = voteSet(n.msource, others, n.mvote, n.mround);
-  if (isQuorum(outside) && checkLeader(now, i, others, leader, n.mround)) {
+  // Otherwise a quorum of servers that have ended their election may agree on it, in any round.
+  const outOfElection = recordVote({ ...now.outOfElection[i] }, n);
+  Object.assign(next.outOfElection[i], outOfElection);
+  const supporters = voteSet(n.msource, outOfElection, n.mvote, n.mround);
+  if (isQuorum(supporters) && checkLeader(now, i, outOfElection, leader, n.mround)) {
     next.logicalClock[i] = n.mround;
-    endElection(now, next, i, leader, outside);
+    endElection(now, next, i, leader, supporters);
     next.currentVote[i] = n.mvote;
   } else if (n.mstate === "LEADING" && n.mround === round) {
+    // Without a quorum, the server believes only a leader of its own round.
     endElection(now, next, i, leader);
     next.currentVote[i] = n.mvote;
   }

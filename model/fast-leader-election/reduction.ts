@@ -31,7 +31,8 @@ export function reduced(
       effect(now, next, ...parameters) {
         if (action.effect(now, next, ...parameters) === disabled) return disabled;
         const i = parameters[0] as Server;
-        // Each does nothing if it is disabled. A better vote ends the wait, and is then handled.
+        // Both continue from the result so far, so `next` is also their `now`. Each does nothing if it is
+        // disabled. A better vote ends the wait, and is then handled.
         if (next.recvQueue[i].length > 0) wait.effect(next, next, i);
         handle.effect(next, next, i);
         forget(servers, next, i);

@@ -28,9 +28,10 @@ export function terms(servers: IdentitySet<Server>): readonly Action<Fle>[] {
       if (now.state[i] !== "LEADING") return disabled;
       const { index, zxid } = now.lastProcessed[i];
       const epoch = now.currentEpoch[i];
-      const own = [epoch, zxid[0] === epoch ? zxid[1] + 1 : 1] as const;
-      next.lastProcessed[i] = { index: index + 1, zxid: own };
-      next.history[i] = [...now.history[i], { zxid: own, ackSid: setOf() }];
+      const [lastEpoch, lastCounter] = zxid;
+      const nextZxid = [epoch, lastEpoch === epoch ? lastCounter + 1 : 1] as const;
+      next.lastProcessed[i] = { index: index + 1, zxid: nextZxid };
+      next.history[i] = [...now.history[i], { zxid: nextZxid, ackSid: setOf() }];
     }),
     fle.action("FollowerUpdateZxid", pairs(servers), (now, next, i, j) => {
       if (!follows(now, i, j) || !isLater(now.lastProcessed[j].zxid, now.lastProcessed[i].zxid))

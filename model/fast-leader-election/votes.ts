@@ -22,7 +22,10 @@ export function countingOf(servers: IdentitySet<Server>, variant: string | undef
         return isLater(vote.proposedZxid, other.proposedZxid);
       return id(vote.proposedLeader) > id(other.proposedLeader);
     },
-    isQuorum: (voters) => voters.size * 2 > servers.members.length - (variant === "half-quorum" ? 1 : 0),
+    isQuorum: (voters) => {
+      const half = servers.members.length / 2;
+      return variant === "half-quorum" ? voters.size >= half : voters.size > half;
+    },
     voteSet: (source, votes, vote, round) => {
       const agree = servers.members.filter(
         (s) => s === source || (votes[s].round === round && isSameVote(votes[s].vote, vote)),

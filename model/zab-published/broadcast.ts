@@ -70,8 +70,10 @@ export function broadcasting(constants: Constants): Action<Zab>[] {
 
   /**
    * The leader counts an acknowledgement, and tries to commit the transaction.
-   * Two pairs of reasons not to commit overlap; TLC yields the successor once for each reason, here the
-   * `disjunct`.
+   *
+   * Zab.tla gives its reasons not to commit as disjunctions of two. If both are true, TLC yields the same
+   * successor twice. To count the same transitions, this action has a second instance with `disjunct` 2,
+   * which is enabled only then.
    */
   const acknowledgements = eachPair.flatMap(([i, j]) => [1, 2].map((disjunct) => [i, j, disjunct] as const));
   const LeaderProcessACK = zab.action("LeaderProcessACK", acknowledgements, (now, next, i, j, disjunct) => {
@@ -82,9 +84,9 @@ export function broadcasting(constants: Constants): Action<Zab>[] {
     const index = zxidToIndex(history, msg.mzxid);
     const missing = index < 1 || index > history.length;
     const ackIndex = lastAckIndex(history, j);
-    const outOfOrder = ackIndex !== -1 && ackIndex + 1 !== index;
+    const outOfOrder = ackIndex !== undefined && ackIndex + 1 !== index;
     if (missing || outOfOrder) {
-      if (satisfied(missing, outOfOrder) < disjunct) return disabled;
+      if (countTrue(missing, outOfOrder) < disjunct) return disabled;
       violate(now, next, "ackInconsistent");
       discard(next, j, i);
     } else {
@@ -92,9 +94,12 @@ export function broadcasting(constants: Constants): Action<Zab>[] {
       const noneOutstanding = now.lastCommitted[i].index >= history.length;
       const hasCommitted = !zxidGreater(msg.mzxid, now.lastCommitted[i].zxid);
       if (noneOutstanding || hasCommitted) {
-        if (satisfied(noneOutstanding, hasCommitted) < disjunct) return disabled;
+        if (countTrue(noneOutstanding, hasCommitted) < disjunct) return disabled;
         discard(next, j, i);
-      } else if (tryToCommit(constants, now, next, i, j, index, acknowledged) < disjunct) return disabled;
+      } else {
+        const successors = tryToCommit(constants, now, next, i, j, index, acknowledged);
+        if (successors < disjunct) return disabled;
+      }
       next.history[i] = history.with(index - 1, acknowledged);
     }
     next.pc = ["LeaderProcessACK", i, j];
@@ -124,7 +129,10 @@ export function broadcasting(constants: Constants): Action<Zab>[] {
   ];
 }
 
-/** `LeaderTryToCommit`: the number of its disjuncts that are satisfied. */
+/**
+ * `LeaderTryToCommit`: commits the transaction at `index` if it is the next one and has a quorum. Returns how
+ * often TLC yields the successor.
+ */
 function tryToCommit(
   { isQuorum }: Constants,
   now: Read,
@@ -138,7 +146,7 @@ function tryToCommit(
   discard(next, follower, leader);
   const earlierUncommitted = committed < index - 1;
   const noQuorum = !isQuorum(ackSid);
-  if (earlierUncommitted || noQuorum) return satisfied(earlierUncommitted, noQuorum);
+  if (earlierUncommitted || noQuorum) return countTrue(earlierUncommitted, noQuorum);
   if (committed + 1 !== index) violate(now, next, "commitInconsistent");
   next.lastCommitted[leader] = { index, zxid };
   const recipients = connectedSids(now.ackldRecv[leader]);
@@ -146,6 +154,6 @@ function tryToCommit(
   return 1;
 }
 
-function satisfied(...disjuncts: readonly boolean[]): number {
+function countTrue(...disjuncts: readonly boolean[]): number {
   return disjuncts.filter(Boolean).length;
 }

@@ -29,27 +29,18 @@ export interface Constants {
 
 /** The constants that a model's parameters stand for. */
 export function constantsOf(parameters: Parameters): Constants {
-  const {
-    servers: count,
-    transactions,
-    timeouts,
-    restarts,
-    epochs,
-    separateBudgets,
-  } = parameters as {
-    readonly [name: string]: number;
-  } & { readonly separateBudgets: boolean };
-  const all = servers(count as number, { symmetric: true });
-  const quorumSize = Math.floor((count as number) / 2) + 1;
+  const count = Number(parameters["servers"]);
+  const all = servers(count, { symmetric: true });
+  const quorumSize = Math.floor(count / 2) + 1;
   return {
     servers: all,
     eachServer: each(all),
     eachPair: pairs(all),
     isQuorum: (set) => set.size >= quorumSize,
-    maxTransactionNum: transactions as number,
-    maxTimeoutFailures: timeouts as number,
-    maxRestarts: restarts as number,
-    maxEpoch: epochs as number,
-    separateBudgets,
+    maxTransactionNum: Number(parameters["transactions"]),
+    maxTimeoutFailures: Number(parameters["timeouts"]),
+    maxRestarts: Number(parameters["restarts"]),
+    maxEpoch: Number(parameters["epochs"]),
+    separateBudgets: parameters["separateBudgets"] === true,
   };
 }

@@ -17,7 +17,10 @@ import { followerShutdown, removeLearner } from "./switching.ts";
 import { initAcksid, lastZxidOfHistory, zxidGreater, type History } from "./zxid.ts";
 import type { Constants } from "./constants.ts";
 
-/** Phase 1: a prospective leader learns its followers' epochs and histories, and proposes a new epoch. */
+/**
+ * Phase 1: a prospective leader learns its followers' epochs and histories, and proposes a new epoch. In each
+ * action named "...Process...", server i handles the next message from server j. `pc` records the action.
+ */
 export function discovery(constants: Constants): Action<Zab>[] {
   const { eachPair, servers, isQuorum, maxEpoch } = constants;
 
@@ -25,7 +28,7 @@ export function discovery(constants: Constants): Action<Zab>[] {
   const newEpoch = (cepochRecv: FiniteSet<CepochEntry>): number =>
     Math.max(...[...cepochRecv].map((entry) => entry.epoch)) + 1;
 
-  /** Follower j connects to the leader i that the oracle names, and sends f.p. */
+  /** Follower j connects to the leader i that the oracle names, and sends its accepted epoch. */
   const ConnectAndFollowerSendCEPOCH = zab.action(
     "ConnectAndFollowerSendCEPOCH",
     eachPair,
@@ -41,10 +44,7 @@ export function discovery(constants: Constants): Action<Zab>[] {
     { actor: (_, j) => j },
   );
 
-  /**
-   * With CEPOCH from a quorum, the leader chooses its epoch e' and broadcasts NEWEPOCH; latecomers get it
-   * too.
-   */
+  /** With CEPOCH from a quorum, the leader chooses its epoch and broadcasts NEWEPOCH. */
   const LeaderProcessCEPOCH = zab.action("LeaderProcessCEPOCH", eachPair, (now, next, i, j) => {
     if (now.role[i] !== "LEADING") return disabled;
     const msg = pending(now, j, i, "CEPOCH");
@@ -52,6 +52,7 @@ export function discovery(constants: Constants): Action<Zab>[] {
     const cepochRecv = updateRecv(now.cepochRecv[i], { sid: j, connected: true, epoch: msg.mepoch });
     let acceptedEpoch = now.acceptedEpoch[i];
     if (isQuorum(sids(now.cepochRecv[i]))) {
+      // The epoch is already chosen, and this latecomer gets it too.
       reply(next, i, j, { mtype: "NEWEPOCH", mepoch: acceptedEpoch });
     } else {
       if (now.zabState[i] !== "DISCOVERY") violate(now, next, "stateInconsistent");
@@ -67,7 +68,10 @@ export function discovery(constants: Constants): Action<Zab>[] {
     next.pc = ["LeaderProcessCEPOCH", i, j];
   });
 
-  /** The follower accepts an epoch that is not lower than f.p and sends f.a and its history. */
+  /**
+   * The follower accepts the epoch, and sends its current epoch and its history. It leaves a leader whose
+   * epoch is lower than the one that it has accepted.
+   */
   const FollowerProcessNEWEPOCH = zab.action("FollowerProcessNEWEPOCH", eachPair, (now, next, i, j) => {
     if (now.role[i] !== "FOLLOWING") return disabled;
     const msg = pending(now, j, i, "NEWEPOCH");
@@ -108,6 +112,7 @@ export function discovery(constants: Constants): Action<Zab>[] {
     const heard = sids(now.ackeRecv[i]);
     next.ackeRecv[i] = updateRecv<AckeEntry>(next.ackeRecv[i], entry);
     if (isQuorum(heard)) {
+      // The history is already chosen, and this latecomer gets it too.
       const history = now.history[i];
       reply(next, i, j, { mtype: "NEWLEADER", mepoch: epoch, mhistory: history });
       logProposals(next, i, epoch, history);
@@ -137,7 +142,7 @@ export function discovery(constants: Constants): Action<Zab>[] {
   return [ConnectAndFollowerSendCEPOCH, LeaderProcessCEPOCH, FollowerProcessNEWEPOCH, LeaderProcessACKEPOCH];
 }
 
-/** `DetermineInitialHistory`: a most recent one, by the epoch f.a and then by the last zxid. */
+/** `DetermineInitialHistory`: a most recent one, by the current epoch and then by the last zxid. */
 function determineInitialHistory(ackeRecv: FiniteSet<AckeEntry>): History {
   const moreRecentOrEqual = (one: AckeEntry, other: AckeEntry): boolean =>
     one.peerLastEpoch > other.peerLastEpoch ||

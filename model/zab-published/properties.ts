@@ -63,6 +63,7 @@ export function invariants({ servers }: Constants): Invariant<Zab>[] {
       if (smaller === 0) return vacuous;
       const other = prefix(now.history[j], smaller);
       const same = prefix(now.history[i], smaller).every((txn, index) => txnEqual(txn, at(other, index + 1)));
+      // A server is compared with itself too, because `prefix` throws if it has committed more than it has.
       return i === j ? vacuous : same;
     },
   );
@@ -87,9 +88,12 @@ export function invariants({ servers }: Constants): Invariant<Zab>[] {
     (now, i, j) => {
       if (i === j || now.lastCommitted[i].index === 0 || now.lastCommitted[j].index === 0) return vacuous;
       if (now.role[i] !== "FOLLOWING" || now.role[j] !== "FOLLOWING") return vacuous;
-      const ofI = delivered(now, i);
-      const ofJ = delivered(now, j);
-      return ofI.every((a) => position(ofJ, a) > 0) || ofJ.every((b) => position(ofI, b) > 0);
+      const deliveredByI = delivered(now, i);
+      const deliveredByJ = delivered(now, j);
+      return (
+        deliveredByI.every((txn) => contains(deliveredByJ, txn)) ||
+        deliveredByJ.every((txn) => contains(deliveredByI, txn))
+      );
     },
   );
 
@@ -98,8 +102,8 @@ export function invariants({ servers }: Constants): Invariant<Zab>[] {
     everyTwo,
     (now, i, j) => {
       if (i === j || now.lastCommitted[i].index < 2 || now.lastCommitted[j].index < 2) return vacuous;
-      const ofJ = delivered(now, j);
-      return inOrder(delivered(now, i), (a, b) => precedes(ofJ, a, b));
+      const deliveredByJ = delivered(now, j);
+      return forAllOrderedPairs(delivered(now, i), (a, b) => precedes(deliveredByJ, a, b));
     },
   );
 
@@ -116,9 +120,11 @@ export function invariants({ servers }: Constants): Invariant<Zab>[] {
     every,
     (now, j) => {
       if (now.lastCommitted[j].index === 0) return vacuous;
-      const ofJ = now.history[j].slice(0, now.lastCommitted[j].index);
-      return forAll(primaries(now), (broadcast) =>
-        broadcast.length < 2 ? vacuous : inOrder(broadcast, (a, b) => precedes(ofJ, a, b)),
+      const deliveredByJ = now.history[j].slice(0, now.lastCommitted[j].index);
+      return forAll(broadcastsOfPrimaries(now), (broadcast) =>
+        broadcast.length < 2
+          ? vacuous
+          : forAllOrderedPairs(broadcast, (a, b) => precedes(deliveredByJ, a, b)),
       );
     },
   );
@@ -128,7 +134,7 @@ export function invariants({ servers }: Constants): Invariant<Zab>[] {
     every,
     (now, i) => {
       if (now.lastCommitted[i].index < 2) return vacuous;
-      const epochs = delivered(now, i).map((txn) => txn.zxid[0]);
+      const epochs = delivered(now, i).map(({ zxid: [epoch] }) => epoch);
       if (epochs.every((epoch) => epoch === epochs[0])) return vacuous;
       return epochs.every((epoch, index) => index === 0 || epoch >= (epochs[index - 1] as number));
     },
@@ -146,10 +152,10 @@ export function invariants({ servers }: Constants): Invariant<Zab>[] {
         return vacuous;
       if (now.role[j] !== "FOLLOWING" || now.zabState[j] !== "BROADCAST") return vacuous;
       if (now.lastCommitted[j].index === 0 || !now.learners[i].has(j)) return vacuous;
-      const earlier = delivered(now, j).filter((txn) => txn.zxid[0] < now.currentEpoch[i]);
+      const earlier = delivered(now, j).filter(({ zxid: [epoch] }) => epoch < now.currentEpoch[i]);
       if (earlier.length === 0) return vacuous;
-      const ofI = delivered(now, i);
-      return earlier.every((txn) => position(ofI, txn) > 0);
+      const deliveredByI = delivered(now, i);
+      return earlier.every((txn) => contains(deliveredByI, txn));
     },
   );
 
@@ -179,21 +185,20 @@ function delivered(now: Read, i: Server): History {
 
 type Txn = Pick<History[number], "zxid" | "value">;
 
-/** From 1; 0 when it is not there. */
-function position(txns: readonly Txn[], txn: Txn): number {
-  return txns.findIndex((each) => txnEqual(each, txn)) + 1;
+function contains(txns: readonly Txn[], txn: Txn): boolean {
+  return txns.some((other) => txnEqual(other, txn));
 }
 
-/** Whether b is absent, or a comes before it. */
+/** Whether a comes before b; vacuous if b is absent. */
 function precedes(txns: readonly Txn[], a: Txn, b: Txn): PropertyResult {
-  const atB = position(txns, b);
-  if (atB === 0) return vacuous;
-  const atA = position(txns, a);
-  return atA > 0 && atA < atB;
+  const indexOfB = txns.findIndex((txn) => txnEqual(txn, b));
+  if (indexOfB === -1) return vacuous;
+  const indexOfA = txns.findIndex((txn) => txnEqual(txn, a));
+  return indexOfA !== -1 && indexOfA < indexOfB;
 }
 
 /** Whether it holds for every a before b. */
-function inOrder(txns: readonly Txn[], holds: (a: Txn, b: Txn) => PropertyResult): PropertyResult {
+function forAllOrderedPairs(txns: readonly Txn[], holds: (a: Txn, b: Txn) => PropertyResult): PropertyResult {
   return forAll(
     txns.flatMap((a, index) => txns.slice(index + 1).map((b) => [a, b] as const)),
     ([a, b]) => holds(a, b),
@@ -201,7 +206,7 @@ function inOrder(txns: readonly Txn[], holds: (a: Txn, b: Txn) => PropertyResult
 }
 
 /** What each primary (a server in an epoch) has broadcast, in the order of the zxids. */
-function primaries(now: Read): readonly (readonly Txn[])[] {
+function broadcastsOfPrimaries(now: Read): readonly (readonly Txn[])[] {
   const broadcasts = new Map<string, Proposal[]>();
   for (const proposal of now.proposalMsgsLog) {
     if (proposal.epoch > now.currentEpoch[proposal.source]) continue;

@@ -65,7 +65,9 @@ export interface Zab {
   history: PerServer<History>;
   lastCommitted: PerServer<Committed>;
   // leaders
+  /** The servers that are connected to a leader, including itself. */
   learners: PerServer<FiniteSet<Server>>;
+  /** From whom the leader has received CEPOCH, ACKEPOCH and ACKLD. */
   cepochRecv: PerServer<FiniteSet<CepochEntry>>;
   ackeRecv: PerServer<FiniteSet<AckeEntry>>;
   ackldRecv: PerServer<FiniteSet<Entry>>;
@@ -93,6 +95,7 @@ export interface Zab {
   pc: readonly (string | Server)[];
 }
 
+/** The state before a step, and the one that the step builds. */
 export type Read = Now<Zab>;
 export type Draft = Zab;
 

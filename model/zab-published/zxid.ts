@@ -16,8 +16,8 @@ export type History = readonly ZabTransaction[];
 export const zxidZero: ZabZxid = [0, 0];
 
 /** `ZxidCompare`: whether the first is greater. */
-export function zxidGreater(one: ZabZxid, other: ZabZxid): boolean {
-  return one[0] > other[0] || (one[0] === other[0] && one[1] > other[1]);
+export function zxidGreater([epoch, counter]: ZabZxid, [otherEpoch, otherCounter]: ZabZxid): boolean {
+  return epoch > otherEpoch || (epoch === otherEpoch && counter > otherCounter);
 }
 
 export function zxidEqual(one: ZabZxid, other: ZabZxid): boolean {
@@ -48,8 +48,9 @@ export function zxidToIndex(history: History, zxid: ZabZxid): number {
 }
 
 /** `IsNextZxid`: the first of a later epoch, or the next of the same. */
-export function isNextZxid(current: ZabZxid, next: ZabZxid): boolean {
-  return next[1] === 1 ? current[0] < next[0] : current[0] === next[0] && current[1] + 1 === next[1];
+export function isNextZxid([epoch, counter]: ZabZxid, [nextEpoch, nextCounter]: ZabZxid): boolean {
+  if (nextCounter === 1) return epoch < nextEpoch;
+  return epoch === nextEpoch && counter + 1 === nextCounter;
 }
 
 /** `InitAcksid`: every transaction is acknowledged by the server alone. */
@@ -67,10 +68,10 @@ export function updateAcksid(history: History, learner: Server, endZxid: ZabZxid
   );
 }
 
-/** `LastAckIndexFromFollower`: the last position that the follower acknowledged, -1 if none. */
-export function lastAckIndex(history: History, follower: Server): number {
+/** `LastAckIndexFromFollower`: the last position, from 1, that the follower acknowledged, if any. */
+export function lastAckIndex(history: History, follower: Server): number | undefined {
   const index = history.findLastIndex((transaction) => transaction.ackSid.has(follower));
-  return index === -1 ? -1 : index + 1;
+  return index === -1 ? undefined : index + 1;
 }
 
 /**

@@ -50,7 +50,9 @@ export function perform(setting: Setting, zab: Zab, taken: Taken, onStep?: (step
   const [actor] = parameters;
   const leaderBefore = zab.leader[actor];
   if (!take(taken.action as StepName, ...parameters)) return false;
-  takeMerged(zab, rules.servers, merged, take, leaderBefore ?? zab.leader[actor]!, actor);
+  // The actor may have left its leader in this step, or may just have found one.
+  const leader = leaderBefore ?? zab.leader[actor]!;
+  takeMerged(zab, rules.servers, merged, take, leader, actor);
   return true;
 }
 
@@ -59,26 +61,27 @@ function parameterLists({ rules: { servers }, transactionsMax }: Setting): {
 } {
   const withEach = <T>(seconds: readonly T[]): [Server, T][] =>
     servers.flatMap((server) => seconds.map((second): [Server, T] => [server, second]));
-  const one = servers.map((server): [Server] => [server]);
-  const anyTwo = withEach(servers);
-  const two = anyTwo.filter(([first, second]) => first !== second);
+  const eachServer = servers.map((server): [Server] => [server]);
+  // A leader is also its own follower, so it counts its own acknowledgements.
+  const allPairs = withEach(servers);
+  const distinctPairs = allPairs.filter(([first, second]) => first !== second);
   return {
-    Follow: two,
-    CountEpoch: two,
-    AcceptEpoch: one,
-    CountPromise: two,
-    AcceptHistory: one,
-    CountSynced: anyTwo,
-    StartServing: one,
-    Propose: one,
-    AcceptProposal: one,
-    CountAck: anyTwo,
-    Deliver: one,
-    Crash: one,
+    Follow: distinctPairs,
+    CountEpoch: distinctPairs,
+    AcceptEpoch: eachServer,
+    CountPromise: distinctPairs,
+    AcceptHistory: eachServer,
+    CountSynced: allPairs,
+    StartServing: eachServer,
+    Propose: eachServer,
+    AcceptProposal: eachServer,
+    CountAck: allPairs,
+    Deliver: eachServer,
+    Crash: eachServer,
     CrashInSync: withEach(Array.from({ length: transactionsMax + 1 }, (_, length) => length)),
-    DropFollower: two,
-    LoseFollower: two,
-    LoseLeader: one,
-    StepDown: one,
+    DropFollower: distinctPairs,
+    LoseFollower: distinctPairs,
+    LoseLeader: eachServer,
+    StepDown: eachServer,
   };
 }

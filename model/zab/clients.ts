@@ -70,7 +70,7 @@ export function withReader(
 ): readonly Action<WithReader>[] {
   const { action } = vocabulary<WithReader>();
   const eachServer = rules.servers.map((server) => [server] as const);
-  const reading = (name: string, operation: ReadOperation): Action<WithReader> =>
+  const readAction = (name: string, operation: ReadOperation): Action<WithReader> =>
     action(name, eachServer, (now, next, server) => {
       if (now.reads === readsMax || now.delivered[server] === null) return disabled;
       if (operation === "sync+getData" && !isInSync(now, server)) return disabled;
@@ -80,14 +80,14 @@ export function withReader(
       next.seen = zxidOf(visible);
       update(next, "history", recordRead, readerProcess, operation, server, visible, next.seen);
     });
-  const recording = actions.map((each): Action<WithReader> => ({
+  const recordingActions = actions.map((each): Action<WithReader> => ({
     ...each,
     effect(now, next, ...parameters) {
       if (each.effect(now, next, ...parameters) === disabled) return disabled;
       update(next, "history", recordWrites, next, { action: each.name, parameters });
     },
   }));
-  return [...recording, reading("Read", "getData"), reading("SyncAndRead", "sync+getData")];
+  return [...recordingActions, readAction("Read", "getData"), readAction("SyncAndRead", "sync+getData")];
 }
 
 /**
@@ -142,6 +142,7 @@ function recordWrites(before: RecordedHistory, zab: Zab, { action, parameters }:
     const value = zab.everProposed.length;
     history = invoke(history, value, "setData", writeRequest(value), { server: parameters[0] as Server });
   }
+  // A write is still open if the last event of its process is an invocation.
   const lastEvents = new Map(history.flatMap((events) => [...events]).map((event) => [event.process, event]));
   for (const { type, process, server } of lastEvents.values()) {
     if (type === "invoke") history = recordResponse(history, zab, process as number, server as Server);
@@ -149,14 +150,17 @@ function recordWrites(before: RecordedHistory, zab: Zab, { action, parameters }:
   return history;
 }
 
+/** Completes write number `value` if its server has delivered it, or has stopped serving. */
 function recordResponse(history: RecordedHistory, zab: Zab, value: number, server: Server): RecordedHistory {
   const request = writeRequest(value);
   const evidence: RecordedEvidence = { server, session: sessionOf(value) };
   if (zab.delivered[server] === null)
     return complete(history, value, "info", request, { ...evidence, error: "the connection was lost" });
   const { zxid } = zab.everProposed.at(value - 1)!;
-  const version = [...deliveredBy(zab, server)].findIndex((each) => isSameZxid(each.zxid, zxid)) + 1;
-  if (version === 0) return history;
+  const index = [...deliveredBy(zab, server)].findIndex((each) => isSameZxid(each.zxid, zxid));
+  if (index === -1) return history;
+  // Every transaction writes the one znode, so its version is the position in the log.
+  const version = index + 1;
   const stat = statOf(makeZxid(...zxid), version, request.data);
   return complete(history, value, "ok", { ...request, stat }, { ...evidence, zxid: makeZxid(...zxid) });
 }
@@ -183,6 +187,7 @@ function statOf(mzxid: Zxid, version: number, data: string): Value {
   return { ...plainStat(createdAt, mzxid, version, data.length) };
 }
 
+/** The zxid of the znode's last change: its last visible write, or else its creation. */
 function zxidOf(visible: Log): Zxid {
   return Math.max(createdAt, makeZxid(...lastZxid(visible)));
 }

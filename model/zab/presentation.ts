@@ -15,20 +15,20 @@ import { contains, serversOf } from "./properties.ts";
 import { showZxid, type Transaction } from "./protocol/log.ts";
 import { deliveredBy, type ToFollower, type ToLeader, type Zab } from "./protocol/state.ts";
 import type { StepName } from "./protocol/steps.ts";
-import { describeHarm, describeMessage, describeStep, distinction } from "./sentences.ts";
+import { describeHarm, describeMessage, describeStep, distinguishingValue } from "./sentences.ts";
 
 /** How pages and the terminal show a path. */
 export function presentationOf(setting: Setting): Presentation<Zab> {
   return {
     explanation: describeStep,
     finding: describeHarm,
-    picture: (now, earlier) => serversOf(now).map((server) => boxOf(now, earlier, server)),
+    picture: (now, earlier) => serversOf(now).map((server) => serverPicture(now, earlier, server)),
     traffic: (before, _, taken) => trafficOf(setting, before, taken),
     sources,
   };
 }
 
-function boxOf(zab: Zab, earlier: readonly Zab[], server: Server): PicturePart {
+function serverPicture(zab: Zab, earlier: readonly Zab[], server: Server): PicturePart {
   const leader = zab.leader[server];
   const term = zab.term[server];
   const facts: string[] = [];
@@ -47,6 +47,7 @@ function boxOf(zab: Zab, earlier: readonly Zab[], server: Server): PicturePart {
   };
 }
 
+/** A leader's phase, by the message that it awaits. */
 const phases = { CEPOCH: "discovery", "ACK-E": "discovery", "ACK-LD": "synchronization", ACK: "broadcast" };
 
 function roleOf(zab: Zab, server: Server): Pick<PicturePart, "role" | "tone"> {
@@ -62,7 +63,7 @@ function itemsOf(zab: Zab, earlier: readonly Zab[], server: Server): readonly Pi
   const items = new Map<string, PictureItem>();
   const add = (transaction: Transaction, state: NonNullable<PictureItem["state"]>): void => {
     const text = showZxid(transaction.zxid);
-    const value = distinction(zab, transaction);
+    const value = distinguishingValue(zab, transaction);
     if (!items.has(text)) items.set(text, { text, state, notes: value === undefined ? [] : [value] });
   };
   const wasDelivered = (transaction: Transaction): boolean =>
@@ -85,23 +86,33 @@ function trafficOf(setting: Setting, start: Zab, taken: Taken): readonly Traffic
   const zab = draft(start);
   let before = start;
   perform(setting, zab, taken, ({ action }) => {
-    for (const from of serversOf(zab)) {
-      for (const to of serversOf(zab).filter((each) => each !== from)) {
-        const ends = { from: nameOf(from), to: nameOf(to) };
-        const old = underWay(before, from, to);
-        const now = underWay(zab, from, to);
-        const kind = closing.includes(action as StepName) ? "lose" : "receive";
-        for (let gone = now.length; gone < old.length; gone++) traffic.push({ ...ends, kind });
-        for (const sent of now.slice(old.length))
-          traffic.push({ ...ends, kind: "send", text: describeMessage(sent) });
-      }
-    }
+    traffic.push(...trafficBetween(before, zab, action as StepName));
+    // `perform` changes `zab` in place, so the next part is compared with a copy.
     before = draft(zab);
   });
   return traffic;
 }
 
-const closing: readonly StepName[] = [
+/** The traffic of one unmerged step, found by comparing the lengths of each queue before and after it. */
+function trafficBetween(before: Zab, after: Zab, step: StepName): readonly Traffic[] {
+  const traffic: Traffic[] = [];
+  const removal = closingSteps.includes(step) ? "lose" : "receive";
+  for (const from of serversOf(after)) {
+    for (const to of serversOf(after).filter((each) => each !== from)) {
+      const ends = { from: nameOf(from), to: nameOf(to) };
+      const oldLength = underWay(before, from, to).length;
+      const queue = underWay(after, from, to);
+      const removedCount = oldLength - queue.length;
+      for (let i = 0; i < removedCount; i++) traffic.push({ ...ends, kind: removal });
+      for (const sent of queue.slice(oldLength))
+        traffic.push({ ...ends, kind: "send", text: describeMessage(sent) });
+    }
+  }
+  return traffic;
+}
+
+/** The steps that close connections. A message that disappears in one of them is lost. */
+const closingSteps: readonly StepName[] = [
   "Crash",
   "CrashInSync",
   "DropFollower",
@@ -118,7 +129,7 @@ const { discovery, synchronization, broadcast } = zabPaper;
 
 /** Where each step is in the paper, and in ZooKeeper. */
 const sources: { readonly [action: string]: readonly Source[] } = {
-  ...Object.fromEntries(closing.map((name) => [name, [zabPaper.failures]])),
+  ...Object.fromEntries(closingSteps.map((name) => [name, [zabPaper.failures]])),
   Follow: [discovery, javaSource("quorum/Learner.registerWithLeader", 486)],
   CountEpoch: [discovery, javaSource("quorum/Leader.getEpochToPropose", 1462)],
   AcceptEpoch: [discovery, javaSource("quorum/Learner.registerWithLeader", 486)],

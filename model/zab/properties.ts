@@ -20,6 +20,7 @@ export const guarantees: readonly Guarantee[] = [
     holds: (zab, server) => {
       const delivered = [...deliveredBy(zab, server)];
       if (delivered.length === 0) return vacuous;
+      // A transaction's value is its position among the proposals, from 1.
       return delivered.every((each) => isSameTransaction(each, zab.everProposed.at(each.value - 1)));
     },
   },
@@ -29,6 +30,7 @@ export const guarantees: readonly Guarantee[] = [
     holds: (zab, server) => {
       const delivered = deliveredBy(zab, server);
       if (delivered.length === 0 || zab.everDelivered.length < 2) return vacuous;
+      // After the two logs fork, a transaction that both have has different predecessors in them.
       return !afterFork(delivered, zab.everDelivered).some((each) => contains(zab.everDelivered, each));
     },
   },

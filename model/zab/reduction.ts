@@ -43,6 +43,8 @@ export function takeMerged(
   // If a variant lets servers deliver different transactions, their names must not decide who does so first.
   for (const follower of new Set<Server>([leader, actor, ...servers])) {
     // Each of these steps takes a message or ends the connection, so the loop ends.
-    while (zab.leader[follower] === leader && merged.ofFollower.some((name) => take(name, follower)));
+    let hasStepped = true;
+    while (hasStepped && zab.leader[follower] === leader)
+      hasStepped = merged.ofFollower.some((name) => take(name, follower));
   }
 }

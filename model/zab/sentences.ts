@@ -27,7 +27,7 @@ export function describeStep(before: Zab, after: Zab, taken: Taken): string {
   const sentences = [
     describeActor(before, after, taken),
     ...servers.map((leader) => describeTermChange(before, after, leader)),
-    ...deliveries(before, after),
+    ...describeDeliveries(before, after),
     left.length === 0 ? undefined : `${withVerb(left, "look")} for a leader again`,
   ].filter((sentence) => sentence !== undefined);
   return sentences.length === 0
@@ -70,8 +70,10 @@ function describeActor(before: Zab, after: Zab, { action, parameters }: Taken): 
     case "Propose":
     case "StartServing":
     case "Deliver":
+      // `describeTermChange` and `describeDeliveries` cover these.
       return undefined;
     default: {
+      // In the remaining steps, a leader counts a message of a follower.
       const sender = other === actor ? "itself" : nameOf(other);
       return `${name} gets ${describeMessage(before.toLeader[actor][other][0]!)} from ${sender}`;
     }
@@ -104,6 +106,7 @@ function diskChanges(before: Zab, after: Zab, server: Server): readonly string[]
   return changes;
 }
 
+/** What a leader has proposed or committed, or the phase that it has reached; undefined if nothing. */
 function describeTermChange(before: Zab, after: Zab, leader: Server): string | undefined {
   const old = before.term[leader];
   const term = after.term[leader];
@@ -123,18 +126,17 @@ function describeTermChange(before: Zab, after: Zab, leader: Server): string | u
 }
 
 /** Servers that do the same share a sentence. */
-function deliveries(before: Zab, after: Zab): readonly string[] {
-  const groups = new Map<string, readonly Server[]>();
+function describeDeliveries(before: Zab, after: Zab): readonly string[] {
+  const serversByDelivery = new Map<string, readonly Server[]>();
   for (const server of serversOf(after)) {
     if (after.delivered[server] === null || after.delivered[server] === before.delivered[server]) continue;
-    const what = showTransactions(
-      after,
-      [...deliveredBy(after, server)].slice(before.delivered[server] ?? 0),
-    );
-    groups.set(what, [...(groups.get(what) ?? []), server]);
+    const newlyDelivered = [...deliveredBy(after, server)].slice(before.delivered[server] ?? 0);
+    const delivery = showTransactions(after, newlyDelivered);
+    serversByDelivery.set(delivery, [...(serversByDelivery.get(delivery) ?? []), server]);
   }
-  return [...groups].map(([what, servers]) =>
-    what === "" ? `${withVerb(servers, "serve")} clients` : `${withVerb(servers, "deliver")} ${what}`,
+  // The text is empty for a server that begins to serve and has nothing to deliver.
+  return [...serversByDelivery].map(([delivery, servers]) =>
+    delivery === "" ? `${withVerb(servers, "serve")} clients` : `${withVerb(servers, "deliver")} ${delivery}`,
   );
 }
 
@@ -156,10 +158,10 @@ export function describeHarm({ property, parameters, now: zab }: Breach<Zab>): B
     }
     case "TotalOrder":
     case "Agreement": {
-      const own = afterFork(delivered, zab.everDelivered);
+      const divergent = afterFork(delivered, zab.everDelivered);
       const earlier = afterFork(zab.everDelivered, delivered);
-      return harm(`delivers ${show(own)} where ${show(earlier)} had been delivered: two orders`, [
-        ...own,
+      return harm(`delivers ${show(divergent)} where ${show(earlier)} had been delivered: two orders`, [
+        ...divergent,
         ...earlier,
       ]);
     }
@@ -209,7 +211,7 @@ export function describeMessage(message: ToFollower | ToLeader): string {
 }
 
 /** The value of a transaction, if its zxid does not identify it. */
-export function distinction(zab: Zab, transaction: Transaction): string | undefined {
+export function distinguishingValue(zab: Zab, transaction: Transaction): string | undefined {
   if (!contains(zab.everProposed, transaction)) return "garbage";
   const namesakes = [...zab.everProposed].filter(({ zxid }) => isSameZxid(zxid, transaction.zxid));
   return namesakes.length > 1 ? `w${transaction.value}` : undefined;
@@ -217,7 +219,7 @@ export function distinction(zab: Zab, transaction: Transaction): string | undefi
 
 function showTransactions(zab: Zab, transactions: Log): string {
   const texts = Array.from(transactions, (each) => {
-    const value = distinction(zab, each);
+    const value = distinguishingValue(zab, each);
     return value === undefined ? showZxid(each.zxid) : `${showZxid(each.zxid)} (${value})`;
   });
   return inWords(texts);

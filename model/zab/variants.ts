@@ -16,7 +16,9 @@ export interface Variant {
   readonly summary: string;
   /** The property that shows the harm; absent if the change does none within its bounds. */
   readonly breaks?: string;
+  /** The bounds within which it is explored, where they are not the defaults. */
   readonly parameters?: NonNullable<VariantDeclaration["parameters"]>;
+  /** Replacements for some of ZAB's rules, for some of its steps, and for the way in which it reads. */
   readonly rules?: (right: Rules) => Partial<Rules>;
   readonly steps?: Partial<Steps>;
   readonly read?: ReadRule;
@@ -105,24 +107,24 @@ export const variants: { readonly [name: string]: Variant } = {
   "unadopted-history": {
     summary: "a follower acknowledges its leader's history, but keeps its own log",
     breaks: "PrimaryIntegrity",
-    steps: logging("AcceptHistory", (_, old) => old),
+    steps: withWrongLog("AcceptHistory", (_, old) => old),
   },
   "corrupted-history": {
     summary: "a follower adopts its leader's history with other values",
     breaks: "Integrity",
-    steps: logging("AcceptHistory", (log) => log.map(({ zxid }) => ({ zxid, value: garbage }))),
+    steps: withWrongLog("AcceptHistory", (log) => log.map(({ zxid }) => ({ zxid, value: garbage }))),
   },
   "reversed-history": {
     summary: "a follower adopts its leader's history in reverse order",
     breaks: "TotalOrder",
     parameters: { failures: 0 },
-    steps: logging("AcceptHistory", (log) => log.toReversed()),
+    steps: withWrongLog("AcceptHistory", (log) => log.toReversed()),
   },
   "half-adopted-history": {
     summary: "a follower adopts only the last transaction of its leader's history",
     breaks: "LocalPrimaryOrder",
     parameters: { failures: 0 },
-    steps: logging("AcceptHistory", (log) => log.slice(-1)),
+    steps: withWrongLog("AcceptHistory", (log) => log.slice(-1)),
   },
   "epoch-before-history": {
     summary: "a follower writes the new epoch before its leader's history, as in ZOOKEEPER-4643",
@@ -147,12 +149,9 @@ export const variants: { readonly [name: string]: Variant } = {
       CountSynced(zab, rules, leader, follower) {
         const term = zab.term[leader];
         const countsItself = follower === leader || (term?.awaits === "ACK-LD" && term.answered.has(leader));
-        return steps.CountSynced(
-          zab,
-          { ...rules, quorum: rules.quorum + Number(countsItself) },
-          leader,
-          follower,
-        );
+        // The real step counts the leader's answer, so a larger quorum cancels it out.
+        const quorum = countsItself ? rules.quorum + 1 : rules.quorum;
+        return steps.CountSynced(zab, { ...rules, quorum }, leader, follower);
       },
     },
   },
@@ -160,7 +159,7 @@ export const variants: { readonly [name: string]: Variant } = {
     summary: "a leader never sends COMMIT-LD, so nobody learns that it is established",
     breaks: "QuorumRecovers",
     parameters: { transactions: 0, failures: 0 },
-    steps: withholding("CountSynced", "COMMIT-LD"),
+    steps: withoutMessage("CountSynced", "COMMIT-LD"),
   },
 
   // Broadcast
@@ -174,18 +173,18 @@ export const variants: { readonly [name: string]: Variant } = {
   "corrupted-proposal": {
     summary: "a follower logs another value than the proposed one",
     breaks: "Integrity",
-    steps: logging("AcceptProposal", (log, old) => [...old, { zxid: lastZxid(log), value: garbage }]),
+    steps: withWrongLog("AcceptProposal", (log, old) => [...old, { zxid: lastZxid(log), value: garbage }]),
   },
   "prepending-follower": {
     summary: "a follower puts each proposal at the beginning of its log",
     breaks: "GlobalPrimaryOrder",
-    steps: logging("AcceptProposal", (log, old) => [log.at(-1)!, ...old]),
+    steps: withWrongLog("AcceptProposal", (log, old) => [log.at(-1)!, ...old]),
   },
   "silent-commits": {
     summary: "a leader never sends COMMIT, so nobody delivers a write",
     breaks: "RequestCommits",
     parameters: { transactions: 1, failures: 0 },
-    steps: withholding("CountAck", "COMMIT"),
+    steps: withoutMessage("CountAck", "COMMIT"),
   },
 
   // Reads
@@ -237,13 +236,15 @@ export function protocolOf(servers: readonly Server[], variant?: Variant): Proto
 /** The step, and then a mistake. */
 function after<Name extends StepName>(name: Name, mistake: Steps[Name]): Partial<Steps> {
   return {
-    [name]: (zab: Zab, rules: Rules, ...parameters: StepParameters[Name]) =>
-      steps[name](zab, rules, ...parameters) ?? mistake(zab, rules, ...parameters),
+    [name]: (zab: Zab, rules: Rules, ...parameters: StepParameters[Name]) => {
+      if (steps[name](zab, rules, ...parameters) === disabled) return disabled;
+      return mistake(zab, rules, ...parameters);
+    },
   };
 }
 
 /** The step leaves another log on the disk of a server that does not lead. */
-function logging(
+function withWrongLog(
   name: "AcceptHistory" | "AcceptProposal",
   wrong: (right: readonly Transaction[], old: readonly Transaction[]) => readonly Transaction[],
 ): Partial<Steps> {
@@ -256,7 +257,7 @@ function logging(
 }
 
 /** The step sends no message of this type. */
-function withholding(name: "CountSynced" | "CountAck", type: ToFollower["type"]): Partial<Steps> {
+function withoutMessage(name: "CountSynced" | "CountAck", type: ToFollower["type"]): Partial<Steps> {
   return after(name, (zab, { servers }) => {
     for (const each of servers)
       zab.toFollower[each] = zab.toFollower[each].filter((sent) => sent.type !== type);

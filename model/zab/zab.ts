@@ -60,7 +60,9 @@ export const zabModel: ModelDefinition = {
       default: true,
     },
   },
-  variants: Object.fromEntries(Object.entries(variants).map(([name, variant]) => [name, declared(variant)])),
+  variants: Object.fromEntries(
+    Object.entries(variants).map(([name, variant]) => [name, declarationOf(variant)]),
+  ),
   exploration: { symmetry: true },
   build(parameters, name) {
     const variant = name === undefined ? undefined : variants[name];
@@ -68,7 +70,7 @@ export const zabModel: ModelDefinition = {
     // anybody is harmed.
     return withProperties(
       build(parameters, variant),
-      (property) => property === (variant?.breaks ?? property),
+      (property) => variant?.breaks === undefined || property === variant.breaks,
     );
   },
 };
@@ -114,7 +116,7 @@ function build(parameters: Parameters, variant: Variant | undefined): Model<unkn
   });
 }
 
-function declared({ summary, breaks, parameters = {} }: Variant): VariantDeclaration {
+function declarationOf({ summary, breaks, parameters = {} }: Variant): VariantDeclaration {
   if (breaks === undefined) return { summary, parameters, holds: true };
   return { summary, parameters, holds: false, property: breaks, alone: true };
 }
