@@ -88,7 +88,7 @@ export type Fault =
 
 export type FaultKind = Fault["kind"];
 
-/** All kinds, in listing order. */
+/** All kinds, in listing order. They are the keys of an object so that the compiler notices a missing one. */
 export const faultKinds: readonly FaultKind[] = Object.keys({
   partition: true,
   loss: true,

@@ -55,12 +55,13 @@ export const previousRelease: string = newestOfEachLine[1]!;
  */
 export function knownRelease(release: string): string | undefined {
   if (releases.includes(release)) return release;
+  // "3.9.7" or "3.10.0-SNAPSHOT".
   if (!/^\d+\.\d+\.\d+(-[\w.-]+)?$/.test(release)) return undefined;
   const newest =
     newestOfEachLine.find((each) => releaseLine(each) === releaseLine(release)) ?? defaultRelease;
-  return compareReleases(release, newest) >= 0
-    ? newest
-    : releases.find((each) => compareReleases(each, release) === 0);
+  if (compareReleases(release, newest) >= 0) return newest;
+  // An older release with a suffix, such as "3.5.3-beta".
+  return releases.find((each) => compareReleases(each, release) === 0);
 }
 
 /** The sentence that tells a user of such a substitution; undefined if there is none. */
@@ -100,7 +101,7 @@ export function compareReleases(one: string, other: string): number {
 
 /**
  * True if a release includes a change, given the first release with that change in each line. Later lines
- * inherit it.
+ * inherit it. With ["3.8.5", "3.9.2"], that is true for 3.8.6 and 3.10.0, and false for 3.7.2 and 3.9.1.
  */
 export function includesChange(release: string, firsts: readonly string[]): boolean {
   const inLine = firsts.filter((first) => releaseLine(first) === releaseLine(release));

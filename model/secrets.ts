@@ -7,49 +7,87 @@
 /** Stands for a secret in everything that zabcheck stores or prints. It needs no quotes in a shell. */
 export const redactionMark = "REDACTED";
 
+// Names of secrets.
+
 const secretWord =
   "(?:password|passwd|passphrase|(?:store|key|db)pass|secret|superDigest|(?:api|access|private)[-_.]?key)";
 /** A name such as `passwordFile` only says where the secret is. */
 const secretName = String.raw`${secretWord}[\w.-]{0,40}(?<!path|file|location|name|stdin)`;
-/**
- * Models and locks have tokens too, so these names count only with a value of some length that is no number.
- */
-const likelyName =
-  "(?:token|credential|[a-z_.]credentials|credentials(?=[ =][^ ]{1,64}:)|(?<![a-z])(?:auth|pass|pwd))";
-const likelyValue = String.raw`(?=["']?[^\s"'{[]{6})(?!\d+(?![^\s,;)"]))`;
+/** `awsCredentials`. The word alone counts only before `user:password`. */
+const credentialsName = "[a-z_.]credentials|credentials(?=[ =][^ ]{1,64}:)";
+/** `db_pass`, but not `bypass`. */
+const shortName = "(?<![a-z])(?:auth|pass|pwd)";
+/** Models and locks have tokens too, so these names count only before a `likelyValue`. */
+const likelyName = `(?:token|credential|${credentialsName}|${shortName})`;
+
+// Their values. Lengths are bounded, because some texts are untrusted.
+
+const hasSixCharacters = String.raw`(?=["']?[^\s"'{[]{6})`;
+const isNotNumber = String.raw`(?!\d+(?![^\s,;)"]))`;
+const likelyValue = hasSixCharacters + isNotNumber;
+/** A quote before a comma, a colon or a bracket ends a text in JSON, which must stay valid. */
+const openingQuote = String.raw`"(?![,:}\]])`;
+/** The text up to the next double quote that is not escaped. */
 const inQuotes = String.raw`(?:\\.|[^"\\\n]){1,8192}`;
+/** `'a b'`, unless a text in JSON ends within it. */
+const singleQuoted = String.raw`'(?:(?!"[,}\]])[^'\n]){1,8192}'`;
+/** A word without the punctuation after it. */
 const bareWord = String.raw`(?:\\.|[^\s"'\\]){1,8192}(?<![;,)])`;
-/** A quote before a comma or a bracket ends a text in JSON, which must stay valid. */
-const valueToken = String.raw`(?:"(?![,:}\]])${inQuotes}"|'(?:(?!"[,}\]])[^'\n]){1,8192}'|${bareWord})`;
+const valueToken = `(?:${openingQuote}${inQuotes}"|${singleQuoted}|${bareWord})`;
 
-/** Pairs of a prefix and the secret after it. Lengths are bounded, because some texts are untrusted. */
+/** A secret after one of these prefixes, unless it is redacted. Group 1 is the prefix, group 2 the secret. */
+function secretAfter(prefixes: readonly string[], secret: string): RegExp {
+  return new RegExp(`(${prefixes.join("|")})(?!${redactionMark})(${secret})`, "gi");
+}
+
+/** In the examples, X is the secret. */
 const patterns: readonly RegExp[] = [
-  // Settings: name=value.
-  [`${secretName}(?:=| = | set to )|(?<!/)${secretWord}: ?|${likelyName}=${likelyValue}`, valueToken],
-  // Options: --name value.
-  [
-    String.raw`(?<![\w-])--?[\w.-]{0,40}(?:${secretName} +|${likelyName} +${likelyValue})(?![-<])`,
+  // Settings.
+  secretAfter(
+    [
+      `${secretName}(?:=| = | set to )`, // password=X
+      `(?<!/)${secretWord}: ?`, // password: X, but not /etc/passwd: ...
+      `${likelyName}=${likelyValue}`, // token=X
+    ],
     valueToken,
-  ],
-  // JSON within JSON, and Python's dictionaries.
-  [String.raw`${secretName}(?:\\" ?: ?\\"|' ?: ?')`, String.raw`[^"'\\\n]{1,8192}`],
-  // ZooKeeper's JAAS files have user_NAME="password".
-  [String.raw`\buser_\w{1,64}="(?![,:}\]])`, inQuotes],
-  // JSON.
-  [`(?:${secretName}|"auth|token)" ?: ?"|"scheme":"auth","id":"`, inQuotes],
+  ),
+  // Options: --password X, unless X is the next option or a <placeholder>.
+  secretAfter(
+    [String.raw`(?<![\w-])--?[\w.-]{0,40}(?:${secretName} +|${likelyName} +${likelyValue})(?![-<])`],
+    valueToken,
+  ),
+  // JSON within JSON, and Python's dictionaries: \"password\":\"X\" and 'password': 'X'.
+  secretAfter([String.raw`${secretName}(?:\\" ?: ?\\"|' ?: ?')`], String.raw`[^"'\\\n]{1,8192}`),
+  // ZooKeeper's JAAS files: user_admin="X".
+  secretAfter([String.raw`\buser_\w{1,64}=${openingQuote}`], inQuotes),
+  // JSON: "password": "X", and the id in an ACL of the scheme auth.
+  secretAfter([`(?:${secretName}|"auth|token)" ?: ?"`, `"scheme":"auth","id":"`], inQuotes),
   // HTTP headers, and the user:password of curl and addauth.
-  [
-    String.raw`\bBearer |Authorization: \w+ |(?:\b(?:auth|digest)[:= ]| -u | --user )[a-z][\w.-]*:`,
+  secretAfter(
+    [
+      String.raw`\bBearer `, // Bearer X
+      String.raw`Authorization: \w+ `, // Authorization: Basic X
+      String.raw`(?:\b(?:auth|digest)[:= ]| -u | --user )[a-z][\w.-]*:`, // digest admin:X
+    ],
     valueToken,
-  ],
-  // The user and password of a URL, and of an address whose scheme is missing or malformed.
-  [String.raw`://(?!/|[\w.-]+(?::\d+)?[/?]|(?<=ssh://)[\w.-]+@)`, String.raw`[^\s"]{1,512}(?=@)`],
-  [String.raw`(?<![^\s"'=])[\w./-]{0,64}:(?!//)`, String.raw`[^\s"]{1,512}(?=@(?!sha256:)(?:[a-z[]|\d+\.))`],
-  // The hash in a digest id has no salt, so it gives a weak password away.
-  [":", "[a-z0-9+/]{27}(?:[a-z0-9+/]{16})?=(?![\\w=])"],
-].map(([before, secret]) => new RegExp(`(${before})(?!${redactionMark})(${secret})`, "gi"));
+  ),
+  // URLs: https://X@host, but not file:///a@b, https://host/a@b or ssh://git@host.
+  secretAfter(
+    [String.raw`://(?!/|[\w.-]+(?::\d+)?[/?]|(?<=ssh://)[\w.-]+@)`],
+    String.raw`[^\s"]{1,512}(?=@)`,
+  ),
+  // An address whose scheme is missing or malformed: admin:X@host, but not image:tag@sha256:...
+  secretAfter(
+    [String.raw`(?<![^\s"'=])[\w./-]{0,64}:(?!//)`],
+    String.raw`[^\s"]{1,512}(?=@(?!sha256:)(?:[a-z[]|\d+\.))`,
+  ),
+  // A digest id: admin:X, with 20 or 32 bytes in Base64. It has no salt, so it gives a weak password away.
+  secretAfter([":"], "[a-z0-9+/]{27}(?:[a-z0-9+/]{16})?=(?![\\w=])"),
+];
 
+/** A text that begins with a secret setting: `ssl.keyStore.password=X`. */
 const secretSetting = new RegExp(String.raw`^[\w.-]*(?:${secretName}=.|${likelyName}=${likelyValue})`, "i");
+/** `$TOKEN`, `"${token}"` and `$(cat file)` only refer to a secret. */
 const shellVariable = /^"?\$(?:\{?(?:[A-Z_][A-Z_\d]*|[a-z_]+)\}?"?$|\([a-z]+(?: |$))/;
 /** To replace "zookeeper" or "2181" everywhere would damage the logs that checks read. */
 const tooCommon = /^(?:.{0,5}|[A-Z]?[a-z]{1,11}|ZooKeeper|\d+)$/;
@@ -59,10 +97,12 @@ let knownSecrets: readonly string[] = [];
 
 /** The text without the secrets that their surroundings reveal, and without those of `learnSecrets`. */
 export function redact(text: string): string {
-  const hide = (all: string, before: string, secret: string): string =>
-    shellVariable.test(secret) ? all : before + redactionMark;
-  const rest = knownSecrets.reduce((left, secret) => left.replaceAll(secret, redactionMark), text);
-  return patterns.reduce((left, pattern) => left.replace(pattern, hide), rest);
+  const hide = (match: string, prefix: string, secret: string): string =>
+    shellVariable.test(secret) ? match : prefix + redactionMark;
+  let redacted = text;
+  for (const secret of knownSecrets) redacted = redacted.replaceAll(secret, redactionMark);
+  for (const pattern of patterns) redacted = redacted.replace(pattern, hide);
+  return redacted;
 }
 
 /** A copy of JSON data with each text redacted, and without the values whose keys name a secret. */
@@ -79,16 +119,22 @@ export function learnSecrets(value: unknown, name: string = ""): void {
   if (isSecret(name, value)) learn(String(value));
   else if (typeof value === "object" && value !== null)
     for (const [key, each] of Object.entries(value)) learnSecrets(each, key);
-  else if (typeof value === "string") {
-    // The value of a setting may have spaces. A name in capitals is a variable before a command.
-    const [, setting = "", rest] = /^([\w.-]+)=(.+)$/.exec(value) ?? [];
-    if (/[a-z]/.test(setting) && isSecret(setting, rest)) learn(rest!);
-    for (const pattern of patterns)
-      for (const [, , secret] of value.matchAll(pattern)) learn(secret!.replace(/^(["'])(.*)\1$/, "$2"));
-  }
+  else if (typeof value === "string") learnFromText(value);
+}
+
+function learnFromText(text: string): void {
+  // In "name=value", the value may have spaces. But a name in capitals is a variable before a command.
+  const [, name = "", value] = /^([\w.-]+)=(.+)$/.exec(text) ?? [];
+  if (/[a-z]/.test(name) && isSecret(name, value)) learn(value!);
+  for (const pattern of patterns) for (const [, , secret] of text.matchAll(pattern)) learn(unquote(secret!));
+}
+
+function unquote(text: string): string {
+  return text.replace(/^(["'])(.*)\1$/, "$2");
 }
 
 function isSecret(name: string, value: unknown): boolean {
+  // A number is a secret only under a `secretName`. 0 stands for it, because 0 is never a `likelyValue`.
   if (typeof value === "number") return secretSetting.test(`${name}=0`);
   return typeof value === "string" && secretSetting.test(`${name}=${value}`);
 }

@@ -13,6 +13,7 @@ export function isServerDefect(defect: Defect): defect is ServerDefect {
   return !("product" in defect);
 }
 
+/** 4925 for "ZOOKEEPER-4925". An id without a number gets the greatest one, so that it is listed first. */
 function issueNumber({ id }: Defect): number {
   return Number(/-(\d+)$/.exec(id)?.[1] ?? Number.MAX_SAFE_INTEGER);
 }
@@ -51,9 +52,9 @@ export function hasDefect(release: string, defect: ServerDefect): boolean {
  * all have.
  */
 export function likeliestFirst(candidates: readonly ServerDefect[]): readonly ServerDefect[] {
-  const spread = (defect: ServerDefect): number =>
+  const affectedReleaseCount = (defect: ServerDefect): number =>
     releases.filter((release) => hasDefect(release, defect)).length;
-  return candidates.toSorted((one, other) => spread(one) - spread(other));
+  return candidates.toSorted((one, other) => affectedReleaseCount(one) - affectedReleaseCount(other));
 }
 
 export function asIssue({ id, summary, fixedIn }: ServerDefect): KnownIssue {

@@ -1,7 +1,10 @@
 import type { JsonObject } from "../json.ts";
 import type { Reproduction, Sign } from "./defect.ts";
 
-/* Parts that the reproductions of several defects share. */
+/*
+ * Parts that the reproductions of several defects share. In steps (docs/schedules.md), L is the server that
+ * leads at the start, and A and B are the others.
+ */
 
 /** A quorum has acknowledged writes that one server lacks, and all servers are dead. */
 export const onlyOneLacksWrites: readonly string[] = [
@@ -84,12 +87,8 @@ export const frequentSnapshots: JsonObject = {
 
 /** Lets that server's snapshots wait at a method. After the run, `restores` starts from each of them. */
 export function slowSnapshots(method: string, count: number): [string, ...string[]] {
-  const first = `break at ${method} on s1`;
-  const round = [first, "wait for break", "wait 1500ms", "continue"];
-  return [
-    first,
-    ...Array.from({ length: count }, () => round)
-      .flat()
-      .slice(1),
-  ];
+  const setBreakpoint = `break at ${method} on s1`;
+  const delay = ["wait for break", "wait 1500ms", "continue"];
+  const laterRounds = Array.from({ length: count - 1 }, () => [setBreakpoint, ...delay]);
+  return [setBreakpoint, ...delay, ...laterRounds.flat()];
 }

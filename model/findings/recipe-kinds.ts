@@ -1,4 +1,7 @@
-/** The rules of what clients build on znodes, one row for each, with its `Nature`. */
+/**
+ * The rules of what clients build on znodes, one row for each. The value is its `Nature`: "data" if wrong
+ * data on a server can cause the finding, and "conduct" if only wrong code can.
+ */
 export const recipeKinds = {
   // Locks and elections.
   /** Two clients held a lock, or led, at the same time. */

@@ -1,4 +1,7 @@
-/* The rules that servers can break, one row for each, with its `Nature`. */
+/*
+ * The rules that servers can break, one row for each. The value is its `Nature`: "data" if correct code on
+ * wrong data can cause the finding, and "conduct" if only wrong code can.
+ */
 
 /** In transaction logs and snapshots. */
 export const diskKinds = {

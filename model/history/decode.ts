@@ -60,11 +60,12 @@ export class HistoryLines {
   readonly #lineBytesMax: number;
   readonly #sink: LineSink;
   readonly #utf8: InstanceType<typeof TextDecoder>;
+  /** The pieces of the unfinished line, and their total length. */
   #restParts: Uint8Array[] = [];
   #restBytes = 0;
   #line = 0;
   /** The file offset of the next bytes to split. */
-  #cutAt = 0;
+  #offset = 0;
   #lineAt = 0;
   /** The first time of a clock whose times are beyond 2^53, such as nanoseconds since 1970. */
   #clockOrigin: bigint | undefined;
@@ -94,29 +95,29 @@ export class HistoryLines {
   write(chunk: Uint8Array): void {
     const end = chunk.lastIndexOf(lineFeed);
     if (end === -1) {
-      this.#keep(chunk);
+      this.#appendToRest(chunk);
       return;
     }
     const first = chunk.indexOf(lineFeed);
     if (this.#restBytes + first > this.#lineBytesMax) throw this.#tooLong(this.#line + 1);
     // Only a line that began in an earlier chunk is copied.
     const isContinued = this.#restBytes > 0;
-    if (isContinued) this.#cut(this.#take(chunk.subarray(0, first)));
+    if (isContinued) this.#readLines(this.#completeRest(chunk.subarray(0, first)));
     const from = isContinued ? first + 1 : 0;
-    if (from <= end) this.#cut(chunk.subarray(from, end));
-    this.#keep(chunk.subarray(end + 1));
+    if (from <= end) this.#readLines(chunk.subarray(from, end));
+    this.#appendToRest(chunk.subarray(end + 1));
   }
 
   end(): TornLine | undefined {
-    const rest = this.#take(nothing);
+    const rest = this.#completeRest(nothing);
     if (rest.length === 0) {
-      if (this.#line === 0) throw this.#broken(1, "the file is empty; expected a history");
+      if (this.#line === 0) throw this.#errorAt(1, "the file is empty; expected a history");
       return undefined;
     }
     const text = this.#textOf(rest);
     // A whole event that only lacks its line feed is kept; no proper prefix of a line is valid JSON.
     if (text !== undefined && parseOrUndefined(text) !== undefined) {
-      this.#lineAt = this.#cutAt;
+      this.#lineAt = this.#offset;
       this.#readLine(text);
       return undefined;
     }
@@ -124,14 +125,15 @@ export class HistoryLines {
     return { line: this.#line + 1, bytes: rest.length };
   }
 
-  #keep(chunk: Uint8Array): void {
+  #appendToRest(chunk: Uint8Array): void {
     if (chunk.length === 0) return;
     this.#restBytes += chunk.length;
     if (this.#restBytes > this.#lineBytesMax) throw this.#tooLong(this.#line + 1);
     this.#restParts.push(chunk.slice());
   }
 
-  #take(last: Uint8Array): Uint8Array {
+  /** Returns the unfinished line with `last` as its end, and forgets it. */
+  #completeRest(last: Uint8Array): Uint8Array {
     if (this.#restParts.length === 0) return last;
     const whole = new Uint8Array(this.#restBytes + last.length);
     let at = 0;
@@ -146,25 +148,27 @@ export class HistoryLines {
   }
 
   /** Reads bytes that hold whole lines only, without the last line feed. */
-  #cut(bytes: Uint8Array): void {
+  #readLines(bytes: Uint8Array): void {
     const isByLine = this.#sink.recognise !== undefined || this.#sink.needsOffsets === true;
+    // Invalid UTF-8 is read line by line too, so that the error names its line.
     const text = isByLine ? undefined : this.#textOf(bytes);
-    if (text === undefined) this.#cutBytes(bytes);
+    if (text === undefined) this.#readLineByLine(bytes);
     else for (const line of text.split("\n")) this.#readLine(line);
-    this.#cutAt += bytes.length + 1;
+    this.#offset += bytes.length + 1;
   }
 
-  #cutBytes(bytes: Uint8Array): void {
+  #readLineByLine(bytes: Uint8Array): void {
     for (let from = 0; from <= bytes.length;) {
-      this.#lineAt = this.#cutAt + from;
-      const end = this.#recognised(bytes, from);
-      from = (end === -1 ? this.#decoded(bytes, from) : end) + 1;
+      this.#lineAt = this.#offset + from;
+      const end = this.#offerToSink(bytes, from);
+      from = (end === -1 ? this.#decodeLine(bytes, from) : end) + 1;
     }
   }
 
   /** The end of a line that the sink recognised; -1 if it did not. */
-  #recognised(bytes: Uint8Array, from: number): number {
+  #offerToSink(bytes: Uint8Array, from: number): number {
     if (this.#line === 0 || this.#sink.recognise === undefined) return -1;
+    // The line is counted first, because an error of the sink names the current line.
     this.#line++;
     const end = this.#sink.recognise(bytes, from);
     if (end === -1) this.#line--;
@@ -172,12 +176,12 @@ export class HistoryLines {
   }
 
   /** Decodes a line, and returns its end. */
-  #decoded(bytes: Uint8Array, from: number): number {
+  #decodeLine(bytes: Uint8Array, from: number): number {
     const feed = bytes.indexOf(lineFeed, from);
     const end = feed === -1 ? bytes.length : feed;
     const line = this.#textOf(bytes.subarray(from, end));
     if (line === undefined) {
-      throw this.#broken(this.#line + 1, "these bytes are not text in UTF-8; expected an event in JSON");
+      throw this.#errorAt(this.#line + 1, "these bytes are not text in UTF-8; expected an event in JSON");
     }
     this.#readLine(line);
     return end;
@@ -199,10 +203,10 @@ export class HistoryLines {
       this.#checkHeader(parsed);
       return;
     }
-    if (parsed === undefined) throw this.#broken(this.#line, `this is not valid JSON; expected ${anEvent}`);
+    if (parsed === undefined) throw this.#errorAt(this.#line, `this is not valid JSON; expected ${anEvent}`);
     const event = this.#withTimeOfRun(parsed);
     const problem = validateEvent(event);
-    if (problem !== undefined) throw this.#broken(this.#line, problem);
+    if (problem !== undefined) throw this.#errorAt(this.#line, problem);
     this.#sink.take(event as Event);
   }
 
@@ -221,7 +225,7 @@ export class HistoryLines {
     const version = header["version"];
     if (version !== historyVersion) {
       const shown = JSON.stringify(version) ?? "none";
-      throw this.#broken(1, `version ${shown} of the format; expected version ${historyVersion}`);
+      throw this.#errorAt(1, `version ${shown} of the format; expected version ${historyVersion}`);
     }
     if (header["partial"] === true) this.partial = { hasOneClock: header["clocks"] === undefined };
     const { as, initial } = header;
@@ -236,10 +240,10 @@ export class HistoryLines {
   }
 
   #tooLong(line: number): InputError {
-    return this.#broken(line, `the line is longer than ${this.#lineBytesMax} bytes; expected ${anEvent}`);
+    return this.#errorAt(line, `the line is longer than ${this.#lineBytesMax} bytes; expected ${anEvent}`);
   }
 
-  #broken(line: number, what: string): InputError {
+  #errorAt(line: number, what: string): InputError {
     return new InputError(`${this.#file}:${line}: ${what}`, "repair the history, or record it again");
   }
 }
@@ -270,15 +274,15 @@ export class HistoryDecoder {
 
   write(chunk: Uint8Array): Event[] {
     this.#lines.write(chunk);
-    return this.#taken();
+    return this.#drainEvents();
   }
 
   end(): { readonly events: readonly Event[]; readonly torn: TornLine | undefined } {
     const torn = this.#lines.end();
-    return { events: this.#taken(), torn };
+    return { events: this.#drainEvents(), torn };
   }
 
-  #taken(): Event[] {
+  #drainEvents(): Event[] {
     const events = this.#events;
     this.#events = [];
     return events;

@@ -27,10 +27,16 @@ export interface DeclaredType {
 
 /** The first line, with its line feed. */
 export function encodeHeader(partial?: Partiality, type?: DeclaredType): string {
-  const more =
-    partial === undefined ? {} : { partial: true, ...(partial.hasOneClock ? {} : { clocks: "per-server" }) };
-  const header = { format: historyFormat, version: historyVersion, as: type?.as, initial: type?.initial };
-  return `${JSON.stringify({ ...header, ...more })}\n`;
+  // JSON leaves out the fields that are undefined.
+  const header = {
+    format: historyFormat,
+    version: historyVersion,
+    as: type?.as,
+    initial: type?.initial,
+    partial: partial === undefined ? undefined : true,
+    clocks: partial === undefined || partial.hasOneClock ? undefined : "per-server",
+  };
+  return `${JSON.stringify(header)}\n`;
 }
 
 /** An event's line, with its line feed. */

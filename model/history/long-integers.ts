@@ -30,9 +30,9 @@ export function integerOf(value: number | string): bigint | undefined {
 export function compareNumbers(a: number | string, b: number | string): number {
   const difference = Number(a) - Number(b);
   if (difference !== 0 || (typeof a === "number" && typeof b === "number")) return difference;
-  const left = integerOf(a) ?? 0n;
-  const right = integerOf(b) ?? 0n;
-  return left < right ? -1 : left > right ? 1 : 0;
+  // Different long integers can round to the same number.
+  const exactDifference = (integerOf(a) ?? 0n) - (integerOf(b) ?? 0n);
+  return Math.sign(Number(exactDifference));
 }
 
 /** The sum of two numbers; exact if both are integers. */
@@ -51,7 +51,8 @@ export function sumOf(a: number | string, b: number | string): number | string {
  * infinite.
  */
 const mayChange = /\d{16}|[eE]\+?\d{3}/;
-const number = /-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?/y;
+/** A number such as -1.5e3, exactly at `lastIndex`. */
+const jsonNumber = /-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?/y;
 const quote = 34;
 const backslash = 92;
 const minus = 45;
@@ -63,23 +64,28 @@ export function parseExactJson(text: string): unknown {
   return JSON.parse(mayChange.test(text) ? withLongNumbersQuoted(text) : text) as unknown;
 }
 
+/** Turns `[1, 9007199254740993]` into `[1, "9007199254740993"]`. Digits within strings stay as they are. */
 function withLongNumbersQuoted(text: string): string {
   const parts: string[] = [];
-  let kept = 0;
+  let copiedUpTo = 0;
   for (let at = 0; at < text.length; at++) {
-    const c = text.charCodeAt(at);
-    if (c === quote) at = endOfString(text, at);
-    if (c !== minus && !(c >= digit0 && c <= digit9)) continue;
-    number.lastIndex = at;
-    const found = number.exec(text)?.[0];
-    if (found === undefined) continue;
-    if (isChanged(found)) {
-      parts.push(text.slice(kept, at), `"${found}"`);
-      kept = at + found.length;
+    const code = text.charCodeAt(at);
+    if (code === quote) {
+      at = endOfString(text, at);
+      continue;
     }
-    at += found.length - 1;
+    const beginsNumber = code === minus || (code >= digit0 && code <= digit9);
+    if (!beginsNumber) continue;
+    jsonNumber.lastIndex = at;
+    const literal = jsonNumber.exec(text)?.[0];
+    if (literal === undefined) continue;
+    if (isChangedByParsing(literal)) {
+      parts.push(text.slice(copiedUpTo, at), `"${literal}"`);
+      copiedUpTo = at + literal.length;
+    }
+    at += literal.length - 1;
   }
-  return parts.join("") + text.slice(kept);
+  return parts.join("") + text.slice(copiedUpTo);
 }
 
 /** The position of the closing quote of the string that begins here. */
@@ -89,6 +95,6 @@ function endOfString(text: string, from: number): number {
   return at;
 }
 
-function isChanged(digits: string): boolean {
+function isChangedByParsing(digits: string): boolean {
   return isLongInteger(digits) || !Number.isFinite(Number(digits));
 }

@@ -29,63 +29,72 @@ interface Slot<Item> {
 export class HistoryRules<Item = Event, Head extends EventHead = Event> {
   readonly #slots = new Map<number | string, Slot<Item>>();
   readonly #locate: (event: Head) => string;
-  readonly #open: (invocation: Head) => Item;
-  #index = -1;
-  #time = -Infinity;
+  readonly #createItem: (invocation: Head) => Item;
+  #lastIndex = -1;
+  #lastTime = -Infinity;
 
   /**
-   * `open` makes the item of an invocation, which `check` returns for its completion; by default the
-   * invocation.
+   * An item is what the caller wants to remember about an open operation. `createItem` makes it from the
+   * invocation, and `check` returns it for the completion. By default it is the invocation itself.
    */
   constructor(
     locate: (event: Head) => string = byIndex,
-    open: (invocation: Head) => Item = (event) => event as unknown as Item,
+    createItem: (invocation: Head) => Item = (event) => event as unknown as Item,
   ) {
     this.#locate = locate;
-    this.#open = open;
+    this.#createItem = createItem;
   }
 
   /**
    * Returns the item of the invocation that the event completes, if any. Throws InputError for a broken rule.
    */
   check(event: Head): Item | undefined {
-    if (event.index <= this.#index) {
-      throw this.#broken(event, `index ${event.index} follows index ${this.#index}; expected a greater one`);
-    }
-    if (event.time < this.#time) {
-      throw this.#broken(
+    if (event.index <= this.#lastIndex) {
+      throw this.#errorAt(
         event,
-        `time goes backwards from ${this.#time} to ${event.time}; expected non-decreasing times`,
+        `index ${event.index} follows index ${this.#lastIndex}; expected a greater one`,
       );
     }
-    this.#index = event.index;
-    this.#time = event.time;
-
-    let slot = this.#slots.get(event.process);
-    if (event.type === "invoke") {
-      if (slot === undefined) {
-        slot = { isOpen: false, f: "", index: 0, item: undefined };
-        this.#slots.set(event.process, slot);
-      }
-      if (slot.isOpen) {
-        const found = `process ${event.process} invokes ${event.f} while its ${slot.f} of event ${slot.index} is open`;
-        throw this.#broken(event, `${found}; expected its completion first`);
-      }
-      slot.isOpen = true;
-      slot.f = event.f;
-      slot.index = event.index;
-      slot.item = this.#open(event);
-      return undefined;
+    if (event.time < this.#lastTime) {
+      throw this.#errorAt(
+        event,
+        `time goes backwards from ${this.#lastTime} to ${event.time}; expected non-decreasing times`,
+      );
     }
+    this.#lastIndex = event.index;
+    this.#lastTime = event.time;
 
+    if (event.type !== "invoke") return this.#complete(event);
+    this.#invoke(event);
+    return undefined;
+  }
+
+  #invoke(event: Head): void {
+    let slot = this.#slots.get(event.process);
+    if (slot === undefined) {
+      slot = { isOpen: false, f: event.f, index: event.index, item: undefined };
+      this.#slots.set(event.process, slot);
+    }
+    if (slot.isOpen) {
+      const found = `process ${event.process} invokes ${event.f} while its ${slot.f} of event ${slot.index} is open`;
+      throw this.#errorAt(event, `${found}; expected its completion first`);
+    }
+    slot.isOpen = true;
+    slot.f = event.f;
+    slot.index = event.index;
+    slot.item = this.#createItem(event);
+  }
+
+  #complete(event: Head): Item | undefined {
+    const slot = this.#slots.get(event.process);
     if (slot === undefined || !slot.isOpen) {
       if (event.type === "info" && typeof event.process === "string") return undefined;
       const found = `${event.type} ${event.f} of process ${event.process} completes nothing`;
-      throw this.#broken(event, `${found}; expected an invocation before it`);
+      throw this.#errorAt(event, `${found}; expected an invocation before it`);
     }
     if (slot.f !== event.f) {
       const found = `${event.type} ${event.f} of process ${event.process} follows its invocation of ${slot.f}`;
-      throw this.#broken(event, `${found}; expected a completion of ${slot.f}`);
+      throw this.#errorAt(event, `${found}; expected a completion of ${slot.f}`);
     }
     const { item } = slot;
     slot.isOpen = false;
@@ -93,7 +102,7 @@ export class HistoryRules<Item = Event, Head extends EventHead = Event> {
     return item;
   }
 
-  #broken(event: Head, what: string): InputError {
+  #errorAt(event: Head, what: string): InputError {
     return new InputError(`${this.#locate(event)}: ${what}`, "repair the history, or record it again");
   }
 }
@@ -104,12 +113,7 @@ export class HistoryRules<Item = Event, Head extends EventHead = Event> {
  * rule.
  */
 export function pairOperations(events: Iterable<Event>, locate: LocateEvent = byIndex): Operation[] {
-  const operations: {
-    process: number | string;
-    f: string;
-    invocation: Event;
-    completion: Event | undefined;
-  }[] = [];
+  const operations: Operation[] = [];
   const rules = new HistoryRules(locate, (invocation) => {
     const { process, f } = invocation;
     const operation = { process, f, invocation, completion: undefined as Event | undefined };

@@ -1,3 +1,9 @@
+/*
+ * Worker w of a run begins as process w. After an unanswered request it continues as a new process, whose
+ * number is higher by `clients + 1`. So the remainder names the worker; the remainder `clients` is left for
+ * the harness.
+ */
+
 /**
  * The first process number for the final reads through each server. No worker or successor of a worker has
  * it. Higher numbers also belong to the run itself.

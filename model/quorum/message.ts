@@ -63,8 +63,12 @@ export interface MessageEvent {
   readonly details?: Readonly<Record<string, string>> | undefined;
 }
 
-const linePattern =
-  /^(\d+\.\d+) ([a-z]+) (\d+)>(\d+) (2888|3888) (\d+\.\d+)(?: (\d+) ([A-Z]+) ([0-9a-f]+)((?: [a-z]+=\S+)*)| .*)?$/;
+/** Time, action, servers, port and link: "1520.250 pass 1>2 2888 2.1". */
+const eventPattern = /(\d+\.\d+) ([a-z]+) (\d+)>(\d+) (2888|3888) (\d+\.\d+)/;
+/** Position, type, zxid and any details: "7 PROPOSAL 100000003 cxid=4". */
+const messagePattern = /(\d+) ([A-Z]+) ([0-9a-f]+)((?: [a-z]+=\S+)*)/;
+/** An event, followed by a message, by other text that is ignored, or by nothing. */
+const linePattern = new RegExp(`^${eventPattern.source}(?: ${messagePattern.source}| .*)?$`);
 
 /** Writes an event as one line, such as "1520.250 pass 1>2 2888 2.1 7 COMMIT 100000003". */
 export function formatMessageLine({
@@ -91,7 +95,7 @@ export function parseMessageLine(line: string): MessageEvent {
   if (match === null) {
     throw new InputError(`not a recorded message: ${line.slice(0, 80)}`, "was the file cut or edited?");
   }
-  const [, time, action, from, to, port, link, position, type, zxid, more] = match;
+  const [, time, action, from, to, port, link, position, type, zxid, details] = match;
   const event = {
     timeMs: Number(time),
     action: action as MessageAction,
@@ -102,11 +106,14 @@ export function parseMessageLine(line: string): MessageEvent {
   };
   if (position === undefined) return event;
   const message = { ...event, position: Number(position), type: type as MessageType, zxid: zxid! };
-  if (more === "") return message;
-  return { ...message, details: Object.fromEntries(more!.trim().split(" ").map(parseDetail)) };
+  if (details === "") return message;
+  return { ...message, details: Object.fromEntries(details!.trim().split(" ").map(parseDetail)) };
 }
 
-/** Reads recorded messages. Skips a last line that was cut off when its writer ended. */
+/**
+ * Reads recorded messages. Skips a last line that was cut off when its writer ended, and the lines "rules ID"
+ * with which the relay confirms new rules.
+ */
 export function readMessages(text: string): readonly MessageEvent[] {
   const end = text.lastIndexOf("\n") + 1;
   return text

@@ -18,17 +18,20 @@ export const zookeeper2845: ServerDefect = {
       affected: ["3.4.11"],
       unaffected: ["3.4.12"],
       steps: [
+        // L logs writes that nobody else gets, and is cut off.
         "hold PROPOSAL from L to all",
         "wait for PROPOSAL from L to A",
         "wait 500ms",
         "reset L",
         "wait until L is down",
         "release all",
+        // The others begin a new epoch without those writes, and L joins them.
         "wait for UPTODATE from all to all",
         "wait 1s",
         "undo reset L",
         "wait until L follows",
         "wait 500ms",
+        // After a restart, L replays its log.
         "kill L",
         "start L",
         "wait until L serves",

@@ -20,6 +20,7 @@ export const zookeeper3911: ServerDefect = {
       unaffected: ["3.6.4"],
       steps: [
         ...onlyOneLacksWrites,
+        // A acknowledges L, and dies before UPTODATE, after which it would log the writes.
         "hold UPTODATE from L to A",
         "start L",
         "start A",

@@ -25,6 +25,7 @@ export const zookeeper4646: ServerDefect = {
         "start L",
         "start A",
         "wait for DIFF from L to A",
+        // A acknowledges L, and dies while the writes still wait for its disk.
         "slow-disk A by 10s",
         "release all",
         "wait for UPTODATE from L to A",

@@ -47,6 +47,7 @@ export const zookeeper4712: ServerDefect = {
       affected: ["3.8.6"],
       unaffected: ["3.9.4"],
       steps: [
+        // Writes that B never gets wait for the log thread of A.
         "hold thread SyncThread of A",
         "hold PROPOSAL from L to B",
         "wait for PROPOSAL from L to B",
@@ -55,6 +56,7 @@ export const zookeeper4712: ServerDefect = {
         "release PROPOSAL from L to B",
         "wait for UPTODATE from all to all or 10s",
         "wait 1s",
+        // A and B have begun a new epoch. The old thread logs those writes now, and a restart replays them.
         "release thread SyncThread of A",
         "wait until A serves",
         "wait 1s",

@@ -25,6 +25,7 @@ export const zookeeper4925: ServerDefect = {
       steps: [
         "kill A",
         "wait 500ms",
+        // B misses some writes, and gets them by DIFF when L leads again.
         "hold PROPOSAL from L to B",
         "wait for PROPOSAL from L to B",
         "wait 500ms",
@@ -34,6 +35,7 @@ export const zookeeper4925: ServerDefect = {
         "wait until L leads",
         "wait for UPTODATE from L to B",
         "wait 500ms",
+        // Now B leads, and synchronizes A.
         "kill L",
         "start A",
         "wait until A serves",
