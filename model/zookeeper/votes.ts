@@ -52,6 +52,8 @@ export function voting({ servers, eachServer }: Constants): readonly Action<ZooK
   const LookForLeader = withVotes.action("LookForLeader", eachServer, (now, next, i) => {
     if (now.peer[i].state !== "LOOKING" || now.state[i] === "LOOKING") return disabled;
     next.isElecting[i] = true;
+    // The election reads the epoch again if the server joins a later round.
+    next.currentEpoch[i] = now.disk[i].currentEpoch;
     const last = { index: 0, zxid: zxidOf(now.database[i].lastProcessedZxid) };
     beginRound(servers, now, next, i, { last, epoch: now.disk[i].currentEpoch });
   });
