@@ -17,7 +17,7 @@ import {
   type RecipeWatchEvent,
 } from "./requests.ts";
 import { deletedPaths, wokenBy, type ServiceState } from "./service.ts";
-import { apply, endOfSession, prepare, prepareMulti, read, type TreeChanges, type Tree } from "./tree.ts";
+import { apply, prepare, prepareMulti, read, type TreeChanges, type Tree } from "./tree.ts";
 import { trigger, type Watch } from "./watches.ts";
 
 type State = Now<ServiceState>;
@@ -107,10 +107,7 @@ function describeAction(
       return `connects again${events.length === 0 ? "" : `, where its watches report ${events.join(", ")}`}`;
     }
     case "Expire": {
-      const deletions = endOfSession(before.tree as Tree, mention(client));
-      const paths = deletions.flatMap((change) =>
-        change.op === "delete" ? [JSON.stringify(change.path)] : [],
-      );
+      const paths = deletedPaths(before, after).map((path) => JSON.stringify(path));
       const removed = paths.length === 0 ? "" : `, and with it ${paths.join(", ")}`;
       const awareness = after.session[client] === "expired" ? "does not know" : "learns of it";
       return `the session expires${removed}; it ${awareness}`;
