@@ -1,4 +1,4 @@
-import { closeSync, openSync, writeSync } from "node:fs";
+import { closeSync, openSync, appendFileSync } from "node:fs";
 import type { ServerName } from "../../model/server-names.ts";
 import { OperationError, parseMessageLine, type MessageEvent } from "../../model/index.ts";
 import type { RelayOptions } from "./relay.ts";
@@ -101,7 +101,7 @@ export class Interposer {
 
   #onLines(lines: string): void {
     // Writes synchronously: a server's next action must not reach the disk before the message that caused it.
-    if (this.#recordFile !== undefined) writeSync(this.#recordFile, lines);
+    if (this.#recordFile !== undefined) appendFileSync(this.#recordFile, lines);
     if (this.#listeners.length === 0 && this.#tables.size === 0) return;
     for (const line of lines.split("\n")) {
       if (line === "") continue;

@@ -40,7 +40,7 @@ export interface JobSchedulerOptions {
 
 export interface NightlyRunOutcome {
   readonly ending: NightlyEnding;
-  /** The result of every job of the nightly run. */
+  /** The result of every job, except those that a plan with `fillsTime` has dropped. */
   readonly results: ReadonlyMap<string, JobResult>;
   readonly starts: ReadonlyMap<string, number>;
 }
@@ -57,6 +57,10 @@ const timerMsMax = 2 ** 31 - 1;
  * journal before it is taken. Each job has its own process, so a failure affects only that job. The nightly
  * run ends early if it is interrupted, if its time is up, or if the disk is full. Then running jobs are asked
  * to end, and their results are kept.
+ *
+ * A plan with `fillsTime` has as many jobs as are expected to fit into its time. On a slow machine they do
+ * not fit, which is no failure. So the scheduler learns how slow the machine is, starts only jobs that still
+ * fit, lets them finish, and drops the rest.
  */
 export async function runJobs(options: JobSchedulerOptions): Promise<NightlyRunOutcome> {
   const scheduler = new JobScheduler(options);
@@ -160,7 +164,7 @@ class JobScheduler {
     if (inTime.length === 0 && this.#waiting.length > 0 && this.#running.size === 0) this.#end("out of time");
     const ready = inTime.filter(({ notBeforeMs }) => notBeforeMs <= nowMs).map(({ job }) => job);
     const job = nextJob(ready, [...this.#running.keys()], capacity);
-    if (job === undefined || !this.#ensureDiskSpace()) return false;
+    if (job === undefined || !this.#freeSpaceOrEnd()) return false;
     this.#waiting = this.#waiting.filter((each) => each.job !== job);
     this.#running.set(job, this.#runJob(job));
     return true;
@@ -188,6 +192,7 @@ class JobScheduler {
     try {
       const done = executor.perform(job, this.#stop.signal, { started, running });
       const outcome = await done.catch((error: unknown) => failed(job, error));
+      // A job that was stopped before it began has no outcome.
       if (outcome !== undefined) this.#handleOutcome(job, outcome);
       await executor.settled(job);
     } finally {
@@ -207,17 +212,22 @@ class JobScheduler {
     }
   }
 
-  #handleOutcome(job: Job, outcome: JobOutcome): void {
-    const { nightlyRun, observer, backoffMs = defaultBackoffMs } = this.#options;
-    const { kind, result } = outcome;
-    if (result.status !== "done" && result.verdict !== "violated") {
-      // Without a recorded result, the job runs again when the nightly run is resumed.
-      const isDiskFull = !this.#ensureDiskSpace();
+  #handleOutcome(job: Job, { kind, result }: JobOutcome): void {
+    const isConclusive = result.status === "done" || result.verdict === "violated";
+    if (!isConclusive) {
+      // The job is not to blame for a full disk or an interruption. Without a recorded result, it runs again
+      // when the nightly run is resumed.
+      const hasDiskSpace = this.#freeSpaceOrEnd();
       const wasInterrupted = result.status === "ended early" && this.#isResumable();
-      if (isDiskFull || wasInterrupted) return;
+      if (!hasDiskSpace || wasInterrupted) return;
     }
-    if (kind === "ended") return this.#record(job, result);
+    if (kind === "ended") this.#record(job, result);
+    else this.#retryLater(job, result);
+  }
 
+  /** For a job that could not start. After the last attempt, that is its result. */
+  #retryLater(job: Job, result: JobResult): void {
+    const { nightlyRun, observer, backoffMs = defaultBackoffMs } = this.#options;
     const failures = (this.#postponed.get(job.id) ?? 0) + 1;
     this.#postponed.set(job.id, failures);
     if (failures >= nightlyRun.plan.attempts) return this.#record(job, result);
@@ -239,7 +249,7 @@ class JobScheduler {
   }
 
   /** Deletes old runs if space is short. If that does not help, it ends the nightly run and returns false. */
-  #ensureDiskSpace(): boolean {
+  #freeSpaceOrEnd(): boolean {
     const { nightlyRun, makeRoom, free = freeBytes, freeBytesMin: min = freeBytesMin } = this.#options;
     if (free(nightlyRun.directory) >= min) return true;
     makeRoom();
@@ -261,6 +271,7 @@ class JobScheduler {
     if (!this.#isResumable()) this.#write({ event: "finished", at: now() });
     const results = new Map(this.#results);
     const reason = ending === "out of time" ? "there was no time left" : ending;
+    // A run that has dropped most of its plan must not look like a pass.
     const hasDoneHalf = 2 * results.size >= nightlyRun.jobs.length;
     if (ending === "out of time" && nightlyRun.plan.fillsTime === true && hasDoneHalf) {
       this.#options.observer.note(

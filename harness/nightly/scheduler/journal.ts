@@ -1,4 +1,4 @@
-import { closeSync, fsyncSync, openSync, readFileSync, writeSync } from "node:fs";
+import { appendFileSync, closeSync, fsyncSync, openSync, readFileSync } from "node:fs";
 import { z } from "zod";
 import { type Owner, ownerSchema } from "../../../clusters/index.ts";
 import { redactData } from "../../../model/secrets.ts";
@@ -56,20 +56,27 @@ const lineSchema: z.ZodType<OwnedJournalLine> = z.discriminatedUnion("event", [
 export class Journal {
   readonly #path: string;
   readonly #descriptor: number;
+  /** True if the file may end within a line, after a kill or a full disk. */
+  #isTorn: boolean;
 
-  /** Ends a line that a kill has torn. Throws OperationError if the file cannot be opened. */
+  /** Throws OperationError if the file cannot be opened. */
   constructor(path: string) {
     this.#path = path;
     this.#descriptor = this.#attempt(() => openSync(path, "a"));
     const text = this.#attempt(() => readFileSync(path, "utf8"));
-    if (text !== "" && !text.endsWith("\n")) this.#attempt(() => writeSync(this.#descriptor, "\n"));
+    this.#isTorn = text !== "" && !text.endsWith("\n");
   }
 
+  /** Throws OperationError if the line was not written whole. It can then be written again. */
   write(line: OwnedJournalLine): void {
+    const text = `${this.#isTorn ? "\n" : ""}${JSON.stringify(redactData(line))}\n`;
+    this.#isTorn = true;
     this.#attempt(() => {
-      writeSync(this.#descriptor, `${JSON.stringify(redactData(line))}\n`);
+      // Unlike `writeSync`, this does not return after a part of the text.
+      appendFileSync(this.#descriptor, text);
       fsyncSync(this.#descriptor);
     });
+    this.#isTorn = false;
   }
 
   close(): void {
