@@ -17,3 +17,13 @@ test("a known issue is described once, with each new reason", () => {
     "          ZOOKEEPER-4925, described above. But s2 led.",
   ]);
 });
+
+test("the first unexplained event is printed, however many follow it", () => {
+  const events = Array.from(
+    { length: 20 },
+    (_, index) => ({ index, time: 0, process: 0, type: "ok", f: "read", value: 1 }) as const,
+  );
+  const violation = { summary: "broken", events, earliest: events[3]! };
+  const text = allVerdictLines([{ name: "a", verdict: "violated", detail: "", violation }]).join("\n");
+  expect(text).toMatch(/> event 3 .*and 3 events before them\n +and 9 events after them$/s);
+});

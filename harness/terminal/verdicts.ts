@@ -48,13 +48,22 @@ function verdictLines(
   ];
   const messages = messageLines(verdict.messages ?? []);
   if (verdict.violation === undefined) return [first, ...notes, ...messages];
-  const { summary, isInDetail = false, events, earliest } = verdict.violation;
-  const shown = events
-    .slice(-shownMax)
+  const { summary, isInDetail = false } = verdict.violation;
+  const head = isInDetail ? [first] : [first, `          ${summary}`];
+  return [...head, ...notes, ...eventLines(verdict.violation), ...messages];
+}
+
+/** The last events of a violation. They begin early enough to include the first unexplained one. */
+function eventLines({ events, earliest }: NonNullable<Verdict["violation"]>): readonly string[] {
+  const marked = events.findIndex(({ index }) => index === earliest?.index);
+  const startOfLast = Math.max(0, events.length - shownMax);
+  const start = marked === -1 ? startOfLast : Math.min(marked, startOfLast);
+  const lines = events
+    .slice(start, start + shownMax)
     .map((event) => `        ${event.index === earliest?.index ? ">" : " "} ${formatEvent(event)}`);
-  const more =
-    events.length > shownMax ? [`          and ${events.length - shownMax} events before them`] : [];
-  return [first, ...(isInDetail ? [] : [`          ${summary}`]), ...notes, ...shown, ...more, ...messages];
+  if (start > 0) lines.push(`          and ${start} events before them`);
+  if (start < startOfLast) lines.push(`          and ${startOfLast - start} events after them`);
+  return lines;
 }
 
 /** The unexplained message and the last ones before it. */
