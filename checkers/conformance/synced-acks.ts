@@ -17,28 +17,28 @@ export interface RecordedDiskEvent {
   readonly what: string;
 }
 
-/** The two records convert between different clocks. */
+/** Messages and disk events come from different clocks. Converting between them is this exact. */
 const toleranceMs = 2;
 
 /**
  * Checks that a follower acknowledges a proposal only after it has synced the file with it. It checks the
  * acknowledgements of transactions whose write was recorded. A leader acknowledges to itself, which no
- * message shows. O(n log n).
+ * message shows. `zeroMs` is the start of the run on the clock of the messages. O(n log n).
  */
 export function checkSyncedAcks(
   messages: readonly MessageEvent[],
   disks: readonly RecordedDiskEvent[],
   zeroMs: number,
 ): Verdict {
-  const records = findSyncTimes(disks);
+  const periodsByServer = new Map<number, ReadonlyMap<string, UnsyncedPeriod>>();
+  for (const server of new Set(disks.map((event) => event.server)))
+    periodsByServer.set(server, unsyncedPeriods(disks.filter((event) => event.server === server)));
+
   const sorted = messages.toSorted((one, other) => one.timeMs - other.timeMs);
   const acks = sorted.flatMap((event, at) => {
-    const { from, zxid, timeMs } = event;
-    const record = acknowledgesProposal(event) ? records.get(`${from} ${zxid}`) : undefined;
-    if (record === undefined) return [];
-    const isEarly = timeMs + toleranceMs < record.timeMs;
-    // Nothing is known about the time after a record has ended.
-    return isEarly || record.isSynced ? [{ at, event, server: from, isEarly }] : [];
+    if (!acknowledgesProposal(event)) return [];
+    const timing = timingOf(event, periodsByServer.get(event.from)?.get(event.zxid!));
+    return timing === "unknown" ? [] : [{ at, event, server: event.from, isEarly: timing === "early" }];
   });
 
   const early = acks.filter(({ isEarly }) => isEarly);
@@ -88,33 +88,47 @@ function acknowledgesProposal({ type, action, zxid }: MessageEvent): boolean {
   return type === "ACK" && action === "pass" && !isEpochStart(parseZxid(zxid ?? "0"));
 }
 
-/** When a transaction was first synced, or when the record of its server ended without a sync. */
-interface Sync {
-  readonly timeMs: number;
-  readonly isSynced: boolean;
+/** How long a logged transaction is known to have waited for a sync. */
+interface UnsyncedPeriod {
+  readonly untilMs: number;
+  readonly endsWith: "sync" | "end of recording";
 }
 
-/** The sync of each logged transaction. A key is a server and a zxid: "2 100000002". */
-function findSyncTimes(disks: readonly RecordedDiskEvent[]): ReadonlyMap<string, Sync> {
-  const syncs = new Map<string, Sync>();
-  // By server and file ("2 log.1"): the keys of the transactions that wait for a sync.
-  const waiting = new Map<string, string[]>();
-  const settle = (file: string, sync: Sync): void => {
-    for (const key of waiting.get(file) ?? []) if (!syncs.has(key)) syncs.set(key, sync);
-    waiting.delete(file);
+function timingOf(ack: MessageEvent, period: UnsyncedPeriod | undefined): "early" | "after sync" | "unknown" {
+  if (period === undefined) return "unknown";
+  if (ack.timeMs + toleranceMs < period.untilMs) return "early";
+  // The sync may have come after the recording ended, and still before the ACK.
+  return period.endsWith === "sync" ? "after sync" : "unknown";
+}
+
+/**
+ * The period of each transaction in one server's events, by its zxid in hex. Only the first period counts.
+ */
+function unsyncedPeriods(events: readonly RecordedDiskEvent[]): ReadonlyMap<string, UnsyncedPeriod> {
+  const periods = new Map<string, UnsyncedPeriod>();
+  const unsyncedByFile = new Map<string, string[]>();
+  const endPeriods = (file: string, period: UnsyncedPeriod): void => {
+    for (const zxid of unsyncedByFile.get(file) ?? []) {
+      if (!periods.has(zxid)) periods.set(zxid, period);
+    }
+    unsyncedByFile.delete(file);
   };
-  // A run is checked while its servers are still watched. Each record then ends with its last event.
-  const ends = new Map(disks.map((event) => [event.server, { ...event, what: "unwatched" }]));
-  for (const { timeMs, server, what } of [...disks, ...ends.values()]) {
-    const [kind, name, zxid] = what.split(" ");
-    const file = `${server} ${name}`;
+  const endRecording = (untilMs: number): void => {
+    for (const file of unsyncedByFile.keys()) endPeriods(file, { untilMs, endsWith: "end of recording" });
+  };
+
+  for (const { timeMs, what } of events) {
+    const [kind, file = "", zxid = ""] = what.split(" ");
     if (kind === "logged") {
-      if (!waiting.has(file)) waiting.set(file, []);
-      waiting.get(file)!.push(`${server} ${zxid}`);
-    } else if (kind === "synced") settle(file, { timeMs, isSynced: true });
-    else if (kind === "unwatched")
-      for (const pending of waiting.keys())
-        if (pending.startsWith(`${server} `)) settle(pending, { timeMs, isSynced: false });
+      if (!unsyncedByFile.has(file)) unsyncedByFile.set(file, []);
+      unsyncedByFile.get(file)!.push(zxid);
+    } else if (kind === "synced") {
+      endPeriods(file, { untilMs: timeMs, endsWith: "sync" });
+    } else if (kind === "unwatched") {
+      endRecording(timeMs);
+    }
   }
-  return syncs;
+  // A run is checked while its servers are still watched, so the last "unwatched" is missing.
+  endRecording(events.at(-1)!.timeMs);
+  return periods;
 }

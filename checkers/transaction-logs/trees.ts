@@ -1,6 +1,6 @@
 import { type SnapshotFile, type TreeDigest, ZnodeTree, type Zxid } from "../../model/index.ts";
 import type { LoggedEnsemble } from "./ensemble.ts";
-import { recordLocation, type DiskFinding, referToRecord } from "./findings.ts";
+import { recordLocation, type DiskFinding, type LoggedRecord, referToRecord } from "./findings.ts";
 import { type RebuiltTree, rebuild } from "./rebuilt-tree.ts";
 import { reachedZxid, type ServerLog } from "./server-log.ts";
 import { mostVisibleDifference, treeDifferences } from "./tree-difference.ts";
@@ -13,11 +13,12 @@ export function compareTrees({ servers }: LoggedEnsemble): {
   readonly trees: readonly RebuiltTree[];
   readonly findings: readonly DiskFinding[];
 } {
-  const marks = new Set(servers.map(reachedZxid));
-  const trees = servers.map((server) => rebuild(server, marks));
+  // Servers end at different zxids. Each such end is compared with all servers that have come that far.
+  const ends = new Set(servers.map(reachedZxid));
+  const trees = servers.map((server) => rebuild(server, ends));
   const findings = [
     ...trees.flatMap((rebuilt) => [...unexplainedDigest(rebuilt, trees), ...rebuilt.wrongSnapshots]),
-    ...[...marks].flatMap((zxid) => differingTrees(trees, zxid)),
+    ...[...ends].flatMap((zxid) => differingTrees(trees, zxid)),
     ...differingDigests(servers),
     ...differingSnapshots(servers),
   ];
@@ -31,23 +32,30 @@ export function compareTrees({ servers }: LoggedEnsemble): {
  */
 function unexplainedDigest({ server, mismatch }: RebuiltTree, trees: readonly RebuiltTree[]): DiskFinding[] {
   if (mismatch === undefined) return [];
-  const { zxid, record } = mismatch;
-  const witness = trees.find(
-    (other) =>
-      other.compared > 0 &&
-      (other.mismatch?.zxid ?? Infinity) > zxid &&
-      other.server.byZxid.get(zxid)?.record.digest?.value === record.digest?.value,
-  );
+  const witness = trees.find((other) => confirmsDigest(other, mismatch));
   const severity = witness === undefined ? "warning" : "violation";
-  const before = server.entries[server.entries.indexOf(mismatch) - 1];
-  const followsRepeat = (before !== undefined && server.byZxid.get(before.zxid) !== before) || undefined;
   const details = {
     server: server.name,
     record: referToRecord(mismatch),
     witness: witness?.server.name,
-    followsRepeat,
+    followsRepeat: followsRepeatedRecord(server, mismatch) ? (true as const) : undefined,
   };
   return [{ kind: "digest-unexplained", severity, ...recordLocation(server.name, mismatch), details }];
+}
+
+/** True if this server has logged the same digest, and its own log explains all digests up to there. */
+function confirmsDigest(
+  { server, compared, mismatch }: RebuiltTree,
+  { zxid, record }: LoggedRecord,
+): boolean {
+  const isRightUpToThere = compared > 0 && (mismatch === undefined || mismatch.zxid > zxid);
+  return isRightUpToThere && server.byZxid.get(zxid)?.record.digest?.value === record.digest?.value;
+}
+
+/** True if the record before this one has a zxid that is in the log twice. `byZxid` has the other copy. */
+function followsRepeatedRecord({ entries, byZxid }: ServerLog, entry: LoggedRecord): boolean {
+  const before = entries[entries.indexOf(entry) - 1];
+  return before !== undefined && byZxid.get(before.zxid) !== before;
 }
 
 /** All servers that have reached `zxid` have equal trees at that zxid. */
@@ -85,46 +93,64 @@ function namedTree({ server, tree }: RebuiltTree): { name: string; tree: ZnodeTr
  */
 function differingDigests(servers: readonly ServerLog[]): DiskFinding[] {
   const findings: DiskFinding[] = [];
-  const compare = (
-    server: ServerLog,
-    zxid: Zxid,
-    digest: TreeDigest,
-    path: string,
-    others: readonly ServerLog[],
-  ): void => {
-    const holder = others.find(({ byZxid }) => byZxid.get(zxid)?.record.digest !== undefined);
-    if (holder === undefined) return;
-    const other = holder.byZxid.get(zxid)!;
-    const expected = other.record.digest!;
-    if (expected.version !== digest.version || BigInt(expected.value) === BigInt(digest.value)) return;
-    const otherName = holder.name;
-    findings.push({
-      kind: "digests-differ",
-      severity: "violation",
-      server: server.name,
-      otherServer: otherName,
-      zxid,
-      file: path,
-      details: {
-        servers: [otherName, server.name],
-        digests: [expected.value, digest.value],
-        record: referToRecord(other),
-        file: path,
-      },
-    });
-  };
-
-  for (const [index, server] of servers.entries()) {
+  for (const [index, { name: server, byZxid, snapshots }] of servers.entries()) {
+    // Each pair of logs is compared only once.
     const earlierServers = servers.slice(0, index);
-    for (const { zxid, record, file } of server.byZxid.values()) {
-      if (record.digest !== undefined) compare(server, zxid, record.digest, file.path, earlierServers);
+    for (const {
+      zxid,
+      record: { digest },
+      file,
+    } of byZxid.values()) {
+      if (digest !== undefined)
+        findings.push(...compareDigest({ server, file: file.path, zxid, digest }, earlierServers));
     }
-    for (const { digest, path } of server.snapshots) {
-      if (digest !== undefined) compare(server, digest.zxid, digest, path, servers);
+    for (const { digest, path } of snapshots) {
+      if (digest !== undefined)
+        findings.push(...compareDigest({ server, file: path, zxid: digest.zxid, digest }, servers));
     }
   }
   return findings;
 }
+
+interface StoredDigest {
+  readonly server: string;
+  readonly file: string;
+  readonly zxid: Zxid;
+  readonly digest: TreeDigest;
+}
+
+/** Compares a digest with the first of these logs that has one for the same zxid. */
+function compareDigest(
+  { server, file, zxid, digest }: StoredDigest,
+  logs: readonly ServerLog[],
+): DiskFinding[] {
+  const reference = logs.find(({ byZxid }) => byZxid.get(zxid)?.record.digest !== undefined);
+  if (reference === undefined) return [];
+  const entry = reference.byZxid.get(zxid)!;
+  const expected = entry.record.digest!;
+  if (expected.version !== digest.version || BigInt(expected.value) === BigInt(digest.value)) return [];
+  return [
+    {
+      kind: "digests-differ",
+      severity: "violation",
+      server,
+      otherServer: reference.name,
+      zxid,
+      file,
+      details: {
+        servers: [reference.name, server],
+        digests: [expected.value, digest.value],
+        record: referToRecord(entry),
+        file,
+      },
+    },
+  ];
+}
+
+/**
+ * A later change of these fields would leave a newer zxid in the znode, and so mark the snapshot as fuzzy.
+ */
+const datedFields: readonly string[] = ["data", "mzxid", "version", "czxid"];
 
 /**
  * Snapshots of the same zxid hold the same znodes, on every server. A missing node proves nothing: a node
@@ -148,9 +174,7 @@ function differingSnapshots(servers: readonly ServerLog[]): DiskFinding[] {
         { name: other.server.name, tree: otherTree },
         { name: server.name, tree },
       );
-      const difference = [...differences].find(({ field }) =>
-        ["data", "mzxid", "version", "czxid"].includes(field),
-      );
+      const difference = [...differences].find(({ field }) => datedFields.includes(field));
       if (difference === undefined) continue;
       findings.push({
         kind: "snapshots-differ",

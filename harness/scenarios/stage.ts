@@ -34,6 +34,9 @@ interface ArmedFault {
 /**
  * Takes the steps of scenarios with copies of a program. After each step it waits until the copies have
  * reacted.
+ *
+ * The copies compete for a *role*: they lead, or hold a lock. Each copy is one process. Its `ProgramClient`
+ * talks to that process and controls its network, and its `Player` asks it to join or to leave.
  */
 export class Stage {
   /** Called for each packet at which a fault could strike. */
@@ -78,11 +81,15 @@ export class Stage {
     else if (act === "disconnect") client.network.disconnect();
     else if (act === "resume") player.resume();
     else if (act === "joins") player.setWantsRole(true);
-    else {
-      // A copy that leaves could end a stall that the program itself would never end.
-      const mayLeave = await this.#runUntil(() => !this.#isStalled, this.#timeoutMs("passing"));
-      if (mayLeave) player.setWantsRole(false);
-    }
+    else await this.#leave(player);
+  }
+
+  /**
+   * A copy that leaves could end a stall that the program itself would never end. So it stays in that case.
+   */
+  async #leave(player: Player): Promise<void> {
+    const mayLeave = await this.#runUntil(() => !this.#isStalled, this.#timeoutMs("passing"));
+    if (mayLeave) player.setWantsRole(false);
   }
 
   /** Ends early if two copies claim the role. */
@@ -99,7 +106,9 @@ export class Stage {
     this.#armedFaults = [];
     for (const player of this.#players) player.resume();
     const next = (): Player | undefined => this.#players.find(({ hasTurn }) => hasTurn);
-    while (!this.isEmpty && (await this.#runUntil(() => this.isEmpty || next() !== undefined, timeoutMs))) {
+    while (!this.isEmpty) {
+      const hasProgress = await this.#runUntil(() => this.isEmpty || next() !== undefined, timeoutMs);
+      if (!hasProgress) break;
       await this.#awaitQuiescence();
       next()?.setWantsRole(false);
     }
@@ -153,21 +162,28 @@ export class Stage {
     return this.#players.filter(({ client }) => client.claimsRole).length > 1;
   }
 
-  /** Waits until the copies have reacted to the last step, reconnected and restarted. */
+  /**
+   * Waits until the copies have reacted to the last step. A timeout here is no error: a program may poll
+   * forever, or never reconnect. The checkers judge that from the history.
+   */
   async #awaitQuiescence(): Promise<void> {
     const allWithoutFault = (test: (client: ProgramClient) => boolean): boolean =>
       this.#players.every(({ client }) => client.network.hasActiveFault || test(client));
     const areConnected = (): boolean => allWithoutFault(({ network }) => network.isConnected);
     const areReady = (): boolean => allWithoutFault(({ isReady }) => isReady);
     // Each player must be polled, so this does not stop at the first busy one.
-    const isQuiet = (): boolean => this.#players.map((player) => player.pollIdle()).every(Boolean);
+    const areIdle = (): boolean => this.#players.map((player) => player.pollIdle()).every(Boolean);
 
+    // The reaction to the step can trigger faults that end sessions.
     await this.#context.sleep(pollMs);
-    await this.#runUntil(isQuiet, this.#timeoutMs("rest"));
+    await this.#runUntil(areIdle, this.#timeoutMs("rest"));
     await Promise.all(this.#expiries.splice(0));
-    await this.#runUntil(() => isQuiet() || areConnected(), this.#timeoutMs("reconnect"));
+
+    // Copies then reconnect, unless they fall silent, or they restart. They react to that, too.
+    await this.#runUntil(() => areIdle() || areConnected(), this.#timeoutMs("reconnect"));
     await this.#runUntil(areReady, startMs);
-    await this.#runUntil(isQuiet, this.#timeoutMs("rest"));
+    await this.#runUntil(areIdle, this.#timeoutMs("rest"));
+
     // The next step could end an overlap that the program itself would never end.
     this.#hasPersistentOverlap ||= !(await this.#runUntil(() => !this.#overlaps, this.#timeoutMs("overlap")));
   }

@@ -83,7 +83,7 @@ export interface Session {
   readonly requests: readonly (Owner & { readonly write: number })[];
 }
 
-export const noSession: Session = { connection: 0, isValid: false, requests: [] };
+const noSession: Session = { connection: 0, isValid: false, requests: [] };
 
 /** `Learner`, and `FollowerZooKeeperServer` or `ObserverZooKeeperServer`. */
 export interface Following {

@@ -50,6 +50,7 @@ export function faultLabel({
   // Each family has its own key for the variant. "one" is left out: "kill s2", not "kill one: s2".
   const variant = plan["shape"] ?? plan["around"] ?? plan["change"] ?? plan["target"];
   const hasVariant = typeof variant === "string" && variant !== "one";
+  // A target such as "client-1" is shown as "c1". Any other text stays.
   const name = hasVariant ? `${family} ${nameOfProcess(variant)}` : family;
 
   // A fault of links lists no servers. It names the leader, if that was its target.
@@ -64,8 +65,8 @@ export function faultLabel({
 }
 
 /**
- * The server that each letter of a run's steps stands for: L, and A, B, ... for the others. Empty if they
- * have no letters.
+ * A written schedule cannot know who will lead. So its steps call the first leader L, and the other servers
+ * A, B, ... Returns the server of each letter; nothing if the run followed no such schedule.
  */
 export function lettersIn(events: readonly Event[], servers: readonly string[]): ReadonlyMap<string, string> {
   const leader = faultEvents(events).find(

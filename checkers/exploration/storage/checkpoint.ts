@@ -16,6 +16,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { InputError, OperationError, messageOf } from "../../../model/errors.ts";
+import { isRecord } from "../../../model/json.ts";
 import { growTo } from "../states/growable-memory.ts";
 import { logBytes } from "../states/value-log.ts";
 import { checkIdentity, type ExplorationIdentity } from "./exploration-identity.ts";
@@ -41,13 +42,23 @@ interface Header {
   readonly folder: string;
   /** The number of ints in a chunk. */
   readonly chunkInts: number;
+  /** The counters that workers share. `word` names their positions. */
   readonly control: readonly number[];
   readonly seconds: number;
   /** The size of each file in bytes. */
   readonly files: { readonly [name: string]: number };
 }
 
-const parts = ["values", "visited", "parents", "rows", "chunks", "coverage", "knowledge"] as const;
+/** A file for each buffer of `SharedMemory` that outlives a level. */
+const parts = [
+  "values", // the values that states refer to by id
+  "visited", // the table of fingerprints
+  "parents", // for each state, the state and the step that led to it
+  "rows", // the packed states of the current level, in blocks called chunks
+  "chunks", // the size and the first state of each chunk
+  "coverage", // how often each action was taken
+  "knowledge", // what properties have read, and which were exercised
+] as const;
 const writeBytesMax = 2 ** 26;
 /** The time in a control word starts over after this, so that it fits into an Int32. */
 const clockPeriodMs = 2 ** 30;
@@ -128,7 +139,7 @@ function* contents(
       yield logBytes(memory.values);
       break;
     case "parents": {
-      // Each state has two ints: its parent and its instance.
+      // Each of the `word.numbers` states so far has two ints: its parent, and the step from there.
       const usedBytes = 2 * Int32Array.BYTES_PER_ELEMENT * control[word.numbers]!;
       yield new Uint8Array(memory.parents, 0, Math.min(memory.parents.byteLength, usedBytes));
       break;
@@ -190,10 +201,7 @@ export function readCheckpoint(
   chunkInts: number,
   overflow: Overflow,
 ): number {
-  const header = readHeader(directory);
-  checkIdentity(directory, header.identity, identity);
-  const folder = join(directory, header.folder);
-  checkFiles(folder, header);
+  const { header, folder } = openCheckpoint(directory, identity);
   if (header.chunkInts !== chunkInts) {
     throw new InputError(`${directory}: the checkpoint has another layout`, "start over");
   }
@@ -205,6 +213,7 @@ export function readCheckpoint(
   readRuns(directory, folder, control[word.runs]!, overflow);
   readFrontier(folder, header, memory, control, overflow);
   for (const field of transient) control[word[field]] = 0;
+  // The last words have the heap sizes of the workers, which are new.
   control.fill(0, word.heaps, word.count);
   return header.seconds;
 }
@@ -220,6 +229,18 @@ const transient = [
   "settled",
   "frontierRows",
 ] as const;
+
+/** Reads the header, and checks that it fits this exploration and the files. */
+function openCheckpoint(
+  directory: string,
+  identity: ExplorationIdentity,
+): { header: Header; folder: string } {
+  const header = readHeader(directory);
+  checkIdentity(directory, header.identity, identity);
+  const folder = join(directory, header.folder);
+  checkFiles(folder, header);
+  return { header, folder };
+}
 
 function checkFiles(folder: string, { files }: Header): void {
   for (const [name, expected] of Object.entries(files)) {
@@ -266,15 +287,16 @@ function readFrontier(
   control[word.chunksMade] = onDisk ? 0 : count;
 }
 
-/** Reads the values of a checkpoint. They are needed before a program can be made. */
+/**
+ * The first step of resuming. Preparing the model needs the values, and `readCheckpoint` needs that model.
+ */
 export function readCheckpointValues(
   directory: string,
   identity: ExplorationIdentity,
   values: SharedArrayBuffer,
 ): void {
-  const header = readHeader(directory);
-  checkIdentity(directory, header.identity, identity);
-  readWhole(join(directory, header.folder, "values"), values, header.files["values"]!);
+  const { header, folder } = openCheckpoint(directory, identity);
+  readWhole(join(folder, "values"), values, header.files["values"]!);
   // The log begins with its lock, which must be free, and its length in ints.
   new Int32Array(values, 0, 2).set([0, header.files["values"]! / Int32Array.BYTES_PER_ELEMENT]);
 }
@@ -293,7 +315,7 @@ function readHeader(directory: string): Header {
     );
   }
   const parsed = header as Partial<Header> | null;
-  if (typeof parsed !== "object" || parsed?.format !== format || typeof parsed.identity !== "object") {
+  if (parsed?.format !== format || !isRecord(parsed.identity)) {
     throw new InputError(`${path}: is not a checkpoint`, "expected a folder from --checkpoint");
   }
   if (parsed.formatVersion !== formatVersion) {
@@ -304,6 +326,8 @@ function readHeader(directory: string): Header {
   }
   if (!levelFolderPattern.test(parsed.folder ?? ""))
     throw new InputError(`${path}: is damaged`, "expected the name of a level's folder");
+  if (!isRecord(parsed.files) || !Array.isArray(parsed.control))
+    throw new InputError(`${path}: is damaged`, "expected the sizes of its files, and its counters");
   return parsed as Header;
 }
 

@@ -16,11 +16,20 @@ export type ShownPath = Omit<DescribedPath, "details"> & Partial<Pick<DescribedP
  * where the path next to this one has a step.
  */
 export type DiagramRow =
+  /** `isAlone`: the path next to this one has a gap here. */
   | { readonly step: number; readonly isAlone?: boolean }
   | { readonly isGap: true }
   | { readonly remark: string; readonly tone: "bad" | "loop" | "end" };
 
-/** The rows from top to bottom. */
+/**
+ * The rows from top to bottom. Most paths end at their violation. Two kinds continue:
+ *
+ * - A path with a `loop` violates liveness. Its last steps repeat forever.
+ * - A path with a `trap` reaches a state from which a goal is unreachable. Its last steps show why.
+ *
+ * A `departure` is the first step in which a seeded defect differs from the correct model. It has the tone of
+ * a loop, which is that of any remark that is not the violation itself.
+ */
 export function rowsOf({ path, details }: ShownPath): readonly DiagramRow[] {
   const { steps, length, trap, loop, kind } = path;
   const rows: DiagramRow[] = [];
@@ -75,7 +84,7 @@ interface EncodedTable {
   readonly "#class"?: string;
 }
 
-/** Splits tables of identities into their entries. */
+/** Splits a table by servers or clients into its entries: `role` into "role[s1]" and "role[s2]". */
 function collect(name: string, value: EncodedValue, into: Map<string, EncodedValue>): void {
   const { "#map": table, "#class": className } = (value ?? {}) as EncodedTable;
   if (table === undefined || className !== undefined) {
