@@ -13,6 +13,16 @@ import { groupBy } from "../group-by.ts";
 import type { Facts } from "./facts.ts";
 import { type MetTrigger, isWithin } from "./triggers.ts";
 
+/*
+ * Matches findings with known defects. A defect has *mechanisms*. Each names a *trigger*, a situation that
+ * makes the faulty code run, and the *symptoms*, the kinds of finding that can result. A symptom alone proves
+ * little, because an unknown defect could cause the same one. So the suspects are narrowed in three steps:
+ *
+ *     findSuspects    the finding is one of the defect's symptoms
+ *     findTriggered   and the run has met the trigger before it
+ *     findSightings   and the release has the defect, and no other suspect has a more specific trigger
+ */
+
 /** A defect, with one way in which it can cause a symptom. */
 interface Suspect {
   readonly defect: ServerDefect;
@@ -64,17 +74,22 @@ export function findSightings(
   triggers: readonly MetTrigger[],
   facts: Facts,
 ): readonly Sighting[] {
-  const possible = findTriggered(symptom, triggers, facts).filter(({ defect, mechanism, trigger }) => {
-    const releases = facts.releases(trigger === undefined ? [] : [trigger.server]);
-    const { fixedIn = defect.fixedIn } = mechanism;
-    if (releases.length > 0)
-      return releases.some((release) => hasDefect(release, defect) && !includesChange(release, fixedIn));
-    // Without a release, a fixed defect must show its faulty code at work.
-    return fixedIn.length === 0 || mechanism.trigger === symptom.kind;
-  });
+  const possible = findTriggered(symptom, triggers, facts).filter((sighting) => fitsRelease(sighting, facts));
   const best = Math.min(...possible.map(rank));
   // A fix that does not work must not pass as a defect with a less specific trigger.
   return possible.filter((sighting) => rank(sighting) === best && !facts.fixed.includes(sighting.defect.id));
+}
+
+/** True if the server may have run a release in which the mechanism is not fixed. */
+function fitsRelease({ defect, mechanism, trigger, symptom }: Sighting, facts: Facts): boolean {
+  const releases = facts.releases(trigger === undefined ? [] : [trigger.server]);
+  const { fixedIn = defect.fixedIn } = mechanism;
+  if (releases.length > 0)
+    return releases.some((release) => hasDefect(release, defect) && !includesChange(release, fixedIn));
+
+  // The release is unknown, so it may have any fix. Only a finding that is its own trigger rules that out.
+  const isUnfixed = fixedIn.length === 0;
+  return isUnfixed || mechanism.trigger === symptom.kind;
 }
 
 /**
@@ -101,18 +116,31 @@ const harmsQuorum: ReadonlySet<TriggerKind> = new Set([
 
 /** True if the trigger can have caused the finding, by its time, session, zxids and server. */
 function followsTrigger(finding: Finding, trigger: MetTrigger, facts: Facts): boolean {
-  const { blame, witnesses = [], timeNs = Infinity } = finding;
-  const { kind, server, learner = server, untilNs = Infinity, session = finding.session } = trigger;
-  if (timeNs < trigger.timeNs || timeNs > untilNs) return false;
-  if (session !== finding.session || !isWithin(finding, trigger.zxids)) return false;
-  if (harmsQuorum.has(kind)) return finding.zxid !== undefined && trigger.zxids !== undefined;
+  const { timeNs = Infinity } = finding;
+  const isInTime = trigger.timeNs <= timeNs && timeNs <= (trigger.untilNs ?? Infinity);
+  const fitsSession = trigger.session === undefined || trigger.session === finding.session;
+  if (!isInTime || !fitsSession || !isWithin(finding, trigger.zxids)) return false;
+
+  // Any server can be harmed, so only the zxids link the finding to the trigger. Both must have them.
+  if (harmsQuorum.has(trigger.kind)) return finding.zxid !== undefined && trigger.zxids !== undefined;
   if (trigger.concerns?.(finding) === false) return false;
+  return canHarmBlamedServers(trigger, finding, facts);
+}
+
+/** True if the damage can have spread from the trigger's server to those that the finding blames. */
+function canHarmBlamedServers(trigger: MetTrigger, finding: Finding, facts: Facts): boolean {
+  const { blame, witnesses = [] } = finding;
+  const { kind, server } = trigger;
   // The server's acknowledgements counted for a quorum, although nothing reached its disk.
   if (kind === "open-log-deleted" && finding.kind === "write-not-on-quorum")
     return blamedServers(blame).includes(server);
   if (harmsOthers.has(kind) && witnesses.includes(server)) return true;
-  if (!blamedServers(blame).includes(learner)) return false;
-  if ("oneOf" in blame || blame.all.length === 1) return true;
-  // Several servers are wrong, and only a leader makes the others equal to itself.
+
+  const harmedServer = trigger.learner ?? server;
+  if (!blamedServers(blame).includes(harmedServer)) return false;
+  const isOneServerWrong = "oneOf" in blame || blame.all.length === 1;
+  if (isOneServerWrong) return true;
+  // Several servers are wrong. Only a leader passes its data on, so the server must have led after the
+  // trigger, and before its disk was wiped.
   return facts.leadsFrom(server, trigger.timeNs) < facts.nextWipe(server, trigger.timeNs);
 }

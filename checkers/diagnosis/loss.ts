@@ -7,8 +7,9 @@ import { violationOn, verdictFromFindings } from "./members.ts";
 import type { ExaminedServer } from "./server.ts";
 
 /**
- * A client or a server that had a later zxid than any server has now proves a loss. `voters` is their number,
- * if it is known.
+ * Detects a loss that all disks share, which a comparison of disks cannot see. For example, a server logs
+ * that it refused a client that has seen zxid 5:20, and all disks end at 5:10. Then 5:11 to 5:20 are gone.
+ * `voters` is the number of voters, if it is known.
  */
 export function checkNothingForgotten(
   servers: readonly ExaminedServer[],
@@ -29,13 +30,7 @@ export function checkNothingForgotten(
     detailIfHolds: `no log names a zxid after ${formatLoggedZxid(newest)}`,
   });
 
-  // A committed transaction is on a majority, so a majority of the servers must show it.
-  const diskCount = servers.filter(({ disk }) => disk !== undefined).length;
-  const voterCount = voters ?? Math.max(2, servers.length);
-  const isMajority = diskCount > voterCount / 2;
-  const doAllRefuse =
-    servers.length > 1 && servers.every(({ log }) => log?.facts?.refused?.seen === worst?.zxid);
-  if (worst === undefined || isMajority || doAllRefuse) return verdict;
+  if (worst === undefined || isLossProven(worst, servers, voters)) return verdict;
 
   // A server that was not given may have the transactions, so the loss is not proven.
   const { violation: _, findings = [], ...rest } = verdict;
@@ -45,6 +40,22 @@ export function checkNothingForgotten(
     verdict: "unknown",
     detail: `${describeClaim(worst)}, and the given files end at ${formatLoggedZxid(newest)}; another server may have the rest`,
   };
+}
+
+/** The operator may have given only some servers. True if these are enough to call the claimed zxid lost. */
+function isLossProven(
+  claim: ZxidClaim,
+  servers: readonly ExaminedServer[],
+  voters: number | undefined,
+): boolean {
+  // A committed transaction is on a majority, and any two majorities share a server. If the number of voters
+  // is unknown, a single disk does not count as a majority.
+  const diskCount = servers.filter(({ disk }) => disk !== undefined).length;
+  const voterCount = voters ?? Math.max(2, servers.length);
+  if (diskCount > voterCount / 2) return true;
+
+  const hasRefusedClient = ({ log }: ExaminedServer): boolean => log?.facts?.refused?.seen === claim.zxid;
+  return servers.length > 1 && servers.every(hasRefusedClient);
 }
 
 function newestZxidOf({ newest, status, log }: ExaminedServer): Zxid {
@@ -99,13 +110,13 @@ export function differingZnodes(
   return servers.flatMap((server) => {
     const other = server === newest ? undefined : treeAtStart(server);
     if (other === undefined) return [];
-    const all = [...treeDifferences({ name: newest.name, tree }, { name: server.name, tree: other })];
-    const plain = all.filter(({ field }) => field === "missing" || field === "data");
-    const shown = (plain.length > 0 ? plain : all)
-      .slice(0, shownMax)
-      .map((difference) => describeTreeDifference(difference));
-    return all.length > shown.length
-      ? [...shown, `${all.length - shown.length} more znodes differ between ${namesOf([newest, server])}`]
-      : shown;
+    const differences = [...treeDifferences({ name: newest.name, tree }, { name: server.name, tree: other })];
+    // Differences in metadata are spelled out only if there are no others.
+    const inContent = differences.filter(({ field }) => field === "missing" || field === "data");
+    const shown = (inContent.length > 0 ? inContent : differences).slice(0, shownMax);
+    const sentences = shown.map((difference) => describeTreeDifference(difference));
+    const omitted = differences.length - shown.length;
+    if (omitted > 0) sentences.push(`${omitted} more znodes differ between ${namesOf([newest, server])}`);
+    return sentences;
   });
 }

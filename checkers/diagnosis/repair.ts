@@ -5,6 +5,18 @@ import type { DiskDivergence } from "./one-history.ts";
 import type { RefusalName } from "./refusals.ts";
 import { type DiskReplica, type Replicas, byVote, hasOnlyMyid } from "./replicas.ts";
 
+/*
+ * Plans what an operator should do about broken disks. The usual cure is to empty a server's folders, so that
+ * it copies the leader's data. That destroys whatever only this disk had. So a plan begins with a backup
+ * (`copy`), and continues in one of three ways:
+ *
+ *     some files were not given                        `collect` them, because they may change the plan
+ *     one disk, the *source*, provably has everything  `resynchronize` the broken servers from it
+ *     no disk has everything                           `salvage`: keep the disks, and `extract` znodes
+ *
+ * A *branch* is the history on one disk. A *loss* is znodes that one disk has, or had, and others lack.
+ */
+
 /** What the checks have found. */
 export interface RepairEvidence {
   readonly divergences: readonly DiskDivergence[];
@@ -37,18 +49,31 @@ export function planRepair(replicas: Replicas, evidence: RepairEvidence): readon
   const losses = divergences.filter(({ kind }) => kind !== "unrelated-disks");
   const damaged = replicas.all.filter((replica) => isDamaged(replica, violations));
   if (damaged.length === 0 && losses.length === 0) return [];
-  const steps: RepairStep[] = [{ kind: "copy" }];
-  for (const { isReplaced, holder, files, znodes } of losses)
-    if (isReplaced) steps.push({ kind: "extract", server: holder, files, znodes });
-  const current = losses.filter(({ isReplaced }) => !isReplaced);
-  if (damaged.length === 0 && current.length === 0) return steps;
 
-  const repair = chooseRepair(replicas, damaged, current, evidence);
-  // An order in which to start the servers changes no disk, so it need not wait for the logs of an empty one.
-  const isOnlyOrder = repair.every(({ kind }) => kind === "stop" || kind === "start");
-  const empty = isOnlyOrder ? names(replicas.all.filter(hasOnlyMyid)) : [];
-  const needed = missing.filter((files) => !("server" in files && empty.includes(files.server)));
-  return steps.concat(needed.length > 0 ? { kind: "collect", missing: needed } : repair);
+  const steps: RepairStep[] = [{ kind: "copy" }];
+  // These znodes are only in old files that no server loads, so no synchronization brings them back.
+  for (const { isReplaced, holder, files, znodes } of losses) {
+    if (isReplaced) steps.push({ kind: "extract", server: holder, files, znodes });
+  }
+  const curableLosses = losses.filter(({ isReplaced }) => !isReplaced);
+  if (damaged.length === 0 && curableLosses.length === 0) return steps;
+
+  const repair = chooseRepair(replicas, damaged, curableLosses, evidence);
+  const needed = filesNeededFor(repair, missing, replicas);
+  if (needed.length > 0) return [...steps, { kind: "collect", missing: needed }];
+  return [...steps, ...repair];
+}
+
+/** A repair that only stops and starts servers changes no disk, so it needs no files of empty servers. */
+function filesNeededFor(
+  repair: readonly RepairStep[],
+  missing: readonly MissingFiles[],
+  replicas: Replicas,
+): readonly MissingFiles[] {
+  const onlyRestarts = repair.every(({ kind }) => kind === "stop" || kind === "start");
+  if (!onlyRestarts) return missing;
+  const emptyServers = names(replicas.all.filter(hasOnlyMyid));
+  return missing.filter((files) => !("server" in files && emptyServers.includes(files.server)));
 }
 
 /**
@@ -74,6 +99,7 @@ function chooseRepair(
   return resynchronize(source, targets, replicas);
 }
 
+/** True if its data keep it from starting, or a violation blames its disk for certain (not as `oneOf`). */
 function isDamaged({ name, start }: DiskReplica, violations: readonly Finding[]): boolean {
   if (start?.starts === "no" && dataRefusals.has(start.kind)) return true;
   return violations.some(
@@ -87,25 +113,30 @@ function isSource(
   replicas: Replicas,
   { violations }: RepairEvidence,
 ): boolean {
-  if (!isVoter || start?.starts !== "yes" || start.zxid !== branch.newest) return false;
+  const loadsWholeHistory = start?.starts === "yes" && start.zxid === branch.newest;
+  if (!isVoter || !loadsWholeHistory) return false;
   if (violations.some(({ kind }) => blockingKinds.has(kind))) return false;
+
   // Of two disks that contradict each other, either may be wrong, unless they are two histories.
   const isSuspect = violations.some(
     ({ kind, blame }) => kind in diskKinds && blamedServers(blame).includes(name),
   );
   const isSplit = replicas.all.some((other) => replicas.lineage(other.branch, branch).hasConflict);
-  return (!isSuspect || isSplit) && replicas.all.every((other) => replicas.contains(branch, other.branch));
+  if (isSuspect && !isSplit) return false;
+
+  return replicas.all.every((other) => replicas.contains(branch, other.branch));
 }
 
 /**
- * A leader sends only what follows a server's last zxid, so that server must have the same history up to
- * there.
+ * True if the replica can keep its disk. It must not win the election, or the source would adopt its history.
+ * And a leader sends only what follows a server's last zxid, so both must have the same history up to there.
  */
 function canFollow(replica: DiskReplica, source: DiskReplica, replicas: Replicas): boolean {
   const { common, hasConflict } = replicas.lineage(replica.branch, source.branch);
   const sourceWinsElection = byVote(source, replica) <= 0;
   const isEmpty = replica.branch.times.size === 0;
-  return sourceWinsElection && !hasConflict && (common > 0 || isEmpty);
+  const sharesPast = common > 0;
+  return sourceWinsElection && !hasConflict && (sharesPast || isEmpty);
 }
 
 function resynchronize(
@@ -141,16 +172,19 @@ function isServing({ status }: DiskReplica): boolean {
  * read from copies.
  */
 function salvage(replicas: Replicas, damaged: readonly DiskReplica[]): readonly RepairStep[] {
-  const support = (replica: DiskReplica): number =>
-    damaged.includes(replica)
-      ? 0
-      : replicas.all.filter(({ branch }) => replicas.contains(replica.branch, branch)).length;
-  const main = replicas.all.toSorted((a, b) => support(b) - support(a))[0]!;
+  const countContainedDisks = (replica: DiskReplica): number => {
+    if (damaged.includes(replica)) return 0;
+    return replicas.all.filter(({ branch }) => replicas.contains(replica.branch, branch)).length;
+  };
+  const main = replicas.all.toSorted((a, b) => countContainedDisks(b) - countContainedDisks(a))[0]!;
+
+  // These servers may have something that the main history lacks.
   const holders = replicas.all.filter(({ branch }) => !replicas.contains(main.branch, branch));
   const steps: RepairStep[] = [{ kind: "keep", servers: names(holders.length > 0 ? holders : replicas.all) }];
   for (const { name, branch } of holders) {
     const znodes = replicas.lineage(branch, main.branch).unmatched;
     if (znodes.length > 0) steps.push({ kind: "extract", server: name, files: branch.files, znodes });
   }
-  return steps.length > 1 ? [...steps, { kind: "diagnose" }] : steps;
+  if (steps.some(({ kind }) => kind === "extract")) steps.push({ kind: "diagnose" });
+  return steps;
 }

@@ -8,6 +8,7 @@ import type { ExaminedServer } from "./server.ts";
 /** A server whose whole disk was given. */
 export interface DiskReplica extends ExaminedServer {
   readonly disk: ServerDisk;
+  /** The current history on its disk. */
   readonly branch: Branch;
   /** The epoch with which it votes. */
   readonly epoch: number;
@@ -26,14 +27,10 @@ export class Replicas {
 
   /** `voters` are their names; by default the newest configuration on the disks decides. */
   constructor(servers: readonly ExaminedServer[], voters: readonly string[] | undefined) {
-    const ids = configuredVoters(servers.flatMap(({ disk }) => disk ?? []));
-    // A server counts as a voter unless something shows that it is not one.
-    const votes = ({ name, id }: ExaminedServer): boolean =>
-      voters?.includes(name) ?? (id === undefined || ids === undefined || ids.has(id));
-    const size = voters?.length ?? ids?.size ?? (isStandalone(servers) ? 1 : undefined);
+    const { size, isVoter } = inferMembership(servers, voters);
     const missing = servers.flatMap((server) => missingFilesOf(server) ?? []);
     if (size === undefined) missing.push({ part: "configuration" });
-    else if (servers.filter(votes).length < size) missing.push({ part: "voters" });
+    else if (servers.filter(isVoter).length < size) missing.push({ part: "voters" });
     this.missing = missing;
     this.quorum = Math.floor((size ?? servers.length) / 2) + 1;
 
@@ -43,7 +40,7 @@ export class Replicas {
         const disk = server.disk!;
         const branch = currentBranch(disk);
         const epoch = Math.max(disk.currentEpoch?.epoch ?? 0, epochOf(branch.newest));
-        return { ...server, disk, branch, epoch, isVoter: votes(server) };
+        return { ...server, disk, branch, epoch, isVoter: isVoter(server) };
       })
       .toSorted(byVote);
   }
@@ -73,9 +70,27 @@ export function byVote(one: DiskReplica, other: DiskReplica): number {
   return other.epoch - one.epoch || other.branch.newest - one.branch.newest;
 }
 
-/** For servers whose files name no members. */
-function isStandalone([only, ...others]: readonly ExaminedServer[]): boolean {
-  return others.length === 0 && only?.newest !== undefined && only.newest > 0 && epochOf(only.newest) === 0;
+interface Membership {
+  /** The number of voters, including those that were not given; undefined if nothing shows it. */
+  readonly size: number | undefined;
+  readonly isVoter: (server: ExaminedServer) => boolean;
+}
+
+/** A server counts as a voter unless the list of names or a configuration shows that it is not one. */
+function inferMembership(
+  servers: readonly ExaminedServer[],
+  voters: readonly string[] | undefined,
+): Membership {
+  if (voters !== undefined) return { size: voters.length, isVoter: ({ name }) => voters.includes(name) };
+  const ids = configuredVoters(servers.flatMap(({ disk }) => disk ?? []));
+  if (ids !== undefined) return { size: ids.size, isVoter: ({ id }) => id === undefined || ids.has(id) };
+  return { size: isStandalone(servers) ? 1 : undefined, isVoter: () => true };
+}
+
+/** The first leader of an ensemble begins epoch 1, so only a standalone server writes in epoch 0. */
+function isStandalone(servers: readonly ExaminedServer[]): boolean {
+  const newest = servers[0]?.newest ?? 0;
+  return servers.length === 1 && newest > 0 && epochOf(newest) === 0;
 }
 
 /** Such a server starts empty. If its logs were only left out, it refuses to start, which does no harm. */
@@ -86,23 +101,25 @@ export function hasOnlyMyid({ disk, status }: ExaminedServer): boolean {
 }
 
 /** The folder of a server that seems to have been left out; undefined if its whole disk was given. */
-function missingFilesOf({
-  name: server,
-  disk,
-  start,
-  status,
-  newest = 0,
-  hasEmptyFolder,
-}: ExaminedServer): MissingFiles | undefined {
-  if (disk === undefined || (start?.starts === "unknown" && start.needsSetting !== true))
-    return { part: "dataDir", server };
-  if (disk.logs.length > 0 || disk.skimmed !== undefined) return undefined;
-  // Without a log, something must show that the server has none.
-  const { zxid } = status ?? {};
-  const settings = (disk.configurations ?? []).join("\n");
-  const hasOneFolder = /^\s*dataDir\b/m.test(settings) && !/^\s*dataLogDir\b/m.test(settings);
-  const seemsToHaveNoLog = hasEmptyFolder === true || hasOneFolder || zxid === newest;
+function missingFilesOf(server: ExaminedServer): MissingFiles | undefined {
+  const { name, disk, start } = server;
+  const lacksFilesToPredictStart = start?.starts === "unknown" && start.needsSetting !== true;
+  if (disk === undefined || lacksFilesToPredictStart) return { part: "dataDir", server: name };
+  const hasLogs = disk.logs.length > 0 || disk.skimmed !== undefined;
+  return hasLogs || seemsToHaveNoLog(server, disk) ? undefined : { part: "dataLogDir", server: name };
+}
+
+/**
+ * No transaction log was given. Either the server has none, or they are in a separate `dataLogDir` that the
+ * operator forgot. We assume the second, unless there is a sign of the first.
+ */
+function seemsToHaveNoLog({ status, newest = 0, hasEmptyFolder }: ExaminedServer, disk: ServerDisk): boolean {
+  const reportedZxid = status?.zxid;
   // A zxid with the counter 0 only begins an epoch, and is in no log.
-  const isAheadOfFiles = zxid !== undefined && zxid > newest && counterOf(zxid) > 0;
-  return seemsToHaveNoLog && !isAheadOfFiles ? undefined : { part: "dataLogDir", server };
+  const isAheadOfFiles = reportedZxid !== undefined && reportedZxid > newest && counterOf(reportedZxid) > 0;
+  if (isAheadOfFiles) return false;
+
+  const settings = (disk.configurations ?? []).join("\n");
+  const configuresOneFolder = /^\s*dataDir\b/m.test(settings) && !/^\s*dataLogDir\b/m.test(settings);
+  return hasEmptyFolder === true || configuresOneFolder || reportedZxid === newest;
 }

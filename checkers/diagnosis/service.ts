@@ -6,6 +6,12 @@ import { undecidedOn, violationOn, serverCoverage, verdictFromFindings } from ".
 import type { GivenServer } from "./server.ts";
 import { bestFirst, explanationFor } from "./warnings.ts";
 
+/*
+ * Decides whether each server serves clients. The evidence is its *status*, in which it reports its own role,
+ * and the last state in its text log. A server that `joins` is electing or synchronizing. Every healthy
+ * server passes through that state, so it is a violation only if it lasts too long or keeps failing.
+ */
+
 /** An election takes seconds, and the synchronization of a large tree some minutes. */
 const joining = { failuresMax: 3, msMax: 300_000 };
 
@@ -14,10 +20,12 @@ export function isServing(server: GivenServer): boolean {
   const { log, status } = server;
   if (status?.role !== undefined) return status.role !== "none";
   if (log?.facts?.last.state !== "joins") return log?.facts?.last.state === "serves";
-  // An idle follower of 3.4 logs nothing after its synchronization.
-  return hasFoundLeader(server) && (log.releases.at(-1)?.startsWith("3.4.") ?? true);
+  // An idle follower of 3.4 logs nothing after its synchronization, so it seems to be joining forever.
+  const mayRun34 = log.releases.at(-1)?.startsWith("3.4.") ?? true;
+  return mayRun34 && hasFoundLeader(server);
 }
 
+/** True if a synchronization has begun since the server last looked for a leader. */
 function hasFoundLeader({ log }: GivenServer): boolean {
   const last = log?.events.findLast(({ kind }) =>
     ["looks for a leader", "DIFF", "SNAP", "TRUNC"].includes(kind),
@@ -29,9 +37,9 @@ function hasFoundLeader({ log }: GivenServer): boolean {
 export function checkServes(servers: readonly GivenServer[], isOfRun: boolean): Verdict {
   const serving = servers.filter(isServing);
   // A server that knows why it is away comes before one that only misses its peers.
-  const findings = bestFirst(servers, (server) => [
-    warningKinds.indexOf(explanationFor(server, servers)?.kind ?? "notice"),
-  ])
+  const rankOfExplanation = (server: GivenServer): number =>
+    warningKinds.indexOf(explanationFor(server, servers)?.kind ?? "notice");
+  const findings = bestFirst(servers, (server) => [rankOfExplanation(server)])
     .filter((server) => !isServing(server))
     .flatMap((server) => whyNotServing(server, servers) ?? [])
     .filter(({ severity }) => !isOfRun || severity === "violation");
@@ -44,6 +52,7 @@ export function checkServes(servers: readonly GivenServer[], isOfRun: boolean): 
   });
 }
 
+/** The finding for a server that shows no sign of serving; undefined if nothing speaks against it either. */
 function whyNotServing(given: GivenServer, all: readonly GivenServer[]): Finding | undefined {
   const { name: server, log, status } = given;
   const { last, failedJoins = 0, lastTimeMs = 0 } = log?.facts ?? {};
@@ -52,6 +61,7 @@ function whyNotServing(given: GivenServer, all: readonly GivenServer[]): Finding
   const details = { server, reason: explanation?.quote ?? last?.reason, loggedBy };
   const kind = "not-serving";
   if (last?.state === "has failed") return violationOn([given], { kind: "server-down", details });
+
   if (last?.state === "joins") {
     const forMs = lastTimeMs - (last.sinceMs ?? lastTimeMs);
     if (failedJoins > joining.failuresMax)
@@ -62,8 +72,10 @@ function whyNotServing(given: GivenServer, all: readonly GivenServer[]): Finding
       explanation?.kind === "unusual" && explanation.isOfQuorum && explanation.count > joining.failuresMax;
     if (repeatsQuorumError && !all.some(isServing)) return violationOn([given], { kind, details });
   }
+
   if (status?.role === "none") return violationOn([given], { kind, details });
-  // A quiet log needs another server as evidence that the ensemble serves.
-  if (last === undefined || (last.state === "unknown" && all.some(isServing))) return undefined;
+  if (last === undefined) return undefined;
+  // A log that shows no state is no cause for doubt, as long as another server shows that the ensemble works.
+  if (last.state === "unknown" && all.some(isServing)) return undefined;
   return undecidedOn([server], { kind, details: { ...details, case: "no-sign-of-service" } });
 }

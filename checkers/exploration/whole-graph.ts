@@ -12,6 +12,16 @@ import { makeSharedMemory, stopReason, word } from "./storage/shared-memory.ts";
 import type { Visited } from "./storage/visited.ts";
 import { watch } from "./watch-search.ts";
 
+/*
+ * An invariant can be checked in each state as the search finds it. Two kinds of property are about paths,
+ * and have to wait for the graph of all states: `recoverable` (a goal can always still be reached) and
+ * temporal (something eventually happens).
+ *
+ * The graph is expensive, so it is built only when the first property needs it. If time or memory runs out,
+ * `Uncheckable` is thrown. The property is then `Unchecked`, with the reason, and the other verdicts stand.
+ */
+
+/** A search that has ended. */
 export interface Explored {
   readonly program: Program;
   readonly visited: Visited;
@@ -116,10 +126,11 @@ function whyUnchecked(
   if (options[option] === false) return { why: "switched off", option };
   if (!isComplete) return { why: "incomplete" };
   if (!isInMemory) return { why: "impossible", reason: "the states did not fit into memory; raise --memory" };
-  return options[option] === true || visited.distinct <= statesMax ? undefined : tooMany(option, "");
+  const isForced = options[option] === true;
+  return isForced || visited.distinct <= statesMax ? undefined : tooMany(option);
 }
 
-function tooMany(option: Switch, how: string): Unchecked {
+function tooMany(option: Switch, how: "" | " without a view" | " without symmetry" = ""): Unchecked {
   const reason = `there are more than ${statesMax.toLocaleString("en")} states${how}; use --${option} to check it anyway, or --no-${option} to leave it out`;
   return { why: "impossible", reason };
 }
@@ -143,10 +154,12 @@ async function exploreUnmerged(
   // An orbit is the states that symmetry merges into one. The search is not tried if the estimate is far
   // above the limit.
   const orbit = Math.min(explored.program.fingerprints.permutations.length, assumedOrbitMax);
-  if (options.liveness !== true && explored.visited.distinct * orbit > 2 * statesMax)
-    return tooMany("liveness", how);
+  const estimatedStates = explored.visited.distinct * orbit;
+  const isForced = options.liveness === true;
+  if (!isForced && estimatedStates > 2 * statesMax) return tooMany("liveness", how);
 
   const values = makeValueLog();
+  // The first search has checked these already.
   const withoutSafety: Model<unknown> = {
     ...explored.program.model,
     invariants: [],
@@ -159,7 +172,7 @@ async function exploreUnmerged(
     audit: options.audit ?? "sample",
   });
   const memory = makeSharedMemory(values, program.knowledge.buffer);
-  const isTooLarge = (): boolean => options.liveness !== true && search.visited.distinct > statesMax;
+  const isTooLarge = (): boolean => !isForced && search.visited.distinct > statesMax;
   const search: BreadthFirst = new BreadthFirst(program, memory, {
     deadlock: false,
     worker: 0,

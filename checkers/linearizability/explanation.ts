@@ -41,11 +41,18 @@ export interface Linearization {
   readonly state: string;
 }
 
+/** All searches for one explanation share this time. The violation is certain without them. */
 const timeMs = 2_000;
 const verifierStepsMax = 300_000;
 
 /**
- * Explains a violation that a check has found.
+ * Explains a violation that a check has found:
+ *
+ * 1. Cut the history at the earliest completion at which it is no longer linearizable.
+ * 2. Reduce that prefix to a few operations that fail by themselves.
+ * 3. Have the independent verifier confirm that they fail.
+ *
+ * The first two steps ask the *oracle*, which searches a part of the history for a linearization.
  *
  * Differs from a plain search for the smallest failing sub-history: that would leave out a write and present
  * the read of its value as impossible. Here an operation that is left out may still have happened, at any
@@ -61,9 +68,7 @@ export function explain<State>(check: ObjectCheck<State>, finding: ObjectFinding
   const { kept, isMinimal, from } = minimise(before, earliest, finding.involved ?? [], oracle);
   const minimal = kept.map((index) => operations[index]!);
   const confirmed = confirmFrom(from, minimal, specification);
-  const states = from.map(
-    (state) => specification.describeState?.(state as State) ?? specification.key(state as State),
-  );
+  const states = from.map((state) => describeState(state as State, specification));
   const orders = oracle.longest(before, earliest);
 
   return {
@@ -113,8 +118,9 @@ function confirmFrom<State>(
 }
 
 /**
- * The first completion, in order, up to which the operations can't be explained. The decision gives only a
- * hint, because it may have looked ahead, or allowed too much at first.
+ * The first completion up to which the operations can't be explained. If a prefix fails, all longer ones do,
+ * so it can be found by bisection. The operation at which the check gave up is only a hint, because the check
+ * may have looked ahead, or allowed too much at first.
  */
 function findEarliestFailure(
   operations: readonly TimedOperation[],
@@ -125,7 +131,6 @@ function findEarliestFailure(
   byReturn.sort((a, b) => operations[a]!.return - operations[b]!.return);
   let isEarliest = true;
   const fails = (position: number): boolean => {
-    if (position < 0) return false;
     const result = oracle.fails(upTo(operations, operations[byReturn[position]!]!.return));
     // After a timeout the prefix counts as explained, so the result may be a later completion.
     if (result === undefined) isEarliest = false;
@@ -134,27 +139,38 @@ function findEarliestFailure(
 
   const hint =
     finding.unexplained === undefined ? byReturn.length - 1 : byReturn.indexOf(finding.unexplained);
+  const position = findFirstFailing(byReturn.length, hint, fails);
+  return { earliest: byReturn[position]!, isEarliest };
+}
+
+const gallopFactor = 8;
+
+/**
+ * The first position below `count` that fails; the last one is known to. The hint is usually right or a
+ * little late, so this first steps back from it by 1, 8, 64 and so on, and bisects only the last step.
+ */
+function findFirstFailing(count: number, hint: number, fails: (position: number) => boolean): number {
+  // Invariant: `high` fails, and nothing below `low` does.
   let low = 0;
-  let high = byReturn.length - 1;
-  if (fails(hint)) {
+  let high = count - 1;
+  if (hint >= 0 && fails(hint)) {
     high = hint;
-    // The hint is usually right or close, so gallop backwards from it before the binary search.
-    for (let step = 1; high > 0; step *= 8) {
-      const probe = Math.max(-1, high - step);
-      if (fails(probe)) high = probe;
-      else {
-        low = probe + 1;
-        break;
-      }
+    let step = 1;
+    while (step <= high && fails(high - step)) {
+      high -= step;
+      step *= gallopFactor;
     }
-  } else low = Math.min(hint + 1, high);
+    low = Math.max(0, high - step + 1);
+  } else {
+    low = Math.min(hint + 1, high);
+  }
 
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (fails(middle)) high = middle;
     else low = middle + 1;
   }
-  return { earliest: byReturn[high]!, isEarliest };
+  return high;
 }
 
 function linearizationOf<State>(
@@ -169,8 +185,11 @@ function linearizationOf<State>(
     }
     states = [...byKey.values()];
   }
-  const describe = (state: State): string => specification.describeState?.(state) ?? specification.key(state);
-  return { order, state: states.map(describe).join(" or ") };
+  return { order, state: states.map((state) => describeState(state, specification)).join(" or ") };
+}
+
+function describeState<State>(state: State, specification: SequentialSpecification<State>): string {
+  return specification.describeState?.(state) ?? specification.key(state);
 }
 
 function referToCall<State>(

@@ -35,40 +35,46 @@ export function refuteOrder<State>(
   return missing === -1 ? undefined : `operation ${missing} was answered and has no place`;
 }
 
+type SearchResult = "impossible" | "possible" | "undecided";
+
 /**
  * Whether no order exists at all, found by trying every one: "impossible", "possible", or "undecided" after
  * `stepsMax` attempts. For the few operations that a violation has been reduced to.
+ *
+ * The search places one operation after another, and backtracks. An operation can be next unless another
+ * remaining one returned before its call. The rest of the search depends only on the *situation*: the
+ * remaining operations and the possible states. So a situation that has failed is not tried again.
  */
 export function confirmImpossible<State>(
   operations: readonly VerifiedOperation[],
   specification: SequentialSpecification<State>,
   stepsMax: number,
-): "impossible" | "possible" | "undecided" {
+): SearchResult {
   const refuted = new Set<string>();
   let steps = 0;
   const remaining = new Set(operations.keys());
-  const canFinish = (states: readonly State[]): boolean | undefined => {
-    const earliest = Math.min(...[...remaining].map((at) => operations[at]!.return));
-    if (earliest === Infinity) return true;
+  const placeRemaining = (states: readonly State[]): SearchResult => {
+    const firstReturn = Math.min(...[...remaining].map((at) => operations[at]!.return));
+    // Only unanswered operations remain, and they need not happen.
+    if (firstReturn === Infinity) return "possible";
     const situation = `${[...remaining].join(" ")}|${states.map((state) => specification.key(state)).join("|")}`;
-    if (refuted.has(situation)) return false;
+    if (refuted.has(situation)) return "impossible";
+
     for (const at of [...remaining]) {
       const operation = operations[at]!;
-      if (operation.call > earliest) continue;
-      if (++steps > stepsMax) return undefined;
+      if (operation.call > firstReturn) continue;
+      if (++steps > stepsMax) return "undecided";
       const next = successorStates(states, operation, specification);
       if (next.length === 0) continue;
       remaining.delete(at);
-      const finished = canFinish(next);
+      const result = placeRemaining(next);
       remaining.add(at);
-      if (finished !== false) return finished;
+      if (result !== "impossible") return result;
     }
     refuted.add(situation);
-    return false;
+    return "impossible";
   };
-  const finished = canFinish([specification.initial]);
-  if (finished === undefined) return "undecided";
-  return finished ? "possible" : "impossible";
+  return placeRemaining([specification.initial]);
 }
 
 /** Every state that one of the states may become, each once. */
@@ -78,6 +84,7 @@ function successorStates<State>(
   specification: SequentialSpecification<State>,
 ): readonly State[] {
   const call: Call = { f: operation.f, argument: operation.argument, result: operation.result };
+  // A single successor cannot be a duplicate, so it needs no key.
   if (states.length === 1) {
     const next = specification.step(states[0] as State, call);
     if (next.length < 2) return next;

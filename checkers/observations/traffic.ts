@@ -4,28 +4,12 @@ import type { WatchStep, ZookeeperHistory } from "../zookeeper/history/zookeeper
 import { type Observation, counted, largestGroups, rowsMax, seconds } from "./observation.ts";
 
 /** Each session with its servers, and why it ended. */
-export function observeSessions({
-  steps,
-  sessions,
-  events,
-  watches,
-  deletedPaths,
-  creates,
-}: ZookeeperHistory): Observation {
+export function observeSessions(history: ZookeeperHistory): Observation {
+  const { steps, sessions, events } = history;
   const expired = new Set(
     sessions.filter(({ event }) => event.f === "session-expired").map(({ event }) => event.session),
   );
-  // An ephemeral znode that disappears without a delete request shows that its session has ended.
-  const vanished = new Map(
-    watches
-      .filter(({ type, path }) => type === "NodeDeleted" && !deletedPaths.has(path))
-      .map(({ path, index }) => [path, index]),
-  );
-  const ephemeralLostAt = new Map(
-    creates
-      .filter((step) => step.createsEphemeral && vanished.has(step.created))
-      .map((step) => [step.session, vanished.get(step.created)!]),
-  );
+  const ephemeralLostAt = findVanishedEphemerals(history);
 
   const rows = [...groupBy(steps, ({ session }) => session)].map(([session, sessionSteps]) => {
     const first = sessionSteps[0]!;
@@ -58,6 +42,27 @@ export function observeSessions({
   };
 }
 
+/**
+ * An ephemeral znode that disappears without a delete request shows that its session has ended. Maps each
+ * such session to the index of a watch event that shows it.
+ */
+function findVanishedEphemerals({
+  watches,
+  deletedPaths,
+  creates,
+}: ZookeeperHistory): ReadonlyMap<string, number> {
+  const byPath = new Map<string, number>();
+  for (const { type, path, index } of watches) {
+    if (type === "NodeDeleted" && !deletedPaths.has(path)) byPath.set(path, index);
+  }
+  const bySession = new Map<string, number>();
+  for (const { createsEphemeral, created, session } of creates) {
+    const index = byPath.get(created);
+    if (createsEphemeral && index !== undefined) bySession.set(session, index);
+  }
+  return bySession;
+}
+
 /** Events without a zxid belong to one change if they come within this time, and to different sessions. */
 const burstNs = 50e6;
 /** A herd needs at least this many changes, which wake this many clients on average. */
@@ -83,7 +88,11 @@ export function observeHerds({ watches, events }: ZookeeperHistory): Observation
   };
 }
 
-/** The number of changes that caused these watch events, which have the same type and path. */
+/**
+ * The number of changes that caused these watch events, which have the same type and path. Older servers send
+ * no zxid with an event, so there a *burst* of events counts as one change. A change wakes each session only
+ * once, so a second event for a session begins a new burst.
+ */
 function countChanges(watches: readonly WatchStep[], events: ZookeeperHistory["events"]): number {
   const zxids = new Set<number>();
   const woken = new Set<string>();

@@ -48,7 +48,7 @@ export async function readEdnValue(text: string): Promise<Json> {
   return (await import("./edn.ts")).parseEdn(text);
 }
 
-/** The header and the first event, with index 0. */
+/** The header and the first event: `{"format":...}`, then a line that begins with `{"index":0`. */
 const wholeBeginning = /^\uFEFF?\{\s*"format"[^\n]*\n\{\s*"index"\s*:\s*0\b/;
 
 /**
@@ -149,7 +149,11 @@ export function unpackedChunksOf(path: string): AsyncIterable<Uint8Array> | Iter
   return pipe ?? (isPacked(path) ? unpackChunks(path) : chunksOf(path));
 }
 
-/** A pipe can be read only once. This has all chunks of each pipe whose beginning `peek` has read. */
+/**
+ * A pipe can be read only once, but `isCaptureFile` must see its beginning before a reader is chosen. So it
+ * leaves the whole stream here, by path, and the next `unpackedChunksOf` takes it instead of opening the
+ * pipe.
+ */
 const peekedPipes = new Map<string, AsyncIterable<Uint8Array>>();
 
 /** The first unpacked chunk of a pipe. `unpackedChunksOf` delivers it again. */

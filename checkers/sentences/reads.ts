@@ -16,21 +16,32 @@ export type StatMisfit =
   | { dataLength: number; bytes: number }
   | { numChildren: number; listed: number };
 
-/** The part of a response in which it differs from the tree. With `op`, it is within a multi. */
+/**
+ * The part of a response in which it differs from the tree. A finding has two: what was expected, and what
+ * was found. The first field of each case identifies it, except that an `outcome` can also have `data`.
+ */
 export type ResponsePart =
+  /** "ok" or an error code, with what was read. */
   | { outcome: string; data?: string | null | undefined; version?: number | undefined }
+  /** A field of the Stat. With `isBound`, the value is an upper limit. */
   | { field: string; value: number | string; isBound?: boolean | undefined }
   | { isSessionOver: true }
+  /** The path that a create returns. */
   | { created: string }
   | { data: string | null }
+  /** The znode exists, in this version. */
   | { nodeVersion: number }
   | { child: string; isListed: boolean }
+  /** A list of children; "distinct" stands for any list without duplicates. */
   | { children: "distinct" | readonly string[] }
+  /** One operation of a multi. */
   | { op: string; path: string; result: ResponsePart };
 
 /** How the second of two final reads differs from the first. */
 export type Divergence =
+  /** Null stands for success. */
   | { errors: Pair<string | null> }
+  /** The children that only the first has, and those that only the second has. */
   | { lacks: readonly string[]; besides: readonly string[] }
   | { data: Pair<string | null> }
   | { lacksStat: true }
@@ -124,15 +135,17 @@ function showPart(part: ResponsePart): string {
   return `${part.op} ${part.path} in the multi: ${showPart(part.result)}`;
 }
 
-/** "mzxid 1:3". */
+/** "mzxid 1:3". A zxid below 2^32 has no epoch, and is shown as a plain number. */
 function showField(field: string, value: number | string): string {
   const isZxid = field.endsWith("zxid") && typeof value === "number" && value >= 2 ** 32;
   return `${field} ${isZxid ? formatZxid(value) : value}`;
 }
 
+const dataCharactersMax = 120;
+
 function brief(data: string | null): string {
   const text = JSON.stringify(data);
-  return text.length <= 120 ? text : `${text.slice(0, 120)}...`;
+  return text.length <= dataCharactersMax ? text : `${text.slice(0, dataCharactersMax)}...`;
 }
 
 const listedMax = 20;

@@ -7,6 +7,16 @@ import { type Cause, routineCauses } from "./ordinary.ts";
 import type { ReadServerLog } from "./read-server-log.ts";
 import type { ServerEventKind } from "./server-events.ts";
 
+/*
+ * Turns the servers' text logs into one verdict. The reader of a log has already sorted its entries:
+ *
+ * - *ordinary* errors are routine, or a fault explains them. They are only counted, by cause.
+ * - *complaints* are the other errors. Each becomes a finding.
+ * - *events* are steps in a server's life. Only the `symptomEvents` become findings.
+ *
+ * The gravest finding decides the verdict. With nothing but warnings, it holds.
+ */
+
 /** The run to which the logs belong, if there is one. */
 export interface ServerLogContext {
   readonly events?: readonly Event[] | undefined;
@@ -44,14 +54,7 @@ export function analyzeServerLogs(logs: readonly ReadServerLog[], context: Serve
   if (logs.length === 0)
     return { ...common, verdict: "unknown", detail: "No server's log could be read.", coverage };
 
-  // A violation must not hide behind three errors that are only undecided.
-  const findings = logs
-    .flatMap((log) => findingsIn(log, context))
-    .toSorted(
-      (a, b) =>
-        severities.indexOf(a.severity) - severities.indexOf(b.severity) ||
-        (a.timeNs ?? Infinity) - (b.timeNs ?? Infinity),
-    );
+  const findings = logs.flatMap((log) => findingsIn(log, context)).toSorted(bySeverityThenTime);
   const counts = countOrdinary(logs);
   const errors = findings.filter(({ severity }) => severity !== "warning");
   const [first] = errors;
@@ -81,6 +84,12 @@ export function analyzeServerLogs(logs: readonly ReadServerLog[], context: Serve
     counts: { ...counts, unexplained: evidence.reduce((sum, { count }) => sum + count, 0) },
     evidence,
   };
+}
+
+/** Only the first findings are quoted, so a violation must come before earlier errors that are undecided. */
+function bySeverityThenTime(a: Finding, b: Finding): number {
+  const bySeverity = severities.indexOf(a.severity) - severities.indexOf(b.severity);
+  return bySeverity || (a.timeNs ?? Infinity) - (b.timeNs ?? Infinity);
 }
 
 function findingsIn(log: ReadServerLog, { events = [], zeroMs }: ServerLogContext): readonly Finding[] {
@@ -114,13 +123,13 @@ function countOrdinary(logs: readonly ReadServerLog[]): { readonly [cause: strin
 }
 
 function describeOrdinary(counts: { readonly [cause: string]: number }): string {
-  const listed = (title: string, isRoutine: boolean): string => {
-    const causes = Object.entries(counts).filter(
-      ([cause]) => routineCauses.has(cause as Cause) === isRoutine,
-    );
-    return causes.length === 0
-      ? ""
-      : `; ${title}: ${causes.map(([cause, count]) => `${cause} ${count}`).join(", ")}`;
-  };
-  return listed("routine", true) + listed("explained by faults", false);
+  const routine: string[] = [];
+  const explained: string[] = [];
+  for (const [cause, count] of Object.entries(counts)) {
+    const list = routineCauses.has(cause as Cause) ? routine : explained;
+    list.push(`${cause} ${count}`);
+  }
+  const clause = (title: string, items: readonly string[]): string =>
+    items.length === 0 ? "" : `; ${title}: ${items.join(", ")}`;
+  return clause("routine", routine) + clause("explained by faults", explained);
 }

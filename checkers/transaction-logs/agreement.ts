@@ -8,6 +8,25 @@ import { classifyAbsence, reachedZxid, type ServerLog } from "./server-log.ts";
 import { counterGaps } from "./single-server.ts";
 import { names } from "../names-of.ts";
 
+/*
+ * Logs may differ legally: a server can be behind, or have received a snapshot in place of transactions. So
+ * for each zxid, the servers are sorted into groups:
+ *
+ *     holders     have it in their log
+ *     retaining   holders whose state still builds on it (`isRetained`)
+ *     lost        have logged later transactions without it, and no snapshot can have brought it
+ *     undecided   like lost, but it may be in a file that we could not read
+ *
+ * If a server has lost it, the question is who is wrong. Three examples for the transaction 1:2:
+ *
+ *     s1            s2            s3
+ *     1:1 1:2 2:1   1:1 1:2 2:1   1:1 2:1   s3 is wrong: a quorum has 1:2 (epoch-end-missing)
+ *     1:1 1:2 1:3   1:1           1:1 1:3   s3 is wrong: the leader sent 1:2 before 1:3 (hole-in-log)
+ *     1:1 1:2 2:1   1:1 2:1       1:1 2:1   s1 is wrong: epoch 2 began without 1:2 (uncommitted-kept)
+ *
+ * `TransactionRanges` merges equal findings about consecutive transactions.
+ */
+
 /** Compares the servers' logs, transaction by transaction. */
 export function checkAgreement(ensemble: LoggedEnsemble): DiskFinding[] {
   const ranges = new TransactionRanges();
@@ -99,14 +118,15 @@ function checkMissingOrKept(
   ranges: TransactionRanges,
 ): void {
   const retaining = holders.filter((server) => isRetained(server, zxid, ensemble));
-  const hasLater = (server: ServerLog): boolean => (server.lastOfEpoch.get(epochOf(zxid)) ?? 0) > zxid;
+  const isOnQuorum = isQuorum(retaining, ensemble);
+  const hasLaterInEpoch = (server: ServerLog): boolean => (server.lastOfEpoch.get(epochOf(zxid)) ?? 0) > zxid;
   const loggers = names(holders);
   const [example] = entries;
   if (example === undefined) return;
   const reportMissing = (server: ServerLog, why: MissingReason, severity: Severity = "violation"): void =>
     ranges.add({
       report: {
-        kind: hasLater(server) ? "hole-in-log" : "epoch-end-missing",
+        kind: hasLaterInEpoch(server) ? "hole-in-log" : "epoch-end-missing",
         details: { server: server.name, loggers, why },
       },
       severity,
@@ -118,12 +138,12 @@ function checkMissingOrKept(
     });
 
   for (const server of undecided) {
-    if (!isQuorum(retaining, ensemble) && !hasLater(server)) continue;
+    if (!isOnQuorum && !hasLaterInEpoch(server)) continue;
     reportMissing(server, server.hasDataFolder ? "unread-log" : "no-snapshots", "undecided");
   }
-  if (isQuorum(retaining, ensemble)) return lost.forEach((server) => reportMissing(server, "quorum"));
-  const skipping = lost.filter(hasLater);
-  if (skipping.length > 0) return skipping.forEach((server) => reportMissing(server, "skipped"));
+  const obliged = isOnQuorum ? lost : lost.filter(hasLaterInEpoch);
+  for (const server of obliged) reportMissing(server, isOnQuorum ? "quorum" : "skipped");
+  if (obliged.length > 0) return;
 
   // Some servers entered a later epoch with it, and some without. Who is wrong depends on the quorum.
   const keepers = retaining.filter((server) => epochOf(server.last) > epochOf(zxid));
@@ -132,9 +152,11 @@ function checkMissingOrKept(
   const hidden = ensemble.servers.filter(
     (server) => !retaining.includes(server) && !lost.includes(server) && zxid <= reachedZxid(server),
   );
-  if (isQuorum([...retaining, ...hidden], ensemble) && lost.length < ensemble.quorum) {
+  const mayBeCommitted = isQuorum([...retaining, ...hidden], ensemble) && lost.length < ensemble.quorum;
+  if (mayBeCommitted) {
     const unseen = hidden.filter((server) => !holders.includes(server));
-    return lost.forEach((server) => reportMissing(server, { hidden: names(unseen) }));
+    for (const server of lost) reportMissing(server, { hidden: names(unseen) });
+    return;
   }
 
   for (const server of keepers) {
@@ -149,7 +171,7 @@ function checkMissingOrKept(
   }
 }
 
-/** Where the missing transaction might have been. */
+/** Finds the transaction behind the point at which the server stops reading a log, such as a torn record. */
 function findBehindEnd(server: ServerLog, zxid: Zxid): RangeExample["behindEnd"] {
   for (const file of server.disk.logs) {
     const behind = file.end.behind?.records.find(({ transaction }) => transaction.header.zxid === zxid);

@@ -21,20 +21,27 @@ import type { RebuiltTree } from "./rebuilt-tree.ts";
 import { findMissingEffects } from "./written-effects.ts";
 import { names } from "../names-of.ts";
 
-/**
- * The operations that are logged when they succeed. A lone check travels as a multi of one, which is logged
- * as such.
+/*
+ * Compares what clients were told with what the servers logged. Two things link a write to its record. A
+ * successful response has the zxid. And each record has the session and the number of its request, which the
+ * client calls xid and the log cxid. Only this second link can find a write that got no response.
  */
-const writes: ReadonlySet<string> = new Set([
-  "create",
-  "delete",
-  "setData",
-  "setACL",
-  "multi",
-  "check",
-  "reconfig",
-  "closeSession",
-]);
+
+/**
+ * The operations that are logged when they succeed, with the types that their transactions can have. A lone
+ * check travels as a multi of one, which is logged as such.
+ */
+const bodyTypes: { readonly [f: string]: readonly string[] } = {
+  create: ["create", "createContainer", "createTTL"],
+  delete: ["delete"],
+  setData: ["setData"],
+  setACL: ["setACL"],
+  multi: ["multi"],
+  check: ["multi"],
+  reconfig: ["reconfig"],
+  closeSession: ["closeSession"],
+};
+const writes: ReadonlySet<string> = new Set(Object.keys(bodyTypes));
 
 /** A write of the history with its transaction, if one was found. */
 interface JoinedWrite {
@@ -77,13 +84,17 @@ function requestIndex(servers: readonly ServerLog[]): ReadonlyMap<string, Logged
   for (const server of servers) {
     for (const entry of server.entries) {
       const { session, cxid } = entry.record.transaction.header;
-      const key = `${session}/${cxid}`;
+      const key = requestKey(session, cxid);
       const known = index.get(key);
       if (known === undefined) index.set(key, [entry]);
       else if (!known.some((other) => other.record.content === entry.record.content)) known.push(entry);
     }
   }
   return index;
+}
+
+function requestKey(session: string, xid: number): string {
+  return `${session}/${xid}`;
 }
 
 /** Finds the record of a write: by its zxid if it was acknowledged, and otherwise by its session and xid. */
@@ -93,24 +104,27 @@ function join(
   requests: ReadonlyMap<string, LoggedRecord[]>,
 ): JoinedWrite {
   const { completion } = operation;
-  const session = normalSession(completion?.session);
-  const candidates =
-    session === undefined || completion?.xid === undefined
-      ? []
-      : (requests.get(`${session}/${completion.xid}`) ?? []);
-  const matching = candidates.filter(({ record }) => matchesRequest(operation, record));
-  const byRequest = matching.find((entry) => entry.zxid === completion?.zxid) ?? matching[0];
-  if (completion?.type !== "ok" || completion.zxid === undefined) {
+  const byRequest = findByRequest(operation, requests);
+  const zxid = completion?.type === "ok" ? completion.zxid : undefined;
+  if (zxid === undefined || byRequest?.zxid === zxid)
     return { operation, zxid: byRequest?.zxid, entry: byRequest };
-  }
-  const byZxid = servers
-    .map((server) => server.byZxid.get(completion.zxid as Zxid))
-    .find((entry) => entry !== undefined);
-  return {
-    operation,
-    zxid: completion.zxid,
-    entry: byRequest?.zxid === completion.zxid ? byRequest : byZxid,
-  };
+
+  // The record at the acknowledged zxid may be that of another request. `checkDurability` reports that.
+  const holder = servers.find(({ byZxid }) => byZxid.has(zxid));
+  return { operation, zxid, entry: holder?.byZxid.get(zxid) };
+}
+
+/** The record with the write's session and xid. Of several, the one with the response's zxid is preferred. */
+function findByRequest(
+  operation: Operation,
+  requests: ReadonlyMap<string, LoggedRecord[]>,
+): LoggedRecord | undefined {
+  const { completion } = operation;
+  const session = normalSession(completion?.session);
+  if (session === undefined || completion?.xid === undefined) return undefined;
+  const candidates = requests.get(requestKey(session, completion.xid)) ?? [];
+  const matching = candidates.filter(({ record }) => matchesRequest(operation, record));
+  return matching.find(({ zxid }) => zxid === completion.zxid) ?? matching[0];
 }
 
 /** Sessions are hex numbers; leading zeros and capitals are ignored. */
@@ -119,17 +133,6 @@ function normalSession(session: string | undefined): string | undefined {
     ? session
     : `0x${BigInt(session).toString(16)}`;
 }
-
-const bodyTypes: { readonly [f: string]: readonly string[] } = {
-  create: ["create", "createContainer", "createTTL"],
-  delete: ["delete"],
-  setData: ["setData"],
-  setACL: ["setACL"],
-  multi: ["multi"],
-  check: ["multi"],
-  reconfig: ["reconfig"],
-  closeSession: ["closeSession"],
-};
 
 /**
  * True if the record can be the operation's result: its kind, path and data match the request, or it is an
@@ -272,12 +275,9 @@ function resolveUnanswered(joined: readonly JoinedWrite[], servers: readonly Ser
     (server) => (server.snapshots.at(-1)?.zxid ?? 0) > 0 && startsLate(server),
   );
   const resolutions: Json[] = [];
-  for (const { operation, entry } of open) {
-    const event = operation.completion ?? operation.invocation;
-    const known = event.session !== undefined && event.xid !== undefined;
-    let became: keyof typeof counts;
-    if (entry === undefined) became = known && !mayBeInSnapshot ? "neverLogged" : "unresolved";
-    else became = refusalIn(entry.record.transaction.body) === undefined ? "happened" : "refused";
+  for (const write of open) {
+    const { operation, entry } = write;
+    const became = fateOf(write, mayBeInSnapshot);
     counts[became] += 1;
     if (resolutions.length >= resolvedMax) continue;
     const resolution = { event: operation.invocation.index, f: operation.f, became };
@@ -300,6 +300,18 @@ function resolveUnanswered(joined: readonly JoinedWrite[], servers: readonly Ser
     counts,
     ...(resolutions.length === 0 ? {} : { evidence: { resolutions } }),
   };
+}
+
+function fateOf(
+  { operation, entry }: JoinedWrite,
+  mayBeInSnapshot: boolean,
+): "happened" | "refused" | "neverLogged" | "unresolved" {
+  if (entry !== undefined)
+    return refusalIn(entry.record.transaction.body) === undefined ? "happened" : "refused";
+  // The lack of a record proves something only if we knew what to look for, and the logs are complete.
+  const { session, xid } = operation.completion ?? operation.invocation;
+  const isIdentified = session !== undefined && xid !== undefined;
+  return isIdentified && !mayBeInSnapshot ? "neverLogged" : "unresolved";
 }
 
 /**

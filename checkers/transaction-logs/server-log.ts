@@ -53,7 +53,7 @@ export function indexServerLog(disk: ServerDisk): ServerLog {
 
   const inOrder = [...byZxid.values()].sort((a, b) => a.zxid - b.zxid);
   const zxids = inOrder.map(({ zxid }) => zxid);
-  // `checkSkimmedLogs` checks what came before.
+  // On a large disk, only the newer logs are decoded. `checkSkimmedLogs` checks what came before them.
   const begin = disk.skimmed === undefined ? 0 : (disk.logs[0]?.firstZxid ?? Infinity);
   const snapshots = disk.snapshots.filter(({ invalid, zxid }) => invalid === undefined && zxid >= begin - 1);
   // Snapshots and epochs are in one folder.
@@ -80,6 +80,7 @@ export function indexServerLog(disk: ServerDisk): ServerLog {
 /** ZooKeeper's own purge never leaves fewer snapshots than this (DatadirCleanupManager, PurgeTxnLog). */
 const keptSnapshotsMin = 3;
 
+/** See `ServerLog.purgedTo`. Only a snapshot from before the first log shows that no older log is gone. */
 function purgedUpTo(disk: ServerDisk, snapshots: readonly SnapshotFile[]): Zxid {
   const [oldest] = snapshots;
   const firstLogged = disk.logs[0]?.firstZxid ?? 0;
@@ -113,17 +114,25 @@ export type AbsenceFromLog =
 /**
  * A gap in a log is legal if it contains a snapshot at or after the missing transactions. The server then
  * received another server's tree. A later snapshot proves nothing, because it holds the server's own tree
- * without them.
+ * without them. For example, 1:4 is missing here:
+ *
+ *     log 1:1 1:2 1:7 1:8, snapshot 1:6   legal: the leader sent its tree at 1:6
+ *     log 1:1 1:2 1:7 1:8, snapshot 1:8   lost: the server applied 1:7 to the tree of 1:2
+ *     log 1:1 1:2                         legal: the server is only behind
  */
 export function classifyAbsence(server: ServerLog, zxid: Zxid): AbsenceFromLog {
   if (zxid >= server.last || server.byZxid.has(zxid)) return "legal";
-  const next = server.zxids[firstAtLeast(server.zxids, zxid)] as Zxid;
-  if (next <= server.purgedTo) return "legal";
-  if (server.snapshots.some((snapshot) => zxid <= snapshot.zxid && snapshot.zxid < next)) return "legal";
+  const afterGap = server.zxids[firstAtLeast(server.zxids, zxid)] as Zxid;
+  if (afterGap <= server.purgedTo) return "legal";
+  if (server.snapshots.some((snapshot) => zxid <= snapshot.zxid && snapshot.zxid < afterGap)) return "legal";
   if (mayBeUnread(server, zxid)) return "unknown";
-  const previous = lastLoggedBefore(server, zxid);
-  const isShort = epochOf(previous) === epochOf(next) && next - previous <= sentByDiffMax;
-  return server.hasDataFolder || isShort ? "lost" : "unknown";
+  if (server.hasDataFolder) return "lost";
+
+  // The snapshots were not given. One of them may fill the gap, unless no leader would have sent one.
+  const beforeGap = lastLoggedBefore(server, zxid);
+  const isTooShortForSnapshot =
+    epochOf(beforeGap) === epochOf(afterGap) && afterGap - beforeGap <= sentByDiffMax;
+  return isTooShortForSnapshot ? "lost" : "unknown";
 }
 
 /** 0 if the server has logged nothing before that zxid. */

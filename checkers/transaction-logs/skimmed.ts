@@ -70,20 +70,17 @@ function findDamage({ name, skimmed = [] }: ServerDisk): readonly DiskFinding[] 
 }
 
 function findHoles(disk: ServerDisk): readonly DiskFinding[] {
-  const { name, snapshots, logs } = disk;
+  const { name, logs } = disk;
   const runs = runsOf(disk).flatMap((log) => log.runs);
   const findings: DiskFinding[] = [];
   let highest = 0;
   for (const { from, to } of runs) {
     // The decoded logs begin here, and the other checks cover them.
     if (from > (logs[0]?.firstZxid ?? Infinity)) break;
-    const expected = epochOf(from) === epochOf(highest) ? highest + 1 : from - counterOf(from) + 1;
-    // A leader's snapshot may stand in for them. After a purge, that snapshot may be gone.
-    const isCovered =
-      highest === 0 ||
-      snapshots.some(({ zxid }) => expected <= zxid && zxid < from) ||
-      from <= (snapshots[0]?.zxid ?? Infinity);
-    if (from > expected && !isCovered) {
+    const firstOfEpoch = from - counterOf(from) + 1;
+    const expected = epochOf(from) === epochOf(highest) ? highest + 1 : firstOfEpoch;
+    const isFirstRun = highest === 0;
+    if (!isFirstRun && from > expected && !maySnapshotFillGap(disk, expected, from)) {
       findings.push({
         kind: "hole-in-log",
         severity: "violation",
@@ -99,13 +96,23 @@ function findHoles(disk: ServerDisk): readonly DiskFinding[] {
   return findings;
 }
 
+/**
+ * A server that receives its leader's snapshot does not log the transactions in it, which leaves a legal gap.
+ * If the gap is older than all snapshots, a purge may have deleted that one.
+ */
+function maySnapshotFillGap({ snapshots }: ServerDisk, firstMissing: Zxid, nextLogged: Zxid): boolean {
+  const mayBePurged = nextLogged <= (snapshots[0]?.zxid ?? Infinity);
+  return mayBePurged || snapshots.some(({ zxid }) => firstMissing <= zxid && zxid < nextLogged);
+}
+
+/** Compares each block with that of the first server that has all of it. */
 function differingBlocks(disks: readonly ServerDisk[]): readonly DiskFinding[] {
-  const first = new Map<Zxid, { readonly name: string; readonly sum: number }>();
+  const firstByStart = new Map<Zxid, { readonly name: string; readonly sum: number }>();
   const findings: DiskFinding[] = [];
   for (const { name, skimmed = [] } of disks) {
     for (const { start, sum } of completeBlocks(skimmed)) {
-      const other = first.get(start) ?? { name, sum };
-      first.set(start, other);
+      const other = firstByStart.get(start) ?? { name, sum };
+      firstByStart.set(start, other);
       if (other.sum === sum) continue;
       findings.push({
         kind: "conflicting-transactions",
@@ -129,11 +136,16 @@ interface Block {
   readonly start: Zxid;
   count: number;
   sum: number;
+  /** The zxid at which the next run must begin for the block to stay contiguous. */
   next: Zxid;
   isContiguous: boolean;
 }
 
-/** Joins runs into aligned blocks, because servers begin new files at different zxids. */
+/**
+ * Joins runs into aligned blocks, because servers begin new files, and so new runs, at different zxids. No
+ * run crosses the border of a block, and checksums are sums. So a block's sum does not depend on how it was
+ * split.
+ */
 function completeBlocks(logs: readonly SkimmedLog[]): readonly Block[] {
   const blocks = new Map<Zxid, Block>();
   for (const { from, to, sum } of logs.flatMap(({ runs }) => runs)) {

@@ -68,6 +68,9 @@ const errorAnswer = "an error";
  * fields, or by a symmetry. So each state is copied in three or four ways that differ in all of these. Only
  * if an answer differs, the audit varies one thing at a time to find the cause.
  *
+ * For example, `now.vote[a] === now.vote[b]` is true on a copy in which equal values are one object
+ * (`isShared`), and false on another. The engine stores one state for both, so it would miss a behaviour.
+ *
  * - A question is one function of the model, applied to the state. Its answer is a text.
  * - A claim is the engine's answer to a question.
  * - A trial is one way to copy the state. All questions are asked on the copy.
@@ -140,8 +143,9 @@ export class Audit {
   }
 
   /**
-   * Asks the questions in each trial. After a finding about field order, the trial is repeated without that
-   * order.
+   * Asks the questions in each trial, and yields the differences. A dependence on field order may be
+   * harmless, and could hide another difference. So the trial is repeated with those records left in order.
+   * That ends, because each repetition adds to `#orderSensitiveKinds`. Any other finding ends the comparison.
    */
   *#compare(
     state: unknown,
@@ -157,10 +161,7 @@ export class Audit {
     for (const trial of trials) {
       for (;;) {
         const run = this.#run(state, trial);
-        const differing = questions.find((question, i) => {
-          const hasClaimThrown = question.claim !== undefined && expected[i] === errorAnswer;
-          return tryAnswer(question, run) !== expected[i] || hasClaimThrown;
-        });
+        const differing = findDifferingQuestion(check, run);
         this.work += run.work + questions.length;
         if (!run.isIntact) {
           yield this.#findMutation(state, questions);
@@ -172,10 +173,12 @@ export class Audit {
         if (differing === undefined) break;
         const cause = this.#findCause(state, differing, trial);
         if (cause === undefined) break;
-        if (cause.kind === "order")
-          for (const keys of cause.kinds) this.#orderSensitiveKinds.add(JSON.stringify(keys));
+        if (cause.kind !== "order") {
+          yield { question: differing, cause };
+          return check;
+        }
+        for (const keys of cause.kinds) this.#orderSensitiveKinds.add(JSON.stringify(keys));
         yield { question: differing, cause };
-        if (cause.kind !== "order") return check;
       }
     }
     return check;
@@ -284,11 +287,14 @@ export class Audit {
     // Only the renaming is left.
     if (permutation === undefined || renames === undefined) return { kind: "chance" };
     const renamed = ask({ isShared: false, renames });
-    if (renamed === plain)
-      return ask(trial) === plain ? { kind: "chance" } : this.#findOrderCause(state, question, trial, plain);
-    // A condition stops at its first false case. In another order it may reach a case that makes no sense in
-    // such a state.
-    return plain === "false" && renamed === errorAnswer ? undefined : { kind: "symmetry", permutation };
+    if (renamed !== plain) {
+      // A condition stops at its first false case. In another order it may first reach a case that throws.
+      const isShortCircuit = plain === "false" && renamed === errorAnswer;
+      return isShortCircuit ? undefined : { kind: "symmetry", permutation };
+    }
+
+    // Neither the order nor the renaming matters alone. They do together, or the difference does not repeat.
+    return ask(trial) === plain ? { kind: "chance" } : this.#findOrderCause(state, question, trial, plain);
   }
 
   /** Reorders one kind of record at a time. If none changes the answer by itself, all are blamed. */
@@ -309,6 +315,14 @@ export class Audit {
       ),
     };
   }
+}
+
+/** The first question with an unexpected answer. A claim that has thrown never counts as agreement. */
+function findDifferingQuestion({ questions, expected }: Check, run: PlainRun): AuditQuestion | undefined {
+  return questions.find((question, i) => {
+    const hasClaimThrown = question.claim !== undefined && expected[i] === errorAnswer;
+    return tryAnswer(question, run) !== expected[i] || hasClaimThrown;
+  });
 }
 
 function tryAnswer(

@@ -4,6 +4,9 @@ import { FiniteSet, isCollection, ModelError, type Value } from "../../../model/
 /*
  * The audit handles values with its own code, so that it shares no mistake with the engine's hashes, ids and
  * layouts.
+ *
+ * An *identity* is the name of a server or client in a model, a string such as `<s1>`. A *table* is a record
+ * whose keys are all identities, such as `{ "<s1>": 0, "<s2>": 1 }`. Actions assign to its entries.
  */
 
 export type Fields = Record<string, Value>;
@@ -40,7 +43,10 @@ export function nthPermutation<T>(items: readonly T[], number: number): T[] {
  */
 const textMax = 4000;
 
-/** Writes values as texts that two values share exactly when they are equal after a renaming. */
+/**
+ * Writes values as texts that two values share exactly when they are equal after a renaming. Fields and the
+ * members of sets are sorted: `{ b: [2, 1], a: setOf(2, 1) }` becomes `(a:{1,2},b:[2,1])`.
+ */
 export class ValueTexts {
   readonly rename: Rename;
   /** The objects that were written. States before and after a step have most parts in common. */
@@ -63,14 +69,7 @@ export class ValueTexts {
   };
 
   #ofObject(value: Value & object): string {
-    // The keys of a list begin with its indices, so a further key is a property.
-    const extra = Array.isArray(value) ? Object.keys(value)[value.length] : undefined;
-    if (extra !== undefined)
-      throw new ModelError(
-        `makes a list with the property '${extra}', which a state cannot keep: use a record`,
-      );
-    if (Object.getOwnPropertySymbols(value).length > 0)
-      throw new ModelError("uses a symbol as a key, which a state cannot keep: use a text");
+    rejectUnstorableKeys(value);
     if (Array.isArray(value)) return `[${[...(value as Value[])].map(this.of).join()}]`;
     if (value instanceof FiniteSet) return `{${[...value].map(this.of).sort().join()}}`;
     if (isCollection(value)) return `${value.constructor.name}(${[...value].map(this.of).join()})`;
@@ -79,6 +78,17 @@ export class ValueTexts {
     );
     return `(${fields.sort().join()})`;
   }
+}
+
+function rejectUnstorableKeys(value: object): void {
+  // The keys of a list begin with its indices, so a further key is a property.
+  const extra = Array.isArray(value) ? Object.keys(value)[value.length] : undefined;
+  if (extra !== undefined)
+    throw new ModelError(
+      `makes a list with the property '${extra}', which a state cannot keep: use a record`,
+    );
+  if (Object.getOwnPropertySymbols(value).length > 0)
+    throw new ModelError("uses a symbol as a key, which a state cannot keep: use a text");
 }
 
 /** The keys of a state that hold tables, as a tree: each maps to the keys of its nested tables. */
@@ -98,8 +108,8 @@ export function tablesOf(state: Fields, depthOf: (key: string) => number): Table
 }
 
 /**
- * Returns a function that makes what `next` is in plain JavaScript: a copy of a state that has its own
- * tables, and shares all other values.
+ * Returns a function that makes drafts. A draft is the `next` that an action assigns to: a copy of the state
+ * that has its own tables, and shares all other values.
  */
 export function draftFactory(state: Fields, tables: Tables): () => Fields {
   const inner = [...tables].map(([key, nested]) => ({

@@ -141,6 +141,7 @@ class Evaluation {
       throw new Error(`a set has no ${key}`);
     }
     if (key === "size" && kindOf(object) === "collection") return (object as Set<unknown>).size;
+    // Inherited properties stay hidden: `constructor` would lead to `Function`, and so to arbitrary code.
     const isReadable = typeof object === "object" || typeof object === "string";
     return isReadable && Object.hasOwn(object as object, key)
       ? (object as { readonly [name: string]: unknown })[key]
@@ -163,8 +164,8 @@ class Evaluation {
   #callMethod(callee: SyntaxNode, args: never[], scope: Scope): unknown {
     const owner = childOf(callee, "object");
     const name = `${String(owner["name"])}.${String(childOf(callee, "property")["name"])}`;
-    if (owner.type === "Identifier" && !scope.has(String(owner["name"])) && Object.hasOwn(functions, name))
-      return functions[name]!(...args);
+    const isGlobal = owner.type === "Identifier" && !scope.has(String(owner["name"]));
+    if (isGlobal && Object.hasOwn(functions, name)) return functions[name]!(...args);
 
     const object = this.evaluate(owner, scope);
     if (callee["optional"] === true && (object === null || object === undefined)) return undefined;
@@ -205,6 +206,7 @@ class Evaluation {
   }
 
   #record(node: SyntaxNode, scope: Scope): unknown {
+    // Without a prototype, `__proto__` is an ordinary key.
     const record: { [name: string]: unknown } = Object.create(null) as object as { [name: string]: unknown };
     for (const property of node["properties"] as readonly SyntaxNode[]) {
       if (property.type !== "Property" || property["computed"] === true) throw unsupported(property);

@@ -26,6 +26,13 @@ import { intoTrap } from "./into-trap.ts";
 import type { ActionCoverage, Ending, ExplorationResult, WitnessCoverage } from "./result.ts";
 import { verdictsOf } from "./verdicts.ts";
 
+/*
+ * The last stage of an exploration. The workers leave counters in shared memory (`control`, indexed by
+ * `word`), and a link from each state to its parent. These links give a `Path`: an initial state and a list
+ * of *instances*, which are actions with their parameters. A path has no other states, so the counterexample
+ * is made by replaying it with the model's own functions.
+ */
+
 /** Builds the result of an exploration from what it left in memory. */
 export function summarise(ended: EndedExploration): ExplorationResult {
   const { program, memory, seconds } = ended;
@@ -122,11 +129,9 @@ export function chosenViolation(
   const found = foundPath(program, new Int32Array(memory.parents), finding);
   const expanded = new Int32Array(memory.control)[word.distinct]! - unexpanded;
   // In a small search, an equally short path that is easier to read replaces the one that was found.
-  const best =
-    expanded > fewestSwitchesStatesMax
-      ? undefined
-      : fewestSwitches(program.model, finding, found.instances.length + 1);
-  return { kind: finding.kind, property: finding.property, path: best ?? found };
+  const isSmall = expanded <= fewestSwitchesStatesMax;
+  const simpler = isSmall ? fewestSwitches(program.model, finding, found.instances.length + 1) : undefined;
+  return { kind: finding.kind, property: finding.property, path: simpler ?? found };
 }
 
 function foundPath(
@@ -144,23 +149,34 @@ function foundPath(
 /**
  * The counterexample of the violation, or else of the first `recoverable` or temporal property that fails.
  */
-function counterexampleOf({
-  program,
-  violation,
-  recoveries,
-  temporalResults,
-}: EndedExploration): Counterexample | null {
-  const { layout, model } = program;
-  if (violation !== undefined) {
-    const { initial, steps } = replayPath(model, violation.path);
-    confirmBroken(model, violation, initial, steps);
-    return buildCounterexample(layout, violation.property, violation.kind, initial, steps);
-  }
+function counterexampleOf(ended: EndedExploration): Counterexample | null {
+  return safetyCounterexample(ended) ?? trapCounterexample(ended) ?? loopCounterexample(ended);
+}
 
-  // A trap that depends on a hidden ghost may not be real.
-  const isVisible = (component: number): boolean => !layout.components[component]!.variable.isHidden;
+function safetyCounterexample({
+  program: { layout, model },
+  violation,
+}: EndedExploration): Counterexample | null {
+  if (violation === undefined) return null;
+  const { initial, steps } = replayPath(model, violation.path);
+  confirmBroken(model, violation, initial, steps);
+  return buildCounterexample(layout, violation.property, violation.kind, initial, steps);
+}
+
+/**
+ * A *trap* is a state from which the goal of a `recoverable` property cannot be reached. `length` counts the
+ * states up to the trap. The steps after it only show how the model continues there.
+ */
+function trapCounterexample({
+  program: { layout, model },
+  recoveries,
+}: EndedExploration): Counterexample | null {
+  const isHidden = (component: number): boolean => layout.components[component]!.variable.isHidden;
   for (const recovery of recoveries) {
-    if ("why" in recovery || recovery.trap === undefined || !recovery.reads.every(isVisible)) continue;
+    const isUnchecked = "why" in recovery;
+    if (isUnchecked || recovery.trap === undefined) continue;
+    // A view merges states that differ in a hidden variable, so a trap that depends on one may not be real.
+    if (recovery.reads.some(isHidden)) continue;
     const { initial, steps } = replayPath(model, recovery.trap.path);
     const inTrap = intoTrap(model, steps.at(-1)?.state ?? initial);
     return {
@@ -169,9 +185,17 @@ function counterexampleOf({
       trap: inTrap.end,
     };
   }
+  return null;
+}
 
+/** A temporal property is broken by a path that ends in a loop. */
+function loopCounterexample({
+  program: { layout, model },
+  temporalResults,
+}: EndedExploration): Counterexample | null {
   for (const result of temporalResults) {
-    if ("why" in result || result.broken === undefined) continue;
+    const isUnchecked = "why" in result;
+    if (isUnchecked || result.broken === undefined) continue;
     const { initial, steps } = replayPath(model, result.broken.path);
     return {
       ...buildCounterexample(layout, result.name, "temporal", initial, steps),

@@ -13,6 +13,9 @@ import { describeBounds, type Ending, type ExplorationResult } from "./result.ts
  * Turns the raw results of an exploration into verdicts. A counterexample gives `violated`. `holds` needs a
  * complete search that explored something, and a property that has read no ghost hidden by a view. Everything
  * else is `unknown`, with the reason and the option that would help.
+ *
+ * A *ghost* is a variable that only properties read. A *view* (--view) merges the states that differ only in
+ * ghosts. A property is *exercised* if its premise was true at least once; otherwise it holds vacuously.
  */
 
 /** The result of an exploration, before its properties are checked. */
@@ -77,10 +80,12 @@ function checkProperties(
     else add(property, unknown(`not checked: ${unchecked.reason}`));
   };
 
-  // The flags in `Knowledge` are in this order: invariants, witnesses, step properties.
+  // The workers set a flag in `knowledge` when they exercise a property. There is one flag for each
+  // invariant, then one for each witness, then `stepFlags` for each step property.
+  const firstStepFlag = invariants.length + witnesses.length;
   for (const [index, property] of invariants.entries()) addSafety(property, index);
   for (const [index, property] of stepProperties.entries())
-    addSafety(property, invariants.length + witnesses.length + stepFlags * index);
+    addSafety(property, firstStepFlag + stepFlags * index);
   if (ended.deadlock) add(deadlock, rules.forSafety(deadlock.name, { isExercised: true, reads: [] }));
   for (const [index, property] of recoverable.entries()) {
     const result = ended.recoveries[index]!;
@@ -135,10 +140,9 @@ class VerdictRules {
       return violated(`broken within ${this.#bounds}`, `${name} is ${brief}`, brief);
     }
     if (ending !== "complete") return this.forIncomplete({ wasEvaluated: true });
-    return (
-      this.#unknownIfHidden(reads) ??
-      (isExercised ? holds(`holds in all ${this.#bounds}`) : this.#vacuous("its premise is false"))
-    );
+    const hidden = this.#unknownIfHidden(reads);
+    if (hidden !== undefined) return hidden;
+    return isExercised ? holds(`holds in all ${this.#bounds}`) : this.#vacuous("its premise is false");
   }
 
   /**
@@ -180,13 +184,8 @@ class VerdictRules {
   }
 
   forTemporal({ name, triggered, leaving, cutOff, broken, statesUnmerged }: TemporalResult): Outcome {
-    const { counterexample, symmetry, view } = this.#counted;
-    const merging = [...(symmetry ? ["symmetry"] : []), ...(view.length > 0 ? ["a view"] : [])].join(" and ");
-    const unmerged =
-      statesUnmerged === undefined
-        ? ""
-        : `; checked without ${merging}, on ${formatCount(statesUnmerged)} states`;
-    const where = `${this.#bounds}${unmerged}`;
+    const { counterexample } = this.#counted;
+    const where = this.#temporalBounds(statesUnmerged);
     if (broken !== undefined) {
       const loop = counterexample?.property === name ? counterexample.loop : undefined;
       const instance = withParameters(name, broken.parameters.map(encodeValue));
@@ -207,6 +206,15 @@ class VerdictRules {
     return holds(
       `holds within these bounds; from ${formatCount(leaving)} states a step leaves them before the property is fulfilled; ${where}`,
     );
+  }
+
+  /** If the search has merged states, temporal properties were checked in a second one, which has not. */
+  #temporalBounds(statesUnmerged: number | undefined): string {
+    if (statesUnmerged === undefined) return this.#bounds;
+    const reductions: string[] = [];
+    if (this.#counted.symmetry) reductions.push("symmetry");
+    if (this.#counted.view.length > 0) reductions.push("a view");
+    return `${this.#bounds}; checked without ${reductions.join(" and ")}, on ${formatCount(statesUnmerged)} states`;
   }
 
   /** Turns `holds` into `unknown` if there was nothing to explore. */

@@ -10,6 +10,16 @@ import {
 } from "../../../model/specification/index.ts";
 import { swappedKeys, type FieldPair } from "./field-orders.ts";
 
+/*
+ * Maps a model's nested state to a flat row. A *table* is a record whose keys are identities, such as
+ * servers. Tables are taken apart. Any other value is an *entry*, and has one *component* of the row:
+ *
+ *     state        { epoch: 1, log: { s1: [7, 8], s2: [] } }
+ *     components   0: epoch    1: log[s1]    2: log[s2]
+ *
+ * The *shape* is the tree of tables, with the components as its leaves. All states have the same shape.
+ */
+
 /** What all parts of a state's structure have. */
 interface Part {
   /** "msgs[s1]"; "" for the whole state. */
@@ -80,10 +90,8 @@ export function tableDepthsOf(model: Model<unknown>): TableDepths {
  */
 export function depthsAvoiding(error: unknown): TableDepths | undefined {
   if (!(error instanceof ModelError)) return undefined;
-  return (
-    (error.cause as { readonly tableDepths?: TableDepths } | undefined)?.tableDepths ??
-    depthsAvoiding(error.cause)
-  );
+  const cause = error.cause as { readonly tableDepths?: TableDepths } | undefined;
+  return cause?.tableDepths ?? depthsAvoiding(cause);
 }
 
 /**
@@ -95,6 +103,7 @@ export function layoutOf(model: Model<unknown>, view: boolean = false): Layout {
   if (typeof first !== "object" || first === null) throw new ModelError("the model has no initial state");
 
   const components: Component[] = [];
+  // Appends each leaf to `components`, so they are numbered depth first.
   const shapeOf = (variable: Variable, path: readonly Identity[], position: number, value: Value): Shape => {
     const name = componentName(variable.name, path);
     const part = { name, position, variable: variable.index, isGhost: variable.isGhost };
@@ -104,15 +113,15 @@ export function layoutOf(model: Model<unknown>, view: boolean = false): Layout {
       components.push({ index, variable, path, name });
       return { kind: "entry", ...part, component: index };
     }
-    const inner = Object.entries(value).map(
-      ([key, entry], at) =>
-        [key, shapeOf(variable, [...path, key as unknown as Identity], at, entry)] as const,
-    );
+    const entries = new Map<string, Shape>();
+    for (const [key, entry] of Object.entries(value)) {
+      entries.set(key, shapeOf(variable, [...path, key as unknown as Identity], entries.size, entry));
+    }
     const sets = model.identities.filter(({ members }) => members.some((member) => member in value));
     return {
       kind: "table",
       ...part,
-      entries: new Map(inner),
+      entries,
       domain: sets.flatMap(({ members }) => members),
     };
   };
@@ -165,8 +174,10 @@ export function hasKeysOf({ entries }: TableShape, value: unknown): value is Rec
 
 function otherKeysError({ name }: TableShape, value: Value): ModelError {
   if (name === "") return new ModelError("initial states must all have the same variables");
+  // The name is a `componentName`: "msgs[s1]" is a table at depth 1 of the variable msgs.
   const [variable = "", ...path] = name.split("[");
-  // Anything else is probably a forgotten index: `next.role = "leader"`.
+  // Another table or an empty value means that the keys are meant to vary, so the search may start again with
+  // a smaller depth. Anything else is probably a forgotten index: `next.role = "leader"`.
   const isIntended = isTable(value) || equal(value ?? {}, {});
   return new ModelError(
     `${name} must have an entry for each of its identities, as in the initial state: give absent ones the entry null, or use a Map`,

@@ -41,6 +41,7 @@ interface ParameterSource {
 /** The result of a function of parameter lists, with the components that it read and their ids. */
 interface ComputedLists {
   readonly reads: readonly number[];
+  /** Always empty. `Firsts.note` expects it, because it also takes the calls of actions. */
   readonly written: readonly number[];
   readonly ids: readonly number[];
   readonly lists: readonly (readonly Value[])[];
@@ -75,9 +76,18 @@ const firstChoice = 2000;
 const auditedInstances = 256;
 
 /**
- * What the actions of a model do. For each instance, the author's function is run once for each combination
- * of values that it reads. After that its effect is replayed on ids. If the combinations rarely repeat,
- * remembering them only costs time and memory. Such an action is *direct*: it runs in every state.
+ * Computes the steps that are possible in a state, mostly without running the model's code.
+ *
+ * A state is a row of *components*, such as `role[s1]`, each with the *id* of its value. An *instance* is an
+ * action with its parameters, and its *effect* is the ids that it writes. Actions are pure, so equal reads
+ * give equal effects. Each instance therefore has a trie that *remembers* its runs by what they have read:
+ *
+ *     Vote(s1):  role[s1] ─ "leader"  → disabled
+ *                         └ "looking" → epoch[s1] ─ 1 → effect 7
+ *                                                 └ 2 → missing: run the function, and add the leaf
+ *
+ * If the values rarely repeat, the trie only costs time and memory. Such an action is made *direct*: it runs
+ * in every state.
  *
  * An instance is *fixed* if the model lists its parameters. Otherwise a `ParameterSource` computes them from
  * the state, and its results are remembered in the same way. Each run of a function also informs `#novelty`,
@@ -89,6 +99,7 @@ export class Transitions {
   readonly suspects: Suspects = new Suspects();
   readonly #model: Model<unknown>;
   readonly #store: ValueStore;
+  /** The store numbers the values of each variable separately. Instances count as one more variable. */
   readonly #instanceKind: number;
   readonly #recorder: Recorder;
   readonly #trie: Trie = new Trie();
@@ -305,20 +316,39 @@ export class Transitions {
       if (!isDirect)
         this.#roots[instance] = this.#trie.insert(this.#roots[instance]!, recorder.reads, recorder.ids, leaf);
 
-      this.#novelty[actionIndex]!.noteCall(instance, recorder.ids, taken);
-      const urgency = this.#firsts[actionIndex]!.note(
-        recorder,
-        taken ? callResult.taken : callResult.disabled,
-      );
-      const isFirstStep = taken && instance < auditedInstances && this.#wasEnabled[instance] === 0;
-      if (isFirstStep) this.#wasEnabled[instance] = 1;
-      this.suspects.add(actionIndex, isFirstStep && urgency !== "first" ? "near" : urgency, recorder.reads);
+      this.#noteActionCall(instance, actionIndex, taken);
       return leaf;
     } catch (error) {
       throw failureOf(error, action.name, action.effect, parameters);
     } finally {
       leave();
     }
+  }
+
+  /** Updates the statistics with the call that the recorder has just seen. */
+  #noteActionCall(instance: number, actionIndex: number, taken: boolean): void {
+    const recorder = this.#recorder;
+    this.#novelty[actionIndex]!.noteCall(instance, recorder.ids, taken);
+    let urgency = this.#firsts[actionIndex]!.note(recorder, taken ? callResult.taken : callResult.disabled);
+    const isFirstStep = taken && instance < auditedInstances && this.#wasEnabled[instance] === 0;
+    if (isFirstStep) {
+      this.#wasEnabled[instance] = 1;
+      // The step deserves an audit even if other instances of the action have done the same before.
+      if (urgency !== "first") urgency = "near";
+    }
+    this.suspects.add(actionIndex, urgency, recorder.reads);
+  }
+
+  /** Like `#noteActionCall`, for a function of parameter lists. */
+  #noteSourceCall(source: ParameterSource, computed: ComputedLists): void {
+    const { actionIndex } = source;
+    // Sources get negative numbers, so that they cannot be mistaken for instances.
+    const caller = -1 - this.#sources.indexOf(source);
+    this.#novelty[actionIndex]!.noteCall(caller, computed.ids, false);
+    this.#novelty[actionIndex]!.noteLists(computed.lists.length);
+    const result = computed.lists.length === 0 ? callResult.noLists : callResult.someLists;
+    const urgency = this.#firsts[actionIndex]!.note(computed, result);
+    this.suspects.add(actionIndex, urgency, computed.reads);
   }
 
   /** The instances that a function of parameter lists gives in the current state. */
@@ -329,12 +359,7 @@ export class Transitions {
     return attempt(name, lists, () => {
       const computed = this.#computeLists(lists);
       const instances = computed.lists.map((list) => this.instance(actionIndex, list));
-      // A negative owner cannot be mistaken for an instance.
-      this.#novelty[actionIndex]!.noteCall(-1 - this.#sources.indexOf(source), computed.ids, false);
-      this.#novelty[actionIndex]!.noteLists(instances.length);
-      const result = instances.length === 0 ? callResult.noLists : callResult.someLists;
-      const urgency = this.#firsts[actionIndex]!.note(computed, result);
-      this.suspects.add(actionIndex, urgency, computed.reads);
+      this.#noteSourceCall(source, computed);
       if (isDirect) return instances;
       const newLeaf = instances.length === 0 ? disabledLeaf : encodeLeaf(this.#lists.push(instances) - 1);
       source.root = this.#trie.insert(source.root, computed.reads, computed.ids, newLeaf);
@@ -342,6 +367,7 @@ export class Transitions {
     });
   }
 
+  /** Calls the function, unless all that it read in its last call is unchanged. */
   #computeLists(lists: ParameterSource["lists"]): ComputedLists {
     const recorder = this.#recorder;
     const last = this.#lastComputed.get(lists);

@@ -64,6 +64,10 @@ export interface FrontierOptions {
  * Lists 0 and 1 hold the chunks of the two levels, and swap their roles in `advance`. An entry of a list is
  * the number of a chunk in memory, or a `diskEntry`. Counters such as `word.listed + list` exist for each.
  *
+ * Three kinds of number locate things: a *chunk* is a block in `rows`, a *slot* is a block in a list's file,
+ * and each state has a *number*, which is its chunk's `firstNumber` plus its position there. A *packing* says
+ * how a row's bits are used, and so decides the *stride*, the ints in a row. A chunk has only one packing.
+ *
  * Each worker has its own Frontier on the same shared memory. Another worker may have grown a buffer, so
  * reads also go through `ensureLength`, which then only renews this worker's view.
  *
@@ -274,16 +278,19 @@ export class Frontier {
   /** Takes the next chunk of the current level; undefined if all are taken. */
   take(): number | undefined {
     const list = this.#currentList;
-    const at = this.#choose(list);
-    if (at < 0) return undefined;
+    const at = this.#claimNext(list);
+    if (at === undefined) return undefined;
     const entry = this.#lists[list].ensureLength(at + 1)![at]!;
     const chunk = this.#load(entry, list);
     this.#rows.ensureLength(this.offset(chunk + 1));
     return chunk;
   }
 
-  /** The position in the list of the chunk to take; -1 if all are taken. */
-  #choose(list: 0 | 1): number {
+  /**
+   * Marks a chunk as taken, and returns its position in the list; undefined if all are taken. `#nextOwn`
+   * moves forward and `#nextToSteal` backward. Neither has to turn round, because a taken chunk stays taken.
+   */
+  #claimNext(list: 0 | 1): number | undefined {
     const control = this.#control;
     lock(control, word.lock);
     try {
@@ -297,7 +304,8 @@ export class Frontier {
       while (this.#nextOwn < count && owners[this.#nextOwn] !== this.#ownerId) this.#nextOwn++;
       while (this.#nextToSteal >= 0 && owners[this.#nextToSteal] === taken) this.#nextToSteal--;
       const at = this.#nextOwn < count ? this.#nextOwn : this.#nextToSteal;
-      if (at >= 0) owners[at] = taken;
+      if (at < 0) return undefined;
+      owners[at] = taken;
       return at;
     } finally {
       unlock(control, word.lock);
@@ -384,6 +392,7 @@ export class Frontier {
     return removed;
   }
 
+  /** Moves the rows that stay to the front of the chunk. Returns the number of the others. */
   #filterChunk(chunk: number, stride: number, keep: RowFilter): number {
     // Another worker may have made the chunk, beyond the end of this worker's array.
     const rows = this.#rows.whole;

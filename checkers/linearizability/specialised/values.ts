@@ -1,9 +1,17 @@
 import type { Json } from "../../../model/index.ts";
 import type { TimedOperation } from "../operations.ts";
 
+/*
+ * Prepares the history of a container, such as a queue, for a specialised check. If no value is put in twice,
+ * each take belongs to exactly one put, and the check can reason about values instead of trying orders.
+ *
+ * Operations are named by their indexes. Times are *ranks*, positions in the order of all calls and returns.
+ * An unanswered operation returns at Infinity.
+ */
+
 /**
- * The operations that put one value into a container and took it out, and the ranks between which they
- * did.
+ * The put and the take of one value, and the ranks between which each took effect. The put comes first, which
+ * can narrow both intervals: with a put during 2..9 and a take during 1..5, both took effect during 2..5.
  */
 export interface ValueLifetime {
   readonly value: Json;
@@ -26,8 +34,13 @@ export interface Container {
   readonly openTakes: readonly number[];
 }
 
-/** The container, or operations that contradict each other; undefined if values may not be distinct. */
-export type Contents = Container | { readonly involved: readonly number[] } | undefined;
+/** Operations that no order can explain. */
+interface Contradiction {
+  readonly involved: readonly number[];
+}
+
+/** Undefined if the specialised check does not apply, for example because values may not be distinct. */
+export type Contents = Container | Contradiction | undefined;
 
 /**
  * Groups the operations on a container of distinct values by value. An unanswered put happened if and only if
@@ -43,36 +56,39 @@ export function groupByValue(
   const takes = new Map<string, number>();
   const empties: number[] = [];
   const openTakes: number[] = [];
-  for (let at = 0; at < operations.length; at++) {
-    const { f, argument, result, return: end } = operations[at]!;
+  for (let index = 0; index < operations.length; index++) {
+    const operation = operations[index]!;
+    const { f, argument, result } = operation;
     if (f !== putName && f !== takeName) return undefined;
-    if (f === takeName && result === undefined) {
-      openTakes.push(at);
-      continue;
+    if (f === putName) {
+      const key = JSON.stringify(argument);
+      // A take of the value null would look like one that found the container empty.
+      if (key === "null" || puts.has(key)) return undefined;
+      puts.set(key, index);
+    } else if (result === undefined) {
+      openTakes.push(index);
+    } else if (result === null) {
+      if (isAnswered(operation)) empties.push(index);
+    } else {
+      const key = JSON.stringify(result);
+      if (key === "null") return undefined;
+      const earlierTake = takes.get(key);
+      if (earlierTake !== undefined) {
+        // The value was taken twice. That proves nothing if a take is unanswered, or if a second put follows.
+        const areBothAnswered = isAnswered(operation) && isAnswered(operations[earlierTake]!);
+        if (!areBothAnswered || countCalls(operations, putName, key) > 1) return undefined;
+        return { involved: [puts.get(key), earlierTake, index].filter((each) => each !== undefined) };
+      }
+      takes.set(key, index);
     }
-    if (f === takeName && result === null) {
-      if (end !== Infinity) empties.push(at);
-      continue;
-    }
-
-    const byValue = f === putName ? puts : takes;
-    const key = JSON.stringify(f === putName ? argument : result);
-    // A take of the value null would look like one that found the container empty.
-    if (key === "null") return undefined;
-    const other = byValue.get(key);
-    if (other !== undefined) {
-      if (f === putName) return undefined;
-      // The value was taken twice. That proves nothing if a take is unanswered, or if a second put follows.
-      if (end === Infinity || operations[other]?.return === Infinity) return undefined;
-      if (countCalls(operations, putName, key) > 1) return undefined;
-      const put = puts.get(key);
-      return { involved: put === undefined ? [other, at] : [put, other, at] };
-    }
-    byValue.set(key, at);
   }
 
   const values = pairPutsWithTakes(operations, puts, takes);
   return "involved" in values ? values : { values, empties, openTakes };
+}
+
+function isAnswered(operation: TimedOperation): boolean {
+  return operation.return !== Infinity;
 }
 
 function countCalls(operations: readonly TimedOperation[], name: string, argumentJson: string): number {
@@ -85,18 +101,18 @@ function pairPutsWithTakes(
   operations: readonly TimedOperation[],
   puts: ReadonlyMap<string, number>,
   takes: ReadonlyMap<string, number>,
-): readonly ValueLifetime[] | { readonly involved: readonly number[] } {
+): readonly ValueLifetime[] | Contradiction {
   for (const [key, take] of takes) {
-    if (puts.has(key)) continue;
-    if (operations[take]?.return !== Infinity) return { involved: [take] };
+    if (!puts.has(key) && isAnswered(operations[take]!)) return { involved: [take] };
   }
+
   const values: ValueLifetime[] = [];
   for (const [key, put] of puts) {
     const take = takes.get(key);
     const putting = operations[put]!;
     const taking = take === undefined ? undefined : operations[take]!;
-    const isTaken = taking !== undefined && taking.return !== Infinity;
-    if (putting.return === Infinity && !isTaken) continue;
+    const isTaken = taking !== undefined && isAnswered(taking);
+    if (!isAnswered(putting) && !isTaken) continue;
     const takeUntil = taking?.return ?? Infinity;
     if (takeUntil < putting.call) return { involved: [put, take!] };
     values.push({

@@ -10,6 +10,19 @@ import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import type { LostWrite } from "./lost-writes.ts";
 
+/*
+ * Reports the writes that `findLostWrites` has found. There are three kinds:
+ *
+ *     lost-write            it was acknowledged, and no server has it any more
+ *     missing-write         it was acknowledged, and some servers lack it, or lacked it for a while
+ *     lost-observed-write   its client got no response, but somebody saw it before it disappeared
+ *
+ * In a `LostWrite`, `missing` has the servers that lack the write in the end, `showing` those that have it in
+ * the end, and `lacking` those that lacked it at any time.
+ */
+
+/** The `server` of a step whose history does not name it. */
+const unknownServer = "";
 const evidenceMax = 1000;
 
 /** Every acknowledged write is visible in all later responses. */
@@ -64,22 +77,24 @@ function lossDetails(lost: LostWrite, history: ZookeeperHistory): WriteLoss {
     sentNs: history.events.timeAt(write.step.invokedAt),
     knownNs: history.events.timeAt(write.knownAt),
     missingNs: history.events.timeAt(missingSince(lost).completedAt),
-    missingOn: isLostEverywhere(lost, history) ? "all" : servers.filter((server) => server !== ""),
+    missingOn: isLostEverywhere(lost, history) ? "all" : servers.filter((server) => server !== unknownServer),
     isHealed: missing.size === 0 && !isReplaced,
   };
 }
 
 /**
  * True if a later write has taken the lost write's version, or if none of the servers that were asked shows
- * it any more. There must be more than one such server if the ensemble has more.
+ * it any more.
  */
 function isLostEverywhere({ missing, showing, isReplaced }: LostWrite, history: ZookeeperHistory): boolean {
   if (isReplaced) return true;
   if (showing.length > 0 || missing.size === 0) return false;
-  return missing.size > 1 || history.steps.every(({ server }) => server === "" || missing.has(server));
+  if (missing.size > 1) return true;
+  // One server says nothing about the others, so it is enough only if the history knows no other.
+  return history.steps.every(({ server }) => server === unknownServer || missing.has(server));
 }
 
-/** The first response from which the write is missing everywhere. */
+/** The earliest response after which a server never showed the write again, or else the first without it. */
 function missingSince({ first, missing }: LostWrite): Step {
   const [since] = [...missing.values()].toSorted((a, b) => a.completedAt - b.completedAt);
   return since ?? first;

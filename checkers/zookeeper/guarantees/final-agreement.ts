@@ -16,17 +16,8 @@ export function checkFinalReads(history: ZookeeperHistory): Verdict {
     "final-agreement",
     "After all faults and writes have ended, all servers return the same data.",
   );
-  const last = new Map<string, Map<string, Step>>();
-  const lastWrite = history.steps.findLastIndex((step) => step.isWrite && step.op !== "closeSession");
-  for (const step of history.steps.slice(Math.max(0, lastWrite))) {
-    if (!step.isFinal || !step.isAnswered || step.server === "") continue;
-    const key = `${step.op} ${step.path}`;
-    const servers = last.get(key);
-    if (servers === undefined) last.set(key, new Map([[step.server, step]]));
-    else servers.set(step.server, step);
-  }
-  for (const servers of last.values()) {
-    const [first, ...others] = servers.values();
+  for (const readByServer of groupFinalReads(history.steps)) {
+    const [first, ...others] = readByServer.values();
     if (first === undefined) continue;
     for (const other of others) {
       guarantee.checked();
@@ -43,6 +34,24 @@ export function checkFinalReads(history: ZookeeperHistory): Verdict {
     }
   }
   return guarantee.verdict("all servers return the same data at the end", "pairs of final reads");
+}
+
+/**
+ * For each request, such as `getData /a`: the last final read of each server. Reads before the last write are
+ * left out, because they may differ legally. Closing a session does not count as such a write.
+ */
+function groupFinalReads(steps: readonly Step[]): Iterable<ReadonlyMap<string, Step>> {
+  const byRequest = new Map<string, Map<string, Step>>();
+  const lastWrite = steps.findLastIndex((step) => step.isWrite && step.op !== "closeSession");
+  for (const step of steps.slice(Math.max(0, lastWrite))) {
+    const isServerKnown = step.server !== "";
+    if (!step.isFinal || !step.isAnswered || !isServerKnown) continue;
+    const request = `${step.op} ${step.path}`;
+    const readByServer = byRequest.get(request) ?? new Map<string, Step>();
+    readByServer.set(step.server, step);
+    byRequest.set(request, readByServer);
+  }
+  return byRequest.values();
 }
 
 /**

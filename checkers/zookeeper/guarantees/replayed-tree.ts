@@ -1,3 +1,4 @@
+import type { Blame } from "../../../model/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
 import { blameOneOf, unknownBlame } from "../../blame.ts";
 import type { BrokenGuarantee, GuaranteeCheck } from "../../guarantee-check.ts";
@@ -15,7 +16,17 @@ import type { WritesByZxid } from "../replay/writes-by-zxid.ts";
 import { referTo } from "./describe.ts";
 import { describeUnwritten, findUnwrittenData, type UnwrittenData } from "./unwritten-data.ts";
 
-/** Reports everything that the replay could not explain. */
+/**
+ * The *replay* has executed the history on a model of the tree, in the order of the zxids. This reports what
+ * it could not explain:
+ *
+ * - a *contradiction*: a response differs from the replayed tree;
+ * - *unwritten data*: a read shows something that no client has sent;
+ * - an *unrequested change*: an event shows a transaction for which there is no request.
+ *
+ * The replay has to guess where unanswered writes took effect. A finding is *doubtful* if some guesses were
+ * not tried. Unwritten data are never doubtful, because no guess could explain them.
+ */
 export function reportReplay(
   history: ZookeeperHistory,
   replay: ReplayResult,
@@ -29,19 +40,13 @@ export function reportReplay(
   const unwritten = new Map(findUnwrittenData(history).map((read) => [keyOf(read), read]));
   const suspects = new SuspectServers();
   for (const found of contradictions) {
-    const { step, path, witness, isDoubtful } = found;
     const contradiction = { ...found, because: found.because ?? lastWriteOf(found, known, history) };
-    const witnesses = witness === noWitness ? [] : [history.events.at(witness).server];
-    const showsUnwrittenData = unwritten.delete(keyOf(found));
-    const observation: BrokenGuarantee = showsUnwrittenData
-      ? asKind("unwritten-data", reportContradiction(contradiction))
-      : {
-          ...reportContradiction(contradiction),
-          blame: step.isWrite
-            ? unknownBlame
-            : blameOneOf([step.server, ...witnesses, ...suspects.forPath(path)]),
-          doubt: isDoubtful ? { attempts } : undefined,
-        };
+    const report = reportContradiction(contradiction);
+    const doubt = found.isDoubtful ? { attempts } : undefined;
+    const observation: BrokenGuarantee = unwritten.has(keyOf(found))
+      ? asKind("unwritten-data", report)
+      : { ...report, blame: blameContradiction(found, history, suspects), doubt };
+    unwritten.delete(keyOf(found));
     for (const guarantee of selectChecks(contradiction, guarantees, shown)) guarantee.broken(observation);
     suspects.add(found);
   }
@@ -62,6 +67,21 @@ export function reportReplay(
       doubt: isDoubtful ? { attempts } : undefined,
     });
   }
+}
+
+/**
+ * The leader decides the result of a write, and the history does not say who led. For a read, either its
+ * server is wrong or the replayed tree is. The tree has learned from the `witness` event, and has adopted
+ * the earlier wrong responses of the `suspects`.
+ */
+function blameContradiction(
+  { step, path, witness }: Contradiction,
+  { events }: ZookeeperHistory,
+  suspects: SuspectServers,
+): Blame {
+  if (step.isWrite) return unknownBlame;
+  const witnesses = witness === noWitness ? [] : [events.at(witness).server];
+  return blameOneOf([step.server, ...witnesses, ...suspects.forPath(path)]);
 }
 
 /**

@@ -26,14 +26,18 @@ export interface ExpiryOptions {
   readonly expirySlackMs?: number;
 }
 
+const expirySlackMsDefault = 1000;
+
 /**
  * The end of sessions: no operation succeeds after its session was closed or reported as expired, and no
  * session expires before its timeout has passed since it was opened.
  *
- * Differs: the timeout counts only from the opening, which a quorum has committed. A follower reports its
- * clients' activity to the leader with its own pings. So operations right before a partition may not extend a
- * session. And if a session moves to a server whose leader is already deposed, only that leader extends it,
- * while the new one expires it (seen on 3.9.5).
+ * ZooKeeper promises more: the timeout counts from the client's last activity. But a history cannot show that
+ * the leader knew of that activity. A follower reports it only with its next ping, which a partition can
+ * prevent. And if a session moves to a server whose leader is already deposed, only that leader extends it,
+ * while the new one expires it (seen on 3.9.5). The opening is safe, because a quorum has committed it.
+ *
+ * Call `visit` with every step, then `checkExpiries`, then `verdict`.
  */
 export class SessionEndCheck {
   readonly guarantee: GuaranteeCheck = new GuaranteeCheck(
@@ -41,43 +45,54 @@ export class SessionEndCheck {
     "No operation succeeds after its session has ended, and no session expires before its timeout.",
   );
   /** By session: the index of the event that reported its end. */
-  readonly #ended = new Map<string, number>();
-  readonly #closed = new Set<string>();
+  readonly #endedAt = new Map<string, number>();
+  /** The sessions that a client tried to close, with or without success. */
+  readonly #askedToClose = new Set<string>();
+  /** The sessions whose client was told that they had expired. */
   readonly #expired = new Set<string>();
-  readonly #connected = new Map<string, Opening[]>();
+  /** By session: the connections that opened it, without those that resumed it. */
+  readonly #openings = new Map<string, Opening[]>();
   readonly #events: RecordedEvents;
   /** True if a client closed an unknown session. It may have been any of them. */
   #hasUnknownClosings = false;
 
   constructor({ sessions, closings, events }: Pick<ZookeeperHistory, "sessions" | "closings" | "events">) {
     this.#events = events;
+    this.#addSessionEvents(sessions);
+    this.#addClosings(closings);
+  }
+
+  #addSessionEvents(sessions: ZookeeperHistory["sessions"]): void {
     for (const { index, event } of sessions) {
       const { f, session } = event;
       if (f === "connect") {
         if (event.resumed) continue;
-        const known = this.#connected.get(session);
+        const known = this.#openings.get(session);
         const opening = { index, timeoutMs: event.timeoutMs };
-        if (known === undefined) this.#connected.set(session, [opening]);
+        if (known === undefined) this.#openings.set(session, [opening]);
         else known.push(opening);
-      } else if (f === "session-expired" && !this.#ended.has(session)) {
-        this.#ended.set(session, index);
+      } else if (f === "session-expired" && !this.#endedAt.has(session)) {
+        this.#endedAt.set(session, index);
         this.#expired.add(session);
       }
     }
+  }
+
+  #addClosings(closings: ZookeeperHistory["closings"]): void {
     for (const step of closings) {
       if (isUnknownSession(step.session)) {
         this.#hasUnknownClosings = true;
         continue;
       }
-      this.#closed.add(step.session);
-      if (step.outcome === "ok") this.#ended.set(step.session, step.completedAt);
+      this.#askedToClose.add(step.session);
+      if (step.outcome === "ok") this.#endedAt.set(step.session, step.completedAt);
     }
   }
 
   /** Receives all steps. */
   readonly visit: StepVisitor = (step) => {
     if (step.outcome !== "ok") return;
-    const end = this.#ended.get(step.session);
+    const end = this.#endedAt.get(step.session);
     if (end === undefined || step.invokedAt < end) return;
     this.guarantee.broken({
       kind: "success-after-session-end",
@@ -93,11 +108,11 @@ export class SessionEndCheck {
    * found.
    */
   checkExpiries(expiries: readonly Expiry[], options: ExpiryOptions): void {
-    this.guarantee.checked(this.#ended.size + expiries.length);
-    const slackNs = (options.expirySlackMs ?? 1000) * nsPerMs;
+    this.guarantee.checked(this.#endedAt.size + expiries.length);
+    const slackNs = (options.expirySlackMs ?? expirySlackMsDefault) * nsPerMs;
     for (const { session, seenAt } of expiries) this.#checkExpiry(session, seenAt, slackNs);
     for (const session of this.#expired)
-      this.#checkExpiry(session, this.#ended.get(session) as number, slackNs);
+      this.#checkExpiry(session, this.#endedAt.get(session) as number, slackNs);
   }
 
   verdict(): Verdict {
@@ -105,16 +120,17 @@ export class SessionEndCheck {
   }
 
   #checkExpiry(session: string, seenAt: number, slackNs: number): void {
-    if (this.#closed.has(session) || this.#hasUnknownClosings) return;
-    const last = this.#connected.get(session)?.findLast(({ index }) => index < seenAt);
-    if (last === undefined) return;
-    const ns = this.#events.timeAt(seenAt) - this.#events.timeAt(last.index);
-    if (ns + slackNs >= last.timeoutMs * nsPerMs) return;
+    // A client may close its session at any time, and that looks like an expiry to others.
+    if (this.#askedToClose.has(session) || this.#hasUnknownClosings) return;
+    const opening = this.#openings.get(session)?.findLast(({ index }) => index < seenAt);
+    if (opening === undefined) return;
+    const lifetimeNs = this.#events.timeAt(seenAt) - this.#events.timeAt(opening.index);
+    if (lifetimeNs + slackNs >= opening.timeoutMs * nsPerMs) return;
     this.guarantee.broken({
       kind: "early-expiry",
-      details: { session, timeoutMs: last.timeoutMs, afterMs: ns / nsPerMs },
+      details: { session, timeoutMs: opening.timeoutMs, afterMs: lifetimeNs / nsPerMs },
       at: new EventReference(this.#events, seenAt),
-      with: [new EventReference(this.#events, last.index)],
+      with: [new EventReference(this.#events, opening.index)],
       blame: unknownBlame,
       session,
     });

@@ -11,7 +11,7 @@ import { UnreadablePaths } from "./unreadable-paths.ts";
 export interface StepLists {
   /** Operations with a completion, in the order of the completions. */
   readonly completed: readonly Step[];
-  /** The answered ones among `completed`. */
+  /** Those among `completed` that a server has accepted or rejected, unlike those that timed out. */
   readonly answered: readonly Step[];
   /**
    * Operations whose response the tree determines, answered at a known zxid. In the order of their
@@ -41,13 +41,14 @@ export interface StepLists {
 }
 
 /**
- * Sorts operations into the lists. It does so when their outcome becomes known, while they are in the
- * processor's caches, and then again in the order of their invocations.
+ * Sorts operations into the lists. The lists have two orders, so a step is added twice: by `addCompleted`
+ * when its completion is read, and later by `addInvoked`, which needs the outcome, too.
  */
 export class StepListsBuilder implements StepLists {
   readonly completed: Step[] = [];
   readonly answered: Step[] = [];
   readonly determined: Step[] = [];
+  /** The least zxid among the `positioned` writes, and among all other responses. */
   #firstWrite: Zxid = Infinity;
   #firstRead: Zxid = Infinity;
   readonly newestReplies: NewestReplies = new NewestReplies();
@@ -63,8 +64,9 @@ export class StepListsBuilder implements StepLists {
   readonly unreadable: UnreadablePaths = new UnreadablePaths();
 
   get floor(): Zxid {
-    // The last transaction that the first read shows may also be older than the history.
-    return this.#firstWrite === Infinity ? this.#firstRead + 1 : this.#firstWrite;
+    if (this.#firstWrite !== Infinity) return this.#firstWrite;
+    // A read has the zxid of the last transaction before it, which may itself be older than the history.
+    return this.#firstRead + 1;
   }
 
   /** Adds a step whose outcome is known. Call it in the order of the completions. */
@@ -78,7 +80,11 @@ export class StepListsBuilder implements StepLists {
     else this.#firstRead = Math.min(this.#firstRead, zxid);
     this.newestReplies.add(step);
     if (step.isDetermined) this.determined.push(step);
-    if (step.outcome !== "ok" || op === "closeSession" || isUnknownSession(session)) return;
+    if (step.outcome === "ok" && op !== "closeSession" && !isUnknownSession(session))
+      this.#noteAlive(session, zxid);
+  }
+
+  #noteAlive(session: string, zxid: Zxid): void {
     const last = this.lastAlive.get(session);
     if (last === undefined) this.lastAlive.set(session, { zxid });
     else if (zxid > last.zxid) last.zxid = zxid;
@@ -91,14 +97,29 @@ export class StepListsBuilder implements StepLists {
     else if (step.outcome === "unknown" || (step.outcome === "ok" && step.isWrite)) this.open.push(step);
     if (step.setsWatches || op === "removeWatches") this.watching.push(step);
     if (step.syncedSince !== undefined) this.synced.push(step);
-    if (op === "create") {
-      this.creates.push(step);
-      if (step.mode !== "persistent") this.deletablePaths.add(step.path);
-      if (step.hasAcl) this.#addAcl(step);
-    } else if (op === "delete") this.#addDeletion(step.path);
-    else if (op === "multi") this.#addMulti(step.operations);
-    else if (op === "closeSession") this.closings.push(step);
-    else if (op === "setACL") this.#addAcl(step);
+
+    switch (op) {
+      case "create":
+        return this.#addCreate(step);
+      case "delete":
+        return this.#addDeletion(step.path);
+      case "multi":
+        return this.#addMulti(step.operations);
+      case "setACL":
+        return this.#addAcl(step);
+      case "closeSession":
+        this.closings.push(step);
+        break;
+      default:
+        break;
+    }
+  }
+
+  #addCreate(step: Step): void {
+    this.creates.push(step);
+    // Ephemeral, container and TTL nodes disappear without a delete request.
+    if (step.mode !== "persistent") this.deletablePaths.add(step.path);
+    if (step.hasAcl) this.#addAcl(step);
   }
 
   #addAcl({ path, request, createsSequential }: Step): void {

@@ -21,6 +21,7 @@ import type { SeenPath, SeenPaths } from "./seen-paths.ts";
 
 /** Above every index of an event, and small enough for V8 to store without an object. */
 const neverCompleted: number = 2 ** 31 - 1;
+const unknownZxid: Zxid = -1;
 
 /**
  * One operation of a client: an invocation and its outcome. A step holds only what checks use. The history
@@ -47,7 +48,7 @@ export class Step {
   completedAt: number = neverCompleted;
   outcome: StepOutcome = "unknown";
   /** The zxid of the reply; -1 if unknown. */
-  zxid: Zxid = -1;
+  zxid: Zxid = unknownZxid;
   /** A made-up session for each operation if the history does not name it (`isUnknownSession`). */
   session: string;
   /** "" if unknown. */
@@ -91,7 +92,7 @@ export class Step {
   /** Takes the outcome. Throws InputError if a response does not have the form of its operation. */
   complete(completion: Event, paths: SeenPaths): void {
     const { op } = this;
-    const { index, zxid = -1, session, server, error = "" } = completion;
+    const { index, zxid = unknownZxid, session, server, error = "" } = completion;
     this.completedAt = index;
     this.zxid = zxid;
     this.session = session || this.session;
@@ -100,19 +101,27 @@ export class Step {
     if (!this.isAnswered) return;
 
     checkResponse(completion, op);
-    const { path, data, stat, children, results } = fieldsOf(completion.value) as ZnodeResult;
-    if (op === "multi") this.#childrenOrResults = results;
-    if (this.outcome === "ok") {
-      const seen = op === "create" ? paths.intern(path!) : this.#seenPath;
-      if (op === "create") this.#errorOrCreatedPath = seen.path;
-      else if (op === "getData") this.data = data;
-      else if (op === "getChildren") this.#childrenOrResults = children;
-      if (stat !== undefined) this.#recordStat(seen, stat);
-      else if (zxid === -1) this.zxid = zxidInResults(this.results);
-    } else this.#errorOrCreatedPath = error;
+    const result = fieldsOf(completion.value) as ZnodeResult;
+    // A rejected multi has results, too.
+    if (op === "multi") this.#childrenOrResults = result.results;
+    if (this.outcome === "ok") this.#recordSuccess(result, paths);
+    else this.#errorOrCreatedPath = error;
 
-    if (this.isWrite && this.zxid > 0 && (this.outcome === "ok" || leaderErrors.has(error)))
-      this.#flags |= flags.hasPosition;
+    // A write that the leader rejects still becomes a transaction, with a zxid of its own.
+    const isTransaction = this.isWrite && (this.outcome === "ok" || leaderErrors.has(error));
+    if (isTransaction && this.zxid > 0) this.#flags |= flags.hasPosition;
+  }
+
+  #recordSuccess({ path, data, stat, children }: ZnodeResult, paths: SeenPaths): void {
+    const { op } = this;
+    // A sequential create returns another path than it asked for.
+    const seen = op === "create" ? paths.intern(path!) : this.#seenPath;
+    if (op === "create") this.#errorOrCreatedPath = seen.path;
+    else if (op === "getData") this.data = data;
+    else if (op === "getChildren") this.#childrenOrResults = children;
+
+    if (stat !== undefined) this.#recordStat(seen, stat);
+    else if (this.zxid === unknownZxid) this.zxid = zxidInResults(this.results);
   }
 
   /**
@@ -122,8 +131,8 @@ export class Step {
   #recordStat(seen: SeenPath, stat: Stat): void {
     this.stat = seen.internStat(stat);
     const { op } = this;
-    if (this.zxid === -1 && op === "create") this.zxid = stat.czxid;
-    else if (this.zxid === -1 && op === "setData") this.zxid = stat.mzxid;
+    if (this.zxid === unknownZxid && op === "create") this.zxid = stat.czxid;
+    else if (this.zxid === unknownZxid && op === "setData") this.zxid = stat.mzxid;
     if (this.createsEphemeral && isUnknownSession(this.session) && stat.ephemeralOwner !== noOwner)
       this.session = stat.ephemeralOwner;
   }
@@ -273,7 +282,7 @@ function zxidInResults(results: readonly SubResult[] | undefined): Zxid {
     if (result.op === "setData") return result.stat.mzxid;
     if (result.op === "create" && result.stat !== undefined) return result.stat.czxid;
   }
-  return -1;
+  return unknownZxid;
 }
 
 const flags = { setsWatches: 1, isFinal: 2, hasPosition: 4 } as const;

@@ -12,6 +12,17 @@ import { referTo } from "../guarantees/describe.ts";
 import type { HistoryFacts } from "./facts.ts";
 import { type KnownChange, type PathFacts, type Presence, type SeenStat, changeAfter } from "./path-facts.ts";
 
+/*
+ * A partial history lacks the writes of other clients, so the tree cannot be replayed. But responses can
+ * still contradict each other. If one Stat shows that /a was written at zxid 7, a read at zxid 9 cannot show
+ * mzxid 5, whatever else has happened. There are four kinds of fact about a path, each sorted by zxid:
+ *
+ *     change     a transaction created or deleted the znode, or changed its data or its children
+ *     sighting   a response has its Stat: created at czxid, data last set at mzxid, children at pzxid
+ *     presence   it existed, or did not exist, at a zxid
+ *     list       a response has the names of its children
+ */
+
 /** A change as the details of a finding name it. */
 export function referToChange({ type, after, zxid, shownBy }: KnownChange): ChangeReference {
   return { type, after, zxid, shownBy: shownBy?.place };
@@ -39,6 +50,7 @@ export function checkFacts(facts: HistoryFacts, writes: readonly Step[]): Guaran
 
 /**
  * In a multi that succeeds, a setData makes the version after the one that it or an earlier part has named.
+ * So `[check /a version 3, setData /a]` must return version 4.
  */
 function checkMulti(step: Step, guarantee: GuaranteeCheck): void {
   // By path: the version that the parts so far require the znode to have.
@@ -200,46 +212,62 @@ function checkPresences(
   const parent = facts.byPath.get(parentPath(path));
   const inLists = listedAfterChanges(nodeName(path), changes, parent?.lists ?? []);
   const all = [...presences, ...inLists].sort((a, b) => a.zxid - b.zxid);
-  const plain = ({ exists, zxid, shownBy }: Presence) => ({ exists, zxid, shownBy: shownBy?.place });
-  let before: Presence | undefined;
-  for (const now of all) {
-    const next = firstSightingFrom(sightings, now.zxid + 1);
-    const isAlive = next !== undefined && next.stat.czxid <= now.zxid;
-    if (!now.exists && isAlive)
+  const pathHistory = { changes, parentSightings: parent?.sightings ?? [] };
+
+  for (const [index, now] of all.entries()) {
+    const later = firstSightingFrom(sightings, now.zxid + 1);
+    const mustExist = later !== undefined && later.stat.czxid <= now.zxid;
+    if (mustExist && !now.exists) {
       guarantee.broken({
         kind: "missing-znode",
-        details: { path, now: plain(now), later: referTo(next.step), created: next.stat.czxid },
-        at: now.shownBy ?? next.step.reply,
-        with: [next.step.reply],
-        blame: blameShown(now.shownBy, next.step.reply),
+        details: { path, now: referToPresence(now), later: referTo(later.step), created: later.stat.czxid },
+        at: now.shownBy ?? later.step.reply,
+        with: [later.step.reply],
+        blame: blameShown(now.shownBy, later.step.reply),
         path,
       });
-    else if (before !== undefined && before.exists !== now.exists && !mayChange(before.zxid, now.zxid)) {
-      const event = now.shownBy ?? before.shownBy;
-      if (event !== undefined)
-        guarantee.broken({
-          kind: "unexplained-presence",
-          details: { path, before: plain(before), now: plain(now) },
-          at: event,
-          with: [before.shownBy],
-          blame: blameShown(event, before.shownBy),
-          path,
-        });
+      continue;
     }
-    before = now;
+
+    const before = all[index - 1];
+    if (before === undefined || before.exists === now.exists) continue;
+    if (mayBeCreatedOrDeleted(pathHistory, before.zxid, now.zxid, facts)) continue;
+    const event = now.shownBy ?? before.shownBy;
+    // If both facts come from the log, no response is wrong.
+    if (event === undefined) continue;
+    guarantee.broken({
+      kind: "unexplained-presence",
+      details: { path, before: referToPresence(before), now: referToPresence(now) },
+      at: event,
+      with: [before.shownBy],
+      blame: blameShown(event, before.shownBy),
+      path,
+    });
+  }
+}
+
+function referToPresence({ exists, zxid, shownBy }: Presence) {
+  return { exists, zxid, shownBy: shownBy?.place };
+}
+
+/** True if a transaction in this range of zxids can have created or deleted the znode. */
+function mayBeCreatedOrDeleted(
+  { changes, parentSightings }: { changes: readonly KnownChange[]; parentSightings: readonly SeenStat[] },
+  after: Zxid,
+  upTo: Zxid,
+  facts: HistoryFacts,
+): boolean {
+  const first = firstThat(changes.length, (index) => changes[index]!.zxid > after);
+  for (let at = first; at < changes.length && changes[at]!.zxid <= upTo; at++) {
+    if (changes[at]!.type !== "data") return true;
   }
 
-  /** True if a transaction in this range of zxids can have created or deleted the znode. */
-  function mayChange(after: Zxid, upTo: Zxid): boolean {
-    const first = firstThat(changes.length, (index) => changes[index]!.zxid > after);
-    for (let at = first; (changes[at]?.zxid ?? Infinity) <= upTo; at++)
-      if (changes[at]!.type !== "data") return true;
-    // A later Stat of the parent can show that no child was created or deleted since `after`.
-    const parentStat = firstSightingFrom(parent?.sightings ?? [], upTo + 1);
-    const isParentUnchanged =
-      parentStat !== undefined && parentStat.stat.czxid <= after && parentStat.stat.pzxid <= after;
-    return after !== upTo && !isParentUnchanged && !facts.knowsAll(after, upTo);
-  }
+  // No known transaction did it, so the range must have room for an unknown one.
+  if (after === upTo || facts.knowsAll(after, upTo)) return false;
+  // That one would have raised the parent's pzxid, which a later Stat of the same parent would show.
+  const parent = firstSightingFrom(parentSightings, upTo + 1)?.stat;
+  const isParentUnchanged = parent !== undefined && parent.czxid <= after && parent.pzxid <= after;
+  return !isParentUnchanged;
 }
 
 function firstSightingFrom(sightings: readonly SeenStat[], zxid: Zxid): SeenStat | undefined {

@@ -35,6 +35,10 @@ const changeByBody: { readonly [type in TransactionBody["type"]]?: ChangeType } 
  *
  * A transaction is *fully known* if the history has its request, or a log has its record. Then it is also
  * known what it did not do. Of other transactions, a Stat or a watch event reveals single changes.
+ *
+ * A change's `times` tells the two apart: it counts how often a fully known transaction made the change. For
+ * example, transaction 7 is known to be `setData /a`, and a Stat of /b has mzxid 7. Both paths get a change
+ * at 7, but only that of /a has `times`. So `rulesOut` refutes the other.
  */
 export class HistoryFacts {
   readonly byPath: Map<string, PathFacts> = new Map();
@@ -45,6 +49,7 @@ export class HistoryFacts {
   readonly #sessionEnds = new Map<string, KnownChange>();
   /** The creations whose ACL is known to let everybody read, as "zxid path". */
   readonly #openlyCreated = new Set<string>();
+  /** The paths for which `hasNewAcl` is true. */
   readonly #withNewAcl = new Set<string>();
   /** The zxids between which the log shows every change. It is empty at first. */
   #loggedRange = { from: Infinity, to: -Infinity };
@@ -101,6 +106,7 @@ export class HistoryFacts {
   knowsAll(after: Zxid, upTo: Zxid): boolean {
     // Only a log shows where an epoch ends.
     if (epochOf(after) !== epochOf(upTo)) return this.#isLogged(after) && this.#isLogged(upTo);
+    // Within an epoch, zxids are consecutive, so it is enough to count the known ones.
     const count =
       firstAtLeast(this.#fullyKnownSorted, upTo + 1) - firstAtLeast(this.#fullyKnownSorted, after + 1);
     return count === upTo - after;
@@ -122,9 +128,13 @@ export class HistoryFacts {
     const list = change.type === "children" ? childChanges : changes;
     const last = list.at(-1);
     const isRepeated = last?.zxid === change.zxid && last.type === change.type;
-    if (isRepeated && change.times === undefined) return;
-    if (isRepeated) last.times = (last.times ?? 0) + change.times!;
-    else list.push(change);
+    if (isRepeated) {
+      if (change.times === undefined) return;
+      last.times = (last.times ?? 0) + change.times;
+    } else {
+      list.push(change);
+    }
+
     if (change.type === "created" || change.type === "deleted")
       this.#addChange(parentPath(path), { ...change, type: "children" });
   }
@@ -178,21 +188,20 @@ export class HistoryFacts {
   #addStep(step: Step): void {
     const { op, path, zxid, error, reply } = step;
     const isTreeWrite = op === "multi" || op in changeByOp || op === "setACL";
+    const isRejectedByLeader = step.hasPosition && error !== undefined;
     if (step.outcome === "ok" && isTreeWrite) this.#addWrite(step, reply);
-    else if (step.hasPosition && error !== undefined) this.#addTransaction(zxid, [], reply);
+    else if (isRejectedByLeader) this.#addTransaction(zxid, [], reply);
     if (op === "closeSession" && step.hasPosition && error === undefined)
       this.#sessionEnds.set(step.session, { zxid, type: "deleted", shownBy: reply });
 
-    const isAboutPath = step.readsTree || ["getACL", "setData", "delete", "setACL", "check"].includes(op);
-    if (isAboutPath && error === "NoNode")
-      this.#factsFor(path).presences.push({ zxid, exists: false, shownBy: reply });
-    const exists =
-      (step.readsTree && error === undefined) ||
-      (error === "NodeExists" && op === "create" && !step.createsSequential) ||
-      (isAboutPath && error === "BadVersion");
-    if (exists) this.#factsFor(path).presences.push({ zxid, exists: true, shownBy: reply });
-
+    const exists = existenceShownBy(step);
+    if (exists !== undefined) this.#factsFor(path).presences.push({ zxid, exists, shownBy: reply });
     if (step.children !== undefined) this.#factsFor(path).lists.push(step);
+    this.#addStats(step, reply);
+  }
+
+  /** A Stat dates up to three changes. Its mzxid and pzxid equal its czxid until data or children change. */
+  #addStats(step: Step, reply: EventReference): void {
     forEachStat(step, (seen, stat) => {
       if (isServerManaged(seen)) return;
       this.#factsFor(seen).sightings.push({ stat, step });
@@ -215,4 +224,15 @@ export class HistoryFacts {
     }
     this.#addTransaction(step.zxid, changes, reply);
   }
+}
+
+/** Whether a read or a rejected write shows that its path exists; undefined if it shows neither. */
+function existenceShownBy({ op, error, readsTree, createsSequential }: Step): boolean | undefined {
+  // The NoNode of a create is about the parent, and the error of a multi about one of its parts.
+  const isAboutPath = readsTree || ["getACL", "setData", "delete", "setACL", "check"].includes(op);
+  if (isAboutPath && error === "NoNode") return false;
+  if (isAboutPath && error === "BadVersion") return true;
+  if (readsTree && error === undefined) return true;
+  if (op === "create" && !createsSequential && error === "NodeExists") return true;
+  return undefined;
 }

@@ -57,6 +57,10 @@ interface Explanation {
  * `below`. A *place* is where a transaction is inserted (`TransactionPlace`). The `explain` methods only list
  * options; nothing changes until one is applied. Lasting changes go through the undo log, so that an attempt
  * can return to a checkpoint.
+ *
+ * A parent counts the creates below it, and a sequential node is named after that count. If the replay has
+ * counted 3 and then sees lock-0000000005, it sets the count right at once. The two creates in between are
+ * *precounted*: if one of them is inserted later, it must not raise the count again.
  */
 export class InferredWrites {
   readonly #host: InferenceHost;
@@ -234,14 +238,17 @@ export class InferredWrites {
     fits: (request: SubRequest) => boolean,
   ): Explanation[] {
     const options: Explanation[] = [];
-    const candidates = this.#sources.unanswered.find(kind, path, place.zxid, place.seenAt);
-    const open = candidates.filter((candidate) => this.#isAvailable(candidate, place));
     // If only the order is known, it may have happened at any time since the last change.
     const since = place.exact ? place.zxid : (this.#host.tree.node(path)?.mzxid ?? 0);
-    open.sort((a, b) => rankCandidate(a, since, path) - rankCandidate(b, since, path) || a.below - b.below);
+    const rankOf = (candidate: UnansweredWrite): number => rankCandidate(candidate, since, path);
+    // Among equally likely candidates, the one whose range of zxids ends first is used first.
+    const candidates = this.#sources.unanswered
+      .find(kind, path, place.zxid, place.seenAt)
+      .filter((candidate) => this.#isAvailable(candidate, place))
+      .sort((a, b) => rankOf(a) - rankOf(b) || a.below - b.below);
 
     let hasSingleWrite = false;
-    for (const candidate of open) {
+    for (const candidate of candidates) {
       const request = candidate.requests.find((part) => part.op === kind && fits(part));
       if (request === undefined) continue;
       const hypothesis = { candidate, request, path, place };
@@ -252,8 +259,8 @@ export class InferredWrites {
         continue;
       }
 
-      // Writes that do only this one thing are equivalent. The first of them is the one that can explain the
-      // fewest other changes.
+      // Writes that do only this one thing are interchangeable here, so only the first becomes an option. It
+      // can explain the fewest other changes, which leaves the more useful ones for later.
       if (kind !== "create" && candidate.requests.length === 1) {
         if (hasSingleWrite) continue;
         hasSingleWrite = true;
@@ -262,7 +269,7 @@ export class InferredWrites {
       if (kind === "create") options.push(...this.#explainAsPrecounted(candidate, place, path, body));
       options.push({
         cause: candidate,
-        rank: rankCandidate(candidate, since, path),
+        rank: rankOf(candidate),
         apply: () => this.#applyWrite(candidate, place, body),
       });
       options.push(...this.#explainAfterCompetingWrite(hypothesis));
@@ -272,6 +279,8 @@ export class InferredWrites {
 
   /**
    * Explanations in which another unanswered setData changes a second path of this multi just before it.
+   * Suppose `multi [setData /a, setData /b]` explains a change of /a, and a `setData /b` is unanswered, too.
+   * A later read may show the multi's data in /b, two versions on. It is then too late to insert the setData.
    */
   #explainAfterCompetingWrite(hypothesis: Hypothesis): Explanation[] {
     const { candidate, path, place } = hypothesis;
@@ -296,10 +305,11 @@ export class InferredWrites {
     return options;
   }
 
-  /** The candidate would be refused now, but not after other unanswered writes. */
-  #explainWithPrerequisites(hypothesis: Hypothesis): Explanation[] {
-    const { candidate, place } = hypothesis;
-    const before = prerequisitePlace(place);
+  /**
+   * What must happen before the leader would accept the candidate: nodes must exist or be gone, and versions
+   * must be reached. Each function inserts the writes for one such condition, and returns false if it cannot.
+   */
+  #listPrerequisites(candidate: UnansweredWrite, before: TransactionPlace): (() => boolean)[] {
     const prerequisites: (() => boolean)[] = [];
     for (const part of candidate.requests) {
       const node = this.#host.tree.node(part.path);
@@ -314,6 +324,13 @@ export class InferredWrites {
         if (gap > 0) prerequisites.push(() => this.fillVersions(part.path, gap, before));
       }
     }
+    return prerequisites;
+  }
+
+  /** The candidate would be refused now, but not after other unanswered writes. */
+  #explainWithPrerequisites(hypothesis: Hypothesis): Explanation[] {
+    const { candidate, place } = hypothesis;
+    const prerequisites = this.#listPrerequisites(candidate, prerequisitePlace(place));
     if (prerequisites.length === 0 || this.#depth >= depthMax) return [];
 
     const apply = (): void => {
@@ -395,6 +412,7 @@ export class InferredWrites {
     this.#host.tree.applyWithoutResponse(headerOf(session, place.zxid), body);
   }
 
+  /** An expiry deletes all nodes of the session, so later responses must allow the deletion of each. */
   #mayExpire(session: string, place: TransactionPlace): boolean {
     if (this.#endedSessions.has(session) || !this.#sources.lives.mayEnd(session, place.zxid)) return false;
     for (const path of this.#host.tree.ephemeralsOf(session)) {

@@ -16,41 +16,82 @@ import { placeBefore, type TransactionPlace } from "./inference.ts";
 import { type ReplayState, noWitness } from "./state.ts";
 
 /*
- * What a replay does if a response does not fit its tree. It inserts an unseen transaction that explains the
- * response. If there is none, it changes the tree to agree with the response.
+ * What a replay does if a response does not fit its tree. The replay knows only the acknowledged writes, so a
+ * difference need not be a violation. There are three remedies:
+ *
+ * - *Learn* or *assume*: a node is older than the history, so the response is the first news of it. A node of
+ *   which only the existence is known has `unknownStat`. One that may have unknown children is *partial*.
+ * - *Infer*: insert an unseen transaction. If the tree has /a in version 3 and a read shows version 4, a
+ *   setData that timed out may have taken effect.
+ * - *Adopt*: nothing explains the response. The caller reports it, and the tree is changed to agree with it.
+ *
+ * The first two are *repairs*. A repair removes one obstacle and returns true; the caller then compares
+ * again.
  */
 
-/** Inserts unseen transactions that remove the difference. Returns true if anything was inserted. */
+/** Tries one repair for the response to a write. Returns false if there is none. */
 export function repairWrite(state: ReplayState, step: Step, difference: WriteDifference): boolean {
-  const { tree, inferred } = state;
-  const { request, predicted, actual, version, path } = difference;
-  const place = beforeStep(step);
-  const target = request.op === "create" ? parentPath(path) : path;
-  const currentVersion = tree.node(path)?.version ?? 0;
   if (learnVersion(state, difference) || learnSequence(state, difference)) return true;
 
-  // The replay predicts an error that the server did not return, or they disagree on whether the node exists.
-  if (predicted === "NoNode") return inferred.create(target, place) || state.assumePreexisting(target);
-  if (actual === "NoNode" && inferred.delete(target, place)) return true;
-  if (predicted === "NodeExists") return inferred.delete(createdPath(state, difference), place);
-  if (predicted === "NoChildrenForEphemerals") return learnOwner(state, target);
-  if (predicted === "NotEmpty") {
-    // A multi may delete some children itself.
-    const deletedByMulti =
-      step.op === "multi" ? step.operations.filter(({ op }) => op === "delete").map((part) => part.path) : [];
-    const children = [...(tree.node(path)?.children ?? [])].map((name) => childPath(path, name));
-    const remaining = children.find((child) => !deletedByMulti.includes(child));
-    return remaining !== undefined && inferred.delete(remaining, place);
-  }
-  if (predicted === "BadVersion" && "version" in request) {
-    return inferred.fillVersions(path, countFrom(currentVersion, request.version), place);
-  }
-  if (predicted !== undefined) return false;
+  // Existence comes first, because the other errors presume the node. A create needs its parent.
+  const { request, predicted, actual, path } = difference;
+  const place = beforeStep(step);
+  const neededNode = request.op === "create" ? parentPath(path) : path;
+  const currentVersion = state.tree.node(path)?.version ?? 0;
+  if (predicted === "NoNode")
+    return state.inferred.create(neededNode, place) || state.assumePreexisting(neededNode);
+  if (actual === "NoNode" && state.inferred.delete(neededNode, place)) return true;
 
-  // The replay predicts success, but the server returned an error or another version.
+  const write = { ...difference, step, place, neededNode, currentVersion };
+  return predicted === undefined ? causeActualResult(state, write) : avoidPredictedError(state, write);
+}
+
+interface WriteToRepair extends WriteDifference {
+  readonly step: Step;
+  /** Where unseen transactions are inserted. */
+  readonly place: TransactionPlace;
+  /** The path that must exist for the write to succeed. */
+  readonly neededNode: string;
+  /** The version of `path` in the replayed tree. */
+  readonly currentVersion: number;
+}
+
+/** The replay predicts an error that the server did not return. Removes the cause of that error. */
+function avoidPredictedError(state: ReplayState, write: WriteToRepair): boolean {
+  const { inferred } = state;
+  const { request, path, place, currentVersion } = write;
+  switch (write.predicted) {
+    case "NodeExists":
+      return inferred.delete(createdPath(state, write), place);
+    case "NoChildrenForEphemerals":
+      return learnOwner(state, write.neededNode);
+    case "NotEmpty":
+      return deleteOneChild(state, write);
+    case "BadVersion":
+      return (
+        "version" in request && inferred.fillVersions(path, countFrom(currentVersion, request.version), place)
+      );
+    default:
+      return false;
+  }
+}
+
+function deleteOneChild({ tree, inferred }: ReplayState, { step, path, place }: WriteToRepair): boolean {
+  // A multi may delete some children itself.
+  const deletedByMulti =
+    step.op === "multi" ? step.operations.filter(({ op }) => op === "delete").map((part) => part.path) : [];
+  const children = [...(tree.node(path)?.children ?? [])].map((name) => childPath(path, name));
+  const remaining = children.find((child) => !deletedByMulti.includes(child));
+  return remaining !== undefined && inferred.delete(remaining, place);
+}
+
+/** The replay predicts success, but the server returned an error or another version. Supplies a cause. */
+function causeActualResult(state: ReplayState, write: WriteToRepair): boolean {
+  const { inferred } = state;
+  const { actual, path, place, version, currentVersion } = write;
   if (actual === "BadVersion") return inferred.setData(path, place);
   if (actual === "NodeExists") {
-    const existing = createdPath(state, difference);
+    const existing = createdPath(state, write);
     return inferred.create(existing, place) || assumeChild(state, existing);
   }
   if (actual === "NotEmpty") {
@@ -58,11 +99,11 @@ export function repairWrite(state: ReplayState, step: Step, difference: WriteDif
     // A made-up name stands for a child that is older than the history.
     return state.isPartial(path) && state.assumePreexisting(`${path}/unknown`);
   }
+
   if (version === undefined) return false;
-  return (
-    state.learnRelease(currentVersion, version) ||
-    inferred.fillVersions(path, countFrom(currentVersion, version) - 1, place)
-  );
+  // The write itself accounts for one version.
+  const unseenVersions = countFrom(currentVersion, version) - 1;
+  return state.learnRelease(currentVersion, version) || inferred.fillVersions(path, unseenVersions, place);
 }
 
 /**
@@ -78,6 +119,7 @@ export function repairRead(
   const place = beforeStep(step);
   const stat = path === step.path ? step.stat : undefined;
   const data = step.dataRead;
+  // A "missing" node is only in the tree, and an "extra" one only in the response.
   if (kind === "missing") return inferred.delete(path, place);
   if (kind === "extra") {
     // An older node does not come back after an acknowledged write has deleted it.
@@ -165,10 +207,13 @@ function learnSequence(state: ReplayState, { request, created }: WriteDifference
   const number = sequenceNumber(created, request.path);
   if (node === undefined || number === undefined || number === node.creates) return false;
   const unseenCreates = countFrom(node.creates, number);
-  // A Stat does not show whether the count has advanced by half the range.
+  // The count is recovered from a Stat's cversion, which is 2 * creates - children in 32 bits. The doubling
+  // drops the highest bit, so the count may be off by exactly 2^31.
   const isCountKnown = !state.isPartial(parent) && unseenCreates !== -(2 ** 31);
-  if (isCountKnown && (unseenCreates < 0 || !state.mayChangeChildren(parent))) return false;
-  if (isCountKnown) state.inferred.addPrecountedCreates(parent, unseenCreates);
+  if (isCountKnown) {
+    if (unseenCreates < 0 || !state.mayChangeChildren(parent)) return false;
+    state.inferred.addPrecountedCreates(parent, unseenCreates);
+  }
   state.tree.countCreates(parent, number);
   return true;
 }

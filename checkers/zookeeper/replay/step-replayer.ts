@@ -73,6 +73,10 @@ const repairsMax = 256;
  * If they differ, it tries a *repair*: it inserts an unseen transaction, and compares again. If no repair is
  * left, it reports a contradiction. The tree then *adopts* the recorded result, so that one defect does not
  * cause many findings.
+ *
+ * The tree has blanks where a node is older than the history: `unknownStat`, `unknownData`, or unknown
+ * children (a *partial* node). So the `reconcile` methods do two things: they fill blanks from the response,
+ * with `tree.observe`, and they compare the rest.
  */
 export class StepReplayer {
   readonly #state: ReplayState;
@@ -110,16 +114,20 @@ export class StepReplayer {
       if (step.error === "BadVersion") return;
       request = { ...request, version: -1 };
     }
+    this.#applyWithRepairs(step, header, request);
+  }
 
+  /** Repairs the tree until it gives the recorded response, and then applies the write. */
+  #applyWithRepairs(step: Step, header: TransactionHeader, request: WriteRequest): void {
     for (let repairs = 0; ; repairs++) {
       const body = this.#prepare(step, header, request);
       if (body === undefined) return;
       const difference = writeDifference(step, request, body);
       if (difference === undefined) {
         this.#state.apply(step, header, body);
-        if (step.op === "multi") this.#compareResults(step);
+        if (step.op === "multi") this.#reconcileMultiResults(step);
         else if (step.stat !== undefined)
-          this.#compareStat(step, step.op === "create" ? step.created : step.path, step.stat);
+          this.#reconcileWrittenStat(step, step.op === "create" ? step.created : step.path, step.stat);
         return;
       }
 
@@ -160,7 +168,7 @@ export class StepReplayer {
   #replayRead(step: Step): void {
     if (step.op === "setWatches" || isServerManaged(step.path)) return;
     for (let repairs = 0; ; repairs++) {
-      const difference = this.#compareRead(step);
+      const difference = this.#reconcileRead(step);
       if (difference === undefined) return;
       if (repairs < repairsMax && repairRead(this.#state, step, difference, this.#input.floor)) continue;
       this.#addContradiction(step, difference.path, difference.expected, difference.found);
@@ -170,7 +178,7 @@ export class StepReplayer {
     }
   }
 
-  #compareRead(step: Step): ReadDifference | undefined {
+  #reconcileRead(step: Step): ReadDifference | undefined {
     const { path, error, stat } = step;
     const node = this.#state.tree.node(path);
     if (error !== undefined) {
@@ -180,24 +188,29 @@ export class StepReplayer {
     if (node === undefined)
       return { path, kind: "extra", expected: { outcome: "NoNode" }, found: responseOf(step) };
 
-    // The permissions that exists and getACL need depend on the release.
-    const needsPermission = step.op !== "exists" && step.op !== "getACL";
-    const isForbidden = needsPermission && !isPermitted(node.acl, permission.read, step.identities);
-    if (isForbidden && !hasDoubtfulAcl(this.#state, this.#input.unanswered, path))
+    if (this.#isReadForbidden(step, node))
       return { path, kind: "acl", expected: { outcome: "NoAuth" }, found: { outcome: "ok" } };
 
     const fits = stat === undefined || matchesNode(node, stat);
-    const difference = fits ? undefined : this.#nodeDifference(path, node, stat);
+    const difference = fits ? undefined : this.#reconcileNode(path, node, stat);
     if (difference !== undefined) return { path, kind: "node", ...difference };
     const data = step.dataRead;
     if (data !== undefined && node.data === unknownData) this.#state.tree.observe(path, statOf(node), data);
     else if (data !== undefined && data !== node.data)
       return { path, kind: "data", expected: { data: node.data }, found: { data } };
-    return this.#compareChildren(step, path, stat);
+    return this.#reconcileChildren(step, path, stat);
+  }
+
+  /** True if the server certainly had to answer NoAuth. */
+  #isReadForbidden({ op, path, identities }: Step, node: Readonly<Znode>): boolean {
+    // The permissions that exists and getACL need depend on the release.
+    if (op === "exists" || op === "getACL") return false;
+    if (isPermitted(node.acl, permission.read, identities)) return false;
+    return !hasDoubtfulAcl(this.#state, this.#input.unanswered, path);
   }
 
   /** Compares the list of children, and then their counts in the Stat. A partial node learns both instead. */
-  #compareChildren(step: Step, path: string, stat: Stat | undefined): ReadDifference | undefined {
+  #reconcileChildren(step: Step, path: string, stat: Stat | undefined): ReadDifference | undefined {
     const node = this.#state.tree.node(path);
     const isPartial = this.#state.isPartial(path);
     const { children } = step;
@@ -214,6 +227,15 @@ export class StepReplayer {
     }
 
     if (stat === undefined || matchesChildren(node, stat)) return undefined;
+    return this.#reconcileChildCounts(step, node, stat);
+  }
+
+  /** For a read whose Stat differs from the node in pzxid, cversion or numChildren. */
+  #reconcileChildCounts(
+    { path, children }: Step,
+    node: Readonly<Znode>,
+    stat: Stat,
+  ): ReadDifference | undefined {
     const difference = childrenDifference(statOf(node), stat);
     if (difference === undefined) return undefined;
     if (!this.#state.mayChangeChildren(path)) return { path, kind: "children", ...difference };
@@ -230,7 +252,7 @@ export class StepReplayer {
    * Compares a node with a Stat. The node first takes from the Stat what the history cannot know: the version
    * of its ACL after an unanswered setACL, and an owner whose session has no name.
    */
-  #nodeDifference(path: string, node: Readonly<Znode>, seen: Stat): Mismatch | undefined {
+  #reconcileNode(path: string, node: Readonly<Znode>, seen: Stat): Mismatch | undefined {
     if (node.aversion !== seen.aversion && this.#input.unanswered.maySetAcl(path))
       this.#state.tree.observe(path, { ...statOf(node), aversion: seen.aversion }, undefined);
     const replayed = statOf(this.#state.tree.node(path) ?? node);
@@ -245,7 +267,7 @@ export class StepReplayer {
    * Compares the Stats of nodes that a multi changed once. Their children are left out, because the multi may
    * change them later.
    */
-  #compareResults(step: Step): void {
+  #reconcileMultiResults(step: Step): void {
     const { tree } = this.#state;
     const paths = step.operations.filter(({ op }) => op !== "check").map(({ path }) => path);
     forEachStat(step, (path, stat) => {
@@ -253,18 +275,18 @@ export class StepReplayer {
       const isOnce = paths.indexOf(path) === paths.lastIndexOf(path);
       if (node === undefined || !isOnce || matchesNode(node, stat)) return;
       const { pzxid, cversion, numChildren } = statOf(node);
-      this.#compareStat(step, path, { ...stat, pzxid, cversion, numChildren });
+      this.#reconcileWrittenStat(step, path, { ...stat, pzxid, cversion, numChildren });
     });
   }
 
   /** Compares the Stat in the response to a write with the tree after that write. */
-  #compareStat(step: Step, path: string, stat: Stat): void {
+  #reconcileWrittenStat(step: Step, path: string, stat: Stat): void {
     const { tree } = this.#state;
     const node = tree.node(path);
     if (node === undefined) return;
     const isEqual = matchesNode(node, stat) && matchesChildren(node, stat);
     if (isEqual || isServerManaged(path)) return;
-    const difference = this.#nodeDifference(path, node, stat);
+    const difference = this.#reconcileNode(path, node, stat);
     const replayed = statOf(node);
     if (difference !== undefined) {
       if (replayed.czxid !== unknownStat.czxid)

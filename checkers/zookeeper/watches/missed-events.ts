@@ -11,17 +11,24 @@ import { type Registration, WatchTable } from "./watch-table.ts";
  * transactions. Watches with known changes are on a heap by their next change, so that each transaction
  * visits only those that it triggers. Ended watches stay on the heap, and are skipped when they come up.
  *
- * An event is *fired* when its transaction is applied, and *consumed* when the history delivers it. One that
- * is not consumed before a later transaction or reply is reported as missed, at the event `seenAt`.
+ * An event is *fired* when its transaction is applied, and *consumed* when the history delivers it. A server
+ * sends events and replies in the order of their zxids. So an event is *missed* if something later arrives
+ * first. For example, /a is watched and changes at zxid 7, so the watch is `due` at 7:
+ *
+ *     the event for /a arrives     advanceTo(7) fires it, and consume() takes it
+ *     a reply with zxid 6 arrives  advanceToReply(6) fires nothing
+ *     a reply with zxid 7 arrives  advanceToReply(7) reports the event as missed, unless it was consumed
+ *
+ * `seenAt` is always the index in the history of what has arrived, which is the proof of a miss.
  */
 export class ServerWatches extends WatchTable {
   readonly #violations: WatchViolations;
-  readonly #due = new MinHeap<Registration>(({ due }) => due);
+  readonly #watchesByDue = new MinHeap<Registration>(({ due }) => due);
   /**
    * Events that must be delivered before anything with a later zxid, each with a watch that sends it. In
    * order.
    */
-  readonly #fired = new Map<ZnodeChange, Registration>();
+  readonly #undelivered = new Map<ZnodeChange, Registration>();
   /**
    * All events of the transaction at `#firedAt`, the last one that triggered a watch, whether delivered or
    * not.
@@ -36,18 +43,18 @@ export class ServerWatches extends WatchTable {
 
   override set(watch: Registration): void {
     super.set(watch);
-    if (watch.due < Infinity) this.#due.push(watch);
+    if (watch.due < Infinity) this.#watchesByDue.push(watch);
   }
 
   /** True if an event is due that was not delivered yet. */
   get hasFired(): boolean {
-    return this.#fired.size > 0;
+    return this.#undelivered.size > 0;
   }
 
   /** The zxid of the next transaction that triggers a watch; Infinity if none is known. */
   get nextDue(): Zxid {
-    while (this.#due.least?.isOver === true) this.#due.popUntil(Infinity);
-    return this.#due.least?.due ?? Infinity;
+    while (this.#watchesByDue.least?.isOver === true) this.#watchesByDue.popUntil(Infinity);
+    return this.#watchesByDue.least?.due ?? Infinity;
   }
 
   /** True if the transaction has already triggered the event. */
@@ -57,7 +64,7 @@ export class ServerWatches extends WatchTable {
 
   /** Forgets all events, whether due or delivered. Another server may lag behind, and send the same ones. */
   forget(): void {
-    this.#fired.clear();
+    this.#undelivered.clear();
     this.#firedInTransaction.clear();
     this.#firedAt = -1;
   }
@@ -66,18 +73,28 @@ export class ServerWatches extends WatchTable {
   advanceTo(zxid: Zxid, seenAt: number): void {
     if (this.#firedAt < zxid) this.#reportMissed(seenAt);
     for (;;) {
-      const watch = this.#due.popUntil(zxid);
+      const watch = this.#watchesByDue.popUntil(zxid);
       if (watch === undefined) return;
       if (watch.isOver) continue;
-      // Apply one transaction: it fires this watch, and all others with the same zxid.
       const { due } = watch;
       this.#reportMissed(seenAt);
       this.#fire(watch, due);
-      for (let other = this.#due.popUntil(due); other !== undefined; other = this.#due.popUntil(due))
-        if (!other.isOver) this.#fire(other, due);
-      this.#sort();
+      this.#fireRemaining(due);
+      // The events of `zxid` itself may still arrive.
       if (due < zxid) this.#reportMissed(seenAt);
     }
+  }
+
+  /** Completes a transaction: fires the other watches that are due at its zxid. */
+  #fireRemaining(zxid: Zxid): void {
+    for (
+      let watch = this.#watchesByDue.popUntil(zxid);
+      watch !== undefined;
+      watch = this.#watchesByDue.popUntil(zxid)
+    ) {
+      if (!watch.isOver) this.#fire(watch, zxid);
+    }
+    this.#sortUndelivered();
   }
 
   /** A reply with that zxid is delivered. All events up to it must have been delivered. */
@@ -90,7 +107,7 @@ export class ServerWatches extends WatchTable {
   setLate(watch: Registration, zxid: Zxid): void {
     super.set(watch);
     this.#fire(watch, zxid);
-    this.#sort();
+    this.#sortUndelivered();
   }
 
   /**
@@ -98,10 +115,10 @@ export class ServerWatches extends WatchTable {
    * come first.
    */
   consume({ type, path }: WatchStep): ZnodeChange | undefined {
-    for (const change of this.#fired.keys()) {
+    for (const change of this.#undelivered.keys()) {
       if (change.path !== path) continue;
       if (eventByChange[change.type] !== type) return undefined;
-      this.#fired.delete(change);
+      this.#undelivered.delete(change);
       return change;
     }
     return undefined;
@@ -113,26 +130,28 @@ export class ServerWatches extends WatchTable {
     if (this.#firedAt !== zxid) this.#firedInTransaction.clear();
     this.#firedAt = zxid;
     while (watch.due === zxid) {
+      // Advancing `next` also moves `watch.due` to the following change.
       const change = changes[watch.next++] as ZnodeChange;
       // Several watches on a change send one event.
-      if (!this.#firedInTransaction.has(change)) this.#fired.set(change, watch);
+      if (!this.#firedInTransaction.has(change)) this.#undelivered.set(change, watch);
       this.#firedInTransaction.add(change);
       if (watch.isOneShot) return this.end(watch);
     }
-    if (watch.due < Infinity) this.#due.push(watch);
+    if (watch.due < Infinity) this.#watchesByDue.push(watch);
   }
 
-  #sort(): void {
-    if (this.#fired.size < 2) return;
-    const sorted = [...this.#fired].sort(([a], [b]) => a.order - b.order);
-    this.#fired.clear();
-    for (const [change, watch] of sorted) this.#fired.set(change, watch);
+  /** Watches fire in the order of the heap, but `consume` needs the events in the order of their changes. */
+  #sortUndelivered(): void {
+    if (this.#undelivered.size < 2) return;
+    const sorted = [...this.#undelivered].sort(([a], [b]) => a.order - b.order);
+    this.#undelivered.clear();
+    for (const [change, watch] of sorted) this.#undelivered.set(change, watch);
   }
 
   /** An event of the history proves that all events that were due should have been delivered. */
   #reportMissed(seenAt: number): void {
-    if (this.#fired.size === 0) return;
-    for (const [change, watch] of this.#fired) this.#violations.missedEvent(change, watch, seenAt);
-    this.#fired.clear();
+    if (this.#undelivered.size === 0) return;
+    for (const [change, watch] of this.#undelivered) this.#violations.missedEvent(change, watch, seenAt);
+    this.#undelivered.clear();
   }
 }
