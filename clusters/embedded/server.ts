@@ -60,6 +60,15 @@ export type Crash = "killed" | "power" | "disk";
 /**
  * One server: a process with a disk. The disk (`zab`'s epochs and history, and the newest snapshot) survives
  * a crash. Everything else is lost.
+ *
+ *     down ── boot ──> looking ── lead, follow ──> has a Leader or a Learner
+ *                         ^────── lookForLeader ───────┘              (`crash` leads back to down)
+ *
+ * The election, the roles and the service for clients are classes of their own. This one routes messages to
+ * them, and owns what they share: the clocks, the disk and the tree. `zab.history` is the transaction log.
+ * Its first `zab.lastCommitted` entries are committed, and its first `#applied` entries are in the tree.
+ *
+ * A *variant* is a bug that is seeded on purpose, to show that the checkers find it.
  */
 export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, ServingProcess {
   readonly id: ServerId;
@@ -79,7 +88,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   #up = false;
   #booted = false;
   /** True if the process has read its disk and listens. */
-  #ready = false;
+  #isListening = false;
   #leader: Leader | undefined;
   #learner: Learner | undefined;
   #tree: ZnodeServer<ClientConnection>;
@@ -133,7 +142,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   }
 
   get listens(): boolean {
-    return this.#ready;
+    return this.#isListening;
   }
 
   get leader(): Leader | undefined {
@@ -251,7 +260,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     this.note("starts");
     this.#restoreSnapshot();
     this.after(this.#random.between(this.timing.bootMs, this.timing.bootMs * 2), () => {
-      this.#ready = true;
+      this.#isListening = true;
       this.#halfTick();
       this.lookForLeader("started");
     });
@@ -262,21 +271,27 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   crash(how: Crash = "killed"): void {
     if (!this.#up) return;
     this.#up = false;
-    this.#ready = false;
+    this.#isListening = false;
     this.note(
       { killed: "is killed", power: "loses its power", disk: "ends: its log cannot be written" }[how],
     );
     if (how === "disk") this.#broken = "disk";
-    const written = (pending: number): number => (how === "killed" ? this.#random.between(0, pending) : 0);
-    this.#leader?.crash(written);
-    this.#learner?.crash(written);
+
+    const countSurvivingWrites = (pending: number): number =>
+      how === "killed" ? this.#random.between(0, pending) : 0;
+    this.#leader?.crash(countSurvivingWrites);
+    this.#learner?.crash(countSurvivingWrites);
     this.#leader = undefined;
     this.#learner = undefined;
+
+    // The timers of the old process must not fire in the next one.
     this.host.incarnation++;
     this.host.held = [];
     this.#election.forget();
     this.service.stop("the server was killed");
     if (this.variant === "ack-before-log" || how === "power") this.#dropUnwritten();
+
+    // The disk does not say what was committed, so the next process has to learn that again.
     this.#becomeLooking();
     this.zab.lastCommitted = 0;
     this.#applied = 0;
@@ -360,7 +375,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   }
 
   receiveNotification(notification: Notification): void {
-    if (this.#ready) this.#election.receive(notification);
+    if (this.#isListening) this.#election.receive(notification);
   }
 
   notify(to: ServerId, notification: Notification): void {
@@ -377,7 +392,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   adopt(history: Logged[]): void {
     if (history === this.zab.history) return;
     const last = this.#applied === 0 ? undefined : this.zab.history[this.#applied - 1];
-    if (last !== undefined && history[this.#applied - 1] !== last) this.#rebuild();
+    if (last !== undefined && history[this.#applied - 1] !== last) this.#discardTree();
     this.zab.history = history;
     this.zab.lastCommitted = Math.min(this.zab.lastCommitted, history.length);
     this.#onDisk = history.length;
@@ -434,6 +449,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     this.zab.zabState = "ELECTION";
   }
 
+  /** As in ZooKeeper, a leader acts twice in each tick. A learner acts once. */
   #halfTick(): void {
     this.after(this.timing.tickMs / 2, () => this.#halfTick());
     this.#leader?.tick();
@@ -453,7 +469,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   }
 
   /** Reached only with a variant: the applied transactions are no longer a prefix of the history. */
-  #rebuild(): void {
+  #discardTree(): void {
     if (this.variant === undefined) throw new Error(`${this.name}: a committed transaction is gone`);
     this.#snapshot = undefined;
     this.#tree = this.service.makeTree();
@@ -466,10 +482,11 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     const { zab } = this;
     if (!this.skipsSync || this.#onDisk >= zab.history.length) return;
     zab.history = zab.history.slice(0, this.#onDisk);
-    if (this.#applied > this.#onDisk) this.#rebuild();
+    if (this.#applied > this.#onDisk) this.#discardTree();
     zab.lastCommitted = Math.min(zab.lastCommitted, this.#onDisk);
   }
 
+  /** Only with a variant: the operating system writes the unsynced log to the disk from time to time. */
   #writeBack(): void {
     this.#onDisk = this.zab.history.length;
     this.after(this.timing.writeBackMs, () => this.#writeBack());

@@ -15,6 +15,16 @@ import { adler32, adlerModulus } from "./adler32.ts";
 import type { ByteSource } from "./byte-source.ts";
 import { readTransaction } from "./transactions.ts";
 
+/*
+ * The format of a transaction log, with sizes in bytes. All numbers are big-endian.
+ *
+ *     file      "ZKLG" (4) | version (4) | database id (8) | record ... | zeros, which are preallocated
+ *     record    zeros (4) | Adler-32 of the payload (4) | length (4) | payload | 0x42
+ *     payload   session (8) | cxid (4) | zxid (8) | time (8) | type (4) | the transaction's body
+ *
+ * A record is *torn* if it was not written completely, and *damaged* if it is complete but wrong.
+ */
+
 const magicBytes = Buffer.from("ZKLG");
 export const logMagic: number = magicBytes.readInt32BE(0);
 const logHeaderBytes = 16;
@@ -93,12 +103,13 @@ export function skimLog(
   }
 }
 
+/** Yields what `read` makes of each payload, unless that is undefined. A ProtocolError ends the log. */
 function* readRecords<Record>(
   source: ByteSource,
   options: LogReaderOptions,
   read: (payload: Buffer, offset: number) => Record | undefined | ProtocolError,
 ): Generator<Record, LogEnd> {
-  const headerProblem = readHeader(source);
+  const headerProblem = findHeaderProblem(source);
   if (headerProblem !== undefined) {
     return {
       kind: "torn",
@@ -112,31 +123,23 @@ function* readRecords<Record>(
   let offset = logHeaderBytes;
   for (;;) {
     const framed = frameAt(source, offset, recordBytesMax);
-    if (framed.kind === "record") {
-      const { payload } = framed;
-      if (payload.length > recordBytesUsualMax)
-        options.onOversized?.({
-          offset,
-          bytes: payload.length,
-          isSessionEnd: payload.readInt32BE(typeOffset) === opCode.closeSession,
-        });
-      const record = read(payload, offset);
-      if (record instanceof ProtocolError) {
-        if (isOwnLimit(record)) return { kind: "unread", offset, reason: ownLimit };
-        return {
-          kind: "damaged",
-          offset,
-          reason: record.message,
-          ...salvageRecords(source, framed.next, options),
-        };
-      }
-      if (record !== undefined) yield record;
-      offset = framed.next;
-    } else if (framed.kind === "end") {
-      return { kind: "clean", offset, ...salvageRecords(source, offset, options) };
-    } else {
+    if (framed.kind === "end") return { kind: "clean", offset, ...salvageRecords(source, offset, options) };
+    // The length of a broken record cannot be trusted, so the search begins at the next byte.
+    if (framed.kind !== "record")
       return { ...framed, offset, ...salvageRecords(source, offset + 1, options) };
+
+    const { payload, next } = framed;
+    if (payload.length > recordBytesUsualMax) {
+      const isSessionEnd = payload.readInt32BE(typeOffset) === opCode.closeSession;
+      options.onOversized?.({ offset, bytes: payload.length, isSessionEnd });
     }
+    const record = read(payload, offset);
+    if (record instanceof ProtocolError) {
+      if (isOwnLimit(record)) return { kind: "unread", offset, reason: ownLimit };
+      return { kind: "damaged", offset, reason: record.message, ...salvageRecords(source, next, options) };
+    }
+    if (record !== undefined) yield record;
+    offset = next;
   }
 }
 
@@ -144,7 +147,7 @@ function* readRecords<Record>(
  * The reason why the header is incomplete, for example after a full disk or a power cut; undefined if it is
  * complete.
  */
-function readHeader(source: ByteSource): string | undefined {
+function findHeaderProblem(source: ByteSource): string | undefined {
   if (source.size === 0) return "the file is empty";
   const header = source.at(0, logHeaderBytes);
   if (header.every((byte) => byte === 0)) return "the file begins with zeros in place of a header";
@@ -206,9 +209,12 @@ function frameAt(source: ByteSource, offset: number, recordBytesMax: number): Fr
 }
 
 /**
- * True if one byte in place of a zero gives the payload its checksum, where FilePadding writes: at the end of
- * a KiB, counted from the start of the file or from its header. Adler-32 has the sum of the bytes in its
- * lower half, and their weighted sum in the upper.
+ * True if the server's own preallocation can have caused the wrong checksum. FilePadding extends a file by
+ * writing one zero at the end of a KiB, counted from the start of the file or from its header.
+ *
+ * Adler-32 has the sum of the bytes in its lower half, and their weighted sum in the upper. If a byte b, the
+ * nth from the end, becomes zero, the lower half falls by b and the upper by n * b. So the two checksums give
+ * b, and we look for a zero whose position fits both n and FilePadding.
  */
 function isPaddedOver(payload: Buffer, start: number, checksum: number, found: number): boolean {
   const lostByte = ((checksum & 0xffff) - (found & 0xffff) + adlerModulus) % adlerModulus;
