@@ -20,6 +20,12 @@ import {
 import { isOwnDeparture } from "../clients/departures.ts";
 import { type Schedule, faultsIn } from "../faults/schedule.ts";
 
+/*
+ * Collects evidence that each fault has disturbed the ensemble, because a run that passes under harmless
+ * faults says little. Effects are assigned by time alone: an election, a lost connection or a slow response
+ * counts for every fault in whose *window* it falls.
+ */
+
 /** A server's event, with its time on the history's clock. */
 export interface PlacedServerEvent {
   readonly kind: ServerEventKind;
@@ -137,34 +143,35 @@ export function isInvoluntaryEnd(event: Event): boolean {
 
 /** Compares responses with those at times without faults. If there are no such times, nothing is counted. */
 function countSlowResponses(windows: ReadonlyMap<number, Window>, events: readonly Event[]): void {
-  const all = [...windows.values()];
-  if (all.length === 0) return;
+  if (windows.size === 0) return;
 
   const baselineLatencies: number[] = [];
-  const latenciesByWindow = all.map((): number[] => []);
+  const samples = [...windows.values()].map((window) => ({ ...window, latencies: [] as number[] }));
   for (const { process, invocation, completion } of pairOperations(events)) {
-    if (typeof process !== "number" || completion === undefined || completion.type === "info") continue;
+    const isAnsweredRequest =
+      typeof process === "number" && completion !== undefined && completion.type !== "info";
+    if (!isAnsweredRequest) continue;
     const latencyNs = completion.time - invocation.time;
     let overlapsFault = false;
-    all.forEach(({ interval, endNs }, i) => {
-      if (completion.time < interval.startNs || invocation.time > endNs) return;
+    for (const { interval, endNs, latencies } of samples) {
+      if (completion.time < interval.startNs || invocation.time > endNs) continue;
       overlapsFault = true;
-      latenciesByWindow[i]?.push(latencyNs);
-    });
+      latencies.push(latencyNs);
+    }
     if (!overlapsFault) baselineLatencies.push(latencyNs);
   }
 
-  const baselineNs = quantile(baselineLatencies);
+  const baselineNs = tailLatency(baselineLatencies);
   if (baselineNs === undefined) return;
-  all.forEach(({ effects }, i) => {
-    const latencies = latenciesByWindow[i] ?? [];
-    if ((quantile(latencies) ?? 0) < slowFactor * baselineNs) return;
-    const slow = latencies.filter((latencyNs) => latencyNs >= slowFactor * baselineNs).length;
-    if (slow > 0) effects.set("slow responses", slow);
-  });
+  const slowNs = slowFactor * baselineNs;
+  for (const { effects, latencies } of samples) {
+    const tailNs = tailLatency(latencies);
+    if (tailNs === undefined || tailNs < slowNs) continue;
+    effects.set("slow responses", latencies.filter((latencyNs) => latencyNs >= slowNs).length);
+  }
 }
 
-function quantile(values: readonly number[]): number | undefined {
+function tailLatency(values: readonly number[]): number | undefined {
   const sorted = Float64Array.from(values).sort();
   return sorted[Math.floor(slowQuantile * (sorted.length - 1))];
 }

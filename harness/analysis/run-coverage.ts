@@ -11,6 +11,12 @@ import { type ScheduleStep, kindOfStep } from "../faults/step.ts";
 import { duration } from "../terminal/progress.ts";
 import { faultOutcomes, type FaultResult } from "./fault-effects.ts";
 
+/*
+ * A schedule has *timed* faults, each of a *family* such as "partition", and *steps*, which are taken one
+ * after the other. Their ids are their positions, with the timed faults first. A *search* is a series of
+ * trials of a program: its scenarios, and then *singles*, which add one fault to a scenario.
+ */
+
 /** What a run was asked to do, and what happened. */
 export interface RunCoverageInput {
   readonly events: readonly Event[];
@@ -148,18 +154,22 @@ function missingByMachine({ machineLimits = [] }: RunCoverageInput): readonly st
     : [];
 }
 
+/** A step that failed is the more precise reason, so the families are examined only if there is none. */
 function missingFaults(run: RunCoverageInput, faults: ReadonlyMap<number, FaultResult>): readonly string[] {
+  const stepReasons = missingSteps(run.schedule, faults);
+  return stepReasons.length > 0 ? stepReasons : missingFamilies(run, faults);
+}
+
+/** Each requested family must take effect at least once. With "any", one fault of any family is enough. */
+function missingFamilies(run: RunCoverageInput, faults: ReadonlyMap<number, FaultResult>): readonly string[] {
   const { requestedFaults, interrupted } = run;
   const { faults: timed, steps } = run.schedule;
-  const stepReasons = missingSteps(run.schedule, faults);
-  if (stepReasons.length > 0) return stepReasons;
-
   const wanted = requestedFaults === "any" ? [] : requestedFaults;
   const wantsFaults = requestedFaults === "any" || wanted.length > 0;
-  const appliedFamilies = new Set([
-    ...timed.flatMap(({ family }, id) => (faults.get(id)?.outcome === "applied" ? [family] : [])),
-    ...steps.map(() => stepFamily),
-  ]);
+  const appliedFamilies = new Set<string>(
+    timed.filter((_, id) => faults.get(id)?.outcome === "applied").map(({ family }) => family),
+  );
+  if (steps.length > 0) appliedFamilies.add(stepFamily);
   const hasAppliedAll = appliedFamilies.size > 0 && wanted.every((family) => appliedFamilies.has(family));
   if (!wantsFaults || hasAppliedAll) return [];
 
@@ -196,13 +206,17 @@ function missingFailpoints(
 ): readonly string[] {
   const failpointIds = timed.flatMap(({ family }, id) => (family === failpointFamily.name ? id : []));
   const missed = failpointIds.filter((id) => faults.get(id)?.outcome !== "applied");
+  // If all were missed, that is a matter for `missingFamilies`.
   if (missed.length === 0 || missed.length === failpointIds.length) return [];
   return [
     `${missed.length} of ${plural(failpointIds.length, "failpoint")} never took effect: ${explainNoEffect(missed, faults)}`,
   ];
 }
 
-/** The steps that never fired, and the first one that was not taken. */
+/**
+ * The steps that were taken but never fired, such as a `drop` whose message never came. The list ends with
+ * the first step that was not taken at all.
+ */
 function missingSteps(
   { faults: timed, steps }: Schedule,
   faults: ReadonlyMap<number, FaultResult>,
@@ -219,8 +233,8 @@ function missingSteps(
     const named = `Step ${i + 1} of the schedule, '${formatStep(step)}',`;
     if (faults.get(id)?.outcome !== "unfired")
       return [...reasons, `${named} was not taken: ${explainNoEffect([id], faults)}`];
-    if (!hasAppliedFault || !isBarrier(step))
-      reasons.push(`${named} never took effect: ${explainNoEffect([id], faults)}`);
+    const mayStayUnfired = hasAppliedFault && isBarrier(step);
+    if (!mayStayUnfired) reasons.push(`${named} never took effect: ${explainNoEffect([id], faults)}`);
   }
   return reasons;
 }

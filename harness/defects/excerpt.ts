@@ -15,6 +15,15 @@ import {
 import { type FinalDisk, type RunExcerpt, type ExcerptEntry, runFiles } from "../../results/index.ts";
 import type { RunResult } from "../run/run.ts";
 
+/*
+ * Condenses a run that has reproduced a defect into what a bug report needs: each server's disk at the end,
+ * and a timeline of the schedule's steps and the messages between the servers, such as
+ *
+ *     4.10          write at L
+ *     4.11  L → A   PROPOSAL 1:5, COMMIT 1:5 (held)
+ *     4.30          kill L
+ */
+
 /** Above this number of messages, the excerpt omits those of ordinary writes. */
 const messagesMax = 100;
 const entriesMax = 150;
@@ -27,11 +36,8 @@ export async function excerptOf(
   symptom: readonly string[],
 ): Promise<RunExcerpt> {
   const { messagesZeroMs = 0, stoppedNs = Infinity, cluster } = manifest;
-  const record = join(directory, runFiles.messages);
   const folder = join(directory, runFiles.servers);
-  const messages = (existsSync(record) ? readMessageRecord(record, ["PING"]) : [])
-    .map((message) => ({ ...message, timeMs: message.timeMs - messagesZeroMs }))
-    .toSorted((one, other) => one.timeMs - other.timeMs);
+  const messages = readMessages(directory, messagesZeroMs);
   const steps = stepsIn((await readHistory(history, "zabcheck")).events);
   const beginMs = 1000 * (steps[0]?.seconds ?? Infinity);
   const letters = assignLetters(
@@ -50,8 +56,18 @@ export async function excerptOf(
   };
 }
 
+/** The messages in order, on the history's clock. `zeroMs` is the history's time 0 on their own clock. */
+function readMessages(directory: string, zeroMs: number): readonly MessageEvent[] {
+  const file = join(directory, runFiles.messages);
+  if (!existsSync(file)) return [];
+  return readMessageRecord(file, ["PING"])
+    .map((message) => ({ ...message, timeMs: message.timeMs - zeroMs }))
+    .toSorted((one, other) => one.timeMs - other.timeMs);
+}
+
 /** The steps of the schedule, without those waits that the messages show anyway. */
 function stepsIn(events: readonly Event[]): readonly ExcerptEntry[] {
+  // A step has several events. Only its first one becomes an entry.
   const begun = new Set<number>();
   return faultEvents(events).flatMap(({ id, plan, time }) => {
     const text = plan?.["step"];
@@ -71,6 +87,7 @@ function assignLetters(
   servers: readonly string[],
   before: readonly MessageEvent[],
 ): ReadonlyMap<string, string> {
+  // Only an established leader sends UPTODATE.
   const leader = before.findLast(({ type }) => type === "UPTODATE");
   if (leader === undefined) return new Map();
   const name = serverName(leader.from);
@@ -93,12 +110,7 @@ export function timelineOf(
   const quorumMessages = messages.filter(
     ({ port, type }) => port === quorumPort && type !== undefined && type !== "PING",
   );
-  const keyOf = ({ link, from, position }: MessageEvent): string => `${link} ${from} ${position}`;
-  const held = new Set(quorumMessages.filter(({ action }) => action !== "pass").map(keyOf));
-  const shown =
-    quorumMessages.length <= messagesMax
-      ? quorumMessages
-      : quorumMessages.filter((each) => held.has(keyOf(each)) || !isBroadcast(each));
+  const shown = quorumMessages.length <= messagesMax ? quorumMessages : withoutOrdinaryWrites(quorumMessages);
   const entries = shown.map((message): ExcerptEntry => ({
     seconds: message.timeMs / 1000,
     link: `${nameOf(message.from)} → ${nameOf(message.to)}`,
@@ -114,6 +126,13 @@ export function timelineOf(
   const kept = merged.slice(0, entriesMax);
   const seconds = kept.at(-1)?.seconds ?? 0;
   return notes.length === 0 ? kept : [...kept, { seconds, text: `(left out: ${notes.join(", and ")})` }];
+}
+
+/** A message that the schedule has interfered with is not ordinary. All events of such a message stay. */
+function withoutOrdinaryWrites(events: readonly MessageEvent[]): readonly MessageEvent[] {
+  const messageId = ({ link, from, position }: MessageEvent): string => `${link} ${from} ${position}`;
+  const disturbed = new Set(events.filter(({ action }) => action !== "pass").map(messageId));
+  return events.filter((event) => disturbed.has(messageId(event)) || !isBroadcast(event));
 }
 
 function mergeByLink(entries: readonly ExcerptEntry[]): readonly ExcerptEntry[] {

@@ -18,6 +18,11 @@ import { nearest } from "../terminal/names.ts";
 import { formatProgramStep, parseProgramStep } from "./program-steps.ts";
 import type { AwaitedRole, FaultStep, MessageSelection, ScheduleStep, StepFault } from "./step.ts";
 
+/*
+ * Reads and writes the steps of a schedule, such as "hold ACK from A to L" (docs/schedules.md). A new kind of
+ * step needs a row in `forms` and a case in `formatStep`.
+ */
+
 /**
  * What may follow the server in the step of a fault: a time, a percentage within bounds, or one of some
  * words.
@@ -45,8 +50,10 @@ const stepFaults = faultKinds.filter((kind) => !["hold", "hold-thread", "breakpo
 // Pieces of the patterns below. Each has one capturing group, except `messages`, which has three.
 const faults = `(${stepFaults.join("|")})`;
 const server = String.raw`(s\d+|leader|all|[A-Z])`;
+/** "DIFF,SNAP from L to A", or with a zxid "ACK 1:5 from A to L". */
 const messages = String.raw`([A-Z,]+(?: \d{1,6}:\d{1,9})?) from ${server} to ${server}`;
 const method = String.raw`([A-Z][\w$]*\.\w+)`;
+/** The optional limit of a wait: " or 5s". */
 const orTime = String.raw`(?: or (\S+))?`;
 
 /** The groups that a pattern has captured. An optional group is undefined, whatever its type says. */
@@ -256,19 +263,26 @@ export function formatStep(step: ScheduleStep): string {
 
 function parseFault(kind: StepFault, target: string, rest: string | undefined): ScheduleStep {
   if (rest === undefined) return build.fault(kind, target);
-  const { word, percent, modes = [], example } = argumentsOfFaults[kind] ?? {};
+  const { modes = [], example } = argumentsOfFaults[kind] ?? {};
   if (modes.includes(rest)) return { do: "fault", kind, server: target, mode: rest };
-  const [, amount] = new RegExp(String.raw`^${word} (\S+)$`).exec(rest) ?? [];
-  if (word !== undefined && amount !== undefined) {
-    if (percent === undefined) {
-      const isBack = kind === "clock" && amount.startsWith("-");
-      return build.fault(kind, target, isBack ? -parseTime(amount.slice(1)) : parseTime(amount));
-    }
-    const share = Number(/^(\d+)%$/.exec(amount)?.[1]);
-    if (share >= percent[0] && share <= percent[1]) return build.fault(kind, target, share);
-  }
+  const amount = parseAmount(kind, rest);
+  if (amount !== undefined) return build.fault(kind, target, amount);
   const expected = example === undefined ? "nothing" : `words such as '${example}'`;
   throw new InputError(`'${kind} ${target} ${rest}' is not a step`, `expected ${expected} after the server`);
+}
+
+/** Reads "by 200ms" as 200, and "to 5%" as 5. Undefined if this kind of fault takes no such amount. */
+function parseAmount(kind: StepFault, text: string): number | undefined {
+  const { word, percent } = argumentsOfFaults[kind] ?? {};
+  const [, firstWord, amount] = /^(\S+) (\S+)$/.exec(text) ?? [];
+  if (amount === undefined || firstWord !== word) return undefined;
+  if (percent === undefined) {
+    const setsClockBack = kind === "clock" && amount.startsWith("-");
+    return setsClockBack ? -parseTime(amount.slice(1)) : parseTime(amount);
+  }
+  const [min, max] = percent;
+  const share = Number(/^(\d+)%$/.exec(amount)?.[1]);
+  return share >= min && share <= max ? share : undefined;
 }
 
 function formatFault({ kind, server: target, amount, mode }: FaultStep): string {

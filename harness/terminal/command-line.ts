@@ -96,11 +96,18 @@ export function resultsOption(description = "folder with the results"): Option {
 
 const durationUnitsMs: { readonly [unit: string]: number } = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 
+const durationMsMax = 1000 * durationUnitsMs["h"]!;
+
+/** Converts a number with a unit, such as "1.5h", to a whole number of base units. NaN for any other text. */
+function parseQuantity(text: string, units: { readonly [unit: string]: number }): number {
+  const [, number, unit = ""] = /^(\d+(?:\.\d+)?)([a-z]+)$/.exec(text) ?? [];
+  return Object.hasOwn(units, unit) ? Math.round(Number(number) * units[unit]!) : Number.NaN;
+}
+
 /** Converts "250ms", "60s", "5m" or "1.5h" to milliseconds. Must be more than 0. */
 export function parseDurationMs(text: string): number {
-  const match = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(text);
-  const durationMs = Math.round(Number(match?.[1]) * (durationUnitsMs[match?.[2] ?? ""] ?? Number.NaN));
-  if (!Number.isSafeInteger(durationMs) || durationMs <= 0 || durationMs > 1000 * durationUnitsMs["h"]!) {
+  const durationMs = parseQuantity(text, durationUnitsMs);
+  if (!Number.isSafeInteger(durationMs) || durationMs <= 0 || durationMs > durationMsMax) {
     throw new InvalidArgumentError("expected a duration such as 500ms, 60s, 5m or 1h");
   }
   return durationMs;
@@ -120,10 +127,8 @@ const sizeUnitsBytes: { readonly [unit: string]: number } = { k: 2 ** 10, m: 2 *
 
 /** Converts "512m" or "4g" to bytes. Must be more than 0. */
 export function parseSizeBytes(text: string): number {
-  const match = /^(\d+(?:\.\d+)?)([kmg])b?$/i.exec(text);
-  const sizeBytes = Math.round(
-    Number(match?.[1]) * (sizeUnitsBytes[match?.[2]?.toLowerCase() ?? ""] ?? Number.NaN),
-  );
+  // "4GB" means "4g".
+  const sizeBytes = parseQuantity(text.toLowerCase().replace(/b$/, ""), sizeUnitsBytes);
   if (!Number.isSafeInteger(sizeBytes) || sizeBytes <= 0) {
     throw new InvalidArgumentError("expected a size such as 512m or 4g");
   }

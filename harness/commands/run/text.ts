@@ -56,15 +56,17 @@ function figures(evidence: RunEvidence): readonly string[] {
     ...countIfKnown(elections, "election", "elections"),
     ...countIfKnown(deposedLeaders, "deposed leader", "deposed leaders"),
     ...Object.entries(synchronizations ?? {}).map(([kind, count]) => `${count} ${kind}`),
-    ...(evidence.hasPrograms === true
-      ? []
-      : [
-          ...countIfKnown(evidence.disconnections, "disconnection", "disconnections"),
-          ...countIfKnown(evidence.movedSessions, "moved session", "moved sessions"),
-          ...countIfKnown(evidence.expiredSessions, "expired session", "expired sessions"),
-        ]),
+    ...(evidence.hasPrograms === true ? [] : sessionFigures(evidence)),
     ...countIfKnown(evidence.unanswered, "unanswered operation", "unanswered operations"),
     ...countIfKnown(staleReads, "stale read", "stale reads"),
+  ];
+}
+
+function sessionFigures({ disconnections, movedSessions, expiredSessions }: RunEvidence): readonly string[] {
+  return [
+    ...countIfKnown(disconnections, "disconnection", "disconnections"),
+    ...countIfKnown(movedSessions, "moved session", "moved sessions"),
+    ...countIfKnown(expiredSessions, "expired session", "expired sessions"),
   ];
 }
 
@@ -140,6 +142,7 @@ function nextLines({ manifest, directory }: RunResult, outcome: Outcome): readon
   ];
 }
 
+/** Suggests repeating a failure if zabcheck has started the servers itself, and otherwise a closer look. */
 function nextCommand(
   { spec, cluster, search, observations }: RunManifest,
   folder: string,
@@ -160,18 +163,28 @@ const listColumns = 60;
 /** Which trial of a search this run is; undefined for any other run. */
 function searchLines({ search, schedule, outcome }: RunManifest): readonly string[] | undefined {
   if (search === undefined) return undefined;
-  const { scenario, faults, singles, pairs, missed } = search;
-  if (outcome === "violated")
-    return [
-      ...wrap("scenario  ", scenario),
-      ...faults.flatMap((fault) => wrap("fault     ", fault)),
-      ...wrap(
-        "schedule  ",
-        schedule.length > shownStepsMax
-          ? `${schedule.length} steps, because it did not fail again with fewer`
-          : schedule.filter((step) => typeof step === "string").join(", "),
-      ),
-    ];
+  return outcome === "violated" ? failedTrialLines(search, schedule) : passedSearchLines(search);
+}
+
+type Search = NonNullable<RunManifest["search"]>;
+
+function failedTrialLines(
+  { scenario, faults }: Search,
+  schedule: RunManifest["schedule"],
+): readonly string[] {
+  const steps =
+    schedule.length > shownStepsMax
+      ? `${schedule.length} steps, because it did not fail again with fewer`
+      : schedule.filter((step) => typeof step === "string").join(", ");
+  return [
+    ...wrap("scenario  ", scenario),
+    ...faults.flatMap((fault) => wrap("fault     ", fault)),
+    ...wrap("schedule  ", steps),
+  ];
+}
+
+function passedSearchLines(search: Search): readonly string[] {
+  const { scenario, singles, pairs, missed } = search;
   const sentences = [`The program passed ${describeSearch(search)}.`];
   if (missed > 0)
     sentences.push(

@@ -110,9 +110,10 @@ export function performablePath(
   { initial, steps, property }: Counterexample,
   canBeElected: (transitions: readonly PathTransition[]) => boolean,
 ): readonly PathTransition[] {
-  // Crashes that replace another step are not counted.
+  // The added crashes must not exceed the model's bound, so it is raised as far as possible.
   const { maximum } = zookeeperModel.parameters["crashes"] as { readonly maximum: number };
   const model = zookeeperModel.build({ ...parameters, crashes: maximum });
+  // `with` names the fixes that the exploration has assumed. Stock servers have none of them.
   const stock = zookeeperModel.build({ ...parameters, with: "", crashes: maximum });
   const initialState = decodeValue(initial) as unknown as ZooKeeperState;
   const originalPath = steps.map(({ action, parameters: list }): Step => ({
@@ -126,27 +127,42 @@ export function performablePath(
 
   // Stock servers also have the defects that the exploration has repaired. What they keep in memory from an
   // earlier term can then lead elsewhere. One more restart, as late as possible, clears that.
-  const restarted = originalPath.flatMap((_, at) =>
-    serversIn(initialState).map((each) => originalPath.toSpliced(at, 0, crashOf(each))),
-  );
-  const path = [originalPath, ...restarted.toReversed()].find(
+  const path = [originalPath, ...withOneRestart(originalPath, serversIn(initialState))].find(
     (each) => replayIfViolating(each, stock) && replayIfViolating(each),
   );
+  const transitions = applyRewrites(
+    replayPath(model, initialState, path ?? originalPath)!,
+    replayIfViolating,
+  );
 
-  let transitions = replayPath(model, initialState, path ?? originalPath)!;
-  for (const rewrite of rewrites) {
-    for (let at = 0; at < transitions.length; at++) {
-      const changed = rewrite(transitions, at);
-      if (changed === undefined) continue;
-      transitions =
-        replayIfViolating([...transitions.slice(0, at), ...changed, ...transitions.slice(at + 1)]) ??
-        transitions;
-    }
-  }
-
+  // In the model, either of two equal servers may win an election. Real servers choose the higher id.
   if (transitions.length === 0 || canBeElected(transitions)) return transitions;
   const alternatives = withSwappedWinners(transitions).map((swapped) => replayIfViolating(swapped));
   return alternatives.find((other) => other !== undefined && canBeElected(other)) ?? transitions;
+}
+
+/** Every way to insert one crash into the path, the latest first. */
+function withOneRestart(path: readonly Step[], servers: readonly Server[]): readonly (readonly Step[])[] {
+  return path
+    .flatMap((_, at) => servers.map((server) => path.toSpliced(at, 0, crashOf(server))))
+    .toReversed();
+}
+
+/** Tries each rewrite at each step, and keeps those after which the path still violates the property. */
+function applyRewrites(
+  original: readonly PathTransition[],
+  replayIfViolating: (path: readonly Step[]) => readonly PathTransition[] | undefined,
+): readonly PathTransition[] {
+  let transitions = original;
+  for (const rewrite of rewrites) {
+    for (let at = 0; at < transitions.length; at++) {
+      const replacement = rewrite(transitions, at);
+      if (replacement === undefined) continue;
+      const rewritten = [...transitions.slice(0, at), ...replacement, ...transitions.slice(at + 1)];
+      transitions = replayIfViolating(rewritten) ?? transitions;
+    }
+  }
+  return transitions;
 }
 
 /** For each election: the path in which the loser wins, and takes the winner's part from then on. */
