@@ -23,6 +23,14 @@ import { commitFinding } from "./two-phase-commit.ts";
  * FedericoPonzi/tla-plus-specs, state for state. Its PlusCal labels are actions, and we name the branches of
  * a label after a dot. Managers read each other's states instead of messages. A manager that is cut off shows
  * the state "NetworkPartitions".
+ *
+ *     phase   the transaction manager (TM) asks   each resource manager (RM) answers
+ *     1       CanCommit                           AcceptedCanCommit, or aborts
+ *     2       PreCommit                           PreCommitted, or aborts
+ *     3       DoCommit                            Committed
+ *
+ * The TM begins a phase when all have agreed to the one before. An RM that is PreCommitted does not wait for
+ * a TM that is cut off, and commits. That avoids blocking, but another RM may still abort in phase 2.
  */
 type TransactionManagerState =
   | "Initial"

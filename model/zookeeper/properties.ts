@@ -9,6 +9,13 @@ import type { Constants } from "./constants.ts";
 import { zookeeper, type Read, type ZooKeeper } from "./state.ts";
 import { epochOf } from "./zxid.ts";
 
+/*
+ * The model has no znodes: a write is its zxid, and a server's `dataTree` is the list of the zxids that it
+ * has applied. `acknowledged` has the writes whose success a client was told, and `read` those that a client
+ * could read at a leader. An invariant is evaluated for each server i, or each pair i and j. It returns
+ * `vacuous` where its premise is false, so that one that never applies is reported as untested.
+ */
+
 /**
  * ZooKeeper's guarantees. The fixes of ZOOKEEPER-1675, leader-zxid and accepted-epoch change no action of the
  * model. Each of them only switches off the invariant that its defect breaks.
@@ -46,12 +53,14 @@ export function invariants({ eachServer, eachPair, bounds, code }: Constants): I
     eachPair,
     (now, i, j) => {
       if (!serves(now, i) || !serves(now, j)) return vacuous;
-      const one = now.database[i];
-      const other = now.database[j];
-      if (one.dataTree.length > other.dataTree.length) return vacuous;
-      // The shorter history must be a prefix of the other, and its last zxid must not cover what it lacks.
-      return other.dataTree.every((zxid, index) =>
-        index < one.dataTree.length ? zxid === one.dataTree[index] : zxid > one.lastProcessedZxid,
+      const shorter = now.database[i];
+      const longer = now.database[j];
+      // The pair is also checked the other way round.
+      if (shorter.dataTree.length > longer.dataTree.length) return vacuous;
+      // The shorter history must be a prefix of the longer. What it lacks must also come after its last zxid,
+      // because a leader sends only what follows that zxid.
+      return longer.dataTree.every((zxid, index) =>
+        index < shorter.dataTree.length ? zxid === shorter.dataTree[index] : zxid > shorter.lastProcessedZxid,
       );
     },
   );
@@ -79,6 +88,7 @@ export function invariants({ eachServer, eachPair, bounds, code }: Constants): I
     eachServer,
     (now, i) => {
       const peer = now.peer[i];
+      // A leader answers sync without asking a quorum, even if its followers have left it unnoticed.
       if (peer.state !== "LEADING" || !peer.isDeposed || code.fixed("ZOOKEEPER-1675")) return vacuous;
       return now.acknowledged.every((zxid) => now.database[i].dataTree.includes(zxid));
     },
@@ -111,6 +121,7 @@ export function invariants({ eachServer, eachPair, bounds, code }: Constants): I
       const leader = now.peer[i];
       if (leader.state !== "LEADING" || !leads(now, i) || now.peer[j].state !== "LOOKING") return vacuous;
       if (code.fixed("accepted-epoch")) return vacuous;
+      // A server refuses a leader whose epoch is older than one that it has accepted.
       return now.disk[j].acceptedEpoch <= epochOf(leader.lastProposed);
     },
   );

@@ -27,6 +27,11 @@ import { epochOf, makeZxid } from "./zxid.ts";
  * How a server's terms begin and end. A term is its time as a leader or follower of one leader. It begins
  * with `lead` or `follow`. It ends with `leave`, after which the process and its database remain, or with
  * `crash` or `restart`, after which only the disk remains.
+ *
+ * An action reads the state `now` and assigns to `next`. Where two servers take part, i leads and j follows.
+ * Names such as `Leader.lead` are the Java methods that a step models. During an upgrade, servers run
+ * different releases: `constants` belong to the ensemble, and `serverConstants` have the `code` of one
+ * server.
  */
 
 /** Election and discovery, in one step, and how servers go back to it. */
@@ -278,6 +283,7 @@ function start(constants: Constants, next: Draft, i: Server, disk: Disk, excepti
     return;
   }
 
+  // A crash between writing a new leader's data and writing its epoch leaves the epoch behind the data.
   const epochOfZxid = epochOf(database.lastProcessedZxid);
   const isBehind = epochOfZxid > disk.currentEpoch;
   // In 3.4, a file says that the server was about to write the epoch.
@@ -297,8 +303,11 @@ function start(constants: Constants, next: Draft, i: Server, disk: Disk, excepti
 function endConnections(constants: Constants, now: Read, next: Draft, i: Server): void {
   const peer = now.peer[i];
   if (peer.state === "LEADING") dropFollowers(constants, now, next, i, peer.forwardingFollowers);
-  if (peer.state !== "FOLLOWING") return;
-  const { leader } = peer;
+  if (peer.state === "FOLLOWING") loseFollower(constants, now, next, peer.leader, i);
+}
+
+/** The leader continues without follower i, if it and the remaining voters are still a quorum. */
+function loseFollower(constants: Constants, now: Read, next: Draft, leader: Server, i: Server): void {
   disconnect(next, leader, i);
   const leading = now.peer[leader] as Leading;
   const forwardingFollowers = leading.forwardingFollowers.without(i);
@@ -342,7 +351,11 @@ export function depose(constants: Constants, now: Read, next: Draft, i: Server, 
   };
 }
 
-/** The end of a term in `QuorumPeer.run`: the server is shut down, its process and its database stay. */
+/**
+ * The end of a term in `QuorumPeer.run`: the server is shut down, its process and its database stay. Threads
+ * can outlive the term: one that writes a snapshot, and processors with *orphaned* requests or commits. If
+ * the shutdown throws, the process starts again from its disk.
+ */
 function lookForLeader(
   constants: Constants,
   now: Read,

@@ -3,6 +3,13 @@ import type { Json } from "../../json.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
 import { refusal, refuseNoList, withoutRefused } from "./refusal.ts";
 
+/*
+ * Sequential specifications of collections. `step` returns the states that can follow a call: `[]` if its
+ * result is impossible, and `[state]` if it changes nothing. An unanswered call has the result undefined,
+ * which fits any state. Values are compared by their JSON.
+ */
+
+/** A stack has its top at the end. The other collections are sorted, so that equal ones have equal keys. */
 type Values = readonly Json[];
 
 const calls = {
@@ -24,9 +31,11 @@ export function setOfValues(initial: Values = []): SequentialSpecification<Value
     initial: sorted(initial),
     key: (state) => JSON.stringify(state),
     step: stepOfSet,
+    // Each element can be checked by itself, unless a `read` sees them all at once.
     partition: (call) =>
       call.f === "read" || initial.length > 0 ? undefined : JSON.stringify(call.argument),
     readOnly: (call) => call.f === "contains" || call.f === "read",
+    // A "total" call is possible in every state. One that answers true or false is not.
     effect: ({ f, result }) =>
       (f === "add" || f === "remove") && typeof result !== "boolean" ? "total" : undefined,
     describeState: (state) => `{${state.map(textOf).join(" ")}}`,
@@ -66,6 +75,7 @@ export function stack(initial: Values = []): SequentialSpecification<Values> {
     },
     readOnly: emptyResponse("pop"),
     effect: (call) => (call.f === "push" ? "total" : undefined),
+    // The bracket stays open at the top of the stack.
     describeState: (state) => `[${state.map(textOf).join(" ")}`,
     describeCall,
   };

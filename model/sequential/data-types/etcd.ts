@@ -7,6 +7,7 @@ type Fields = { readonly [name: string]: Json };
 
 /** 64-bit values, which often do not fit into a JavaScript number. */
 type LeaseId = number | string;
+const noLease: LeaseId = 0;
 
 interface Entry {
   readonly value: string;
@@ -27,6 +28,11 @@ const requestTypes = ["range", "txn", "leaseGrant", "leaseRevoke", "defragment",
  * etcd's key-value store as etcd's robustness tests record it: calls are named by the request's type, the
  * argument is that type's request and the result the whole response, with the field names of the report.
  * Modelled after the deterministic model of those tests (github.com/etcd-io/etcd, tests/robustness/model).
+ *
+ * The store has one *revision*, which each request that changes a key raises by one. A key has the revision
+ * of its last put (`modRevision`), the number of its puts (`version`), and perhaps a *lease*, with which it
+ * is deleted. A `txn` tests conditions, and then runs one of two lists of operations. Every put is in a
+ * `txn`.
  *
  * Differs: reads of an older revision, defragmentation and compaction may return anything.
  */
@@ -82,7 +88,8 @@ function applyRequest(
 ): { readonly next: EtcdState; readonly response: ExpectedResponse | undefined } {
   const request = asFields(call.argument);
   if (call.f === "range") {
-    if (asNumber(request["Revision"]) !== 0) return { next: state, response: undefined };
+    const readsLatestRevision = asNumber(request["Revision"]) === 0;
+    if (!readsLatestRevision) return { next: state, response: undefined };
     return { next: state, response: { revision: state.revision, body: readRange(state, request) } };
   }
   if (call.f === "txn") return applyTransaction(state, request);
@@ -111,12 +118,7 @@ function applyTransaction(
   state: EtcdState,
   request: Fields,
 ): { readonly next: EtcdState; readonly response: ExpectedResponse } {
-  const hasFailed = asList(request["Conditions"]).some((condition) => {
-    const entry = state.keys[asText(condition["Key"])];
-    const version = asNumber(condition["ExpectedVersion"]);
-    if (version > 0) return (entry?.version ?? 0) !== version;
-    return (entry?.modRevision ?? 0) !== asNumber(condition["ExpectedRevision"]);
-  });
+  const hasFailed = !asList(request["Conditions"]).every((condition) => isMet(condition, state));
 
   let next = state;
   const results: string[] = [];
@@ -135,13 +137,21 @@ function applyTransaction(
   // All writes of a transaction share one new revision.
   if (next.keys !== state.keys && hasChangedKeys(state, next))
     next = { ...next, revision: state.revision + 1 };
-  return { next, response: { revision: next.revision, body: `${String(hasFailed)} ${results.join(" ")}` } };
+  return { next, response: { revision: next.revision, body: transactionText(hasFailed, results) } };
+}
+
+/** A condition expects a version, or else a modRevision. Both are 0 for a key that does not exist. */
+function isMet(condition: Fields, state: EtcdState): boolean {
+  const entry = state.keys[asText(condition["Key"])];
+  const version = asNumber(condition["ExpectedVersion"]);
+  if (version > 0) return (entry?.version ?? 0) === version;
+  return (entry?.modRevision ?? 0) === asNumber(condition["ExpectedRevision"]);
 }
 
 function applyPut(state: EtcdState, options: Fields, revision: number): EtcdState {
   const key = asText(options["Key"]);
   const lease = asLease(options["LeaseID"]);
-  if (lease !== 0 && !state.leases.includes(lease)) return state;
+  if (lease !== noLease && !state.leases.includes(lease)) return state;
   const version = (state.keys[key]?.version ?? 0) + 1;
   const entry: Entry = { value: contentOf(options["Value"]), modRevision: revision, version, lease };
   return { ...state, keys: { ...state.keys, [key]: entry } };
@@ -171,7 +181,10 @@ function readRange(state: EtcdState, options: Fields): string {
   );
 }
 
-function rangeText(entries: readonly (readonly [string, string, number])[], count: number): string {
+function rangeText(
+  entries: readonly (readonly [key: string, content: string, modRevision: number])[],
+  count: number,
+): string {
   return JSON.stringify([entries, count]);
 }
 
@@ -180,6 +193,10 @@ const nothingRead = rangeText([], 0);
 /** The canonical text of one operation in a transaction: what it has read, and how many keys it deleted. */
 function resultText(range: string, deleted: number): string {
   return `${range}-${String(deleted)}`;
+}
+
+function transactionText(hasFailed: boolean, results: readonly string[]): string {
+  return `${String(hasFailed)} ${results.join(" ")}`;
 }
 
 function recordedRange(response: Fields): string {
@@ -202,7 +219,7 @@ function matchesRecorded(response: ExpectedResponse, recorded: Fields): boolean 
   const texts = asList(results).map((result) =>
     resultText(recordedRange(result), asNumber(result["Deleted"])),
   );
-  return response.body === `${String(hasFailed === true)} ${texts.join(" ")}`;
+  return response.body === transactionText(hasFailed === true, texts);
 }
 
 function isReadOnlyTxn(call: Call): boolean {

@@ -6,7 +6,8 @@ import type { Call, SequentialSpecification } from "../specification.ts";
  * A string that is not a prefix of any value read can never be observed, so all such strings are one state,
  * `unread`. And a read often reveals the order of the writes. If "abc" was read, and can only be composed of
  * put "a", append "b" and append "c", then append "b" is possible only in the state "a", and no other write
- * may leave that state.
+ * may leave that state: it is *pinned*. The reason is that each of these writes happens only once. If append
+ * "b" were spent elsewhere, or "a" were overwritten, nothing could produce "abc" any more.
  */
 
 /** A call on one string; `text` is what was put, appended or read, undefined for an unanswered read. */
@@ -20,6 +21,7 @@ export interface StringCall {
  * A state that is not a prefix of any value read. No read can distinguish such states, so they are merged.
  */
 const unread = "!";
+/** All other states have a prefix, so that no text can be mistaken for `unread`. */
 const stateWithText = (text: string): string => `=${text}`;
 const textOfState = (state: string): string => state.slice(1);
 
@@ -53,6 +55,8 @@ export function restrictedToReads(
     const answered = call.result !== undefined;
     if (call.f === "get") return !answered || state === stateWithText(textIn(call.result)) ? [state] : [];
     if (call.f === "put") return writeFreely(state, stateOf(text), answered);
+
+    // The call is an append.
     const required = requiredState.get(text);
     if (required !== undefined) return state === required ? [stateOf(textOfState(state) + text)] : [];
     if (state === unread) return answered ? [unread] : [];
@@ -123,7 +127,14 @@ function countByText(calls: readonly StringCall[], f: string): Map<string, numbe
   return counts;
 }
 
-/** The ends of the put and of each append that make up a value, if there is exactly one way to compose it. */
+/**
+ * The ends of the put and of each append that make up a value, if there is exactly one way to compose it. For
+ * "abcd" from put "a", append "bc" and append "d", they are [1, 3, 4].
+ *
+ * The positions in the value form a graph, with an edge for each write whose text fits between two of them.
+ * This finds all edges that can be reached from a put. `puts` and `appends` count the calls with each text,
+ * because two calls with the same text are two edges.
+ */
 function findUniqueComposition(
   read: string,
   puts: ReadonlyMap<string, number>,
@@ -139,6 +150,7 @@ function findUniqueComposition(
    * operation.
    */
   const ways = new Map<number, number[]>();
+  // The queue of the positions that were reached. It grows during the loop below.
   const ends: number[] = [];
   const reach = (from: number, to: number, operations: number): void => {
     const known = ways.get(to);
@@ -161,9 +173,13 @@ function findUniqueComposition(
     }
   }
 
-  // Walks back from the end, as long as there is only one way.
+  return findOnlyPathTo(read.length, ways);
+}
+
+/** Walks back from the end. Undefined if a position on the way has no predecessor, or several. */
+function findOnlyPathTo(end: number, ways: ReadonlyMap<number, readonly number[]>): number[] | undefined {
   const composition: number[] = [];
-  for (let at = read.length; at !== beforePut;) {
+  for (let at = end; at !== beforePut;) {
     const from = ways.get(at);
     if (from?.length !== 1) return undefined;
     composition.push(at);

@@ -40,8 +40,10 @@ interface ChangeRecord {
   readonly path: string;
   readonly exists: boolean;
   readonly version: number;
+  /** The number of children that were ever created, which names the next sequential one. */
   readonly creates: number;
   readonly aversion: number;
+  /** The node's ephemeralOwner. */
   readonly owner: string;
   readonly childCount: number;
   readonly acl: readonly Acl[];
@@ -49,6 +51,7 @@ interface ChangeRecord {
 
 interface TrackedSession {
   readonly timeoutMs: number;
+  /** The server through which the client is connected. Requests through another one get SessionMoved. */
   owner: string | undefined;
   closing: boolean;
 }
@@ -68,6 +71,9 @@ const ttlMaxMs = 0xff_ffff_ffff;
  * transaction must be applied to the tree and passed to `applied`, in order. Discard this object when the
  * leader steps down.
  *
+ * For example, two requests `setData /a` both expect version 3. The first leaves a `ChangeRecord` with
+ * version 4. The second finds that record and gets BadVersion, although the tree still has version 3.
+ *
  * A request that has several faults gets the error of the first check, so the checks keep ZooKeeper's order.
  */
 export class RequestPreparation {
@@ -82,7 +88,7 @@ export class RequestPreparation {
   /** In the order of their zxids. The first `#applied` of them are in the tree, and wait to be dropped. */
   #outstanding: ChangeRecord[] = [];
   #applied = 0;
-  /** Each path's record before the multi that is being prepared. */
+  /** Each path's record before the multi that is being prepared; undefined outside a multi. */
   #undo: (readonly [string, ChangeRecord | undefined])[] | undefined;
 
   constructor(tree: ZnodeTree, options: PrepareOptions = {}) {
@@ -189,8 +195,14 @@ export class RequestPreparation {
       return this.#features.extendedOperations ? "ReconfigDisabled" : "Unimplemented";
     }
     if (request.op !== "setACL") return this.#prepareOperation(header, request, identities, owner);
-    const session = this.checkSession(header.session, owner);
-    if (session !== undefined) return session;
+    return this.checkSession(header.session, owner) ?? this.#setAcl(header, request, identities);
+  }
+
+  #setAcl(
+    header: TransactionHeader,
+    request: Extract<WriteRequest, { op: "setACL" }>,
+    identities: readonly AuthId[],
+  ): Prepared {
     if (!isValidPath(request.path)) return "BadArguments";
     const acl = resolveAcl(request.acl, identities);
     if (acl === undefined) return "InvalidACL";
@@ -204,6 +216,10 @@ export class RequestPreparation {
     return { type: "setACL", path: request.path, acl, version: aversion };
   }
 
+  /**
+   * Each part sees the records of the parts before it. The first error takes those records back, and all
+   * later parts get RuntimeInconsistency.
+   */
   #multi(
     header: TransactionHeader,
     operations: readonly SubRequest[],
@@ -250,8 +266,8 @@ export class RequestPreparation {
       const refused = this.#refuseTtl(request.ttlMs);
       if (refused !== undefined) return refused;
     }
-    const session = this.checkSession(header.session, owner);
-    if (session !== undefined) return session;
+    const sessionError = this.checkSession(header.session, owner);
+    if (sessionError !== undefined) return sessionError;
     switch (request.op) {
       case "create":
         return this.#create(header, request, identities);
@@ -350,7 +366,8 @@ export class RequestPreparation {
 
   /** Whether what is prepared now is looked at again before it is applied. */
   get #keepsRecords(): boolean {
-    return !this.#appliesAtOnce || this.#undo !== undefined;
+    const isInMulti = this.#undo !== undefined;
+    return !this.#appliesAtOnce || isInMulti;
   }
 
   #exists(path: string): boolean {
@@ -358,6 +375,7 @@ export class RequestPreparation {
     return record === undefined ? this.#tree.node(path) !== undefined : record.exists;
   }
 
+  /** The node as it will be after the outstanding transactions; undefined if it will not exist. */
   #getRecord(path: string): ChangeRecord | undefined {
     const record = this.#latest.get(path);
     if (record !== undefined) return record.exists ? record : undefined;
