@@ -9,6 +9,18 @@ import { writesOf } from "../zookeeper/history/written.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
 import type { SeenCandidacy, ElectionOptions } from "./ownership.ts";
 
+/*
+ * Traffic does not say when an application believes that it owns a lock or leads. This file infers that from
+ * what its session was told. A *grant* is a response which shows the session that it is the owner:
+ *
+ *     getChildren: its znode is first     a grant: the tenure begins
+ *     setData: ok                         served while it surely believes that it is the owner
+ *     notification about the election     it may step down now, and the traffic would not show that
+ *     setData: ok                         so this only raises `doubtfulZxid`
+ *     getChildren: its znode is first     another grant: its belief is sure again
+ *     delete of its znode                 the release: the tenure ends
+ */
+
 /** A response to a session that had every reason to act as the owner when it asked. */
 type Served = Pick<Step, "invokedAt" | "completedAt" | "zxid"> & { readonly isWrite: boolean };
 
@@ -143,15 +155,26 @@ function successAt(moment: HistoryMoment): Served | undefined {
 }
 
 /** True if the session gives up its znode here, or can tell that it is gone. */
-function endsTenure({ znode, czxid }: SeenCandidacy, moment: HistoryMoment, election: string): boolean {
+function endsTenure(candidacy: SeenCandidacy, moment: HistoryMoment, election: string): boolean {
+  const { znode } = candidacy;
   if ("sessionEvent" in moment) return moment.sessionEvent.f === "session-expired";
   if ("watch" in moment) return moment.watch.type === "NodeDeleted" && moment.watch.path === znode;
   if ("other" in moment) return false;
   const step = "invoked" in moment ? moment.invoked : moment.answered;
+  return givesUpZnode(step, znode) || revealsLoss(step, candidacy, election);
+}
+
+/** A create of the same path counts too, because it succeeds only if the old znode is gone. */
+function givesUpZnode(step: Step, znode: string): boolean {
+  if (step.op === "closeSession") return true;
+  return writesOf(step)
+    .filter(({ path }) => path === znode)
+    .some(({ op }) => op === "delete" || (op === "create" && step.outcome === "ok"));
+}
+
+/** True if the response tells the session that its znode is gone. */
+function revealsLoss(step: Step, { znode, czxid }: SeenCandidacy, election: string): boolean {
   const { path, error, stat, children } = step;
-  const removesOrRecreates = (write: { op: string; path: string }): boolean =>
-    write.path === znode && (write.op === "delete" || (write.op === "create" && step.outcome === "ok"));
-  if (step.op === "closeSession" || writesOf(step).some(removesOrRecreates)) return true;
   // An owner that guards its writes with a `check` learns of its loss when that check fails.
   if (step.op === "multi") return error !== undefined && mayHaveFailedCheck(step);
   // Another czxid means that the znode was deleted and created again.

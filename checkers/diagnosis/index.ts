@@ -81,7 +81,11 @@ export interface Diagnosis {
   readonly timeline: readonly TimelineEntry[];
 }
 
-/** Says what is wrong with an ensemble (README.md). */
+/**
+ * Says what is wrong with an ensemble, from its servers' disks, logs and saved statuses (README.md). It
+ * predicts for each server alone whether it starts, compares the servers with each other, blames known
+ * defects for the findings, and plans a repair.
+ */
 export function diagnose(given: readonly GivenServer[], options: DiagnosisOptions = {}): Diagnosis {
   const servers = given
     .map((server) => examineServer(server, given, options.release))
@@ -99,10 +103,6 @@ export function diagnose(given: readonly GivenServer[], options: DiagnosisOption
   const evidence = { ...run, logs, disks, release: options.release };
   const checks = (hasLostDisks ? found : attribute(found, evidence)).map(storedVerdict);
 
-  // The other servers' znodes are compared with those of the newest server that can start.
-  const [reference] = servers
-    .filter(({ start }) => start?.starts === "yes")
-    .toSorted((a, b) => (b.newest ?? 0) - (a.newest ?? 0));
   const steps = planRepair(replicas, {
     divergences,
     violations: found
@@ -119,10 +119,18 @@ export function diagnose(given: readonly GivenServer[], options: DiagnosisOption
     remedies: needsRemedies ? remediesFor(servers) : [],
     steps: steps.map((step) => ({ ...step, text: describeRepairStep(step) })),
     checks,
-    differences: isWrong && reference !== undefined ? differingZnodes(servers, reference) : [],
+    differences: isWrong ? differencesFromNewest(servers) : [],
     warnings,
     timeline: timelineOf(servers),
   };
+}
+
+/** Compares the znodes of the other servers with those of the newest server that can start. */
+function differencesFromNewest(servers: readonly ExaminedServer[]): readonly string[] {
+  const [reference] = servers
+    .filter(({ start }) => start?.starts === "yes")
+    .toSorted((a, b) => (b.newest ?? 0) - (a.newest ?? 0));
+  return reference === undefined ? [] : differingZnodes(servers, reference);
 }
 
 /** The servers, and the results that both the checks and the rest of a diagnosis need. */
@@ -186,7 +194,10 @@ export function nextRelease(
   );
 }
 
-/** An operator may have repaired the server since. If not, `starts` and `serves` report it. */
+/**
+ * Drops the log's complaints that the server could not start, because an operator may have repaired it since.
+ * If not, `checkStarts` and `checkServes` report it.
+ */
 function withoutRefusals(log: ReadServerLog): ReadServerLog {
   return { ...log, complaints: log.complaints.filter(({ kind }) => !preventsStart(kind)) };
 }
@@ -246,6 +257,13 @@ function lastZxidOnDisk({ start, newest }: ExaminedServer): number | undefined {
   return start?.starts === "no" ? newest : undefined;
 }
 
+/** How many znodes the server would load. Its tree is needed only if transactions follow the snapshot. */
+function znodesOnDisk(server: ExaminedServer): number | undefined {
+  const { start } = server;
+  const endsAtSnapshot = start?.starts === "yes" && start.zxid === start.snapshot?.zxid;
+  return endsAtSnapshot ? start.snapshot?.nodes : treeAtStart(server)?.size;
+}
+
 function overviewOf(server: ExaminedServer): ServerOverview {
   const { name, id, release, disk, start, status, log } = server;
   const zxid = lastZxidOnDisk(server) ?? status?.zxid ?? log?.facts?.zxid;
@@ -254,7 +272,6 @@ function overviewOf(server: ExaminedServer): ServerOverview {
   const outlook = hasFailed
     ? ({ starts: "unknown", reason: "its data can be loaded, but it ended with an error" } as const)
     : start;
-  const isUnchanged = start?.starts === "yes" && start.zxid === start.snapshot?.zxid;
   return {
     name,
     id,
@@ -262,7 +279,7 @@ function overviewOf(server: ExaminedServer): ServerOverview {
     currentEpoch: disk?.currentEpoch?.epoch,
     acceptedEpoch: disk?.acceptedEpoch?.epoch,
     lastZxid: zxid === undefined ? undefined : hexZxid(zxid),
-    znodes: (isUnchanged ? start.snapshot?.nodes : treeAtStart(server)?.size) ?? status?.nodes,
+    znodes: znodesOnDisk(server) ?? status?.nodes,
     lastRole: roleOf(server) ?? (state === "unknown" ? undefined : state),
     starts: outlook?.starts,
     reason: outlook === undefined || outlook.starts === "yes" ? undefined : reasonOf(outlook),

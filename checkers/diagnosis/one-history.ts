@@ -5,7 +5,23 @@ import { type Verdict, outcomeOfSeverity, violatedWith } from "../verdict.ts";
 import { type Branch, replacedBranches } from "./branches.ts";
 import type { DiskReplica, Replicas } from "./replicas.ts";
 
-/** From the gravest on. `model/findings` says what each means. */
+/*
+ * Finds writes that one disk has and that other servers have lost. A server that is merely behind is normal,
+ * and so is one that has dropped an uncommitted write. Each rule here therefore needs more than a difference.
+ *
+ * A *branch* is one history on a disk: the current one, or an older one that a leader's snapshot has
+ * replaced. In all functions, `own` is the branch that has the writes, and `other` is suspected of lacking
+ * them. `replicas.lineage(own, other)` compares the two:
+ *
+ *     own:    1:1 create /a    1:2 create /b
+ *     other:  1:1 create /a                     2:1 create /c
+ *
+ * Their `common` history ends at 1:1; 0 would mean that nothing links them. /b is `unmatched`: `other` is not
+ * known to have its last change. It is `skipped` if there is proof that `other` went on without that change.
+ * That is a loss if 1:2 was committed. `hasConflict` means that one zxid names two different transactions.
+ */
+
+/** The gravest comes first. `beganAgain`, `isStale`, `hasLost` and `isUnrelated` decide them. */
 const kinds = ["began-again", "stale-quorum", "znodes-lost", "unrelated-disks"] as const;
 
 /** Znodes that one disk has, and that other servers have lost, or may have. */
@@ -89,16 +105,24 @@ function firstTimeMs({ times }: Branch): number {
 /** Disks are copied one after the other, so one may lack what was written in this much time. */
 const copyingMsMax = 3_600_000;
 
-/** True if `other` cannot have been in the quorum with which `own` wrote. */
+/**
+ * True if `other` cannot have been in the quorum with which `own` wrote. Any two quorums overlap, so a whole
+ * quorum of such servers must have lost data.
+ */
 function isStale({ branch: other, epoch }: DiskReplica, own: Branch, replicas: Replicas): boolean {
-  const hasMore = own.tree === undefined || replicas.lineage(own, other).unmatched.length > 0;
-  const laterMs = [...own.times]
+  const mayLackZnodes = own.tree === undefined || replicas.lineage(own, other).unmatched.length > 0;
+  const isEmpty = other.newest === 0;
+  const hasMissedEpoch = epoch < epochOf(own.newest);
+  return mayLackZnodes && (isEmpty || hasMissedEpoch || lagMs(other, own) > copyingMsMax);
+}
+
+/** The time from the first to the last transaction of `own` that is newer than all of `other`. */
+function lagMs(other: Branch, own: Branch): number {
+  const timesMs = [...own.times]
     .filter(([zxid]) => zxid > other.newest)
     .map(([, timeMs]) => timeMs)
     .toSorted((a, b) => a - b);
-  const lagMs = (laterMs.at(-1) ?? 0) - (laterMs[0] ?? 0);
-  const isTooFarBehind = other.newest === 0 || epoch < epochOf(own.newest) || lagMs > copyingMsMax;
-  return hasMore && isTooFarBehind;
+  return (timesMs.at(-1) ?? 0) - (timesMs[0] ?? 0);
 }
 
 /** True if `other` has continued without a write that was committed. */
@@ -108,19 +132,25 @@ function hasLost(
   replicas: Replicas,
 ): boolean {
   const { common, unmatched, skipped, hasConflict } = replicas.lineage(own, other);
-  // A deletion leaves no zxid in the tree, so only the logs show that it was lost.
-  const hasJumped = other.jumps.some(
-    ({ from, to }) =>
-      from === common && from < own.committed && own.committed < to && own.times.has(from + 1),
-  );
-  if ((hasConflict || hasJumped) && unmatched.length > 0) return true;
+  const hasForked = hasConflict || jumpsOverCommit(other, own, common);
+  if (hasForked && unmatched.length > 0) return true;
 
+  // A deleted znode has no mzxid, so it never counts as committed here.
   const mzxidOf = (path: string): number => own.tree?.node(path)?.mzxid ?? Infinity;
   const isCommitted = (path: string): boolean => mzxidOf(path) <= own.committed;
-  // `other` has entered a later epoch without this write.
-  const isLeftBehind = (path: string): boolean =>
+  // A server enters an epoch only after it has received all that earlier epochs have committed.
+  const isMissingInLaterEpoch = (path: string): boolean =>
     mzxidOf(path) > other.newest && epochOf(mzxidOf(path)) < epoch;
-  return skipped.some(isCommitted) || unmatched.filter(isLeftBehind).some(isCommitted);
+  return skipped.some(isCommitted) || unmatched.filter(isMissingInLaterEpoch).some(isCommitted);
+}
+
+/**
+ * True if the log of `other` goes from the common history straight to a new epoch, such as from 1:1 to 2:1,
+ * although `own` has committed 1:2. This also finds a lost deletion, which leaves no mzxid in the tree.
+ */
+function jumpsOverCommit(other: Branch, own: Branch, common: number): boolean {
+  const hasCommittedNext = own.times.has(common + 1) && own.committed > common;
+  return hasCommittedNext && other.jumps.some(({ from, to }) => from === common && to > own.committed);
 }
 
 /** True if nothing links the two histories, and `other` is not merely behind. */

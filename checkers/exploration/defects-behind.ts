@@ -16,7 +16,8 @@ import { decodeValue } from "./states/value-codec.ts";
 /**
  * Finds the known defects that cause a counterexample. A defect is a candidate if, with it repaired, the same
  * steps no longer break the property. Among several candidates, those are preferred whose repair makes the
- * property hold on all paths of that length.
+ * property hold on all paths of that length. The repair of another one may only disable a step of this path,
+ * while a similar path still breaks the property.
  *
  * Empty if no known defect explains the counterexample. Undefined if the model knows no defects, or the
  * property is neither an invariant nor a step property.
@@ -44,7 +45,8 @@ export async function defectsBehind(
       recoverability: false,
     });
     const isBroken = verdicts.some(({ verdict }) => verdict === "violated");
-    if (!isBroken && (ending === "depth" || ending === "complete")) decisive.push(defect);
+    const hasTriedAllPaths = ending === "depth" || ending === "complete";
+    if (!isBroken && hasTriedAllPaths) decisive.push(defect);
   }
   return decisive.length === 0 ? candidates : decisive;
 }

@@ -29,6 +29,17 @@ import { makeSpillFolder } from "./storage/spill.ts";
 import { watch } from "./watch-search.ts";
 import { checkWholeGraph, type Explored } from "./whole-graph.ts";
 
+/*
+ * The stages of an exploration:
+ *
+ * 1. `exploreWithTableDepths` builds and validates the model.
+ * 2. `runSearch` turns it into a `Program`, which packs states and caches what the model's functions
+ *    do. It also allocates the memory that threads share, whose counters and flags are `control[word.x]`.
+ * 3. `searchBreadthFirst` or `simulate` visits the states. Meanwhile the *audit* runs the model as plain
+ *    JavaScript on a sample of them, to confirm the cached results.
+ * 4. `conclude` checks the properties that need the graph of all states, and builds the result.
+ */
+
 /**
  * Explores every state that a model can reach, breadth-first by default, and checks the model's properties.
  * Throws InputError if the parameters do not fit or the model cannot be evaluated.
@@ -245,6 +256,7 @@ async function conclude(options: ExplorationOptions, search: FinishedSearch): Pr
     visited,
     elapsedMs,
     isComplete: control[word.stop] === stopReason.none,
+    // A run is a file of visited states that did not fit into memory.
     isInMemory: control[word.runs] === 0,
   };
   const audited = await completeAudit(explored, control, options);

@@ -40,6 +40,7 @@ export function operationsOf(events: readonly Event[], locate: Locate = byIndex)
   const ranks = rankEvents(events);
   /** For each process: the index of its open operation, or `none`. */
   const open = new Map<number | string, number>();
+  // In the order of their invocations. One that fails leaves a hole, so that the indexes stay valid.
   const operations: (OpenOperation | undefined)[] = [];
   for (let position = 0; position < events.length; position++) {
     const event = events[position]!;
@@ -112,23 +113,27 @@ function validateTimes(events: readonly Event[], locate: Locate): void {
 }
 
 /**
- * Ranks with invocations before completions at equal times; undefined when the given order already is that
- * order.
+ * The rank of each event; undefined if the ranks equal the positions. At equal times, invocations come first.
+ * The clock cannot tell which event was earlier, so the operations count as concurrent, which allows both
+ * orders.
  */
 function rankEvents(events: readonly Event[]): Int32Array | undefined {
-  let inverted = false;
-  for (let at = 1; at < events.length && !inverted; at++) {
-    const before = events[at - 1]!;
-    const event = events[at]!;
-    inverted = event.type === "invoke" && before.type !== "invoke" && before.time === event.time;
-  }
-  if (!inverted) return undefined;
-  const order = events.map((_, at) => at);
-  const kind = (at: number): number => (events[at]!.type === "invoke" ? 0 : 1);
-  order.sort((a, b) => events[a]!.time - events[b]!.time || kind(a) - kind(b) || a - b);
+  if (!hasInvocationAfterTiedCompletion(events)) return undefined;
+  const tieBreak = (position: number): number => (events[position]!.type === "invoke" ? 0 : 1);
+  const positions = events.map((_, position) => position);
+  positions.sort((a, b) => events[a]!.time - events[b]!.time || tieBreak(a) - tieBreak(b) || a - b);
   const ranks = new Int32Array(events.length);
-  order.forEach((at, position) => (ranks[at] = position));
+  positions.forEach((position, rank) => (ranks[position] = rank));
   return ranks;
+}
+
+function hasInvocationAfterTiedCompletion(events: readonly Event[]): boolean {
+  for (let position = 1; position < events.length; position++) {
+    const before = events[position - 1]!;
+    const event = events[position]!;
+    if (event.type === "invoke" && before.type !== "invoke" && before.time === event.time) return true;
+  }
+  return false;
 }
 
 function doubleInvocationError(event: Event, earlier: Event, locate: Locate): InputError {

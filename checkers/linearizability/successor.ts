@@ -13,12 +13,21 @@ import {
 import { impossible } from "./state-table.ts";
 
 /*
- * The rules by which one configuration of the search follows from another (row.ts has their layout).
+ * The rules by which one *configuration* of the search follows from another. A configuration has the object's
+ * state, a *level* (the number of completions passed), and two bits for each open operation (row.ts). The
+ * operation is *discharged* if it no longer has to be linearized, and *consumed* if it no longer can be. One
+ * that is only discharged is *optional*. Only the completion of a discharged operation can be passed.
  *
- * The *level* is the number of completions passed. A *move* linearizes one operation: an index names an
- * answered operation, and `~i`, which is negative, one of the unanswered class `i`. An open operation is
- * *discharged* if it no longer has to be linearized, and *consumed* if it no longer can be. One that is only
- * discharged is *optional*.
+ * A *move* linearizes one operation. Suppose write(1), write(2) and a read of 2 are open, and the move is
+ * write(2). Then:
+ *
+ * - write(2) is discharged and consumed.
+ * - write(1) is optional. It may have happened unseen just before, or may still explain a later read of 1.
+ *   One configuration stands for both cases, so the search need not try both orders.
+ * - The read is discharged, because it fits the new state.
+ *
+ * Equal calls form a *class*. A move is the index of an answered operation, or `~i`, which is negative, for
+ * any operation of the unanswered class `i`.
  */
 
 /** Collects the linearization while the moves of a path are made again. */
@@ -55,28 +64,19 @@ export class Successor<State> {
   /** Makes a move, which leads to `state`. */
   apply(move: number, state: number, replay?: PathReplay): void {
     const problem = this.#problem;
-    const { open, openFrom, isReadOnly, effectOf, slotOf, words } = problem;
     const { row } = this;
-    const level = getLevel(row);
-    const end = openFrom[level + 1]!;
     if (isNextCompletionOptional(problem, row)) setCommitted(row);
     const isAnswered = move >= 0;
     if (isAnswered) {
       this.#discharge(move);
-      const consumedBits = headerWords + words;
-      setBit(row, consumedBits, slotOf[move]!);
+      this.#consume(move);
     }
-    if (effectOf[callOf(problem, move)] === effects.overwrites) {
-      for (let at = openFrom[level]!; at < end; at++) this.#makeOptional(open[at]!, replay);
-    }
+    // In the linearization, the overwritten operations come before the move, and the reads after it.
+    if (problem.effectOf[callOf(problem, move)] === effects.overwrites) this.#overwriteOpenOperations(replay);
     replay?.order.push(replay.operation);
-
     if (getState(row) !== state) {
       setState(row, state);
-      for (let at = openFrom[level]!; at < end; at++) {
-        const read = open[at]!;
-        if (isReadOnly[read] === 1 && !isDischarged(problem, row, read)) this.#linearizeRead(read, replay);
-      }
+      this.#linearizeOpenReads(replay);
     }
     this.#advance(replay);
   }
@@ -85,6 +85,13 @@ export class Successor<State> {
   pass(replay?: PathReplay): void {
     this.#passCompletion(replay);
     this.#advance(replay);
+  }
+
+  #overwriteOpenOperations(replay: PathReplay | undefined): void {
+    const { open, openFrom } = this.#problem;
+    const level = getLevel(this.row);
+    const end = openFrom[level + 1]!;
+    for (let at = openFrom[level]!; at < end; at++) this.#makeOptional(open[at]!, replay);
   }
 
   /**
@@ -124,6 +131,18 @@ export class Successor<State> {
     if (level + 1 < levels) this.#linearizeNewReads(replay);
   }
 
+  #linearizeOpenReads(replay: PathReplay | undefined): void {
+    const { open, openFrom, isReadOnly } = this.#problem;
+    const level = getLevel(this.row);
+    const end = openFrom[level + 1]!;
+    for (let at = openFrom[level]!; at < end; at++) {
+      const operation = open[at]!;
+      const isWaitingRead = isReadOnly[operation] === 1 && !isDischarged(this.#problem, this.row, operation);
+      if (isWaitingRead) this.#linearizeRead(operation, replay);
+    }
+  }
+
+  /** Tries the reads that were invoked since the last completion. Older ones have seen this state already. */
   #linearizeNewReads(replay: PathReplay | undefined): void {
     const { newReads, newReadsFrom } = this.#problem;
     const level = getLevel(this.row);
@@ -141,6 +160,10 @@ export class Successor<State> {
 
   #discharge(operation: number): void {
     setBit(this.row, headerWords, this.#problem.slotOf[operation]!);
+  }
+
+  #consume(operation: number): void {
+    setBit(this.row, headerWords + this.#problem.words, this.#problem.slotOf[operation]!);
   }
 }
 

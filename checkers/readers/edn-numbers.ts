@@ -1,10 +1,12 @@
 import { exactInteger } from "../../model/history/index.ts";
 
-/** The patterns of clojure.lang.EdnReader. */
-// Its groups are the sign, then one of 42, 0x2A, 052, or the radix and the digits of 2r101010.
+// The patterns are those of clojure.lang.EdnReader.
+
+/** The groups are the sign, then one of 42, 0x2A, 052, or the radix and the digits of 2r101010. */
 const integer =
   /^([-+]?)(?:(0|[1-9][0-9]*)|0[xX]([0-9A-Fa-f]+)|0([0-7]+)|([1-9][0-9]?)[rR]([0-9A-Za-z]+))N?$/;
 const ratio = /^([-+]?[0-9]+)\/([0-9]+)$/;
+/** 1.5 or 1e3, and the suffix M of an exact decimal. The lookahead rejects a bad octal such as 089. */
 const float = /^(?![-+]?0[0-9]+M?$)([-+]?[0-9]+(?:\.[0-9]*)?(?:[eE][-+]?[0-9]+)?)(M?)$/;
 /** The longest integer that is read. More digits would take too long. */
 const digitsMax = 10_000;
@@ -17,32 +19,39 @@ const exactDigits = 15;
  * decimals as they are written. Undefined if the text is not a number.
  */
 export function readNumber(token: string): number | string | undefined {
-  const whole = integer.exec(token);
-  if (whole !== null) {
-    const [, sign, decimal, hex, octal, radix, digits] = whole;
-    if (token.length > digitsMax) return undefined;
-    let size: bigint | undefined;
-    if (decimal !== undefined) size = BigInt(decimal);
-    else if (hex !== undefined) size = BigInt(`0x${hex}`);
-    else if (octal !== undefined) size = BigInt(`0o${octal}`);
-    else size = inRadix(digits as string, Number(radix));
-    return size === undefined ? undefined : exactInteger(sign === "-" ? -size : size);
-  }
+  const isTooLong = token.length > digitsMax;
+  const integerMatch = integer.exec(token);
+  if (integerMatch !== null) return isTooLong ? undefined : readInteger(integerMatch);
 
-  const [, numerator, denominator] = token.length > digitsMax ? [] : (ratio.exec(token) ?? []);
-  if (numerator !== undefined)
-    return reduceRatio(BigInt(numerator.replace("+", "")), BigInt(denominator as string));
+  const [, numerator, denominator] = ratio.exec(token) ?? [];
+  if (numerator === undefined || denominator === undefined) return readFloat(token);
+  return isTooLong ? undefined : reduceRatio(BigInt(numerator.replace("+", "")), BigInt(denominator));
+}
 
-  const [, decimal, isExact] = float.exec(token) ?? [];
+function readInteger(match: RegExpExecArray): number | string | undefined {
+  const [, sign, decimal, hex, octal, radix, digits] = match;
+  let magnitude: bigint | undefined;
+  if (decimal !== undefined) magnitude = BigInt(decimal);
+  else if (hex !== undefined) magnitude = BigInt(`0x${hex}`);
+  else if (octal !== undefined) magnitude = BigInt(`0o${octal}`);
+  else magnitude = inRadix(digits as string, Number(radix));
+  if (magnitude === undefined) return undefined;
+  return exactInteger(sign === "-" ? -magnitude : magnitude);
+}
+
+function readFloat(token: string): number | string | undefined {
+  const [, decimal, suffix] = float.exec(token) ?? [];
   if (decimal === undefined) return undefined;
   const value = Number(decimal);
-  const significant = decimal
-    .replace(/[eE].*/, "")
-    .replaceAll(/\D/g, "")
-    .replace(/^0+/, "")
-    .replace(/0+$/, "");
-  const isRepresentable = Number.isFinite(value) && (isExact === "" || significant.length <= exactDigits);
-  return isRepresentable ? value : decimal;
+  // Without the suffix, Clojure rounds to a double too.
+  const losesDigits = suffix === "M" && significantDigits(decimal).length > exactDigits;
+  return Number.isFinite(value) && !losesDigits ? value : decimal;
+}
+
+/** "105" for "-0.01050e7". */
+function significantDigits(decimal: string): string {
+  const digits = decimal.replace(/[eE].*/, "").replaceAll(/\D/g, "");
+  return digits.replace(/^0+/, "").replace(/0+$/, "");
 }
 
 function inRadix(digits: string, radix: number): bigint | undefined {
@@ -55,11 +64,15 @@ function inRadix(digits: string, radix: number): bigint | undefined {
   return value;
 }
 
+function greatestCommonDivisor(a: bigint, b: bigint): bigint {
+  let [divisor, rest] = [a, b];
+  while (rest !== 0n) [divisor, rest] = [rest, divisor % rest];
+  return divisor;
+}
+
 function reduceRatio(numerator: bigint, denominator: bigint): number | string | undefined {
   if (denominator === 0n) return undefined;
-  let divisor = denominator;
-  let rest = numerator < 0n ? -numerator : numerator;
-  while (rest !== 0n) [divisor, rest] = [rest, divisor % rest];
+  const divisor = greatestCommonDivisor(denominator, numerator < 0n ? -numerator : numerator);
   const above = numerator / divisor;
   const below = denominator / divisor;
   return below === 1n ? exactInteger(above) : `${above}/${below}`;

@@ -35,6 +35,9 @@ const fileOfOneKey = /[/\\]independent[/\\][^/\\]+[/\\]history\.[^/\\]+$/;
  *
  * An excerpt begins in the middle, so it has completions whose invocations are missing. Each of these
  * operations had begun earlier, so an invocation is put before the first event.
+ *
+ *     in the file:                       40 ok write    41 invoke read
+ *     in the result:  39 invoke write    40 ok write    41 invoke read
  */
 export class EventList {
   readonly #file: string;
@@ -72,12 +75,13 @@ export class EventList {
     this.#setTimes(warnings);
     // Only numbers that start at 0 prove that the file has the beginning of the history.
     const mayBeginLate = !hasIndexes || firstIndex > 0;
-    const begunBefore = this.#completeOperations(mayBeginLate, warnings);
+    const begunBefore = this.#insertMissingInvocations(mayBeginLate, warnings);
     // The inserted invocations need free numbers below the first one. Otherwise all events are renumbered.
     const keepsIndexes = hasIndexes && firstIndex >= begunBefore;
+    const firstInsertedIndex = firstIndex - begunBefore;
     this.#events.forEach((event, at) => {
-      const indexInFile = this.#places[at]?.index;
-      event.index = !keepsIndexes ? at : (indexInFile ?? firstIndex - begunBefore + at);
+      if (keepsIndexes) event.index = this.#places[at]?.index ?? firstInsertedIndex + at;
+      else event.index = at;
     });
 
     const indexes = this.#events.map(({ index }) => index);
@@ -85,7 +89,10 @@ export class EventList {
     const locate = ({ index }: Pick<Event, "index">): string => `${this.#file}:${lineOf(index)}`;
     const rules = new HistoryRules(locate);
     for (const event of this.#events) if (event.process !== bystander) rules.check(event);
-    const isExcerpt = begunBefore > 0 || (keepsIndexes && firstIndex > 0 && !fileOfOneKey.test(this.#file));
+    const lacksFirstEvents = keepsIndexes && firstIndex > 0 && !fileOfOneKey.test(this.#file);
+    const isExcerpt = begunBefore > 0 || lacksFirstEvents;
+    // Numbers that are not in the file would not help a user to find an event.
+    const namesEventsByLine = !keepsIndexes && this.#hasOneEventPerLine();
     return {
       format,
       events: this.#events,
@@ -93,7 +100,7 @@ export class EventList {
       isExcerpt,
       ...(begunBefore === 0 ? {} : { begunBefore }),
       locate,
-      ...(keepsIndexes || !this.#hasLineEach() ? {} : { lineOf }),
+      ...(namesEventsByLine ? { lineOf } : {}),
     };
   }
 
@@ -107,32 +114,30 @@ export class EventList {
     });
   }
 
-  #hasLineEach(): boolean {
+  #hasOneEventPerLine(): boolean {
     return this.#places.every(({ line }, at) => line !== this.#places[at - 1]?.line);
   }
 
   /** Gives the events strictly ascending times, and warns if the file's times do not confirm their order. */
   #setTimes(warnings: string[]): void {
     const times = inNanoseconds(this.#places.map(({ time }) => time));
-    // The latest time that was read, and the corrected time of the previous event.
-    let latest = -Infinity;
-    let last = -Infinity;
+    let greatestRead = -Infinity;
+    let lastAssigned = -Infinity;
     let backwardJumps = 0;
     let firstJumpLine = 0;
     let ties = 0;
     this.#events.forEach((event, at) => {
       // An event without a time comes 1 ns after the one before it.
-      const time = times[at] ?? (at === 0 ? 0 : last + 1);
-      if (time < latest) {
+      const time = times[at] ?? (at === 0 ? 0 : lastAssigned + 1);
+      if (time < greatestRead) {
         if (backwardJumps === 0) firstJumpLine = this.#places[at]?.line ?? 0;
         backwardJumps++;
       }
-      const isTie = times[at] !== undefined && this.#places[at]?.time === this.#places[at - 1]?.time;
-      if (isTie && event.type === "invoke" && this.#events[at - 1]?.type !== "invoke") ties++;
-      latest = Math.max(latest, time);
+      if (times[at] !== undefined && this.#isTiedWithResponse(at)) ties++;
+      greatestRead = Math.max(greatestRead, time);
       // A coarse clock gives several events one time; their lines still give their order.
-      last = time <= last ? last + 1 : time;
-      event.time = last;
+      event.time = time <= lastAssigned ? lastAssigned + 1 : time;
+      lastAssigned = event.time;
     });
 
     if (ties > 0) {
@@ -149,10 +154,19 @@ export class EventList {
   }
 
   /**
+   * True for an invocation with the time of the response before it. Only such a tie matters, because its
+   * order decides whether two operations overlap.
+   */
+  #isTiedWithResponse(at: number): boolean {
+    const followsResponse = this.#events[at]?.type === "invoke" && this.#events[at - 1]?.type !== "invoke";
+    return followsResponse && this.#places[at]?.time === this.#places[at - 1]?.time;
+  }
+
+  /**
    * Inserts the missing invocations before all events, and returns their number. An `info` that completes
    * nothing is skipped, because it may report anything.
    */
-  #completeOperations(mayBeginLate: boolean, warnings: string[]): number {
+  #insertMissingInvocations(mayBeginLate: boolean, warnings: string[]): number {
     const { begunBefore, stray } = findUninvoked(this.#events, mayBeginLate);
     if (stray.size > 0) {
       const problem = `${stray.size} info events that complete no operation were left out`;

@@ -22,6 +22,10 @@ function skipPlain(text: string, from: number): number {
 /**
  * Splits text, line by line, into the maps of a history, which follow each other or are in one vector or
  * list. The text is EDN or JSON: the class knows just enough of both to find where a map ends.
+ *
+ * The scanner is between forms, in a form, or in a string within a form. A form ends when all its brackets
+ * are closed. Brackets do not count in strings, in comments (`; ...`) and in character literals (`\}`). Two
+ * prefixes of EDN need the parser: `^{:a 1} {:f :read}` is one form, and `#_{:f :read}` is none.
  */
 export class TopForms {
   /** The text of the current form so far, which may span lines. */
@@ -34,7 +38,7 @@ export class TopForms {
   #outerBracket: string | undefined;
   #formSeen: boolean = false;
 
-  /** The characters of the current form. */
+  /** The length of the current form so far. */
   get pending(): number {
     return this.#form.length;
   }
@@ -73,9 +77,10 @@ export class TopForms {
       }
       if (!isInForm) {
         if (isWhitespace(c)) continue;
-        const problem = this.#checkBetweenForms(text[at] as string);
+        const problem = this.#takeBetweenForms(text[at] as string);
         if (problem !== undefined) return problem;
-        if (c !== ascii.openBrace && c !== ascii.hash && c !== ascii.caret) continue;
+        const beginsForm = c === ascii.openBrace || c === ascii.hash || c === ascii.caret;
+        if (!beginsForm) continue;
         isInForm = true;
         from = at;
         this.#startLine = number;
@@ -86,10 +91,11 @@ export class TopForms {
       else if (c === ascii.backslash) at++;
       else if (opensCollection(c)) this.#depth++;
       else if (closesCollection(c)) {
-        if (--this.#depth > 0) continue;
-        this.#depth = 0;
+        this.#depth = Math.max(0, this.#depth - 1);
+        if (this.#depth > 0) continue;
         this.#append(text.slice(from, at + 1));
-        isInForm = !this.#emit(take);
+        const hasEnded = this.#emit(take);
+        isInForm = !hasEnded;
         from = at + 1;
       }
     }
@@ -112,7 +118,7 @@ export class TopForms {
   }
 
   /** Tracks the brackets of the outer list. Returns an error if the character may not stand between forms. */
-  #checkBetweenForms(c: string): string | undefined {
+  #takeBetweenForms(c: string): string | undefined {
     if (this.#outerBracket === "closed") return `expected nothing after the list of all events, not '${c}'`;
     if (c === "{" || c === "#" || c === "^") return undefined;
     if ((c === "[" || c === "(") && this.#outerBracket === undefined && !this.#formSeen) {

@@ -98,6 +98,7 @@ function checkElements(
   }
 }
 
+/** A final read has every element whose append was acknowledged before the read began. */
 function checkKept(
   { list, elements, invocation, completion }: ListRead,
   acknowledged: readonly Operation[],
@@ -120,6 +121,7 @@ function checkKept(
   }
 }
 
+/** Each read is a prefix of the next longer one. That relation is transitive, so neighbours are enough. */
 function checkPrefixes(byLength: readonly ListRead[], order: GuaranteeCheck): void {
   for (const [i, read] of byLength.entries()) {
     const longer = byLength[i + 1];
@@ -139,7 +141,10 @@ function checkPrefixes(byLength: readonly ListRead[], order: GuaranteeCheck): vo
   }
 }
 
-/** No element comes after one whose append began after its own had ended. */
+/**
+ * If the append of a ended before that of b began, the list must not be [b, a]. Each element is compared only
+ * with the predecessor whose append began last: if any predecessor began too late, that one did.
+ */
 function checkRealTime(
   list: string,
   { elements }: ListRead,
@@ -166,6 +171,7 @@ function checkRealTime(
   }
 }
 
+/** A client's `read`, or the final read of a list's znode. Empty for any other operation. */
 function parseListRead(operation: Operation, lists: ReadonlySet<string>): readonly ListRead[] {
   const { f, invocation, completion } = operation;
   if (completion?.type !== "ok") return [];

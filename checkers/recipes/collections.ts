@@ -26,6 +26,7 @@ export function checkQueue(events: readonly Event[]): Verdict[] {
   const guarantee = new GuaranteeCheck("queue-elements", "Each element is dequeued once, and none is lost.");
   const queue = fifoQueue();
   const calls = operationsOf(events.filter(({ f }) => queueFunctions.has(f)));
+  // This splits each drain into single dequeues.
   const operations = queue.interpret?.(calls) ?? calls;
   const elements = elementsOf(operations);
   for (const element of elements.values()) checkElement(element, guarantee);
@@ -100,7 +101,7 @@ function checkLost(
   guarantee.checked();
   for (const element of elements.values()) {
     const { name, enqueues } = element;
-    // Each dequeue of this value accounts for one enqueue. One more enqueue was lost.
+    // Equal elements cannot be told apart, so they are counted. With n dequeues, enqueue n + 1 was lost.
     const enqueuedBefore = enqueues.filter((operation) => operation.return < empty.call);
     const lost = enqueuedBefore[element.dequeues.length];
     if (lost === undefined) continue;
@@ -155,6 +156,7 @@ export function checkUniqueIds(events: readonly Event[], options: UniqueIdsOptio
 
 function checkIncreasing(operations: readonly Operation[], { wraps }: UniqueIdsOptions): Verdict {
   const guarantee = new GuaranteeCheck("increasing-ids", "An id that is asked for later is greater.");
+  // As in serial number arithmetic, a counter that wraps is greater if it is less than half the range ahead.
   const isGreater = (one: bigint, other: bigint): boolean =>
     wraps === true ? BigInt.asIntN(32, one - other) > 0n : one > other;
   const issued = operations.map((operation) => ({

@@ -128,6 +128,11 @@ interface Resolution {
   readonly tookEffect: boolean;
 }
 
+/**
+ * A dequeue that ends `info` names the element that it tried to remove. It took effect if that element is
+ * gone and nobody else took it. An unanswered enqueue took effect if anybody saw its element. An unanswered
+ * dequeue may be the only one that did, so the dequeues are resolved first.
+ */
 function resolveOutcomes(operations: readonly Operation[], remaining: ReadonlySet<string>): Resolution[] {
   const { enqueued } = collectElements(operations);
   // The elements whose fate is known: they remain, or some dequeue has taken them.
@@ -145,7 +150,8 @@ function resolveOutcomes(operations: readonly Operation[], remaining: ReadonlySe
     accountedFor.add(element);
   }
   for (const operation of operations) {
-    if (operation.f !== "enqueue" || (operation.completion?.type ?? "info") !== "info") continue;
+    const isUnanswered = operation.completion === undefined || operation.completion.type === "info";
+    if (operation.f !== "enqueue" || !isUnanswered) continue;
     const { value } = operation.invocation;
     resolutions.push({ operation, value, tookEffect: accountedFor.has(String(value)) });
   }

@@ -17,6 +17,15 @@ import { groupBy } from "../group-by.ts";
 import { placeOfEvent } from "../event-names.ts";
 import type { OperationReference } from "../sentences/index.ts";
 
+/*
+ * Prepares a history for replay.ts, which lets the znode model answer every request again. The answer depends
+ * on the connection, which has identities and watches. So each request is paired with its response and its
+ * connection, as an `Exchange`.
+ *
+ * A history is *foreign* if it was taken from the traffic of other people's clients. It may begin in the
+ * middle of a connection. A client numbers its requests with an `xid`, which a transaction repeats as `cxid`.
+ */
+
 /** One session's connection to one server. */
 export interface ConnectionState {
   /** As of the request that the replay has answered last. */
@@ -37,6 +46,7 @@ export interface Exchange {
   /** A response, or the end of the wait for one. */
   readonly completion: Event;
   readonly connectionState: ConnectionState;
+  /** Those that the connection had at this request. */
   readonly identities: readonly AuthId[];
   /** The watch events that arrived between the previous response and this one. */
   readonly events: readonly Event[];
@@ -70,18 +80,7 @@ export function collectExchanges(
   const exchanges: Exchange[] = [];
   for (const event of events) {
     const { process, type, session = "" } = event;
-    // Connections of one session may overlap in the traffic of several servers.
-    const key = isForeign ? `${session} ${event.server}` : session;
-    const isSessionEvent = process === sessionsProcess;
-    const isConnect = isSessionEvent && event.f === "connect";
-    // Foreign traffic may lack a handshake, so an incomplete connection stands in for whatever comes next.
-    const needsStandIn = isForeign && (isSessionEvent || !connections.has(key));
-    if (isConnect || needsStandIn)
-      connections.set(
-        key,
-        openConnection({ session, isComplete: isConnect, identities: isForeign ? superuser : anonymous }),
-      );
-    const connection = connections.get(key);
+    const connection = trackConnection(connections, event, isForeign);
 
     if (process === watchesProcess) connection?.events.push(event);
     // Only numbered processes send requests.
@@ -106,6 +105,25 @@ export function collectExchanges(
     if (exchange !== undefined) exchanges.push(exchange);
   }
   return exchanges;
+}
+
+/** Returns the connection of an event. If the event begins a new one, that replaces the old one. */
+function trackConnection(
+  connections: Map<string, OpenConnection>,
+  { process, f, server, session = "" }: Event,
+  isForeign: boolean,
+): OpenConnection | undefined {
+  // Connections of one session may overlap in the traffic of several servers.
+  const key = isForeign ? `${session} ${server}` : session;
+  const isSessionEvent = process === sessionsProcess;
+  const isConnect = isSessionEvent && f === "connect";
+  // Foreign traffic may lack a handshake, so an incomplete connection stands in for whatever comes next.
+  const needsStandIn = isForeign && (isSessionEvent || !connections.has(key));
+  if (isConnect || needsStandIn) {
+    const identities = isForeign ? superuser : anonymous;
+    connections.set(key, openConnection({ session, isComplete: isConnect, identities }));
+  }
+  return connections.get(key);
 }
 
 function openConnection(
@@ -142,6 +160,7 @@ function completeExchange(
   return exchange;
 }
 
+/** "sync+getData" becomes a plain getData. */
 function parseRequest({ f, value }: Event): ClientRequest {
   return { ...fieldsOf(value), op: isSynced(f) ? f.slice(f.indexOf("+") + 1) : f } as ClientRequest;
 }

@@ -69,7 +69,11 @@ export function replay(
  * prepare, and then applied. The responses with its zxid follow: a write must have the result of that
  * transaction, and a read what the model now answers. Each response also ends a batch of watch events.
  *
- * After a purge, the log starts at a fuzzy snapshot. Nothing is compared until the tree has a logged digest.
+ *     log:        1:5 setData /a                           1:6 delete /a
+ *     responses:                   setData, getData at 1:5                 exists at 1:6
+ *
+ * After a purge, the log starts at a fuzzy snapshot, which may have effects of later transactions. Nothing is
+ * compared until the tree's digest equals one in the log. From then on the tree is *exact*.
  */
 class LogReplay implements LogReplayResult {
   readonly mismatches: ResponseMismatch[] = [];
@@ -82,7 +86,9 @@ class LogReplay implements LogReplayResult {
   readonly #transactions: TransactionChecker;
   /** False while the tree may have effects of later transactions. */
   #isExact: boolean;
+  /** Set if the history is the traffic of other people's clients, whose identities are unknown. */
   readonly #foreign: ForeignClients | undefined;
+  /** For such clients: the paths whose watch events an ACL may hide. */
   readonly #restricted: RestrictedPaths | undefined;
   /**
    * The last transaction's request, and its response. That is unknown if the tree may have had the
@@ -181,23 +187,13 @@ class LogReplay implements LogReplayResult {
   }
 
   #checkExchange(exchange: Exchange): void {
-    const { connectionState, completion, invocation } = exchange;
+    const { connectionState } = exchange;
     connectionState.identities = exchange.identities;
     const isResultUnknown = this.#applied?.exchange === exchange && this.#applied.result === undefined;
     if (this.#isExact && !isResultUnknown) {
-      // This must come first, because `#findDeviation` lets the model execute the request.
-      const imitatedDefect = this.#findImitatedDefect(exchange);
-      const deviation = this.#findDeviation(exchange) ?? imitatedDefect;
-      if (deviation !== undefined)
-        this.mismatches.push({
-          topic: "responses",
-          key: completion.index,
-          ...completeReport("answered", referTo(exchange), deviation),
-          at: completion,
-          with: [invocation],
-          path: pathOf(exchange.request),
-        });
+      this.#checkResponse(exchange);
     } else {
+      // The model does not execute this request, so it may miss a watch.
       connectionState.isComplete = false;
       this.#skip("responses", purged);
     }
@@ -207,6 +203,22 @@ class LogReplay implements LogReplayResult {
     else this.#compareEvents(exchange);
     connectionState.expectedEvents = [];
     if (connectionState.last === exchange) this.#server.disconnect(connectionState);
+  }
+
+  #checkResponse(exchange: Exchange): void {
+    // This needs the model's watches as they are before the request.
+    const imitatedDefect = this.#findImitatedDefect(exchange);
+    const deviation = this.#executeAndCompare(exchange) ?? imitatedDefect;
+    if (deviation === undefined) return;
+    const { request, invocation, completion } = exchange;
+    this.mismatches.push({
+      topic: "responses",
+      key: completion.index,
+      ...completeReport("answered", referTo(exchange), deviation),
+      at: completion,
+      with: [invocation],
+      path: pathOf(request),
+    });
   }
 
   /**
@@ -235,7 +247,8 @@ class LogReplay implements LogReplayResult {
     return isWrite(request) ? "wrong-write-result" : "wrong-read";
   }
 
-  #findDeviation(exchange: Exchange): WrongResponse | undefined {
+  /** Lets the model execute a read, which may set watches. A write has the result of its transaction. */
+  #executeAndCompare(exchange: Exchange): WrongResponse | undefined {
     const { request, completion, connectionState } = exchange;
     const { zxid = 0, error = "ok" } = completion;
     if (sessionErrors.has(error)) return undefined;
@@ -247,6 +260,8 @@ class LogReplay implements LogReplayResult {
       this.#skip("responses", "they depend on who the client is");
       return undefined;
     }
+    // The log was applied up to this zxid, so the tree is there unless the log lacks it. A zxid such as 2:0
+    // only marks the start of an epoch, and is in no log.
     if (counterOf(zxid) > 0 && zxid !== this.#server.tree.lastProcessedZxid)
       return { kind: "uncommitted-zxid", details: {} };
     if (completion.f === "ping") return undefined;
@@ -278,13 +293,13 @@ class LogReplay implements LogReplayResult {
 
     const expectedResult = { outcome: "ok", ...this.#resultForRelease(request, expected.result) };
     if (this.#foreign !== undefined) {
-      const visible = withStatsOf(comparable(expectedResult, this.#foreign, "log"), found);
+      const visible = withoutUnsentStats(comparable(expectedResult, this.#foreign, "log"), found);
       return deviation(findDifference(visible, comparable(found, this.#foreign, "history")));
     }
     const wrong = findDifference(expectedResult, withoutAddresses(found));
     if (wrong === undefined || request.op !== "multi") return deviation(wrong);
     // A multi that only lacks the Stats of its creates gets a kind of its own.
-    const apartFromStats = findDifference(withStatsOf(expectedResult, found), found);
+    const apartFromStats = findDifference(withoutUnsentStats(expectedResult, found), found);
     return deviation(apartFromStats) ?? { kind: "multi-without-stat", details: { difference: wrong } };
   }
 
@@ -295,16 +310,15 @@ class LogReplay implements LogReplayResult {
     const data = isCounted ? this.#quotas.countersOf(request.path) : undefined;
     if (data === undefined) return undefined;
     this.checked.responses++;
-    return findDifference(
-      { data },
-      { data: /^count=-?\d+,bytes=-?\d+/.exec(String(fieldsOf(completion.value)["data"]))?.[0] },
-    );
+    const [counters] = /^count=-?\d+,bytes=-?\d+/.exec(String(fieldsOf(completion.value)["data"])) ?? [];
+    return findDifference({ data }, { data: counters });
   }
 
   /** The parts of the model's result that this request gets from this release. */
   #resultForRelease({ op }: ClientRequest, result: ZnodeResult): object {
     if (op === "check") return {};
     if (this.#traits.features.extendedOperations) return withoutAddresses(result);
+    // Older releases return no Stat for a create, alone or in a multi.
     const results = result.results?.map((result) =>
       result.op === "create" ? { ...result, stat: undefined } : result,
     );
@@ -358,11 +372,11 @@ function withoutAddresses(result: object): object {
 }
 
 /** A client may send a create or a getChildren of the older kind, whose response has no Stat. */
-function withStatsOf(expected: object, found: object): object {
+function withoutUnsentStats(expected: object, found: object): object {
   const wanted = expected as ZnodeResult;
   const given = found as ZnodeResult;
   const results = wanted.results?.map((result, i) =>
-    result.op === "create" ? withStatsOf(result, given.results?.[i] ?? {}) : result,
+    result.op === "create" ? withoutUnsentStats(result, given.results?.[i] ?? {}) : result,
   );
   const isOptional = "path" in wanted || "children" in wanted;
   return { ...wanted, results, stat: isOptional && given.stat === undefined ? undefined : wanted.stat };

@@ -42,11 +42,17 @@ export const sessionErrors: ReadonlySet<string | undefined> = new Set([
 /**
  * Compares transactions with those that the model's leader prepares. Call it for each one, before the tree
  * applies it.
+ *
+ * A leader turns each write into a transaction, even one that it refuses. The model does the same with the
+ * client's request, and the two must be equal. But the model has applied all earlier transactions, while a
+ * real leader prepares a request with some still in flight. If a change of an ACL, of a quota's counters or
+ * of a session can explain a difference in that way, the result is "undecided".
  */
 export class TransactionChecker {
   readonly #tree: ZnodeTree;
   readonly #traits: ServerTraits;
   readonly #quotas: Quotas;
+  /** Set if the history is the traffic of other people's clients, whose identities are unknown. */
   readonly #foreign: ForeignClients | undefined;
   readonly #preparation: RequestPreparation;
   /** The global sessions; undefined if the log does not begin with the ensemble. */
@@ -70,7 +76,7 @@ export class TransactionChecker {
     });
   }
 
-  /** Undefined if there is nothing to compare it with. */
+  /** Checks the next transaction, and tracks sessions. Undefined if there is nothing to compare it with. */
   evaluate({ header, body }: Transaction, exchange: Exchange | undefined): TransactionFit | undefined {
     if (body.type === "deleteContainer") return this.#checkContainerDeletion(header, body.path);
     if (body.type === "createSession") this.#opened?.add(header.session);
@@ -78,7 +84,8 @@ export class TransactionChecker {
       const ephemerals = [...this.#tree.ephemeralsOf(header.session)];
       this.#closed.add(header.session);
       for (const path of ephemerals) this.#parentsOfExpired.add(parentPath(path));
-      return toFit(body.paths === null ? undefined : findDifference({ paths: ephemerals }, body));
+      // Not every server lists the ephemeral znodes in the transaction.
+      return body.paths === null ? "right" : toFit(findDifference({ paths: ephemerals }, body));
     }
     return exchange && this.#checkWrite({ header, body }, exchange);
   }
@@ -128,16 +135,22 @@ export class TransactionChecker {
     const difference = differenceAs(this.#traits.checksAcls ? identities : unrestricted);
     if (difference === undefined) return "right";
 
-    // The leader may still have counted an expired child, or have used an older ACL.
+    // A multi ends at the part that is refused.
     const executed = refusal === undefined ? parts : parts.slice(0, refusal.at + 1);
-    if (refusal?.error === "NotEmpty" && this.#parentsOfExpired.has(executed.at(-1)?.path ?? ""))
-      return "undecided";
-    const hasNewAcl = executed
-      .flatMap(({ path }) => [path, parentPath(path)])
-      .some((path) => (this.#tree.node(path)?.aversion ?? 0) > 0);
-    if (hasNewAcl && (refusal?.error === "NoAuth" || differenceAs(unrestricted) === undefined))
-      return "undecided";
-    return { kind: "wrong-transaction", details: { difference } };
+    const mayHaveCountedExpiredChild =
+      refusal?.error === "NotEmpty" && this.#parentsOfExpired.has(executed.at(-1)?.path ?? "");
+    if (mayHaveCountedExpiredChild) return "undecided";
+
+    if (executed.some(({ path }) => this.#hasChangedAcl(path) || this.#hasChangedAcl(parentPath(path)))) {
+      // An older ACL can have refused the request, or have allowed what the current one forbids.
+      const fitsOlderAcl = refusal?.error === "NoAuth" || differenceAs(unrestricted) === undefined;
+      if (fitsOlderAcl) return "undecided";
+    }
+    return toFit(difference);
+  }
+
+  #hasChangedAcl(path: string): boolean {
+    return (this.#tree.node(path)?.aversion ?? 0) > 0;
   }
 
   /** The result, if a hard quota decides it. Undefined if the transaction must be compared with the model. */
@@ -145,6 +158,7 @@ export class TransactionChecker {
     parts: readonly (SubRequest | { readonly op: "setACL" })[],
     refusal: RefusedPart | undefined,
   ): TransactionFit | undefined {
+    // For each part: whether the quota refuses it "always", "never", or "maybe", if the counters are stale.
     const refusals = parts.map((part) =>
       this.#traits.quotas === "enforced" && part.op !== "setACL" ? this.#quotas.refuses(part) : "never",
     );
@@ -154,7 +168,11 @@ export class TransactionChecker {
     return refusals[refusal.at] === "always" ? "right" : "undecided";
   }
 
-  /** `ContainerManager` chooses its candidates earlier, so a TTL is counted from the znode's creation. */
+  /**
+   * A leader may delete a childless znode by itself: a container that has had a child, or one whose TTL is
+   * over. Its `ContainerManager` may have chosen the znode before its last write, so the TTL counts from its
+   * creation.
+   */
   #checkContainerDeletion({ timeMs }: TransactionHeader, path: string): TransactionFit {
     const node = this.#tree.node(path);
     const wrong = (why: DetailsOf<"wrong-collection">["why"]): TransactionFit => ({

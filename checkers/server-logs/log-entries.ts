@@ -28,10 +28,13 @@ export interface LogEntry {
   readonly exceptions: readonly LoggedException[];
 }
 
+// These limits bound the memory of one entry. What exceeds them is dropped.
 const charactersMax = 2000;
 const exceptionsMax = 8;
 const framesMax = 4;
 const causesMax = 4;
+
+/** After this many unrelated lines, a stack trace is no longer expected to continue. */
 const interruptionsMax = 100;
 
 /** The number of lines that an exception's message may span before its frames. */
@@ -42,9 +45,17 @@ const exceptionLine =
   /^(?:Exception in thread "[^"]*" )?((?:[a-z][\w$]*\.)+[\w$]*(?:Exception|Error|Throwable)\b(?:: .*)?)$/;
 /** "  at java.base/java.net.Socket.connect(...)". The groups are the package, the class and the method. */
 const frameLine = /^\s+at (?:\S+\/)?([\w$.]+)\.([\w$]+)\.([\w$<>]+)\(/;
+/** Any line of a stack: a frame, "  ... 12 more", or "  ... 12 common frames omitted". */
+const stackLine = /^\s+(at |\.\.\. \d+ (more|common frames))/;
 
 /**
  * Groups the lines of a server's log into entries. Emits them in their order, and the last ones at the end.
+ *
+ *     12:00:01 WARN Unexpected exception      has a time: ends all entries, and begins entry 1
+ *     java.io.IOException: Broken pipe        an exception of entry 1
+ *         at ...Learner.readPacket(...)       its first frame
+ *     Using config: zoo.cfg                   has bypassed the logger: entry 2
+ *         at ...Follower.followLeader(...)    still belongs to entry 1
  */
 export class LogEntries {
   readonly #take: (entry: LogEntry) => void;
@@ -140,15 +151,9 @@ class Exception implements LoggedException {
 
   tryAppend(line: string): boolean {
     this.#lines++;
-    if (/^\s+(at |\.\.\. \d+ (more|common frames))/.test(line)) {
+    if (stackLine.test(line)) {
       this.#hasFrames = true;
-      const [, owner = "", type = "", method = ""] = frameLine.exec(line) ?? [];
-      // However deep it is, this frame tells a failed start from a failed request.
-      const isKept =
-        this.frames.length < framesMax ||
-        (this.frames.length === framesMax && line.includes("ZKDatabase.loadDataBase("));
-      const isZookeeperFrame = owner.startsWith("org.apache.zookeeper") && isKept;
-      if (isZookeeperFrame) this.frames.push(`${type}.${method}`);
+      this.#addFrame(line);
       return true;
     }
     if (/^\s*(Caused by|Suppressed): /.test(line)) {
@@ -157,5 +162,13 @@ class Exception implements LoggedException {
     }
     // Its message may have several lines.
     return !this.#hasFrames && this.#lines <= messageLinesMax;
+  }
+
+  #addFrame(line: string): void {
+    const [, packageName = "", className = "", method = ""] = frameLine.exec(line) ?? [];
+    if (!packageName.startsWith("org.apache.zookeeper")) return;
+    // This frame tells a failed start from a failed request, so it gets an extra place.
+    const limit = line.includes("ZKDatabase.loadDataBase(") ? framesMax + 1 : framesMax;
+    if (this.frames.length < limit) this.frames.push(`${className}.${method}`);
   }
 }

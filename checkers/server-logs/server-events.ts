@@ -66,6 +66,7 @@ const zookeeperPatterns: readonly EventPattern[] = [
   { kind: "observes", pattern: /^OBSERVING$/ },
   {
     kind: "leads",
+    // The group is the epoch: the zxid 0x200000000 without the eight digits of its counter.
     pattern: /^Have quorum of supporters, sids: .*; starting up\b(?:.*zxid: 0x([0-9a-f]+)0{8}\b)?/,
   },
   // An orderly end has the reason `quorum Peer shutdown`.
@@ -89,6 +90,12 @@ const embeddedPatterns: readonly EventPattern[] = [
   { kind: "SNAP", pattern: /\bsynchronized by SNAP\b/ },
   { kind: "observes", pattern: /^observes\b/ },
 ];
+
+/** The hexadecimal number in the pattern's first group; undefined if the text has none. */
+function hexIn(text: string, pattern: RegExp): number | undefined {
+  const digits = pattern.exec(text)?.[1];
+  return digits === undefined ? undefined : Number.parseInt(digits, 16);
+}
 
 /** The events of one server, in order. */
 class ServerEvents {
@@ -135,53 +142,53 @@ export class ZookeeperEvents {
       this.releases.delete(release);
       this.releases.add(release);
     }
-    const [, zxid] = /^New election\. My id =\s*\d+, proposed zxid=0x([0-9a-f]+)/.exec(message) ?? [];
-    if (zxid !== undefined) this.#ownZxid = Number.parseInt(zxid, 16);
+    this.#ownZxid =
+      hexIn(message, /^New election\. My id =\s*\d+, proposed zxid=0x([0-9a-f]+)/) ?? this.#ownZxid;
     for (const text of [message, ...exceptions.map(({ firstLine }) => firstLine)]) {
       const match = zookeeperPatterns.find(({ pattern }) => pattern.test(text));
       if (match !== undefined) this.#events.add(match.kind, timeMs, this.#detailsOf(match, text));
     }
-    this.#compareSnapshot(message, timeMs);
-    this.#compareRefusal(message, timeMs);
+    this.#trackTruncation(message, timeMs);
+    this.#trackCatchingUp(message, timeMs);
     return this.events.slice(before);
   }
 
   #detailsOf({ kind, pattern }: EventPattern, text: string): Details {
-    const [, hex] = pattern.exec(text) ?? [];
-    if (hex === undefined) return {};
-    const found = Number.parseInt(hex, 16);
+    const found = hexIn(text, pattern);
+    if (found === undefined) return {};
     return kind === "leads" ? { epoch: found } : { zxids: { after: this.#ownZxid, to: found } };
   }
 
   /**
-   * TRUNC cuts the log, not snapshots: a snapshot that an aspiring leader took of uncommitted transactions is
-   * read again. The first entry after the TRUNC that names a snapshot shows which one is read.
+   * TRUNC cuts the log, but leaves the snapshots. The server then reloads its data. If it truncates to 1:5
+   * and next reads a snapshot of 1:7, the dropped transactions 1:6 and 1:7 are back in its tree.
    */
-  #compareSnapshot(message: string, timeMs: number | undefined): void {
-    const [, target] = /^Truncating log to get in sync with the leader 0x([0-9a-f]+)/.exec(message) ?? [];
-    if (target !== undefined) this.#truncatedTo = Number.parseInt(target, 16);
-    // Without an older snapshot it reads none. This new snapshot holds what is left.
+  #trackTruncation(message: string, timeMs: number | undefined): void {
+    const target = hexIn(message, /^Truncating log to get in sync with the leader 0x([0-9a-f]+)/);
+    if (target !== undefined) this.#truncatedTo = target;
+    // A server that writes a snapshot first had none to read.
     if (message.startsWith("Snapshotting: ")) this.#truncatedTo = undefined;
-    const [, snapshot] = /^Reading snapshot \S*\bsnapshot\.([0-9a-f]+)/.exec(message) ?? [];
+
+    const snapshot = hexIn(message, /^Reading snapshot \S*\bsnapshot\.([0-9a-f]+)/);
     if (snapshot === undefined || this.#truncatedTo === undefined) return;
-    if (Number.parseInt(snapshot, 16) > this.#truncatedTo)
+    if (snapshot > this.#truncatedTo)
       this.#events.add("keeps truncated transactions in its snapshot", timeMs);
     this.#truncatedTo = undefined;
   }
 
   /**
-   * A server refuses clients that have seen newer data than it has. After a DIFF it has at least what that
-   * brought.
+   * A server refuses a client that has seen newer data, and logs its own last zxid. If that is 1:7 after a
+   * DIFF up to 1:9, the server handles clients before it has applied the DIFF.
    */
-  #compareRefusal(message: string, timeMs: number | undefined): void {
-    const [, end] = /^Getting a diff from the leader 0x([0-9a-f]+)/.exec(message) ?? [];
-    if (end !== undefined) this.#synchronizedTo = Number.parseInt(end, 16);
+  #trackCatchingUp(message: string, timeMs: number | undefined): void {
+    const diffEnd = hexIn(message, /^Getting a diff from the leader 0x([0-9a-f]+)/);
+    if (diffEnd !== undefined) this.#synchronizedTo = diffEnd;
     if (message === "LOOKING") this.#synchronizedTo = undefined;
+
     // Since 3.9 the session's id is in brackets.
-    const [, lastZxid] = /^Refusing session\S* request .* our last zxid is 0x([0-9a-f]+)/.exec(message) ?? [];
+    const lastZxid = hexIn(message, /^Refusing session\S* request .* our last zxid is 0x([0-9a-f]+)/);
     if (lastZxid === undefined || this.#synchronizedTo === undefined) return;
-    if (Number.parseInt(lastZxid, 16) < this.#synchronizedTo)
-      this.#events.add("serves before it has caught up", timeMs);
+    if (lastZxid < this.#synchronizedTo) this.#events.add("serves before it has caught up", timeMs);
   }
 }
 

@@ -52,19 +52,29 @@ export function committedLog(disks: readonly ServerDisk[]): CommittedLog | undef
 /**
  * The transaction before the first one of an epoch; 0 if there is none, and undefined if no disk shows it.
  * After an epoch without transactions, only its snapshot may be known, such as 1:0.
+ *
+ * Within an epoch, zxids are consecutive. But 2:1 does not say where epoch 1 ended, so the servers that
+ * logged 2:1 are the witnesses:
+ *
+ *     s1:  1:4  1:5                          2:1
+ *     s2:  1:4  1:5  1:6                            (no witness; 1:6 was never committed)
+ *     s3:  1:4            snapshot of 1:5    2:1
+ *
+ * s1 is the best one, because its log continues directly. The log of s3 has a gap, which its snapshot fills.
  */
 function endOfPreviousEpoch(first: Zxid, servers: readonly ServerLog[]): Zxid | undefined {
   if (epochOf(first) <= 1) return 0;
   const witnesses = servers
     .filter(({ byZxid, purgedTo }) => byZxid.has(first) && purgedTo < first)
     .map(({ zxids, snapshots }) => {
-      const logged = zxids[firstAtLeast(zxids, first) - 1] ?? 0;
-      return { logged, received: snapshots.findLast(({ zxid }) => logged < zxid && zxid < first)?.zxid };
+      const lastLogged = zxids[firstAtLeast(zxids, first) - 1] ?? 0;
+      const snapshotBetween = snapshots.findLast(({ zxid }) => lastLogged < zxid && zxid < first)?.zxid;
+      return { lastLogged, snapshotBetween };
     });
-  // The best witness logged both epochs without a snapshot in between. Next is a snapshot of a transaction.
-  return (
-    witnesses.find(({ received }) => received === undefined)?.logged ??
-    witnesses.find(({ received = 0 }) => counterOf(received) > 0)?.received ??
-    witnesses[0]?.received
-  );
+  const direct = witnesses.find(({ snapshotBetween }) => snapshotBetween === undefined);
+  if (direct !== undefined) return direct.lastLogged;
+
+  // A snapshot with the counter 0 names no transaction, so the walk back would end there.
+  const snapshotZxids = witnesses.flatMap(({ snapshotBetween }) => snapshotBetween ?? []);
+  return snapshotZxids.find((zxid) => counterOf(zxid) > 0) ?? snapshotZxids[0];
 }

@@ -62,6 +62,7 @@ export function* loggedAnywhere(servers: readonly ServerLog[]): Generator<ZxidHo
   }
 }
 
+/** Takes the best source there is: the given names, the configuration on the disks, or who has taken part. */
 function findVoters(
   servers: readonly ServerLog[],
   names: readonly string[] | undefined,
@@ -73,6 +74,7 @@ function findVoters(
     return hasTakenPart(disk);
   };
   const voters = new Set(servers.filter(isVoter));
+  // A voter whose disk was not given still counts for the size of a quorum.
   const size = names?.length ?? configured?.size ?? voters.size;
   return { voters, quorum: Math.floor(Math.max(size, voters.size) / 2) + 1 };
 }
@@ -98,8 +100,10 @@ export function configuredVoters(disks: readonly ServerDisk[]): ReadonlySet<numb
   const newest = Math.max(...found.map(({ version }) => version));
   const ofNewest = found.filter(({ version }) => version === newest);
   // A spare server's first configuration names itself, and has the same version as that of the others.
-  const votes = (key: string): number => ofNewest.filter((configuration) => configuration.key === key).length;
-  return ofNewest.toSorted((a, b) => votes(b.key) - votes(a.key))[0]?.voters;
+  // So the most frequent one wins.
+  const copiesOf = ({ key }: MemberConfiguration): number =>
+    ofNewest.filter((other) => other.key === key).length;
+  return ofNewest.toSorted((a, b) => copiesOf(b) - copiesOf(a))[0]?.voters;
 }
 
 /** The content of /zookeeper/config in the server's snapshots and reconfig transactions (3.5 and later). */
@@ -121,7 +125,7 @@ export interface MemberConfiguration {
 
 /**
  * The lines `server.1=host:2888:3888:participant;2181`, `weight.1=1` and `version=100000007` of a
- * configuration.
+ * configuration. Observers and servers with the weight 0 have no vote.
  */
 export function parseConfiguration(text: string): MemberConfiguration {
   const voters = new Set<number>();

@@ -29,6 +29,9 @@ type Answered = Operation & { readonly completion: Event };
  * 3. After that write, the server still answered the session.
  * 4. No fault was in force, from one timeout before that first response on.
  *
+ * By 2, the server was in touch with its leader long enough to report the request of 1, which renews the
+ * timeout. By 3, the session was still served after that. So it cannot have been due when it expired.
+ *
  * Takes O(n) time for each expired session, in the operations of its last timeout.
  */
 export function checkLiveSessions(events: readonly Event[]): Verdict {
@@ -44,7 +47,7 @@ export function checkLiveSessions(events: readonly Event[]): Verdict {
   for (const { event, session, timeoutNs } of expiriesIn(events)) {
     // Condition 4. The first response is at most one timeout before the expiry.
     const isNearFault = faults.some(
-      ([begin, end]) => begin <= event.time && end >= event.time - 2 * timeoutNs,
+      ({ beginNs, endNs }) => beginNs <= event.time && endNs >= event.time - 2 * timeoutNs,
     );
     if (isNearFault) continue;
 
@@ -53,7 +56,7 @@ export function checkLiveSessions(events: readonly Event[]): Verdict {
     const to = firstThat(answered.length, (at) => answered[at]!.invocation.index >= event.index);
     const proof = findProofOfActivity(session, answered.slice(from, to), timeoutNs);
     if (proof === undefined) continue;
-    const { invocation, completion } = proof[0];
+    const { invocation, completion } = proof.first;
     guarantee.broken({
       kind: "live-session-expired",
       details: {
@@ -63,7 +66,7 @@ export function checkLiveSessions(events: readonly Event[]): Verdict {
         server: completion.server!,
       },
       at: event,
-      with: proof.map((operation) => operation.completion),
+      with: [completion, proof.write.completion, proof.last.completion],
       blame: unknownBlame,
     });
   }
@@ -103,14 +106,19 @@ function closedSessions(events: readonly Event[]): ReadonlySet<string | undefine
   return closed;
 }
 
-/**
- * The first response, the write and the last response of the conditions above; undefined if there are none.
- */
+/** The operations that meet the conditions 1, 2 and 3 of `checkLiveSessions`. */
+interface ProofOfActivity {
+  readonly first: Answered;
+  readonly write: Answered;
+  readonly last: Answered;
+}
+
+/** `recent` has the operations of all sessions that began within one timeout before the expiry. */
 function findProofOfActivity(
   session: string,
   recent: readonly Answered[],
   timeoutNs: number,
-): readonly [Answered, Answered, Answered] | undefined {
+): ProofOfActivity | undefined {
   const ofSession = recent.filter(({ completion }) => completion.session === session);
   const first = ofSession[0];
   const last = ofSession.at(-1);
@@ -128,19 +136,19 @@ function findProofOfActivity(
       ({ invocation, completion }) =>
         invocation.time >= time + timeoutNs / 4 && completion.index < last.invocation.index,
     );
-  return write === undefined ? undefined : [first, write, last];
+  return write === undefined ? undefined : { first, write, last };
 }
 
 /**
  * When each fault was active, in ns. A clock fault never ends, because its effect may outlast its undo.
  */
-function faultPeriods(events: readonly Event[]): readonly (readonly [begin: number, end: number])[] {
+function faultPeriods(events: readonly Event[]): readonly { beginNs: number; endNs: number }[] {
   const all = faultEvents(events);
   return all.flatMap(({ id, fault, time }) => {
     if (fault === undefined) return [];
     const end = fault.kind.startsWith("clock")
       ? undefined
       : all.find((event) => event.id === id && ["undone", "skipped"].includes(event.action));
-    return [[time, end?.time ?? Infinity] as const];
+    return [{ beginNs: time, endNs: end?.time ?? Infinity }];
   });
 }

@@ -8,8 +8,12 @@ const constantsMax = 1000;
  * The long-lived objects that a model's actions put into states, such as `const none = []`. The engine may
  * keep an equal object instead. Then `now.sent === none` is false in the engine and in every copy, but true
  * in plain JavaScript.
+ *
+ * The audit compares the engine with plain runs on copies of a state, so it would miss that difference. This
+ * class collects the constants and puts them back into a state, where such a comparison is true again.
  */
 export class Constants {
+  /** By the text of `ValueTexts`, which is the same for equal values. */
   readonly #byText: Map<string, Value> = new Map();
 
   get size(): number {
@@ -26,6 +30,7 @@ export class Constants {
     } catch {
       // These are not values. The engine will say so.
     }
+    // Every declared object is long-lived, so it needs no second run.
     this.learn(texts.known, texts.known);
   }
 
@@ -44,6 +49,7 @@ export class Constants {
   substituteInto(state: Fields): Fields {
     if (this.size === 0) return state;
     const texts = new ValueTexts();
+    // An object that occurs twice gets one replacement, so shared parts stay shared.
     const substituted = new Map<Value, Value>();
     const substitute = (value: Value): Value => {
       if (typeof value !== "object" || value === null) return value;
@@ -54,17 +60,21 @@ export class Constants {
       const constant = this.#byText.get(texts.of(value));
       // With another order of fields, a dependence on that order would be blamed on `===`.
       if (constant !== undefined && haveSameFieldOrder(constant, value)) return constant;
-      if (isCollection(value)) return mapCollection(value, substitute);
-      const isRecord = !Array.isArray(value) && !(value instanceof FiniteSet);
-      const parts = isRecord ? (Object.values(value) as Value[]) : [...(value as Iterable<Value>)];
-      const newParts = parts.map(substitute);
-      if (newParts.every((part, i) => Object.is(part, parts[i]))) return value;
-      if (isRecord)
-        return Object.fromEntries(Object.keys(value).map((key, i) => [key, newParts[i] as Value]));
-      return Array.isArray(value) ? newParts : new FiniteSet(newParts);
+      return mapParts(value, substitute);
     };
     return substitute(state) as Fields;
   }
+}
+
+/** Maps the direct parts of a value. A list, finite set or record is copied only if a part changes. */
+function mapParts(value: Value & object, map: (part: Value) => Value): Value {
+  if (isCollection(value)) return mapCollection(value, map);
+  const isRecord = !Array.isArray(value) && !(value instanceof FiniteSet);
+  const parts = isRecord ? (Object.values(value) as Value[]) : [...(value as Iterable<Value>)];
+  const newParts = parts.map(map);
+  if (newParts.every((part, i) => Object.is(part, parts[i]))) return value;
+  if (isRecord) return Object.fromEntries(Object.keys(value).map((key, i) => [key, newParts[i] as Value]));
+  return Array.isArray(value) ? newParts : new FiniteSet(newParts);
 }
 
 function haveSameFieldOrder(a: Value, b: Value): boolean {

@@ -82,8 +82,7 @@ class Shortening {
   readonly #signal: AbortSignal | undefined;
   readonly #yieldIfDue: () => Promise<void> = makeYielder();
   readonly #random: Random = new Random(0);
-  /** The number of steps that were tried. */
-  #steps = 0;
+  #stepsTried = 0;
 
   constructor(stepper: Stepper, start: Row, found: Found, signal: AbortSignal | undefined) {
     this.#stepper = stepper;
@@ -93,12 +92,12 @@ class Shortening {
     this.#signal = signal;
   }
 
-  get #length(): number {
+  get #bestLength(): number {
     return this.best.instances.length;
   }
 
   get #mayContinue(): boolean {
-    return this.#steps < stepsMax && this.#signal?.aborted !== true;
+    return this.#stepsTried < stepsMax && this.#signal?.aborted !== true;
   }
 
   async run(): Promise<void> {
@@ -112,11 +111,13 @@ class Shortening {
     }
   }
 
+  /** Allows ever more detours from the best path. When that gets too expensive, it turns to random walks. */
   async #findShorter(): Promise<Found | undefined> {
-    for (let detours = 0; detours < this.#length; detours++) {
+    for (let detours = 0; detours < this.#bestLength; detours++) {
       await this.#yieldIfDue();
       const found = this.#searchNear(detours);
-      if (found !== undefined) return found === "too many" ? this.#tryBranchingWalks() : found;
+      if (found === "over budget") return this.#tryBranchingWalks();
+      if (found !== undefined) return found;
     }
     return undefined;
   }
@@ -141,16 +142,16 @@ class Shortening {
   async #tryBranchingWalks(): Promise<Found | undefined> {
     const random = this.#random;
     const { actions } = this.#stepper.program.model;
-    const end = this.#steps + walkStepsMax;
+    const end = this.#stepsTried + walkStepsMax;
     let current = this.best.instances;
-    while (this.#steps < end && this.#mayContinue) {
+    while (this.#stepsTried < end && this.#mayContinue) {
       const kept = current.slice(0, Math.floor(random.fraction() * branchingShare * current.length));
       // A walk may be twice as long as the best path. Its needless steps are removed afterwards.
-      const drawn = Array<number>(Math.max(1, 2 * this.#length - kept.length)).fill(anyStep);
+      const drawn = Array<number>(Math.max(1, 2 * this.#bestLength - kept.length)).fill(anyStep);
       const walk = this.#replay([...kept, ...drawn], drawWeights(actions, random));
       if (walk !== undefined) {
         const found = this.#withoutNeedlessSteps(walk);
-        if (found.instances.length < this.#length) return found;
+        if (found.instances.length < this.#bestLength) return found;
         current = found.instances;
       }
       await this.#yieldIfDue();
@@ -159,14 +160,16 @@ class Shortening {
   }
 
   /**
-   * Takes those of the steps that are enabled in their turn, up to a violation; undefined if there is none.
+   * Takes the steps up to the first violation; undefined if there is none. A step that is disabled or leaves
+   * the model's bounds is skipped, so removing a step also removes those that depend on it. `weights` are the
+   * chances of the actions for `anyStep`.
    */
   #replay(instances: readonly number[], weights: readonly number[] = []): Found | undefined {
     const stepper = this.#stepper;
     const taken: number[] = [];
     let row = this.#start;
     for (const wanted of instances) {
-      this.#steps++;
+      this.#stepsTried++;
       const move = wanted === anyStep ? stepper.draw(row, weights, this.#random) : stepper.move(row, wanted);
       if (move === undefined && wanted === anyStep) break;
       if (move === undefined) continue;
@@ -182,22 +185,27 @@ class Shortening {
       : undefined;
   }
 
-  /** Looks for a shorter path that takes the path's own steps in any order, and at most this many others. */
-  #searchNear(detoursMax: number): Found | "too many" | undefined {
+  /**
+   * Searches breadth-first for a shorter path. The steps of the best path are free, in any order. Any other
+   * step is a *detour*. From A B C D, it finds C A D without a detour, and A X D with one.
+   *
+   * A known state is expanded again if it is reached with fewer detours, because more are then left to spend.
+   */
+  #searchNear(detoursMax: number): Found | "over budget" | undefined {
     const stepper = this.#stepper;
     const onPath = new Set(this.best.instances);
     const fewestDetours = new Map([[stepper.key(this.#start), 0]]);
     let level: Reached[] = [{ row: this.#start, before: undefined, instance: -1, detours: 0 }];
 
-    for (let length = 0; length < this.#length; length++) {
+    for (let length = 0; length < this.#bestLength; length++) {
       const next: Reached[] = [];
       for (const before of level) {
-        if (fewestDetours.size > statesMax || !this.#mayContinue) return "too many";
-        this.#steps++;
+        if (fewestDetours.size > statesMax || !this.#mayContinue) return "over budget";
+        this.#stepsTried++;
         const moves = stepper.moves(before.row);
         if (moves.length === 0 && this.#seeksDeadlock) return { ...deadlock, instances: instancesTo(before) };
         // With one more step, the path would be as long as the best one.
-        if (length + 1 >= this.#length) continue;
+        if (length + 1 >= this.#bestLength) continue;
         for (const move of moves) {
           const detours = before.detours + (onPath.has(move.instance) ? 0 : 1);
           if (detours > detoursMax) continue;
@@ -205,8 +213,8 @@ class Shortening {
           const broken = stepper.broken(before.row, move, reached.row);
           if (broken !== undefined) return { ...broken, instances: instancesTo(reached) };
           const key = stepper.key(reached.row);
-          if (detours >= (fewestDetours.get(key) ?? Infinity) || !stepper.isWithinBounds(reached.row))
-            continue;
+          const isBestWay = detours < (fewestDetours.get(key) ?? Infinity);
+          if (!isBestWay || !stepper.isWithinBounds(reached.row)) continue;
           fewestDetours.set(key, detours);
           next.push(reached);
         }

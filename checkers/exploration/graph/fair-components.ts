@@ -32,6 +32,11 @@ export interface Conditions {
  * The strongly connected components come from Tarjan's algorithm (SIAM J. Comput. 1(2), 1972). If a component
  * never takes a step that strong fairness asks for, the states that enable the step are removed, and the rest
  * is divided again (Emerson & Lei, Modalities for model checking, Sci. Comput. Program. 8(3), 1987).
+ *
+ *     A <--> B <--> C --Exit--> (not in the region)
+ *
+ * If Exit is weakly fair, {A, B, C} is fair, because Exit is disabled again and again. If it is strongly
+ * fair, a behaviour that keeps visiting C must take it. So C is removed, and {A, B} is the result.
  */
 export function fairComponents(
   graph: StepGraph,
@@ -50,7 +55,7 @@ export function fairComponents(
       fair.push(component);
       return;
     }
-    // Weak fairness that a whole component breaks is broken by each part of it.
+    // An unmet weak condition is enabled in every state of the component, so no part of it can be fair.
     if (unmet.some((condition) => conditions.strong[condition] !== true)) return;
     const rest = component.filter((state) =>
       unmet.every((condition) => !enables(graph, conditions, state, condition)),
@@ -73,6 +78,7 @@ class ComponentFinder {
     readonly group: Int32Array;
     /** For each state: when it was first visited, from 1; or 0. */
     readonly order: Int32Array;
+    /** For each state: the least `order` of a state on the stack that it is known to reach. */
     readonly lowLink: Int32Array;
     /** For each state: the first step that was not followed yet. */
     readonly nextStep: Int32Array;
@@ -125,7 +131,9 @@ class ComponentFinder {
       while (depth > 0) {
         const state = path[depth - 1]!;
         if (nextStep[state]! < first[state + 1]!) {
-          const to = targets[nextStep[state]!++]!;
+          const to = targets[nextStep[state]!]!;
+          nextStep[state]!++;
+          // A complete component has left the region's group. So a visited state that passes is on the stack.
           if (to === outside || group[to] !== regionGroup) continue;
           if (order[to] === 0) enter(to);
           else lowLink[state] = Math.min(lowLink[state]!, order[to]!);
@@ -181,11 +189,9 @@ function findUnmetConditions(
     }
   }
 
-  // Strong fairness demands a step that is enabled in any state, and weak fairness one that is enabled in
-  // all.
-  return [...strong.keys()].filter(
-    (each) => !taken[each] && enabledIn[each]! >= (strong[each] === true ? 1 : component.length),
-  );
+  const isDemanded = (condition: number): boolean =>
+    strong[condition] === true ? enabledIn[condition]! > 0 : enabledIn[condition] === component.length;
+  return [...strong.keys()].filter((condition) => isDemanded(condition) && !taken[condition]);
 }
 
 /** Whether a step of a condition is possible in a state. A step out of the model's bounds is one, too. */

@@ -58,7 +58,11 @@ const orderFlag = { varies: 0, matters: pairNumbers } as const;
 const rowsPerWork = 200;
 
 /**
- * Chooses what to audit, collects what the engine claims about it, and turns a difference into an error:
+ * The engine runs a function of the model once, and reuses the result wherever the same values are read. That
+ * is wrong if the function depends on anything else, such as a clock or the identity of an object. An *audit*
+ * runs it as plain JavaScript and compares the results. A *condition* is a predicate, such as an invariant.
+ *
+ * This class chooses what to audit, collects what the engine claims, and turns a difference into an error:
  * ModelError if the model is to blame, and OperationError otherwise.
  *
  * Three things lead to an audit, each as far as its account in `AuditBudget` allows:
@@ -66,6 +70,10 @@ const rowsPerWork = 200;
  * - Whole states: a random sample of the rows (packed states), with all actions and conditions.
  * - Suspects: single calls in which a function has done something new. Their urgency names their account.
  * - Revisits, under symmetry: an earlier call, in a state that differs in table entries that it did not read.
+ *
+ * Urgencies and accounts share their names: "first" if a function did something for the first time, "near" if
+ * it read new values soon after that, and "new" if it did so later. A "wide" check repeats an audit with
+ * other orders of fields and other permutations of identities.
  */
 export class Auditor {
   /** The position of the row that is being audited. */
@@ -80,12 +88,12 @@ export class Auditor {
   /** Only under symmetry. */
   readonly #revisits: Revisits<Action<unknown> | Condition> | undefined;
   readonly #firstFlag: number;
-  /** What the running audit has asked. `#spend` may ask it again in a wide check. */
+  /** What the running audit has asked. `#tryAudit` may ask it again in a wide check. */
   readonly #asked: (readonly [state: unknown, questions: readonly AuditQuestion[]])[] = [];
   /** For each number of a pair whose order matters: the pair, and the function that showed it. */
   readonly #orderSensitivePairs: Map<number, readonly [FieldPair, AuditQuestion]> = new Map();
 
-  /** `firstFlag`: where its flags begin in `Knowledge`. */
+  /** `firstFlag`: where its `orderFlags` begin in `Knowledge`, the memory in which workers share facts. */
   constructor(program: Audited, scope: AuditScope, symmetry: boolean, firstFlag: number) {
     this.#program = program;
     this.#scope = scope;
@@ -111,12 +119,11 @@ export class Auditor {
     const done = new Set<number>();
     for (const { row, action: index, urgency, reads } of transitions.suspects.drain()) {
       const action = model.actions[index]!;
-      if (urgency === "first")
-        this.#revisits?.add(action, reads, this.#idsOf(rows.rows, rows.first + row * rows.stride));
+      if (urgency === "first") this.#revisits?.add(action, reads, this.#idsOfRow(rows, row));
       // One audit covers all instances of the action in this row.
       const rowAndAction = row * model.actions.length + index;
       if (done.has(rowAndAction)) continue;
-      const wasAudited = this.#spend(urgency, () => this.#auditRow(rows, row, steps, action));
+      const wasAudited = this.#tryAudit(urgency, () => this.#auditRow(rows, row, steps, action));
       if (wasAudited) done.add(rowAndAction);
     }
   }
@@ -124,9 +131,12 @@ export class Auditor {
   #auditWholeStates(rows: Rows, steps: () => Steps): number {
     const start = this.#random.below(Math.max(1, rows.count));
     let count = 0;
-    const audit = (): void => this.#auditRow(rows, (start + count) % rows.count, steps, "whole state");
     const before = this.#audit.work;
-    while (count < rows.count && this.#spend("state", audit)) count++;
+    for (; count < rows.count; count++) {
+      const row = (start + count) % rows.count;
+      const wasAudited = this.#tryAudit("state", () => this.#auditRow(rows, row, steps, "whole state"));
+      if (!wasAudited) break;
+    }
     this.stateWork += this.#audit.work - before;
     return count;
   }
@@ -136,7 +146,7 @@ export class Auditor {
     if (urgency === "first") this.#revisits?.add(condition, reads, ids);
     if (urgency === "none" && this.#scope !== "all") return;
     const account = urgency === "none" ? "new" : urgency;
-    this.#spend(account, () => this.#checkCondition(condition, ids));
+    this.#tryAudit(account, () => this.#checkCondition(condition, ids));
   }
 
   /**
@@ -147,21 +157,24 @@ export class Auditor {
     const visit = (target: Action<unknown> | Condition, row: number): void => {
       this.row = row;
       const isCondition = "test" in target;
-      if (isCondition) this.#checkCondition(target, this.#idsOf(rows.rows, rows.first + row * rows.stride));
+      if (isCondition) this.#checkCondition(target, this.#idsOfRow(rows, row));
       else if (steps !== undefined) this.#auditRow(rows, row, steps, target);
     };
     this.#revisits?.search(
       rows,
       this.#program.packing,
-      (search) => this.#spend("near", search, rows.count / rowsPerWork),
+      (search) => this.#tryAudit("near", search, rows.count / rowsPerWork),
       visit,
     );
   }
 
   /** Notes that the engine has merged values in which these fields have different orders. */
   noteReordered(pairs: readonly FieldPair[]): void {
-    for (const pair of pairs)
-      this.#program.knowledge.setFlag(this.#firstFlag + orderFlag.varies + numberOfPair(pair));
+    for (const pair of pairs) this.#program.knowledge.setFlag(this.#flagOf("varies", numberOfPair(pair)));
+  }
+
+  #flagOf(fact: keyof typeof orderFlag, pairNumber: number): number {
+    return this.#firstFlag + orderFlag[fact] + pairNumber;
   }
 
   /**
@@ -170,9 +183,11 @@ export class Auditor {
    * copied.
    */
   #checkOrders(numbers: Iterable<number>): void {
-    const isSet = (flag: number): boolean => this.#program.knowledge.flag(this.#firstFlag + flag);
+    const { knowledge } = this.#program;
     for (const number of numbers) {
-      if (!isSet(orderFlag.varies + number) || !isSet(orderFlag.matters + number)) continue;
+      const isHarmful =
+        knowledge.flag(this.#flagOf("varies", number)) && knowledge.flag(this.#flagOf("matters", number));
+      if (!isHarmful) continue;
       const [pair, question] = this.#orderSensitivePairs.get(number) ?? [];
       const culprit = question === undefined ? "a function" : `${question.name}:`;
       const varies = pair === undefined ? "" : `, and the order of ${pair.toSorted().join(" and ")} varies`;
@@ -191,7 +206,7 @@ export class Auditor {
   }
 
   /** Runs an audit if the scope and the budget allow it. `work` is what it costs besides plain execution. */
-  #spend(account: Exclude<Account, "wide">, audit: () => void, work: number = 0): boolean {
+  #tryAudit(account: Exclude<Account, "wide">, audit: () => void, work: number = 0): boolean {
     if (this.#scope === "none") return false;
     // The account "first" has no limit.
     if (!this.#charge(this.#scope === "all" ? "first" : account, audit, work)) return false;
@@ -225,7 +240,7 @@ export class Auditor {
     findSteps: () => Steps,
     target: Action<unknown> | "whole state",
   ): void {
-    const { model, packing, predicates, fingerprints } = this.#program;
+    const { model, predicates } = this.#program;
     const isWhole = target === "whole state";
     const actions = isWhole ? model.actions : [target];
     const steps = findSteps();
@@ -241,7 +256,12 @@ export class Auditor {
       ? predicates.claims(ids).map(([condition, result]) => aboutCondition(condition, result))
       : [];
     this.#ask(this.#program.stateOf(ids), [...aboutSteps(model, actions, claimed), ...conditions]);
+    this.#checkFingerprint(ids, rows, at);
+  }
 
+  /** The row that begins at `at` has its fingerprint after its packed ids. */
+  #checkFingerprint(ids: Ids, rows: Int32Array, at: number): void {
+    const { model, packing, fingerprints } = this.#program;
     const recomputed = new Int32Array(fingerprints.width);
     fingerprints.write(ids, recomputed, 0);
     if (recomputed.some((half, i) => half !== rows[at + packing.words + i]))
@@ -261,6 +281,10 @@ export class Auditor {
     return [{ action, parameters, after, breaks, isWithinBounds: predicates.constraint(ids) }];
   }
 
+  #idsOfRow({ rows, first, stride }: Rows, row: number): Ids {
+    return this.#idsOf(rows, first + row * stride);
+  }
+
   #idsOf(row: Int32Array, at: number): Ids {
     const ids = new Int32Array(this.#program.layout.components.length);
     this.#program.packing.unpack(row, at, ids);
@@ -277,7 +301,7 @@ export class Auditor {
       if (cause.kind !== "order") throw toError(this.#program.model, question, cause);
       for (const pair of cause.kinds.flatMap(pairsOf)) {
         this.#orderSensitivePairs.set(numberOfPair(pair), [pair, question]);
-        this.#program.knowledge.setFlag(this.#firstFlag + orderFlag.matters + numberOfPair(pair));
+        this.#program.knowledge.setFlag(this.#flagOf("matters", numberOfPair(pair)));
       }
       this.#checkOrders(this.#orderSensitivePairs.keys());
     }

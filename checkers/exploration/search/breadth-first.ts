@@ -135,13 +135,16 @@ export class BreadthFirst {
     }
     this.program.catchUp();
     this.#heaps.sample();
-    if (this.#heaps.isFull || this.program.store.isFull || !this.#expand(chunk)) this.stop(stopReason.memory);
+    const hasMemory = !this.#heaps.isFull && !this.program.store.isFull;
+    const wasExpanded = hasMemory && this.#expand(chunk);
+    if (!wasExpanded) this.stop(stopReason.memory);
     this.#publishCounts();
     this.frontier.release(chunk);
   }
 
   /** Returns false if there is no memory. */
   #expand(chunk: number): boolean {
+    // Now and then, the engine chooses again which actions it caches and which it runs directly.
     if (this.#expanded >= this.program.transitions.nextChoice) {
       this.#publishCoverage();
       this.program.transitions.reconsider(this.#expanded);
@@ -164,15 +167,18 @@ export class BreadthFirst {
     // Duplicates are removed before the table is written to disk. For that, all chunks must have been handed
     // over.
     if (Atomics.load(this.control, word.pause) === pauseReason.writeOut) this.#expansion.finish();
-    awaitBarrier(this.control, this.#options.workers, () => {
-      const { control } = this;
-      const reason = control[word.pause]!;
-      control[word.pause] = pauseReason.none;
-      if (reason === pauseReason.none) this.#endLevel();
-      else if (reason === pauseReason.writeOut) writeOut(this.#spillState());
-      else if (!this.visited.grow()) this.stop(stopReason.memory);
-    });
+    awaitBarrier(this.control, this.#options.workers, () => this.#actAtBarrier());
     this.visited.refresh();
+  }
+
+  /** The last worker to arrive runs this while the others wait, so it needs no atomic operations. */
+  #actAtBarrier(): void {
+    const reason = this.control[word.pause]!;
+    this.control[word.pause] = pauseReason.none;
+    if (reason === pauseReason.none) return this.#endLevel();
+    if (reason === pauseReason.writeOut) return writeOut(this.#spillState());
+    const hasGrown = this.visited.grow();
+    if (!hasGrown) this.stop(stopReason.memory);
   }
 
   #recordViolation(finding: ViolatingStep): void {
@@ -191,7 +197,7 @@ export class BreadthFirst {
     expansion.added = expansion.audited = 0;
   }
 
-  /** Adds this worker's counts for each instance to the shared ones. */
+  /** Adds this worker's counts for each instance (an action with its parameters) to the shared ones. */
   #publishCoverage(): void {
     const { generated, distinct } = this.#expansion;
     lock(this.control, word.lock);
@@ -210,7 +216,9 @@ export class BreadthFirst {
   /** Starts the next level, or ends the search. One worker runs this while the others wait. */
   #endLevel(): void {
     const { control } = this;
-    if (control[word.runs]! > 0) removeDuplicates(this.#spillState());
+    // The table has forgotten the states that were written to disk, so it may have taken some of them as new.
+    const hasStatesOnDisk = control[word.runs]! > 0;
+    if (hasStatesOnDisk) removeDuplicates(this.#spillState());
     if (control[word.stop] !== stopReason.none) {
       control[word.done] = 1;
       return;
@@ -229,26 +237,28 @@ export class BreadthFirst {
   #makeRoom(states: number): boolean {
     this.#publishCounts();
     // Every other worker may be adding a batch, too.
-    const { workers, spill } = this.#options;
-    const atOnce = states + (workers - 1) * batchMax;
+    const atOnce = states + (this.#options.workers - 1) * batchMax;
     while (!this.visited.hasRoom(atOnce)) {
       if (Atomics.load(this.control, word.stop) === stopReason.memory) return false;
-      // On disk there is room for the table, but not for the parents. So they get the other half of the
-      // memory.
-      const mayGrow = spill === null || this.visited.bytesGrown <= this.#options.memoryBytesMax / 2;
-      const canGrow = mayGrow && this.#hasMemory(this.visited.bytesGrown - this.visited.bytes);
-      const canWrite =
-        spill !== null && this.#hasMemory(0) && this.control[word.inTable]! >= spilledStatesMin;
-      if (!canGrow && !canWrite) return false;
-      Atomics.compareExchange(
-        this.control,
-        word.pause,
-        pauseReason.none,
-        canGrow ? pauseReason.grow : pauseReason.writeOut,
-      );
+      const remedy = this.#remedyForFullTable();
+      if (remedy === undefined) return false;
+      // If another worker has asked for a pause already, its reason stands.
+      Atomics.compareExchange(this.control, word.pause, pauseReason.none, remedy);
       this.#synchronize();
     }
     return true;
+  }
+
+  /** The `pauseReason` that makes room in the table of visited states; undefined if none can. */
+  #remedyForFullTable(): number | undefined {
+    const { spill, memoryBytesMax } = this.#options;
+    const { bytes, bytesGrown } = this.visited;
+    // The table can go to disk, but the states' links to their parents cannot. So it leaves them half.
+    const mayGrow = spill === null || bytesGrown <= memoryBytesMax / 2;
+    if (mayGrow && this.#hasMemory(bytesGrown - bytes)) return pauseReason.grow;
+
+    const isWorthWriting = this.control[word.inTable]! >= spilledStatesMin;
+    return spill !== null && this.#hasMemory(0) && isWorthWriting ? pauseReason.writeOut : undefined;
   }
 
   #spillState(): SpillState {

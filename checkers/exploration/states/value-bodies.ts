@@ -9,13 +9,16 @@ import {
 } from "../../../model/specification/index.ts";
 
 /*
- * How a value is written in the log. A body begins with an int that holds a form and a number:
+ * Encodes values as ints for the log through which workers share them (value-log.ts). An encoding is called
+ * a *body*. Its first int, the *head*, has a form in its low bits and a number in the others:
  *
  * - integer: the integer itself
  * - part: the id of a value that has an entry of its own
  * - atom (any other value without parts): the length of its literal, whose 16-bit units follow
  * - list, set, record, Set, Map: the number of parts, whose bodies follow. A record and a Map have their keys
  *   first.
+ *
+ * If "a" has the id 9, then [7, "a"] is three heads: (list, 2), (integer, 7), (part, 9).
  */
 const forms = { integer: 0, part: 1, atom: 2, list: 3, set: 4, record: 5, nativeSet: 6, map: 7 } as const;
 const formBits = 3;
@@ -24,6 +27,7 @@ function head(form: number, number: number): number {
   return (number << formBits) | form;
 }
 
+/** True for an integer of 29 bits. `Object.is` excludes -0, which would be read back as 0. */
 function fitsIntoHead(value: Value): value is number {
   return typeof value === "number" && Object.is((value << formBits) >> formBits, value);
 }
@@ -66,7 +70,8 @@ export function readBody(ints: Int32Array, cursor: { at: number }, partOf: (id: 
   if (form === forms.integer) return number;
   if (form === forms.part) return partOf(number);
   if (form === forms.atom) {
-    const units = ints.subarray(cursor.at, (cursor.at += number));
+    const units = ints.subarray(cursor.at, cursor.at + number);
+    cursor.at += number;
     return parseLiteral(Array.from(units, (unit) => String.fromCharCode(unit)).join(""));
   }
   const parts: Value[] = [];

@@ -12,7 +12,10 @@ export const dependsOnMore =
   "depends on something besides the state and its parameters, such as a clock, chance or a variable outside of the function";
 export const changesInPlace = "changes a value of the state in place: make a new one instead";
 
-/** Runs a function of the model, `author`. Turns an error into a ModelError (see `failureOf`). */
+/**
+ * Calls `run`, which executes a function of the model, and turns an error into a ModelError. `author` is that
+ * function as the user wrote it. It only serves to find a file and a line for the message.
+ */
 export function attempt<T>(name: string, author: unknown, run: () => T, parameters?: readonly Value[]): T {
   enter(name);
   try {
@@ -34,6 +37,7 @@ export function failureOf(
   author: unknown,
   parameters?: readonly Value[],
 ): Error {
+  // This is no failure: it tells the search to widen the fields of its packed states and to try again.
   if (error instanceof PackingOutgrown) return error;
   const place = placeOfError(error) ?? placeOfFunction(author);
   const call = parameters === undefined ? name : showCall(name, parameters.map(encodeValue));
@@ -46,10 +50,10 @@ export function failureOf(
  */
 export function blameModel(model: string, error: unknown): unknown {
   if (error instanceof InputError || error instanceof OperationError) return error;
-  const isKnown = error instanceof ModelError;
-  if (!isKnown && isFromZabcheck(error)) return error;
-  const place = isKnown ? (error.place ?? placeOfError(error.cause)) : placeOfError(error);
-  const details = isKnown && error.state.length > 0 ? ["the state there:", ...error.state] : [];
+  const isModelError = error instanceof ModelError;
+  if (!isModelError && isFromZabcheck(error)) return error;
+  const place = isModelError ? (error.place ?? placeOfError(error.cause)) : placeOfError(error);
+  const details = isModelError && error.state.length > 0 ? ["the state there:", ...error.state] : [];
   return new InputError(
     `${place ?? `the model ${model}`}: ${reasonOf(error)}`,
     "correct the model",

@@ -18,6 +18,14 @@ const allGhosts = -2;
  * Runs a model's functions on states and records which components (variables, or entries of tables) they read
  * and write. A state is given as the ids of its components' values. The function gets `Tracked` objects,
  * which call the methods of `Tracker`. The four lists hold the result until the next call.
+ *
+ * For `next.epoch[s1] = now.epoch[s2] + 1`, `reads` has the component epoch[s2], and `written` has epoch[s1].
+ * The engine can reuse that result in every state that has the same id for epoch[s2].
+ *
+ * The recorder also *refuses* two things, with a ModelError:
+ *
+ * - An action reads a *ghost*, a variable that only properties may read.
+ * - A model uses `structuredClone`, and a state has one object in two places (see `#checkSharing`).
  */
 export class Recorder implements Tracker {
   /**
@@ -115,8 +123,8 @@ export class Recorder implements Tracker {
   }
 
   /**
-   * A clone keeps shared parts shared, so a write to one would change the other. A stored state does not know
-   * what was shared.
+   * `structuredClone([row, row])` has one new row twice, so in plain JavaScript a write to the first row also
+   * changes the second. The engine stores only contents, and could not reproduce that.
    */
   #checkSharing(): void {
     if (!this.isClonable || this.#nameWithSharedPart === undefined) return;
@@ -164,6 +172,7 @@ export class Recorder implements Tracker {
     }
   }
 
+  /** Runs the function of an `update`, which may read its own variable even if that is a ghost. */
   runUpdate<T>(variable: number, run: () => T): T {
     const before = this.#readableGhost;
     this.#readableGhost = variable;
@@ -175,6 +184,7 @@ export class Recorder implements Tracker {
     }
   }
 
+  /** The new value of an updated ghost depends on the old one, so reading it counts as reading the ghost. */
   checkAssigned(variable: number): void {
     if (this.#updatedIn[variable] === this.call) this.#checkGhost(variable);
   }

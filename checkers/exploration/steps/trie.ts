@@ -19,7 +19,11 @@ export const trieNodeInts: number = nodeInts;
 export const missing = 0;
 
 /**
- * Decision tries over the ids of components; many tries share one store. A node asks for one component. It
+ * Caches the results of a model's functions. A state consists of components (variables, or entries of
+ * tables), whose values have ids. A deterministic function that has read the same ids will read the same
+ * component next, or return the same result. So its calls form a decision tree.
+ *
+ * One instance stores many such tries, each known by its root. A node asks for one component. It
  * has a child for each id that was met there, in a small hash table whose hash is the id itself.
  *
  * A reference is `missing`, a node (positive), or a leaf (negative), whose meaning the owner defines. After
@@ -67,22 +71,28 @@ export class Trie {
       if (root !== missing && root !== leaf) throw new TrieConflict("another outcome");
       return leaf;
     }
-    let node = root === missing ? this.#newNode(components[0]!) : root;
-    const first = node;
-    for (let i = 0; i < components.length; i++) {
-      if (node < 0 || this.component(node) !== components[i]) throw new TrieConflict("another read");
-      const id = ids[i]!;
-      let next = this.child(node, id);
-      if (i === components.length - 1) {
-        if (next !== missing && next !== leaf) throw new TrieConflict("another outcome");
-        this.#setChild(node, id, leaf);
-      } else if (next === missing) {
-        next = this.#newNode(components[i + 1]!);
-        this.#setChild(node, id, next);
-      }
-      node = next;
+    const newRoot = root === missing ? this.#newNode(components[0]!) : root;
+    const last = components.length - 1;
+    let node = newRoot;
+    for (let i = 0; i <= last; i++) {
+      const isLeaf = node < 0;
+      if (isLeaf || this.component(node) !== components[i]) throw new TrieConflict("another read");
+      if (i < last) node = this.#ensureChild(node, ids[i]!, components[i + 1]!);
     }
-    return first;
+
+    const knownLeaf = this.child(node, ids[last]!);
+    if (knownLeaf !== missing && knownLeaf !== leaf) throw new TrieConflict("another outcome");
+    this.#setChild(node, ids[last]!, leaf);
+    return newRoot;
+  }
+
+  /** The child for an id. If it is missing, it becomes a new node that asks for `component`. */
+  #ensureChild(node: number, id: number, component: number): number {
+    const known = this.child(node, id);
+    if (known !== missing) return known;
+    const child = this.#newNode(component);
+    this.#setChild(node, id, child);
+    return child;
   }
 
   #newNode(component: number): number {
@@ -102,7 +112,8 @@ export class Trie {
     const mask = this.nodes[at + maskField]!;
     // A table stays at most half full, so probing always reaches a free pair.
     if (2 * (children + 1) > mask + 1) this.#widen(node);
-    this.nodes[at + childCountField] = children + (this.#insertChild(node, id, reference) ? 1 : 0);
+    const isNew = this.#insertChild(node, id, reference);
+    if (isNew) this.nodes[at + childCountField] = children + 1;
   }
 
   /** Returns true if the node had no child for this id. */
@@ -119,6 +130,7 @@ export class Trie {
     return isNew;
   }
 
+  /** Moves a node's children to a table of twice the size, and clears the old one for reuse. */
   #widen(node: number): void {
     const at = nodeInts * node;
     const start = this.nodes[at + startField]!;
@@ -133,6 +145,7 @@ export class Trie {
     this.#free[Math.clz32(size)]!.push(start);
   }
 
+  /** The start of an empty table in `slots`. `pairs` is a power of two. */
   #allocate(pairs: number): number {
     const free = this.#free[Math.clz32(pairs)]!.pop();
     if (free !== undefined) return free;
@@ -157,7 +170,7 @@ export function childOf(nodes: Int32Array, slots: Int32Array, node: number, id: 
 
 /**
  * The distance to the next slot for an id (double hashing). Ids come in long runs, which linear probing would
- * have to cross.
+ * have to cross. The factor is that of Fibonacci hashing. The distance is odd, so it reaches every slot.
  */
 function probeDistance(id: number): number {
   return (Math.imul(id, 0x9e3779b1) >>> 8) | 1;

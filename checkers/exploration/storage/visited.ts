@@ -12,13 +12,18 @@ const loadMax = 0.8;
 /** The factor by which it grows: a state takes 10 to 15 bytes. */
 const growth = 1.5;
 
+function intsFor(capacity: number): number {
+  return slotInts * (capacity + overhang);
+}
+
 /**
  * The set of fingerprints of all visited states: a hash table with linear probing, in memory that all workers
- * share. A worker claims a slot by writing the first half with compare-and-exchange, then writes the second
- * half. Neither half is ever 0.
+ * share. A fingerprint has two halves of 32 bits, `lo` and `hi`. Neither is ever 0, which marks a free slot.
+ * A worker claims a slot by writing `lo` with compare-and-exchange, and then writes `hi`.
  *
- * The home of a fingerprint is its first half, scaled to the capacity. So the table is nearly sorted. When it
- * grows, every entry moves up, which can be done in place from the end.
+ * Probing starts at the fingerprint's *home* slot, and never wraps around. The home is `lo` scaled to the
+ * capacity: 0x80000000 is at home in the middle, whatever the size. So the table is nearly sorted. When it
+ * grows, every home moves up, so the entries can be moved in place, from the end.
  */
 export class Visited {
   readonly #control: Int32Array;
@@ -31,7 +36,7 @@ export class Visited {
     this.#control = control;
     this.#ints = new GrowingInts(buffer);
     if (this.capacity === 0) {
-      this.#ints.ensureLength(2 * (firstCapacity + overhang));
+      this.#ints.ensureLength(intsFor(firstCapacity));
       control[word.capacity] = firstCapacity;
     }
     this.refresh();
@@ -46,12 +51,12 @@ export class Visited {
   }
 
   get bytes(): number {
-    return 8 * (this.capacity + overhang);
+    return Int32Array.BYTES_PER_ELEMENT * intsFor(this.capacity);
   }
 
   /** Its size in bytes after it has grown once more. */
   get bytesGrown(): number {
-    return 8 * (this.#nextCapacity + overhang);
+    return Int32Array.BYTES_PER_ELEMENT * intsFor(this.#nextCapacity);
   }
 
   get #nextCapacity(): number {
@@ -65,7 +70,7 @@ export class Visited {
 
   /** Adopts the size that another worker has given the table. */
   refresh(): void {
-    this.slots = this.#ints.ensureLength(2 * (this.capacity + overhang))!;
+    this.slots = this.#ints.ensureLength(intsFor(this.capacity))!;
     this.scale = this.capacity / 2 ** 32;
   }
 
@@ -115,10 +120,10 @@ export class Visited {
   /** Calls `visit` with each fingerprint, in the order of `isBefore`, and its slot. */
   forEachSorted(visit: (lo: number, hi: number, slot: number) => void): void {
     const { slots } = this;
-    const end = 2 * this.slotsMax;
+    const end = intsFor(this.capacity);
     const cluster: number[] = [];
-    // Each group of neighbouring entries can be sorted alone, because homes increase from one group to the
-    // next.
+    // Probing never carries an entry past a free slot. So all entries before a free slot are less than all
+    // entries after it, and each cluster between two free slots can be sorted alone.
     for (let at = 0; at < end;) {
       if (slots[at] === 0) {
         at += 2;
@@ -133,7 +138,7 @@ export class Visited {
 
   /** Removes all entries. No other worker may use the table at the same time. */
   clear(): void {
-    this.slots.fill(0, 0, 2 * this.slotsMax);
+    this.slots.fill(0, 0, intsFor(this.capacity));
     this.#control[word.inTable] = 0;
   }
 
@@ -143,10 +148,11 @@ export class Visited {
   grow(): boolean {
     const before = this.capacity;
     const capacity = this.#nextCapacity;
-    const slots = this.#ints.ensureLength(2 * (capacity + overhang));
+    const slots = this.#ints.ensureLength(intsFor(capacity));
     if (slots === undefined) return false;
     this.#control[word.capacity] = capacity;
     this.refresh();
+    // `rehash` returns the halves of the entries that it could not move in place.
     const deferred = rehash(slots, before + overhang, this.scale);
     for (let i = 0; i < deferred.length; i += 2) this.add(deferred[i]!, deferred[i + 1]!);
     return true;

@@ -51,6 +51,17 @@ interface Step extends Choice {
  *
  * Operations are given by their indexes, and times as ranks in the order of the history's events. The
  * `deadline` of the remaining operations is their earliest return. No step may move their rank past it.
+ *
+ * In a FIFO queue, values come out in the order in which they went in. So each step appends one dequeue to
+ * the order of dequeues, and the enqueue of its value to the order of enqueues:
+ *
+ *     rank          0   1   2   3   4   5
+ *     enqueue a     |-------|
+ *     enqueue b         |-------|
+ *     dequeue: b                    |---|
+ *
+ * This step puts `enqueue b` at rank 1 and the dequeue at rank 4. `enqueue a` must follow, and it can,
+ * because its deadline is 2. Had it returned before `enqueue b` was called, `take` would refuse the step.
  */
 export class DequeueOrder implements Ordering<Choice> {
   readonly #operations: readonly TimedOperation[];
@@ -100,14 +111,22 @@ export class DequeueOrder implements Ordering<Choice> {
           steps.push({ dequeue, enqueue });
         continue;
       }
-      // If the queue is already empty, nothing changes, so no other step needs to be tried.
-      const isCalled = this.#operation(dequeue).call <= this.#dequeueRank;
-      const canEnqueuesWait = this.#enqueues.deadline >= this.#dequeueRank;
-      if (isCalled && canEnqueuesWait) return [{ dequeue, enqueue: noEnqueue }];
+      if (this.#canFindEmptyNow(dequeue)) return [{ dequeue, enqueue: noEnqueue }];
       steps.push({ dequeue, enqueue: noEnqueue });
     }
+    return this.#addUnansweredDequeues(steps);
+  }
 
-    // An unanswered dequeue may remove the value whose enqueue returns first.
+  /**
+   * True if the dequeue has been called, and all remaining enqueues can come after it. It then removes no
+   * value and delays no other dequeue, so no other step is tried.
+   */
+  #canFindEmptyNow(dequeue: number): boolean {
+    return this.#operation(dequeue).call <= this.#dequeueRank && this.#enqueues.deadline >= this.#dequeueRank;
+  }
+
+  /** Adds the steps in which an unanswered dequeue removes the value whose enqueue returns first. */
+  #addUnansweredDequeues(steps: Choice[]): readonly Choice[] {
     const blocking = this.#enqueues.next;
     if (blocking === undefined || this.#enqueues.deadline === Infinity) return steps;
     for (const value of [noValue, this.#enqueues.valueOf(blocking)]) {
@@ -117,9 +136,11 @@ export class DequeueOrder implements Ordering<Choice> {
     return steps;
   }
 
+  /** Returns false, and changes nothing, if a remaining operation would miss its deadline. */
   take({ dequeue, enqueue }: Choice): boolean {
     const enqueueRank =
       enqueue === noEnqueue ? this.#enqueueRank : Math.max(this.#enqueueRank, this.#operation(enqueue).call);
+    // A dequeue follows the previous dequeue, its own call, and the enqueue of its value.
     const dequeueRank = Math.max(this.#dequeueRank, this.#operation(dequeue).call, enqueueRank);
     if (dequeueRank > this.#dequeues.deadline) return false;
     this.#path.push({ dequeue, enqueue, enqueueRank: this.#enqueueRank, dequeueRank: this.#dequeueRank });
@@ -146,7 +167,8 @@ export class DequeueOrder implements Ordering<Choice> {
   /** The order found, as indexes, followed by the enqueues of values that were never taken. */
   linearization(): number[] {
     const points: Point[] = [];
-    // At equal ranks, enqueues come before dequeues. Each empty dequeue begins a new pair of phases.
+    // This repeats the ranks of `take`. Phases order the points of one rank: an enqueue (even phase) comes
+    // before the dequeues (odd phase), but after an earlier dequeue that found the queue empty.
     let enqueueRank = -1;
     let dequeueRank = -1;
     let phase = 0;

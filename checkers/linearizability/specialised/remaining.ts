@@ -1,4 +1,5 @@
 import type { TimedOperation } from "../operations.ts";
+import { TakenPlaces } from "./taken-places.ts";
 
 const none = -1;
 
@@ -36,24 +37,20 @@ export class Remaining {
   readonly #heads: Set<number> = new Set();
   readonly #following: Int32Array;
   /** By operation: its place among the free ones, in its group, and by return. */
-  readonly #place: Int32Array;
+  readonly #placeAmongFree: Int32Array;
   readonly #placeInGroup: Int32Array;
   readonly #placeByReturn: Int32Array;
   /** All operations, including those already taken, in return order. */
   readonly byReturn: readonly number[];
-  /**
-   * Places in `byReturn`: the first one that remains, and the later ones that are done, ascending. If 0, 1
-   * and 4 are done, these are 2 and [4]. That describes all that is done, and keeps `key` short.
-   */
-  #next: number = 0;
-  #doneAfter: number[] = [];
+  /** The places in `byReturn` of the items that are done. */
+  readonly #taken = new TakenPlaces();
 
   constructor(operations: readonly TimedOperation[], { wants, valueOf, sequenceOf }: RemainingOptions) {
     const perOperation = (): Int32Array => new Int32Array(operations.length).fill(none);
     this.#operations = operations;
     this.#isDone = new Uint8Array(operations.length);
     this.#following = perOperation();
-    this.#place = perOperation();
+    this.#placeAmongFree = perOperation();
     this.#placeInGroup = perOperation();
     this.#placeByReturn = perOperation();
     const all = [...operations.keys()].filter((at) => wants(operations[at]!));
@@ -78,13 +75,13 @@ export class Remaining {
   #setFree(item: number, value: string): void {
     const group = this.#groups.get(value) ?? { items: [], first: 0 };
     this.#groups.set(value, group);
-    this.#place[item] = this.#free.items.push(item) - 1;
+    this.#placeAmongFree[item] = this.#free.items.push(item) - 1;
     this.#placeInGroup[item] = group.items.push(item) - 1;
   }
 
   /** The operation that returns first; undefined when nothing is left. */
   get next(): number | undefined {
-    return this.byReturn[this.#next];
+    return this.byReturn[this.#taken.firstFree];
   }
 
   /** When the first of them returns. */
@@ -94,7 +91,7 @@ export class Remaining {
 
   /** A key that is equal only for the same operations. */
   get key(): string {
-    return `${this.#next}:${this.#doneAfter.join()}`;
+    return this.#taken.key;
   }
 
   valueOf(item: number): string {
@@ -103,7 +100,7 @@ export class Remaining {
 
   /**
    * The items that may be next; with `value`, only the free ones of that value. `time` is the rank that the
-   * search has reached. An item is left out if an equal one is available as early, and returns no later.
+   * search has reached.
    */
   possible(time: number, value?: string): readonly number[] {
     const found: number[] = [];
@@ -111,61 +108,60 @@ export class Remaining {
       for (const item of this.#heads) if (this.#callOf(item) <= this.deadline) found.push(item);
     }
     const group = value === undefined ? this.#free : this.#groups.get(value);
-    if (group === undefined) return found;
+    if (group !== undefined) this.#addCandidates(group, time, found);
+    return found;
+  }
+
+  /**
+   * Adds the items of a group that real time allows next. Items of one value are interchangeable. So one is
+   * left out if a rival is available as early and returns no later: taking the rival leaves more time.
+   *
+   * Of equal items with the intervals [0, 9] and [2, 5], only the second is tried from the time 2 on. Before
+   * that both are, because the first can take effect sooner.
+   */
+  #addCandidates(group: Group, time: number, found: number[]): void {
     while (this.#isDone[group.items[group.first]!] === 1) group.first++;
-    /** For each value: the position in `found` of its last candidate. */
-    const lastOf = new Map<string, number>();
+    // For each value: the position in `found` of its last candidate.
+    const rivals = new Map<string, number>();
     for (let place = group.first; place < group.items.length; place++) {
       const item = group.items[place]!;
       const call = this.#callOf(item);
       if (call > this.deadline) break;
       if (this.#isDone[item] === 1) continue;
-      const itemValue = this.#values[item]!;
-      const last = lastOf.get(itemValue);
-      if (last !== undefined && this.#returnOf(found[last]!) <= this.#returnOf(item)) continue;
-      // This one returns sooner. If it has been called already, the earlier candidate has no advantage.
-      if (last !== undefined && call <= time) found[last] = item;
-      else lastOf.set(itemValue, found.push(item) - 1);
+
+      const value = this.#values[item]!;
+      const rivalAt = rivals.get(value);
+      const losesToRival = rivalAt !== undefined && this.#returnOf(found[rivalAt]!) <= this.#returnOf(item);
+      if (losesToRival) continue;
+      const replacesRival = rivalAt !== undefined && call <= time;
+      if (replacesRival) {
+        found[rivalAt] = item;
+      } else {
+        rivals.set(value, found.length);
+        found.push(item);
+      }
     }
-    return found;
   }
 
   take(item: number): void {
     this.#isDone[item] = 1;
     this.#advanceSequence(item);
-    const place = this.#placeByReturn[item]!;
-    if (place !== this.#next) {
-      let at = this.#doneAfter.length;
-      while (at > 0 && this.#doneAfter[at - 1]! > place) at--;
-      this.#doneAfter.splice(at, 0, place);
-      return;
-    }
-    this.#next++;
-    let passed = 0;
-    for (; this.#doneAfter[passed] === this.#next; passed++) this.#next++;
-    this.#doneAfter.splice(0, passed);
+    this.#taken.add(this.#placeByReturn[item]!);
   }
 
   /** Puts back the operation that was taken last. */
   restore(item: number): void {
     this.#isDone[item] = 0;
-    const isInSequence = this.#place[item] === none;
+    const isInSequence = this.#placeAmongFree[item] === none;
     if (isInSequence) {
       this.#heads.delete(this.#following[item]!);
       this.#heads.add(item);
     } else {
-      this.#free.first = Math.min(this.#free.first, this.#place[item]!);
+      this.#free.first = Math.min(this.#free.first, this.#placeAmongFree[item]!);
       const group = this.#groups.get(this.#values[item]!)!;
       group.first = Math.min(group.first, this.#placeInGroup[item]!);
     }
-    const place = this.#placeByReturn[item]!;
-    if (place > this.#next) this.#doneAfter.splice(this.#doneAfter.indexOf(place), 1);
-    else {
-      // `#next` moves back, over places that are all done.
-      const passed = Array.from({ length: this.#next - place - 1 }, (_, i) => place + 1 + i);
-      this.#doneAfter = [...passed, ...this.#doneAfter];
-      this.#next = place;
-    }
+    this.#taken.delete(this.#placeByReturn[item]!);
   }
 
   /** If the item is in a sequence, its successor becomes the next one. */

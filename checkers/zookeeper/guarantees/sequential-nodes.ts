@@ -64,7 +64,7 @@ export function checkSequentialNodes(history: ZookeeperHistory): Verdict {
 
   for (const siblings of byParent.values()) {
     checkUnique(siblings, guarantee);
-    checkGrowing(siblings, guarantee);
+    checkGrowingByZxid(siblings, guarantee);
     checkGrowingInTime(siblings, guarantee);
   }
   return guarantee.verdict("the numbers of sequential nodes are unique and increase", "sequential nodes");
@@ -89,12 +89,17 @@ function checkUnique(siblings: readonly Numbered[], guarantee: GuaranteeCheck): 
   }
 }
 
-function checkGrowing(siblings: readonly Numbered[], guarantee: GuaranteeCheck): void {
-  const known = siblings.filter(({ step }) => step.zxid > 0).sort((a, b) => a.step.zxid - b.step.zxid);
-  known.forEach(({ step, path, number }, i) => {
-    const before = known[i - 1];
-    if (before === undefined || countFrom(before.number, number) >= 0 || before.step.zxid === step.zxid)
-      return;
+/** Compares two numbers of a counter that wraps around. */
+function isLess(number: number, other: number): boolean {
+  return countFrom(other, number) < 0;
+}
+
+/** The numbers grow in the order of the zxids. The creates of one multi are not compared. */
+function checkGrowingByZxid(siblings: readonly Numbered[], guarantee: GuaranteeCheck): void {
+  const byZxid = siblings.filter(({ step }) => step.zxid > 0).sort((a, b) => a.step.zxid - b.step.zxid);
+  byZxid.forEach(({ step, path, number }, i) => {
+    const before = byZxid[i - 1];
+    if (before === undefined || before.step.zxid === step.zxid || !isLess(number, before.number)) return;
     guarantee.broken({
       kind: "falling-sequence-number",
       details: { first: referTo(before.step), second: referTo(step), numbers: [before.number, number] },
@@ -106,6 +111,10 @@ function checkGrowing(siblings: readonly Numbered[], guarantee: GuaranteeCheck):
   });
 }
 
+/**
+ * No create gets a lower number than the `greatest` that was acknowledged before it began. `siblings` are in
+ * the order of their invocations, so one pass over the completions keeps `greatest` up to date.
+ */
 function checkGrowingInTime(siblings: readonly Numbered[], guarantee: GuaranteeCheck): void {
   const byCompletion = [...siblings].sort((a, b) => a.step.completedAt - b.step.completedAt);
   let greatest: Numbered | undefined;
@@ -116,8 +125,8 @@ function checkGrowingInTime(siblings: readonly Numbered[], guarantee: GuaranteeC
       if (other.step.completedAt > step.invokedAt) break;
       if (greatest === undefined || countFrom(greatest.number, other.number) > 0) greatest = other;
     }
-    if (greatest === undefined || countFrom(greatest.number, number) >= 0) continue;
-    // `checkGrowing` reports the pairs whose zxids show the same order.
+    if (greatest === undefined || !isLess(number, greatest.number)) continue;
+    // `checkGrowingByZxid` reports the pairs whose zxids show the same order.
     if (greatest.step.zxid > 0 && greatest.step.zxid < step.zxid) continue;
     guarantee.broken({
       kind: "falling-sequence-number",

@@ -35,20 +35,29 @@ export function findUnwrittenData({
     positioned.filter(({ outcome }) => outcome === "ok"),
     ({ zxid }) => zxid,
   );
+
+  /** False if the read may show a write from before the history, whose zxids begin at `floor`. */
+  const isWithinHistory = ({ path, stat, dataRead, zxid }: Step): boolean => {
+    // Data are as old as their last change. A child may be as old as its parent.
+    const oldestShown = dataRead === undefined ? stat?.czxid : stat?.mzxid;
+    if (oldestShown !== undefined) return oldestShown >= floor;
+    // Without a Stat, the history must have created the znode before the read.
+    return (createdAt.get(path) ?? Infinity) <= zxid;
+  };
+
+  /** A server sets data and mzxid together. So if the write with that zxid is known, only its data count. */
+  const hasWrittenData = ({ path, stat, dataRead }: Step): boolean => {
+    const writesAtMzxid = (stat && acknowledged.get(stat.mzxid)) ?? [];
+    const dataAtMzxid = new WrittenData(writesAtMzxid.flatMap(requestsOf)).at(path);
+    const candidates = dataAtMzxid.length > 0 ? dataAtMzxid : written.at(path);
+    return candidates.some((data) => data.has(dataRead ?? ""));
+  };
+
   return steps.flatMap((step) => {
-    const { path, stat, dataRead, children = [] } = step;
-    // Servers write below /zookeeper themselves, and older znodes have writes from before the history.
-    const writtenAt = dataRead === undefined ? stat?.czxid : stat?.mzxid;
-    const isWithinHistory =
-      writtenAt === undefined ? (createdAt.get(path) ?? Infinity) <= step.zxid : writtenAt >= floor;
-    if (!isWithinHistory || path.startsWith("/zookeeper/")) return [];
-    if (dataRead !== undefined) {
-      // A server sets data and mzxid together, so the transaction that the Stat names must have these data.
-      const namedWrites = (stat && acknowledged.get(stat.mzxid)) ?? [];
-      const named = new WrittenData(namedWrites.flatMap(requestsOf)).at(path);
-      const candidates = named.length > 0 ? named : written.at(path);
-      return candidates.some((data) => data.has(dataRead ?? "")) ? [] : [{ step, path }];
-    }
+    const { path, dataRead, children = [] } = step;
+    // Servers write below /zookeeper themselves.
+    if (!isWithinHistory(step) || path.startsWith("/zookeeper/")) return [];
+    if (dataRead !== undefined) return hasWrittenData(step) ? [] : [{ step, path }];
     return children
       .map((name) => ({ step, path: childPath(path, name) }))
       .filter((child) => written.at(child.path).length === 0);
@@ -78,6 +87,7 @@ export function describeUnwritten({ step, path }: UnwrittenData): BrokenGuarante
   };
 }
 
+/** The data that some requests have tried to write, by path. Null counts as the empty text. */
 class WrittenData {
   readonly #byPath = new Map<string, Set<string>>();
   /** For sequential creates: by the path without its number. */

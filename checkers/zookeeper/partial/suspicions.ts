@@ -28,6 +28,7 @@ export function checkBusyExpiries(history: ZookeeperHistory): Verdict {
   const { events, closings } = history;
   const ended = new Set(closings.map(({ session }) => session));
   const timeouts = new Map<string, number>();
+  // For each session: the index of the last event at which a server is known to have served it.
   const served = new Map<string, number>();
   const checkExpiry = (session: string, index: number): void => {
     const last = served.get(session);
@@ -62,8 +63,12 @@ export function checkBusyExpiries(history: ZookeeperHistory): Verdict {
 }
 
 /**
- * Finds what a restored backup leaves: a new epoch gives out a sequential name again, or lacks a persistent
- * znode.
+ * Looks for signs that an ensemble was restored from an old backup, and so began an epoch in an earlier
+ * state:
+ *
+ * - It gives out a sequential name again, such as /q/n-0000000007 at 1:9 and at 2:3. That is a finding, but a
+ *   doubtful one: a client outside the history may have recreated /q, which resets its counter.
+ * - A persistent znode is gone. Any such client may have deleted it, so it only counts as not checked.
  */
 export function checkRollback({ creates }: ZookeeperHistory, facts: HistoryFacts): Verdict {
   const guarantee = new GuaranteeCheck("no-rollback", "A new epoch continues where the one before it ended.");
@@ -72,20 +77,14 @@ export function checkRollback({ creates }: ZookeeperHistory, facts: HistoryFacts
   for (const step of creates.filter(({ outcome }) => outcome === "ok")) {
     const path = step.created;
     const earlier = createsByPath.get(path);
-    const pathFacts = facts.byPath.get(path);
     createsByPath.set(path, step);
     const isPersistent = step.mode === "persistent" || step.mode === "persistent-sequential";
-    const deletions = isPersistent && earlier === undefined ? (pathFacts?.undated("data") ?? []) : [];
-    if (deletions.some(({ after = 0, zxid }) => epochOf(after) < epochOf(zxid))) vanished.push(path);
+    if (isPersistent && earlier === undefined && vanishesBetweenEpochs(path, facts)) vanished.push(path);
 
     if (!step.createsSequential) continue;
     guarantee.checked();
     if (earlier === undefined || epochOf(earlier.zxid) >= epochOf(step.zxid)) continue;
-    const changes = [path, parentPath(path)].flatMap((znode) => facts.byPath.get(znode)?.changes ?? []);
-    const mayBeRecreated = changes.some(
-      ({ type, zxid }) => type !== "data" && earlier.zxid < zxid && zxid < step.zxid,
-    );
-    if (!mayBeRecreated)
+    if (!mayBeRecreatedBetween(earlier, step, facts))
       guarantee.broken({
         kind: "wrong-write-result",
         details: { case: "name-given-again", path, earlier: referTo(earlier), later: referTo(step) },
@@ -100,4 +99,17 @@ export function checkRollback({ creates }: ZookeeperHistory, facts: HistoryFacts
   const why = `a later epoch lacks them, such as ${vanished[0]}, and only --logs can tell whether somebody deleted them`;
   guarantee.notChecked(why, vanished.length);
   return guarantee.verdict("no epoch repeats a sequential name", "created znodes");
+}
+
+/** True if one epoch shows the znode, a later one lacks it, and no known deletion lies between. */
+function vanishesBetweenEpochs(path: string, facts: HistoryFacts): boolean {
+  const inferredDeletions = facts.byPath.get(path)?.undated("data") ?? [];
+  return inferredDeletions.some(({ after = 0, zxid }) => epochOf(after) < epochOf(zxid));
+}
+
+/** True if, between two creates of one path, that znode or its parent changed in more than its data. */
+function mayBeRecreatedBetween(earlier: Step, later: Step, facts: HistoryFacts): boolean {
+  return [later.created, parentPath(later.created)]
+    .flatMap((path) => facts.byPath.get(path)?.changes ?? [])
+    .some(({ type, zxid }) => type !== "data" && earlier.zxid < zxid && zxid < later.zxid);
 }

@@ -12,11 +12,17 @@ import {
 import type { ResponsePart } from "../../sentences/index.ts";
 import type { Step } from "../history/steps.ts";
 
+/*
+ * The replay applies a history's writes to a model tree, in the order of their zxids. These functions compare
+ * what that tree predicts (`expected`) with a server's response (`found`). Each returns the first difference,
+ * or undefined. The caller decides whether an unanswered write explains it.
+ */
+
 /** How the response to a write differs from the transaction that the replay prepares. */
 export interface WriteDifference {
   readonly request: SubRequest | { readonly op: "setACL"; readonly path: string; readonly version: number };
-  /** The error of the replay's transaction, and that in the response; undefined for a success. */
   readonly path: string;
+  /** The error of the replay's transaction, and that in the response; undefined for a success. */
   readonly predicted: ErrorCode | undefined;
   readonly actual: ErrorCode | undefined;
   /** The version in the response, if it is not the predicted one. */
@@ -68,7 +74,8 @@ export function writeDifference(
   if (predicted !== step.error)
     return { ...shared, expected: { outcome: predicted ?? "ok" }, found: responseOf(step) };
   if (predicted !== undefined) return undefined;
-  if ("parentCversion" in body && created !== undefined && created !== body.path)
+  const isCreate = "parentCversion" in body;
+  if (isCreate && created !== undefined && created !== body.path)
     return { ...shared, expected: { created: body.path }, found: { created } };
   const { stat } = step;
   if (body.type === "setData" && stat !== undefined && stat.version !== body.version) {
@@ -77,6 +84,7 @@ export function writeDifference(
   return undefined;
 }
 
+/** Compares each part as `writeDifference` does: its outcome, then the created path or the new version. */
 function multiDifference(
   step: Step,
   operations: readonly SubRequest[],
@@ -102,6 +110,7 @@ function multiDifference(
     if (predicted !== actualError) {
       return inMulti({ outcome: predicted ?? "ok" }, { outcome: actualError ?? "ok" });
     }
+    // Both fail at this part, so the later ones were not executed.
     if (predicted !== undefined) return undefined;
     if (result?.op === "create" && sub !== undefined && "path" in sub && sub.path !== result.path) {
       return inMulti({ created: sub.path }, { created: result.path });
@@ -173,7 +182,7 @@ export function countsDifference(node: Readonly<Znode>, seen: Stat): Mismatch | 
 function fieldDifference(replayed: Stat, seen: Stat, fields: readonly (keyof Stat)[]): Mismatch | undefined {
   for (const field of fields) {
     if (replayed[field] === seen[field]) continue;
-    // A write that was inserted without its zxid has none to compare.
+    // The replay gives a write whose zxid is unknown a fractional one, which no response can match.
     if (typeof replayed[field] === "number" && !Number.isInteger(replayed[field])) continue;
     return fieldMismatch(field, replayed[field], seen[field]);
   }

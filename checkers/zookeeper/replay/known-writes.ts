@@ -37,29 +37,35 @@ export class KnownWrites {
   readonly #byPath = new Map<string, KnownWrite[]>();
   readonly #children = new Map<string, string[]>();
 
-  constructor(acknowledged: readonly Step[], happened: readonly InferredWrite[]) {
-    acknowledged.forEach((step) => {
-      if (step.outcome !== "ok") return;
-      const { op, zxid, completedAt: knownAt } = step;
-      const common = { step, zxid, exact: true, knownAt };
-      if (op === "multi")
-        step.operations.forEach((request, i) => this.#add(common, request, step.results?.[i]));
-      else if (op === "create")
-        this.#add(common, step.writeRequest as SubRequest, { op, path: step.created });
-      else if (op === "setData" || op === "delete") {
-        const result = op === "setData" && step.stat !== undefined ? { op, stat: step.stat } : undefined;
-        this.#add(common, step.writeRequest as SubRequest, result);
-      }
-    });
-    for (const { candidate, place } of happened) {
-      const { zxid, seenAt: knownAt } = place;
-      const exact = place.exact && place.guessed !== true;
-      for (const request of candidate.requests) {
-        const isNamed = request.op !== "create" || !request.mode.includes("sequential");
-        if (isNamed) this.#add({ step: candidate.step, zxid, exact, knownAt }, request, undefined);
-      }
-    }
+  /** `inferred`: the writes without a response whose effect somebody has seen. */
+  constructor(acknowledged: readonly Step[], inferred: readonly InferredWrite[]) {
+    for (const step of acknowledged) if (step.outcome === "ok") this.#addAcknowledged(step);
+    for (const write of inferred) this.#addInferred(write);
     for (const writes of this.#byPath.values()) writes.sort((a, b) => a.zxid - b.zxid);
+  }
+
+  /** A single write is added like a part of a multi, so its response is put into that form. */
+  #addAcknowledged(step: Step): void {
+    const { op, zxid, completedAt: knownAt } = step;
+    const common = { step, zxid, exact: true, knownAt };
+    if (op === "multi") {
+      step.operations.forEach((request, i) => this.#add(common, request, step.results?.[i]));
+    } else if (op === "create") {
+      this.#add(common, step.writeRequest as SubRequest, { op, path: step.created });
+    } else if (op === "setData" || op === "delete") {
+      const result = op === "setData" && step.stat !== undefined ? { op, stat: step.stat } : undefined;
+      this.#add(common, step.writeRequest as SubRequest, result);
+    }
+  }
+
+  #addInferred({ candidate, place }: InferredWrite): void {
+    const exact = place.exact && place.guessed !== true;
+    const common = { step: candidate.step, zxid: place.zxid, exact, knownAt: place.seenAt };
+    for (const request of candidate.requests) {
+      // The path of a sequential znode was only in the lost response.
+      const isPathKnown = request.op !== "create" || !request.mode.includes("sequential");
+      if (isPathKnown) this.#add(common, request, undefined);
+    }
   }
 
   forPath(path: string): readonly KnownWrite[] {

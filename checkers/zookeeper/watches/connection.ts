@@ -36,6 +36,13 @@ const noPaths: readonly string[] = [];
  * own. So the changes, and the requests with the zxids of their responses, determine everything that the
  * server sends. Each event that was delivered is compared with the next expected one.
  *
+ *     getData /a with a watch, answered at 1:4     the server holds a *certain* watch
+ *     somebody sets /a at 1:6                      the watch fires, and its event is due
+ *     any response at 1:6 or later                 a violation, unless that event came first
+ *
+ * After a reconnection, the client sends its watches again in a setWatches. The server first sends events for
+ * the *missed changes*, which happened while the client was away, and then sets the other watches.
+ *
  * The history has an event when it was delivered, and a response when it was recorded, which may be later. So
  * a request that sets or removes watches waits until something shows that it was answered: its own
  * completion, that of a later request, an event of a later change, or an event that nothing else explains.
@@ -96,8 +103,10 @@ export class Connection {
     const setWatches = this.#setWatches;
     if (setWatches !== undefined && setWatches.step.invokedAt <= step.invokedAt)
       this.#finishSetWatches(seenAt);
-    // An earlier event may have come from an older watch. Then this watch still exists.
+    // If the request was executed earlier, an event may since have used up its possible watch. But that event
+    // may have come from an older watch, so this one is registered again.
     if (step.setsWatches && !hasZxid(step)) this.#executeAtUnknownZxid(step);
+    // A server answers addAuth outside the order of the other requests.
     if (step.zxid <= 0 || step.op === "addAuth") return;
     this.#advanceToReply(step, seenAt);
     const lastEvent = this.#lastEventBefore(step.invokedAt);
@@ -143,6 +152,7 @@ export class Connection {
 
   // ---- events with a zxid
 
+  /** Advances the server to the event's zxid, checks the event's order, and looks for its watch. */
   #matchByZxid(watch: WatchStep, zxid: Zxid): void {
     const { violations } = this.#context;
     const { index } = watch;
@@ -157,11 +167,18 @@ export class Connection {
     if (before === undefined || before.zxid < zxid) this.#eventCounts?.clear();
     this.#held.certain.advanceTo(zxid, index);
     this.#events.push({ zxid, index });
-    const key = `${watch.type} ${watch.path}`;
+    const timesSent = this.#countEvent(watch);
+    const change = this.#held.certain.consume(watch);
+    if (change === undefined) this.#matchUnexpected(watch, zxid, timesSent);
+  }
+
+  /** Counts an event, and returns how often it has now been sent at the newest zxid. */
+  #countEvent({ type, path }: WatchStep): number {
+    const key = `${type} ${path}`;
     this.#eventCounts ??= new Map();
     const timesSent = (this.#eventCounts.get(key) ?? 0) + 1;
     this.#eventCounts.set(key, timesSent);
-    if (this.#held.certain.consume(watch) === undefined) this.#matchUnexpected(watch, zxid, timesSent);
+    return timesSent;
   }
 
   /** An event at this zxid that no known watch explains. `timesSent` is how often it has been sent. */
@@ -205,19 +222,16 @@ export class Connection {
   #matchNextExpected(watch: WatchStep): void {
     const { index, type, path } = watch;
     for (;;) {
-      if (this.#held.certain.hasFired) {
-        const change = this.#held.certain.consume(watch);
-        if (change !== undefined) this.#events.push({ zxid: change.zxid, index });
-        else if (this.#held.findPossibleSource(watch) === undefined) this.#context.violations.noWatch(watch);
-        return;
-      }
+      if (this.#held.certain.hasFired) return this.#matchFired(watch);
       if (this.#setWatches?.consume(type, path) === true) return;
       this.#finishSetWatches(index);
 
       const possible = this.#held.hasPossible ? this.#held.findPossibleSource(watch) : undefined;
       if (possible !== undefined) {
-        const isOpen = this.#pending.some(({ step }) => mayCauseEvent(step, watch));
-        return isOpen ? this.#matchUncertain(watch) : this.#matchPossibleWatch(possible, watch);
+        const mayBeOfPendingRequest = this.#pending.some(({ step }) => mayCauseEvent(step, watch));
+        return mayBeOfPendingRequest
+          ? this.#matchUncertain(watch)
+          : this.#matchPossibleWatch(possible, watch);
       }
 
       // The server takes its next step: a request, or else the next transaction that triggers a watch.
@@ -228,6 +242,13 @@ export class Connection {
     }
   }
 
+  /** Certain watches have fired. The event must be one of theirs, unless a possible watch explains it. */
+  #matchFired(watch: WatchStep): void {
+    const change = this.#held.certain.consume(watch);
+    if (change !== undefined) this.#events.push({ zxid: change.zxid, index: watch.index });
+    else if (this.#held.findPossibleSource(watch) === undefined) this.#context.violations.noWatch(watch);
+  }
+
   /** An event that only a possible watch explains. It still needs a change that was not delivered yet. */
   #matchPossibleWatch(possible: Registration, watch: WatchStep): void {
     const { changes, violations } = this.#context;
@@ -235,6 +256,7 @@ export class Connection {
     // It may report a missed change.
     if (possible.step.op === "setWatches") return;
     const reportable = changes.reportable(possible.kind, possible.path);
+    // A reply follows all events of its zxid. But an event may be followed by more of the same transaction.
     const deliveredUpTo = Math.max(this.#newestReply?.zxid ?? 0, (this.#events.at(-1)?.zxid ?? 0) - 1);
     const rest = reportable.slice(firstAfter(reportable, deliveredUpTo));
     // The earliest such change. Everything before it has been sent.
@@ -314,6 +336,7 @@ export class Connection {
     for (const { list, path } of setWatches.undelivered())
       this.#context.violations.missedOnReconnect(setWatches.step, list, path, seenAt);
     for (const { kinds: watchKinds, path, list } of watchesOf(setWatches.step)) {
+      // A watch that has reported a missed change is used up. `isSet` is undefined if it may have.
       const isSet = list === undefined ? true : setWatches.sets(list, path);
       if (isSet === false) continue;
       for (const kind of watchKinds) {
@@ -333,7 +356,7 @@ export class Connection {
   }
 }
 
-/** A watch is only possible if it may have fired already, with an event at one of these paths. */
+/** A new watch is certain, unless an event at one of these paths may have used it up already. */
 function certaintyAfter(paths: readonly string[], kind: WatchKind, watchedPath: string): Certainty {
   return paths.some((path) => covers(kind, watchedPath, path)) ? "possible" : "certain";
 }
