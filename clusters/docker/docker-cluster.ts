@@ -116,13 +116,14 @@ export class DockerCluster implements Cluster {
   readonly #entrance: Entrance;
   readonly #repairs: Repair[] = [];
   readonly #prepared = new Set<Preparation>();
-  /** The results of probes. Some kinds of faults share one. */
+  /** A probe tests whether this machine can inject a fault, and yields the reason if not. Each runs once. */
   readonly #probes = new Map<FaultEntry["probe"], Promise<string | undefined> | undefined>();
   #probeEnvironment: Promise<ProbeEnvironment> | undefined;
   /** The servers, then the spares. */
   #members: readonly DockerServer[] = [];
   #failpoints: DockerFailpoints | undefined;
   #disks: Disks | undefined;
+  /** The path that `recordDisks` has got. */
   #diskRecord: string | undefined;
   /** Exists if messages are recorded, watched or held. */
   #interposer: Interposer | undefined;
@@ -235,12 +236,12 @@ export class DockerCluster implements Cluster {
       if (!support.supported) throw refused(kind, support.reason);
       const { needs } = entries[kind];
       if (needs !== undefined) this.#prepared.add(needs);
-      if (needs === "messages") this.#interpose();
+      if (needs === "messages") this.#ensureInterposer();
     });
   }
 
   recordMessages(path: string): void {
-    this.#interpose().record(path);
+    this.#ensureInterposer().record(path);
   }
 
   recordDisks(path: string): void {
@@ -248,7 +249,7 @@ export class DockerCluster implements Cluster {
   }
 
   watchMessages(see: (event: MessageEvent) => void): void {
-    this.#interpose().listen(see);
+    this.#ensureInterposer().listen(see);
   }
 
   letPass([from, to]: Link): void {
@@ -267,7 +268,7 @@ export class DockerCluster implements Cluster {
     return hasReached(this.#member(server), breakpoint);
   }
 
-  #interpose(): Interposer {
+  #ensureInterposer(): Interposer {
     if (this.#interposer !== undefined) return this.#interposer;
     if (this.#state !== "made")
       throw new OperationError("state", "the cluster was started", "watch its messages before");
@@ -317,7 +318,7 @@ export class DockerCluster implements Cluster {
         member.diskWatch = new DiskWatch(this.#engine, member.plan, this.#diskRecord, clocksAhead);
     });
     // A connection that is made before the interposer exists would bypass it.
-    await this.#interposer?.start(this.#interposed());
+    await this.#interposer?.start(this.#interposedServers());
     if (this.#prepared.has("messages")) await this.#startFirst(this.#member(this.voters.at(-1)!));
     const waiting = this.servers.map((name) => this.#member(name)).filter(({ started }) => !started);
     await all(waiting, (member) => member.startServer());
@@ -335,8 +336,8 @@ export class DockerCluster implements Cluster {
     while (performance.now() < deadline && (await isStarting())) await sleep(pollMs);
   }
 
+  /** Creates the network and the disks, and then the containers that use them. No server runs yet. */
   async #create(): Promise<void> {
-    const { subnet } = this.#options;
     const place = await this.#createProbeEnvironment();
     const labels = place.labels;
     for (const [i, image] of place.images.entries()) {
@@ -347,20 +348,7 @@ export class DockerCluster implements Cluster {
     const name = `zabcheck-${this.run}`;
     this.#network = name;
     const names = [...this.servers, ...this.spares];
-    const options = {
-      name,
-      labels,
-      ...(subnet === undefined ? {} : { subnet }),
-    };
-    // Waits for both before it throws, so that the cleanup misses nothing.
-    const [networkResult, disksResult] = await Promise.allSettled([
-      createNetwork(this.#engine, options),
-      this.#prepared.has("disks") ? this.#makeDisks(labels, names) : undefined,
-    ]);
-    if (networkResult.status === "rejected") throw networkResult.reason;
-    if (disksResult.status === "rejected") throw disksResult.reason;
-
-    const network = networkResult.value;
+    const network = await this.#createNetworkAndDisks(name, labels, names);
     // The gateway has the first address. The members follow, and then the entrance.
     const addressOf = (index: number): string => addressIn(network.subnet, index + 2);
     const entrance = addressOf(names.length);
@@ -388,7 +376,23 @@ export class DockerCluster implements Cluster {
     await all([planned.create, enter], (step) => step());
   }
 
-  #interposed(): readonly InterposedServer[] {
+  async #createNetworkAndDisks(
+    name: string,
+    labels: Record<string, string>,
+    servers: readonly ServerName[],
+  ): ReturnType<typeof createNetwork> {
+    const { subnet } = this.#options;
+    // Waits for both before it throws, so that the cleanup misses nothing.
+    const [network, disks] = await Promise.allSettled([
+      createNetwork(this.#engine, { name, labels, ...(subnet === undefined ? {} : { subnet }) }),
+      this.#prepared.has("disks") ? this.#makeDisks(labels, servers) : undefined,
+    ]);
+    if (network.status === "rejected") throw network.reason;
+    if (disks.status === "rejected") throw disks.reason;
+    return network.value;
+  }
+
+  #interposedServers(): readonly InterposedServer[] {
     return this.#members.map((member) => ({
       name: member.name,
       number: member.plan.number,
@@ -492,6 +496,7 @@ export class DockerCluster implements Cluster {
     this.#faults.stop();
     this.#interposer?.close();
     this.#failpoints?.close();
+    // This waits for a fault that is being applied. Containers go first: they use the disks and the network.
     await this.#faults.inTurn(async () => {
       await all([this.#entrance, ...this.#members], (part) => part.remove());
       await this.#disks?.remove();
@@ -530,6 +535,7 @@ export class DockerCluster implements Cluster {
   }
 
   #createFaultView(): DockerEnsemble {
+    // The disks are made after this view, so it looks them up on each use.
     const disks = (): Disks | undefined => this.#disks;
     return {
       get disks() {
