@@ -103,6 +103,7 @@ export function withRealNames(
   servers: readonly string[],
   events: readonly Event[],
 ): ModelPicture {
+  // A schedule names servers by letters. `cast` maps these to the model's servers, `letters` to real ones.
   const letters = [...lettersIn(events, servers)];
   const players = new Map(letters.map(([letter, server]) => [model.cast[letter], server]));
   const rename = (text: string): string => text.replaceAll(/\bs\d+\b/g, (name) => players.get(name) ?? name);
@@ -137,6 +138,14 @@ function hasSkipped(server: StoredZxids, zxid: Zxid): boolean {
   return gapEnd !== undefined && !server.snapshots.some((snapshot) => zxid <= snapshot && snapshot < gapEnd);
 }
 
+/** The zxids at which some server's state may change, in ascending order. */
+function columnBoundaries(servers: readonly StoredZxids[], lost: ReadonlySet<Zxid>): readonly Zxid[] {
+  const logEdges = servers.flatMap(({ logged }) => logged).flatMap(({ from, to }) => [from, to + 1]);
+  const lossEdges = [...lost].flatMap((zxid) => [zxid, zxid + 1]);
+  return [...new Set([...logEdges, ...lossEdges])].toSorted((a, b) => a - b);
+}
+
+/** Ranges that no server has or has lost are left out. Neighbours with the same states become one column. */
 function splitIntoColumns(disks: readonly ServerDisk[], events: readonly Event[]): readonly Column[] {
   const servers = disks.map((disk): StoredZxids => ({
     logged: runsOf(disk).flatMap(({ runs }) => runs),
@@ -145,9 +154,7 @@ function splitIntoColumns(disks: readonly ServerDisk[], events: readonly Event[]
   const known = new Set(events.flatMap(writesKnownBy));
   const lost = new Set([...known].filter((zxid) => servers.some((server) => hasSkipped(server, zxid))));
 
-  const logEdges = servers.flatMap(({ logged }) => logged).flatMap(({ from, to }) => [from, to + 1]);
-  const lossEdges = [...lost].flatMap((zxid) => [zxid, zxid + 1]);
-  const boundaries = [...new Set([...logEdges, ...lossEdges])].toSorted((a, b) => a - b);
+  const boundaries = columnBoundaries(servers, lost);
   const columns: Column[] = [];
   for (const [at, from] of boundaries.slice(0, -1).entries()) {
     const states = servers.map((server) => {

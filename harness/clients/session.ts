@@ -98,6 +98,11 @@ interface Connection {
  *
  * A process of the history has one open operation at most. So each request in flight takes its own lane, and
  * each lane has its own process number.
+ *
+ *     no session --handshake--> connected --#endConnection--> disconnected --handshake--> connected ...
+ *
+ * `#connection` is set while it is connected, and `#credentials` while it has a session. An expiry, `crash`
+ * and `close` lead back to the start. Nothing reconnects in the background: the next operation does that.
  */
 export class Session {
   readonly #context: RunContext;
@@ -111,6 +116,7 @@ export class Session {
   readonly #watches = new ClientWatches();
   /** True while only the server that opened the session knows it. */
   #isLocal = false;
+  /** Is in `context.connections` while there is a connection, so that the run can end it. */
   readonly #hangUp = (): void => this.#disconnect(departures.close);
 
   constructor(context: RunContext, options: SessionOptions) {
@@ -263,7 +269,16 @@ export class Session {
       outcome = { outcome: "unknown", reason: departures.closed, xid: outcome.xid };
     const completion = znodeCompletion(process, redacted, outcome, where, options);
     this.#context.record(completion);
+    return this.#handleOutcome(connection, request, outcome, lane);
+  }
 
+  /** Updates the session after a request has ended, and translates the outcome for the caller. */
+  #handleOutcome(
+    connection: Connection,
+    request: ClientRequest,
+    outcome: RequestOutcome,
+    lane: number,
+  ): Performed {
     if (outcome.outcome === "unknown") {
       this.#renewProcess(lane);
       this.#endConnection(connection, outcome.reason);
@@ -276,8 +291,11 @@ export class Session {
 
     const { response } = outcome;
     this.#watches.answered(request, response);
-    if (response.error === null && createsEphemeral(request)) this.#isLocal = false;
-    if (response.error === null) return { type: "ok", response };
+    if (response.error === null) {
+      // A server makes a local session global before it creates an ephemeral znode.
+      if (createsEphemeral(request)) this.#isLocal = false;
+      return { type: "ok", response };
+    }
     if (response.error === "SessionExpired") this.#onExpired();
     else if (response.error === "SessionMoved") this.#endConnection(connection, "the session moved");
     return { type: "fail", error: response.error };
@@ -309,11 +327,15 @@ export class Session {
         this.#onExpired();
         if (this.#options.pausesAtExpiry === true) return undefined;
       } else {
-        const backsOff = attempt >= backOff.afterAttempts && this.#context.cluster.kind === "docker";
-        await this.#context.sleep(this.#options.random.between(...retryMs) * (backsOff ? backOff.factor : 1));
+        await this.#context.sleep(this.#drawRetryMs(attempt));
       }
     }
     return undefined;
+  }
+
+  #drawRetryMs(attempt: number): number {
+    const backsOff = attempt >= backOff.afterAttempts && this.#context.cluster.kind === "docker";
+    return this.#options.random.between(...retryMs) * (backsOff ? backOff.factor : 1);
   }
 
   /** Makes one attempt to open a session, or to resume one. A success sets `#connection`. */
@@ -324,6 +346,7 @@ export class Session {
   ): Promise<"connected" | HandshakeFailure> {
     const { sessionTimeoutMs, requestTimeoutMs } = this.#context.options;
     let connection: Connection | undefined;
+    // Events can arrive before `connect` resolves. They wait, so that the history has the connect first.
     const earlyEvents: WatchEvent[] = [];
     this.#lastServer = server;
     // The client offers to accept a read-only server, to test that such a server refuses a global session.
@@ -355,7 +378,7 @@ export class Session {
 
     if (resume === undefined) this.#isLocal = this.#context.traits.localSessions;
     const { client } = result;
-    // Two handshakes may have overlapped.
+    // If an overlapping handshake has succeeded meanwhile, its connection ends here.
     this.move();
     connection = { client, live: true };
     this.#connection = connection;

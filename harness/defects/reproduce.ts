@@ -30,6 +30,17 @@ import {
 import { symptomIn } from "./symptom.ts";
 import { type Series, type TrackRecorder, recipeOf } from "./track-record.ts";
 
+/*
+ * A failing run alone does not show that a certain defect is the cause. So a reproduction compares *sides*:
+ *
+ * - affected: a release or a setting with the defect. Its runs must show the defect's own symptom.
+ * - unaffected: the same steps with the fix. Its runs must break no guarantee at all.
+ * - control, if there is no fix: the affected release without the *decisive* steps, which trigger the defect.
+ *   These runs must break nothing either.
+ *
+ * The verdict "holds" means that a side behaved as expected, even if that is to fail.
+ */
+
 /** One side of the comparison. */
 interface Side {
   /** The release or the setting. */
@@ -281,6 +292,9 @@ function toSeries(
   attempts: readonly Attempt[],
 ): Omit<Series, "date" | "commit"> {
   const violatedByRun = attempts.filter(({ isShown }) => isShown).map(({ violatedChecks }) => violatedChecks);
+  const alwaysViolated = (violatedByRun[0] ?? []).filter((check) =>
+    violatedByRun.every((checks) => checks.includes(check)),
+  );
   return {
     on,
     ...(isControl && { isControl }),
@@ -288,10 +302,9 @@ function toSeries(
     runs,
     shown,
     ...(unfinished.length > 0 && { unfinished: unfinished.length }),
-    broke: (violatedByRun[0] ?? []).filter((check) =>
-      violatedByRun.every((checks) => checks.includes(check)),
-    ),
+    broke: alwaysViolated,
     seconds: Math.round(Math.max(...attempts.map(({ durationMs }) => durationMs)) / 1000),
+    // The last minute's load per core, with one decimal.
     load: Math.round((10 * loadavg()[0]!) / availableParallelism()) / 10,
   };
 }
@@ -308,7 +321,9 @@ export function checkResult(
   const counts = { runs, shown };
   if (unfinished.length === runs) return { ...check, verdict: "unknown", detail, counts };
 
-  const isAsExpected = isAffected ? shown >= Math.ceil(shareMin * (runsAsked ?? 1)) : shown === 0;
+  // By default the runs end at the first one that shows the defect, so one is enough.
+  const shownMin = runsAsked === undefined ? 1 : Math.ceil(shareMin * runsAsked);
+  const isAsExpected = isAffected ? shown >= shownMin : shown === 0;
   if (isAsExpected) return { ...check, verdict: "holds", detail, counts };
   const violation = { summary: detail, isInDetail: true, events: [] };
   return { ...check, verdict: "violated", detail, counts, violation };

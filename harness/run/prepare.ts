@@ -58,6 +58,10 @@ const scriptedSessionMs = 60_000;
 /**
  * Creates the cluster and the schedule of a run. Throws InputError and OperationError before anything is
  * written.
+ *
+ * A schedule is either *fixed* (given by the user, or by a run that is repeated) or *drawn* from the seed.
+ * The spec is completed and validated first, because that needs no cleanup. Faults are drawn last, because
+ * only the cluster knows which of them it supports.
  */
 export async function prepareRun(
   requested: RunSpec,
@@ -66,6 +70,7 @@ export async function prepareRun(
 ): Promise<PreparedRun> {
   const workload = overrides.workload ?? (await loadWorkload(requested.workload));
   const fixedSchedule = overrides.schedule ?? requested.schedule;
+  // Steps such as "c2 joins" need that many copies of the user's program.
   const copies = copiesIn(fixedSchedule?.steps.filter((step) => step.do === "program") ?? []);
   const fitted =
     fixedSchedule === undefined
@@ -145,9 +150,25 @@ function requireScenarios(spec: RunSpec, { programs }: Workload): void {
     throw new InputError("systematic faults need at least two clients", "leave --clients out");
 }
 
+/** Throws InputError unless the variant is a seeded defect of the clients, or of embedded servers. */
+function requireKnownVariant(spec: RunSpec, clientVariants: readonly string[]): void {
+  const { variant } = spec;
+  if (variant === undefined || clientVariants.includes(variant)) return;
+  if (!isServerVariant(variant))
+    throw new InputError(
+      `unknown variant '${variant}'`,
+      hintOfNames(variant, [...clientVariants, ...Object.keys(serverVariants)]),
+    );
+  if (clusterKindOf(spec) !== "embedded")
+    throw new InputError(
+      `real servers have no variant ${variant}`,
+      "leave it out, or use the embedded ensemble",
+    );
+}
+
 /**
  * The clients of a run: the workload's own, or copies of a program. Throws InputError if they do not fit the
- * spec.
+ * spec. With `isDirected`, the copies do only what the steps of the schedule say.
  */
 export function prepareClients(
   spec: RunSpec,
@@ -156,18 +177,7 @@ export function prepareClients(
 ): PreparedWorkload {
   const { variant, options } = spec;
   const clientVariants = hasPrograms(spec) ? [] : (workload.variants ?? []);
-  if (variant !== undefined && !clientVariants.includes(variant)) {
-    if (!isServerVariant(variant))
-      throw new InputError(
-        `unknown variant '${variant}'`,
-        hintOfNames(variant, [...clientVariants, ...Object.keys(serverVariants)]),
-      );
-    if (clusterKindOf(spec) !== "embedded")
-      throw new InputError(
-        `real servers have no variant ${variant}`,
-        "leave it out, or use the embedded ensemble",
-      );
-  }
+  requireKnownVariant(spec, clientVariants);
   if (workload.needsLogs === true && spec.connect !== undefined)
     throw new InputError(
       `the workload ${workload.name} is checked by the servers' transaction logs, which --connect cannot read`,

@@ -17,6 +17,15 @@ import { type PreparedRun, prepareRun } from "./prepare.ts";
 import { type RunEnvironment, type RunResult, performRun } from "./run.ts";
 import { Lane, type Played } from "./search-lane.ts";
 
+/*
+ * `--faults systematic` tries each fault at each request of a user's program.
+ *
+ * - A *copy* is one process of that program. A *scenario* says in which order the copies join and leave.
+ * - A *trial* is a scenario with no, one or two faults. Each trial that passes adds those with one more fault
+ *   to the queue (../scenarios/trials.ts).
+ * - A *lane* is a set of copies that plays one trial after another. All lanes share one ensemble.
+ */
+
 type FaultSearch = NonNullable<RunManifest["search"]>;
 
 /** Trials mostly wait, for a reconnection or a timeout. */
@@ -50,12 +59,14 @@ const warmUp: FaultTrial = {
 /** How many chances a race within the program gets. */
 const raceRounds = 12;
 
-/**
- * The schedules that may show a lane's failure again, the shortest first. It may need used copies, or luck.
- */
+/** The schedules that may show a lane's failure again, in the order in which they are tried. */
 function repetitionsOf({ steps, from }: FaultTrial, { recent }: Lane): readonly (readonly ProgramStep[])[] {
-  const rounds = Array.from({ length: from === noMoreFaults ? 2 : raceRounds }, () => steps);
-  return [steps, [takeTurns, ...steps], [takeTurns, ...recent.flat()], [takeTurns, ...rounds.flat()]];
+  const isSlowScenario = from === noMoreFaults;
+  const rounds = Array.from({ length: isSlowScenario ? 2 : raceRounds }, () => steps);
+  const afterWarmUp = [takeTurns, ...steps];
+  const withRecentTrials = [takeTurns, ...recent.flat()];
+  const repeatedForRaces = [takeTurns, ...rounds.flat()];
+  return [steps, afterWarmUp, withRecentTrials, repeatedForRaces];
 }
 
 /**
@@ -75,9 +86,6 @@ export async function runOrSearch(run: PreparedRun, environment: RunEnvironment)
  * Runs trials in parallel lanes, which reuse their copies of the program. A failure in a lane is only a
  * suspicion, and is confirmed by an ordinary run with fresh programs and servers. The result is the first
  * such run that fails, or else a run of the first scenario.
- *
- * A trial is a scenario with no, one or two faults. Each trial that passes adds those with one more fault to
- * the queue (../scenarios/trials.ts).
  */
 class Search {
   readonly #run: PreparedRun;
@@ -93,7 +101,7 @@ class Search {
   #missed = 0;
   #activeTrials = 0;
   #activeLanes = 0;
-  #isStarting = false;
+  #isLaneStarting = false;
   /** When the first copies were ready. */
   #startMs = Infinity;
   /** While a suspicion is examined, no trial begins. */
@@ -102,7 +110,9 @@ class Search {
   #pausedMs = 0;
   /** A moving average of how late timers are. */
   #lagMs = 0;
+  /** The fresh run that has confirmed a violation. It ends the search. */
   #found: RunResult | undefined;
+  /** The first error that a lane has thrown. It ends the search too. */
   #failure: { readonly error: unknown } | undefined;
 
   constructor(run: PreparedRun, environment: RunEnvironment) {
@@ -133,7 +143,7 @@ class Search {
   }
 
   /** The share of the time that has passed. */
-  get #elapsed(): number {
+  get #elapsedShare(): number {
     return Math.max(0, performance.now() - this.#startMs - this.#pausedMs) / this.#run.spec.time;
   }
 
@@ -142,7 +152,7 @@ class Search {
   }
 
   get #isOver(): boolean {
-    return this.#isAborted || this.#elapsed >= 1 || (this.#queue.isEmpty && this.#activeTrials === 0);
+    return this.#isAborted || this.#elapsedShare >= 1 || (this.#queue.isEmpty && this.#activeTrials === 0);
   }
 
   /**
@@ -154,22 +164,27 @@ class Search {
       if (this.#shouldAddLane()) this.#addLane();
       if (this.#isAborted) for (const lane of this.#lanes) lane.stop();
       this.#environment.progress.update(
-        Math.min(1, this.#elapsed),
+        Math.min(1, this.#elapsedShare),
         describeSearch(this.#summary(warmUp, this.#tried)),
       );
-      const dueMs = performance.now() + pollMs;
-      await this.#run.cluster.clock.sleep(pollMs);
-      this.#lagMs += lagSmoothing * (performance.now() - dueMs - this.#lagMs);
+      await this.#sleepAndMeasureLag();
       if (this.#isConfirming && !this.#isOver && this.#pausedMs < pausedMsMax) this.#pausedMs += pollMs;
     }
   }
 
+  async #sleepAndMeasureLag(): Promise<void> {
+    const dueMs = performance.now() + pollMs;
+    await this.#run.cluster.clock.sleep(pollMs);
+    const lateMs = performance.now() - dueMs;
+    this.#lagMs += lagSmoothing * (lateMs - this.#lagMs);
+  }
+
   #shouldAddLane(): boolean {
-    if (this.#isOver || this.#isStarting || this.#isConfirming) return false;
+    if (this.#isOver || this.#isLaneStarting || this.#isConfirming) return false;
     const hasRoom =
       this.#activeLanes < lanesMax &&
       this.#lagMs < lagMs.full &&
-      this.#elapsed < growth.share &&
+      this.#elapsedShare < growth.share &&
       freemem() > growth.freeBytesMin;
     return hasRoom || this.#activeLanes === 0;
   }
@@ -193,11 +208,11 @@ class Search {
   }
 
   async #runLane(lane: Lane): Promise<void> {
-    this.#isStarting = true;
+    this.#isLaneStarting = true;
     await lane.start();
     this.#startMs = Math.min(this.#startMs, performance.now());
-    this.#isStarting = false;
-    let isUsable = await this.#passes(lane, warmUp, await lane.play(warmUp));
+    this.#isLaneStarting = false;
+    let isUsable = await this.#settleTrial(lane, warmUp, await lane.play(warmUp));
     while (isUsable && !this.#isOver && !this.#hasTooManyLanes) {
       const trial = this.#isConfirming ? undefined : this.#queue.take();
       if (trial === undefined) await this.#run.cluster.clock.sleep(pollMs);
@@ -210,7 +225,7 @@ class Search {
     this.#activeTrials++;
     let played = await lane.play(trial);
     if (played.outcome === "missed") played = await lane.play(trial);
-    const passes = await this.#passes(lane, trial, played);
+    const passes = await this.#settleTrial(lane, trial, played);
     if (passes && played.outcome === "missed") this.#missed++;
     else if (passes) {
       this.#tried[trial.faults.length]!++;
@@ -224,18 +239,20 @@ class Search {
    * Returns true if the trial has ended well. A failed one is repeated in fresh runs until one of them fails.
    * Stuck copies get more time in between, because they may only be slow.
    */
-  async #passes(lane: Lane, trial: FaultTrial, { outcome }: Played): Promise<boolean> {
+  async #settleTrial(lane: Lane, trial: FaultTrial, { outcome }: Played): Promise<boolean> {
     if (outcome === "passed" || outcome === "missed") return !this.#isAborted;
     const { cluster, spec } = this.#run;
     const recovers = async (): Promise<boolean> =>
       outcome === "stuck" && (await lane.recovers(spec.sessionTimeout));
     for (const steps of repetitionsOf(trial, lane)) {
-      // Only one lane confirms at a time.
+      // Only one lane confirms at a time. Nothing may be awaited between this loop and `#confirm`.
       do {
         if (await recovers()) return !this.#isAborted;
         await cluster.clock.sleep(pollMs);
       } while (this.#isConfirming && !this.#isAborted);
-      if (this.#isAborted || (this.#isOver && this.#unconfirmed.length > 0)) break;
+      // After the time is up, confirmations continue only until one suspicion has stayed unconfirmed.
+      const isOutOfTime = this.#isOver && this.#unconfirmed.length > 0;
+      if (this.#isAborted || isOutOfTime) break;
       await this.#confirm(trial, steps);
     }
     if (await recovers()) return !this.#isAborted;

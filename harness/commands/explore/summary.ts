@@ -83,9 +83,10 @@ function briefLines(view: ExplorationView): readonly string[] {
   const { variant } = view.shown;
   const paths = counterexamplesOf(result);
 
-  // Bounds limit a pass, but say little about a counterexample.
+  // A pass holds only within its bounds, so all are shown. A counterexample stands anyway, and gets one line.
   const head = `${result.model}: `;
-  const lines = [...(paths.length === 0 ? wrapList(head, boundsOf(view)) : wrap(head, boundsOf(view), 1))];
+  const bounds = boundsOf(view);
+  const lines = paths.length === 0 ? [...wrapList(head, bounds)] : [...wrap(head, bounds, 1)];
   if (variant !== undefined) lines.push(...wrap(`variant ${result.variant}: `, variant, remarkLinesMax));
 
   for (const [index, path] of paths.entries()) {
@@ -111,17 +112,20 @@ function verdictLines(view: ExplorationView): readonly string[] {
   const violated = verdicts.filter(({ verdict }) => verdict === "violated");
   if (violated.length === 0) return briefVerdictLines(verdicts);
 
-  const explainViolation = ({ name }: Verdict): readonly string[] => {
-    const path = counterexamplesOf(result).find(({ property }) => property === name);
-    // Models that have sentences for their steps need no expressions.
-    const { step, explanation } = view.model.presentation ?? {};
-    if (path === undefined || (step ?? explanation) !== undefined) return [];
-    return whyLines(view.shown.whyOf(path)).flatMap((line) => {
-      const indent = /^ */.exec(line)![0];
-      return wrap(`     ${indent}`, line, remarkLinesMax);
-    });
-  };
-  return [...othersLine(verdicts, result), ...briefVerdictLines(violated, explainViolation)];
+  const explain = ({ name }: Verdict): readonly string[] => expressionLines(name, view);
+  return [...othersLine(verdicts, result), ...briefVerdictLines(violated, explain)];
+}
+
+/** Shows why a property's expression is false, unless the model explains its steps in sentences. */
+function expressionLines(name: string, { model, explored, shown }: ExplorationView): readonly string[] {
+  const path = counterexamplesOf(explored.result).find(({ property }) => property === name);
+  const { step, explanation } = model.presentation ?? {};
+  const hasSentences = step !== undefined || explanation !== undefined;
+  if (path === undefined || hasSentences) return [];
+  return whyLines(shown.whyOf(path)).flatMap((line) => {
+    const indent = /^ */.exec(line)![0];
+    return wrap(`     ${indent}`, line, remarkLinesMax);
+  });
 }
 
 /** Beside a violation, the other properties are only counted. */
@@ -142,10 +146,12 @@ function othersLine(verdicts: readonly Verdict[], { ending }: ExplorationResult)
 function boundsOf({ definition, explored: { result }, choice }: ExplorationView): string {
   // A bound of 0 limits a pass, but says nothing about a counterexample.
   const off: readonly unknown[] = result.counterexample === null ? [false] : [false, 0, "none"];
-  const parameters = Object.entries(result.parameters)
-    .filter(([name, value]) => !off.includes(value) || definition.parameters[name]?.default !== value)
-    // The lines about other defects stand for this long list.
-    .filter(([name]) => name !== "with" || choice?.chosen === undefined);
+  const parameters = Object.entries(result.parameters).filter(([name, value]) => {
+    const isOffByDefault = off.includes(value) && definition.parameters[name]?.default === value;
+    // The parameter `with` is then a long list of defects, for which `defectLines` stands in.
+    const isShownElsewhere = name === "with" && choice?.chosen !== undefined;
+    return !isOffByDefault && !isShownElsewhere;
+  });
   return describeBounds({ ...result, parameters: Object.fromEntries(parameters), variant: null });
 }
 
@@ -187,6 +193,7 @@ function briefPath(path: Counterexample, { model, shown, wantsValues }: Explorat
   const details = detailsOf(model, path);
   const sentences = details.steps.map(({ explanation }, index) => explanation ?? words[index] ?? null);
   const all = pathRows(path, sentences, { ...shown, isCompact: !wantsValues }, shown.departureOf(path));
+  // `joinSteps` joins consecutive steps of one actor. It counts steps from 1.
   const actorOf = (step: number): string | undefined => {
     const index = step - 1;
     // An explanation is a full sentence, and a step without words has its changes beside it.
