@@ -36,6 +36,10 @@ import { initialState, type Raft } from "./raft-state.ts";
  * Raft: a log replicated by elected leaders, one per term.
  * Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", USENIX ATC 2014; the
  * specification is Raft of Vanlightly/raft-tlaplus (standard-raft), state for state, without its view.
+ *
+ * The names are those of that specification: `i` is the server that acts, `j` its peer, and the fields of a
+ * message `m` begin with "m". An action reads the state `now`, and writes `next` or returns `disabled`. Log
+ * indexes count from 1, as `at` does. A variant seeds one defect; they are listed at the end of the file.
  */
 
 interface Bounds {
@@ -88,6 +92,7 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
           .map((m) => [m as Extract<RaftMessage, { mtype: T }>] as const),
     );
 
+  /** A server keeps only what Raft stores on disk: its term, its vote and its log. */
   const Restart = action(
     "Restart",
     each(Server),
@@ -139,13 +144,17 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
     }
   });
 
+  /** Each value is submitted once. Its `acked` goes from null to false here, and to true at its commit. */
   const ClientRequest = action("ClientRequest", product(Server, Value), (now, next, i, value) => {
     if (now.state[i] !== "Leader" || now.acked[value] !== null) return disabled;
     next.log[i] = [...now.log[i], { term: now.currentTerm[i], value }];
     next.acked[value] = false;
   });
 
-  /** The leader commits the entries that a quorum has, if the last one is from its own term. */
+  /**
+   * The leader commits the entries that a quorum has, if the last one is from its own term. An entry of an
+   * earlier term can still be overwritten although a quorum has it (figure 8 of the paper).
+   */
   const AdvanceCommitIndex = action("AdvanceCommitIndex", each(Server), (now, next, i) => {
     if (now.state[i] !== "Leader") return disabled;
     const log = now.log[i];
@@ -198,6 +207,7 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
     { actor: (m) => m.mdest },
   );
 
+  /** A server votes once in a term, for a candidate whose log is not behind its own (§5.4.1). */
   const HandleRequestVoteRequest = action(
     "HandleRequestVoteRequest",
     receivable("RequestVoteRequest", { earlierTerms: true }),
@@ -272,6 +282,7 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
     { actor: (m) => m.mdest },
   );
 
+  /** After a rejection, the leader goes back one entry, until the two logs match. */
   const HandleAppendEntriesResponse = action(
     "HandleAppendEntriesResponse",
     receivable("AppendEntriesResponse", { earlierTerms: false }),

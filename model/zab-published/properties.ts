@@ -13,7 +13,12 @@ import { prefix, txnEqual, zxidGreater, type History } from "./zxid.ts";
 import type { Constants } from "./constants.ts";
 
 /**
- * The ten invariants of Zab.tla. A property whose premise no state satisfies is vacuous there.
+ * The ten invariants of Zab.tla, under their published names. A *primary* is the leader of one epoch. A
+ * server has *delivered* its history up to `lastCommitted`. Indexes count from 1, as in TLA+ and in `at`.
+ *
+ * Where the premise of an invariant is false, it returns `vacuous`. That counts as true, but lets the checker
+ * report an invariant that no state has tested.
+ *
  * Differs: LocalPrimaryOrder is published as "there are txn1, txn2 such that", which txn1 = txn2 always
  * satisfies, so that it checks nothing. Here it says "for all".
  */

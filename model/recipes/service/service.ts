@@ -41,7 +41,13 @@ import { markMissed, setWatches, trigger, restoreUndelivered, watchOf, type Watc
  * the step in which the server sends it. The client's next action is another request in flight, which may
  * take effect arbitrarily late, so the model loses only the moment at which the client sees the reply.
  *
- * FEWER STATES, NO LESS BEHAVIOUR. Each of these is compared with the plain service (plain-service.ts):
+ * A write is committed to `tree` at once, and joins the `backlog` of each connected client. When that
+ * client's server applies it, it changes the `replica`, which answers reads, and turns `watches` into
+ * `events`:
+ *
+ *     request --#commit--> tree, backlog --#catchUp--> replica, events --#deliver--> next request
+ *
+ * Five *reductions* save states and lose no behaviour. Each is compared with plain-service.ts:
  *
  * 1. What a server has applied is visible only in what it sends its client. So a transaction is applied in
  *    the step that shows it: any number before a response, and up to the next event before a notification.
@@ -307,11 +313,13 @@ class Service {
     if (next.session[client] === "expired" && !this.#isZombie(next, client)) this.#learnExpiry(next, client);
   }
 
+  /** For a client whose session has expired: true if it still acts on its belief, as a lock's holder does. */
   #isZombie(next: State, client: Client): boolean {
     const { believes } = this.#players;
     return believes === undefined || believes(next.client[client]);
   }
 
+  /** The client hears of its expiry, and continues with a new session of the same name (reduction 2). */
   #learnExpiry(next: State, client: Client): void {
     next.session[client] = "alive";
     next.watches[client] = new FiniteSet<Watch>();

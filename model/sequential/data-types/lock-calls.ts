@@ -28,6 +28,7 @@ export type ValuesName = "lock" | "owner" | "call";
 
 /** "acquire", "tryLock", "unlock-read". The groups are the verb and the mode. */
 const lockNames = /^(?:try-?)?(acquire|lock|release|unlock)(?:-(read|write))?$/i;
+/** Words for a refusal, also as Clojure keywords: "busy", "timed-out", ":not-held". */
 const refusals =
   /^:?(?:false|fail(?:ed|ure)?|timed?-?out|busy|denied|refused|rejected|unavailable|in-use|already-(?:held|taken|locked)|not-(?:acquired|held|owner))$/i;
 
@@ -64,13 +65,13 @@ export function lockFunction(f: string): Pick<LockCall, "action" | "mode"> | und
  * that is not about a lock.
  */
 export function parseLockCall(call: Call, valuesName: ValuesName): LockCall | undefined {
-  const what = lockFunction(call.f);
-  if (what === undefined) return undefined;
-  const argumentFields = fieldsOf(call.argument);
-  const resultFields = fieldsOf(call.result);
-  const field = (what: keyof typeof fieldNames): Json | undefined =>
-    [resultFields, argumentFields]
-      .flatMap((fields) => fieldNames[what].map((name) => fields[name]))
+  const actionAndMode = lockFunction(call.f);
+  if (actionAndMode === undefined) return undefined;
+  // A field of the response wins over one of the argument.
+  const sources = [fieldsOf(call.result), fieldsOf(call.argument)];
+  const field = (meaning: keyof typeof fieldNames): Json | undefined =>
+    sources
+      .flatMap((fields) => fieldNames[meaning].map((name) => fields[name]))
       .find((value) => value !== undefined);
   const plain = isPlain(call.argument) ? JSON.stringify(call.argument) : undefined;
   const nameFor = (role: "lock" | "owner"): string | undefined => {
@@ -82,7 +83,7 @@ export function parseLockCall(call: Call, valuesName: ValuesName): LockCall | un
   const fence = field("fence");
   const permits = field("permits");
   return {
-    ...what,
+    ...actionAndMode,
     lock: nameFor("lock") ?? "null",
     owner: nameFor("owner"),
     isRefused: isRefusal(call.result),
@@ -115,10 +116,11 @@ export function withPlainRefusals<Recorded extends RecordedCall>(
   if (responses.has(true) || responses.has("OK")) refused.add(null);
   if (responses.has(1)) refused.add(0);
   return calls.map((call) => {
-    const { f, argument, result = true } = call;
-    // A response that repeats its argument is only an echo, as in `acquire 0` -> 0.
-    const isRefused = refused.has(result) && (result === null || argument !== result);
-    return isRefused && lockFunction(f)?.action === "acquire" ? { ...call, result: false } : call;
+    const { f, argument, result } = call;
+    if (result === undefined || !refused.has(result) || lockFunction(f)?.action !== "acquire") return call;
+    // A response may just repeat its argument, as in `acquire 0` -> 0.
+    const isEcho = result !== null && result === argument;
+    return isEcho ? call : { ...call, result: false };
   });
 }
 
@@ -126,6 +128,10 @@ export function withPlainRefusals<Recorded extends RecordedCall>(
  * What the plain values of a history's calls name; this can be inferred only from all calls together. They
  * name owners if each process has its own value, and never one that another process still uses. They name the
  * calls if no release has the value of an acquire. Otherwise they name the locks.
+ *
+ *     p1 acquire 17,  p1 release 18                       "call"
+ *     p1 acquire "a", p2 acquire "b", p1 release "a"      "owner"
+ *     p1 acquire "a", p1 acquire "b", p1 release "a"      "lock"
  */
 export function valuesNameIn(calls: readonly RecordedCall[]): ValuesName {
   const uses = calls.flatMap(({ f, argument, process }) => {
@@ -139,14 +145,18 @@ export function valuesNameIn(calls: readonly RecordedCall[]): ValuesName {
   if (releases.length > 0 && releases.every(({ value }) => !acquired.has(value))) return "call";
 
   const values = [...new Set(uses.map(({ value }) => value))];
-  // "lock-1", "mutex" or a path.
-  if (values.length < 2 || values.some((value) => /lock|mutex|^"\//i.test(value))) return "lock";
+  // The values are JSON, so a path begins with a quote and a slash.
+  const looksLikeLock = (value: string): boolean => /lock|mutex|^"\//i.test(value);
+  if (values.length < 2 || values.some(looksLikeLock)) return "lock";
   return areOwnerNames(uses) ? "owner" : "lock";
 }
 
 type Process = RecordedCall["process"];
 
-/** True if each process uses one value, and no longer does once another process has taken that value over. */
+/**
+ * True if each process uses one value, and no longer does once another process has taken that value over. An
+ * owner can change its process, because a client gets a new process number after an unanswered call.
+ */
 function areOwnerNames(uses: readonly { readonly process: Process; readonly value: string }[]): boolean {
   const lastUserByValue = new Map<string, Process>();
   const seen = new Set<Process>();
@@ -158,7 +168,7 @@ function areOwnerNames(uses: readonly { readonly process: Process; readonly valu
   return true;
 }
 
-/** The note to add to a violation that depends on this (see `mayNameLocks`). */
+/** The note for a violation in a history for which `mayNameLocks` is true. */
 export const unclearValues: string =
   "the values may name locks, each with a holder of its own: write {lock: ...} or {owner: ...}";
 

@@ -36,6 +36,10 @@ export interface TreeOptions {
  * The tree of one server: ZooKeeper's DataTree as a deterministic state machine. `apply` takes transactions
  * in zxid order; two trees that applied the same ones are equal (`key`).
  *
+ * The leader has checked versions and ACLs before, so the tree does not. But a snapshot is *fuzzy*: it is
+ * written while transactions go on. A log that is replayed over it may create a node that exists, or delete
+ * one that is gone. That is why a parent's counters are compared before they are set.
+ *
  * Differs: quotas are not kept (the counters under /zookeeper/quota, which servers update without a
  * transaction).
  */
@@ -170,7 +174,7 @@ export class ZnodeTree {
     };
     this.#nodes.set(path, node);
     this.#index(path, ephemeralOwner);
-    if (parent !== undefined && path !== "/") (parent.children ??= new Set()).add(nodeName(path));
+    if (parent !== undefined && path !== "/") addChild(parent, path);
   }
 
   /**
@@ -198,7 +202,7 @@ export class ZnodeTree {
       const node = tree.#addNode(path, { ...persisted, dataLength, children: undefined, digest: 0 });
       tree.#index(path, node.ephemeralOwner);
       if (path === "/") tree.#nodes.set("", node);
-      else (tree.#nodes.get(parentPath(path))!.children ??= new Set()).add(nodeName(path));
+      else addChild(tree.#nodes.get(parentPath(path))!, path);
     }
     tree.#sessions = new Map(sessions);
     tree.#lastZxid = lastProcessedZxid;
@@ -296,8 +300,7 @@ export class ZnodeTree {
   #create(header: TransactionHeader, body: CreateBody): Znode | ErrorCode {
     const { path } = body;
     const zxid = header.zxid;
-    const slash = path.lastIndexOf("/");
-    const parentName = slash <= 0 ? "/" : path.slice(0, slash);
+    const parentName = parentPath(path);
     const parent = this.#nodes.get(parentName);
     if (parent === undefined) return "NoNode";
     const existing = this.#nodes.get(path);
@@ -306,7 +309,7 @@ export class ZnodeTree {
       // begins with its table of ACLs, so it may lack the ACL of such a node (ZOOKEEPER-4846).
       existing.acl = body.acl;
       // The replay may have deleted the parent and created it again, without children.
-      (parent.children ??= new Set()).add(path.slice(slash + 1));
+      addChild(parent, path);
       if (body.parentCversion > parent.creates)
         this.#countCreate(parentName, parent, body.parentCversion, zxid);
       return "NodeExists";
@@ -314,7 +317,7 @@ export class ZnodeTree {
     // As in DataTree, -1 means that the transaction has no count. The count overflows like a Java int.
     const creates = body.parentCversion === -1 ? (parent.creates + 1) | 0 : body.parentCversion;
     if (creates > parent.creates) this.#countCreate(parentName, parent, creates, zxid);
-    (parent.children ??= new Set()).add(path.slice(slash + 1));
+    addChild(parent, path);
     const owner = ownerOf(header.session, body);
     const node = this.#addNode(path, newNode(body, owner, zxid, header.timeMs));
     this.#index(path, owner);
@@ -329,11 +332,10 @@ export class ZnodeTree {
   }
 
   #delete(path: string, zxid: Zxid): boolean {
-    const slash = path.lastIndexOf("/");
-    const parentName = slash <= 0 ? "/" : path.slice(0, slash);
+    const parentName = parentPath(path);
     const parent = this.#nodes.get(parentName);
     if (parent === undefined) return false;
-    parent.children?.delete(path.slice(slash + 1));
+    parent.children?.delete(nodeName(path));
     if (zxid > parent.pzxid) {
       parent.pzxid = zxid;
       this.#updateDigest(parentName, parent);
@@ -419,8 +421,14 @@ export class ZnodeTree {
   }
 }
 
+function addChild(parent: Znode, path: string): void {
+  parent.children ??= new Set();
+  parent.children.add(nodeName(path));
+}
+
 /**
- * The count of creates that a Stat shows. The Stat holds twice the count in 32 bits, so two counts are
+ * The count of creates that a Stat shows. `cversion` is creates + deletes, and `numChildren` is creates -
+ * deletes, so their sum is twice the count. In 32 bits that loses the count's top bit, so two counts are
  * possible. Picks the one closer to the previously known count, or else the positive one.
  */
 function createsShown({ cversion, numChildren }: Stat, known: number | undefined): number {

@@ -5,6 +5,7 @@ import { latestFeatures, type ServerFeatures } from "./server-version.ts";
 /** Bit flags. Newer servers let a watcher have several modes on one path. Older ones keep the last. */
 export const watchMode = { standard: 1, persistent: 2, recursive: 4 } as const;
 export type WatchMode = (typeof watchMode)[keyof typeof watchMode];
+const allModes = watchMode.standard | watchMode.persistent | watchMode.recursive;
 
 /** Takes an event; `acl` is the triggering node's (undefined if no ACL filters the event). */
 export type Deliver<Watcher> = (watcher: Watcher, event: WatchEvent, acl: readonly Acl[] | undefined) => void;
@@ -15,6 +16,10 @@ export type Deliver<Watcher> = (watcher: Watcher, event: WatchEvent, acl: readon
  * A watcher is a connection, and loses its watches when it closes. A one-shot watch is removed when it fires.
  * Watchers of one path are notified in the order in which they registered (ZooKeeper: in no particular
  * order).
+ *
+ * A standard watch fires once. A persistent one stays, and a recursive one also covers all descendants.
+ * Suppose a watcher sets a persistent watch on /a, and then a standard one. With `watchModesCoexist` (since
+ * 3.9), it has both. On an older server the second replaces the first, so it has only that.
  */
 export class WatchManager<Watcher> {
   /** For each path, its watchers with the flags of their modes. A watcher without a mode has no entry. */
@@ -50,7 +55,11 @@ export class WatchManager<Watcher> {
   /** Looks for any mode if `mode` is absent or the server's modes replace each other. */
   has(path: string, watcher: Watcher, mode?: WatchMode): boolean {
     const modes = this.#modes.get(path)?.get(watcher) ?? 0;
-    return (mode === undefined || !this.#features.watchModesCoexist ? modes : modes & mode) !== 0;
+    return (modes & this.#selectedModes(mode)) !== 0;
+  }
+
+  #selectedModes(mode: WatchMode | undefined): number {
+    return mode !== undefined && this.#features.watchModesCoexist ? mode : allModes;
   }
 
   /** True if the watcher has a persistent watch on the path that is not recursive. */
@@ -66,7 +75,7 @@ export class WatchManager<Watcher> {
     const watchers = this.#modes.get(path);
     const oldModes = watchers?.get(watcher);
     if (watchers === undefined || oldModes === undefined) return false;
-    const newModes = mode === undefined || !this.#features.watchModesCoexist ? 0 : oldModes & ~mode;
+    const newModes = oldModes & ~this.#selectedModes(mode);
     this.#setModes(path, watchers, watcher, oldModes, newModes);
     return newModes !== oldModes;
   }
@@ -108,10 +117,7 @@ export class WatchManager<Watcher> {
     if (watchers === undefined) return undefined;
     const concerned = new Set<Watcher>();
     for (const [watcher, mode] of watchers) {
-      if (!this.#features.watchModesCoexist && mode === watchMode.recursive) {
-        if (type !== "NodeChildrenChanged") concerned.add(watcher);
-        continue;
-      }
+      if (mode === watchMode.recursive && this.#hidesFromRecursive(type)) continue;
       concerned.add(watcher);
       if ((mode & watchMode.standard) !== 0) {
         this.#setModes(path, watchers, watcher, mode, mode & ~watchMode.standard);
@@ -120,11 +126,15 @@ export class WatchManager<Watcher> {
     return concerned;
   }
 
+  /** A recursive watch never reports NodeChildrenChanged. Older servers filter it out in this class. */
+  #hidesFromRecursive(type: WatchEventType): boolean {
+    return type === "NodeChildrenChanged" && !this.#features.watchModesCoexist;
+  }
+
   /** Like `#fireAtPath`, and adds the recursive watchers of the path's ancestors. */
   #fireWithAncestors(path: string, type: WatchEventType): Set<Watcher> {
     const concerned = this.#fireAtPath(path, type) ?? new Set<Watcher>();
-    // Older servers filter this event for recursive watches here.
-    if (type === "NodeChildrenChanged" && !this.#features.watchModesCoexist) return concerned;
+    if (this.#hidesFromRecursive(type)) return concerned;
     let ancestor = path;
     while (ancestor !== "/" && ancestor !== "") {
       ancestor = ancestor.slice(0, ancestor.lastIndexOf("/")) || "/";
