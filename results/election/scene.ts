@@ -47,7 +47,13 @@ const conditionAfter: ReadonlyMap<string, string | undefined> = new Map([
 const znodesMax = 12;
 const watchesMax = 2;
 
-/** The znodes and the clients of an election, as far as the events until now show them. */
+/**
+ * The znodes and the clients of an election, as far as the events until now show them. Call `take` for each
+ * event in order, and `picture` wherever a step needs one.
+ *
+ * The history has only what clients saw, so the znodes are inferred. One appears when a create succeeds or a
+ * reply shows it. It disappears when a reply or a watch event shows it gone, or when its session ends.
+ */
 export class ElectionScene {
   readonly znodes: Map<string, Znode> = new Map();
   readonly #clients = new Map<string, Client>();
@@ -88,7 +94,7 @@ export class ElectionScene {
   take(event: Event): void {
     const name = this.clientOf(event);
     if (name === undefined) return;
-    this.#changeClient(this.#client(name), event);
+    this.#changeClient(this.#ensureClient(name), event);
     const { type, f, session, value, zxid = 0 } = event;
     if (f === "session-ended") this.#endSession(String(value));
     else if (f === "session-expired" || (f === "closeSession" && type === "ok")) this.#endSession(session);
@@ -102,12 +108,15 @@ export class ElectionScene {
     const rows = [...new Set(paths.map(parentPath))].map((label) => {
       const children = paths.filter((path) => parentPath(path) === label);
       const more = children.length > znodesMax ? [{ text: `${children.length - znodesMax} more` }] : [];
-      return { label, items: [...children.slice(0, znodesMax).map((path) => this.#item(path)), ...more] };
+      return {
+        label,
+        items: [...children.slice(0, znodesMax).map((path) => this.#drawZnode(path)), ...more],
+      };
     });
-    return [{ name: service, rows }, ...clients.map((name) => this.#part(name, role))];
+    return [{ name: service, rows }, ...clients.map((name) => this.#drawClient(name, role))];
   }
 
-  #client(name: string): Client {
+  #ensureClient(name: string): Client {
     if (!this.#clients.has(name))
       this.#clients.set(name, { claims: false, waits: false, condition: undefined, watches: new Set() });
     return this.#clients.get(name)!;
@@ -115,14 +124,16 @@ export class ElectionScene {
 
   #changeClient(client: Client, { process, type, f, value, error }: Event): void {
     const { path, watch } = fieldsOf(value);
-    if (f === "believes" || f === "believes-no-more" || f === "killed") client.claims = f === "believes";
+    if (f === "believes") client.claims = true;
+    if (f === "believes-no-more" || f === "killed") client.claims = false;
     if (f === "session") client.session = String(value);
     if (isWaiting(f)) client.waits = type === "invoke";
     if (conditionAfter.has(f)) client.condition = conditionAfter.get(f);
     // Only `exists` sets a watch on a znode that is missing.
     if (watch === true && (type === "ok" || (f.endsWith("exists") && error === "NoNode")))
       client.watches.add(String(path));
-    if (process === watchesProcess) client.watches.delete(String(path));
+    const hasWatchFired = process === watchesProcess;
+    if (hasWatchFired) client.watches.delete(String(path));
     if (["session-ended", "session-expired", "closeSession", "killed"].includes(f)) client.watches.clear();
   }
 
@@ -132,8 +143,8 @@ export class ElectionScene {
     const { path, children, stat } = fieldsOf(value);
     if (typeof path !== "string") return;
     if (f === "create" && type === "ok" && !this.#endedSessions.has(session)) this.#add(path, event);
-    // A late reply, or one of a server that lags, shows an earlier state. Only a sequential znode never comes
-    // back.
+    // A late reply, or one of a server that lags, shows an earlier state: a znode that it lacks may have been
+    // created again since. A sequential name is not used twice, so there even a late reply counts.
     const isLate = zxid < this.#latestZxid;
     const isGone = f === "NodeDeleted" || error === "NoNode" || (f === "delete" && type === "ok");
     if (isGone && (!isLate || sequenceNumber(path) !== undefined)) this.znodes.delete(path);
@@ -171,7 +182,7 @@ export class ElectionScene {
     for (const [path, znode] of this.znodes) if (znode.session === session) this.znodes.delete(path);
   }
 
-  #item(path: string): PictureItem {
+  #drawZnode(path: string): PictureItem {
     const { session, creation } = this.znodes.get(path)!;
     const watchers = [...this.#clients].filter(([, { watches }]) => watches.has(path)).map(([name]) => name);
     const notes: string[] = [];
@@ -182,8 +193,8 @@ export class ElectionScene {
     return { text: shortName(path), notes };
   }
 
-  #part(name: string, role: string): PicturePart {
-    const { claims, waits, condition, watches, session } = this.#client(name);
+  #drawClient(name: string, role: string): PicturePart {
+    const { claims, waits, condition, watches, session } = this.#ensureClient(name);
     const paths = [...this.znodes.keys()];
     const exists = (path: string): boolean =>
       paths.some((each) => each === path || parentPath(each) === path);
