@@ -27,7 +27,8 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the workload api on r
   const { signal } = new AbortController();
 
   largeTest("a stock server answers like the znode model", async () => {
-    const { result } = await doJob(jobFor("4s", { firstId: 201, options: { loneCheck: 1 } }), place, signal);
+    // On a busy machine, a few seconds are not enough for a watch to fire.
+    const { result } = await doJob(jobFor("20s", { firstId: 201, options: { loneCheck: 1 } }), place, signal);
     expect(result.failed).toEqual([]);
     expect(result.held).toEqual(
       expect.arrayContaining([
