@@ -26,7 +26,16 @@ export type BrokenGuarantee = RuleReport & {
   readonly doubt?: Doubt | undefined;
 };
 
-/** Collects the observations that break one guarantee, and makes the verdict. */
+/**
+ * Collects the observations that break one guarantee, and makes the verdict. The first case that fits
+ * decides:
+ *
+ *     an observation without a doubt   violated
+ *     an observation with a doubt      unknown
+ *     a case was checked               holds
+ *     a case could not be checked      unknown
+ *     there was no case                holds, but is vacuous
+ */
 export class GuaranteeCheck {
   readonly name: string;
   /** What the guarantee says, in one sentence. */

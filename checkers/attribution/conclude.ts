@@ -5,9 +5,14 @@ import { describeFinding } from "../sentences/index.ts";
 import { type Verdict, type Violation, outcomeOfSeverity } from "../verdict.ts";
 
 /**
- * A verdict whose findings have their causes. A broken guarantee stays violated, whatever has caused it.
- * Anything milder becomes `known-defect` once all of it is explained. If only a part is explained, the
- * verdict shows the rest.
+ * Revises a verdict after attribution. A finding is *explained* if it has `causes`. The first case that fits
+ * decides:
+ *
+ *     no cause is a defect (none, or all by design)   the outcome stays
+ *     an unexplained finding violates the check       the outcome stays, and the verdict shows that finding
+ *     an explained finding is a violation             the outcome stays: a known cause repairs no guarantee
+ *     a milder finding is unexplained                 `unknown`
+ *     everything but warnings is explained            `known-defect`
  */
 export function concludeVerdict(
   verdict: Verdict,
@@ -81,6 +86,7 @@ function summarizeFindings([first, ...others]: readonly Finding[], explainedCoun
   return `${describeFinding(first!)}${more}${explained}`;
 }
 
+/** `history` is empty if the check had none. The violation then has at most a time. */
 function asViolation(finding: Finding, history: readonly Event[]): Violation {
   const { events: indexes, timeNs } = finding;
   const recorded = new ListedEvents(history);

@@ -23,6 +23,12 @@ import type { MetTrigger } from "./triggers.ts";
  * some changes after its zxid. A *replay* applies those transactions a second time, and several known defects
  * strike there. A replay happens in a *restore*, which zabcheck has the build perform after a run, and in a
  * *load*, in which a server starts from a snapshot or receives one from its leader.
+ *
+ * A *trigger* is the situation that a defect needs. This file finds those that each replay may have met, and
+ * says which findings they can explain. There are three families:
+ * - orphans (`orphansOf`): the replay creates a parent again, and it loses children that the file had;
+ * - ACLs (`AclReplay`): a znode refers to its ACL by an id, and is *harmed* if that ACL goes missing;
+ * - stale pzxids: a replayed deletion finds its znode gone, and does not update the parent.
  */
 
 /** The changes that the logs hold without a gap. */
@@ -150,7 +156,7 @@ function loadPatterns(
   { snapshots }: ServerDisk,
   committed: CommittedLog,
 ): readonly Pattern[] {
-  const { zxid, isReceived, finishedAt, lacksAcl } = load;
+  const { zxid, isReceived, lacksAcl } = load;
   // A learner writes what it has received to its disk at once. If that file is lost, the next one bounds the
   // range.
   const file = snapshots.find(
@@ -158,38 +164,62 @@ function loadPatterns(
       snapshot.invalid === undefined && (isReceived ? snapshot.zxid >= zxid : snapshot.zxid === zxid),
   );
   const acls = isReceived ? undefined : file?.readAcls?.();
-  const later = committed.changes.filter((change) => change.zxid > zxid);
-  // A snapshot can also hold a part of the transaction after its last one.
-  const upTo = (end: Zxid): readonly LoggedChange[] => later.filter((change) => change.zxid <= end + 1);
+  const parents = orphansOf(
+    fuzzyChanges(committed, zxid, fuzzyEnd(load, file)),
+    // Without the file, any znode may have been in the snapshot.
+    (path) => acls?.idByPath.has(path) ?? true,
+  ).map(parentPath);
 
-  const mayBeInSnapshot = (path: string): boolean => acls?.idByPath.has(path) ?? true;
-  const parents = orphansOf(upTo(fuzzyEnd(load, file)), mayBeInSnapshot).map(parentPath);
   const patterns: Pattern[] = [];
   if (parents.length > 0)
     patterns.push({ kind: "parent-recreated-in-replay", fits: concernsSubtrees(parents) });
-  if (lacksAcl !== true) return patterns;
-
-  patterns.push({ kind: "snapshot-lacks-acl", fits: isAboutAcl });
-  if (zxid < committed.after) {
-    // The replayed transactions are no longer in the logs, so any ACL may be affected.
+  if (lacksAcl === true)
     patterns.push(
+      { kind: "snapshot-lacks-acl", fits: isAboutAcl },
+      ...lostAclPatterns(load, acls, committed),
+    );
+  return patterns;
+}
+
+type SnapshotAcls = ReturnType<NonNullable<SnapshotFile["readAcls"]>>;
+
+/**
+ * The triggers by which a load may have lost an ACL. The more evidence is left, the fewer znodes they fit.
+ */
+function lostAclPatterns(
+  { zxid, finishedAt }: LoadedSnapshot,
+  acls: SnapshotAcls | undefined,
+  committed: CommittedLog,
+): readonly Pattern[] {
+  // The replayed transactions are no longer in the logs, so any ACL may be affected.
+  if (zxid < committed.after)
+    return [
       { kind: "acl-replaced-in-replay", fits: isAboutAcl },
       { kind: "acl-released-in-replay", fits: isAboutAcl },
-    );
-    return patterns;
-  }
+    ];
 
+  const replayed = committed.changes.filter((change) => change.zxid > zxid);
   const harmed =
     acls === undefined
-      ? pathsWithAclAtRisk(upTo(finishedAt ?? zxid + unseenMax))
-      : new AclReplay(acls, later).harmed;
-  if (harmed.length === 0) return patterns;
-  const isNear = concernsSubtrees(harmed);
-  patterns.push(
-    { kind: "acl-replaced-in-replay", fits: isNear },
-    { kind: "acl-released-in-replay", fits: (finding) => isAboutAcl(finding) && isNear(finding) },
-  );
-  return patterns;
+      ? pathsWithAclAtRisk(fuzzyChanges(committed, zxid, finishedAt ?? zxid + unseenMax))
+      : new AclReplay(acls, replayed).harmed;
+  if (harmed.length === 0) return [];
+  const concernsHarmed = concernsSubtrees(harmed);
+  return [
+    { kind: "acl-replaced-in-replay", fits: concernsHarmed },
+    { kind: "acl-released-in-replay", fits: (finding) => isAboutAcl(finding) && concernsHarmed(finding) },
+  ];
+}
+
+/**
+ * The changes that may be applied twice. A snapshot can also hold a part of the transaction after `lastHeld`.
+ */
+function fuzzyChanges(
+  { changes }: CommittedLog,
+  snapshotZxid: Zxid,
+  lastHeld: Zxid,
+): readonly LoggedChange[] {
+  return changes.filter(({ zxid }) => snapshotZxid < zxid && zxid <= lastHeld + 1);
 }
 
 /** The last transaction that a loaded snapshot is taken to hold. */

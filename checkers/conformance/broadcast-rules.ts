@@ -14,7 +14,8 @@ export function checkBroadcast(
   from: number,
   voters: number,
 ): { readonly checked: number; readonly deviations: readonly Deviation[] } {
-  // The quorum without the leader, if one voter has left.
+  // A reconfiguration may have removed a voter, so this is the quorum of `voters - 1`, less the leader, whose
+  // own ACK is not a message. With 4 voters, 3 may be left, and one follower suffices.
   const followersMin = Math.floor((voters - 1) / 2);
   const links = collectLinks(events);
   const acksByEpoch = new Map<number, NewestAcks>();
@@ -29,7 +30,7 @@ export function checkBroadcast(
     const acks: NewestAcks = acksByEpoch.get(link.epoch) ?? new Map();
     acksByEpoch.set(link.epoch, acks);
     // Earlier messages are not reported, but they build the state for the later ones.
-    const problem = checkMessage(event, link, acks, followersMin);
+    const problem = recordMessage(event, link, acks, followersMin);
     if (at < from || !isBroadcast(event)) continue;
     checked++;
     if (problem !== undefined) deviations.push({ at, event, server: event.from, wrong: problem });
@@ -41,28 +42,49 @@ export function checkBroadcast(
 type NewestAcks = Map<number, ZabZxid>;
 
 /** Records a message in `link` and `acks`, and returns what is wrong with it, if anything. */
-function checkMessage(
+function recordMessage(
   { type, zxid: hex = "0" }: MessageEvent,
   link: LearnerConnection,
   acks: NewestAcks,
   followersMin: number,
 ): WrongMessage | undefined {
   const zxid = parseZxid(hex);
-  if (type === "PROPOSAL") link.order.proposed(zxid);
-  if (type === "UPTODATE") link.upToDate = true;
-  if (type === "ACK") {
-    // The ACK of NEWLEADER covers the whole synchronization.
-    const newest = isEpochStart(zxid) ? lastSyncedZxid(link) : zxid;
-    if (isLater(newest, acks.get(link.learner) ?? zeroZxid)) acks.set(link.learner, newest);
-    return isEpochStart(zxid) ? undefined : link.order.acknowledged(zxid);
+  switch (type) {
+    case "PROPOSAL":
+      link.order.proposed(zxid);
+      return undefined;
+    case "UPTODATE":
+      link.upToDate = true;
+      return undefined;
+    case "ACK":
+      return recordAck(zxid, link, acks);
+    case "COMMIT":
+      return link.order.committed(zxid) ?? checkQuorum(zxid, link, acks, followersMin);
+    default:
+      return undefined;
   }
+}
 
-  if (type !== "COMMIT") return undefined;
-  const wrong = link.order.committed(zxid);
-  if (wrong !== undefined) return wrong;
+function recordAck(zxid: ZabZxid, link: LearnerConnection, acks: NewestAcks): WrongMessage | undefined {
+  // The ACK of NEWLEADER names only the epoch, and covers the whole synchronization.
+  const isOfHandshake = isEpochStart(zxid);
+  const newest = isOfHandshake ? lastSyncedZxid(link) : zxid;
+  if (isLater(newest, acks.get(link.learner) ?? zeroZxid)) acks.set(link.learner, newest);
+  return isOfHandshake ? undefined : link.order.acknowledged(zxid);
+}
+
+function checkQuorum(
+  zxid: ZabZxid,
+  link: LearnerConnection,
+  acks: NewestAcks,
+  followersMin: number,
+): WrongMessage | undefined {
+  // A synchronization repeats old commits, whose ACKs need not be among those of this epoch.
+  const mayBeOfSync = !link.upToDate || epochPart(zxid) !== link.epoch;
+  if (mayBeOfSync) return undefined;
+  // A follower acknowledges in order, so its newest ACK covers all earlier transactions.
   const followers = [...acks.values()].filter((newest) => !isLater(zxid, newest)).length;
-  const lacksQuorum = link.upToDate && epochPart(zxid) === link.epoch && followers < followersMin;
-  return lacksQuorum ? { kind: "commit-without-quorum", details: { zxid } } : undefined;
+  return followers < followersMin ? { kind: "commit-without-quorum", details: { zxid } } : undefined;
 }
 
 /** True for the three messages of the broadcast, which name a transaction. */

@@ -63,7 +63,24 @@ const noPromise = -1;
 
 /**
  * Handles one message after the other. Each `on` method takes the model's steps that lead to its message, and
- * throws DeviationError if the model cannot send it. `ModelLeader` explains the model's message names.
+ * throws DeviationError if the model cannot send it. A *link* is one connection from a follower to a leader,
+ * and a *term* is one attempt of a server to lead. A link carries these messages (the paper's names, which
+ * the model uses, are in parentheses):
+ *
+ *                       follower                       leader
+ *     discovery         FOLLOWERINFO (CEPOCH)   -->
+ *                                               <--    LEADERINFO, with the new epoch
+ *                       ACKEPOCH (ACK-E)        -->
+ *     synchronization                           <--    DIFF, TRUNC or SNAP; transactions; NEWLEADER
+ *                       ACK                     -->
+ *                                               <--    UPTODATE
+ *                       ACK                     -->
+ *     broadcast                                 <--    PROPOSAL
+ *                       ACK                     -->
+ *                                               <--    COMMIT
+ *
+ * So a leader that `awaits` CEPOCH has not chosen its epoch yet. The methods that return a boolean for a
+ * message say whether it was compared with the model.
  *
  * The two ends of a connection close separately, so a message can arrive after its sender or its receiver has
  * left. `#isFollowing` and `#leaderOf` say which ends are still open.
@@ -134,7 +151,8 @@ class Walker {
     if (link === undefined) return action === "pass" && this.#checkObserverMessage(event);
     if ((action === "close" || action === "cut") && this.#isFollowing(link)) this.#leave(link.learner);
     // A leader has its new epoch, even if a fault holds the message that says so.
-    if (action !== "pass" && !(action === "hold" && type === "LEADERINFO")) return false;
+    const showsStep = action === "pass" || (action === "hold" && type === "LEADERINFO");
+    if (!showsStep) return false;
 
     const zxid = parseZxid(event.zxid ?? "0");
     if (epochMessages.has(type) && !isEpochStart(zxid))
@@ -152,18 +170,19 @@ class Walker {
   #checkFollowerMessage({ type, details }: MessageEvent, link: LearnerConnection, zxid: ZabZxid): boolean {
     if (type === "FOLLOWERINFO") this.#onFollowerInfo(link, epochPart(zxid));
     else if (type === "ACKEPOCH") this.#onAckEpoch(link, zxid, Number(details?.["epoch"]));
-    else if (type !== "ACK") return false;
-    else if (isEpochStart(zxid)) this.#onHandshakeAck(link, epochPart(zxid));
-    else this.#onProposalAck(link, zxid);
+    else if (type === "ACK" && isEpochStart(zxid)) this.#onHandshakeAck(link, epochPart(zxid));
+    else if (type === "ACK") this.#onProposalAck(link, zxid);
+    else return false;
     return this.#isFollowing(link);
   }
 
   #checkLeaderMessage(event: MessageEvent, link: LearnerConnection, zxid: ZabZxid): boolean {
     const { type } = event;
     if (type === "PROPOSAL") link.order.proposed(zxid);
-    if (type === "COMMIT") reject(link.leader, link.order.committed(zxid));
+    if (type === "COMMIT") rejectIfWrong(link.leader, link.order.committed(zxid));
     if (type === "UPTODATE") link.upToDate = true;
     const leader = this.#leaderOf(link);
+    // A COMMIT that arrives after its leader has left must not exceed what that leader had committed.
     if (type === "COMMIT" && link.committedAtEnd !== undefined && isLater(zxid, link.committedAtEnd))
       reject(link.leader, { kind: "commit-without-quorum", details: { zxid } });
     if (leader === undefined) return false;
@@ -192,13 +211,7 @@ class Walker {
     if (this.#isStray(link)) return;
     const recorded = this.#hindsight.termOf(link);
     this.#leave(link.learner);
-    let leader = this.#leaders.get(link.leader);
-    // A new term begins, unless the leader is still choosing its epoch, or has that of this connection.
-    if (leader === undefined || (leader.awaits !== "CEPOCH" && leader.epoch !== link.epoch)) {
-      this.#leave(link.leader);
-      leader = new ModelLeader(this.#model, link.leader);
-      this.#leaders.set(link.leader, leader);
-    }
+    const leader = this.#joinOrBeginTerm(link);
     if (recorded !== undefined) {
       leader.recorded = recorded;
       leader.disk = this.#hindsight.diskAfter(link.leader, recorded.begin);
@@ -212,6 +225,17 @@ class Walker {
       reject(link.learner, { kind, details: { accepted, known } });
     }
     if (leader.recorded === undefined) this.#chooseUnsentEpoch(leader, link.leader);
+  }
+
+  /** A new term begins, unless the leader is still choosing its epoch, or has that of this connection. */
+  #joinOrBeginTerm(link: LearnerConnection): ModelLeader {
+    const current = this.#leaders.get(link.leader);
+    if (current !== undefined && (current.awaits === "CEPOCH" || current.epoch === link.epoch))
+      return current;
+    this.#leave(link.leader);
+    const leader = new ModelLeader(this.#model, link.leader);
+    this.#leaders.set(link.leader, leader);
+    return leader;
   }
 
   /**
@@ -308,7 +332,7 @@ class Walker {
     if (!leader.propose(zxid)) rejectStep("Propose", link.leader);
     if (!leader.commit(zxid)) reject(link.leader, { kind: "commit-without-quorum", details: { zxid } });
     checkLeaderTruncation(this.#lastSync.get(link.leader), leader.history, link, this.#hindsight);
-    reject(link.leader, checkSyncStart(leader.history, link));
+    rejectIfWrong(link.leader, checkSyncStart(leader.history, link));
     link.committedBeforeSync = this.#lastCommit;
     this.#lastSync.set(link.learner, link);
   }
@@ -316,14 +340,14 @@ class Walker {
   #onNewLeader(leader: ModelLeader, link: LearnerConnection, epoch: number): void {
     if (epoch !== leader.epoch)
       reject(link.leader, { kind: "wrong-leader-epoch", details: { epoch, proposed: leader.epoch } });
-    reject(link.leader, checkSyncContents(leader.history!, link));
+    rejectIfWrong(link.leader, checkSyncContents(leader.history!, link));
     this.#compareSyncMode(leader, link);
     link.lastProposal = lastSyncedZxid(link);
   }
 
   #compareSyncMode({ history, epoch }: ModelLeader, link: LearnerConnection): boolean {
     if (this.#releases.length === 0 || history === undefined) return false;
-    reject(link.leader, checkSyncMode(this.#releases, history, epoch, link));
+    rejectIfWrong(link.leader, checkSyncMode(this.#releases, history, epoch, link));
     this.#syncModes++;
     return true;
   }
@@ -359,7 +383,8 @@ class Walker {
   #onProposal(leader: ModelLeader, link: LearnerConnection, event: MessageEvent, zxid: ZabZxid): void {
     if (!leader.propose(zxid)) rejectStep("Propose", link.leader);
     const { lastProposal, learner, sync } = link;
-    reject(link.leader, this.#contents.compare(event, lastProposal !== undefined));
+    const isAfterNewLeader = lastProposal !== undefined;
+    rejectIfWrong(link.leader, this.#contents.compare(event, isAfterNewLeader));
     // NEWLEADER checks the proposals before it. After a snapshot, a leader repeats some that the snapshot
     // contains.
     const isInSnapshot =
@@ -379,7 +404,7 @@ class Walker {
 
   #onProposalAck(link: LearnerConnection, zxid: ZabZxid): void {
     if (!link.acknowledged) reject(link.learner, { kind: "ack-before-newleader", details: { zxid } });
-    reject(link.learner, link.order.acknowledged(zxid));
+    rejectIfWrong(link.learner, link.order.acknowledged(zxid));
     link.lastAck = zxid;
     const follower = this.#followerOf(link);
     if (this.#isFollowing(link)) logUpTo(this.#model, follower, zxid);
@@ -432,9 +457,12 @@ class Walker {
   }
 }
 
-/** Throws DeviationError, unless `wrong` is undefined. */
-function reject(server: number, wrong: WrongMessage | undefined): void {
-  if (wrong !== undefined) throw new DeviationError(server, wrong);
+function reject(server: number, wrong: WrongMessage): never {
+  throw new DeviationError(server, wrong);
+}
+
+function rejectIfWrong(server: number, wrong: WrongMessage | undefined): void {
+  if (wrong !== undefined) reject(server, wrong);
 }
 
 function rejectStep(action: StepName, ...parameters: readonly [number, ...number[]]): never {

@@ -14,6 +14,17 @@ import { lastShown } from "../transaction-logs/fuzzy-range.ts";
 import { runsOf } from "../transaction-logs/index.ts";
 import { newestOnDisk } from "./server.ts";
 
+/*
+ * A server that receives a snapshot from its leader keeps its older files. So a disk can still show a history
+ * that the ensemble has abandoned. With zxids written as epoch:counter:
+ *
+ *     snapshot 1:0, log 1:1 to 1:9,     snapshot 2:5, log 2:6 to 2:8
+ *     ----- replaced branch ------      ------ current branch ------
+ *
+ * No log has a record 2:5, so that snapshot counts as received. This file rebuilds the tree on each side of
+ * such a snapshot. The caller compares them to see what was lost.
+ */
+
 /** One history on a disk: the current one, or one that a leader's snapshot has replaced. */
 export interface Branch {
   readonly server: string;
@@ -91,14 +102,9 @@ function branchBefore(disk: ServerDisk, end: Zxid): Branch {
     .filter(({ header }) => begin <= header.zxid && header.zxid < end);
   const { tree, zxid, files } = replay(disk, snapshots.at(-1), end);
 
-  // One zxid with two different times means that two histories are mixed.
-  const times = new Map(transactions.map(({ header }) => [header.zxid, header.timeMs]));
-  let isMixed = hasWrongDigest(disk, tree, snapshots.at(-1));
-  const oldest = begin < zxid ? first?.readTree?.() : undefined;
-  for (const [statZxid, timeMs] of [...timesIn(oldest), ...timesIn(tree)]) {
-    isMixed ||= (times.get(statZxid) ?? timeMs) !== timeMs;
-    times.set(statZxid, timeMs);
-  }
+  const oldestTree = begin < zxid ? first?.readTree?.() : undefined;
+  const { times, hasConflict } = collectTimes(transactions, [oldestTree, tree]);
+  const isMixed = hasWrongDigest(disk, tree, snapshots.at(-1)) || hasConflict;
 
   const committed = lastCommitted(zxid, snapshots, transactions);
   // Only a complete log proves that there was no transaction between two epochs.
@@ -109,6 +115,24 @@ function branchBefore(disk: ServerDisk, end: Zxid): Branch {
     !disk.logs.some(hidesRecords);
   const jumps = isComplete ? jumpsIn(transactions, begin) : [];
   return { server: disk.name, tree, zxid, newest: zxid, committed, times, isMixed, jumps, files };
+}
+
+/**
+ * A leader gives each transaction one time. So a zxid with two times (a conflict) comes from two histories.
+ */
+function collectTimes(
+  transactions: readonly Transaction[],
+  trees: readonly (ZnodeTree | undefined)[],
+): { readonly times: Branch["times"]; readonly hasConflict: boolean } {
+  const times = new Map(transactions.map(({ header }) => [header.zxid, header.timeMs]));
+  let hasConflict = false;
+  for (const tree of trees) {
+    for (const [zxid, timeMs] of timesIn(tree)) {
+      if (times.has(zxid) && times.get(zxid) !== timeMs) hasConflict = true;
+      times.set(zxid, timeMs);
+    }
+  }
+  return { times, hasConflict };
 }
 
 /** The zxids in the Stats of a tree, each with its time. */
@@ -164,6 +188,7 @@ function replay(
   let isBroken = false;
   for (const log of logs) {
     for (const { header, body } of log.records.map(({ transaction }) => transaction)) {
+      // This log overlaps what was applied, so earlier damage has hidden nothing.
       if (header.zxid === zxid) isBroken = false;
       if (header.zxid <= zxid || header.zxid >= end) continue;
       const isNext = header.zxid === zxid + 1;
@@ -182,7 +207,10 @@ function replay(
 /** A leader without a quorum gives up after syncLimit, which is usually 10 s. */
 const uncommittedMsMax = 600_000;
 
-/** The newest zxid that was surely committed. The end of a log may have proposals that never were. */
+/**
+ * The newest zxid that was surely committed. The end of a log may have proposals that never were, and no log
+ * records a commit. But commits come in order, so each sign of one is a lower bound, and the greatest counts.
+ */
 function lastCommitted(
   last: Zxid,
   snapshots: readonly SnapshotFile[],
@@ -193,19 +221,32 @@ function lastCommitted(
   // A new leader writes a snapshot of its whole log before it has a quorum, so only a later transaction
   // confirms one.
   const applied = snapshots.findLast(({ zxid }) => zxid < last)?.zxid ?? 0;
-  let committed = Math.max(applied, makeZxid(epochOf(last), 0));
+  // A leader proposes only after a quorum has accepted all that came before its epoch.
+  const epochStart = makeZxid(epochOf(last), 0);
+  return Math.max(applied, epochStart, lastOldTransaction(transactions), lastUsedSession(transactions));
+}
 
+/** The newest transaction after which the log goes on for longer than a leader lasts without a quorum. */
+function lastOldTransaction(transactions: readonly Transaction[]): Zxid {
   const lastMs = transactions.at(-1)?.header.timeMs ?? 0;
-  const opened = new Map<string, Zxid>();
+  return transactions
+    .filter(({ header }) => lastMs - header.timeMs > uncommittedMsMax)
+    .reduce((newest, { header }) => Math.max(newest, header.zxid), 0);
+}
+
+/**
+ * The newest createSession whose client went on to write. A client waits for its session, so that was
+ * committed. An ephemeral znode proves nothing: a local session becomes global together with it.
+ */
+function lastUsedSession(transactions: readonly Transaction[]): Zxid {
+  let newest: Zxid = 0;
+  const unusedSince = new Map<string, Zxid>();
   for (const { header, body } of transactions) {
-    if (lastMs - header.timeMs > uncommittedMsMax) committed = Math.max(committed, header.zxid);
-    // A client waits for its session before it writes. A local session becomes global together with an
-    // ephemeral znode.
     const hasWaited =
       body.type === "setData" || body.type === "delete" || (body.type === "create" && !body.ephemeral);
-    if (hasWaited) committed = Math.max(committed, opened.get(header.session) ?? 0);
-    if (body.type === "createSession") opened.set(header.session, header.zxid);
-    else opened.delete(header.session);
+    if (hasWaited) newest = Math.max(newest, unusedSince.get(header.session) ?? 0);
+    if (body.type === "createSession") unusedSince.set(header.session, header.zxid);
+    else unusedSince.delete(header.session);
   }
-  return committed;
+  return newest;
 }

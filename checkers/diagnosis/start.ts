@@ -47,7 +47,14 @@ const since = {
   replaysLikeAclReplay: ["3.8.5", "3.9.4"],
 };
 
-/** Follows QuorumPeerConfig.setupMyId, FileTxnSnapLog.restore and QuorumPeer.start. O(records). */
+/**
+ * Follows QuorumPeerConfig.setupMyId, FileTxnSnapLog.restore and QuorumPeer.start: the server reads its id,
+ * loads a snapshot, replays the logs after it, and compares its epoch files with the result. The first step
+ * that has a `Problem` decides, because the server would exit there. O(records).
+ *
+ * The logs are read as *runs*, which are ranges of consecutive zxids. A disk's `strange` files are malformed
+ * or unreadable, and its `skimmed` logs were read without decoding the transactions.
+ */
 export function predictStart(disk: ServerDisk, conditions: StartConditions): StartOutlook {
   const refusal = checkIdentity(disk, conditions);
   if (refusal !== undefined) return refusal;
@@ -261,6 +268,7 @@ function checkLogEnd(
     if (deletesIfEmpty && end.isEmpty === true) return undefined;
     return { starts: "no", kind: end.behind === undefined ? "empty-log" : "bad-log", file, offset, reason };
   }
-  const isBad = end.kind === "damaged" || (end.length ?? 0) < 0 || (end.length ?? 0) > bytesMax;
+  const length = end.length ?? 0;
+  const isBad = end.kind === "damaged" || length < 0 || length > bytesMax;
   return isBad ? { starts: "no", kind: "bad-log", file, offset, reason } : undefined;
 }

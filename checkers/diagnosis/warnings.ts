@@ -4,6 +4,12 @@ import type { Verdict } from "../verdict.ts";
 import { undecidedOn, verdictFromFindings } from "./members.ts";
 import type { GivenServer } from "./server.ts";
 
+/*
+ * Ranks the warnings in the servers' logs for an operator. A *template* is a message without the parts that
+ * vary, and a *group* has one server's warnings with one template. An *outage* is a moment at which a server
+ * stopped serving. The later a group's kind is in `warningKinds`, the higher it ranks.
+ */
+
 /** The warnings of all servers that have the same template and root exception. Times are in ms since 1970. */
 export interface EnsembleWarning {
   readonly servers: readonly string[];
@@ -21,8 +27,12 @@ export interface EnsembleWarning {
 const countPerOutageMax = 10;
 /** Each restart of a leader interrupts the others once, and its log may be missing. */
 const unseenStartsMax = 2;
+/** One failure often logs several lines. That with the exception says most, so it counts this many times. */
+const exceptionWeight = 3;
 
-/** The highest scores first. A later score only breaks ties. */
+/**
+ * Sorts by lists of scores, the highest first. A later score only breaks ties: [true, 1] beats [false, 9].
+ */
 export function bestFirst<Item>(
   items: readonly Item[],
   scores: (item: Item) => readonly (number | boolean)[],
@@ -47,8 +57,9 @@ function groupsOf({ name, log }: GivenServer): readonly ServerWarnings[] {
 export function explanationFor(server: GivenServer, all: readonly GivenServer[]): ServerWarnings | undefined {
   const { state, sinceMs = Infinity } = server.log?.facts?.last ?? {};
   const ofServer = groupsOf(server).filter(({ kind, isUnresolved }) => kind !== "notice" && isUnresolved);
-  const ofOthers = all
-    .filter((other) => other !== server && state === "joins")
+  // Only a server that tries to join depends on what the others do with its connections.
+  const peers = state === "joins" ? all.filter((other) => other !== server) : [];
+  const ofOthers = peers
     .flatMap(groupsOf)
     .filter(({ kind, isOfQuorum, firstMs = 0 }) => kind === "unusual" && isOfQuorum && firstMs >= sinceMs);
   // The criteria, from the most important one on.
@@ -76,8 +87,7 @@ export function warningsOf(servers: readonly GivenServer[]): readonly EnsembleWa
     warning.isAlarming,
     warning.isAlarming && warning.outages > 0,
     warningKinds.indexOf(first.kind),
-    // One failure often logs several lines, and that with the exception says most.
-    warning.count * (first.hasException ? 3 : 1),
+    warning.count * (first.hasException ? exceptionWeight : 1),
   ]).map(({ warning }) => warning);
 }
 

@@ -21,7 +21,13 @@ const newDominates = 2;
  * The level counts the completions that it has passed. A discharged operation no longer has to be linearized,
  * and a consumed one no longer can be. If their first two words are equal, one configuration *dominates*
  * another if it has discharged no less, and has consumed and used no more. It can then do everything that the
- * other can. To find such pairs, those with equal first words form a linked list, the latest first.
+ * other can, so the search may drop the other. For example, a configuration that has reached the value 3
+ * without any unanswered write dominates one that needed such a write: it can still use that write later.
+ *
+ * Two hash tables with linear probing hold the numbers of configurations. Both stay at most half full.
+ * - `#all` finds an equal configuration.
+ * - `#heads` finds a linked list of those with equal first words, the latest first. Only the start of a list
+ *   is compared. That is safe, because a missed domination only makes the search do more work.
  */
 export class Configurations {
   /** The number of words in a row, and in each of its bit sets. */
@@ -101,7 +107,7 @@ export class Configurations {
     const place = this.#findExact(row, used);
     if (this.#all[place] !== none) return none;
     const slot = this.#findHead(row);
-    if (this.#isRedundant(slot, row, used)) return none;
+    if (this.#pruneOrFindDominator(slot, row, used)) return none;
 
     if (this.size === this.#parents.length) this.#grow();
     const id = this.size++;
@@ -115,7 +121,8 @@ export class Configurations {
     this.#heads[slot] = id;
     this.#all[place] = id;
     if (2 * this.size > this.#allMask) this.#rehashAll();
-    if (head === none && 2 * ++this.#headsUsed > this.#headsMask) this.#rehashHeads();
+    if (head === none) this.#headsUsed++;
+    if (2 * this.#headsUsed > this.#headsMask) this.#rehashHeads();
     return id;
   }
 
@@ -123,22 +130,23 @@ export class Configurations {
    * True if one of the latest configurations in a slot's list dominates the new one. On the way it removes
    * those that the new one dominates.
    */
-  #isRedundant(slot: number, row: Int32Array, used: number): boolean {
-    let before = none;
-    let other = this.#heads[slot]!;
-    for (let compared = 0; other !== none && compared < comparedMax; compared++) {
-      const after = this.#next[other]!;
-      const others = this.#usedOf[other]!;
-      const order = this.#compareBits(other * this.width, row);
-      if ((order & storedDominates) !== 0 && this.#used.isSubset(others, used)) return true;
-      if ((order & newDominates) !== 0 && this.#used.isSubset(used, others)) {
-        this.#dominated[other] = 1;
+  #pruneOrFindDominator(slot: number, row: Int32Array, used: number): boolean {
+    let previous = none;
+    let stored = this.#heads[slot]!;
+    for (let compared = 0; stored !== none && compared < comparedMax; compared++) {
+      const next = this.#next[stored]!;
+      const storedUsed = this.#usedOf[stored]!;
+      const order = this.#compareBits(stored * this.width, row);
+      if ((order & storedDominates) !== 0 && this.#used.isSubset(storedUsed, used)) return true;
+      if ((order & newDominates) !== 0 && this.#used.isSubset(used, storedUsed)) {
+        this.#dominated[stored] = 1;
         // The only configuration of a list stays linked, so that the hash slot stays occupied.
-        if (before === none && after === none) return false;
-        if (before === none) this.#heads[slot] = after;
-        else this.#next[before] = after;
-      } else before = other;
-      other = after;
+        if (previous !== none) this.#next[previous] = next;
+        else if (next !== none) this.#heads[slot] = next;
+      } else {
+        previous = stored;
+      }
+      stored = next;
     }
     return false;
   }
@@ -149,13 +157,14 @@ export class Configurations {
     const end = headerWords + this.#words;
     for (let i = headerWords; i < end; i++) {
       const discharged = row[i]!;
-      const others = this.#rows[from + i]!;
-      if ((discharged & ~others) !== 0) order &= ~storedDominates;
-      if ((others & ~discharged) !== 0) order &= ~newDominates;
       const consumed = row[i + this.#words]!;
-      const othersConsumed = this.#rows[from + i + this.#words]!;
-      if ((othersConsumed & ~consumed) !== 0) order &= ~storedDominates;
-      if ((consumed & ~othersConsumed) !== 0) order &= ~newDominates;
+      const storedDischarged = this.#rows[from + i]!;
+      const storedConsumed = this.#rows[from + i + this.#words]!;
+      // A row has an advantage in each operation that only it has discharged, or only the other has consumed.
+      const newAdvantages = (discharged & ~storedDischarged) | (storedConsumed & ~consumed);
+      const storedAdvantages = (storedDischarged & ~discharged) | (consumed & ~storedConsumed);
+      if (newAdvantages !== 0) order &= ~storedDominates;
+      if (storedAdvantages !== 0) order &= ~newDominates;
       if (order === 0) return 0;
     }
     return order;

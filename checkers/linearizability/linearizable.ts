@@ -81,7 +81,10 @@ export function linearizableOperations<State>(
 export const timeMsDefault: number = 300_000;
 export const memoryBytesDefault: number = 2 ** 31;
 
-/** Splits a history twice: by Jepsen's independent keys (outer), then by the specification's keys (inner). */
+/**
+ * Splits a history twice: by Jepsen's independent keys (outer), then by the specification's keys (inner). A
+ * history is linearizable exactly if that of each object is, and small histories are far cheaper to search.
+ */
 export function splitIntoObjects<State>(
   operations: readonly TimedOperation[],
   specification: SequentialSpecification<State>,
@@ -96,15 +99,22 @@ export function splitIntoObjects<State>(
       "leave it out",
     );
   const useSpecialised = options.algorithm !== "search";
-  return [...(independent ?? new Map([[undefined, operations]]))].flatMap(([outer, whole]) => {
+  const byOuterKey = independent ?? new Map([[undefined, operations]]);
+  return [...byOuterKey].flatMap(([outer, whole]) => {
     refuseUnknownCalls(whole, specification, options.locate);
     const calls = specification.interpret?.(whole) ?? whole;
     return [...partitionByKey(calls, specification)].map(([inner, keyOperations]) => ({
-      key: outer === undefined || inner === undefined ? (outer ?? inner) : `${outer} ${inner}`,
+      key: joinKeys(outer, inner),
       isIndependent: outer !== undefined,
       check: new ObjectCheck(keyOperations, specification, useSpecialised),
     }));
   });
+}
+
+/** A key is undefined if the history was not split at that level. */
+function joinKeys(outer: string | undefined, inner: string | undefined): string | undefined {
+  if (outer === undefined) return inner;
+  return inner === undefined ? outer : `${outer} ${inner}`;
 }
 
 /** The operations of each independent object; one object without a name when they can't be separated. */
@@ -173,6 +183,7 @@ export function decideAll<State>(
       const mayProgress = finding.ranOut === "time" || pending.length > 1;
       if (finding.verdict === "unknown" && mayProgress) undecided.push(at);
     }
+    // If all lacked memory, their shares stay the same, and more time cannot help.
     const isStuck =
       undecided.length === pending.length && undecided.every((at) => findings[at]?.ranOut === "memory");
     if (performance.now() >= deadline || undecided.length === 0 || isStuck) break;

@@ -1,6 +1,19 @@
 import type { TimedOperation } from "./operations.ts";
 import type { Oracle } from "./oracle.ts";
 
+/*
+ * Operations *fail* if they have no linearization; the `Oracle` decides that. To *relax* an operation is to
+ * forget its response. That only allows more linearizations, so a failure that remains is a real one.
+ *
+ *     write 1, read 1, write 2, read 2, write 3, read 9
+ *
+ * Here the last read is `earliest`: the first completion that cannot be explained. It still fails with all
+ * others relaxed, so it alone is kept.
+ *
+ * Each trial is a search, so the history is first shortened by a *cut*, a moment before which only the
+ * resulting states matter (`minimiseRecent`). If no cut works, the trials run on the whole history.
+ */
+
 /** Earlier than every call. */
 const noCut = -1;
 
@@ -36,9 +49,17 @@ export function minimise<State>(
   involved: readonly number[],
   oracle: Oracle<State>,
 ): Minimised {
-  const recent = minimiseRecent(operations, earliest, oracle);
-  if (recent !== undefined) return recent;
+  return (
+    minimiseRecent(operations, earliest, oracle) ?? minimiseWhole(operations, earliest, involved, oracle)
+  );
+}
 
+function minimiseWhole<State>(
+  operations: readonly TimedOperation[],
+  earliest: number,
+  involved: readonly number[],
+  oracle: Oracle<State>,
+): Minimised {
   const answered = [...operations.keys()].filter((at) => at !== earliest && isAnswered(operations, at));
   const fails = (kept: readonly number[]): boolean =>
     oracle.fails(relaxAllExcept(operations, [earliest, ...kept], oracle)) ?? false;
@@ -81,7 +102,6 @@ function minimiseRecent<State>(
 ): Minimised | undefined {
   const statesByLevel = oracle.statesByLevel(operations);
   if (statesByLevel === undefined) return undefined;
-  const { specification } = oracle;
   const ends = operations.map((operation) => operation.return).filter((end) => end !== Infinity);
   ends.sort((a, b) => a - b);
 
@@ -89,10 +109,8 @@ function minimiseRecent<State>(
     // A level is a number of completions. Each round moves the cut twice as far back.
     const level = Math.max(0, ends.length - 1 - span);
     const cut = level === 0 ? noCut : ends[level - 1]!;
-    const byKey = new Map([[specification.key(specification.initial), specification.initial]]);
-    if (level > 0)
-      for (const state of statesByLevel.get(level) ?? []) byKey.set(specification.key(state), state);
-    const from = [...byKey.values()];
+    const statesAtCut = level === 0 ? undefined : statesByLevel.get(level);
+    const from = withInitialState(statesAtCut ?? [], oracle);
 
     const recent = [...operations.keys()].filter((at) => operations[at]!.return > cut);
     // An operation that spans the cut may already be part of a state in `from`, so it stays relaxed.
@@ -111,6 +129,12 @@ function minimiseRecent<State>(
     }
     if (level === 0 || oracle.isOutOfTime) return undefined;
   }
+}
+
+/** The initial state and these states, each once. */
+function withInitialState<State>(states: Iterable<State>, { specification }: Oracle<State>): State[] {
+  const all = [specification.initial, ...states];
+  return [...new Map(all.map((state) => [specification.key(state), state])).values()];
 }
 
 /**
@@ -132,7 +156,11 @@ function failingWindow(
   return undefined;
 }
 
-/** A minimal subset of the candidates that fails. All of them together must fail. */
+/**
+ * A minimal subset of the candidates that fails. All of them together must fail. It keeps the newer half as a
+ * *background*, and finds what that needs from the older half. Then it keeps only those, and finds what they
+ * need from the newer half.
+ */
 function quickXplain(
   candidates: readonly number[],
   fails: (kept: readonly number[]) => boolean,

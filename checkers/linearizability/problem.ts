@@ -19,6 +19,14 @@ export const effects = {
  * have no slot: equal ones are a class, and a configuration counts how many of each it has used.
  *
  * Calls with the same function, argument and result form a *class of calls*. Its number is named `call`.
+ *
+ *     A  |-----------------|        level   open   returning
+ *     B     |---|                   0       B, A   B
+ *     C            |-----------|    1       A, C   A
+ *                                   2       C      C
+ *
+ * A has slot 0 and B has slot 1, which C takes over. So the size of a configuration (a node of the search)
+ * depends on the concurrency, and not on the length of the history.
  */
 export interface Problem<State> {
   readonly operations: readonly TimedOperation[];
@@ -26,9 +34,11 @@ export interface Problem<State> {
   readonly levels: number;
   /** Operation that completes at the end of each level. */
   readonly returning: Int32Array;
-  /** By operation: class of its call, slot (-1 when unanswered), 1 when it can never change a state. */
+  /** By operation: the class of its call. */
   readonly classOf: Int32Array;
+  /** By operation: its slot, or -1 if it is unanswered. */
   readonly slotOf: Int32Array;
+  /** By operation: 1 if it can never change a state. */
   readonly isReadOnly: Uint8Array;
   /** By class of calls: one of `effects`. */
   readonly effectOf: Uint8Array;
@@ -72,7 +82,7 @@ export function buildProblem<State>(
   for (let at = 0; at < all.length; at++) {
     const operation = all[at]!;
     const id = calls.idOf(operation);
-    if (id === readOnlyClass.length) readOnlyClass.push(specification.readOnly?.(calls.calls[id]!) ?? false);
+    readOnlyClass[id] ??= specification.readOnly?.(calls.calls[id]!) ?? false;
     if (operation.return === Infinity && readOnlyClass[id] === true) continue;
     operations.push(operation);
     indexes.push(at);
@@ -85,12 +95,9 @@ export function buildProblem<State>(
   const isReadOnly = Uint8Array.from(classes, (id) => (readOnlyClass[id] === true ? 1 : 0));
   const effectOf = Uint8Array.from(calls.calls, (call) => effects[specification.effect?.(call) ?? "none"]);
   const isRegister = specification.dataType === "register" || specification.dataType === "cas-register";
-  const layout = layOut(
-    operations,
-    classOf,
-    isReadOnly,
-    (call) => isRegister || effectOf[call] === effects.overwrites,
-  );
+  // Such a call leads to one state, however often it is repeated.
+  const isInexhaustible = (call: number): boolean => isRegister || effectOf[call] === effects.overwrites;
+  const layout = layOut(operations, classOf, isReadOnly, isInexhaustible);
   const transitions = new StateTable(restricted, calls.calls);
   return {
     problem: { operations, transitions, classOf, isReadOnly, effectOf, ...layout },
@@ -140,6 +147,7 @@ function layOut(
     for (const operation of current) open.push(operation);
     openFrom[level + 1] = open.length;
     newReadsFrom[level + 1] = newReads.length;
+    // The first open operation completes, which ends the level.
     freeSlots.push(slotOf[returning[level]!]!);
     current = current.slice(1);
   }

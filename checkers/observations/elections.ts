@@ -68,23 +68,27 @@ function updatesIn(step: Step): readonly { path: string; session: string }[] {
     .map(({ path }) => ({ path, session: step.session }));
 }
 
-/**
- * The ephemeral znodes that a request creates or shows. Ids and members are such znodes too, but nobody waits
- * for them.
- */
+/** The ephemeral znodes that a request shows, creates, or tries to create although they exist. */
 function candidaciesIn(step: Step): readonly Candidacy[] {
   const owner = step.readsTree ? (step.stat?.ephemeralOwner ?? noOwner) : noOwner;
-  const readsEphemeral = owner !== noOwner;
-  const isRefused = step.error === "NodeExists";
-  const writes = step.outcome === "ok" || isRefused ? writesOf(step) : [];
-  const znodes = readsEphemeral ? [step] : writes.filter(({ mode }) => mode.startsWith("ephemeral"));
-  return znodes.map(({ path: znode }) => {
-    const isQueued = sequenceNumber(znode) !== undefined;
-    const path = isQueued ? parentPath(znode) : znode;
-    // In a queue, a waiter watches another session's znode. With a fixed name, its create is refused.
-    const waits = isQueued ? step.setsWatches && owner !== step.session : isRefused;
-    const suggestsElection =
-      waits || electionNames.test(nodeName(path)) || electionNames.test(nodeName(znode));
-    return { path, session: readsEphemeral ? owner : step.session, suggestsElection };
-  });
+  if (owner !== noOwner) return [candidacyOf(step.path, step, owner)];
+  if (step.outcome !== "ok" && step.error !== "NodeExists") return [];
+  return writesOf(step)
+    .filter(({ mode }) => mode.startsWith("ephemeral"))
+    .map(({ path }) => candidacyOf(path, step, noOwner));
+}
+
+/**
+ * Ids and members are ephemeral znodes too. So a znode suggests an election only by its name, or if somebody
+ * waits for it. Elections have two forms:
+ * - a queue, such as /app/n-0000000007, whose path is the parent: a waiter watches another session's znode;
+ * - a fixed name, such as /controller: a waiter's create is refused.
+ */
+function candidacyOf(znode: string, step: Step, ownerRead: string): Candidacy {
+  const isQueued = sequenceNumber(znode) !== undefined;
+  const path = isQueued ? parentPath(znode) : znode;
+  const waits = isQueued ? step.setsWatches && ownerRead !== step.session : step.error === "NodeExists";
+  const hasElectionName = electionNames.test(nodeName(path)) || electionNames.test(nodeName(znode));
+  const session = ownerRead === noOwner ? step.session : ownerRead;
+  return { path, session, suggestsElection: waits || hasElectionName };
 }

@@ -14,6 +14,8 @@ export class EdnError extends Error {
 }
 
 const depthMax = 200;
+/** Stands for the code of the character after the last one. */
+const endOfText = -1;
 
 /**
  * Reads one EDN form (github.com/edn-format/edn), as Clojure's reader does, as JSON. Keywords become ":name"
@@ -97,10 +99,7 @@ class Parser {
     this.#texts = texts;
   }
 
-  /**
-   * Skips white space, commas, comments and discarded forms. Returns the code of the next character, or -1 at
-   * the end.
-   */
+  /** Skips white space, commas, comments and discarded forms. Returns the code of the next character. */
   skip(depth: number = 0): number {
     const text = this.#text;
     while (this.at < text.length) {
@@ -112,13 +111,13 @@ class Parser {
         this.form(depth + 1);
       } else return c;
     }
-    return -1;
+    return endOfText;
   }
 
   form(depth: number): Json {
     if (depth > depthMax) throw new EdnError(`expected at most ${depthMax} forms inside each other`, this.at);
     const code = this.skip(depth);
-    if (code === -1) throw new EdnError("expected a form, the text ends", this.at);
+    if (code === endOfText) throw new EdnError("expected a form, the text ends", this.at);
     if (code === ascii.colon) return this.#keyword(this.at);
     const integer = this.#smallInteger();
     if (integer !== undefined) return integer;
@@ -262,6 +261,7 @@ class Parser {
       this.at += 6;
       return String.fromCharCode(Number.parseInt(hex, 16));
     }
+    // From \0 to \377.
     const octal = /^[0-3]?[0-7]{1,2}/.exec(this.#text.slice(this.at + 1, this.at + 4))?.[0];
     if (octal !== undefined) {
       this.at += 1 + octal.length;
@@ -274,6 +274,7 @@ class Parser {
     return escaped;
   }
 
+  /** \a, \u0061, \o141 or \newline. The first character may be a delimiter, as in \(. */
   #character(): string {
     const from = this.at++;
     const first = this.#text[this.at++] ?? "";
@@ -287,7 +288,9 @@ class Parser {
   }
 
   #token(): string {
-    return this.#text.slice(this.at, this.#skipToken());
+    const from = this.at;
+    this.#skipToken();
+    return this.#text.slice(from, this.at);
   }
 
   /** Returns where the token ends. */

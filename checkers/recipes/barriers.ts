@@ -22,6 +22,8 @@ const lateShown = 20;
  * A barrier may be reused, and the history does not say which operations met. So they are assigned to rounds
  * of `size`, greedily: an operation that returns without a round takes those begun operations that return
  * soonest. That is the best choice, because the ones that return later can also fill a later round.
+ * For example, with size 2: A, B and C begin, and A returns. It takes B, which returns next. If C then
+ * returns before a fourth participant has begun, it has passed too early.
  *
  * Nobody waits for a participant to leave if its `enter` was not answered, or if its process `lost` its
  * session (an event as in `checkLocks`), because its znode may be gone. The same applies if its session
@@ -91,18 +93,14 @@ function checkRounds(
   let goneLeft = gone;
   for (const operation of returned) {
     const passedAt = returnIndex(operation);
-    for (; begun < operations.length; begun++) {
-      const other = operations[begun] as Operation;
-      if (other.invocation.index > passedAt) break;
-      waiting.push(other);
+    while (begun < operations.length && operations[begun]!.invocation.index <= passedAt) {
+      waiting.push(operations[begun]!);
+      begun++;
     }
 
     if (excused.has(operation)) continue;
-    // If the heap has nothing that returns by now, an earlier round has taken this operation.
-    const first = waiting.popUntil(passedAt);
-    if (first === undefined) continue;
-    let arrived = 1;
-    while (arrived < size && waiting.popUntil(Infinity) !== undefined) arrived++;
+    const arrived = takeRound(waiting, passedAt, size);
+    if (arrived === undefined) continue;
 
     // A participant that is gone explains one empty place, in one round.
     const missing = size - arrived;
@@ -122,6 +120,19 @@ function checkRounds(
   }
 }
 
+/**
+ * Removes the operation that returns at `passedAt` and those that return next, up to `size` in all. Returns
+ * their number, or undefined if an earlier round has taken that operation.
+ */
+function takeRound(waiting: MinHeap<Operation>, passedAt: number, size: number): number | undefined {
+  if (waiting.popUntil(passedAt) === undefined) return undefined;
+  for (let arrived = 1; ; arrived++) {
+    if (arrived >= size) return arrived;
+    const next = waiting.popUntil(Infinity);
+    if (next === undefined) return arrived;
+  }
+}
+
 function reportEarlyPass(
   { key, operations, size, doubt }: Phase,
   operation: Operation,
@@ -129,7 +140,7 @@ function reportEarlyPass(
   late: readonly Event[],
 ): BrokenGuarantee {
   const completion = operation.completion!;
-  const mayBeRetry = operations.some((other) => isFollowedBy(other, operation));
+  const mayBeRetry = operations.some((other) => mayBeRetriedBy(other, operation));
   return {
     kind: "barrier-passed-early",
     details: {
@@ -147,7 +158,7 @@ function reportEarlyPass(
 }
 
 /** As in Jepsen, a client whose operation was not answered continues under another process number. */
-function isFollowedBy({ process, completion, invocation }: Operation, next: Operation): boolean {
+function mayBeRetriedBy({ process, completion, invocation }: Operation, next: Operation): boolean {
   const isUnanswered = completion === undefined || completion.type === "info";
   return isUnanswered && typeof process === "number" && invocation.index < next.invocation.index;
 }

@@ -26,7 +26,14 @@ const graceTimeouts = {
   leaving: 0.25,
 };
 
-/** Two tenures that should exclude each other. The overlap starts when the newer one begins. */
+/**
+ * A *tenure* is the time in which a client claims to lead or to hold a lock. These two should exclude each
+ * other:
+ *
+ *     older   |--------------|
+ *     newer            |-----------|
+ *     overlap          |-----|
+ */
 export interface Overlap {
   readonly older: Tenure;
   readonly newer: Tenure;
@@ -153,19 +160,23 @@ class OverlapChecker {
       return this.#checkEarlyTakeover(overlap) ?? this.#checkLateStepDown(overlap, older);
     const states = [older, newer].map(({ session }) => ends.stateAt(session, newer.begin));
     const zombies = [older, newer].filter((_, i) => states[i] === "ended");
-    if (zombies.length > 0) {
-      const findings = zombies.map(
-        (zombie) => this.#checkIgnoredExpiry(overlap, zombie) ?? this.#checkLateStepDown(overlap, zombie),
-      );
-      // One zombie that has stepped down in time excuses the overlap.
-      return findings.includes(undefined) ? undefined : findings[0];
-    }
+    if (zombies.length > 0) return this.#checkZombies(overlap, zombies);
 
+    // Nothing shows that either session had ended. That is in doubt if the history could have missed an end.
     const details = { case: "live-sessions", overlap: this.#describeOverlap(overlap, older) } as const;
     const finding = withEvidence(overlap, { kind: "two-holders", details });
     const isUnseen =
       this.#program !== undefined && [older, newer].some(({ session }) => !ends.isRecorded(session));
     return isUnseen || states.includes("perhaps ended") ? { ...finding, doubt: "session-unseen" } : finding;
+  }
+
+  /** One zombie that has stepped down in time excuses the overlap. Otherwise the first one is reported. */
+  #checkZombies(overlap: Overlap, zombies: readonly Tenure[]): BrokenGuarantee | undefined {
+    const findings = zombies.map(
+      (zombie) => this.#checkIgnoredExpiry(overlap, zombie) ?? this.#checkLateStepDown(overlap, zombie),
+    );
+    const isExcused = findings.some((finding) => finding === undefined);
+    return isExcused ? undefined : findings[0];
   }
 
   /** The client keeps its claim, although it was told that its session has ended. */
@@ -207,6 +218,7 @@ class OverlapChecker {
    * For a system without sessions: reports a takeover within a quarter of the timeout after the older tenure
    * began. Its lease cannot have expired by then. Clients abandon a silent connection after two thirds of the
    * timeout, so the grant was at most that old when it arrived, unless the holder was frozen or cut off.
+   * So a third of the lease was left, and a quarter stays safely below that.
    */
   #checkEarlyTakeover(overlap: Overlap): BrokenGuarantee | undefined {
     const { older, newer } = overlap;

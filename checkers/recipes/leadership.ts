@@ -95,7 +95,12 @@ function eventsWithNewZxid(events: readonly Event[]): Event[] {
   });
 }
 
-/** The guarded znode accepts tokens in strictly increasing order. */
+/**
+ * A leader writes its fencing token, a zxid, into the guarded znode, whose data is a list of tokens. A lower
+ * token after a higher one means that a deposed leader could still write. So, in the order of the zxids:
+ * - each list that is read or written strictly increases: [5, 9, 7] breaks that;
+ * - the last token never falls from one list to the next: [5, 9] and then [5, 7] breaks that.
+ */
 function checkTokens(history: ZookeeperHistory, guard: string): Verdict {
   const guarantee = new GuaranteeCheck(fencing.name, fencing.meaning);
   const steps = history.steps.filter((step) => step.path === guard && step.outcome === "ok" && step.zxid > 0);

@@ -25,6 +25,15 @@ const sequenceDigits = 10;
  * What a history shows about the ends of sessions. A session has ended if somebody ended it, if a server said
  * so, or if one of its ephemeral znodes is gone although nobody deleted it. The history must have the deletes
  * of all clients.
+ *
+ * For example, session A creates /lock/n-1 at zxid 5, and a list of /lock at zxid 9 lacks it:
+ *
+ *     nobody tried to delete it                 A had ended by the first event with a zxid of 9 or more
+ *     another session's delete is unanswered    A has perhaps ended
+ *     A's own delete is unanswered              nothing follows
+ *
+ * The constructor does all the work. A `Step` is a request with its response, and times are indexes of
+ * events.
  */
 export class SessionEnds {
   readonly #events: readonly Event[];
@@ -62,6 +71,7 @@ export class SessionEnds {
 
   /** "perhaps ended" means that an unanswered delete explains the evidence just as well. */
   stateAt(session: string | undefined, { index }: Event): "ended" | "perhaps ended" | "not ended" {
+    // A later write has succeeded, which overrules all other evidence.
     if ((this.#alive.get(session) ?? -1) > index) return "not ended";
     if ((this.#ended.get(session) ?? Infinity) < index) return "ended";
     return (this.#perhapsEnded.get(session) ?? Infinity) < index ? "perhaps ended" : "not ended";
@@ -104,13 +114,19 @@ export class SessionEnds {
       keepEarliest(this.#ended, session, index);
       if (!this.#notices.has(session)) this.#notices.set(session, event);
     }
-    // Old servers send no zxid with a watch event. So it counts only for a path that no other znode can have
-    // had.
+    this.#noteDeletionEvent(event);
+  }
+
+  /**
+   * Old servers send no zxid with a watch event. So it counts only for a sequential znode, whose path no
+   * other znode can have had.
+   */
+  #noteDeletionEvent(event: Event): void {
     const watch = parseWatchEvent(event);
     if (watch?.type !== "NodeDeleted" || sequenceNumber(nodeName(watch.path)) === undefined) return;
     const znode = this.#everSeen.get(watch.path);
     if (znode !== undefined && !this.#deletes.has(watch.path))
-      keepEarliest(this.#ended, znode.session, index);
+      keepEarliest(this.#ended, znode.session, event.index);
   }
 
   /** Updates the ephemeral znodes with what a response shows. */
@@ -134,14 +150,14 @@ export class SessionEnds {
       if (parentPath(path) === list.path && !paths.has(path)) this.#noteAbsence(path, list);
     // An unknown znode has a known owner if just one session has an unanswered create with its prefix.
     for (const path of paths) {
-      const [creator, other] = this.#creators.get(path.slice(0, -sequenceDigits)) ?? [];
-      if (!this.#present.has(path) && creator !== undefined && other === undefined)
-        this.#noteOwner(path, creator, list);
+      const creators = [...(this.#creators.get(path.slice(0, -sequenceDigits)) ?? [])];
+      if (!this.#present.has(path) && creators.length === 1) this.#noteOwner(path, creators[0]!, list);
     }
   }
 
   #noteOwner(path: string, session: string, since: Step): void {
     if (this.#present.get(path)?.session === session) return;
+    // If the path had another owner, that session's znode is gone.
     this.#noteAbsence(path, since);
     for (const znodes of [this.#present, this.#everSeen]) znodes.set(path, { path, session, since });
   }

@@ -53,6 +53,9 @@ const commitFailed: Classification = { kind: "commit-failed", severity: "undecid
  * Sorts what one server has logged into ordinary errors and complaints. For the message of an entry, and for
  * each of its exceptions, the first match decides: a user's pattern, the signature of a symptom, an ordinary
  * cause. Any other error is an unknown one.
+ *
+ * One incident often fills several entries, such as an exception and then "Exiting JVM with code 1". The
+ * mutable fields remember enough of the earlier entries to count it once, so `take` needs them in order.
  */
 export class Complaints {
   readonly #explains: Explains;
@@ -100,10 +103,10 @@ export class Complaints {
     if (receivedSnapshot.test(message)) this.#hasDiverged = false;
     else this.#hasDiverged ||= digestMismatch.test(message);
 
-    if (!this.#matchUserPattern(text, entry)) this.#classifyMessage(entry);
+    if (!this.#tryRecordUserPattern(text, entry)) this.#classifyMessage(entry);
     for (const exception of exceptions) {
       const line = textOfException(exception);
-      if (!this.#matchUserPattern(line, entry) && !this.#matchSignature(line, entry))
+      if (!this.#tryRecordUserPattern(line, entry) && !this.#tryRecordSymptom(line, entry))
         this.#classifyError(line, entry);
     }
     if (message.startsWith("Failed to process ") && this.#reasonLine === entry.line) this.#dumpsExpected++;
@@ -113,7 +116,7 @@ export class Complaints {
   #classifyMessage(entry: LogEntry): void {
     const { message, level } = entry;
     const isError = level === "ERROR" || level === "FATAL";
-    if (this.#matchSignature(message, entry)) return;
+    if (this.#tryRecordSymptom(message, entry)) return;
     if (endOfProcess.test(message)) return this.#classifyError(message, entry);
     if (!isError || entry.exceptions.length > 0 || announcement.test(message)) return;
     const isExplained = entry.line - this.#reasonLine <= reasonLinesMax;
@@ -125,7 +128,8 @@ export class Complaints {
     this.#classifyError(message, entry);
   }
 
-  #matchUserPattern(text: string, entry: LogEntry): boolean {
+  /** Records the text as the first matching pattern says. Returns false if none matches. */
+  #tryRecordUserPattern(text: string, entry: LogEntry): boolean {
     const found = this.#patterns.find(({ pattern }) => pattern.test(text));
     if (found === undefined) return false;
     this.#reasonLine = entry.line;
@@ -141,7 +145,8 @@ export class Complaints {
     return true;
   }
 
-  #matchSignature(text: string, entry: LogEntry): boolean {
+  /** Records the text as a symptom. Returns false if it has the signature of none. */
+  #tryRecordSymptom(text: string, entry: LogEntry): boolean {
     const found = signatures.find(({ pattern }) => pattern.test(text));
     if (found === undefined) return false;
     this.#reasonLine = entry.line;
@@ -153,9 +158,10 @@ export class Complaints {
 
   #classifyError(text: string, entry: LogEntry): void {
     const cause = ordinaryCause(text);
-    if (cause === undefined || !routineCauses.has(cause)) this.#reasonLine = entry.line;
-    if (cause !== undefined && (routineCauses.has(cause) || this.#explains(cause, entry.timeMs)))
-      return this.#count(cause);
+    // A routine cause needs no fault to explain it, and is no reason for an exit.
+    const isRoutine = cause !== undefined && routineCauses.has(cause);
+    if (!isRoutine) this.#reasonLine = entry.line;
+    if (cause !== undefined && (isRoutine || this.#explains(cause, entry.timeMs))) return this.#count(cause);
     if (this.#hasDiverged && responseWithoutStat.test(text))
       return this.#add(commitFailed.kind, commitFailed, text, entry);
     const quote = shortened(text);

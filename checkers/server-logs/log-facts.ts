@@ -11,7 +11,13 @@ export interface LastState {
   readonly reason?: string | undefined;
 }
 
-/** What a log shows of its server, besides errors. */
+/**
+ * What a log shows of its server, besides errors. `take` gets the entries in order. The usual states are:
+ *
+ *     starts --> joins <--> serves     and from each of them: has failed, has stopped
+ *
+ * A rotated log can begin anywhere, so most messages set the state whatever it was before.
+ */
 export class LogFacts {
   /** The myid. */
   id: number | undefined;
@@ -35,8 +41,10 @@ export class LogFacts {
   take(entry: LogEntry): void {
     const { text, message, timeMs } = entry;
     this.lastTimeMs = timeMs ?? this.lastTimeMs;
-    const [, myid, id = myid] = /\bmyid[:=](\d+)|\bMy id ?= *(\d+)/.exec(text) ?? [];
+    // "[myid:2]", "[myid=2]" or "My id = 2".
+    const [, id] = /\b(?:myid[:=]|My id ?= *)(\d+)/.exec(text) ?? [];
     if (id !== undefined) this.id = Number(id);
+    // A few words may precede the number: "jute.maxbuffer value is 1048575".
     const [, limit] = /\bjute\.maxbuffer\D{1,12}(\d+)/.exec(message) ?? [];
     if (limit !== undefined) this.maxBufferBytes = Number(limit);
     if (message.includes("0x")) this.#takeZxids(message);
@@ -59,9 +67,10 @@ export class LogFacts {
   }
 
   #takeRole(message: string): void {
-    const [, peerState, name = peerState] =
-      /^Peer state changed: (\w+)|^(LEADING|FOLLOWING|OBSERVING)$/.exec(message) ?? [];
-    this.#role = roles.get(name?.toLowerCase() ?? "") ?? this.#role;
+    // "Peer state changed: following - broadcast", or only "FOLLOWING".
+    const name =
+      /^Peer state changed: (\w+)/.exec(message)?.[1] ?? /^(LEADING|FOLLOWING|OBSERVING)$/.exec(message)?.[1];
+    if (name !== undefined) this.#role = roles.get(name.toLowerCase()) ?? this.#role;
   }
 
   #takeState({ message, timeMs, exceptions }: LogEntry): void {

@@ -29,6 +29,12 @@ const headerMsMax = 5000;
  * Finds the triggers in a server's terms: crashes, disk errors, and synchronizations that did not end well.
  * `triggerKinds` in model/defects says what each kind means. A crash leaves no line, so it is recognized at
  * the next start, by what was still in progress.
+ *
+ * A *term* lasts from one election to the next. A follower's term logs these steps:
+ *
+ *     looks for a leader --> DIFF, TRUNC or SNAP --> "Set the current epoch" --> UPTODATE
+ *
+ * For example, a start between the second and the third step is the trigger `crash-before-epoch`.
  */
 export class TermTriggers {
   #all: LoggedTrigger[] = [];
@@ -85,16 +91,10 @@ export class TermTriggers {
   }
 
   #takeEvent(event: ServerEvent): void {
-    const { kind, timeMs, zxids } = event;
+    const { kind, timeMs } = event;
     switch (kind) {
       case "starts":
-        if (this.#previousEvent !== undefined) this.#all.push({ kind: "restart", timeMs });
-        if (this.#isEpochUnwritten) this.#all.push({ kind: "crash-before-epoch", timeMs });
-        if (this.#isAfterDiff)
-          this.#all.push({ kind: "crash-after-diff", timeMs, zxids: this.#diffs.at(-1)! });
-        this.#diffs = [];
-        this.#isAfterDiff = false;
-        this.#sync = undefined;
+        this.#takeStart(timeMs);
         break;
       case "looks for a leader":
         if (this.#previousEvent !== undefined && this.#previousEvent !== "starts")
@@ -111,16 +111,32 @@ export class TermTriggers {
       case "DIFF":
       case "TRUNC":
       case "SNAP":
-        this.#endTriggers("newer-epoch-accepted", timeMs);
-        this.#sync = event;
-        this.#isEpochUnwritten = true;
-        this.#isAfterDiff = kind === "DIFF" && zxids !== undefined;
-        if (this.#isAfterDiff) this.#diffs.push(zxids!);
-        if (kind === "SNAP") this.#all.push({ kind: "snap", timeMs });
+        this.#takeSyncStart(event);
         break;
       default:
     }
     this.#previousEvent = kind;
+  }
+
+  /** Reports what the previous process has left unfinished. */
+  #takeStart(timeMs: number | undefined): void {
+    if (this.#previousEvent !== undefined) this.#all.push({ kind: "restart", timeMs });
+    if (this.#isEpochUnwritten) this.#all.push({ kind: "crash-before-epoch", timeMs });
+    if (this.#isAfterDiff) this.#all.push({ kind: "crash-after-diff", timeMs, zxids: this.#diffs.at(-1)! });
+    this.#diffs = [];
+    this.#isAfterDiff = false;
+    this.#sync = undefined;
+  }
+
+  #takeSyncStart(event: ServerEvent): void {
+    const { kind, timeMs, zxids } = event;
+    // The server has accepted a leader, so its refusals are over.
+    this.#endTriggers("newer-epoch-accepted", timeMs);
+    this.#sync = event;
+    this.#isEpochUnwritten = true;
+    this.#isAfterDiff = kind === "DIFF" && zxids !== undefined;
+    if (this.#isAfterDiff) this.#diffs.push(zxids!);
+    if (kind === "SNAP") this.#all.push({ kind: "snap", timeMs });
   }
 
   /** Only the exception proves it, because 3.4 does not log the end of a synchronization. */
@@ -163,7 +179,8 @@ export class TermTriggers {
 
   /** Sets the end of the triggers of this kind that have none yet. */
   #endTriggers(kind: TriggerKind, untilMs: number | undefined): void {
-    this.#all = this.#all.map((trigger) => (trigger.kind === kind ? { untilMs, ...trigger } : trigger));
+    const isOpen = (trigger: LoggedTrigger): boolean => trigger.kind === kind && !("untilMs" in trigger);
+    this.#all = this.#all.map((trigger) => (isOpen(trigger) ? { untilMs, ...trigger } : trigger));
   }
 }
 

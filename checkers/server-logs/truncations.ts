@@ -10,6 +10,16 @@ import type { LoggedTrigger } from "./triggers.ts";
  * A TRUNC normally logs these steps: the server cuts its log, reloads its database ("Reading snapshot",
  * "Snapshot loaded"), applies the leader's transactions, writes a snapshot ("Snapshotting", "Snapshot
  * taken"), sets its current epoch, and receives UPTODATE. The fields say how far it has come.
+ *
+ * For example, a log ends at 9, the leader cuts it to 5, and its transactions bring the server to 7. Then
+ * `#truncatedTo` is 5, `#removed` is 6 to 9, `#unlogged` is 6 to 7, and `#openProposals` is 8 to 9.
+ *
+ *     trunc-into-snap            the cut lies within what an earlier SNAP has transferred
+ *     snapshot-outlives-term     the reload reads a snapshot of an ended term that reaches beyond the cut
+ *     trunc-to-epoch-start       the cut is at counter 0, but the reload still finds counter 1
+ *     trunc-interrupted          before its snapshot, the server votes with a zxid beyond the cut
+ *     open-proposals-truncated   the synchronization ends after the epoch was set, and before UPTODATE
+ *     snapshot-lost              a later load reads a snapshot that lacks the unlogged transactions
  */
 export class Truncations {
   readonly all: LoggedTrigger[] = [];
@@ -68,21 +78,25 @@ export class Truncations {
     this.#lastReadSnapshot =
       zxidIn(message, /^Reading snapshot \S*\bsnapshot\.([0-9a-f]+)/) ?? this.#lastReadSnapshot;
     if (message === "Shutting down") this.#lateSnapshot = this.#snapshotInProgress ?? this.#lateSnapshot;
-    if (message.startsWith("Snapshot taken in ")) {
-      const after = this.#truncatedTo ?? Infinity;
-      const to = this.#snapshotInProgress ?? 0;
-      if (after < to) this.#unlogged = { after, to };
-      this.#truncatedTo = undefined;
-      this.#snapshotInProgress = undefined;
-    }
+    if (message.startsWith("Snapshot taken in ")) this.#finishSnapshot();
+    if (message.startsWith("Snapshot loaded in ") && this.#truncatedTo === undefined)
+      this.#reportLostSnapshot();
+  }
 
-    const hasLoadedOutsideTrunc =
-      message.startsWith("Snapshot loaded in ") && this.#truncatedTo === undefined;
-    const lacksUnlogged = this.#unlogged !== undefined && this.#lastReadSnapshot < this.#unlogged.to;
-    if (hasLoadedOutsideTrunc && lacksUnlogged) {
-      this.all.push({ kind: "snapshot-lost", timeMs: this.#startMs, zxids: this.#unlogged });
-      this.#unlogged = undefined;
-    }
+  /** After a TRUNC, only the new snapshot has the transactions between the cut and its own zxid. */
+  #finishSnapshot(): void {
+    const after = this.#truncatedTo;
+    const to = this.#snapshotInProgress;
+    if (after !== undefined && to !== undefined && after < to) this.#unlogged = { after, to };
+    this.#truncatedTo = undefined;
+    this.#snapshotInProgress = undefined;
+  }
+
+  /** If the server has loaded an older snapshot than that one, its log cannot supply the rest. */
+  #reportLostSnapshot(): void {
+    if (this.#unlogged === undefined || this.#lastReadSnapshot >= this.#unlogged.to) return;
+    this.all.push({ kind: "snapshot-lost", timeMs: this.#startMs, zxids: this.#unlogged });
+    this.#unlogged = undefined;
   }
 
   /**

@@ -51,6 +51,7 @@ export function checkTransactionLogs(
   ];
   const ofHistory = history === undefined ? [] : analyzeHistory(history, ensemble, trees);
   const totals = countTotals(ensemble);
+  // Each verdict picks its own findings from the list, by `checkOfKind`.
   return [
     readabilityVerdict(totals, all),
     ...orderVerdicts(totals, all),
@@ -75,6 +76,7 @@ function excuseIfDamaged(finding: DiskFinding, damaged: readonly string[]): Disk
 
 /** An ensemble, with the figures that several verdicts report. */
 interface Totals extends LoggedEnsemble {
+  /** A transaction that three servers have logged counts once here, and three times in `records`. */
   readonly transactions: number;
   readonly records: number;
   readonly withLogs: readonly ServerLog[];
@@ -171,7 +173,8 @@ function nothingMissingVerdict(
   });
   if (!isAlone || missing.verdict !== "holds") return missing;
 
-  // A standalone server (epoch 0) has no peers to agree with, but it has answered clients.
+  // One log cannot show that nothing is missing. The exception is a standalone server (epoch 0) with a
+  // history: it has no peers to agree with, but it has answered clients.
   const isInEpochZero = logged.length > 0 && epochOf(logged.at(-1)!) <= 0;
   const isStandalone = servers.length === 1 && (options.voters?.length === 1 || isInEpochZero);
   if (isStandalone && options.history !== undefined) return missing;

@@ -24,27 +24,42 @@ const differencesMax = 100;
  * cause, so that a known defect in one znode does not hide a new one in another.
  */
 export function stateDifferences(found: NamedTree, expected: NamedTree): readonly TreeDifference[] {
-  const on = [found.name, expected.name] as const;
-  const all = [...treeDifferences(found, expected)].filter(
+  const ofZnodes = [...treeDifferences(found, expected)].filter(
     ({ path = "/" }) => isReachable(found.tree, path) || isReachable(expected.tree, path),
   );
-  for (const [path, node] of found.tree.entries()) {
-    const other = expected.tree.node(path);
-    if (other === undefined || other.acl.length === 0 || path.startsWith("/zookeeper/")) continue;
-    const values = [aclText(node), aclText(other)] as const;
-    if (values[0] !== values[1]) all.push({ path, field: "ACL", on, values });
-  }
-  const foundSessions = found.tree.sessions;
-  const expectedSessions = expected.tree.sessions;
-  for (const session of new Set([...foundSessions.keys(), ...expectedSessions.keys()])) {
-    const values = [foundSessions.get(session) ?? null, expectedSessions.get(session) ?? null] as const;
-    if (values[0] !== values[1]) all.push({ field: "session", session, on, values });
-  }
-  return all
+  return [...ofZnodes, ...aclDifferences(found, expected), ...sessionDifferences(found, expected)]
     .toSorted((a, b) => Number(isClientVisible(b)) - Number(isClientVisible(a)))
     .slice(0, differencesMax);
 }
 
+/** Compares only the znodes for which the expected tree has an ACL. */
+function* aclDifferences(found: NamedTree, expected: NamedTree): Generator<TreeDifference> {
+  for (const [path, node] of found.tree.entries()) {
+    const expectedNode = expected.tree.node(path);
+    if (expectedNode === undefined || expectedNode.acl.length === 0 || isInternal(path)) continue;
+    const values = [aclText(node), aclText(expectedNode)] as const;
+    if (values[0] !== values[1]) yield { path, field: "ACL", on: [found.name, expected.name], values };
+  }
+}
+
+/** A value is null if that tree lacks the session. */
+function* sessionDifferences(found: NamedTree, expected: NamedTree): Generator<TreeDifference> {
+  const foundSessions = found.tree.sessions;
+  const expectedSessions = expected.tree.sessions;
+  for (const session of new Set([...foundSessions.keys(), ...expectedSessions.keys()])) {
+    const values = [foundSessions.get(session) ?? null, expectedSessions.get(session) ?? null] as const;
+    if (values[0] !== values[1]) yield { field: "session", session, on: [found.name, expected.name], values };
+  }
+}
+
+/** A server writes there without a transaction, for example its configuration. */
+function isInternal(path: string): boolean {
+  return path.startsWith("/zookeeper/");
+}
+
+/**
+ * True if the lists of children lead from the root to this path. A damaged tree can hold other znodes, too.
+ */
 function isReachable(tree: ZnodeTree, path: string): boolean {
   if (path === "/") return true;
   const parent = parentPath(path);
@@ -60,7 +75,7 @@ export function* treeDifferences(one: NamedTree, other: NamedTree): Generator<Tr
   const on = [one.name, other.name] as const;
   const paths = new Set([...one.tree.entries(), ...other.tree.entries()].map(([path]) => path));
   for (const path of [...paths].sort()) {
-    if (path.startsWith("/zookeeper/")) continue;
+    if (isInternal(path)) continue;
     const a = one.tree.node(path);
     const b = other.tree.node(path);
     if (a === undefined || b === undefined) {

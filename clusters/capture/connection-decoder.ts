@@ -48,6 +48,13 @@ export const captureEnded = "the capture ended";
 /**
  * Turns the bytes of one client connection into events. After a gap, or after bytes that make no sense, the
  * history has the end of the connection. Each direction then continues at its next message.
+ *
+ * A request becomes an invocation, and stays *in flight* until the reply with its xid completes it. A capture
+ * can begin anywhere, so each `MessageStream` first searches for the start of a message, unless `align` tells
+ * it that one comes next.
+ *
+ * A capture at a proxy has each request twice: on the *leg* from the client, and on the leg to the server.
+ * `ProxyLegs` recognizes the repeated handshake or write, and the decoder of the second leg then stops.
  */
 export class ConnectionDecoder {
   readonly #recording: Recording;
@@ -203,8 +210,7 @@ export class ConnectionDecoder {
       );
     }
 
-    const { globalSessions, options } = this.#recording;
-    if (header.zxid > 0) options.account?.addReply(this.#server, header.zxid);
+    if (header.zxid > 0) this.#recording.options.account?.addReply(this.#server, header.zxid);
     if (header.xid === specialXid.ping) return this.#onPingReply(header.zxid);
 
     const at = this.#inFlight.findIndex(({ xid }) => xid === header.xid);
@@ -214,17 +220,15 @@ export class ConnectionDecoder {
       if (header.xid !== this.#saslXid) this.decodedBytes -= prefixBytes + frame.length;
       return;
     }
-    if (this.#isRepeatedWrite(pending, header)) return this.#endAsSecondLeg();
+    if (this.#noteWriteAndDetectRepeat(pending, header)) return this.#endAsSecondLeg();
 
     const read = readResponse(reader, pending.request, pending.type, header);
     const response = read.error === null ? { ...read, result: this.#recording.disguise(read.result) } : read;
     this.#inFlight.splice(at, 1);
-    if (response.error === null && createsEphemeral(pending.request)) globalSessions.set(this.#session, true);
+    if (response.error === null && createsEphemeral(pending.request))
+      this.#recording.globalSessions.set(this.#session, true);
     // The end of a local session is answered with the zxid of another transaction.
-    const isZxidUnreliable =
-      pending.request.op === "closeSession" &&
-      options.isEmbedded !== true &&
-      globalSessions.get(this.#session) === undefined;
+    const isZxidUnreliable = pending.request.op === "closeSession" && this.#mayBeLocalSession;
     this.#complete(pending, {
       outcome: "answered",
       xid: pending.xid,
@@ -232,7 +236,14 @@ export class ConnectionDecoder {
     });
   }
 
-  #isRepeatedWrite({ request, xid }: InFlight, { zxid, error }: ReplyHeader): boolean {
+  /** A local session exists on one server only. It becomes global when it creates an ephemeral znode. */
+  get #mayBeLocalSession(): boolean {
+    const { globalSessions, options } = this.#recording;
+    return options.isEmbedded !== true && globalSessions.get(this.#session) === undefined;
+  }
+
+  /** Tells `ProxyLegs` of a successful write. Returns true if another connection has had the same one. */
+  #noteWriteAndDetectRepeat({ request, xid }: InFlight, { zxid, error }: ReplyHeader): boolean {
     const { legs } = this.#recording.options;
     if (legs === undefined || zxid <= 0 || !isWrite(request)) return false;
     // The reply to a failed write or to closeSession may carry the zxid of another transaction.

@@ -63,6 +63,13 @@ interface OpenRequest {
  * Requests are answered in order. A reply out of order ends the connection, and so does everything else that
  * violates the protocol. A watch event is delivered before the replies that came after it, and after the
  * callers of those that came before it have run.
+ *
+ * That takes care, because a reply resolves a promise, whose caller runs later, while an event is a direct
+ * call. If one chunk has [reply 1, event, reply 2], the event would overtake reply 1. So the connection
+ * *defers*: it stops at the event, and goes on with it in the next turn of the event loop.
+ *
+ * When the connection ends, an open request is `unknown` if the socket got any of it, and `unsent` otherwise.
+ * One timer serves the pings and all deadlines; it is set to the earliest of them.
  */
 export class ServerConnection implements ClusterClient {
   readonly server: ServerName;
@@ -70,20 +77,20 @@ export class ServerConnection implements ClusterClient {
   readonly #options: ConnectionOptions;
   readonly #socket: Duplex;
   readonly #frames: FrameReader;
-  readonly #response: ConnectResponse;
+  readonly #handshake: ConnectResponse;
   readonly #dialect: Dialect;
   readonly #requestTimeoutMs: number;
   readonly #open = new RequestQueue<OpenRequest>();
   /** Authentications are answered at once, before earlier requests. */
   readonly #openAuth = new RequestQueue<OpenRequest>();
   /** The bytes that wait for the socket, and the requests in them. */
-  readonly #unsent = new JuteWriter(4096);
-  #unwritten: OpenRequest[] = [];
+  readonly #sendBuffer = new JuteWriter(4096);
+  #bufferedRequests: OpenRequest[] = [];
   #flushScheduled = false;
   #lastZxidSeen: number;
   #xid = 0;
   #closeReason: string | undefined;
-  #closing = false;
+  #hasRequestedClose = false;
   /**
    * True if the callers of some replies may not have run yet. A socket can deliver two chunks before any
    * promise settles.
@@ -104,7 +111,7 @@ export class ServerConnection implements ClusterClient {
     this.#options = options;
     this.#socket = socket;
     this.#frames = frames;
-    this.#response = response;
+    this.#handshake = response;
     this.#dialect = options.dialect ?? "3.6";
     this.#requestTimeoutMs = options.requestTimeoutMs ?? requestTimeoutDefaultMs;
     this.#lastZxidSeen = options.resume?.lastZxidSeen ?? 0;
@@ -125,7 +132,7 @@ export class ServerConnection implements ClusterClient {
   }
 
   get credentials(): SessionCredentials {
-    const { session, password, timeoutMs } = this.#response;
+    const { session, password, timeoutMs } = this.#handshake;
     return { session, password, timeoutMs, lastZxidSeen: this.#lastZxidSeen, lastXid: this.#xid };
   }
 
@@ -134,25 +141,25 @@ export class ServerConnection implements ClusterClient {
     if (refusal !== undefined) return Promise.resolve({ outcome: "unsent", reason: refusal });
     const xid = fixedXid(request) ?? this.#nextXid();
     try {
-      this.#unsent.frame((writer) => writeRequest(writer, request, xid, this.#dialect));
+      this.#sendBuffer.frame((writer) => writeRequest(writer, request, xid, this.#dialect));
     } catch (error) {
       if (error instanceof InputError) return Promise.reject(error);
       throw error;
     }
-    if (request.op === "closeSession") this.#closing = true;
+    if (request.op === "closeSession") this.#hasRequestedClose = true;
     return new Promise((resolve) => {
       const type = requestType(request, this.#dialect);
       const deadline = performance.now() + this.#requestTimeoutMs;
       const open: OpenRequest = { request, type, xid, deadline, resolve, written: false };
       (xid === specialXid.auth ? this.#openAuth : this.#open).push(open);
-      this.#unwritten.push(open);
+      this.#bufferedRequests.push(open);
       this.#scheduleFlush();
       this.#arm(deadline);
     });
   }
 
   async close(): Promise<void> {
-    if (this.connected && !this.#closing) await this.request({ op: "closeSession" });
+    if (this.connected && !this.#hasRequestedClose) await this.request({ op: "closeSession" });
     this.#end("closed by the client");
   }
 
@@ -164,7 +171,8 @@ export class ServerConnection implements ClusterClient {
     if (!this.connected) return `not connected: ${this.#closeReason ?? this.#closeAfterFrames}`;
     const openMax = this.#options.openRequestsMax ?? openRequestsMaxDefault;
     if (this.#open.length >= openMax) return `${openMax} requests are open already`;
-    if (this.#unsent.length >= unsentBytesMax) return `${this.#unsent.length} bytes wait to be sent already`;
+    if (this.#sendBuffer.length >= unsentBytesMax)
+      return `${this.#sendBuffer.length} bytes wait to be sent already`;
     return unsupported(request, this.#dialect);
   }
 
@@ -186,16 +194,16 @@ export class ServerConnection implements ClusterClient {
   }
 
   #flush(): void {
-    if (this.#unsent.length === 0 || this.#closeReason !== undefined || this.#socket.writableNeedDrain)
+    if (this.#sendBuffer.length === 0 || this.#closeReason !== undefined || this.#socket.writableNeedDrain)
       return;
-    for (const open of this.#unwritten) open.written = true;
-    this.#unwritten = [];
+    for (const open of this.#bufferedRequests) open.written = true;
+    this.#bufferedRequests = [];
     this.#lastSent = performance.now();
-    this.#socket.write(this.#unsent.take());
+    this.#socket.write(this.#sendBuffer.take());
   }
 
   #ping(): void {
-    this.#unsent.frame((writer) => {
+    this.#sendBuffer.frame((writer) => {
       writer.i32(specialXid.ping);
       writer.i32(opCode.ping);
     });
@@ -294,7 +302,7 @@ export class ServerConnection implements ClusterClient {
   #wake(): void {
     if (this.#closeReason !== undefined || this.#deferred) return this.#rearm();
     const now = performance.now();
-    const { timeoutMs } = this.#response;
+    const { timeoutMs } = this.#handshake;
     const late = this.#overdueRequest(now);
     if (late !== undefined) {
       this.#end(`no reply to ${late.request.op} (xid ${late.xid}) within ${this.#requestTimeoutMs} ms`);
@@ -316,7 +324,7 @@ export class ServerConnection implements ClusterClient {
 
   #rearm(): void {
     this.#timerDue = Infinity;
-    const { timeoutMs } = this.#response;
+    const { timeoutMs } = this.#handshake;
     const now = performance.now();
     const due = Math.min(
       this.#lastSent + timeoutMs / 3,
@@ -348,7 +356,7 @@ export class ServerConnection implements ClusterClient {
         open.written ? { outcome: "unknown", reason, xid: open.xid } : { outcome: "unsent", reason },
       );
     }
-    this.#unwritten = [];
+    this.#bufferedRequests = [];
     this.#options.onClose?.(reason, error && breachOf(error, unanswered));
   }
 }

@@ -17,6 +17,13 @@ import {
 import type { DefectRow } from "./table.ts";
 import { describeTally, readTrackRecord, talliesOf } from "./track-record.ts";
 
+/*
+ * Builds the report about a defect from three sources: its record in model/defects, its *finding* (an
+ * analysis written by hand, in ./findings), and the runs of a reproduction. The *track record* has the stored
+ * results of earlier runs. The *decisive* steps are those that the defect needs; a control run leaves them
+ * out.
+ */
+
 export const findings: readonly DefectFinding[] = Object.values(written);
 
 /** How the runs on one side of a comparison went: with the defect, with its fix, or as a control. */
@@ -50,7 +57,8 @@ export function headlineOfSides({ reproduction }: NamedReproduction, sides: read
   if (absent.length > 0)
     clauses.push(`not ${shown.length === 0 ? "reproduced " : ""}${where(absent, " or ")}`);
   if (open.length > 0) clauses.push(`undecided ${where(open, " and ")}`);
-  return `${(clauses.join(", ") || "no run has ended").replace(/^./, (first) => first.toUpperCase())}.`;
+  const sentence = clauses.length === 0 ? "no run has ended" : clauses.join(", ");
+  return `${sentence.charAt(0).toUpperCase()}${sentence.slice(1)}.`;
 }
 
 /** What was seen, now or according to the track record. */

@@ -81,7 +81,16 @@ export interface ScriptStop {
   readonly reason: string;
 }
 
-/** Takes the steps of a schedule, one after the other. Later steps can undo the steps of an earlier `run`. */
+/**
+ * Takes the steps of a schedule, one after the other. A step applies a fault, ends faults, gives the clients
+ * something to do, or waits. A fault stays active until a step ends it, even one of a later `run`.
+ *
+ * Steps can name servers by letters, which are fixed when `run` begins: L stays the same server after an
+ * election. The name "leader" is looked up again at each step.
+ *
+ * A message can pass before the step that waits for it begins. So the script logs all messages that any of
+ * its steps awaits, and clears that log at the steps in `resetsMessageLog`.
+ */
 export class Script {
   readonly #context: ScriptContext;
   readonly #letters = new Map<string, ServerName>();
@@ -195,6 +204,7 @@ export class Script {
     }
   }
 
+  /** Takes the steps that end faults. Each selects the active faults that it describes. */
   async #endFaults(step: ScheduleStep): Promise<void> {
     switch (step.do) {
       case "undo": {

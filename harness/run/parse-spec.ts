@@ -52,6 +52,7 @@ export function parseRunSpec(
         `${spell(name)} does not apply to ${clusterWords[kind]}`,
         remedy(clusters, kind, spell),
       );
+    // A default is written as a user would write it. A derived one sees the defaults of the rows above it.
     let written = defaultValue;
     if (isDerived(defaultValue))
       written = applies ? defaultValue.derive(spec as DecidingOptions, kind) : undefined;
@@ -74,15 +75,20 @@ function remedy(
   return `leave it out, or use ${clusters.includes("docker") ? `${spell("cluster")} docker` : spell("connect")}`;
 }
 
-function refuseConflicts(spec: RunSpec, spell: (name: string) => string): RunSpec {
-  const { families, clientFaults, isOpen } = chooseFaults(spec.faults);
-  const exclude = (one: string, other: string): InputError =>
-    new InputError(`${spell(one)} and ${spell(other)} exclude each other`, "give one of them");
+type Spell = (name: string) => string;
+
+function exclusionError(one: string, other: string, spell: Spell): InputError {
+  return new InputError(`${spell(one)} and ${spell(other)} exclude each other`, "give one of them");
+}
+
+function refuseSeveralBuilds(spec: RunSpec, spell: Spell): void {
   const [build, otherBuild] = (["image", "distribution", "release"] as const).filter(
     (name) => spec[name] !== undefined,
   );
-  if (build !== undefined && otherBuild !== undefined) throw exclude(build, otherBuild);
+  if (build !== undefined && otherBuild !== undefined) throw exclusionError(build, otherBuild, spell);
+}
 
+function refuseAppConflicts(spec: RunSpec, spell: Spell): void {
   if (spec.workload === "app" && spec.app === undefined)
     throw new InputError("the workload app needs a command", `give it with ${spell("app")}`);
   if (spec.workload !== "app" && spec.app !== undefined)
@@ -90,18 +96,24 @@ function refuseConflicts(spec: RunSpec, spell: (name: string) => string): RunSpe
       `${spell("app")} replaces the workload ${spec.workload}`,
       "leave the workload out, or name it app",
     );
-  if (spec.app !== undefined && spec.program !== undefined) throw exclude("app", "program");
-  if (spec.app !== undefined && spec.clients !== 1) throw exclude("app", "clients");
+  if (spec.app !== undefined && spec.program !== undefined) throw exclusionError("app", "program", spell);
+  if (spec.app !== undefined && spec.clients !== 1) throw exclusionError("app", "clients", spell);
   for (const [option, needed] of [
     ["election", "app"],
     ["guards", "election"],
   ] as const)
     if (spec[option] !== undefined && spec[needed] === undefined)
       throw new InputError(`${spell(option)} needs ${spell(needed)}`, "add that, or leave it out");
+}
+
+function refuseConflicts(spec: RunSpec, spell: Spell): RunSpec {
+  const { families, clientFaults, isOpen } = chooseFaults(spec.faults);
+  refuseSeveralBuilds(spec, spell);
+  refuseAppConflicts(spec, spell);
 
   // A schedule can take the place of a search for failpoints. The run then draws the settings of that search.
   if (spec.schedule !== undefined && families.length > 0 && spec.faults !== "failpoints")
-    throw exclude("schedule", "faults");
+    throw exclusionError("schedule", "faults", spell);
   if (!isOpen && clientFaults.length > 0 && !hasPrograms(spec))
     throw new InputError(
       `${spell("faults")}: ${clientFaults[0]} strikes programs`,

@@ -11,10 +11,17 @@ import { readManifest, runFiles, refuseSpecialFiles } from "../store/run-directo
 import { explorationHeadline, headlineOf } from "../text/headline.ts";
 import { describeNightlyRun, type IsAlive } from "./nightly-entry.ts";
 
+/*
+ * An *entry* is an item in the site's list of results: the directory of a run, an exploration or a nightly
+ * run.
+ */
+
 /** The state of an entry whose manifest could be read. */
 type RunState = Exclude<EntryState, "unreadable">;
 
-/** The files that identify an entry. The first one exists from the start. */
+/**
+ * The files that describe a run, and those of a nightly run. The first of each list exists from the start.
+ */
 const headFiles = [
   [runFiles.manifest],
   [nightlyFiles.nightlyRun, nightlyFiles.journal, nightlyFiles.summary],
@@ -115,9 +122,10 @@ function showsWitness(manifest: Manifest): boolean {
 function stateOf({ status, writer }: Manifest, directory: string, isAlive: IsAlive): RunState {
   if (status === "complete") return "ended";
   if (status === "interrupted" || status === "failed") return status;
-  // A killed run cannot update its status. If this machine cannot tell whether the writer lives, the files
-  // decide.
-  const isRunning = (writer === undefined ? undefined : isAlive(writer)) ?? wasWrittenRecently(directory);
+  // A killed run cannot update its status. `isAlive` is undefined if this machine cannot tell whether the
+  // writing process lives. Then the files decide.
+  const isWriterAlive = writer === undefined ? undefined : isAlive(writer);
+  const isRunning = isWriterAlive ?? wasWrittenRecently(directory);
   return isRunning ? "going on" : "killed";
 }
 

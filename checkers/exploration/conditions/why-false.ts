@@ -18,6 +18,11 @@ const valueLengthMax = 300;
  * Finds the false part of a property that returned false for these arguments, of which the first `stateCount`
  * are states. It interprets the function's source text. Returns undefined if a branch depends on a helper of
  * the model.
+ *
+ * It follows the statements to the `return` that was taken, narrows that expression, and evaluates the
+ * operands that are left. For `(now) => now.x > 0 && now.y > 0` with x = 1 and y = 0, the part is `now.y >
+ * 0`, and the value is that of `now.y`. The scope has only parameters and local variables, so `evaluate`
+ * throws for what the function takes from its module.
  */
 export function whyFalse(
   holds: (...args: never[]) => unknown,
@@ -63,25 +68,41 @@ function findReturnedExpression(
   scope: Map<string, unknown>,
 ): SyntaxNode | undefined {
   for (const statement of statements) {
-    if (statement.type === "ReturnStatement") return childOf(statement, "argument");
-    if (statement.type === "BlockStatement")
-      return findReturnedExpression(statement["body"] as readonly SyntaxNode[], scope);
-    if (statement.type === "VariableDeclaration") declare(statement, scope);
-    else if (statement.type === "IfStatement") {
-      let isTrue: unknown;
-      try {
-        isTrue = evaluate(childOf(statement, "test"), scope);
-      } catch {
-        // A premise such as `if (...) return vacuous` was not the reason for a result that is false.
-        if (returnsName(childOf(statement, "consequent"), "vacuous")) continue;
-        return undefined;
+    switch (statement.type) {
+      case "ReturnStatement":
+        return childOf(statement, "argument");
+      case "BlockStatement":
+        return findReturnedExpression(statement["body"] as readonly SyntaxNode[], scope);
+      case "VariableDeclaration":
+        declare(statement, scope);
+        break;
+      case "IfStatement": {
+        const branch = takenBranch(statement, scope);
+        if (branch === "unknown") return undefined;
+        const returned = findReturnedExpression(branch, scope);
+        if (returned !== undefined) return returned;
+        break;
       }
-      const branch = (isTrue ? statement["consequent"] : statement["alternate"]) as SyntaxNode | null;
-      const found = branch === null ? undefined : findReturnedExpression([branch], scope);
-      if (found !== undefined) return found;
-    } else return undefined;
+      default:
+        return undefined;
+    }
   }
   return undefined;
+}
+
+/** The statements that an `if` has run. There are none if its test is false and it has no `else`. */
+function takenBranch(
+  statement: SyntaxNode,
+  scope: ReadonlyMap<string, unknown>,
+): readonly SyntaxNode[] | "unknown" {
+  try {
+    const isTrue = evaluate(childOf(statement, "test"), scope);
+    const branch = statement[isTrue ? "consequent" : "alternate"] as SyntaxNode | null;
+    return branch === null ? [] : [branch];
+  } catch {
+    // The function has returned false, so it cannot have taken `if (...) return vacuous`.
+    return returnsName(childOf(statement, "consequent"), "vacuous") ? [] : "unknown";
+  }
 }
 
 function declare(statement: SyntaxNode, scope: Map<string, unknown>): void {

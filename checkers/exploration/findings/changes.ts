@@ -28,6 +28,16 @@ export function changedParts({ entry, before, after }: EntryChange): readonly Di
 type Difference = readonly [part: string, change: string];
 type Encoded = EncodedValue | undefined;
 
+/**
+ * Descends into two values for as long as that makes the change easier to read:
+ *
+ *     [1, 2] to [1, 2, 3]            x    append  3
+ *     [1, 2] to [2]                  x    remove first  1
+ *     the set {1} to {1, 2}          x    add  2
+ *     {a: 1, b: 2} to {a: 1, b: 3}   x.b  2  ->  3
+ *
+ * Anything else is shown whole, as "before -> after". A set is encoded as `{"#set": [...]}`.
+ */
 function differences(entry: string, before: Encoded, after: Encoded): readonly Difference[] {
   if (isEqual(before, after)) return [];
   const whole: readonly Difference[] = [[entry, `${formatValue(before)}  ->  ${formatValue(after)}`]];
@@ -53,14 +63,16 @@ function sequenceDifferences(
   before: readonly Encoded[],
   after: readonly Encoded[],
 ): readonly Difference[] | undefined {
-  const growth = after.length - before.length;
-  if (growth > 0 && isEqual(after.slice(0, before.length), before))
+  if (after.length > before.length && isEqual(after.slice(0, before.length), before))
     return [[entry, `append  ${formatList(after.slice(before.length))}`]];
-  const isCleared = after.length === 0 && before.length > 1;
-  if (growth < 0 && !isCleared && isEqual(before.slice(-growth), after))
-    return [[entry, `remove first  ${formatList(before.slice(0, -growth))}`]];
+  const removed = before.length - after.length;
+  const isCleared = after.length === 0 && removed > 1;
+  if (removed > 0 && !isCleared && isEqual(before.slice(removed), after))
+    return [[entry, `remove first  ${formatList(before.slice(0, removed))}`]];
+  if (after.length !== before.length) return undefined;
+
   const changed = [...after.keys()].filter((at) => !isEqual(before[at], after[at]));
-  if (growth !== 0 || changed.length > after.length / 2) return undefined;
+  if (changed.length > after.length / 2) return undefined;
   return changed.flatMap((at) => differences(`${entry}[${at}]`, before[at], after[at]));
 }
 

@@ -9,11 +9,14 @@ import type { Row } from "../states/packing.ts";
 interface PartialPath {
   readonly actor: string | null;
   readonly switches: number;
+  /** The last step, as the number of an action with its parameters. It has no meaning in an empty path. */
   readonly instance: number;
+  /** The path without its last step; undefined if the path is empty. */
   readonly before: PartialPath | undefined;
 }
 
 interface Reached {
+  /** The packed state. */
   readonly row: Row;
   /** The best path for each last actor. */
   readonly paths: PartialPath[];
@@ -24,18 +27,25 @@ export const statesMax = 100_000;
 
 /**
  * Finds, among all shortest paths to a violation, one on which the actor changes least often: people read it
- * most easily. It explores the levels again without symmetry. For each state it keeps the best path for each
- * actor that can have taken the last step (Dijkstra's principle). Undefined if there are too many states, or
- * if there is no such path, as can happen with an unsound symmetry.
+ * most easily. For example, steps by s1 s1 s2 s2 have one switch, and steps by s1 s2 s1 s2 have three.
+ *
+ * It explores the levels again without symmetry. The switches still to come depend only on the state and on
+ * who took the last step. So it suffices to keep the best path for each such pair.
+ *
+ * `length` counts the states of a shortest path. Undefined if there are too many states, or if there is no
+ * such path, as can happen with an unsound symmetry.
  */
 export function fewestSwitches(model: Model<unknown>, goal: Goal, length: number): Path | undefined {
   const search = new Levels(new Stepper(model), goal);
-  for (let level = 1; level < length && search.size <= statesMax; level++)
-    search.expand(level === length - 1);
+  for (let level = 1; level < length && search.size <= statesMax; level++) {
+    // A deadlock shows only in the moves of the last state, so it needs the last level, too.
+    if (level === length - 1 && goal.kind !== "deadlock") search.collectViolations();
+    else search.expand();
+  }
   return search.size > statesMax ? undefined : search.best();
 }
 
-/** A breadth-first search. Call `expand` once for each step of the path, and then `best`. */
+/** A breadth-first search. A level has the states at one distance from the initial ones. */
 class Levels {
   readonly #stepper: Stepper;
   readonly #goal: Goal;
@@ -46,7 +56,7 @@ class Levels {
   /** The states of the current level, by key. */
   #level: Map<number, Reached> = new Map();
   /** Paths of the right length to a violation. */
-  readonly #goals: PartialPath[] = [];
+  readonly #violatingPaths: PartialPath[] = [];
   /** For each empty path: the index of its initial state. */
   readonly #initial: Map<PartialPath, number> = new Map();
 
@@ -70,8 +80,8 @@ class Levels {
   }
 
   best(): Path | undefined {
-    if (this.#goal.kind === "deadlock") this.#goals.push(...this.#deadlocked());
-    const [best] = this.#goals.toSorted((a, b) => a.switches - b.switches);
+    const candidates = this.#goal.kind === "deadlock" ? this.#deadlocked() : this.#violatingPaths;
+    const [best] = candidates.toSorted((a, b) => a.switches - b.switches);
     if (best === undefined) return undefined;
     const instances: Instance[] = [];
     let path: PartialPath = best;
@@ -81,7 +91,19 @@ class Levels {
     return { initial: this.#initial.get(path)!, instances };
   }
 
-  expand(isLast: boolean): void {
+  /** Takes the last step: keeps the paths on which it breaks the property. */
+  collectViolations(): void {
+    const stepper = this.#stepper;
+    for (const { row, paths } of this.#level.values()) {
+      for (const move of stepper.moves(row)) {
+        if (!stepper.breaks(this.#goal, row, move, stepper.after(row, move))) continue;
+        for (const path of paths) this.#violatingPaths.push(this.#extend(path, move.instance));
+      }
+    }
+  }
+
+  /** Replaces the current level by the next one. */
+  expand(): void {
     const stepper = this.#stepper;
     const next = new Map<number, Reached>();
     for (const { row, paths } of this.#level.values()) {
@@ -89,11 +111,6 @@ class Levels {
       for (const move of stepper.moves(row)) {
         const { instance } = move;
         const after = stepper.after(row, move);
-        if (isLast && this.#goal.kind !== "deadlock") {
-          if (stepper.breaks(this.#goal, row, move, after))
-            for (const path of paths) this.#goals.push(this.#extend(path, instance));
-          continue;
-        }
         const key = stepper.key(after);
         let reached = next.get(key);
         if (reached === undefined) {

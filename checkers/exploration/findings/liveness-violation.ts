@@ -69,40 +69,45 @@ export function isBrokenBy(
     const holds = (condition: TemporalProperty<unknown>["to"], state: unknown): boolean =>
       condition(state as Now<unknown>, ...list);
     const isUnfulfilled = (state: unknown): boolean => !holds(property.to, state);
+    // The loop repeats forever, so one bad state in it means that the condition never stays true.
     if (property.operator === "eventually always") return loop.some(isUnfulfilled);
-    const isTriggered = (state: unknown, index: number): boolean =>
-      property.operator === "eventually"
-        ? index === 0
-        : property.from === undefined || holds(property.from, state);
+
+    // The other operators promise that `to` follows a trigger. The whole loop comes after every state.
+    const isTriggered = (state: unknown, index: number): boolean => {
+      if (property.operator === "eventually") return index === 0;
+      // "always eventually" has no `from`: every state triggers it.
+      return property.from === undefined || holds(property.from, state);
+    };
     return states.some(
       (state, index) => isTriggered(state, index) && [...states.slice(index), ...loop].every(isUnfulfilled),
     );
   });
 }
 
-/** Whether a behaviour that repeats these states forever can break no fairness condition. */
+/**
+ * Whether a behaviour may repeat these states forever. A fairness condition is a set of steps, and demands
+ * that the loop takes one of them: a weak one if every state of the loop enables one, a strong one if any
+ * state does. A step counts as taken if it leads to the loop's next state.
+ */
 function isFair(model: Model<unknown>, loop: readonly unknown[]): boolean {
   const keys = loop.map((state) => stateKey(state));
   // The last state is the first one again.
-  const places = loop.slice(0, Math.max(1, loop.length - 1));
-  const steps = places.map((state) => nonStutteringSteps(model, state));
-  const all = steps.flat();
-  const instances = all.map(({ action: name, parameters }) => {
-    const actionIndex = model.actions.findIndex((each) => each.name === name);
-    return { action: model.actions[actionIndex]!, actionIndex, parameters };
-  });
-  const { strong, ofInstance } = conditionsOf(model.fairness ?? [], instances);
-  const belongsTo = (step: Successor<unknown>, condition: number): boolean =>
-    ofInstance[all.indexOf(step)]!.includes(condition);
+  const states = loop.slice(0, Math.max(1, loop.length - 1));
+  const enabledSteps = states.flatMap((state, position) =>
+    nonStutteringSteps(model, state).map((step) => {
+      const actionIndex = model.actions.findIndex(({ name }) => name === step.action);
+      const instance = { action: model.actions[actionIndex]!, actionIndex, parameters: step.parameters };
+      return { instance, position, isTaken: stateKey(step.state) === keys[position + 1] };
+    }),
+  );
+  const instances = enabledSteps.map(({ instance }) => instance);
+  const { strong, ofInstance: conditionsOfStep } = conditionsOf(model.fairness ?? [], instances);
 
   return strong.every((isStrong, condition) => {
-    const enabled = steps.map((stateSteps) => stateSteps.filter((step) => belongsTo(step, condition)));
-    const isTaken = enabled.some((stateSteps, place) =>
-      stateSteps.some(({ state }) => stateKey(state) === keys[place + 1]),
-    );
-    const isEnabled = (stateSteps: readonly unknown[]): boolean => stateSteps.length > 0;
-    const isDemanded = isStrong ? enabled.some(isEnabled) : enabled.every(isEnabled);
-    return isTaken || !isDemanded;
+    const steps = enabledSteps.filter((_, index) => conditionsOfStep[index]!.includes(condition));
+    const enablingStates = new Set(steps.map(({ position }) => position)).size;
+    const isDemanded = isStrong ? enablingStates > 0 : enablingStates === states.length;
+    return !isDemanded || steps.some(({ isTaken }) => isTaken);
   });
 }
 

@@ -18,6 +18,9 @@ import { outside, type StateGraph } from "./state-graph.ts";
  * path, followed by that loop.
  *
  * `<>[]P` is pending everywhere, and is broken by a fair loop with at least one state in which P is false.
+ *
+ * The notation is that of TLA+: `<>` is "eventually", `[]` "always", and `~>` "leads to". States and steps
+ * are numbers in the graph. An *instance* is an action with its parameters.
  */
 
 /** The result for one temporal property. */
@@ -121,12 +124,24 @@ function isInitial({ parents }: StateGraph): (state: number) => boolean {
   return (state) => parents[2 * state]! < 0;
 }
 
+/** Each state's distance from an initial state. A state has a greater number than its parent. */
+function depthsOf({ states, parents }: StateGraph): Int32Array {
+  const depth = new Int32Array(states);
+  for (let state = 0; state < states; state++) {
+    const parent = parents[2 * state]!;
+    depth[state] = parent < 0 ? 0 : depth[parent]! + 1;
+  }
+  return depth;
+}
+
 /** Stands for the step and the state before a state in which the property was triggered. */
 const none = -1;
 
 /**
  * The states in which a temporal property is pending, found by a breadth-first search from the triggering
- * states.
+ * states. The counterexample should be short as a whole, so a triggering state starts with its depth in the
+ * graph, and not with 0. One at depth 5 joins the queue when the search has got to distance 5, or has run
+ * dry.
  */
 class PendingRegion {
   /** For each state: 1 if the property is pending there. */
@@ -146,18 +161,13 @@ class PendingRegion {
   /** `triggered` must be in the order of the states' numbers. */
   constructor(graph: StateGraph, triggered: readonly number[], isPending: (state: number) => boolean) {
     this.#graph = graph;
-    const { states, first, targets, parents } = graph;
+    const { states, first: firstStep, targets } = graph;
     this.region = new Uint8Array(states);
     this.distance = new Int32Array(states);
     this.#reachedBy = new Int32Array(states).fill(none);
     this.#reachedFrom = new Int32Array(states);
 
-    const depth = new Int32Array(states);
-    for (let state = 0; state < states; state++) {
-      const before = parents[2 * state]!;
-      depth[state] = before < 0 ? 0 : depth[before]! + 1;
-    }
-
+    const depth = depthsOf(graph);
     const queue: number[] = [];
     const reach = (state: number, distance: number, step: number, from: number): void => {
       if (this.region[state] === 1 || !isPending(state)) return;
@@ -169,18 +179,19 @@ class PendingRegion {
     };
 
     let nextTriggered = 0;
-    for (let at = 0; at < queue.length || nextTriggered < triggered.length;) {
+    let head = 0;
+    const isDue = (start: number): boolean =>
+      head === queue.length || depth[start]! <= this.distance[queue[head]!]!;
+    while (head < queue.length || nextTriggered < triggered.length) {
       const start = triggered[nextTriggered];
-      // States are visited in the order of their distance, whether the temporal property is triggered there
-      // or earlier.
-      if (start !== undefined && (at === queue.length || depth[start]! <= this.distance[queue[at]!]!)) {
+      if (start !== undefined && isDue(start)) {
         nextTriggered++;
         reach(start, depth[start]!, none, none);
         continue;
       }
-      const state = queue[at++]!;
+      const state = queue[head++]!;
       let leaves = false;
-      for (let step = first[state]!; step < first[state + 1]!; step++) {
+      for (let step = firstStep[state]!; step < firstStep[state + 1]!; step++) {
         const to = targets[step]!;
         if (to === outside) leaves = true;
         else reach(to, this.distance[state]! + 1, step, state);

@@ -24,8 +24,11 @@ import {
 } from "../../../model/specification/index.ts";
 
 /*
- * Modules in JavaScript were not checked by a compiler. A misspelt field would be ignored, and with it
- * perhaps a property.
+ * Validates the shape of a user's model before it is explored. No compiler has checked a model in JavaScript:
+ * a misspelt field would be ignored, and with it perhaps a property.
+ *
+ * `fields` lists what each kind of declaration may contain, and `satisfies` keeps it in step with the types.
+ * The functions add the rules that span several fields. In their messages, "it" is the model.
  */
 
 /** The name of the verdict about deadlocks. No property may have it. */
@@ -211,8 +214,8 @@ function checkFields(what: string, declared: unknown, expected: object): void {
   for (const [name, kind] of Object.entries(expected) as [string, string][]) {
     const [description, test] = kinds[kind.replace("?", "") as Kind];
     if (given[name] === undefined && kind.endsWith("?")) continue;
-    if (!test(given[name]))
-      refuse(`${what === "it" ? "its field" : `${what}: its field`} '${name}' must be ${description}`);
+    const prefix = what === "it" ? "" : `${what}: `;
+    if (!test(given[name])) refuse(`${prefix}its field '${name}' must be ${description}`);
   }
 }
 
@@ -308,12 +311,17 @@ function checkNames(model: Model<unknown>): void {
   const twoActions = duplicateIn(namesOf(actions));
   if (twoActions !== undefined) refuse(`two actions have the name ${twoActions}`);
   const checked = namesOf(invariants, stepProperties, recoverable, temporalProperties);
-  // A witness or a guarantee may have the name of an action, and a measure that of anything but a measure.
-  const twice =
-    duplicateIn([...namesOf(actions), ...checked]) ??
-    duplicateIn([...checked, ...namesOf(witnesses, model.history?.guarantees ?? [])]) ??
-    duplicateIn(namesOf(model.measures ?? []));
-  if (twice !== undefined) refuse(`two of its actions or properties have the name ${twice}`);
-  if ([...checked, ...namesOf(model.history?.guarantees ?? [])].includes(deadlockName))
+  const guarantees = namesOf(model.history?.guarantees ?? []);
+  // A name must be unique within each of these. So a witness may have the name of an action, for example.
+  const namespaces = [
+    [...namesOf(actions), ...checked],
+    [...checked, ...namesOf(witnesses), ...guarantees],
+    namesOf(model.measures ?? []),
+  ];
+  for (const names of namespaces) {
+    const twice = duplicateIn(names);
+    if (twice !== undefined) refuse(`two of its actions or properties have the name ${twice}`);
+  }
+  if ([...checked, ...guarantees].includes(deadlockName))
     refuse(`the name ${deadlockName} belongs to the verdict of --deadlock: rename the property`);
 }

@@ -23,6 +23,14 @@ import { attempt } from "../steps/attempt.ts";
 import type { Transitions } from "../steps/transitions.ts";
 import { missing, Trie } from "../steps/trie.ts";
 
+/*
+ * The engine's terms in this file:
+ * - A *component* is a variable or an entry of a table, such as `epoch[s1]`. An *id* stands for its value.
+ * - A *record* is the offset of an effect's data in `Effects.records`.
+ * - `Knowledge` is what the workers share: flags, and the components that each property has ever read.
+ * - A step *exercises* a property if the result is not `vacuous`.
+ */
+
 /** Stands for an id that differs between the steps of one effect. */
 const unknownId = -1;
 
@@ -46,6 +54,7 @@ interface Part {
   /** The flags that say that a step which changes nothing might exercise the property, or violate it. */
   readonly mayExercise: number;
   readonly mayBreak: number;
+  /** Its remembered results, in the trie. */
   readonly outcomes: Outcomes;
   readonly firsts: Firsts;
 }
@@ -82,6 +91,8 @@ export class StepProperties {
   readonly effectLists: EffectLists<PendingLookup>;
   readonly #effects: Effects;
   readonly #components: number;
+  /** The position of the instance in a step: 2n. */
+  readonly #instancePosition: number;
   readonly #trie: Trie = new Trie();
   readonly #knowledge: Knowledge;
   /** The current step: ids before, ids after, the instance. */
@@ -114,12 +125,12 @@ export class StepProperties {
     this.#knowledge = knowledge;
     this.#packing = packing;
     this.#components = packing.word.length;
-    const components = this.#components;
-    this.#step = new Int32Array(2 * components + 1);
-    this.#known = new Int32Array(2 * components + 1);
+    this.#instancePosition = 2 * this.#components;
+    this.#step = new Int32Array(this.#instancePosition + 1);
+    this.#known = new Int32Array(this.#instancePosition + 1);
     this.effectLists = new EffectLists(effects, field.steps, keyOf);
     this.#taken = trackedTaken(() => {
-      const { action, parameters } = instances[recorder.readId(2 * components)]!;
+      const { action, parameters } = instances[recorder.readId(this.#instancePosition)]!;
       return { action: action.name, parameters };
     });
     this.parts = partsOf(model, this.#trie, this.#step.length, firstPredicate, firstFlag);
@@ -227,20 +238,21 @@ export class StepProperties {
     const known = this.#known.fill(unknownId);
     const components = this.#components;
     this.#effects.forEachRead(effect, (component, id) => {
+      // What the effect has read stays the same, unless a write below replaces it.
       known[component] = known[components + component] = id;
     });
     this.#effects.forEachWrite(effect, (component, id) => {
       known[components + component] = id;
     });
-    known[2 * components] = this.#effects.records[record + field.instance]!;
+    known[this.#instancePosition] = this.#effects.records[record + field.instance]!;
   }
 
-  /** The id of a component of the trie in a step. */
-  #idIn(component: number, record: number, row: Row, rowOffset: number): number {
+  /** The id at one position of a step, without unpacking the others. */
+  #idIn(position: number, record: number, row: Row, rowOffset: number): number {
     const components = this.#components;
-    if (component < components) return this.#packing.idAt(component, row, rowOffset);
-    if (component === 2 * components) return this.#effects.records[record + field.instance]!;
-    return this.#effects.idAfter(record, component - components, row, rowOffset);
+    if (position < components) return this.#packing.idAt(position, row, rowOffset);
+    if (position === this.#instancePosition) return this.#effects.records[record + field.instance]!;
+    return this.#effects.idAfter(record, position - components, row, rowOffset);
   }
 
   /** A part's outcome in one step. It runs the author's function unless the outcome is remembered. */
@@ -257,16 +269,21 @@ export class StepProperties {
         part.evaluate(before, recorder.trackState(components), this.#taken),
       ),
     );
-
-    // The components that were read in either state, without the instance.
-    const reads = recorder.reads.filter((read) => read < 2 * components).map((read) => read % components);
-    for (const read of reads) this.#knowledge.noteRead(part.predicate, read);
-    const { instances, suspects } = this.#transitions;
-    const { actionIndex } = instances[this.#step[2 * components]!]!;
-    // Leaves are negative, but `Firsts` counts results from 0 to 3.
-    const urgency = part.firsts.note(recorder, -leaf);
-    suspects.add(actionIndex, urgency, reads);
+    this.#publishReads(part, leaf);
     return leaf;
+  }
+
+  /** Reports what a part has just read: to the workers for `#isAffected`, and to the audit's suspects. */
+  #publishReads(part: Part, leaf: number): void {
+    const reads = this.#recorder.reads
+      .filter((position) => position < this.#instancePosition)
+      .map((position) => position % this.#components);
+    for (const component of reads) this.#knowledge.noteRead(part.predicate, component);
+    const { instances, suspects } = this.#transitions;
+    const { actionIndex } = instances[this.#step[this.#instancePosition]!]!;
+    // Leaves are negative, but `Firsts` counts results from 0 to 3.
+    const urgency = part.firsts.note(this.#recorder, -leaf);
+    suspects.add(actionIndex, urgency, reads);
   }
 
   #loadStep(record: number, row: Row, rowOffset: number): void {
@@ -278,7 +295,7 @@ export class StepProperties {
     this.#effects.forEachWrite(effect, (component, id) => {
       step[components + component] = id;
     });
-    step[2 * components] = this.#effects.records[record + field.instance]!;
+    step[this.#instancePosition] = this.#effects.records[record + field.instance]!;
   }
 
   #noteExercised(part: number, leaf: number): void {

@@ -31,9 +31,14 @@ export function encodeValue(value: Value): EncodedValue {
   if (value instanceof Set) return { "#class": "Set", "#set": [...value].map(encodeValue) };
   if (value instanceof Map) return { "#class": "Map", "#map": [...value].map(encodeValue) };
   if (Array.isArray(value)) return (value as readonly Value[]).map(encodeValue);
+  return encodeRecord(value as { readonly [name: string]: Value });
+}
+
+/** Ordinary fields keep their names. The entries whose keys are identities move to "#map". */
+function encodeRecord(record: { readonly [name: string]: Value }): EncodedValue {
   const result: Record<string, EncodedValue> = {};
   const map: [EncodedValue, EncodedValue][] = [];
-  for (const [name, entry] of Object.entries(value as { readonly [name: string]: Value })) {
+  for (const [name, entry] of Object.entries(record)) {
     if (isIdentity(name)) map.push([encodeValue(name), encodeValue(entry)]);
     else result[name] = encodeValue(entry);
   }
@@ -49,6 +54,10 @@ export function decodeValue(encoded: EncodedValue): Value {
   if (record["#class"] === "Set") return new Set(decodeValue(record["#set"]!) as Value[]);
   if (record["#class"] === "Map") return new Map(decodeValue(record["#map"]!) as [Value, Value][]);
   if (Array.isArray(record["#set"])) return new FiniteSet(record["#set"].map(decodeValue));
+  return decodeRecord(record);
+}
+
+function decodeRecord(record: { readonly [name: string]: EncodedValue }): Value {
   const result: Record<string, Value> = {};
   for (const [name, field] of Object.entries(record)) {
     if (name === "#map") {

@@ -12,6 +12,19 @@ import {
 import type { FieldPair } from "../states/field-orders.ts";
 import { forEachEntry, forEachTable, swappedEntries, type Shape, type TableShape } from "../states/layout.ts";
 
+/*
+ * The engine remembers what a model's function does by the values that it has read. So the function gets
+ * proxies in place of states. For `next.epoch[s1] = now.epoch[s2] + 1`:
+ *
+ *     now.epoch             hands out a proxy for the table, and reads nothing yet
+ *     now.epoch[s2]         calls `Tracker.read`
+ *     next.epoch[s1] = ...  keeps the value; `reportWrites` later calls `Tracker.write`
+ *
+ * An *identity* names a server or a client, and a *table* is a record with identities as keys. A *component*
+ * is the number of an entry that is stored as one value. A *ghost* is a variable that exists for the
+ * properties, so an action must not depend on it.
+ */
+
 /** Learns what a function of the model does with the states that it was given. */
 export interface Tracker {
   /** The number of the running call. It changes when the call ends. */
@@ -51,7 +64,7 @@ const noIdentity = /^(?:null|undefined|none|nil|nobody|false|-1|)$/i;
  * can be swapped, saved, or filled after they were assigned. `reportWrites` looks at the result only when the
  * action has returned.
  *
- * A shape says which keys a table has. The whole state is the table whose name is "".
+ * A shape says which keys a table has. The whole state is treated as a table, too.
  */
 export class Tracked {
   readonly object: Record<string, Value>;
@@ -99,6 +112,10 @@ export class Tracked {
         return { ...this };
       },
     });
+  }
+
+  get #isWholeState(): boolean {
+    return this.#shape.name === "";
   }
 
   /** Reports the entries that the action has assigned to this draft. */
@@ -157,10 +174,9 @@ export class Tracked {
     this.#checkCall();
     const shape = this.#shape.entries.get(key as string) ?? this.#refuseName(String(key));
     if (!this.#isDraft) {
-      const hint =
-        this.#shape.name === ""
-          ? ""
-          : `, and copy a table before you change it: { ...now.${this.#shape.name} }`;
+      const hint = this.#isWholeState
+        ? ""
+        : `, and copy a table before you change it: { ...now.${this.#shape.name} }`;
       this.#tracker.refuse(
         `changes ${shape.name} in the state that it reads: an action writes only to next${hint}`,
       );
@@ -181,7 +197,7 @@ export class Tracked {
     if (key === "stack") return false;
     // A table has no entry for the name "s1", but the model's author surely means the identity.
     const isMistake =
-      typeof key === "string" && this.#shape.name !== "" && !isIdentity(key) && !this.#mayLack(key);
+      typeof key === "string" && !this.#isWholeState && !isIdentity(key) && !this.#mayLack(key);
     if (isMistake) this.#refuseName(key);
     return false;
   }
@@ -198,15 +214,15 @@ export class Tracked {
 
   /** True if reading this missing key is no sign of a mistake. */
   #mayLack(key: string): boolean {
-    const { name, domain } = this.#shape;
-    return implicitLookups.includes(key) || domain.includes(key) || (name !== "" && noIdentity.test(key));
+    if (implicitLookups.includes(key) || this.#shape.domain.includes(key)) return true;
+    return !this.#isWholeState && noIdentity.test(key);
   }
 
   #checkCall(): void {
     if (this.#call === this.#tracker.call) return;
     const { name } = this.#shape;
     this.#tracker.refuse(
-      `uses ${name === "" ? "the state" : `the table ${name}`} of an earlier call: keep a copy instead`,
+      `uses ${this.#isWholeState ? "the state" : `the table ${name}`} of an earlier call: keep a copy instead`,
     );
   }
 
@@ -219,7 +235,7 @@ export class Tracked {
     const names = [...entries.keys()].map((each) => (isIdentity(each) ? nameOf(each) : each)).join(", ");
     const wanted = isIdentity(key) ? nameOf(key) : `'${key}'`;
     return this.#tracker.refuse(
-      name === ""
+      this.#isWholeState
         ? `the state has no variable ${wanted}; it has: ${names}`
         : `${name} has no entry for ${wanted}; it has one for each of these identities: ${names}`,
     );

@@ -8,6 +8,9 @@ import { orderByPoints, type Point } from "./points.ts";
  * grow. That orders the reads, and places each element between two of them. Each operation takes effect as
  * early as its predecessors allow, which leaves the most room for the rest. So the first operation that comes
  * too late refutes the history. O(n log n) in the size of all responses.
+ *
+ * For example, reads of {a} and {a, b, c} force this order: add a, the first read, add b and add c in any
+ * order, the second read. If `add b` had returned before the first read was called, no point is left for it.
  */
 export const growingSet: SpecialisedAlgorithm = {
   name: "growing set",
@@ -30,13 +33,16 @@ interface Element {
    */
   adder: number | undefined;
   /** True if that operation reported that it added the element. */
-  isCertain: boolean;
+  isAdderCertain: boolean;
   /** It was added between these two ranks, inclusive. */
   from: number;
   until: number;
 }
 
-/** Additions and whole reads have integer phases. A lookup goes just before or after the addition. */
+/**
+ * Additions and whole reads have integer phases. A lookup goes just before or after the addition. The sizes
+ * differ, so that a lookup after one addition (1.25) precedes a lookup before the next (1.5).
+ */
 const lookupOffset = { absent: -0.5, present: 0.25 };
 
 /**
@@ -65,7 +71,12 @@ class GrowingSet {
   }
 
   decide(): SpecialisedDecision {
-    return this.#add(this.#initial) ?? this.#placeReads() ?? this.#addRest() ?? this.#linearize();
+    return (
+      this.#placeAdditions(this.#initial) ??
+      this.#placeReads() ??
+      this.#placeUnreadAdditions() ??
+      this.#linearize()
+    );
   }
 
   /** Narrows the interval in which an element was added, by one `add` or `contains`. */
@@ -81,14 +92,15 @@ class GrowingSet {
     }
     // After any other operation the element is present.
     if (isAnswered) element.until = Math.min(element.until, end);
+    // Neither a lookup nor an `add` that found the element can have added it.
     if (f === "contains" || result === false) return;
     if (result === true && isAnswered) {
       // It found the element missing. Two such additions contradict each other, and leave no possible rank.
-      if (element.isCertain) element.until = beforeAll;
-      element.isCertain = true;
+      if (element.isAdderCertain) element.until = beforeAll;
+      element.isAdderCertain = true;
       element.adder = at;
       element.from = Math.max(element.from, call);
-    } else if (!element.isCertain && !this.#initial.has(key)) {
+    } else if (!element.isAdderCertain && !this.#initial.has(key)) {
       // Operations come in call order, so the first candidate allows the earliest rank.
       element.adder ??= at;
     }
@@ -109,7 +121,7 @@ class GrowingSet {
       const hasDuplicates = new Set(keys).size < keys.length;
       const lacksElement = keys.length - fresh.size < this.#present.size;
       if (hasDuplicates || lacksElement) return this.#violated(before, read);
-      const refuted = this.#add(fresh, read) ?? this.#placeRead(read);
+      const refuted = this.#placeAdditions(fresh, read) ?? this.#placeRead(read);
       if (refuted !== undefined) return refuted;
       before = read;
     }
@@ -117,14 +129,14 @@ class GrowingSet {
   }
 
   /** Additions that were answered, and that no read shows, come last. */
-  #addRest(): SpecialisedDecision | undefined {
+  #placeUnreadAdditions(): SpecialisedDecision | undefined {
     const isLeft = ([key, { until }]: readonly [string, Element]): boolean =>
       until !== Infinity && !this.#present.has(key);
-    return this.#add([...this.#elements].filter(isLeft).map(([key]) => key));
+    return this.#placeAdditions([...this.#elements].filter(isLeft).map(([key]) => key));
   }
 
   /** Places the additions of elements that have no order among them. `read` is the read that shows them. */
-  #add(keys: Iterable<string>, read?: number): SpecialisedDecision | undefined {
+  #placeAdditions(keys: Iterable<string>, read?: number): SpecialisedDecision | undefined {
     const start = this.#now;
     const predecessor = this.#latest;
     for (const key of keys) {
@@ -190,5 +202,5 @@ class GrowingSet {
 }
 
 function newElement(until: number): Element {
-  return { operations: [], adder: undefined, isCertain: false, from: beforeAll, until };
+  return { operations: [], adder: undefined, isAdderCertain: false, from: beforeAll, until };
 }

@@ -43,15 +43,12 @@ export function analyzePartial(history: ZookeeperHistory, options: PartialOption
   const { hasOneClock, logged = [], clockErrorMs } = options;
   if (history.unknown !== undefined) throw unknownOperation(history.unknown);
   const facts = new HistoryFacts(history, logged);
-  const orderVerdicts = groupBy(
-    (hasOneClock ? [history] : splitByServer(history)).flatMap(analyzeOrderOfReplies),
-    ({ name }) => name,
-  );
+  const orderVerdicts = checkOrderOfReplies(hasOneClock ? [history] : splitByServer(history));
   const verdicts = [
     coverageVerdict(history, facts, options),
     checkFacts(facts, history.positioned).verdict("no fact about a znode contradicts another", "facts"),
     checkKnownWatches(history, facts).verdict("watches report known changes, once and in time", "events"),
-    ...[...orderVerdicts.values()].map((parts) => ({ ...mergeVerdicts(parts), ...combinedFindings(parts) })),
+    ...orderVerdicts,
     checkResumedSessions(history).verdict(
       "each server is at least as recent as the clients that it accepts",
       "resumed sessions",
@@ -67,7 +64,13 @@ export function analyzePartial(history: ZookeeperHistory, options: PartialOption
   return verdicts;
 }
 
-/** What each server saw. */
+/** Checks each history by itself, and returns one verdict for each guarantee. */
+function checkOrderOfReplies(histories: readonly ZookeeperHistory[]): readonly Verdict[] {
+  const byGuarantee = groupBy(histories.flatMap(analyzeOrderOfReplies), ({ name }) => name);
+  return [...byGuarantee.values()].map((parts) => ({ ...mergeVerdicts(parts), ...combinedFindings(parts) }));
+}
+
+/** What each server saw. Without a common clock, the order of two events is known only within one server. */
 function splitByServer(history: ZookeeperHistory): readonly ZookeeperHistory[] {
   const { events, watches, others, otherResponses, unknown } = history;
   const completed = groupBy(history.completed, ({ server }) => server);
@@ -107,6 +110,7 @@ function coverageVerdict(
 ): Verdict {
   const logged = options.logged?.length ?? 0;
   const hasOneClock = options.hasOneClock || options.clockErrorMs !== undefined;
+  // A zxid with the counter 0 marks the start of an epoch, and is no transaction.
   const inTransactions = answered.filter(({ zxid }) => zxid > 0 && counterOf(zxid) > 0);
   const written = new Set(inTransactions.filter(({ hasPosition }) => hasPosition).map(({ zxid }) => zxid));
 

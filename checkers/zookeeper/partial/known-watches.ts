@@ -16,7 +16,7 @@ import {
   kindsEndedBy,
 } from "./connection-watches.ts";
 import type { HistoryFacts } from "./facts.ts";
-import { type Lifetime, PathFacts, changeAfter } from "./path-facts.ts";
+import { type KnownChange, type Lifetime, PathFacts, changeAfter } from "./path-facts.ts";
 import { placeOfEvent } from "../../event-names.ts";
 
 /**
@@ -31,6 +31,14 @@ export function checkKnownWatches(history: ZookeeperHistory, facts: HistoryFacts
 /**
  * Goes through the history in order. When a response confirms a watch, the facts say which later changes it
  * has to report. Each event meets such an expectation, and each response reports those that are overdue.
+ *
+ * For example, a getData sets a watch on /a at zxid 5, and any client's Stat shows that /a was written at 8.
+ * The connection must then get an event before its first response with a zxid of 8 or more. Writes that the
+ * history lacks can only make that event come sooner.
+ *
+ * A one-shot watch has a key such as "data /a". It is *requested* until its response, and then *armed*. It is
+ * also *expected* if a change is known that must fire it. An *undated* change is only known to lie between
+ * two zxids.
  */
 class KnownWatches {
   readonly #guarantee = new GuaranteeCheck(
@@ -58,11 +66,14 @@ class KnownWatches {
         const { sessionEvent } = moment;
         if ("server" in sessionEvent)
           this.#restart(sessionEvent.session, sessionEvent.server, sessionEvent.f === "connect");
-      } else if ("watch" in moment)
+      } else if ("watch" in moment) {
         this.#onEvent(this.#connectionFor(moment.watch.session, moment.watch.server), moment.watch);
-      else if ("invoked" in moment) this.#countRequest(moment.invoked, 1);
-      else if ("answered" in moment) this.#onReply(moment.answered);
-      else {
+      } else if ("invoked" in moment) {
+        this.#countRequest(moment.invoked, 1);
+      } else if ("answered" in moment) {
+        this.#onReply(moment.answered);
+      } else {
+        // The response to an operation that is not checked still has a zxid.
         const connection = this.#connectionFor(moment.other.session, moment.other.server);
         this.#reportMissedEvents(connection, moment.other);
         connection.received.clear();
@@ -111,6 +122,7 @@ class KnownWatches {
       keys.some((key) => connection.armed.has(key) || connection.requested.has(key)) ||
       pathsUpwards(path).some((above) => connection.persistentPaths.has(above));
     const repeatsDeletion = type === "NodeDeleted" && connection.endedBoth === path;
+    // Without the handshake, the watch may have been set before the history began.
     if (connection.hasHandshake && keys.length > 0 && !isExplained)
       this.#guarantee.broken({
         kind: repeatsDeletion ? "wrong-child-watch" : "unexpected-watch-event",
@@ -196,13 +208,7 @@ class KnownWatches {
       step.op === "setWatches" && [...connection.received.keys()].some((event) => event.endsWith(` ${path}`));
     if (hasFiredAtOnce) return;
 
-    const undated = facts.undated(kind);
-    const changes = [
-      undated[firstThat(undated.length, (at) => undated[at]!.after! >= step.zxid)],
-      changeAfter(kind === "children" ? facts.childChanges : facts.changes, step.zxid),
-      kind === "data" ? this.#facts.endOfOwner(step.stat) : undefined,
-    ];
-    const [change] = changes.filter((change) => change !== undefined).sort((a, b) => a.zxid - b.zxid);
+    const change = this.#firstChangeAfter(step, kind, facts);
     if (change === undefined || change.zxid <= step.zxid) return;
     // The event may have overtaken this response.
     if (connection.received.get(`${eventByChange[change.type]} ${path}`)?.includes(change.zxid) === true)
@@ -211,6 +217,17 @@ class KnownWatches {
     if (this.#mayBeHidden(step, path, facts.lifetimeAt(change)))
       return this.#guarantee.notChecked("an ACL may hide them");
     connection.expectOneShot(key, { step, path, change });
+  }
+
+  /** The earliest of an undated change, a dated one, and the end of the session that owns the znode. */
+  #firstChangeAfter(step: Step, kind: "data" | "children", facts: PathFacts): KnownChange | undefined {
+    const undated = facts.undated(kind);
+    const changes = [
+      undated[firstThat(undated.length, (at) => undated[at]!.after! >= step.zxid)],
+      changeAfter(kind === "children" ? facts.childChanges : facts.changes, step.zxid),
+      kind === "data" ? this.#facts.endOfOwner(step.stat) : undefined,
+    ];
+    return changes.filter((change) => change !== undefined).sort((a, b) => a.zxid - b.zxid)[0];
   }
 
   /** A persistent watch must report every later known change that no ACL can hide. */

@@ -40,7 +40,13 @@ export interface Lifetime {
   readonly to: Zxid;
 }
 
-/** All that is known about one path. Each list is in the order of the zxids. */
+/**
+ * All that a partial history shows about one path. The caller fills the lists, calls `sort`, and only then
+ * asks questions, because their results are cached.
+ *
+ * A change is *dated* if its zxid is known. If a znode exists at zxid 5 and is absent at 9, and no dated
+ * deletion lies in between, there was an *undated* one: `{ after: 5, zxid: 9 }`.
+ */
 export class PathFacts {
   /** Of the znode itself. */
   readonly changes: KnownChange[] = [];
@@ -63,7 +69,10 @@ export class PathFacts {
     addUpTimes(this.childChanges);
   }
 
-  /** The lifetime of the znode that a change is about. Call it when all facts are collected. */
+  /**
+   * The lifetime of the znode that a change is about. If the path was created at 3, deleted at 7 and created
+   * at 9, then a write at 5 and the deletion both belong to `{ from: 3, to: 7 }`.
+   */
   lifetimeAt({ type, zxid, after }: KnownChange): Lifetime {
     this.#lifetimeBounds ??= this.changes
       .filter((change) => change.type !== "data")
@@ -73,21 +82,23 @@ export class PathFacts {
     return { from: this.#lifetimeBounds[next - 1] ?? 0, to: this.#lifetimeBounds[next] ?? Infinity };
   }
 
-  /**
-   * The changes that answers show although no zxid is known for them. Call it when all facts are collected.
-   */
+  /** The undated deletions, which fire a data watch, or the undated changes of the children. */
   undated(kind: "data" | "children"): readonly KnownChange[] {
     if (this.#undated !== undefined) return this.#undated[kind];
     const { presences, lists } = this;
     const deletions = this.changes.filter(({ type }) => type === "deleted");
-    const isUndated = (known: readonly KnownChange[], { after = 0, zxid }: KnownChange): boolean =>
-      after < zxid && (changeAfter(known, after)?.zxid ?? Infinity) > zxid;
     this.#undated = {
       data: deletionsBetween(presences).filter((change) => isUndated(deletions, change)),
       children: changesBetween(lists).filter((change) => isUndated(this.childChanges, change)),
     };
     return this.#undated[kind];
   }
+}
+
+/** True if there is room for a transaction between the two responses, and no dated change lies there. */
+function isUndated(dated: readonly KnownChange[], { after = 0, zxid }: KnownChange): boolean {
+  const next = changeAfter(dated, after);
+  return after < zxid && (next === undefined || next.zxid > zxid);
 }
 
 /** A znode that is present and then absent was deleted in between. */
@@ -102,9 +113,10 @@ function deletionsBetween(presences: readonly Presence[]): KnownChange[] {
 /** If two consecutive lists differ, the children changed in between. */
 function changesBetween(lists: readonly Step[]): KnownChange[] {
   return lists.flatMap(({ children = [], zxid, reply }, index): KnownChange[] => {
-    const before = new Set(lists[index - 1]?.children ?? children);
-    if (before.size === children.length && children.every((name) => before.has(name))) return [];
-    return [{ type: "children", after: lists[index - 1]!.zxid, zxid, shownBy: reply }];
+    const previous = lists[index - 1];
+    const before = new Set(previous?.children ?? children);
+    const isUnchanged = before.size === children.length && children.every((name) => before.has(name));
+    return isUnchanged ? [] : [{ type: "children", after: previous!.zxid, zxid, shownBy: reply }];
   });
 }
 

@@ -12,9 +12,12 @@ const longLivedWatchOps: ReadonlySet<string> = new Set(["setWatches", "addWatch"
  * events, and of the older operations the last ones of each znode, session and server, and those whose watch
  * has not fired.
  *
- * Fewer facts cannot contradict each other more. Only watches are checked by what is absent. So an old
- * operation keeps its watch only if no event of it was forgotten, and handshakes are forgotten, because they
- * claim that all watches are known.
+ * Forgetting must never cause a false violation. Most checks look for two facts that contradict each other,
+ * so with fewer facts they can only miss one. But the check of watches also reports what is absent:
+ * - A watch whose event was forgotten would seem to have stayed silent. So an old read keeps its watch only
+ *   while that is still waiting. Otherwise it stays as a plain read.
+ * - An event whose watch was forgotten would seem to have no cause. That is reported only for a connection
+ *   whose handshake is in the history, so old handshakes are forgotten.
  */
 export class HistoryWindow {
   events: Event[] = [];
@@ -35,7 +38,9 @@ export class HistoryWindow {
   }
 
   add(event: Event): void {
-    if (this.#orphans.delete(event.process)) return;
+    // A completion without its invocation would make the history invalid.
+    const completesForgotten = this.#orphans.delete(event.process);
+    if (completesForgotten) return;
     this.events.push(event);
     this.#weight += weightOf(event);
   }
@@ -73,9 +78,12 @@ export class HistoryWindow {
       const keepsWatch =
         waiting.has(event) && event.session === (completion ?? later.get(event.process))?.session;
 
-      const isLastOfItsKind =
-        completion !== undefined && capacity > 0 && addAll(keys, retentionKeys(completion));
-      const isWanted = completion === undefined || isLastOfItsKind || keepsWatch;
+      const isOpen = completion === undefined;
+      const newKeys =
+        isOpen || capacity <= 0 ? [] : retentionKeys(completion).filter((key) => !keys.has(key));
+      for (const key of newKeys) keys.add(key);
+      const isLastOfItsKind = newKeys.length > 0;
+      const isWanted = isOpen || isLastOfItsKind || keepsWatch;
       const mayStay = capacity > 0 && event.f !== "sync" && !longLivedWatchOps.has(event.f);
       if (isWanted && mayStay) {
         for (const retained of completion === undefined ? [event] : [event, completion]) {
@@ -94,14 +102,10 @@ export class HistoryWindow {
   }
 }
 
-/** Returns true if any of the keys was new. */
-function addAll(set: Set<string>, keys: readonly string[]): boolean {
-  const sizeBefore = set.size;
-  for (const key of keys) set.add(key);
-  return set.size > sizeBefore;
-}
-
-/** An operation stays if it is the last one with any of these. */
+/**
+ * An operation stays if it is the last one with any of these keys: what it did to a znode ("ok setData /a"),
+ * its session, or its server and second.
+ */
 function retentionKeys(completion: Event): readonly string[] {
   const { f, type, value, session = "", server, time } = completion;
   const { operations } = fieldsOf(value);
@@ -122,12 +126,18 @@ function waitingWatches(events: readonly Event[]): ReadonlySet<Event> {
   for (const event of events) {
     const { process, type, f, session, value } = event;
     const { path, watch } = fieldsOf(value) as { path?: string; watch?: boolean };
-    if (process === sessionsProcess || f === "setWatches") bySession.delete(session);
-    else if (process === watchesProcess || f === "removeWatches" || f === "addWatch")
+    const mayEndAll = process === sessionsProcess || f === "setWatches";
+    const mayEndThoseOfPath = process === watchesProcess || f === "removeWatches" || f === "addWatch";
+    if (mayEndAll) {
+      bySession.delete(session);
+    } else if (mayEndThoseOfPath) {
       for (const read of ["exists", "getData", "getChildren"])
         bySession.get(session)?.delete(`${read} ${path}`);
-    else if (watch === true && type === "invoke")
-      bySession.set(session, (bySession.get(session) ?? new Map()).set(`${f} ${path}`, event));
+    } else if (watch === true && type === "invoke") {
+      const watches = bySession.get(session) ?? new Map<string, Event>();
+      watches.set(`${f} ${path}`, event);
+      bySession.set(session, watches);
+    }
   }
   return new Set([...bySession.values()].flatMap((watches) => [...watches.values()]));
 }

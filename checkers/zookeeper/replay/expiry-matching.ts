@@ -7,6 +7,11 @@ import { createsPath, type UnansweredWrite } from "./unanswered-writes.ts";
 /**
  * True if the expiry of the session can have caused all observed changes of the transaction.
  * `possibleWrites` may have created ephemeral nodes of the session that the replayed tree lacks.
+ *
+ * An expiry deletes the session's ephemeral nodes, and does nothing else. So each change must be the deletion
+ * of a node that the session may own, or a change of the children of such a node's parent. Where the history
+ * leaves the owner open, the answer is yes. Zxids below `floor` are older than the history, and the tree may
+ * lack children of a *partial* node.
  */
 export function canExpiryExplain(
   host: InferenceHost,

@@ -55,8 +55,11 @@ const changeTypes: { readonly [type: string]: ChangeType } = {
 };
 
 /**
- * Every transaction at or above `floor` that replies and events reveal and that no acknowledged write
- * explains.
+ * Collects the transactions that replies and events reveal, and that no acknowledged write explains. Those
+ * below `floor` are older than the history, and are left out.
+ *
+ * A Stat reveals up to three. With czxid 4, mzxid 7 and pzxid 9, the znode was created at 4, its data was set
+ * at 7, and its children changed at 9. An mzxid or a pzxid that equals the czxid shows only the creation.
  */
 export class ImpliedTransactions {
   readonly #acknowledged: WritesByZxid;
@@ -73,15 +76,17 @@ export class ImpliedTransactions {
 
   readonly #visitStat: StatVisitor = (path, stat, step) => {
     const { czxid, mzxid, pzxid } = stat;
-    if (this.#isKnown(mzxid) && this.#isKnown(pzxid) && this.#isKnown(czxid)) return;
+    if (this.#isExplained(mzxid) && this.#isExplained(pzxid) && this.#isExplained(czxid)) return;
     const seenAt = step.completedAt;
     const created = this.#addChange(czxid, path, "created", seenAt);
     if (created !== undefined) created.owner ??= stat.ephemeralOwner;
-    const written = mzxid > czxid ? this.#addChange(mzxid, path, "data", seenAt) : created;
+    // The data comes from the last setData, or else from the create.
+    const isOverwritten = mzxid > czxid;
+    const written = isOverwritten ? this.#addChange(mzxid, path, "data", seenAt) : created;
     if (written !== undefined) {
       written.data ??= step.dataRead;
       written.dataLength ??= stat.dataLength;
-      if (mzxid > czxid) written.version ??= stat.version;
+      if (isOverwritten) written.version ??= stat.version;
     }
     if (pzxid > czxid) this.#addChange(pzxid, path, "children", seenAt);
   };
@@ -101,12 +106,15 @@ export class ImpliedTransactions {
       .map(([zxid, group]) => ({ zxid, changes: group.sort((a, b) => rank[a.type] - rank[b.type]) }));
   }
 
-  #isKnown(zxid: Zxid): boolean {
+  #isExplained(zxid: Zxid): boolean {
     return zxid < this.#floor || this.#acknowledged.at(zxid) !== undefined;
   }
 
+  /**
+   * Returns the entry of this change, for the caller to fill in; undefined if its zxid needs no explanation.
+   */
   #addChange(zxid: Zxid, path: string, type: ChangeType, seenAt: number): ImpliedChange | undefined {
-    if (this.#isKnown(zxid)) return undefined;
+    if (this.#isExplained(zxid)) return undefined;
     const key = `${zxid} ${type} ${path}`;
     const known = this.#changes.get(key);
     if (known !== undefined) {

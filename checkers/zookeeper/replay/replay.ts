@@ -21,6 +21,7 @@ export interface ReplayResult extends AttemptResult {
 
 /** The limit of steps that all attempts together replay. */
 const replayedMax = 20_000_000;
+const attemptsMaxDefault = 5000;
 
 /**
  * Replays a history by its zxids (see Replay). If several unanswered writes could explain the same
@@ -40,13 +41,17 @@ export function replayHistory(history: ZookeeperHistory, options: ReplayOptions 
 /**
  * A depth-first search over the choices of the replay. If no combination gets past a response, the choices of
  * the furthest attempt become *settled*. The next round reports that response, and searches on from there.
+ *
+ * An *attempt* is one run of the replay. Its *prefix* dictates its first choices: [0, 2] takes option 0 at
+ * the first choice, option 2 at the second, and the most likely one from then on. If the budget ends while
+ * options are untried, one of them might have explained the response, so what follows is *doubtful*.
  */
 class Search {
   readonly #history: ZookeeperHistory;
   readonly #input: ReplayInput;
   readonly #replay: Replay;
   readonly #attemptsMax: number;
-  #components: RelatedPaths | undefined;
+  #relatedPaths: RelatedPaths | undefined;
   /** The number of steps that all attempts have replayed. */
   #spent = 0;
   attempts = 0;
@@ -55,7 +60,7 @@ class Search {
     this.#history = history;
     this.#input = input;
     this.#replay = new Replay(input, options);
-    this.#attemptsMax = options.attemptsMax ?? 5000;
+    this.#attemptsMax = options.attemptsMax ?? attemptsMaxDefault;
   }
 
   run(): AttemptResult {
@@ -64,7 +69,7 @@ class Search {
     for (;;) {
       const found = this.#searchFrom(settled, isDoubtful);
       if (found.attempt !== undefined) return found.attempt;
-      isDoubtful ||= found.isCut;
+      isDoubtful ||= found.hasUntried;
       if (this.#isBudgetSpent) {
         return this.#replay.run({
           prefix: found.chosen,
@@ -78,7 +83,7 @@ class Search {
   }
 
   /**
-   * Tries the combinations that begin with the final choices. Returns the attempt that reaches the end, or
+   * Tries the combinations that begin with the settled choices. Returns the attempt that reaches the end, or
    * the choices of the one that got furthest.
    */
   #searchFrom(settled: readonly number[], isDoubtful: boolean): Furthest {
@@ -97,7 +102,7 @@ class Search {
       if (next === undefined) break;
       prefix = prefixOf(next);
     }
-    return { attempt: undefined, chosen: best?.chosen ?? settled, isCut: stack.length > 0 };
+    return { attempt: undefined, chosen: best?.chosen ?? settled, hasUntried: stack.length > 0 };
   }
 
   get #isBudgetSpent(): boolean {
@@ -106,15 +111,15 @@ class Search {
 
   #areRelated(a: string, b: string): boolean {
     const { unanswered } = this.#input;
-    this.#components ??= new RelatedPaths(unanswered.candidates, this.#history.creates);
-    return this.#components.related(a, b);
+    this.#relatedPaths ??= new RelatedPaths(unanswered.candidates, this.#history.creates);
+    return this.#relatedPaths.related(a, b);
   }
 }
 
 /** The attempt that reached the end; or the best choices, and whether the budget left others untried. */
 type Furthest =
   | { readonly attempt: AttemptResult }
-  | { readonly attempt: undefined; readonly chosen: readonly number[]; readonly isCut: boolean };
+  | { readonly attempt: undefined; readonly chosen: readonly number[]; readonly hasUntried: boolean };
 
 function prepareInput(history: ZookeeperHistory): ReplayInput {
   const { answered, floor, positioned } = history;
@@ -149,6 +154,7 @@ function prepareInput(history: ZookeeperHistory): ReplayInput {
   };
 }
 
+/** A read with the zxid of a write has seen that write, so it comes after it. */
 function inReplayOrder(a: Step, b: Step): number {
   if (a.zxid !== b.zxid) return a.zxid - b.zxid;
   if (a.isWrite !== b.isWrite) return a.isWrite ? -1 : 1;

@@ -17,6 +17,8 @@ import { Registration, WatchTable } from "./watch-table.ts";
 
 const noChanges: readonly ZnodeChange[] = [];
 const noWatches: readonly Registration[] = [];
+/** Nobody knows when a possible watch was set. */
+const unknownZxid = -1;
 
 export interface HeldWatchesOptions {
   readonly changes: WatchedChanges;
@@ -31,6 +33,14 @@ export type Certainty = "certain" | "possible";
 /**
  * The watches that a server holds for a connection. A *certain* watch must send its events. A *possible* one
  * may exist: it can explain an event, but none is demanded from it.
+ *
+ * For example, a getData whose reply is lost leaves a possible watch. An event can prove that it was set
+ * (`confirmIfSource`). In the other direction, a lost removeWatches makes a certain watch possible
+ * (`demote`).
+ *
+ * A `Registration` is one watch, with the changes that it can report and the position of the next one. A
+ * server keeps its watches in two *managers*, one for data and one for children. A watch's *mode* is
+ * one-shot, persistent or recursive.
  */
 export class HeldWatches {
   readonly certain: ServerWatches;
@@ -63,9 +73,7 @@ export class HeldWatches {
   findPossibleSource({ type, path }: WatchStep): Registration | undefined {
     if (this.certain.matching(type, path).some((watch) => watch.expects(type, path) !== undefined))
       return undefined;
-    return this.matchingPossible(type, path).find(
-      ({ step }) => type !== "NodeCreated" || step.op !== "getData",
-    );
+    return this.matchingPossible(type, path).find(({ step }) => canReport(step, type));
   }
 
   /** Adds a watch that a request sets. */
@@ -94,7 +102,7 @@ export class HeldWatches {
     for (const { kinds: watchKinds, path } of wanted)
       for (const kind of watchKinds) {
         this.#possible ??= new WatchTable();
-        this.#possible.set(new Registration(kind, path, step, -1, noChanges));
+        this.#possible.set(new Registration(kind, path, step, unknownZxid, noChanges));
       }
   }
 
@@ -132,9 +140,9 @@ export class HeldWatches {
   skip(watch: Registration): void {
     this.end(watch);
     const { kind, path, step, zxid, changes } = watch;
-    const next = new Registration(kind, path, step, zxid, changes);
-    next.next = watch.next + 1;
-    this.certain.set(next);
+    const copy = new Registration(kind, path, step, zxid, changes);
+    copy.next = watch.next + 1;
+    this.certain.set(copy);
   }
 
   /**
@@ -142,9 +150,8 @@ export class HeldWatches {
    */
   confirmIfSource(possible: Registration, { type, path }: WatchStep, zxid: Zxid): boolean {
     const { step } = possible;
-    // A read that finds no node sets no watch.
-    if (type === "NodeCreated" && step.op === "getData") return false;
-    const together = this.#setTogether(possible);
+    if (!canReport(step, type)) return false;
+    const together = this.#watchesOfSameRequest(possible);
     // Suppose that they were set just before this transaction.
     const watches = together.map((watch) => {
       const changes = this.#options.changes.visible(watch.kind, watch.path);
@@ -157,6 +164,7 @@ export class HeldWatches {
     // A change that has fired a certain watch needs no second event.
     const first = triggered.find((change) => change.path === path && !this.certain.isFired(change));
     if (first === undefined || eventByChange[first.type] !== type) return false;
+    // An earlier change of the same transaction would have used up a one-shot watch.
     if (possible.isOneShot && first !== triggered[0]) return false;
 
     for (const watch of together) this.end(watch);
@@ -165,11 +173,16 @@ export class HeldWatches {
   }
 
   /** The watches that exist if this one does. One request sets a watch in both managers, or in neither. */
-  #setTogether(possible: Registration): readonly Registration[] {
+  #watchesOfSameRequest(possible: Registration): readonly Registration[] {
     const isThis = ({ kinds: watchKinds, path }: RequestedWatch): boolean =>
       path === possible.path && watchKinds.includes(possible.kind);
     const all = watchesOf(possible.step).find(isThis)?.kinds ?? [];
     const together = all.map((kind) => this.#possible?.get(kind, possible.path));
     return together.filter((watch): watch is Registration => watch?.step === possible.step);
   }
+}
+
+/** A getData that finds no node sets no watch, so its watch never reports a creation. */
+function canReport({ op }: Step, type: WatchEventType): boolean {
+  return !(op === "getData" && type === "NodeCreated");
 }

@@ -16,6 +16,10 @@ import { pathsOf } from "./watch-kinds.ts";
  * one order, and replies have zxids. That determines what the server has to send, so each event is compared
  * with the next expected one. The slow twin (`testing/watches-twin.ts`) tries all ways in which the servers
  * may have answered. Both must agree.
+ *
+ * For example, if /a is written at zxids 7 and 8, a connection with a one-shot watch must deliver:
+ *
+ *     reply to getData /a (zxid 5), any reply (6), NodeDataChanged /a, any reply (7), any reply (8)
  */
 
 /**
@@ -68,6 +72,8 @@ class WatchCheck {
   constructor(history: ZookeeperHistory, replay: WatchedReplay) {
     this.#history = history;
     let withZxids: ConnectionsWithZxids | undefined;
+    // In an excerpt, a connection that began earlier may have watches whose requests are not shown.
+    const mayHaveUnseenWatches = (session: string): boolean => replay.isExcerpt && !this.#begun.has(session);
     this.#context = {
       changes: new WatchedChanges(replay, history),
       missed: replay.missed,
@@ -76,7 +82,7 @@ class WatchCheck {
         this.#guarantee,
         history.events,
         new SuspectServers(replay.contradictions),
-        (session) => replay.isExcerpt && !this.#begun.has(session),
+        mayHaveUnseenWatches,
         findDoubt(history),
       ),
       sendsZxids: (session, index) => (withZxids ??= new ConnectionsWithZxids(history)).has(session, index),
@@ -111,6 +117,7 @@ class WatchCheck {
   }
 
   #delivered(watch: WatchStep): void {
+    // Such an event confirms a removeWatches, and reports no change.
     if (watch.type.endsWith("Removed")) return;
     this.#guarantee.checked();
     this.#connectionFor(watch.session, watch.index).delivered(watch);
@@ -125,6 +132,9 @@ class WatchCheck {
     return connection;
   }
 
+  /**
+   * Counts what changed while the client was away: from its last zxid (`relativeZxid`) to this setWatches.
+   */
   #countMissedChanges(step: Step): void {
     const { missed, changes, mayHide } = this.#context;
     this.#guarantee.checked(missed.get(step)?.filter(({ path }) => !mayHide(path)).length ?? 0);

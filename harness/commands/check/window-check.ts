@@ -96,6 +96,7 @@ export class WindowCheck {
     };
   }
 
+  /** Evaluates the window and, unlike a preview, keeps its verdicts for the result. */
   #closeWindow(): ZookeeperHistory {
     const { steps, verdicts } = this.#evaluate();
     this.#closedWindows++;
@@ -108,6 +109,9 @@ export class WindowCheck {
     return steps;
   }
 
+  /**
+   * Checks the window, announces new violations, and puts off the next preview by the time that this took.
+   */
   #evaluate(): { readonly steps: ZookeeperHistory; readonly verdicts: readonly Verdict[] } {
     const began = performance.now();
     const { events } = this.#window;
@@ -129,14 +133,13 @@ export class WindowCheck {
     return partialVerdicts({ hasOneClock: this.#options.hasOneClock, steps, events }, this.#options);
   }
 
+  /** Previews and overlapping windows find a violation again. It is new only if it ends at a later event. */
   #announce({ name, findings = [] }: Verdict): void {
     const endOf = ({ events }: Finding): number => events.at(-1) ?? 0;
     const before = this.#announced.get(name) ?? -1;
     const unannounced = findings.filter((each) => each.severity === "violation" && endOf(each) > before);
-    this.#announced.set(
-      name,
-      unannounced.reduce((last, each) => Math.max(last, endOf(each)), before),
-    );
+    const newestEnd = unannounced.reduce((last, finding) => Math.max(last, endOf(finding)), before);
+    this.#announced.set(name, newestEnd);
     if (unannounced.length > 0) this.#options.onViolation?.(name, unannounced[0]!);
   }
 

@@ -66,6 +66,10 @@ export interface KeptRun {
 
 type Ended = Pick<JobResult, "status" | "detail">;
 
+/**
+ * `ending` says why we ended the process, if we did. That comes first, because the exit code then only shows
+ * our signal. An unexpected exit is a crash if the job had recorded something; otherwise it may be retried.
+ */
 function classifyExit(job: Job, end: ChildEnd, run: KeptRun | undefined, lastOutput: string): Ended {
   const manifest = run?.manifest;
   const { code, signal, ending, killed } = end;
@@ -121,11 +125,7 @@ function buildResult(
     verdict: worst(outcomes),
     detail,
     directory: run === undefined ? null : relative(nightlyRun, run.directory),
-    // A command with a whole schedule in it is too long to read, so the run offers to replay itself.
-    command:
-      run?.manifest.command?.startsWith("zabcheck replay") === true
-        ? `zabcheck replay ${quoted(run.directory)}`
-        : commandOfJob(job),
+    command: commandToRepeat(job, run),
     // One cause is one entry. The run's report has its consequences.
     failed: verdicts.filter((verdict) => !isConsequence(verdict)).flatMap(failedProperty),
     held: holding.filter(({ vacuous }) => vacuous !== true).map(({ name }) => name),
@@ -135,6 +135,12 @@ function buildResult(
     seconds: Math.max(0, ms / 1000),
     evidence: manifest?.evidence ?? null,
   };
+}
+
+/** A command with a whole schedule in it is too long to read, so such a run offers to replay itself. */
+function commandToRepeat(job: Job, run: KeptRun | undefined): string {
+  if (run?.manifest.command?.startsWith("zabcheck replay") !== true) return commandOfJob(job);
+  return `zabcheck replay ${quoted(run.directory)}`;
 }
 
 /** What the stored verdicts mean for a nightly run depends on the kind of job. */

@@ -8,7 +8,11 @@ type Fields = { readonly [name: string]: Json | undefined };
 type Watch = { path: string; session: string; setAt: Zxid; firedAt: Zxid };
 type WatchKind = "data" | "children";
 
-/** Gathers what clients' responses say about the znodes. What nobody wrote or read is missing. */
+/**
+ * Gathers what clients' responses say about the znodes and the watches, so that the page can show them at any
+ * zxid. What nobody wrote or read is missing. `take` gets the events in order. A watch that never fires or
+ * ends has Infinity as that zxid.
+ */
 export class ObservedTree {
   readonly #observations: TreeSighting[] = [];
   readonly #watches: Watch[] = [];
@@ -23,6 +27,7 @@ export class ObservedTree {
     const { process, type, f, zxid, session, value, error } = event;
     if (!isRecord(value)) return;
     this.#latest = Math.max(this.#latest, zxid ?? 0);
+    // "sync+getData" is a read after a sync, and shows the same as a plain one.
     const op = f.replace("sync+", "");
     // An `exists` that finds nothing still sets its watch.
     const isAnswered = type === "ok" || (op === "exists" && error === "NoNode");
@@ -65,6 +70,7 @@ export class ObservedTree {
       this.#observations.push({ kind: "listed", zxid: stat.pzxid, path, names: children.map(String), stat });
   }
 
+  /** A server holds one watch for each key, so setting it again before it fires changes nothing. */
   #addWatch(kind: WatchKind, watch: Watch): void {
     const key = keyOf(kind, watch.path, watch.session);
     if (this.#waiting.has(key)) return;
