@@ -48,6 +48,8 @@ export interface Branch {
   readonly isMixed: boolean;
   /** Where its log changes the epoch. It has no transaction between these two. */
   readonly jumps: readonly { readonly from: Zxid; readonly to: Zxid }[];
+  /** False if only a snapshot is left of it. */
+  readonly hasRecords: boolean;
   /** The snapshot and the logs that build `tree`. */
   readonly files: readonly string[];
 }
@@ -114,7 +116,8 @@ function branchBefore(disk: ServerDisk, end: Zxid): Branch {
     snapshots.length > 0 &&
     !disk.logs.some(hidesRecords);
   const jumps = isComplete ? jumpsIn(transactions, begin) : [];
-  return { server: disk.name, tree, zxid, newest: zxid, committed, times, isMixed, jumps, files };
+  const hasRecords = transactions.length > 0;
+  return { server: disk.name, tree, zxid, newest: zxid, committed, times, isMixed, jumps, hasRecords, files };
 }
 
 /**

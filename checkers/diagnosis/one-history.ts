@@ -21,8 +21,8 @@ import type { DiskReplica, Replicas } from "./replicas.ts";
  * That is a loss if 1:2 was committed. `hasConflict` means that one zxid names two different transactions.
  */
 
-/** The gravest comes first. `beganAgain`, `isStale`, `hasLost` and `isUnrelated` decide them. */
-const kinds = ["began-again", "stale-quorum", "znodes-lost", "unrelated-disks"] as const;
+/** The gravest comes first. The disks only suggest the last two, so their findings are undecided. */
+const kinds = ["began-again", "stale-quorum", "znodes-lost", "unrelated-disks", "writes-dropped"] as const;
 
 /** Znodes that one disk has, and that other servers have lost, or may have. */
 export interface DiskDivergence {
@@ -71,6 +71,7 @@ function findDivergence(own: Branch, replicas: Replicas, successor?: Branch): re
       (other) => hasLost(other, own, replicas) || (isLostBySnapshot && other.name === own.server),
     ),
     "unrelated-disks": others.filter(({ branch }) => !isReplaced && isUnrelated(branch, own, replicas)),
+    "writes-dropped": isReplaced && hasDroppedSnapshot(successor, own, replicas) ? others : [],
   };
 
   const kind = kinds.find((kind) => lackingByKind[kind].length > 0);
@@ -153,6 +154,14 @@ function jumpsOverCommit(other: Branch, own: Branch, common: number): boolean {
   return hasCommittedNext && other.jumps.some(({ from, to }) => from === common && to > own.committed);
 }
 
+/**
+ * True if `successor` has skipped writes of which only a snapshot is left. That happens when a quorum loses
+ * its logs. It is no proof of a loss: a new leader sends its snapshot before that is committed, and may fail.
+ */
+function hasDroppedSnapshot(successor: Branch, own: Branch, replicas: Replicas): boolean {
+  return !own.hasRecords && replicas.lineage(own, successor).skipped.length > 0;
+}
+
 /** True if nothing links the two histories, and `other` is not merely behind. */
 function isUnrelated(other: Branch, own: Branch, replicas: Replicas): boolean {
   const { common, unmatched } = replicas.lineage(own, other);
@@ -202,7 +211,7 @@ function asFinding({ kind, holder, isReplaced, files, znodes, example, lacking }
   const file = isReplaced ? files.at(-1) : undefined;
   return {
     kind,
-    severity: kind === "unrelated-disks" ? "undecided" : "violation",
+    severity: kind === "unrelated-disks" || kind === "writes-dropped" ? "undecided" : "violation",
     blame: { all: lacking },
     events: [],
     details: { holder, file, lacking, znode: example, count: example === undefined ? 0 : znodes.length },

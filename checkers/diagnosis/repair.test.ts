@@ -106,6 +106,21 @@ describe("one-history", () => {
       "znodes-lost s1",
       has([...committed, set(22, "/a"), set(23, "/b")], { snapshots: [snap(0, []), snap(21, past)] }),
     ],
+    [
+      "a snapshot that lacks the writes of an older one, whose log is gone",
+      "writes-dropped s1",
+      has([create(21, "/z")], { snapshots: [snap(13, tail), snap(20, past)] }),
+    ],
+    [
+      "the same with those writes",
+      "",
+      has([create(21, "/z")], { snapshots: [snap(13, tail), snap(20, tail)] }),
+    ],
+    [
+      "a snapshot that lacks a logged proposal",
+      "",
+      has([...tail, create(21, "/z")], { snapshots: [snap(0, []), snap(13, tail), snap(20, past)] }),
+    ],
     ["a snapshot that continues the log", "", has(past, { snapshots: [snap(0, []), snap(13, tail)] })],
   ])("%s", async ([, expected, ...servers]) => {
     const { checks } = await diagnosisOf(servers);

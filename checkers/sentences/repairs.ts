@@ -15,7 +15,7 @@ type HeldZnodes = {
 
 /** The details of findings about disks with different histories. */
 export type LineageDetails = Record<
-  "began-again" | "stale-quorum" | "znodes-lost" | "unrelated-disks",
+  "began-again" | "stale-quorum" | "znodes-lost" | "unrelated-disks" | "writes-dropped",
   HeldZnodes
 >;
 
@@ -26,6 +26,8 @@ export const lineageSentences: Sentences<LineageDetails> = {
   "stale-quorum": (held) =>
     `${inWords(held.lacking)} have empty or old disks, and are a quorum that can erase the data; ${describeHolder(held)}`,
   "znodes-lost": (held) => `${inWords(held.lacking)} continued without some writes; ${describeHolder(held)}`,
+  "writes-dropped": (held) =>
+    `${inWords(held.lacking)} continued without some writes, and no log shows whether those were committed; ${describeHolder(held)}`,
   "unrelated-disks": (held) =>
     `nothing shows that ${held.holder} shares its history with ${inWords(held.lacking)}; ${describeHolder(held)}`,
 };

@@ -192,6 +192,7 @@ const lineageKinds = {
   "znodes-lost": "data",
   /** Two disks have different znodes, and no transaction in common. */
   "unrelated-disks": "data",
+  "writes-dropped": "data",
 } as const;
 
 /** In what a build restores from a snapshot and its log. */

@@ -8,8 +8,7 @@ import type { FailureGroup, GoneFailure, NightlyEnding, NightlySummary } from ".
  * - A `FailureGroup` has the failures of one property in one *place*, such as "lock on zookeeper 3.9.5". Its
  *   key is the same every night, which shows whether it is new or gone.
  * - A `FailureCause` has the groups of one property in all places, and absorbs the properties that failed
- * only
- *   together with it. If P failed in jobs 1, 2 and 3, and Q in jobs 1 and 2, Q is listed under P.
+ *   only together with it. If P failed in jobs 1, 2 and 3, and Q in jobs 1 and 2, Q is listed under P.
  */
 
 /** One property that did not hold in one job. A job that did not finish has its status as the property. */

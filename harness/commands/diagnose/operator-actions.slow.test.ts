@@ -134,9 +134,11 @@ test.concurrent.for(
     const before = await writesOn(ensemble);
     const whole = ensemble.collect();
     const what = `${whole}: ${all.map(({ kind, order, count }) => `${kind} ${count} of ${order.join("")}`).join(", ")}`;
-    const { checks } = await diagnosisOf(whole);
-    if (checks.every(({ verdict }) => verdict !== "violated"))
-      expect(without(before.all, before.ofLeader), `unreported in ${what}`).toEqual([]);
+    const { checks, steps } = await diagnosisOf(whole);
+    // Without their log, lost writes cannot be proven committed. The steps must still offer to extract them.
+    const isReported =
+      checks.some(({ verdict }) => verdict === "violated") || steps.some(({ kind }) => kind === "extract");
+    if (!isReported) expect(without(before.all, before.ofLeader), `unreported in ${what}`).toEqual([]);
 
     const { extracted, started } = await follow(ensemble, await diagnosisOf(ensemble.collect(omitted)));
     const remaining = started?.map((tree) => writesIn(tree)) ?? [(await writesOn(ensemble)).all];
